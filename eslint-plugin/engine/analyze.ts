@@ -10,6 +10,7 @@ import type { Program } from './syntax.js';
 
 const EMPTY_RESULT: AnalysisResult = {
   findings: [],
+  sightings: [],
   locks: [],
   bases: [],
   undecided: [],

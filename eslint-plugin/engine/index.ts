@@ -1,6 +1,6 @@
 /** Finds Redis lock defects by bounded symbolic execution with fault injection. */
 export { analyze } from './analyze.js';
-export type { AnalysisResult, Finding, LockOnPath, TimeToLive } from './checkers/findings.js';
+export type { AnalysisResult, Finding, LockOnPath, Sighting, TimeToLive } from './checkers/findings.js';
 export { callsBelow, commonCall } from './checkers/ordering/section.js';
 export * from './checkers/public.js';
 export { isTokenAdvice, tokenOf, type Token } from './checkers/token-sources.js';

@@ -37,6 +37,7 @@ export function checkPaths(
   const traces = paths.single.map(({ trace }) => trace);
   return {
     findings: collector.findings(locks),
+    sightings: collector.sightings,
     locks,
     bases: collector.bases,
     ...describeOtherKeys(keys),

@@ -4,7 +4,7 @@ import type { KeyContext, Report } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
 import type { Defect } from '../knowledge/defects.js';
 import { contains, type Program } from '../syntax.js';
-import type { AnalysisResult, Finding, LockOnPath } from './findings.js';
+import type { AnalysisResult, Finding, LockOnPath, Sighting } from './findings.js';
 import { findHandWrittenLocks } from './hand-written.js';
 import { isTokenAdvice } from './token-sources.js';
 
@@ -24,6 +24,7 @@ const NO_DETAILS = { part: null, range: null, related: null, compared: null, fau
 
 export class FindingCollector {
   readonly bases: AnalysisResult['bases'][number][] = [];
+  readonly sightings: Sighting[] = [];
   private readonly program: Program;
   private readonly skips: KeyContext['skips'];
   private readonly reported = new Map<string, Finding>();
@@ -61,15 +62,11 @@ export class FindingCollector {
   private add(report: Report, { verdict, keyState, baselineTrace }: ClassifiedKey): void {
     const isAdvice = isTokenAdvice(report.defect, keyState);
     const confidence = verdict === 'confirmed' && !isAdvice ? 'confirmed' : 'likely';
+    const finding: Finding = { ...NO_DETAILS, ...report, confidence, keyState, baselineTrace };
+    this.sightings.push(finding);
     // A defect in another file is reported when that file is analysed.
-    if (this.has(report, confidence) || !contains(this.program, report.site)) return;
-    this.reported.set(idOf(report), {
-      ...NO_DETAILS,
-      ...report,
-      confidence,
-      keyState,
-      baselineTrace,
-    });
+    if (!this.has(report, confidence) && contains(this.program, report.site))
+      this.reported.set(idOf(report), finding);
   }
 
   /** True if the defect is already reported with at least this confidence. */

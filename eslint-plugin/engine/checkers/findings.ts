@@ -33,6 +33,9 @@ export interface Finding {
   readonly details?: DefectDetails;
 }
 
+/** A defect as one path shows it, in any file. Findings merge these, and leave those of other files to their own analysis. */
+export type Sighting = Finding;
+
 /** A constant TTL. */
 export interface TimeToLive {
   /** The literal, or the expression that evaluates to it. */
@@ -60,6 +63,7 @@ export interface LockOnPath {
 export interface AnalysisResult {
   /** In source order. */
   readonly findings: readonly Finding[];
+  readonly sightings: readonly Sighting[];
   /** Confirmed and likely locks, one per combination of call sites. */
   readonly locks: readonly LockOnPath[];
   /** What the absence of a finding rests on, for each lock. */

@@ -65,8 +65,8 @@ export const TOKEN_DEFECTS = [
   'weakToken',
 ] as const satisfies readonly Defect[];
 
-export const isTokenDefect = (defect: Defect): boolean =>
-  (TOKEN_DEFECTS as readonly Defect[]).includes(defect);
+export const isTokenDefect = (defect: string): boolean =>
+  (TOKEN_DEFECTS as readonly string[]).includes(defect);
 
 /** What an ordering defect's message and race refer to. All nodes are in the analysed file. */
 export interface DefectDetails {

@@ -16,6 +16,7 @@ import {
   type Host,
   type Trace,
 } from '../explore/trace.js';
+import { BASES } from '../knowledge/basis.js';
 import { isTokenDefect, type Defect } from '../knowledge/defects.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
@@ -108,6 +109,17 @@ export class FixVerifier {
         countHeld(after) <= countHeld(finding.baselineTrace) ||
         this.entersChangedHelper(finding.baselineTrace));
     return isFree ? null : finding.site;
+  }
+
+  /** Whether the fixed lock still has a finding, and the first place at which its runs could not be followed. */
+  judgeFixedLock(finding: Finding): { readonly isReported: boolean; readonly gap: Node | null } {
+    const { findings, bases } = this.recheck(finding);
+    const isOwn = ({ keyState }: Pick<Finding, 'keyState'>): boolean =>
+      keyState.pattern === finding.keyState.pattern;
+    return {
+      isReported: findings.some((one) => isOwn(one) && one.confidence === 'confirmed'),
+      gap: bases.find((one) => isOwn(one) && BASES[one.name].kind === 'gap')?.site ?? null,
+    };
   }
 
   /** True if two requests were run on the fixed lock, so that no caller can make them share a token. */

@@ -1,4 +1,5 @@
 /** Runs the rules on one file without ESLint, and gives the file its outcome. */
+import { isTokenAdvice } from 'lockproof-engine';
 import {
   meetsConfidence,
   runLuaRule,
@@ -140,7 +141,9 @@ function analyzeLua(request: SummaryRequest, text: string): Result {
 function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
   const reported = listReports(request, file);
   const withheld = groupBy(
-    reported.filter(({ report, isDisabled }) => !isDisabled && !meetsConfidence(report, file)),
+    reported.filter(
+      ({ report, isDisabled }) => !isDisabled && !meetsConfidence(report, file) && !isAdvice(report),
+    ),
     ({ report }) => report.lock,
   );
   const locks = [...file.locks().locks, ...file.locks().undecided].map((lock) => {
@@ -173,6 +176,10 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
     gaps: unfinished.flatMap(({ lock, gap }) => (lock ? [] : gap)),
   };
 }
+
+/** Advice on a confirmed lock leaves no doubt about it. */
+const isAdvice = ({ finding, lock }: Report): boolean =>
+  !!finding && lock?.confidence === 'confirmed' && isTokenAdvice(finding.defect, finding.keyState);
 
 function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Finding {
   const lock = report.lock ?? file.locks().at(report.node);

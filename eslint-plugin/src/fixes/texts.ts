@@ -370,6 +370,10 @@ export const CHANGES = {
     en: 'Code that does not acquire the lock goes on deleting it, whoever holds it',
     zh: '没有加锁的代码仍会删除这把锁，不论持有者是谁',
   },
+  leavesUndecided: {
+    en: 'The fixed lock could not be checked completely, so a race may remain without a finding',
+    zh: '修复后的锁无法被完整检查，竞态可能依然存在却不再被报告',
+  },
   leavesTry: {
     en: 'The catch and finally blocks no longer run when the acquire fails',
     zh: '加锁失败时不再执行 catch 和 finally',

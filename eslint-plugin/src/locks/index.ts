@@ -15,6 +15,7 @@ import {
   type Finding,
   type Host,
   type LockOnPath,
+  type Sighting,
   type TimeToLive,
 } from 'lockproof-engine';
 import { addTo, groupBy } from '../support/groups.js';
@@ -43,6 +44,8 @@ export interface FileLock {
   readonly token: LockToken;
   /** What the absence of a finding rests on. */
   readonly bases: readonly Basis[];
+  /** The defects that its own runs show, also inside the helpers of other files. */
+  readonly sightings: readonly Sighting[];
   /** Null unless it is a known number. */
   readonly ttl: TimeToLive | null;
   readonly isRenewed: boolean;
@@ -94,15 +97,18 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   for (const { command } of commands) for (const call of command.callStack) addTo(byCall, call, command);
   const calls = new CallDescriber(file, (call) => byCall.get(call) ?? []);
   const findingsByKey = groupBy(analysis.findings, ({ keyState }) => keyState);
+  const sightings = groupBy(analysis.sightings, ({ keyState }) => keyState);
   const bases = groupBy(analysis.bases, ({ keyState }) => localSite(keyState.acquire));
-  const merge = (paths: readonly [LockOnPath, ...LockOnPath[]]): FileLock =>
-    mergePaths(
+  const merge = (paths: readonly [LockOnPath, ...LockOnPath[]]): FileLock => ({
+    sightings: paths.flatMap(({ keyState }) => sightings.get(keyState) ?? []),
+    ...mergePaths(
       paths,
       paths.flatMap(({ keyState }) => findingsByKey.get(keyState) ?? []),
       [...new Set(paths.flatMap(({ keyState }) => bases.get(localSite(keyState.acquire)) ?? []))],
       calls,
       host,
-    );
+    ),
+  });
 
   const merged = groupPaths(analysis.locks).map((paths) => ({
     paths,
@@ -174,7 +180,7 @@ function mergePaths(
   bases: readonly Basis[],
   calls: CallDescriber,
   { crossFile }: Host,
-): FileLock {
+): Omit<FileLock, 'sightings'> {
   const [{ keyState, ttl }] = paths;
   const { confidence, evidence } = paths.find((path) => path.confidence === 'confirmed') ?? paths[0];
   const acquire = isAcquiredElsewhere(keyState) ? null : calls.describeCommand(keyState.acquire);

@@ -95,6 +95,10 @@ export const describeLock = (file: OpenFile, lock: FileLock): LockFragment =>
       location: site && locate(site),
     })),
     uses: describeUses(file, lock.commands),
+    defects:
+      lock.confidence !== 'undecided' && lock.acquire && lock.releases.length > 0
+        ? lock.sightings.map(({ defect }) => defect)
+        : null,
     basis: describeBases(lock, file.settings.language),
     gaps: [
       ...listUnfollowed(lock, file.settings.language),
@@ -124,6 +128,9 @@ export function mergeFragments(first: LockFragment, others: readonly LockFragmen
     ...first,
     ttlMs: all.find(({ ttlMs }) => ttlMs !== null)?.ttlMs ?? null,
     confidence,
+    defects: all.some(({ defects }) => defects)
+      ? [...new Set(all.flatMap(({ defects }) => defects ?? []))]
+      : null,
     evidence: distinct(evidence, ({ name }) => name),
     uses: uses.sort(
       (a, b) => Number(b.role === 'acquire') - Number(a.role === 'acquire') || compareLocations(a, b),

@@ -1,4 +1,6 @@
 /** Joins the fragments of file summaries into one record per lock. */
+import { BASES, isTokenDefect, type Defect } from 'lockproof-engine';
+import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
 import { distinct, groupBy } from '../support/groups.js';
 import { once } from '../support/once.js';
 import { listForcedBases } from './basis.js';
@@ -64,13 +66,29 @@ const depthOf = (use: Use): number => use.callStack.map(idOfLocation).indexOf(id
 
 const MUTATIONS: ReadonlySet<Role> = new Set(['acquire', 'overwrite', 'release', 'renew']);
 
+/** Most correct locks have these defects, which are about their work and not about a command. */
+const OF_SECTION: ReadonlySet<string> = new Set<Defect>([
+  'rejectingRelease',
+  'unguardedWrite',
+  'unrenewedLease',
+]);
+
 /** The commands that change the key but that no checker has seen, because their own file does not treat them as a lock. */
 function findUncheckedUses(model: ProjectModel, lock: LockFragment, summaryOf: SummaryOf): Gap[] {
   if (lock.confidence === 'undecided') return [];
   const explained = new Set(
     [...lock.gaps, ...lock.basis.filter(({ kind }) => kind === 'forcedChange')].map(idOfLocation),
   );
+  // A wrapper's own record stands for every key with its prefix, and its plain `del(key)` is for those that are no locks.
+  const servesOtherKeys = ({ within, callStack }: Use): boolean =>
+    callStack.length === 1 &&
+    isGenericName(within) &&
+    !hasLockWord(lock.keyPattern ?? '') &&
+    lock.basis.some(({ kind }) => kind === 'callerToken');
   const isChecked = (use: Use): boolean => {
+    // The run of a whole lock checks the commands of its helpers too, although it reports none of them.
+    const runs = indexOf(summaryOf(use.path)).byUse.get(idOfLocation(use)) ?? [];
+    if (runs.some((run) => run.lock.defects?.every((defect) => OF_SECTION.has(defect)))) return true;
     const innermost = [...use.callStack, use]
       .filter(({ path }) => use.checkedIn === undefined || path !== use.path)
       .map((call) => indexOf(summaryOf(call.path)).byUse.get(idOfLocation(call)))
@@ -79,12 +97,13 @@ function findUncheckedUses(model: ProjectModel, lock: LockFragment, summaryOf: S
   };
   return lock.uses
     .filter((use) => MUTATIONS.has(use.role) && !explained.has(idOfLocation(use)) && !isChecked(use))
+    .filter((use) => !servesOtherKeys(use))
     .map((use) => createGap('commandNotChecked', use, model.settingsFor(use.path).language));
 }
 
-/** A helper's findings and gaps are recorded in its own file, but they affect every lock that goes through it. */
+/** A helper's findings and gaps are recorded in its own file, and affect the locks whose own calls lead to them. */
 function inheritFromHelpers(
-  { uses, confidence }: LockFragment,
+  { uses, confidence, defects }: LockFragment,
   summaryOf: SummaryOf,
 ): Pick<Lock, 'findings' | 'gaps' | 'suppressed'> {
   // A cooldown or a marker may use a lock helper too, and is not harmed by its defects.
@@ -104,12 +123,28 @@ function inheritFromHelpers(
       suppressed: suppressed.get(lock.id) ?? [],
     }));
   });
+  const isReached = ({ path, range }: Location): boolean =>
+    calls.some((call) => call.path === path && call.range[0] < range[1] && range[0] < call.range[1]);
+  const isAtCommand = (place: Location): boolean =>
+    indexOf(summaryOf(place.path)).byUse.has(idOfLocation(place));
+  const harms = (finding: Finding): boolean => {
+    const { messageId } = finding;
+    if (INTRINSIC.has(messageId)) return isReached(finding);
+    if (defects && isTokenDefect(messageId)) return isReached(finding) && defects.some(isTokenDefect);
+    const isFromRun = helpers.some((helper) => helper.defects?.includes(messageId));
+    if (defects && isFromRun && !defects.includes(messageId)) return false;
+    return isReached(finding) || !isAtCommand(finding);
+  };
   return {
-    findings: helpers.flatMap(({ findings }) => findings),
-    suppressed: helpers.flatMap(({ suppressed }) => suppressed),
-    gaps: helpers.flatMap(({ gaps }) => gaps.filter(({ kind }) => !isAdvisory(kind))),
+    findings: helpers.flatMap(({ findings }) => findings.filter(harms)),
+    suppressed: helpers.flatMap(({ suppressed }) => suppressed.filter(harms)),
+    gaps: helpers.flatMap(({ gaps }) => gaps.filter((gap) => isInheritable(gap, { defects }))),
   };
 }
+
+/** A helper's own run does not know its arguments, so a lock that was run as a whole replaces the gaps of that run by its own. */
+const isInheritable = ({ kind }: Gap, { defects }: Pick<LockFragment, 'defects'>): boolean =>
+  !isAdvisory(kind) && !(defects && kind in BASES);
 
 /** A file reports a call once, under one lock, although other locks with their own acquires release or renew through it too. */
 const findAtSharedCalls = (
@@ -155,11 +190,14 @@ export function omitHelpers(locks: readonly Lock[]): Lock[] {
       (other.keyPattern !== null || lock.verdict !== 'undecided') &&
       (lock.keyPattern === null ||
         other.uses.some(({ path }) => calls.every((call) => call.path !== path))) &&
-      lock.findings.every((finding) => other.findings.includes(finding)) &&
       lock.gaps.every(
-        (gap) => isAdvisory(gap.kind) || other.gaps.some((each) => idOfLocation(each) === idOfLocation(gap)),
+        (gap) =>
+          !isInheritable(gap, other) || other.gaps.some((each) => idOfLocation(each) === idOfLocation(gap)),
       );
-    if (calls.every((call) => byCall.get(idOfLocation(call))?.some(covers))) kept.delete(lock);
+    const covering = calls.map((call) => byCall.get(idOfLocation(call))?.filter(covers) ?? []);
+    const shown = new Set(covering.flat().flatMap((other) => other.lock.findings));
+    if (covering.every(({ length }) => length > 0) && lock.findings.every((finding) => shown.has(finding)))
+      kept.delete(lock);
   };
   const candidates = locks.filter(
     (lock) => lock.keyPattern === null || (lock.keyPattern.includes('*') && listAcquires(lock).length > 0),

@@ -105,12 +105,14 @@ export interface LockFragment {
   /** Runs first. A lock that passes has at least one. */
   readonly basis: readonly Basis[];
   readonly gaps: readonly Gap[];
+  /** The defects that its own runs show, wherever they are reported. Null if no run has both acquired and released it. */
+  readonly defects: readonly string[] | null;
 }
 
 export interface Lock extends LockFragment {
   /** `wrong`: it has a finding. `undecided`: it may not be a lock, or was not fully checked. */
   readonly verdict: 'pass' | 'undecided' | 'wrong';
-  /** Includes the findings of helpers that the lock goes through; their `lockId` names the helper's own record. */
+  /** Includes the findings of helpers that harm this lock; their `lockId` names the helper's own record. */
   readonly findings: readonly Finding[];
   /** The findings that comments disable. They do not change the verdict. */
   readonly suppressed: readonly Finding[];

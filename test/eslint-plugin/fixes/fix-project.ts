@@ -8,6 +8,7 @@ import {
   parse,
   type Finding,
   type Fix,
+  type Lock,
   type Project,
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
@@ -35,6 +36,8 @@ export interface Fixed {
   readonly found: readonly Finding[];
   readonly applied: readonly Planned<Rewrite>[];
   readonly left: readonly Planned[];
+  /** After the fixes. */
+  readonly locks: readonly Lock[];
 }
 
 export const manifest = (hasRuntime: boolean, more: object = {}): string =>
@@ -69,7 +72,10 @@ export async function fixProject(given: Files, options: FixOptions = {}): Promis
       const findings = await listFindings(project, paths, options);
       found ??= findings.map(inProject);
       const next = await findNextFix(project, findings, options);
-      if (Array.isArray(next)) return { files, found, applied, left: next.map(inProject) };
+      if (Array.isArray(next)) {
+        const locks = await project.locks(await Promise.all(paths.map((path) => project.summarize(path))));
+        return { files, found, applied, left: next.map(inProject), locks };
+      }
       applied.push(inProject(next));
       for (const { path, after } of next.fix.files) {
         // The analysis parses only files that may contain a lock.

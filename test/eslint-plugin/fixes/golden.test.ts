@@ -22,6 +22,13 @@ function outcomeOf({ applied, left }: Fixed): Outcome {
 const listVerdicts = ({ applied, left }: Fixed): string[] =>
   [...applied, ...left].map((each) => `${each.path}:${each.line} ${each.messageId}: ${printVerdict(each)}`);
 
+const listOpenGaps = ({ locks }: Fixed): string[] =>
+  locks
+    .filter(({ verdict, confidence }) => verdict === 'undecided' && confidence === 'confirmed')
+    .flatMap(({ gaps }) =>
+      gaps.filter(({ path }) => isScript(path)).map(({ kind, line }) => `${kind} on line ${line}`),
+    );
+
 test.each(names.sort())('%s', async (name) => {
   const path = join(FOLDER, name);
   const { input, files, outcome, options, keepNames } = readCase(readFileSync(path, 'utf8'));
@@ -29,6 +36,8 @@ test.each(names.sort())('%s', async (name) => {
   const result = printResult(files, fixed);
   // An update cannot change the header, so it never turns a refusal into a fix unnoticed.
   expect(outcomeOf(fixed), result).toBe(outcome);
+  if (outcome === 'fixed' && fixed.applied.every(({ fix }) => fix.kind === 'safe'))
+    expect(listOpenGaps(fixed), 'A safe fix leaves no lock undecided').toEqual([]);
   await expect(input + result).toMatchFileSnapshot(path);
 
   if (!fixed.found.some((finding) => isScript(finding.path))) return;

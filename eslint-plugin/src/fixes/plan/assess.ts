@@ -14,6 +14,7 @@ import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft } from './draft.js';
 import { footprintOf } from './footprint.js';
 import type { Span } from '../../support/types.js';
+import { findUndecidedRest } from './undecided.js';
 import { createVerifiers, spanBeforeFix, type Verifiers } from './verify.js';
 
 const MAX_HEADER_CHARS = 500;
@@ -115,7 +116,13 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
   const remaining = own ? own.findRemainingDefect(finding) : request.node;
   if (!own || remaining) throw new Obstacle('defectRemains', spanBeforeFix(remaining));
   if (!own.separatesTokens(finding)) verifyCallers(request, verifiers, files, own.reportsToken(finding));
-  if (draft.isCorrection) return [];
+  return [
+    ...findUndecidedRest(request, files, own.judgeFixedLock(finding)),
+    ...(draft.isCorrection ? [] : compareBehaviour(file, draft, verifiers)),
+  ];
+}
+
+function compareBehaviour(file: OpenFile, draft: Draft, verifiers: Verifiers): Caveat[] {
   const [shared] =
     draft.title === 'ownToken' || draft.title === 'releaseByToken'
       ? verifiers.changed.flatMap((verifier) => verifier.findSharedDelete() ?? [])

@@ -1,8 +1,10 @@
 /** The calls in one file that receive a key, as plain data. Each is a use of the lock, or a gap if no command explains it. */
 import { commandSpec } from 'lockproof-engine/commands';
+import { outlineScript } from 'lockproof-engine/lua';
 import { isForcedName } from 'lockproof-engine/vocabulary';
+import { bindingOf, isReassigned } from '../../semantic/variables.js';
 import { addTo, groupBy } from '../../support/groups.js';
-import type { SourceFile } from '../../semantic/sources.js';
+import { fileOf, type SourceFile } from '../../semantic/sources.js';
 import { calleeName, unwrap } from '../../semantic/ast.js';
 import { commandName, type RedisCommand } from '../../semantic/commands.js';
 import { placeOf } from '../../semantic/place.js';
@@ -70,10 +72,27 @@ function listReferences(model: ProjectModel, file: SourceFile, imports: readonly
       const pattern = evaluate(keyYieldedBy(argument, reach));
       if (!/\p{L}/u.test(pattern) || evaluate(call) === pattern) continue;
       for (const each of describeCall(file, call, command?.keys.includes(argument) ? command : null))
-        addTo(references, pattern, each);
+        if (!command || !comparesTracedToken(command, traced.calls)) addTo(references, pattern, each);
     }
   }
   return references;
+}
+
+/** True for an atomic release or renewal whose token is the constant that a traced acquire stores. It needs no run of its own. */
+function comparesTracedToken({ op, call, args, script }: RedisCommand, traced: ReadonlySet<string>): boolean {
+  const position = script && outlineScript(script.text)?.comparedArgument;
+  const token =
+    op === 'releaseLease' || op === 'renewLease' ? call.arguments[2] : position && args[position - 1];
+  const variable = token ? bindingOf(token) : null;
+  return (
+    !!variable &&
+    !isReassigned(variable) &&
+    fileOf(call)
+      .facts()
+      .commands.some(
+        (other) => other.value && bindingOf(other.value) === variable && traced.has(other.call.range.join()),
+      )
+  );
 }
 
 /** For `ids.map(keyOf)` and for a function, the expression that builds each key. */

@@ -1,0 +1,32 @@
+/** An undecided lock fails no check. So a fix that leaves a gap and no finding would hide a race that may remain. */
+import { BASES, type FixVerifier } from 'lockproof-engine';
+import { listAssumptions } from '../../project/assumptions.js';
+import { recordOf } from '../../project/key-search/index.js';
+import type { Gap } from '../../project/records.js';
+import { isAdvisory } from '../../project/texts.js';
+import { findAnnotation } from '../../semantic/annotations.js';
+import type { FixRequest } from '../request.js';
+import type { FileChange } from '../result.js';
+import type { Caveat } from './draft.js';
+import { spanBeforeFix } from './verify.js';
+
+export function findUndecidedRest(
+  { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
+  files: readonly FileChange[],
+  { isReported, gap }: ReturnType<FixVerifier['judgeFixedLock']>,
+): Caveat[] {
+  if (isReported || !lock || file.language) return [];
+  const isEdited = ({ path, range }: Gap): boolean =>
+    files.some(
+      (change) =>
+        change.path === path &&
+        change.edits.some((edit) => edit.range[0] < range[1] && range[0] < edit.range[1]),
+    );
+  // The verifier has looked for the gaps of runs anew. Any other gap stays unless the fix rewrites its code.
+  const lasting = [...recordOf(file, lock).gaps, ...listAssumptions(file, lock)].find(
+    (one) => !isAdvisory(one.kind) && !(one.kind in BASES) && !isEdited(one),
+  );
+  const isAccepted = !!lock.acquire && findAnnotation(lock.acquire.call) === 'lock';
+  const at = (isAccepted ? null : spanBeforeFix(gap)) ?? lasting;
+  return at ? [{ change: 'leavesUndecided', at }] : [];
+}
