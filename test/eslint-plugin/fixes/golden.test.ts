@@ -1,12 +1,13 @@
 /** Runs every case below `fixtures/fixes`. With `-u`, Vitest rewrites their expected results. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { isInShare } from '../../support/share.js';
 import { fixProject, isScript, type Fixed } from './fix-project.js';
 import { readCase, type Outcome } from './golden/case-file.js';
 import { printResult, printVerdict } from './golden/print-result.js';
 import { renameLocals } from './golden/rename-locals.js';
+import { listNewTypeErrors, type Versions } from './golden/type-errors.js';
 
 const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
 
@@ -29,11 +30,19 @@ const listOpenGaps = ({ locks }: Fixed): string[] =>
       gaps.filter(({ path }) => isScript(path)).map(({ kind, line }) => `${kind} on line ${line}`),
     );
 
+const changed = new Map<string, Versions>();
+
+// One program for all cases, because most of the compiler's time goes into the libraries' declarations.
+afterAll(async () => {
+  expect(await listNewTypeErrors(changed), 'A fix adds no type error').toEqual([]);
+});
+
 test.each(names.sort())('%s', async (name) => {
   const path = join(FOLDER, name);
   const { input, files, outcome, options, keepNames } = readCase(readFileSync(path, 'utf8'));
   const fixed = await fixProject(files, options);
   const result = printResult(files, fixed);
+  if (fixed.applied.length > 0) changed.set(name, { before: files, after: fixed.files });
   // An update cannot change the header, so it never turns a refusal into a fix unnoticed.
   expect(outcomeOf(fixed), result).toBe(outcome);
   if (outcome === 'fixed' && fixed.applied.every(({ fix }) => fix.kind === 'safe'))
