@@ -1,5 +1,5 @@
 /** Collects the fixes of a run. They are applied in memory only. */
-import type { Finding, Rewrite } from 'eslint-plugin-lockproof/project';
+import type { FileChange, Finding, Rewrite } from 'eslint-plugin-lockproof/project';
 import type { Analyzer } from './analyzer.js';
 import type { SourceFile } from './discover.js';
 import type { Progress } from './progress.js';
@@ -31,6 +31,17 @@ export class Fixer {
       return fix.files.some(({ path }) => this.#isExcluded(path)) ? null : fix;
     };
     for await (const { fix, finding } of project.applyFixes(files, { choose })) this.#record(fix, finding);
+  }
+
+  /** Runs the project's Prettier on each fixed file that it had formatted. */
+  async format(formatChange: (change: FileChange) => Promise<FileChange>): Promise<void> {
+    for (const [path, { before, after: unformatted }] of this.changes) {
+      const edits = [{ range: [0, before.length] as const, text: unformatted }];
+      const { after } = await formatChange({ path, before, after: unformatted, edits });
+      if (after === unformatted) continue;
+      this.changes.set(path, { before, after });
+      this.#analyzer.project.setText(path, after);
+    }
   }
 
   /** Returns the project to the texts on disk. */

@@ -1,0 +1,80 @@
+/** Keeps a fixed file as the project's own Prettier formats it. That runs the project's code, so the caller must trust it. */
+import { createRequire } from 'node:module';
+import { attempt } from '../workspace/errors.js';
+import { foldersAbove, join, namesIn, realPath } from '../workspace/files.js';
+import { jsonAt } from '../workspace/json.js';
+import type { Edit, FileChange } from './result.js';
+
+interface Options {
+  readonly filepath?: string;
+  readonly plugins?: readonly unknown[];
+}
+
+/** What versions 2 and 3 have in common. */
+interface Prettier {
+  readonly format: (text: string, options: Options) => string | Promise<string>;
+  readonly resolveConfig: (
+    path: string,
+    options: { editorconfig: true; useCache: false },
+  ) => Promise<Options | null>;
+  readonly getFileInfo: (
+    path: string,
+    options: { ignorePath: string; resolveConfig: false },
+  ) => Promise<{ ignored: boolean }>;
+}
+
+/** Returns the change as it is unless the file was formatted before, so that no line changes which the fix has not touched. */
+export async function formatChange(change: FileChange): Promise<FileChange> {
+  const { path, before } = change;
+  try {
+    const format = await loadFormatter(path);
+    if (!format) return change;
+    const after = await format(change.after);
+    if (after === change.after || (await format(before)) !== before) return change;
+    return { path, before, after, edits: [editBetween(before, after)] };
+  } catch {
+    // Prettier or one of its plugins is not installed, or has no parser for the file. The fix is right without it.
+    return change;
+  }
+}
+
+async function loadFormatter(path: string): Promise<((text: string) => Promise<string>) | null> {
+  const folders = foldersAbove(path);
+  if (!folders.some(usesPrettier)) return null;
+  const load = createRequire(path);
+  const prettier = load('prettier') as Prettier;
+  for (const ignorePath of folders.map((folder) => join(folder, '.prettierignore')).filter(realPath))
+    if ((await prettier.getFileInfo(path, { ignorePath, resolveConfig: false })).ignored) return null;
+  const options = await prettier.resolveConfig(path, { editorconfig: true, useCache: false });
+  // Prettier looks for a plugin from the working folder, which need not be the project's.
+  const plugins = options?.plugins?.map((plugin) => {
+    const found = typeof plugin === 'string' ? attempt(() => load.resolve(plugin)) : plugin;
+    return found instanceof Error ? plugin : found;
+  });
+  return async (text) => prettier.format(text, { ...options, ...(plugins && { plugins }), filepath: path });
+}
+
+/** A copy of Prettier that only another package depends on is not the project's formatter. */
+function usesPrettier(folder: string): boolean {
+  const manifest = jsonAt(join(folder, 'package.json'))?.json;
+  return (
+    [manifest, manifest?.dependencies, manifest?.devDependencies].some(
+      (each) => 'prettier' in Object(each),
+    ) || namesIn(folder).some((name) => /^(?:\.prettierrc|prettier\.config\.)/.test(name))
+  );
+}
+
+/** One edit from the first to the last line that differs. */
+function editBetween(before: string, after: string): Edit {
+  const [old, fresh] = [before.split(/(?<=\n)/), after.split(/(?<=\n)/)];
+  while (old.length > 0 && old.at(-1) === fresh.at(-1)) {
+    old.pop();
+    fresh.pop();
+  }
+  let same = 0;
+  while (same < old.length && old[same] === fresh[same]) same++;
+  return {
+    range: [old.slice(0, same).join('').length, old.join('').length],
+    text: fresh.slice(same).join(''),
+  };
+}
