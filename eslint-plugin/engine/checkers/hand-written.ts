@@ -1,28 +1,15 @@
 /** Finds correct hand-written locks, for which the runtime can be suggested. */
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { comparesToken, hasEffect, isPartOfAcquire } from '../explore/key-context.js';
-import type { Defect } from '../knowledge/defects.js';
+import { hasTrait } from '../knowledge/defects.js';
 import type { Finding, LockOnPath } from './findings.js';
 import { isUnique, tokenSourcesOf } from './token-sources.js';
 
-/** Defects that do not break mutual exclusion. */
-const ADVICE: ReadonlySet<Defect> = new Set([
-  'deafLoop',
-  'exitsLocked',
-  'floatingRelease',
-  'leavesLocked',
-  'loggedToken',
-  'neverReleased',
-  'throwsLocked',
-  'uncheckedRelease',
-  'unguardedWrite',
-  'unrenewedLease',
-  'wrongUnit',
-]);
-
 export function findHandWrittenLocks(locks: readonly LockOnPath[], findings: Iterable<Finding>): Finding[] {
   const wrong = new Set(
-    [...findings].flatMap(({ defect, keyState }) => (ADVICE.has(defect) ? [] : [keyState.acquire.site])),
+    [...findings].flatMap(({ defect, keyState }) =>
+      hasTrait(defect, 'keepsExclusion') ? [] : [keyState.acquire.site],
+    ),
   );
   const correct = new Map(
     locks

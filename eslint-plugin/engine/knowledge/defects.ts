@@ -1,72 +1,94 @@
 /** The kinds of lock defect that the checkers report. */
 import type { Node } from '../syntax.js';
 
+type Trait =
+  /** A release cannot tell A's lock from B's, or is not sent. */
+  | 'token'
+  /** The command has the defect whoever calls it. */
+  | 'ofCommand'
+  /** It is about the code around the commands, and most correct locks have it. */
+  | 'ofSection'
+  /** The lock still has one holder at a time. */
+  | 'keepsExclusion'
+  /** The fix of another defect may uncover it, or it depends on which paths were explored. It fails no fix. */
+  | 'followUp';
+
 /** Named as the messages of the rules are. */
-export type Defect =
-  | 'blindDelete'
-  | 'blindRenew'
-  | 'businessValue'
-  | 'cancellableRelease'
-  | 'cannotFail'
-  | 'checkThenSet'
-  | 'compareInClient'
-  | 'compareThenRenew'
-  | 'deafLoop'
-  | 'deleteAfterLost'
-  | 'droppedRenewal'
-  | 'endlessRenewal'
-  | 'exitsLocked'
-  | 'fixedValue'
-  | 'floatingRelease'
-  | 'handWritten'
-  | 'invertedReply'
-  | 'leavesLocked'
-  | 'lockOrder'
-  | 'loggedToken'
-  | 'lostRelease'
-  | 'missingExpiry'
-  | 'missingMethod'
-  | 'nestedAcquire'
-  | 'neverReleased'
-  | 'neverSent'
-  | 'nonAtomicExpiry'
-  | 'outdatedLock'
-  | 'privateKey'
-  | 'rejectingRelease'
-  | 'releaseBeforeCommit'
-  | 'releaseByNonHolder'
-  | 'releasedTwice'
-  | 'releaseOfNothing'
-  | 'releaseWithoutAcquire'
-  | 'setWithoutNx'
-  | 'sharedSlot'
-  | 'sharedToken'
-  | 'sharedWatch'
-  | 'staleRead'
-  | 'swallowedLoss'
-  | 'throwsLocked'
-  | 'unawaitedWork'
-  | 'uncheckedAcquire'
-  | 'uncheckedRelease'
-  | 'unguardedScript'
-  | 'unguardedWrite'
-  | 'unrenewedLease'
-  | 'waitExceedsTtl'
-  | 'weakToken'
-  | 'wrongUnit';
+const DEFECTS = {
+  blindDelete: ['ofCommand'],
+  blindRenew: ['ofCommand'],
+  businessValue: ['token'],
+  cancellableRelease: ['followUp'],
+  cannotFail: [],
+  checkThenSet: [],
+  compareInClient: ['ofCommand'],
+  compareThenRenew: ['ofCommand'],
+  deafLoop: ['keepsExclusion', 'followUp'],
+  deleteAfterLost: [],
+  droppedRenewal: ['followUp'],
+  endlessRenewal: [],
+  errorCountsAsAcquired: ['ofSection', 'followUp'],
+  exitsLocked: ['keepsExclusion', 'followUp'],
+  failingRelease: ['ofSection', 'followUp'],
+  fixedValue: ['token'],
+  floatingRelease: ['keepsExclusion', 'followUp'],
+  handWritten: ['followUp'],
+  invertedReply: [],
+  leavesLocked: ['keepsExclusion', 'followUp'],
+  lockOrder: ['followUp'],
+  loggedToken: ['keepsExclusion', 'followUp'],
+  lostRelease: ['token'],
+  missingExpiry: [],
+  missingMethod: [],
+  nestedAcquire: [],
+  neverReleased: ['keepsExclusion', 'followUp'],
+  neverSent: [],
+  nonAtomicExpiry: [],
+  otherKeyReleased: ['keepsExclusion', 'followUp'],
+  outdatedLock: [],
+  privateKey: ['followUp'],
+  rejectingRelease: ['ofSection', 'followUp'],
+  releaseBeforeCommit: ['followUp'],
+  releaseByNonHolder: [],
+  releasedTwice: [],
+  releaseOfNothing: [],
+  releaseWithoutAcquire: [],
+  setWithoutNx: [],
+  sharedSlot: ['token'],
+  sharedToken: ['token'],
+  sharedWatch: [],
+  staleRead: ['followUp'],
+  swallowedLoss: [],
+  throwsLocked: ['keepsExclusion', 'followUp'],
+  unawaitedWork: [],
+  uncheckedAcquire: [],
+  uncheckedRelease: ['ofCommand', 'keepsExclusion', 'followUp'],
+  unguardedScript: [],
+  unguardedWrite: ['ofSection', 'keepsExclusion', 'followUp'],
+  unrenewedLease: ['ofSection', 'keepsExclusion', 'followUp'],
+  waitExceedsTtl: ['followUp'],
+  weakToken: ['token'],
+  wrongUnit: ['keepsExclusion', 'followUp'],
+} as const satisfies Record<string, readonly Trait[]>;
 
-/** The defects with which a release cannot tell A's lock from B's, or is not sent. */
-export const TOKEN_DEFECTS = [
-  'businessValue',
-  'fixedValue',
-  'lostRelease',
-  'sharedSlot',
-  'sharedToken',
-  'weakToken',
-] as const satisfies readonly Defect[];
+export type Defect = keyof typeof DEFECTS;
 
-export const isTokenDefect = (defect: string): boolean =>
-  (TOKEN_DEFECTS as readonly string[]).includes(defect);
+type DefectWith<T extends Trait> = {
+  [D in Defect]: T extends (typeof DEFECTS)[D][number] ? D : never;
+}[Defect];
+
+const TRAITS = new Map<string, readonly Trait[]>(Object.entries(DEFECTS));
+
+/** False for a message that only a rule reports. */
+export const hasTrait = (messageId: string, trait: Trait): boolean =>
+  !!TRAITS.get(messageId)?.includes(trait);
+
+export const defectsWith = <T extends Trait>(trait: T): DefectWith<T>[] =>
+  [...TRAITS.keys()].filter((defect): defect is DefectWith<T> => hasTrait(defect, trait));
+
+export const TOKEN_DEFECTS = defectsWith('token');
+
+export const isTokenDefect = (messageId: string): boolean => hasTrait(messageId, 'token');
 
 /** What an ordering defect's message and race refer to. All nodes are in the analysed file. */
 export interface DefectDetails {

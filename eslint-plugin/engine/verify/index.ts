@@ -17,7 +17,7 @@ import {
   type Trace,
 } from '../explore/trace.js';
 import { BASES } from '../knowledge/basis.js';
-import { isTokenDefect, type Defect } from '../knowledge/defects.js';
+import { defectsWith, isTokenDefect, type Defect } from '../knowledge/defects.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
@@ -34,30 +34,6 @@ interface FixedProgram {
   /** Such a function is compared through its callers. */
   readonly hasNewSignature: (fn: Node) => boolean;
 }
-
-/** Defects that a fix of another one may uncover, or that depend on which paths were explored. */
-const FOLLOW_UP_DEFECTS: ReadonlySet<Defect> = new Set<Defect>([
-  'cancellableRelease',
-  'exitsLocked',
-  'floatingRelease',
-  'lockOrder',
-  'privateKey',
-  'releaseBeforeCommit',
-  'staleRead',
-  'waitExceedsTtl',
-  'droppedRenewal',
-  'handWritten',
-  'leavesLocked',
-  'loggedToken',
-  'throwsLocked',
-  'uncheckedRelease',
-  'unguardedWrite',
-  'unrenewedLease',
-  'rejectingRelease',
-  'neverReleased',
-  'deafLoop',
-  'wrongUnit',
-]);
 
 const MAX_COMPARED_PATHS = 6;
 
@@ -256,7 +232,7 @@ export class FixVerifier {
   /** Checks the fixed program on the paths through the changed code, and on those of the finding's lock. */
   private recheck(finding: Finding | null): AnalysisResult {
     const pattern = finding?.keyState.pattern ?? null;
-    const skips = new Set([...FOLLOW_UP_DEFECTS].filter((other) => other !== finding?.defect));
+    const skips = new Set<Defect>(defectsWith('followUp').filter((other) => other !== finding?.defect));
     const id = [pattern, ...skips].join();
     let result = this.rechecks.get(id);
     if (!result) {

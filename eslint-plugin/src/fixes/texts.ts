@@ -1,6 +1,7 @@
 /** Titles of fixes, reasons for declining one, and what an unsafe one changes. */
 import type { Texts } from '../support/text.js';
-import { RENEWAL_REASONS } from './javascript/renewal/texts.js';
+import { RENEWAL_REASONS, RENEWAL_CHANGES } from './javascript/renewal/texts.js';
+import { TEST_CHANGES } from './javascript/tests/texts.js';
 
 /** Titles for an editor's menu. Each key is also a messageId of the rules. */
 export const SUGGESTIONS = {
@@ -10,8 +11,8 @@ export const SUGGESTIONS = {
   },
   useWithLock: { en: 'Run the work in withLock, which renews the lease', zh: '改用会自动续期的 withLock' },
   renewLease: {
-    en: 'Renew the lease, and check it before each write',
-    zh: '为租约续期，并在每次写入前检查它',
+    en: 'Renew the lease while the work runs',
+    zh: '在工作期间为租约续期',
   },
   ownToken: { en: 'Give each request a token of its own', zh: '让每个请求都有自己的令牌' },
   whenHeld: { en: 'Release the lock only where it was acquired', zh: '只在拿到锁时释放' },
@@ -337,6 +338,8 @@ export const REASONS = {
 export type Reason = keyof typeof REASONS;
 
 export const CHANGES = {
+  ...RENEWAL_CHANGES,
+  ...TEST_CHANGES,
   addsDependency: {
     en: 'The code needs lockproof as a production dependency',
     zh: '代码需要把 lockproof 作为生产依赖',

@@ -1,5 +1,5 @@
 /** Joins the fragments of file summaries into one record per lock. */
-import { BASES, isTokenDefect, type Defect } from 'lockproof-engine';
+import { BASES, hasTrait, isTokenDefect } from 'lockproof-engine';
 import { hasLockWord, isGenericName } from 'lockproof-engine/vocabulary';
 import { distinct, groupBy } from '../support/groups.js';
 import { once } from '../support/once.js';
@@ -66,13 +66,6 @@ const depthOf = (use: Use): number => use.callStack.map(idOfLocation).indexOf(id
 
 const MUTATIONS: ReadonlySet<Role> = new Set(['acquire', 'overwrite', 'release', 'renew']);
 
-/** Most correct locks have these defects, which are about their work and not about a command. */
-const OF_SECTION: ReadonlySet<string> = new Set<Defect>([
-  'rejectingRelease',
-  'unguardedWrite',
-  'unrenewedLease',
-]);
-
 /** The commands that change the key but that no checker has seen, because their own file does not treat them as a lock. */
 function findUncheckedUses(model: ProjectModel, lock: LockFragment, summaryOf: SummaryOf): Gap[] {
   if (lock.confidence === 'undecided') return [];
@@ -88,7 +81,7 @@ function findUncheckedUses(model: ProjectModel, lock: LockFragment, summaryOf: S
   const isChecked = (use: Use): boolean => {
     // The run of a whole lock checks the commands of its helpers too, although it reports none of them.
     const runs = indexOf(summaryOf(use.path)).byUse.get(idOfLocation(use)) ?? [];
-    if (runs.some((run) => run.lock.defects?.every((defect) => OF_SECTION.has(defect)))) return true;
+    if (runs.some((run) => run.lock.defects?.every((defect) => hasTrait(defect, 'ofSection')))) return true;
     const innermost = [...use.callStack, use]
       .filter(({ path }) => use.checkedIn === undefined || path !== use.path)
       .map((call) => indexOf(summaryOf(call.path)).byUse.get(idOfLocation(call)))
@@ -129,7 +122,7 @@ function inheritFromHelpers(
     indexOf(summaryOf(place.path)).byUse.has(idOfLocation(place));
   const harms = (finding: Finding): boolean => {
     const { messageId } = finding;
-    if (INTRINSIC.has(messageId)) return isReached(finding);
+    if (hasTrait(messageId, 'ofCommand')) return isReached(finding);
     if (defects && isTokenDefect(messageId)) return isReached(finding) && defects.some(isTokenDefect);
     const isFromRun = helpers.some((helper) => helper.defects?.includes(messageId));
     if (defects && isFromRun && !defects.includes(messageId)) return false;
@@ -157,18 +150,9 @@ const findAtSharedCalls = (
     .filter((use) => depthOf(use) === 0 && use.callStack.length > 1)
     .flatMap((use) =>
       summaryOf(use.path)[kind].filter(
-        (finding) => INTRINSIC.has(finding.messageId) && idOfLocation(finding) === idOfLocation(use),
+        (finding) => hasTrait(finding.messageId, 'ofCommand') && idOfLocation(finding) === idOfLocation(use),
       ),
     );
-
-/** The defects of a command that do not depend on who calls it. */
-const INTRINSIC = new Set([
-  'blindDelete',
-  'blindRenew',
-  'compareInClient',
-  'compareThenRenew',
-  'uncheckedRelease',
-]);
 
 const listCalls = ({ uses }: Lock): Location[] => uses.flatMap(({ callStack }) => callStack);
 const listAcquires = ({ uses }: Lock): Use[] => uses.filter(({ role }) => role === 'acquire');

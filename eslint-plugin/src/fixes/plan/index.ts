@@ -2,9 +2,10 @@
 import { listAlternatives, listCandidates } from '../javascript/index.js';
 import type { FixingLanguage, FixRequest } from '../request.js';
 import type { Declined, Fix, Rewrite } from '../result.js';
-import { REASONS, type Reason } from '../texts.js';
+import { REASONS } from '../texts.js';
 import { assessDraft, declineFix } from './assess.js';
 import { catchObstacle, Obstacle, type Candidate, type Draft } from './draft.js';
+import { fixerOf } from '../javascript/fixers.js';
 
 export interface PlanOptions {
   /** False skips the verifier: the result then predicts a fix, and must not be applied. */
@@ -46,21 +47,9 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     else unsafe ??= { fix, draft };
   }
   if (unsafe) return unsafe;
-  obstacle ??= new Obstacle(LAYOUT_REASONS[request.messageId] ?? 'noFixer');
+  obstacle ??= new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
   return { fix: declineFix(request, obstacle), draft: null };
 }
-
-/** For each message whose fix needs a certain layout, what to do in any other. */
-const LAYOUT_REASONS: Readonly<Partial<Record<string, Reason>>> = {
-  checkThenSet: 'checkApart',
-  exitsLocked: 'workNotInTry',
-  floatingRelease: 'cannotAwait',
-  leavesLocked: 'workNotInTry',
-  nonAtomicExpiry: 'expiryApart',
-  releaseBeforeCommit: 'commitApart',
-  throwsLocked: 'workNotInTry',
-  unawaitedWork: 'cannotAwait',
-};
 
 function candidatesFor(request: FixRequest): Iterable<Candidate> {
   const { file, lock, finding } = request;

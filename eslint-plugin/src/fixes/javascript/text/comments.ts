@@ -113,14 +113,18 @@ export function removeDocumentedDefault(fn: Node, name: string, fallback: Node):
 const ADMITS_RACE =
   /\b(?:not|non|isn't)[ -](?:\w+ )?atomic|\b(?:TODO|FIXME|ideally|should)\b.*\b(?:lua|atomic)|非原子|不是原子/i;
 
-/** The removals of such notes above these commands. */
-export function removeNotesOfRace(commands: readonly Node[]): DraftEdit[] {
-  return [...new Set(commands.flatMap((command) => statementOf(command) ?? []))].flatMap((statement) => {
-    const comments = commentsAbove(statement);
+const removeNotes = (commands: readonly Node[], subject: RegExp): DraftEdit[] =>
+  [...new Set(commands.flatMap((command) => statementOf(command) ?? []))].flatMap((statement) => {
     // One line of a longer comment cannot go alone.
-    const [note, another] = comments;
-    return note && !another && ADMITS_RACE.test(note.value)
+    const [note, another] = commentsAbove(statement);
+    return note && !another && !isDirective(note) && subject.test(note.value)
       ? mark(removeLines(statement, ...note.range))
       : [];
   });
-}
+
+/** Removes the notes above these commands that say that they are not atomic. */
+export const removeNotesOfRace = (commands: readonly Node[]): DraftEdit[] =>
+  removeNotes(commands, ADMITS_RACE);
+
+/** Removes a note on the options of a SET that the fix replaces. */
+export const removeNotesOfSet = (set: Node): DraftEdit[] => removeNotes([set], /\b(?:SETNX|NX|PX|EX)\b/);

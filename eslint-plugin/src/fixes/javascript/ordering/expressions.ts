@@ -1,31 +1,13 @@
-/** The fixes of ordering defects, by message id. All of them change behaviour, so they are suggestions. */
+/** The fixes of ordering defects that edit one expression. All of them change behaviour, so they are suggestions. */
 import { functionOf, unwrap } from '../../../semantic/ast.js';
 import { isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
 import { resolve } from '../../../semantic/values.js';
 import type { Node } from '../../../support/types.js';
-import { Obstacle, type Candidate } from '../../plan/draft.js';
+import type { Candidate } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { isTypeScript, textOf } from '../../../semantic/sources.js';
-import { awaitWork } from '../local/control-flow.js';
-import { swapInRuntime } from '../lock/index.js';
 import { append, block, operandText, prepend, replace } from '../text/edits.js';
-import { releaseAfterCommit } from './release-after-commit.js';
-import { releaseInFinally } from './release-in-finally.js';
 import { writeOwnWarning } from '../text/logger.js';
-
-export const ORDERING_FIXERS: Readonly<Record<string, (request: FixRequest) => Candidate>> = {
-  floatingRelease: awaitRelease,
-  leavesLocked: releaseInFinally,
-  privateKey: () => new Obstacle('whichKey'),
-  rejectingRelease: catchRejection,
-  releaseBeforeCommit: releaseAfterCommit,
-  staleRead: () => new Obstacle('yourData'),
-  throwsLocked: releaseInFinally,
-  unawaitedWork: (request) => (canAwait(request) ? awaitWork(request.node) : null),
-  waitExceedsTtl: ({ file, lock }) =>
-    (lock && swapInRuntime(file, lock, 'useWithLock')) ?? new Obstacle('unknownDuration'),
-  wrongUnit: correctUnit,
-};
 
 /** Iterations, timers and Node-style calls return no promise of their callbacks, so awaiting them waits for nothing. */
 function mayDropCallback(node: Node): boolean {
@@ -35,13 +17,13 @@ function mayDropCallback(node: Node): boolean {
   return /^(?:forEach|map)$/.test(method) || node.arguments.some((argument) => isFunction(resolve(argument)));
 }
 
-const canAwait = ({ node }: FixRequest): boolean =>
+export const canAwait = ({ node }: FixRequest): boolean =>
   functionOf(node)?.async === true &&
   !mayDropCallback(node) &&
   /^(?:Expression|Return)Statement$/.test(node.parent?.type ?? '');
 
 /** A bare `await` would let a failed release replace the result of finished work. */
-function awaitRelease(request: FixRequest): Candidate {
+export function awaitRelease(request: FixRequest): Candidate {
   const { node } = request;
   if (!canAwait(request)) return null;
   return {
@@ -52,7 +34,7 @@ function awaitRelease(request: FixRequest): Candidate {
 }
 
 /** Only for the library's own call: its result is a promise, and nothing reads it. */
-function catchRejection({ node, finding }: FixRequest): Candidate {
+export function catchRejection({ node, finding }: FixRequest): Candidate {
   const call = node.parent?.type === 'ChainExpression' ? node.parent : node;
   const isDropped =
     call.parent?.type === 'AwaitExpression' && call.parent.parent.type === 'ExpressionStatement';
@@ -68,7 +50,7 @@ function catchRejection({ node, finding }: FixRequest): Candidate {
   };
 }
 
-function correctUnit({ node, finding }: FixRequest): Candidate {
+export function correctUnit({ node, finding }: FixRequest): Candidate {
   const ttl = unwrap(node);
   if (ttl.type === 'CallExpression') return null;
   const { msPerUnit = 1, meantMsPerUnit = 1 } = finding?.details ?? {};

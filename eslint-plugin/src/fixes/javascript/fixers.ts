@@ -1,0 +1,208 @@
+/** Which fixes JavaScript and TypeScript have for each message. */
+import type { Defect, Finding } from 'lockproof-engine';
+import type { LockCall } from '../../locks/calls.js';
+import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
+import type { FileLock } from '../../locks/index.js';
+import { recordOf } from '../../project/key-search/index.js';
+import type { OpenFile } from '../../project/open-file.js';
+import type { RedisCommand } from '../../semantic/commands.js';
+import { Obstacle, type Candidate } from '../plan/draft.js';
+import type { FixRequest } from '../request.js';
+import type { Reason } from '../texts.js';
+import { mergeBatchIntoSet } from './local/batch-acquire.js';
+import { mergeCheckIntoSet } from './local/check-then-set.js';
+import {
+  acquireBeforeTry,
+  awaitAcquire,
+  awaitWork,
+  removeDelete,
+  throwWhenBusy,
+} from './local/control-flow.js';
+import { addExpiry, mergeExpiry } from './local/expiry.js';
+import {
+  checkLeaseInLoop,
+  rethrowLoss,
+  stopRenewal,
+  throwWhenLost,
+  warnWhenLost,
+} from './local/lease-loss.js';
+import { hashLoggedToken, keepExtendedLock, renameMethod } from './local/libraries.js';
+import { addNx, passKeysAsArray, respellOptions, respellScriptKeys } from './local/options.js';
+import { swapInRuntime } from './lock/index.js';
+import { awaitRelease, canAwait, catchRejection, correctUnit } from './ordering/expressions.js';
+import { releaseAfterCommit } from './ordering/release-after-commit.js';
+import { releaseInFinally } from './ordering/release-in-finally.js';
+
+interface Fixer {
+  /** True if the first candidates rewrite the whole lock. */
+  readonly rewritesLock?: boolean;
+  /** A fix that edits only the code around the finding. */
+  readonly write?: Writer;
+  /** True if `withLock` is offered beside the fix. */
+  readonly offersWithLock?: boolean;
+  /** The reason to decline if no candidate applies, in any language. */
+  readonly otherwise?: Reason;
+}
+
+type Writer = (request: FixRequest) => Candidate;
+
+/** The messages that a rule reports from syntax alone, and that have a row. */
+type RuleMessage =
+  'earlyRelease' | 'onlyFirstKey' | 'otherDialect' | 'otherScriptKeys' | 'tooLong' | 'tooShort';
+
+/** An engine finding with the calls that it is about. */
+interface Located {
+  readonly file: OpenFile;
+  readonly reportedCall: LockCall;
+  readonly relatedCall: LockCall | null;
+  readonly lock: FileLock;
+  readonly finding: Finding;
+}
+
+export function locate({ file, messageId, node, finding }: FixRequest): Located | null {
+  const found = file
+    .locks()
+    .findingsOf(messageId as Defect)
+    .find((one) => (finding ? one.finding === finding : one.reportedCall.call === node));
+  return found ? { ...found, file } : null;
+}
+
+const inTrace =
+  (write: (located: Located) => Candidate): Writer =>
+  (request) => {
+    const located = locate(request);
+    return located && write(located);
+  };
+
+const atCommand =
+  (write: (command: RedisCommand, request: FixRequest) => Candidate): Writer =>
+  (request) => {
+    const command = request.file.facts().commandOf.get(request.node);
+    return command ? write(command, request) : null;
+  };
+
+const moveAcquire = inTrace(
+  ({ lock, reportedCall }) =>
+    (lock.acquire && acquireBeforeTry(lock.acquire, reportedCall)) ?? new Obstacle('takenUnknown'),
+);
+
+const fixExpiry = inTrace(({ reportedCall, relatedCall }) =>
+  relatedCall
+    ? mergeExpiry(reportedCall, relatedCall)
+    : (addExpiry(reportedCall) ?? new Obstacle('unknownDuration')),
+);
+
+/** A lock that is never released gets no `throw`: the same worker's previous call may still hold it. */
+const checkAcquire = ({ reportedCall, file, lock }: Located): Candidate =>
+  awaitAcquire(reportedCall) ??
+  (recordOf(file, lock).uses.some(({ role }) => role === 'release') ? throwWhenBusy(reportedCall) : null);
+
+const WHOLE_LOCK: Fixer = { rewritesLock: true, offersWithLock: true };
+
+const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
+  blindDelete: WHOLE_LOCK,
+  blindRenew: {
+    ...WHOLE_LOCK,
+    write: atCommand((command, { lock }) =>
+      command.queued && lock ? mergeBatchIntoSet(command, lock) : null,
+    ),
+  },
+  businessValue: WHOLE_LOCK,
+  cancellableRelease: null,
+  cannotFail: { write: inTrace(({ reportedCall }) => awaitAcquire(reportedCall)), otherwise: 'whenBusy' },
+  checkThenSet: {
+    write: inTrace(
+      ({ reportedCall, relatedCall }) => relatedCall && mergeCheckIntoSet(reportedCall, relatedCall),
+    ),
+    otherwise: 'checkApart',
+  },
+  compareInClient: WHOLE_LOCK,
+  compareThenRenew: WHOLE_LOCK,
+  deafLoop: {
+    write: inTrace(({ reportedCall, finding }) =>
+      checkLeaseInLoop(reportedCall.call, finding.keyState.acquire.library),
+    ),
+  },
+  deleteAfterLost: { write: inTrace(({ reportedCall }) => removeDelete(reportedCall)) },
+  droppedRenewal: { write: inTrace(({ reportedCall }) => throwWhenLost(reportedCall.call)) },
+  earlyRelease: { write: ({ node }) => awaitWork(node) },
+  endlessRenewal: {
+    write: inTrace(({ reportedCall, lock }) => stopRenewal(reportedCall.call, lock.releases)),
+  },
+  errorCountsAsAcquired: null,
+  exitsLocked: { otherwise: 'workNotInTry' },
+  failingRelease: null,
+  fixedValue: WHOLE_LOCK,
+  floatingRelease: { write: awaitRelease, otherwise: 'cannotAwait' },
+  handWritten: {
+    write: inTrace(({ file, lock }) => swapInRuntime(file, lock, 'useLease')),
+    offersWithLock: true,
+  },
+  invertedReply: { otherwise: 'whenBusy' },
+  leavesLocked: { write: releaseInFinally, otherwise: 'workNotInTry' },
+  lockOrder: null,
+  loggedToken: { write: ({ node }) => hashLoggedToken(node) },
+  lostRelease: WHOLE_LOCK,
+  missingExpiry: { write: fixExpiry },
+  missingMethod: {
+    write: inTrace(({ reportedCall, finding }) =>
+      renameMethod(reportedCall.call, finding.keyState.acquire.library ?? ''),
+    ),
+  },
+  nestedAcquire: null,
+  neverReleased: null,
+  neverSent: null,
+  nonAtomicExpiry: { write: fixExpiry, otherwise: 'expiryApart' },
+  onlyFirstKey: { write: atCommand(passKeysAsArray) },
+  otherDialect: {
+    write: atCommand((command, { file }) => {
+      const mismatch = mismatchOf(file.path, command, file.locks());
+      return mismatch && respellOptions(command, mismatch);
+    }),
+  },
+  otherKeyReleased: null,
+  otherScriptKeys: {
+    write: atCommand((command, { file }) => {
+      const library = foreignScriptCall(file.path, command, file.locks());
+      return library && respellScriptKeys(command, library);
+    }),
+  },
+  outdatedLock: {
+    write: inTrace(({ reportedCall, relatedCall }) => keepExtendedLock((relatedCall ?? reportedCall).call)),
+  },
+  privateKey: { otherwise: 'whichKey' },
+  rejectingRelease: { write: catchRejection },
+  releaseBeforeCommit: { write: releaseAfterCommit, otherwise: 'commitApart' },
+  releaseByNonHolder: null,
+  releasedTwice: null,
+  releaseOfNothing: { write: moveAcquire },
+  releaseWithoutAcquire: { ...WHOLE_LOCK, write: moveAcquire },
+  setWithoutNx: { write: inTrace(({ reportedCall }) => addNx(reportedCall)), otherwise: 'whenBusy' },
+  sharedSlot: WHOLE_LOCK,
+  sharedToken: WHOLE_LOCK,
+  sharedWatch: null,
+  staleRead: { otherwise: 'yourData' },
+  swallowedLoss: { write: inTrace(({ reportedCall }) => rethrowLoss(reportedCall.call)) },
+  throwsLocked: { write: releaseInFinally, otherwise: 'workNotInTry' },
+  tooLong: { otherwise: 'unknownDuration' },
+  tooShort: { otherwise: 'unknownDuration' },
+  unawaitedWork: {
+    write: (request) => (canAwait(request) ? awaitWork(request.node) : null),
+    otherwise: 'cannotAwait',
+  },
+  uncheckedAcquire: { write: inTrace(checkAcquire), otherwise: 'whenBusy' },
+  uncheckedRelease: { write: inTrace(({ reportedCall, lock }) => warnWhenLost(reportedCall, lock.acquire)) },
+  unguardedScript: WHOLE_LOCK,
+  unguardedWrite: { otherwise: 'yourData' },
+  unrenewedLease: { offersWithLock: true },
+  waitExceedsTtl: {
+    write: ({ file, lock }) => (lock ? swapInRuntime(file, lock, 'useWithLock') : null),
+    otherwise: 'unknownDuration',
+  },
+  weakToken: WHOLE_LOCK,
+  wrongUnit: { write: correctUnit },
+};
+
+const BY_MESSAGE = new Map(Object.entries(FIXERS));
+
+export const fixerOf = ({ messageId }: FixRequest): Fixer => BY_MESSAGE.get(messageId) ?? {};
