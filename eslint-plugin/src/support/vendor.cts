@@ -6,12 +6,19 @@ const vendor = {
   tsconfig: () => require('../vendor/get-tsconfig.cjs') as typeof import('get-tsconfig'),
   visitorKeys: () =>
     require('../vendor/visitor-keys.cjs') as typeof import('@typescript-eslint/visitor-keys'),
-  // A native module: `createRequire` keeps it out of bundles, which bring a portable parser.
-  oxc: () =>
-    (require('node:module') as typeof import('node:module')).createRequire(__filename)(
-      'oxc-parser',
-    ) as typeof import('oxc-parser'),
+  oxc: loadOxc,
 };
+
+type Oxc = Pick<typeof import('oxc-parser'), 'parseSync'>;
+
+/** Under Plug'n'Play, `require` cannot follow the imports of an ES module. This joins the two that `parseSync` consists of. */
+function loadOxc(): Oxc {
+  // A native module: `createRequire` keeps it out of bundles, which bring a portable parser.
+  const load = (require('node:module') as typeof import('node:module')).createRequire(__filename);
+  const binding = load('oxc-parser/src-js/bindings.js') as Oxc;
+  const { wrap } = load('oxc-parser/src-js/wrap.js') as { wrap: <Result>(result: Result) => Result };
+  return { parseSync: (...given) => wrap(binding.parseSync(...given)) };
+}
 
 // @ts-expect-error -- the one way to export from CommonJS; `erasableSyntaxOnly` has no exception for .cts files.
 export = vendor;

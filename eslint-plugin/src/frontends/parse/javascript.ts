@@ -1,19 +1,36 @@
 /** Parses JavaScript and TypeScript with oxc, accepting the dialects that projects really contain. */
 import type { ParseResult, ParserOptions } from 'oxc-parser';
 import { lazy } from '../../support/once.js';
+import type { Text } from '../../support/text.js';
 import type { Program } from '../../support/types.js';
 import { ParseError } from '../../workspace/errors.js';
 import vendor from '../../support/vendor.cjs';
 import { exceedsHeap, isTooDeep } from './limits.js';
 import { LineMap } from './lines.js';
 
+class ParserLoadError extends Error {
+  /** The message in both languages. */
+  readonly text: Text;
+
+  constructor(cause: Error) {
+    const [detail = ''] = cause.message.split('\n', 1);
+    super(`the parser oxc-parser did not load (${detail})`, { cause });
+    this.text = { en: this.message, zh: `解析器 oxc-parser 加载失败（${detail}）` };
+  }
+}
+
 const loadOxc = lazy(() => {
   try {
     return vendor.oxc();
   } catch (error) {
-    return error as Error;
+    return new ParserLoadError(error as Error);
   }
 });
+
+export function findParserError(): ParserLoadError | null {
+  const oxc = loadOxc();
+  return oxc instanceof ParserLoadError ? oxc : null;
+}
 
 /** The TypeScript grammar also reads typed component scripts, and most Flow annotations in a `.js` file. */
 const dialectsOf = (path: string): NonNullable<ParserOptions['lang']>[] =>
