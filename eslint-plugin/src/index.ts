@@ -2,8 +2,9 @@
 import type { ESLint, Linter, Rule, SourceCode } from 'eslint';
 import type { FileLocks } from './locks/pairing.js';
 import { lockBehind, locksIn, partsBehind, partsOfKey, raceBehind } from './eslint/reports.js';
+import { listCiRules, SKIPS_GENERATED } from './eslint/ci-preset.js';
 import { createRuleModule } from './eslint/rule-module.js';
-import { splitMessage } from './fixes/index.js';
+import { splitMessage } from './eslint/advice.js';
 import { luaLanguage } from './frontends/lua/language.js';
 import type { LockOutline, LockParts, LockStep } from './locks/outline-steps.js';
 import { presetRules, presetSettings, RULE_PREFIX } from './rules/presets.js';
@@ -11,9 +12,10 @@ import type { LockRace, RaceCost, RaceDeed, RaceStep } from './locks/race-diagra
 import { RULE_DEFINITIONS } from './rules/index.js';
 import { NAME, VERSION } from './support/version.js';
 
-type ConfigName = 'recommended' | 'strict' | 'all';
+type ConfigName = 'recommended' | 'ci' | 'strict' | 'all';
 
 function presetConfig(name: ConfigName): { rules: Linter.RulesRecord; settings?: Record<string, unknown> } {
+  if (name === 'ci') return { rules: listCiRules(process.cwd()), settings: { [SKIPS_GENERATED]: true } };
   const lockproof = presetSettings(name);
   return { rules: presetRules(name), ...(lockproof && { settings: { lockproof } }) };
 }
@@ -66,6 +68,13 @@ const plugin: Plugin = {
     'legacy-recommended': legacy('recommended'),
     'legacy-strict': legacy('strict'),
     'legacy-all': legacy('all'),
+    // Getters, because this preset reads a file.
+    get ci() {
+      return config('ci');
+    },
+    get 'legacy-ci'() {
+      return legacy('ci');
+    },
     lua: {
       ...config('recommended'),
       name: 'lockproof/lua',

@@ -14,7 +14,7 @@ export function presetOf(name, language) {
 
 export function repairOf(meta, language) {
   const { fix, suggestion } = WORDS[language];
-  if (meta.fixable) return fix;
+  if (meta.docs.fix === 'fix') return fix;
   return meta.hasSuggestions ? suggestion : '';
 }
 

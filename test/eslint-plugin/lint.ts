@@ -7,7 +7,7 @@ import { plugin } from './plugin.js';
 export const root = join(import.meta.dirname, '../..');
 
 export interface LintOptions {
-  config?: 'recommended' | 'strict' | 'all';
+  config?: 'recommended' | 'ci' | 'strict' | 'all';
   /** Overrides the preset's rules. */
   rules?: Linter.RulesRecord;
   fix?: boolean;

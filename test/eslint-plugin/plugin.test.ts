@@ -26,7 +26,7 @@ test('require gets the plugin itself, and import the same one', () => {
   expect(execFileSync(process.execPath, ['--eval', script], options).trim()).toBe('true true');
 });
 
-test.each(['recommended', 'strict', 'all'])(
+test.each(['recommended', 'ci', 'strict', 'all'])(
   '%s is one plain object without files, with rules that exist',
   (name) => {
     const config = configs[name];
@@ -42,7 +42,7 @@ test.each(['recommended', 'strict', 'all'])(
   },
 );
 
-test.each(['recommended', 'strict', 'all'])(
+test.each(['recommended', 'ci', 'strict', 'all'])(
   'legacy-%s has the same rules, as an .eslintrc takes them',
   (name) => {
     expect(configs[`legacy-${name}`]).toEqual({

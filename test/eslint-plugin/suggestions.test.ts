@@ -1,4 +1,4 @@
-/** Code before and after a suggestion, on a real Redis: a lock that one method takes and another gives back, and one that a timer renews. */
+/** Code before and after a fix, on a real Redis: a lock that one method takes and another gives back, and one that a timer renews. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
@@ -37,12 +37,11 @@ async function afterLateRelease(side: Side): Promise<string | null> {
   return redis.get(`stock:lock:${side}`);
 }
 
-/** The text after the suggestion of one report. */
-async function suggestedAt(index: number, path: string): Promise<string> {
+/** The text after the fix of one report. */
+async function fixedAt(index: number, path: string): Promise<string> {
   const text = readFileSync(path, 'utf8');
   const { messages } = await lint(text, path);
-  const [suggestion] = messages[index]?.suggestions ?? [];
-  const { range, text: added } = suggestion?.fix ?? { range: [0, 0], text: '' };
+  const { range, text: added } = messages[index]?.fix ?? { range: [0, 0], text: '' };
   return text.slice(0, range[0]) + added + text.slice(range[1]);
 }
 
@@ -81,9 +80,9 @@ describe('a lock that a timer renews', () => {
     }
   }
 
-  test('the suggestion gives the repaired code', async () => {
+  test('the fix gives the repaired code', async () => {
     const path = pathOf('before', 'heartbeat');
-    expect(await suggestedAt(0, path)).toBe(readFileSync(pathOf('after', 'heartbeat'), 'utf8'));
+    expect(await fixedAt(0, path)).toBe(readFileSync(pathOf('after', 'heartbeat'), 'utf8'));
   });
 
   test('before, A changes how long the lock of B lives, and takes its own work for protected', async () => {

@@ -16,6 +16,7 @@ import { Workspace } from '../workspace/workspace.js';
 import { readSettings, type LockproofSettings } from '../workspace/settings.js';
 import type { Calls, SourceCode } from '../support/types.js';
 import { buildConfigSchema } from '../rules/config-schema.js';
+import { SKIPS_GENERATED } from './ci-preset.js';
 
 interface LintedFile {
   readonly config: ProjectConfig;
@@ -79,6 +80,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   if (!model.isRelevant(path, text, () => workspace.index.importsIn(path, text))) return null;
 
   setBuffer(session, path, text);
+  if (context.settings[SKIPS_GENERATED] && model.isGenerated(path)) return null;
   const calls: Calls = [];
   const collect = (node: unknown): void => void calls.push(node as Calls[number]);
   const parsed = { path, sourceCode, calls, traits, lines: new LineMap(text) };

@@ -9,21 +9,22 @@ import {
   type RuleDefinition,
   type RuleOptions,
 } from '../rules/define-rule.js';
-import { byHand, offerFix, SUGGESTIONS } from '../fixes/index.js';
+import { REASONS, SUGGESTIONS } from '../fixes/texts.js';
 import { once } from '../support/once.js';
 import type { OpenFile } from '../project/open-file.js';
 import { pageOf } from '../support/page.js';
 import { optionsSchema } from '../rules/config-schema.js';
 import { resolveRule } from '../rules/presets.js';
 import { readDirectives, type Comment } from '../rules/directives.js';
-import { editsDisabledCode } from '../rules/disabled-code.js';
 import { attempt } from '../workspace/errors.js';
 import { OUTCOMES } from '../project/texts.js';
 import { fill, inLanguage, localize, type Text } from '../support/text.js';
 import { openLintedFile } from './linted-file.js';
+import { adviseByHand } from './advice.js';
+import { offerFix } from './offer.js';
 import { rememberReport } from './reports.js';
 
-/** Ends each message: the reason why the finding has no fix, or nothing. */
+/** Ends each message: what to do if `--fix` leaves the finding, or nothing. */
 const ADVICE = '{{byHand}}';
 
 export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
@@ -33,6 +34,7 @@ export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
     description: rule.description.en,
     descriptionZh: rule.description.zh,
     config: rule.preset,
+    fix: rule.fix,
     level: rule.level ?? 'error',
     recommended: rule.preset === 'recommended',
     url: pageOf(rule.name, 'en'),
@@ -41,7 +43,7 @@ export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
     meta: {
       type: 'problem',
       docs,
-      ...(rule.fix === 'fix' && { fixable: 'code' }),
+      ...(rule.fix !== 'none' && { fixable: 'code' }),
       hasSuggestions: rule.fix !== 'none',
       schema: rule.options ? [optionsSchema(rule) as object] : [],
       defaultOptions: rule.options ? [collectOptions(rule, 'default')] : [],
@@ -92,11 +94,8 @@ function checkCode(
     .filter((report) => meetsConfidence(report, file) && isEnabled(rule, context, report))
     .map((report) => {
       rememberReport(context.id, file, report);
-      const { reason, ...offer } = offerFix(
-        { ...report, file },
-        (fix) => rule.fix === 'fix' && !editsDisabledCode(file, fix),
-      );
-      const data = { ...report.data, byHand: reason ? byHand(reason, rule.name) : '' };
+      const { advice = '', ...offer } = offerFix({ ...report, file }, rule.name);
+      const data = { ...report.data, byHand: advice };
       return {
         node: report.node,
         ...describe(rule, context, { ...report, data }, file.settings.language),
@@ -109,7 +108,7 @@ const checkLua = (rule: RuleDefinition, context: Rule.RuleContext, language: key
   runLuaRule(rule, context.sourceCode.text, context.filename)
     .filter((message) => isEnabled(rule, context, message))
     .map((message) => {
-      const data = { ...message.data, byHand: byHand('callersToken', rule.name) };
+      const data = { ...message.data, byHand: adviseByHand(REASONS.callersToken, rule.name) };
       return describe(rule, context, { ...message, data }, language);
     });
 

@@ -1,6 +1,4 @@
 /** The entry points for fixes. Rules describe a finding; the fix is chosen, written and verified here. */
-export { byHand, splitMessage } from './by-hand.js';
-export { offerFix } from './offer.js';
 export { declineUnplanned, planFix, planFixes, type PlanOptions } from './plan/index.js';
 export { areIndependent, chainFixes } from './plan/footprint.js';
 export { fixedRace } from './race.js';

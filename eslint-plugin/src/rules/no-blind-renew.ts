@@ -8,10 +8,10 @@ export default defineRule<'blindRenew' | 'compareThenRenew'>({
     zh: '禁止续期（EXPIRE、PEXPIRE、SET XX）时不在同一步内比较令牌',
   },
   preset: 'recommended',
-  fix: 'suggestion',
+  fix: 'fix',
   messages: {
     blindRenew: {
-      en: "This renews {{key}} without checking who owns it: if request A has lost the lock to B, A keeps B's lock alive here and both work at the same time.",
+      en: "This renews {{key}} without checking who owns it: if A has lost the lock to B, A renews B's lock and both work at once.",
       zh: '这里没有校验持有者就给 {{key}} 续期：如果请求 A 的锁已经丢失并归 B 所有，A 续的就是 B 的锁，两个请求会同时执行。',
     },
     compareThenRenew: {

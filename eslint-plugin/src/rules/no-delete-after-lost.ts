@@ -11,8 +11,8 @@ export default defineRule<'deleteAfterLost'>({
   fix: 'fix',
   messages: {
     deleteAfterLost: {
-      en: 'The release on line {{line}} compares the token, but this DEL of {{key}} does not: when that release returns 0, request B may hold the lock, and A deletes it here.',
-      zh: '第 {{line}} 行的释放会比较令牌，但这里对 {{key}} 的 DEL 不会：释放返回 0 时，锁可能已被请求 B 持有，A 会在这里把它删掉。',
+      en: "The release on line {{line}} compares the token, but this DEL of {{key}} does not: after a refused release, A deletes B's lock here.",
+      zh: '第 {{line}} 行的释放会比较令牌，但这里对 {{key}} 的 DEL 不会：释放被拒绝后，A 会在这里删掉 B 的锁。',
     },
   },
   check({ locks, report }) {

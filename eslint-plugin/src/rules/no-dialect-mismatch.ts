@@ -44,8 +44,8 @@ export default defineRule<
       zh: '{{library}} 的多个键要用数组传入：这次调用只会删除 {{first}}，其余的键不会被删除，也不会报错。',
     },
     outdatedLock: {
-      en: 'This renews {{key}} through a stale handle: the installed {{library}} returned a new one on line {{line}}. The call throws, and the lock expires during the work. Keep what `extend()` returns.',
-      zh: '这里用旧的锁对象给 {{key}} 续期：已安装的 {{library}} 在第 {{line}} 行续期时返回了新的锁对象。这次调用会抛出异常，锁会在任务执行期间过期。请保留 `extend()` 返回的锁对象。',
+      en: 'This renews {{key}} through a stale handle: {{library}} returned a new one on line {{line}}, so this throws and the lock expires during the work.',
+      zh: '这里用旧的锁对象给 {{key}} 续期：已安装的 {{library}} 在第 {{line}} 行续期时返回了新的锁对象。这次调用会抛出异常，锁会在任务执行期间过期。',
     },
     otherDialect: {
       en: '{{library}} does not understand {{spelling}}: this SET of {{key}} is {{effect}}.',

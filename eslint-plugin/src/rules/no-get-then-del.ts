@@ -21,16 +21,16 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
   },
   messages: {
     sharedWatch: {
-      en: "WATCH on {{key}} applies to the whole connection, and other requests share this one: their EXEC or UNWATCH clears it, and A can delete B's lock here. Use a connection from `duplicate()`.",
-      zh: '对 {{key}} 的 WATCH 作用于整条连接，而其他请求也在用这条连接：它们的 EXEC 或 UNWATCH 会清除监视，A 就可能在这里删掉 B 的锁。请用 `duplicate()` 另开一条连接。',
+      en: "WATCH on {{key}} is on a connection that other requests share: their EXEC or UNWATCH clears it, and A can delete B's lock here.",
+      zh: '对 {{key}} 的 WATCH 作用于整条连接，而其他请求也在用这条连接：它们的 EXEC 或 UNWATCH 会清除监视，A 就可能在这里删掉 B 的锁。',
     },
     comparesBytes: {
-      en: '{{key}} is never released here: without `decode_responses`, the GET on line {{get}} returns bytes, which never equal a `str`. Decoding leaves a race: compare and delete in one script.',
-      zh: '{{key}} 永远不会在这里释放：没有 `decode_responses` 时，第 {{get}} 行的 GET 返回 bytes，永远不等于 `str`。只解码仍有竞态：请用一段脚本完成比较和删除。',
+      en: '{{key}} is never released here: without `decode_responses`, the GET on line {{get}} returns bytes, which never equal a `str`.',
+      zh: '{{key}} 永远不会在这里释放：没有 `decode_responses` 时，第 {{get}} 行的 GET 返回 bytes，永远不等于 `str`。',
     },
     compareInClient: {
-      en: "{{key}} can expire between the GET on line {{get}} and this DEL: request A has seen its own token, B acquires the lock, and A deletes B's lock here.",
-      zh: '在第 {{get}} 行的 GET 和这里的 DEL 之间，{{key}} 可能过期：请求 A 看到的是自己的令牌，随后 B 拿到锁，A 在这里删掉 B 的锁。',
+      en: "{{key}} can expire between the GET on line {{get}} and this DEL: B acquires it in between, and A deletes B's lock here.",
+      zh: '在第 {{get}} 行的 GET 和这里的 DEL 之间，{{key}} 可能过期：B 在此期间拿到锁，A 在这里删掉 B 的锁。',
     },
   },
   check({ sourceCode, language, locks, options, report }) {

@@ -49,11 +49,11 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
       zh: '锁把 {{ttl}} 当作{{meant}}：{{consequence}}。',
     },
     waitExceedsTtl: {
-      en: 'With this call the request can wait {{ms}} ms, but {{key}} expires after {{ttl}} ms and is not renewed: B can acquire the lock while A still works. Renew the lease or raise the TTL.',
-      zh: '算上这次调用，请求可能等待 {{ms}} 毫秒，而 {{key}} 在 {{ttl}} 毫秒后过期且没有续期：A 还在执行时，B 就能加锁。请续期或加大 TTL。',
+      en: 'With this call the request can wait {{ms}} ms, but {{key}} expires after {{ttl}} ms and is not renewed: B can acquire it while A still works.',
+      zh: '算上这次调用，请求可能等待 {{ms}} 毫秒，而 {{key}} 在 {{ttl}} 毫秒后过期且没有续期：A 还在执行时，B 就能加锁。',
     },
     tooLong: {
-      en: 'Nothing renews the lock on {{key}}: if its holder crashes, every other request waits up to {{ms}} ms. Use a short TTL and renew it, or set at most {{max}} ms.',
+      en: 'Nothing renews the lock on {{key}}: if its holder crashes, others wait up to {{ms}} ms. Renew a short TTL, or set at most {{max}} ms.',
       zh: '{{key}} 的锁没有续期：持有者一旦崩溃，其他请求最多要等 {{ms}} 毫秒。请使用较短的 TTL 并续期，或者把 TTL 设为不超过 {{max}} 毫秒。',
     },
     tooShort: {

@@ -44,7 +44,7 @@ export default defineRule<MessageId>({
       zh: '没有代码停掉这个定时器：锁释放或丢失之后，它还会继续续期。',
     },
     earlyRelease: {
-      en: '{{key}} is released on line {{line}} while this is still running, because nothing waits for it here: B can acquire the lock and work at the same time. Write `return await`.',
+      en: '{{key}} is released on line {{line}} while this is still running: B can acquire the lock and work at the same time. Write `return await`.',
       zh: '这里没有等待它结束，第 {{line}} 行就释放了 {{key}}：请求 B 可以拿到锁，同时执行。请写成 `return await`。',
     },
     unawaitedWork: {

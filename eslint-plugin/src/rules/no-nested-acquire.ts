@@ -12,12 +12,12 @@ export default defineRule<'nestedAcquire' | 'lockOrder'>({
   fix: 'none',
   messages: {
     nestedAcquire: {
-      en: 'This acquires {{key}} again while the request still holds it from line {{acquire}}. The lock is not re-entrant, so the request is refused or waits for itself.',
+      en: 'This acquires {{key}} again while holding it from line {{acquire}}. The lock is not re-entrant, so it is refused or waits for itself.',
       zh: '请求在第 {{acquire}} 行已经持有 {{key}}，这里又对它加锁。这把锁不可重入，请求会加锁失败，或者一直等待自己。',
     },
     lockOrder: {
-      en: 'This acquires a second lock while holding {{key}}, and another request can reach line {{counterpart}} with the two in the opposite order: each then holds the lock that the other needs. Acquire them in one fixed order.',
-      zh: '这里在持有 {{key}} 时获取第二把锁，而另一个请求可能按相反顺序执行到第 {{counterpart}} 行：双方各持有对方需要的锁。请按固定顺序加锁。',
+      en: 'This acquires a second lock while holding {{key}}, and line {{counterpart}} can take the two in the opposite order: two requests then block each other.',
+      zh: '这里在持有 {{key}} 时获取第二把锁，而另一个请求可能按相反顺序执行到第 {{counterpart}} 行：双方各持有对方需要的锁。',
     },
   },
   check({ locks, report }) {

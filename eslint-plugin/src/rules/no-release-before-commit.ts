@@ -12,8 +12,8 @@ export default defineRule<'releaseBeforeCommit'>({
   fix: 'suggestion',
   messages: {
     releaseBeforeCommit: {
-      en: "{{key}} is released here before the transaction on line {{counterpart}} commits: request B can acquire the lock and still read the data from before A's write. Commit first, then release.",
-      zh: '第 {{counterpart}} 行的事务还没提交，这里就释放了 {{key}}：请求 B 加锁后仍会读到 A 写入之前的数据。请先提交，再释放锁。',
+      en: "{{key}} is released here before the transaction on line {{counterpart}} commits: B can acquire it and read the data from before A's write.",
+      zh: '第 {{counterpart}} 行的事务还没提交，这里就释放了 {{key}}：请求 B 加锁后仍会读到 A 写入之前的数据。',
     },
   },
   check({ locks, report }) {

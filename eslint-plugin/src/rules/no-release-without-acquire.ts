@@ -12,7 +12,7 @@ export default defineRule<
     zh: '禁止释放没有获取到的锁（常见于 `finally`）',
   },
   preset: 'recommended',
-  fix: 'suggestion',
+  fix: 'fix',
   options: {
     checkSecondRelease: {
       schema: { type: 'boolean', description: "Also report a library's release that runs twice." },
@@ -26,7 +26,7 @@ export default defineRule<
       zh: '执行到这里时，第 {{line}} 行已经释放了 {{key}}，再次释放会抛出异常。请只在 `finally` 中释放一次。',
     },
     releaseByNonHolder: {
-      en: "This deletes {{key}} without having acquired it. The request that acquires it {{holder}} releases it itself, so this can only delete another request's lock.",
+      en: "This deletes {{key}} without having acquired it. The request that acquires it {{holder}} releases it itself, so this deletes another's lock.",
       zh: '这里没有加锁就删除 {{key}}。{{holder}}加锁的请求会自己释放锁，所以这里删掉的只能是其他请求的锁。',
     },
     releaseWithoutAcquire: {

@@ -12,8 +12,8 @@ export default defineRule<'staleRead'>({
   fix: 'none',
   messages: {
     staleRead: {
-      en: 'This is read before {{key}} is acquired on line {{acquire}}, and decides the write on line {{counterpart}}: the previous holder may have changed the record in between. Read it again under the lock.',
-      zh: '这个值在第 {{acquire}} 行对 {{key}} 加锁之前读取，却决定了第 {{counterpart}} 行的写入：上一个持有者可能已经修改了这条记录。请在锁内重新读取。',
+      en: 'This is read before {{key}} is acquired on line {{acquire}}, and decides the write on line {{counterpart}}: the previous holder may have changed it in between.',
+      zh: '这个值在第 {{acquire}} 行对 {{key}} 加锁之前读取，却决定了第 {{counterpart}} 行的写入：上一个持有者可能已经修改了这条记录。',
     },
   },
   check({ locks, report }) {

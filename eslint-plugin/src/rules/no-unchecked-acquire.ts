@@ -15,7 +15,7 @@ export default defineRule<MessageId>({
     zh: '要求检查加锁的返回值，并且检查要有可能失败',
   },
   preset: 'recommended',
-  fix: 'suggestion',
+  fix: 'fix',
   messages: {
     uncheckedAcquire: {
       en: 'A refusal of this acquire of {{key}} does not stop the work: if request B holds the lock, A works anyway{{harm}}.',
@@ -26,8 +26,8 @@ export default defineRule<MessageId>({
       zh: '这个条件无法判断是否拿到了 {{key}}（第 {{line}} 行）：{{reason}}。',
     },
     checkThenSet: {
-      en: 'Two requests can both find {{key}} free on line {{line}} before one of them sets it here: then both hold the lock. Check and set in one command, with NX.',
-      zh: '两个请求可能都在第 {{line}} 行看到 {{key}} 空闲，然后都在这里写入：这样两个都拿到了锁。请用带 NX 的一条命令完成检查和写入。',
+      en: 'Two requests can both find {{key}} free on line {{line}} before one of them sets it here: then both hold the lock. Use SET with NX.',
+      zh: '两个请求可能都在第 {{line}} 行看到 {{key}} 空闲，然后都在这里写入：这样两个都拿到了锁。请使用带 NX 的 SET。',
     },
     invertedReply: {
       en: "With the GET option, this acquire of {{key}} returns null on success and the holder's value on failure: the check lets the wrong request in.",

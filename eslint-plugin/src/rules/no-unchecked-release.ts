@@ -24,12 +24,12 @@ export default defineRule<'rejectingRelease' | 'uncheckedRelease'>({
   },
   messages: {
     rejectingRelease: {
-      en: 'This release rejects if {{key}} has expired during the work, and its error then replaces the result of work that succeeded. Catch the rejection and record it.',
-      zh: '如果 {{key}} 在执行期间过期，这次释放会抛出异常，已经成功的任务结果会被这个错误取代。请捕获并记录它。',
+      en: 'This release rejects if {{key}} has expired during the work, and its error then replaces the result of work that succeeded.',
+      zh: '如果 {{key}} 在执行期间过期，这次释放会抛出异常，已经成功的任务结果会被这个错误取代。',
     },
     uncheckedRelease: {
-      en: 'The result of releasing {{key}} is ignored: 0 means that the lock was lost during the work, so another request may have worked meanwhile. Record it.',
-      zh: '释放 {{key}} 的结果被忽略了：返回 0 表示任务结束前锁就已丢失，可能有别的请求同时在执行。请把它记录下来。',
+      en: 'The result of releasing {{key}} is ignored: 0 means that the lock was lost, and another request may have worked meanwhile.',
+      zh: '释放 {{key}} 的结果被忽略了：返回 0 表示任务结束前锁就已丢失，可能有别的请求同时在执行。',
     },
   },
   check({ locks, language, options, report }) {

@@ -28,14 +28,14 @@ export default defineRule<MessageId>({
     zh: '禁止不比较持有者就删除或续期的 Lua 锁脚本',
   },
   preset: 'recommended',
-  fix: 'suggestion',
+  fix: 'fix',
   messages: {
     unguardedScript: {
       en: "This script runs {{command}} on {{key}} without checking who owns it: if request A has lost the lock to B, A {{effect}} B's lock.",
       zh: '这段脚本没有校验持有者就对 {{key}} 执行 {{command}}：如果请求 A 的锁已经丢失并归 B 所有，A 会{{effect}} B 的锁。',
     },
     builtKey: {
-      en: "This script runs {{command}} on {{key}} without checking who owns it, so A {{effect}} B's lock. The key is also built inside the script instead of being passed in KEYS, so a Cluster may run it on the wrong node.",
+      en: "This script runs {{command}} on {{key}} without checking who owns it, so A {{effect}} B's lock. The key is not in KEYS, so a Cluster may misroute it.",
       zh: '这段脚本没有校验持有者就对 {{key}} 执行 {{command}}，所以 A 会{{effect}} B 的锁。而且键是在脚本里拼出来的，没有通过 KEYS 传入，集群可能在错误的节点上执行它。',
     },
   },

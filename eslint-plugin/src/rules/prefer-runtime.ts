@@ -12,7 +12,7 @@ export default defineRule<'handWritten'>({
   fix: 'suggestion',
   messages: {
     handWritten: {
-      en: 'This hand-written lock on {{key}} compares its token, but nothing stops the work when the lease expires. `withLock` from lockproof renews the lease and aborts the work when it is lost.',
+      en: 'Nothing stops the work when the hand-written lock on {{key}} expires. `withLock` renews the lease, and aborts the work when it is lost.',
       zh: '{{key}} 的这把手写锁会比较令牌，但租约到期时任务不会停止。lockproof 的 `withLock` 会自动续期，并在丢锁时中止任务。',
     },
   },

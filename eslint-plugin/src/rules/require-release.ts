@@ -20,7 +20,7 @@ export default defineRule<
   preset: 'recommended',
   level: 'warn',
   strictLevel: 'error',
-  fix: 'suggestion',
+  fix: 'fix',
   options: {
     checkBackOff: {
       schema: {
@@ -39,7 +39,7 @@ export default defineRule<
   },
   messages: {
     cancellableRelease: {
-      en: 'This release of {{key}} uses a context that can be cancelled during the work. It then never reaches Redis, and {{consequence}}. Use `context.WithoutCancel`.',
+      en: 'This release of {{key}} uses a context that can be cancelled: {{consequence}}. Use `context.WithoutCancel`.',
       zh: '释放 {{key}} 所用的 context 可能在执行期间被取消，届时命令不会发到 Redis，{{consequence}}。请使用 `context.WithoutCancel`。',
     },
     exitsLocked: {
@@ -59,12 +59,12 @@ export default defineRule<
       zh: '这个函数等待 {{key}}，却不像第 {{line}} 行那样释放它：{{consequence}}。请在 `finally` 中释放锁。',
     },
     neverSent: {
-      en: 'This release of {{key}} never reaches Redis, because its context has ended by then: {{consequence}}. Give it a context that is still open.',
-      zh: '执行到这里时 context 已经结束，对 {{key}} 的释放不会发到 Redis：{{consequence}}。请传入仍然有效的 context。',
+      en: 'This release of {{key}} never reaches Redis, because its context has ended by then: {{consequence}}.',
+      zh: '执行到这里时 context 已经结束，对 {{key}} 的释放不会发到 Redis：{{consequence}}。',
     },
     throwsLocked: {
-      en: 'If line {{counterpart}} throws, the release of {{key}} on line {{line}} is skipped: {{consequence}}. Put that call in a `try` and release in its `finally`.',
-      zh: '如果第 {{counterpart}} 行抛出异常，第 {{line}} 行对 {{key}} 的释放就不会执行：{{consequence}}。请把该调用放进 `try`，在 `finally` 中释放锁。',
+      en: 'If line {{counterpart}} throws, the release of {{key}} on line {{line}} is skipped: {{consequence}}. Release in a `finally`.',
+      zh: '如果第 {{counterpart}} 行抛出异常，第 {{line}} 行对 {{key}} 的释放就不会执行：{{consequence}}。请在 `finally` 中释放锁。',
     },
   },
   check({ locks, language, options, report }) {

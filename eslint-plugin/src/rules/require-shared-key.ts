@@ -14,8 +14,8 @@ export default defineRule<'privateKey'>({
   fix: 'none',
   messages: {
     privateKey: {
-      en: 'The key {{key}} contains a random value or timestamp that this request has just generated: A and B lock different keys and work at the same time. Build the key from the resource that it protects.',
-      zh: '键 {{key}} 含有本次请求刚生成的随机值或时间戳：A 和 B 锁的是不同的键，会同时执行。请用被保护资源的标识来构造键。',
+      en: 'The key {{key}} contains a new random value or timestamp: A and B lock different keys and work at the same time.',
+      zh: '键 {{key}} 含有本次请求刚生成的随机值或时间戳：A 和 B 锁的是不同的键，会同时执行。',
     },
   },
   check({ locks, report }) {

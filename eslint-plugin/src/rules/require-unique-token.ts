@@ -59,28 +59,28 @@ export default defineRule<MessageId>({
   fix: 'fix',
   messages: {
     fixedValue: {
-      en: "Every request stores the same value {{value}} in {{key}}: if request A outlives the TTL and B acquires the lock, A's release {{release}} deletes B's lock.",
-      zh: '所有请求都把同一个值 {{value}} 写进 {{key}}：如果请求 A 的执行时间超过 TTL，锁又被 B 拿到，A 在{{release}}释放时删掉的就是 B 的锁。',
+      en: "Every request stores the same value {{value}} in {{key}}: if A loses the lock to B, A's release {{release}} deletes B's lock.",
+      zh: '所有请求都把同一个值 {{value}} 写进 {{key}}：如果 A 丢锁后 B 拿到锁，A 在{{release}}释放时删掉的就是 B 的锁。',
     },
     businessValue: {
-      en: '{{value}} identifies the work, not this acquisition of {{key}}: a second request for the same work passes as the owner, and the release {{release}} deletes its lock.',
+      en: '{{value}} identifies the work, not this acquisition of {{key}}: if B does the same work, the release {{release}} deletes its lock.',
       zh: '{{value}} 标识的是业务对象，不是这一次对 {{key}} 的加锁：同一业务的第二个请求也会被当成持有者，它的锁会在{{release}}释放时被删掉。',
     },
     weakToken: {
-      en: "{{value}} is made from {{source}}, so two requests can store the same value in {{key}}, and one request's release {{release}} deletes the other's lock.",
+      en: "{{value}} is made from {{source}}, so two requests can store the same value in {{key}}, and A's release {{release}} deletes B's lock.",
       zh: '{{value}} 来自{{source}}，两个请求可能把同一个值写进 {{key}}，其中一个在{{release}}释放时会删掉另一个的锁。',
     },
     sharedToken: {
-      en: "{{value}} is created once {{origin}} and reused for every acquisition of {{key}}: all requests of one process count as the same owner, and A's release {{release}} deletes B's lock.",
+      en: "{{value}} is created once {{origin}} and reused for every acquisition of {{key}}: A's release {{release}} deletes B's lock.",
       zh: '{{value}} 只在{{origin}}生成一次，却用于每一次对 {{key}} 的加锁：同一进程的所有请求都被当成同一个持有者，请求 A 在{{release}}释放时会删掉 B 的锁。',
     },
     sharedSlot: {
-      en: "The token of {{key}} is kept {{origin}}, where the next request overwrites it: if A outlives the TTL and B acquires the lock, A's release {{release}} uses B's token and deletes B's lock.",
-      zh: '{{key}} 的令牌保存在{{origin}}，下一个请求会覆盖它：如果请求 A 的执行时间超过 TTL，锁又被 B 拿到，A 在{{release}}释放时用的是 B 的令牌，删掉的是 B 的锁。',
+      en: "The token of {{key}} is kept {{origin}}, where the next request overwrites it: A's release {{release}} uses B's token and deletes B's lock.",
+      zh: '{{key}} 的令牌保存在{{origin}}，下一个请求会覆盖它：如果 A 丢锁后 B 拿到锁，A 在{{release}}释放时用的是 B 的令牌，删掉的是 B 的锁。',
     },
     lostRelease: {
-      en: "All requests record {{origin}} that {{key}} is held: if A outlives the TTL and B acquires the lock, A clears B's record, and B never sends its release {{release}}.",
-      zh: '所有请求都在{{origin}}记录是否持有 {{key}}：如果请求 A 的执行时间超过 TTL，锁又被 B 拿到，A 会清掉 B 的记录，B 便不会在{{release}}释放锁。',
+      en: "All requests record {{origin}} that {{key}} is held: if A loses the lock to B, A clears B's record, and B skips its release {{release}}.",
+      zh: '所有请求都在{{origin}}记录是否持有 {{key}}：如果 A 丢锁后 B 拿到锁，A 会清掉 B 的记录，B 便不会在{{release}}释放锁。',
     },
   },
   check({ sourceCode, filename, locks, locksIn, report }) {

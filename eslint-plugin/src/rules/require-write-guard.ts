@@ -11,8 +11,8 @@ export default defineRule<'unguardedWrite'>({
   fix: 'none',
   messages: {
     unguardedWrite: {
-      en: 'Only the lock on {{key}} (line {{line}}) protects this write: a request that has lost the lock can overwrite what the next holder wrote. Add a condition on stock, version or fencing token.',
-      zh: '只有 {{key}} 的锁（第 {{line}} 行）在保护这次写入：丢了锁的请求会覆盖下一个持有者写入的内容。请加上条件：库存、版本号或 fencing token（防护令牌）。',
+      en: 'Only the lock on {{key}} (line {{line}}) protects this write: a request that has lost the lock can overwrite what the next holder wrote.',
+      zh: '只有 {{key}} 的锁（第 {{line}} 行）在保护这次写入：丢了锁的请求会覆盖下一个持有者写入的内容。',
     },
   },
   check({ locks, report }) {

@@ -22,6 +22,7 @@ tester.run('no-release-without-acquire', ruleNamed('no-release-without-acquire')
       code: ioredis(
         "export async function run(key: string, work: () => Promise<void>) {\n  try {\n    const got = await redis.set(key, 'x', 'PX', 8000, 'NX');\n    if (!got) return;\n    await work();\n  } finally {\n    await redis.del(key);\n  }\n}",
       ),
+      settings: { lockproof: { fixes: 'suggest-only' } },
       errors: [{ messageId: 'releaseWithoutAcquire', line: 9, suggestions: 1 }],
     },
   ],

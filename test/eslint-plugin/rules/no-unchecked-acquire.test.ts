@@ -109,7 +109,10 @@ tester.run('no-unchecked-acquire', ruleNamed('no-unchecked-acquire'), {
       code: ioredis(
         "export async function run(work: () => Promise<void>) {\n  if (await redis.get('lock:run')) return;\n  const token = crypto.randomUUID();\n  await redis.set('lock:run', token, 'EX', 30);\n  try { await work(); } finally { await redis.eval(UNLOCK, 1, 'lock:run', token); } }",
       ),
-      errors: [{ messageId: 'checkThenSet', line: 6, suggestions: 1 }],
+      output: ioredis(
+        "export async function run(work: () => Promise<void>) {\n  const token = crypto.randomUUID();\n  const acquired = await redis.set('lock:run', token, 'EX', 30, 'NX');\n  if (!acquired) return;\n  try { await work(); } finally { await redis.eval(UNLOCK, 1, 'lock:run', token); } }",
+      ),
+      errors: [{ messageId: 'checkThenSet', line: 6 }],
     },
     {
       name: 'looked first, and left to its TTL',
@@ -117,7 +120,10 @@ tester.run('no-unchecked-acquire', ruleNamed('no-unchecked-acquire'), {
       code: ioredis(
         "export async function send(user: string) {\n  if (await redis.exists('lock:mail:' + user)) return;\n  await redis.set('lock:mail:' + user, '1', 'EX', 60);\n  await mail(user); }",
       ),
-      errors: [{ messageId: 'checkThenSet', line: 5, suggestions: 1 }],
+      output: ioredis(
+        "export async function send(user: string) {\n  const acquired = await redis.set('lock:mail:' + user, '1', 'EX', 60, 'NX');\n  if (!acquired) return;\n  await mail(user); }",
+      ),
+      errors: [{ messageId: 'checkThenSet', line: 5 }],
     },
     {
       name: 'looked first, and then nobody reads what NX says',

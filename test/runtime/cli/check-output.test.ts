@@ -29,7 +29,7 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock is on
            |                  (require-unique-token)
          6 | try { await work(); } finally { await redis.del(key); }
            |                                       ^^^^^^^^^^^^^^ release
-      If request A outlives the TTL of the lock acquired on line 4 and B acquires it, A deletes B's lock here.
+      If A loses the lock acquired on line 4 to B, A deletes B's lock here.
       Fix with --fix: Give each request a token of its own
          + | import { releaseLease, tryAcquireLease } from 'lockproof';
          - |   const ok = await redis.set(key, 'locked', 'PX', 8000, 'NX');

@@ -1,0 +1,38 @@
+/** The preset `ci`: the rules that `lockproof check` runs, as errors, because `check` also fails on a warning. */
+import { join } from 'node:path';
+import type { Linter } from 'eslint';
+import { buildConfigSchema } from '../rules/config-schema.js';
+import { RULE_DEFINITIONS } from '../rules/index.js';
+import { presetRules, resolveRule, RULE_PREFIX } from '../rules/presets.js';
+import { CONFIG_FILE, NO_CONFIG, type ProjectConfig } from '../workspace/config.js';
+import { ConfigError } from '../workspace/errors.js';
+import { Workspace } from '../workspace/workspace.js';
+
+/** A shared setting of ESLint. It makes the rules skip generated files, as `check` does. */
+export const SKIPS_GENERATED = 'lockproof/skipGenerated';
+
+/** A rule cannot turn itself on, so the preset follows the `lockproof.config.json` of the folder where ESLint starts. */
+export function listCiRules(folder: string): Linter.RulesRecord {
+  const { preset, rules } = readConfigOf(folder);
+  const defaults = presetRules(preset);
+  return Object.fromEntries(
+    RULE_DEFINITIONS.flatMap((rule): [string, Linter.RuleEntry][] => {
+      // The rules apply the file's options and its "off" themselves, for each linted file.
+      const { severity = resolveRule(rule, [rules]).severity ?? 'off', options } = resolveRule(rule, [
+        defaults,
+      ]);
+      if (severity === 'off') return [];
+      return [[RULE_PREFIX + rule.name, Object.keys(options).length > 0 ? ['error', options] : 'error']];
+    }),
+  );
+}
+
+function readConfigOf(folder: string): ProjectConfig {
+  try {
+    return new Workspace(folder, buildConfigSchema).configOf(join(folder, CONFIG_FILE));
+  } catch (error) {
+    // The rules report an invalid file as soon as they run.
+    if (error instanceof ConfigError) return NO_CONFIG;
+    throw error;
+  }
+}
