@@ -23,7 +23,7 @@ const parseBody = (text: string): Node[] => parse('config.js', text).body as unk
 
 describe('an eslint.config file', () => {
   const changeOf = (text: string): string[] | null => {
-    const edits = addToFlat(text, parseBody(text), 'eslint-plugin-lockproof');
+    const edits = addToFlat(text, parseBody(text), 'eslint-plugin-lockproof', 'recommended');
     return edits && listChangedLines(text, apply(text, edits));
   };
   const IMPORT = "+ import lockproof from 'eslint-plugin-lockproof';";
@@ -84,7 +84,7 @@ describe('an .eslintrc', () => {
     ['module.exports = {};', "{ extends: ['plugin:lockproof/legacy-recommended'] }"],
   ])('%s', (text, after) => {
     const config = exported(parseBody(text));
-    const edits = config && addToEslintrc(text, config, false);
+    const edits = config && addToEslintrc(text, config, false, 'recommended');
     expect(apply(text, edits ?? [])).toBe(`module.exports = ${after};`);
   });
 });
@@ -120,6 +120,11 @@ test('a project without a configuration gets one, and its first check', async ()
   expect(code).toBe(1);
   const again = await lockproofHere(['init', '--json'], { cwd: folder });
   expect(JSON.parse(again.stdout)).toMatchObject({ config: 'eslint.config.mjs', changed: false });
+
+  expect(stdout).toContain('run lockproof init --ci');
+  await lockproofHere(['init', '--ci', '--yes'], { cwd: folder });
+  const presets = readFileSync(join(folder, 'eslint.config.mjs'), 'utf8').match(/configs\.\w+/g);
+  expect(presets).toEqual(['configs.ci']);
 });
 
 test.each([

@@ -19,12 +19,14 @@ import type { Texts } from '../texts/index.js';
 import { listChangedLines } from './edits.js';
 import { planConfig, type ConfigPlan } from './plan.js';
 
-export const command = defineCommand({ yes: { type: 'boolean', short: 'y' } }, async (call) => {
+const FLAGS = { yes: { type: 'boolean', short: 'y' }, ci: { type: 'boolean' } } as const;
+
+export const command = defineCommand(FLAGS, async (call) => {
   const { texts, terminal, values } = call;
   limitArguments(call, 0);
   const model = await loadModel(texts);
   const dependency = planDependency(texts);
-  const plan = planConfig(model, process.cwd());
+  const plan = planConfig(model, process.cwd(), values.ci ? 'ci' : 'recommended');
   let problem = await findObstacle(plan, texts);
   const editsConfig = problem === null && plan.after !== plan.before;
   if (
@@ -40,6 +42,7 @@ export const command = defineCommand({ yes: { type: 'boolean', short: 'y' } }, a
   const changed = editsConfig && problem === null;
   const { unconfigured, written, configured } = texts.init;
   if (problem !== null) terminal.aside(`lockproof: ${problem}\n`);
+  if (changed && plan.eslint?.preset === 'recommended') terminal.say(texts.init.offerCi);
   terminal.say(`${problem === null ? (changed ? written : configured)(config) : unconfigured}\n`);
   const run = await runCheck(model, readOptions([], { 'no-eslint-config': problem !== null }, texts), call);
   if (terminal.json) terminal.result({ config, changed, problem, install, check: toJson(run) });
@@ -91,7 +94,9 @@ async function findObstacle(
   if (!eslint || before === null) return null;
   const error = await findLoadError(eslint.kind, texts);
   if (error !== null) return texts.init.broken(relativePath(path), error);
-  return after === null ? texts.init.byHand[eslint.kind](relativePath(path), eslint.plugin) : null;
+  return after === null
+    ? texts.init.byHand[eslint.kind](relativePath(path), eslint.plugin, eslint.preset)
+    : null;
 }
 
 /** If ESLint rejects the new configuration, restores the old one and returns the reason. */
@@ -105,7 +110,7 @@ async function writeConfig(
   if (error === null) return null;
   if (before === null) rmSync(path);
   else writeFileSync(path, before);
-  return `${texts.init.rejected(error)} ${texts.init.byHand[eslint.kind](relativePath(path), eslint.plugin)}`;
+  return `${texts.init.rejected(error)} ${texts.init.byHand[eslint.kind](relativePath(path), eslint.plugin, eslint.preset)}`;
 }
 
 /** @param rule must be enabled by the configuration */

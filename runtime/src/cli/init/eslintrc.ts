@@ -2,14 +2,13 @@
 import type { Edit } from './edits.js';
 import { append, nameOf, type Node } from './syntax.js';
 
-const EXTENDED = 'plugin:lockproof/legacy-recommended';
-
 export const propertyOf = (object: Node, name: string): Node | undefined =>
   (object.properties as Node[]).find(({ key }) => nameOf(key) === name)?.value as Node | undefined;
 
 /** @returns null when its `extends` is neither a string nor an array */
-export function addToEslintrc(text: string, config: Node, isJson: boolean): Edit[] | null {
-  const added = isJson ? `"${EXTENDED}"` : `'${EXTENDED}'`;
+export function addToEslintrc(text: string, config: Node, isJson: boolean, preset: string): Edit[] | null {
+  const name = `plugin:lockproof/legacy-${preset}`;
+  const added = isJson ? `"${name}"` : `'${name}'`;
   const value = propertyOf(config, 'extends');
   if (value?.type === 'ArrayExpression') {
     return [append(text, value.range, value.elements as Node[], added)];

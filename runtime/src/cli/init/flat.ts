@@ -2,38 +2,43 @@
 import type { Edit } from './edits.js';
 import { append, exported, type Node } from './syntax.js';
 
-const CONFIG = 'lockproof.configs.recommended';
+const entryOf = (preset: string): string => `lockproof.configs.${preset}`;
 
 /** A configuration for a project that has none. */
-export const newConfig = (plugin: string, typescript: boolean): string =>
+export const newConfig = (plugin: string, preset: string, typescript: boolean): string =>
   [
     ...(typescript ? ["import parser from '@typescript-eslint/parser';"] : []),
     `import lockproof from '${plugin}';`,
     '',
     'export default [',
     ...(typescript ? ["  { files: ['**/*.{ts,tsx,mts,cts}'], languageOptions: { parser } },"] : []),
-    `  ${CONFIG},`,
+    `  ${entryOf(preset)},`,
     '];',
     '',
   ].join('\n');
 
 /** @returns null if the exported list is not written in this file */
-export function addToFlat(text: string, body: readonly Node[], plugin: string): Edit[] | null {
+export function addToFlat(
+  text: string,
+  body: readonly Node[],
+  plugin: string,
+  preset: string,
+): Edit[] | null {
   const config = exported(body);
-  const added = config && addTo(config, text);
+  const added = config && addTo(config, text, entryOf(preset));
   return added && [addImport(text, body, plugin), ...added];
 }
 
-function addTo(config: Node, text: string): Edit[] | null {
+function addTo(config: Node, text: string, entry: string): Edit[] | null {
   const { type, range, elements, arguments: args } = config;
-  if (type === 'ArrayExpression') return [append(text, range, elements as Node[], CONFIG)];
-  if (type === 'ObjectExpression') return [{ range, text: `[${text.slice(...range)}, ${CONFIG}]` }];
+  if (type === 'ArrayExpression') return [append(text, range, elements as Node[], entry)];
+  if (type === 'ObjectExpression') return [{ range, text: `[${text.slice(...range)}, ${entry}]` }];
   if (type !== 'CallExpression') return null;
   // Covers `defineConfig([…])`, `tseslint.config(…)`, and presets that take configurations after their options.
   const [first, second] = args as Node[];
   return first?.type === 'ArrayExpression' && !second
-    ? addTo(first, text)
-    : [append(text, range, args as Node[], CONFIG)];
+    ? addTo(first, text, entry)
+    : [append(text, range, args as Node[], entry)];
 }
 
 /** Inserts the import after the existing ones, with their quotes and semicolons. */

@@ -14,17 +14,23 @@ import { exported, type Node } from './syntax.js';
 const PLUGIN_SPECIFIERS = [PLUGIN, 'lockproof/eslint-plugin'];
 const SCHEMAS = PLUGIN_SPECIFIERS.map((name) => `./node_modules/${name}/dist/config.schema.json`);
 
+type EslintPreset = 'ci' | 'recommended';
+
 export interface ConfigPlan {
   readonly path: string;
   /** Null for `lockproof.config.json`. */
-  readonly eslint: { readonly kind: ConfigKind; readonly plugin: string } | null;
+  readonly eslint: {
+    readonly kind: ConfigKind;
+    readonly plugin: string;
+    readonly preset: EslintPreset;
+  } | null;
   /** Null for a new file. */
   readonly before: string | null;
   /** Null if the file has to be edited by hand. */
   readonly after: string | null;
 }
 
-export function planConfig(model: Model, folder: string): ConfigPlan {
+export function planConfig(model: Model, folder: string, preset: EslintPreset): ConfigPlan {
   const plugin = PLUGIN_SPECIFIERS.find((name) => findPackage(name) !== null);
   if (plugin === undefined || findPackage('eslint') === null)
     return planOwnConfig(join(folder, model.CONFIG_FILE));
@@ -39,19 +45,33 @@ export function planConfig(model: Model, folder: string): ConfigPlan {
 
   const flat = find('flat');
   if (flat)
-    return planEdit(flat, { kind: 'flat', plugin }, (text) =>
-      text.includes(plugin) ? [] : addToFlat(text, parse(flat, text), plugin),
+    return planEdit(flat, { kind: 'flat', plugin, preset }, (text) =>
+      text.includes(plugin) ? switchPreset(text, preset) : addToFlat(text, parse(flat, text), plugin, preset),
     );
   const eslintrc = readsEslintrc(folder) && find('eslintrc');
   if (eslintrc) {
-    return planEdit(eslintrc, { kind: 'eslintrc', plugin: PLUGIN }, (text) =>
+    return planEdit(eslintrc, { kind: 'eslintrc', plugin: PLUGIN, preset }, (text) =>
       text.includes('plugin:lockproof/')
-        ? []
-        : editEslintrc(eslintrc, text, (code) => parse('eslintrc.cjs', code)),
+        ? switchPreset(text, preset)
+        : editEslintrc(eslintrc, text, preset, (code) => parse('eslintrc.cjs', code)),
     );
   }
-  const after = newConfig(plugin, findPackage('@typescript-eslint/parser') !== null);
-  return { path: join(folder, 'eslint.config.mjs'), eslint: { kind: 'flat', plugin }, before: null, after };
+  const after = newConfig(plugin, preset, findPackage('@typescript-eslint/parser') !== null);
+  return {
+    path: join(folder, 'eslint.config.mjs'),
+    eslint: { kind: 'flat', plugin, preset },
+    before: null,
+    after,
+  };
+}
+
+/** For a file that already uses the plugin. Null if `ci` is wanted, and the file names no preset that it can replace. */
+function switchPreset(text: string, preset: EslintPreset): Edit[] | null {
+  if (preset === 'recommended') return [];
+  const names = [...text.matchAll(/(?<=lockproof(?:\.configs\.|\/legacy-))(?:recommended|ci)\b/g)];
+  return names.length > 0
+    ? names.map(({ 0: name, index }) => ({ range: [index, index + name.length], text: preset }))
+    : null;
 }
 
 function planOwnConfig(path: string): ConfigPlan {
@@ -76,16 +96,21 @@ function planEdit(
   }
 }
 
-function editEslintrc(path: string, text: string, parse: (code: string) => Node[]): Edit[] | null {
+function editEslintrc(
+  path: string,
+  text: string,
+  preset: EslintPreset,
+  parse: (code: string) => Node[],
+): Edit[] | null {
   if (/\.c?js$/.test(path)) {
     const config = exported(parse(text));
-    return config?.type === 'ObjectExpression' ? addToEslintrc(text, config, false) : null;
+    return config?.type === 'ObjectExpression' ? addToEslintrc(text, config, false, preset) : null;
   }
   // In parentheses, JSON with comments parses as an expression; the edits then move back by one character.
   const code = `(${text}\n)`;
   const json = parse(code)[0]?.expression as Node;
   const config = basename(path) === 'package.json' ? propertyOf(json, 'eslintConfig') : json;
-  const edits = config && addToEslintrc(code, config, true);
+  const edits = config && addToEslintrc(code, config, true, preset);
   return (
     edits?.map(({ range: [start, end], text: added }) => ({ range: [start - 1, end - 1], text: added })) ??
     null

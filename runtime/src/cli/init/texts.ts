@@ -10,8 +10,12 @@ export const catalog = {
   },
   options: {
     yes: { en: 'write without asking', zh: '不询问，直接写入' },
+    ci: {
+      en: 'use the ESLint preset ci, which fails where check does',
+      zh: '使用 ESLint 预设 ci：check 失败时它也失败',
+    },
   },
-  examples: ['lockproof init', 'lockproof init --yes'],
+  examples: ['lockproof init', 'lockproof init --yes', 'lockproof init --ci'],
 
   question: message({
     en: (files: string) => `Write this to ${files}?`,
@@ -20,6 +24,10 @@ export const catalog = {
   notInteractive: {
     en: 'nothing was written, because this is not an interactive terminal. Run lockproof init --yes to skip the confirmation',
     zh: '当前不是交互式终端，没有写入任何内容；lockproof init --yes 可跳过确认',
+  },
+  offerCi: {
+    en: 'ESLint only warns of some findings that fail check. To fail on them too, run lockproof init --ci.',
+    zh: '有些会让 check 失败的问题，在 ESLint 中只是警告。要让 ESLint 同样失败，请运行 lockproof init --ci。',
   },
   cancelled: { en: 'Nothing was written.', zh: '没有写入任何内容。' },
   written: message({
@@ -47,16 +55,16 @@ export const catalog = {
   unconfigured: { en: 'The first check, which needs no configuration:', zh: '首次检查（无需配置）：' },
   byHand: {
     flat: message({
-      en: (file: string, plugin: string) =>
-        `Add to ${file} by hand: import lockproof from '${plugin}', and lockproof.configs.recommended as the last configuration`,
-      zh: (file, plugin) =>
-        `请手动修改 ${file}：import lockproof from '${plugin}'，并把 lockproof.configs.recommended 放在最后一项`,
+      en: (file: string, plugin: string, preset: string) =>
+        `Add to ${file} by hand: import lockproof from '${plugin}', and lockproof.configs.${preset} as the last configuration`,
+      zh: (file, plugin, preset) =>
+        `请手动修改 ${file}：import lockproof from '${plugin}'，并把 lockproof.configs.${preset} 放在最后一项`,
     }),
     eslintrc: message({
-      en: (file: string, plugin: string) =>
-        `Install ${plugin}, and add to ${file} by hand, under extends: plugin:lockproof/legacy-recommended`,
-      zh: (file, plugin) =>
-        `请安装 ${plugin}，并在 ${file} 的 extends 里手动加上 plugin:lockproof/legacy-recommended`,
+      en: (file: string, plugin: string, preset: string) =>
+        `Install ${plugin}, and add to ${file} by hand, under extends: plugin:lockproof/legacy-${preset}`,
+      zh: (file, plugin, preset) =>
+        `请安装 ${plugin}，并在 ${file} 的 extends 里手动加上 plugin:lockproof/legacy-${preset}`,
     }),
   },
 };
