@@ -1,5 +1,6 @@
 /** Test tools: race timelines for any lock functions, a fault proxy, test servers and `observe`. */
 export * from './deprecated.js';
+export { answerLockScripts, type AnswerOptions } from './doubles.js';
 export { drawTimeline, type DrawOptions } from './draw.js';
 export { startFaultProxy, type FaultProxy, type ReplyControl } from './fault-proxy.js';
 export { InMemoryRedis, type InMemoryRedisOptions } from './memory/index.js';
