@@ -9,10 +9,12 @@ import type { Text } from '../../support/text.js';
 import { isRuntimeInProduction } from '../manifest.js';
 import type { FixRequest } from '../request.js';
 import type { Declined, FileChange, Rewrite } from '../result.js';
-import { CHANGES, MOCK_NOTE, REASONS, SUGGESTIONS, type Reason } from '../texts.js';
+import { CHANGES, REASONS, SUGGESTIONS, type Reason } from '../texts.js';
 import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft } from './draft.js';
 import { footprintOf } from './footprint.js';
+import { withRepairs } from './repairs.js';
+import { TEST_CHANGES } from '../javascript/tests/texts.js';
 import type { Span } from '../../support/types.js';
 import { findUndecidedRest } from './undecided.js';
 import { createVerifiers, spanBeforeFix, type Verifiers } from './verify.js';
@@ -25,10 +27,19 @@ const isGeneratorOutput = (text: string): boolean =>
   /^\/\/# sourceMappingURL=/m.test(text);
 
 /** @throws {Obstacle} if the edits conflict, or do not remove the finding */
-export function assessDraft(request: FixRequest, draft: Draft, verify: boolean): Rewrite {
+export function assessDraft(
+  request: FixRequest,
+  draft: Draft,
+  verify: boolean,
+  updatesTests = false,
+): Rewrite {
   const { file } = request;
-  const files = applyDraft(file, draft);
-  const caveats = [...(draft.caveats ?? []), ...(verify ? verifyDraft(request, draft, files) : [])];
+  const whole = updatesTests ? withRepairs(draft) : draft;
+  const files = applyDraft(file, whole);
+  const caveats = [
+    ...(whole.caveats ?? []),
+    ...(verify ? verifyDraft(request, draft, applyDraft(file, draft)) : []),
+  ];
   for (const { path, before } of files)
     if (isGeneratorOutput(before)) caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
   if (file.settings.fixes === 'suggest-only') caveats.push({ change: 'suggestOnly' });
@@ -45,17 +56,18 @@ export function assessDraft(request: FixRequest, draft: Draft, verify: boolean):
     title: SUGGESTIONS[draft.title],
     files,
     changes,
-    notes: describeMocks([...new Set(draft.mocks)]),
+    notes: listFurtherTests(caveats).map(({ change, at }) => withLocation(CHANGES[change], file, at)),
     needsRuntime: [...new Set(draft.importsRuntime)].filter((path) => !isRuntimeInProduction(path)),
   };
 }
 
-function describeMocks(paths: readonly string[]): Text[] {
-  const names = paths.map((path) => basename(path));
-  return names.length > 0
-    ? [{ en: `${MOCK_NOTE.en} (${names.join(', ')})`, zh: `${MOCK_NOTE.zh}（${names.join('、')}）` }]
-    : [];
-}
+/** `changes` has one place for each kind of caveat, but every test file needs its own edit. */
+const listFurtherTests = (caveats: readonly Caveat[]): Caveat[] =>
+  [...groupBy(caveats, ({ change }) => change)]
+    .filter(([change]) => change in TEST_CHANGES || change === 'testExpectsValue')
+    .flatMap(([, alike]) =>
+      [...groupBy(alike, ({ at }) => at?.path).values()].slice(1).map(([first]) => first),
+    );
 
 const readText = (file: OpenFile, path: string): string =>
   path === file.path ? file.facts().sourceCode.text : (file.project.textOf(path) ?? '');

@@ -12,6 +12,8 @@ export interface DraftEdit extends Edit {
 export interface Caveat {
   readonly change: Change;
   readonly at?: Span;
+  /** The edits that update the test which the caveat is about, and what is then left to review. */
+  readonly repair?: { readonly change: Change; readonly edits: readonly DraftEdit[] };
 }
 
 export interface Draft {

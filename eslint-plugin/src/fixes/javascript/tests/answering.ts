@@ -1,0 +1,194 @@
+/**
+ * Makes a hand-written double answer the lock scripts with its own methods, so that its tests stay as they are.
+ *
+ *       const redis = { set: vi.fn(), del: vi.fn() };
+ *     + answerLockScripts(redis);
+ */
+import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { calledOn, calleeName, wrapped } from '../../../semantic/ast.js';
+import { valuesOf } from '../../../semantic/definitions.js';
+import { resultsOf } from '../../../semantic/functions.js';
+import { FILE } from '../../../semantic/reach.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { resolve } from '../../../semantic/values.js';
+import { bindingOf, readsOf, variableNamed } from '../../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import { foldersAbove, join } from '../../../workspace/files.js';
+import { jsonAt } from '../../../workspace/json.js';
+import { mayImportRuntime, RUNTIME } from '../../manifest.js';
+import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
+import {
+  append,
+  declareBefore,
+  insertAfter,
+  insertBefore,
+  lines,
+  prepend,
+  replaceRange,
+  statementOf,
+  stringLiteral,
+} from '../text/edits.js';
+import { Names } from '../text/names.js';
+import type { ChangedUse } from './change.js';
+import { callsIn, isCallOf } from './frameworks.js';
+import { siblingOf, type Member } from './stubs.js';
+
+const [HELPER, SOURCE] = ['answerLockScripts', `${RUNTIME}/testing`];
+
+/** For each script, the helper calls the first of these methods that a double has. */
+const METHODS = [
+  ['del', 'unlink'],
+  ['expire', 'pexpire', 'pExpire'],
+];
+
+/** The object literal or class. */
+const doubleOf = ({ parent }: Member): Node => (parent.type === 'ClassBody' ? parent.parent : parent);
+
+/** True if the helper would make the very calls that the application made before the fix. */
+function isReplayable(member: Member, { guard }: ChangedUse): boolean {
+  const name = propertyName(member);
+  return (
+    METHODS.some((methods) => methods.find((method) => siblingOf(member, method)) === name) &&
+    (!guard?.removable || (!!guard.owner && calleeName(guard.read.command.call) === 'get'))
+  );
+}
+
+function findHelperCall(member: Member): CallExpression | undefined {
+  const double = doubleOf(member);
+  const isDouble = (node: Node): boolean =>
+    textOf(node) === findHoistedName(double) || valuesOf(node, FILE).some((one) => one.node === double);
+  return callsIn(sourceOf(member).ast).find(
+    (call) => isCallOf(call, [HELPER]) && call.arguments.some(isDouble),
+  );
+}
+
+export function isAnswering(member: Member, use: ChangedUse): boolean {
+  const call = findHelperCall(member);
+  const checksOwner = !!call?.arguments[1];
+  return (
+    !!call &&
+    isReplayable(member, use) &&
+    (checksOwner === !!use.guard?.removable || (checksOwner && hasStore(member)))
+  );
+}
+
+/** Null if the double has to be updated by hand. */
+export function writeAnswering(member: Member, use: ChangedUse): DraftEdit[] | null {
+  const file = fileOf(member);
+  const isInstalled = mayImportRuntime(file) || isRuntimeDeclared(file.path);
+  if (!isInstalled || findHelperCall(member) || !isReplayable(member, use)) return null;
+  const double = doubleOf(member);
+  const options = use.guard?.removable || hasStore(member) ? ', { checkOwner: true }' : '';
+  const hoisted = findHoistedCall(double);
+  // `vi.hoisted` runs before every import, so its result is passed to the helper afterwards.
+  const isResult = !!hoisted && calleeName(hoisted) === 'hoisted';
+  const name = isResult ? findHoistedName(double) : findOwnName(double);
+  const statement = statementOf(isResult ? hoisted : double);
+  const helper = hoisted && !isResult ? loadHelperInFactory(hoisted) : importHelper(statement ?? double);
+  if (!helper) return null;
+  if (name && statement)
+    return [...helper.edits, insertAfter(statement, `${helper.name}(${name}${options});`)];
+  return isResult || double.type === 'ClassDeclaration'
+    ? null
+    : [...helper.edits, prepend(double, `${helper.name}(`), append(double, `${options})`)];
+}
+
+/** The variable that the double's own statement declares or assigns. */
+function findOwnName(double: Node): string | null {
+  if (double.type === 'ClassDeclaration') return double.id?.name ?? null;
+  const { parent } = wrapped(double);
+  const isAssigned = parent?.type === 'AssignmentExpression' && parent.parent === statementOf(parent);
+  const target = parent?.type === 'VariableDeclarator' ? parent.id : isAssigned ? parent.left : null;
+  return target?.type === 'Identifier' ? target.name : null;
+}
+
+/** True if `set` keeps its value in a variable or field that `get` reads. A test may count the calls of a mock function. */
+function hasStore(member: Member): boolean {
+  const [get, set] = ['get', 'set'].map((name) => siblingOf(member, name)?.value);
+  if (!get || !set || !isFunction(get) || !isFunction(set)) return false;
+  const value = set.params[1] && bindingOf(set.params[1]);
+  const objectsIn = (fn: FunctionNode): string[] =>
+    nodesIn(fn).flatMap((node) => (node.type === 'MemberExpression' ? textOf(node.object) : []));
+  return (
+    !!value && readsOf(value).length > 0 && objectsIn(get).some((object) => objectsIn(set).includes(object))
+  );
+}
+
+/** Jest and Vitest move these calls above the imports of their file. */
+const findHoistedCall = (double: Node): CallExpression | undefined =>
+  ancestorsOf(double)
+    .filter((node) => node.type === 'CallExpression')
+    .find((call) => isCallOf(call, ['hoisted', 'mock']) && !!calledOn(call));
+
+/** How the file names a double that `vi.hoisted` returns, alone or in an object. */
+function findHoistedName(double: Node): string | null {
+  const call = findHoistedCall(double);
+  const [factory] = call?.arguments ?? [];
+  const declarator = call && wrapped(call).parent;
+  const [result] = factory && isFunction(factory) ? resultsOf(factory).map((each) => resolve(each)) : [];
+  if (!result || declarator?.type !== 'VariableDeclarator') return null;
+  const { id } = declarator;
+  if (result === double) return id.type === 'Identifier' ? id.name : null;
+  const property = (result.type === 'ObjectExpression' ? result.properties : []).find(
+    (each) =>
+      each.type === 'Property' &&
+      each.key.type === 'Identifier' &&
+      valuesOf(each.value, FILE).some(({ node }) => node === double),
+  );
+  const name = property && propertyName(property);
+  if (!name || id.type === 'ArrayPattern') return null;
+  if (id.type === 'Identifier') return `${id.name}.${name}`;
+  const bound = id.properties.find((each) => propertyName(each) === name)?.value;
+  return bound?.type === 'Identifier' ? bound.name : null;
+}
+
+interface Helper {
+  readonly name: string;
+  readonly edits: readonly DraftEdit[];
+}
+
+function importHelper(at: Node): Helper | null {
+  const names = new Names();
+  const name = catchObstacle(() => names.import(at, HELPER, SOURCE));
+  if (name instanceof Obstacle) return null;
+  const { edits } = names.finish();
+  // TypeScript compiles an import to a `require` in its place, and tests often declare their doubles above their imports.
+  const first = ancestorsOf(at).at(-2) ?? at;
+  const moveUp = (edit: DraftEdit): DraftEdit =>
+    edit.range[0] > at.range[0] ? insertBefore(first, lines(edit.text.trim(), '')) : edit;
+  return { name, edits: edits.map(moveUp) };
+}
+
+/** A factory may run before the imports of its file, so it loads the helper itself. */
+function loadHelperInFactory(mock: CallExpression): Helper | null {
+  const [, factory] = mock.arguments;
+  if (!factory || !isFunction(factory) || factory.returnType) return null;
+  const { body } = factory;
+  if (variableNamed(body, HELPER)?.scope.block === factory) return { name: HELPER, edits: [] };
+  const source = stringLiteral(mock, SOURCE);
+  const isJest = propertyName(calledOn(mock) ?? mock) === 'jest';
+  const type = isTypeScript(mock) ? `<typeof import(${source})>` : '';
+  const load = isJest ? `jest.requireActual${type}(${source})` : `await import(${source})`;
+  const first = body.type === 'BlockStatement' ? (body.body[0] ?? body) : body;
+  return {
+    name: HELPER,
+    edits: [
+      ...(isJest || factory.async ? [] : [prepend(factory, 'async ')]),
+      ...insertFirst(factory, first, `const { ${HELPER} } = ${load};`),
+    ],
+  };
+}
+
+/** The parentheses around an object that an arrow function returns go when it gets a block. */
+function insertFirst(factory: FunctionNode, first: Node, code: string): DraftEdit[] {
+  const source = sourceOf(first);
+  const [open, close] = [source.getTokenBefore(first), source.getTokenAfter(first)];
+  const parentheses = first === factory.body && open?.value === '(' && close ? [open, close] : [];
+  return [...declareBefore(first, code), ...parentheses.map(({ range }) => replaceRange(first, range, ''))];
+}
+
+/** Tests may also import a development dependency. */
+const isRuntimeDeclared = (path: string): boolean =>
+  foldersAbove(path).some(
+    (folder) => RUNTIME in Object(jsonAt(join(folder, 'package.json'))?.json.devDependencies),
+  );

@@ -1,0 +1,105 @@
+/**
+ * Finds the assertions on a value or on arguments that a token changes, and updates the plain ones.
+ *
+ *     expect(redis.set).toHaveBeenCalledWith(key, '1', 'NX')  →  (key, expect.any(String), 'NX')
+ *     expect(gate.unlock).toHaveBeenCalledWith(key)           →  (key, expect.any(String))
+ */
+import { contains, propertyName } from 'lockproof-engine/syntax';
+import { calleeName, rootOf } from '../../../semantic/ast.js';
+import { nodesIn, spanOf } from '../../../semantic/sources.js';
+import { evaluateString } from '../../../semantic/strings.js';
+import { resolve } from '../../../semantic/values.js';
+import { escapeRegExp } from '../../../support/regexp.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import type { Caveat, DraftEdit } from '../../plan/draft.js';
+import { insertArgument, replace } from '../text/edits.js';
+import type { ChangedUse, MovedCall } from './change.js';
+import { callsIn, isCallOf } from './frameworks.js';
+import { mayRun } from './runs.js';
+import { expectedArguments, listStubUses, mayReadArgument, type StubUse } from './stubs.js';
+import type { Suite } from './suite.js';
+
+const ANY_TOKEN = 'expect.any(String)';
+
+const describe = (change: Caveat['change'], node: Node, edit: DraftEdit | null): Caveat => ({
+  change,
+  at: spanOf(node),
+  ...(edit && { repair: { change: 'testAcceptsToken', edits: [edit] } }),
+});
+
+export function listValueDoubts(
+  suite: Suite,
+  use: ChangedUse,
+  runs: (call: Node, beside: Node) => boolean,
+): Caveat[] {
+  const constant = use.value && constantOf(use.value);
+  const calls = new Map([use.command, use].map(({ call, value }) => [call, value]));
+  const ofCalls = [...calls].flatMap(([call, value]) => {
+    const position = call.arguments.findIndex((each) => !!value && contains(each, value));
+    return listAssertionsOn(suite, call, position).flatMap((assertion) => {
+      const expected = expectedArguments(assertion)?.[position];
+      if ((expected && acceptsAnyString(expected)) || !runs(use.call, assertion.node)) return [];
+      // An assertion on a value that varies says more than that it is a string.
+      const isPlain = expected && constant !== null && constantOf(expected) === constant;
+      return describe('testExpectsValue', assertion.node, isPlain ? replace(expected, ANY_TOKEN) : null);
+    });
+  });
+  const ofStore = suite.programs
+    .flatMap(callsIn)
+    .filter((call) => constant !== null && expectsStored(call, constant) && runs(use.call, call));
+  return [...ofCalls, ...ofStore.map((call) => describe('testExpectsValue', call, null))];
+}
+
+export const listArgumentDoubts = (suite: Suite, { call, position }: MovedCall): Caveat[] =>
+  listAssertionsOn(suite, call, position)
+    .filter(({ node }) => mayRun(suite, call, node))
+    .map((assertion) => {
+      const { node, call: matcher } = assertion;
+      const expected = expectedArguments(assertion);
+      if (!matcher || !expected || expected.some(isSpread) || position === null || position < expected.length)
+        return describe('testExpectsArguments', node, null);
+      const added = [...Array<string>(position - expected.length).fill('undefined'), ANY_TOKEN];
+      return describe(
+        'testExpectsArguments',
+        node,
+        insertArgument(matcher, matcher.arguments.length, added.join(', ')),
+      );
+    });
+
+const listAssertionsOn = (suite: Suite, call: CallExpression, position: number | null): StubUse[] =>
+  listStubUses(suite, calleeName(call) ?? '').filter(
+    (use) => mayReadArgument(use, position) && mayDescribe(expectedArguments(use), call),
+  );
+
+const isSpread = ({ type }: Node): boolean => type === 'SpreadElement';
+
+/** False if the expected arguments are those of another call of the same method. */
+function mayDescribe(expected: readonly Node[] | null, { arguments: given }: CallExpression): boolean {
+  if (!expected || [...expected, ...given].some(isSpread)) return true;
+  return (
+    expected.length === given.length && given.every((argument, index) => mayEqual(argument, expected[index]))
+  );
+}
+
+function mayEqual(argument: Node, expected: Node | undefined): boolean {
+  const text = expected ? constantOf(expected) : null;
+  const pattern = evaluateString(argument).map((part) => ('text' in part ? escapeRegExp(part.text) : '.*'));
+  return text === null || new RegExp(`^${pattern.join('')}$`, 's').test(text);
+}
+
+function constantOf(node: Node): string | null {
+  const parts = evaluateString(node).map((part) => ('text' in part ? part.text : null));
+  return parts.includes(null) ? null : parts.join('');
+}
+
+const acceptsAnyString = (node: Node): boolean =>
+  isCallOf(node, ['anything']) ||
+  (node.type === 'CallExpression' &&
+    isCallOf(node, ['any']) &&
+    node.arguments.some((type) => propertyName(type) === 'String'));
+
+/** True for `expect(store.get(key)).toBe('1')` and `assert.equal(await redis.get(key), '1')`. */
+const expectsStored = (call: CallExpression, value: string): boolean =>
+  ['expect', 'assert'].includes(propertyName(rootOf(call)) ?? '') &&
+  call.arguments.some((each) => each.type === 'Literal' && each.value === value) &&
+  nodesIn(call).some((node) => isCallOf(resolve(node), ['get']));

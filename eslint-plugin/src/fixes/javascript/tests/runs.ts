@@ -1,0 +1,130 @@
+/** Decides whether a suite may run a piece of the application, by climbing from that code to its callers. */
+import { ancestorsOf, functionName, propertyName } from 'lockproof-engine/syntax';
+import { classOf, functionsAround, isWriteTarget, parentOf, wrapped } from '../../../semantic/ast.js';
+import { chainedCall } from '../../../semantic/functions.js';
+import { WITH_TESTS } from '../../../semantic/reach.js';
+import { callersOf, referencesTo } from '../../../semantic/references.js';
+import { fileOf, nodesIn, projectOf, SearchTooLarge, sourceOf } from '../../../semantic/sources.js';
+import type { ClassNode, FunctionNode, Node } from '../../../support/types.js';
+import { isCallOf, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.js';
+import { isMember, listSpies, nodesNamed } from './stubs.js';
+import type { Suite } from './suite.js';
+
+/** Code with more callers than this counts as run. */
+const MAX_FUNCTIONS = 60;
+
+/** @param beside a node of the suite; test cases other than its own are then left out */
+export function mayRun(suite: Suite, target: Node, beside?: Node): boolean {
+  const ownCase = beside && ancestorsOf(beside).findLast(isTestCase);
+  const isInScope = (node: Node): boolean =>
+    !ownCase || (ancestorsOf(node).findLast(isTestCase) ?? ownCase) === ownCase;
+  const [nodes, functions] = [new Set([target]), new Set<FunctionNode>()];
+  try {
+    for (const node of nodes) {
+      if (suite.programs.includes(sourceOf(node).ast)) {
+        if (isInScope(node)) return true;
+        continue;
+      }
+      if (!suite.loads(fileOf(node).path) || functionsAround(node).some((fn) => isReplaced(suite, fn)))
+        continue;
+      const fn = functionsAround(node).at(-1);
+      if (!fn || functions.size > MAX_FUNCTIONS) return true;
+      if (functions.has(fn)) continue;
+      functions.add(fn);
+      if (listAccesses(suite, fn).some(isInScope) || isImportedForEffect(suite, fn)) return true;
+      const { calls, passedOn, possible, unreadable } = callersOf(fn, WITH_TESTS);
+      if (unreadable || mayBeCalledByFramework(suite, fn, calls.length > 0)) return true;
+      for (const caller of [...calls, ...passedOn, ...possible]) if (!isInType(caller)) nodes.add(caller);
+    }
+    return false;
+  } catch (error) {
+    if (error instanceof SearchTooLarge) return true;
+    throw error;
+  }
+}
+
+const isInType = (node: Node): boolean =>
+  /^TS(?:\w+Signature|AbstractMethodDefinition)$/.test(node.type) || node.parent?.type === 'TSTypeQuery';
+
+/** Tests get their subject from containers and casts, and call private methods, so an access by name counts as a call. */
+const listAccesses = (suite: Suite, fn: FunctionNode): Node[] =>
+  nodesNamed(suite, functionName(fn) ?? '').filter(
+    (node) => node.type === 'MemberExpression' || node.parent?.type === 'ObjectPattern',
+  );
+
+/** After `import './worker.js'`, a test does not show how it drives that file. */
+const isImportedForEffect = ({ programs }: Suite, fn: FunctionNode): boolean =>
+  programs.some((program) =>
+    sourceOf(program).ast.body.some(
+      (node) =>
+        node.type === 'ImportDeclaration' &&
+        node.specifiers.length === 0 &&
+        projectOf(fn).resolve(fileOf(node).path, node.source.value) === fileOf(fn).path,
+    ),
+  );
+
+/** Calls that start an application, which then calls its decorated methods and hooks. */
+const STARTS_APPLICATION = [
+  'createNestApplication',
+  'createNestMicroservice',
+  'init',
+  'inject',
+  'listen',
+  'supertest',
+];
+
+/** A base class calls the methods that a class overrides, and a started application those that it finds by itself. */
+function mayBeCalledByFramework(suite: Suite, fn: FunctionNode, hasCallers: boolean): boolean {
+  if (!hasCallers && classOf(fn)?.superClass) return true;
+  const isDecorated = !!classOf(fn) && nodesIn(fn.parent).some(({ type }) => type === 'Decorator');
+  return (
+    (isDecorated || !hasCallers) && STARTS_APPLICATION.some((name) => nodesNamed(suite, name).length > 0)
+  );
+}
+
+/** True if a stub takes the place of a function in every test case. */
+function isReplaced(suite: Suite, fn: FunctionNode): boolean {
+  const name = functionName(fn);
+  if (name === null) return false;
+  const members = nodesNamed(suite, name).filter(isMember);
+  const owner = fn.parent.parent?.type === 'ClassBody' ? classOf(fn) : null;
+  if (owner && members.length > 0 && !mayInstantiate(suite, owner)) return true;
+  const isInFactory = suite.mocks.some(
+    ({ module, call }) =>
+      module === fileOf(fn).path &&
+      precedesAllCases(call) &&
+      members.some((member) => ancestorsOf(member).includes(call) && !mentionsOriginal(member, name)),
+  );
+  if (!isInFactory && !listSpies(suite, name).some((spy) => replacesMethod(spy) && precedesAllCases(spy)))
+    return false;
+  // A module's own calls of a function bypass the stub of its export.
+  return !callersOf(fn).calls.some(
+    (call) => call.callee.type === 'Identifier' && fileOf(call) === fileOf(fn),
+  );
+}
+
+/** True for `unlock: vi.fn(actual.unlock)`. */
+const mentionsOriginal = (member: Node, name: string): boolean =>
+  nodesIn(member).some((node) => node.type === 'MemberExpression' && propertyName(node) === name);
+
+/** A bare `spyOn` still calls the method. */
+const replacesMethod = (spy: Node): boolean =>
+  isWriteTarget(spy) || isCallOf(spy, ['stub']) || isCallOf(chainedCall(spy) ?? undefined, SETS_REPLY);
+
+/** False if the suite, and the code that it loads, use a class only as a type or as the token of a provider. */
+function mayInstantiate(suite: Suite, owner: ClassNode): boolean {
+  const named = nodesNamed(suite, owner.id?.name ?? '').filter(({ type }) => type === 'Identifier');
+  const isProvided = named.some(isProviderToken);
+  const inApplication = referencesTo(owner).filter(
+    (node) => suite.loads(fileOf(node).path) && !(isProvided && node.parent?.type === 'ArrayExpression'),
+  );
+  return [...named, ...inApplication].some((node) => {
+    const parent = parentOf(wrapped(node));
+    const isLookedUp = isCallOf(parent, ['get', 'Inject', 'inject']);
+    return !/^(?:TS|Import)/.test(parent?.type ?? '') && !isProviderToken(node) && !isLookedUp;
+  });
+}
+
+const isProviderToken = ({ parent }: Node): boolean =>
+  (parent?.type === 'Property' && propertyName(parent) === 'provide') ||
+  isCallOf(parent, ['overrideProvider']);

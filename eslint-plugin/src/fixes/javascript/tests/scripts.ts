@@ -1,0 +1,125 @@
+/** Finds the doubles that would not answer the script which takes the place of a DEL or EXPIRE. */
+import { isFunction } from 'lockproof-engine/syntax';
+import { calleeName } from '../../../semantic/ast.js';
+import { resultsOf } from '../../../semantic/functions.js';
+import { moduleNameOf } from '../../../semantic/references.js';
+import { openProgram, projectOf, spanOf } from '../../../semantic/sources.js';
+import { resolve } from '../../../semantic/values.js';
+import type { Node } from '../../../support/types.js';
+import type { Caveat } from '../../plan/draft.js';
+import { isAnswering, writeAnswering } from './answering.js';
+import type { ChangedUse } from './change.js';
+import { findGeneratedDouble, listManualMocksOf, listStandIns } from './doubles.js';
+import { callsIn, isCallOf, SETS_REPLY } from './frameworks.js';
+import { isMember, listSpies, listStubUses, nodesNamed, siblingOf, type Member } from './stubs.js';
+import type { Suite } from './suite.js';
+import { testFilesOf } from './test-files.js';
+
+export function listScriptDoubts(suite: Suite, use: ChangedUse, runs: (call: Node) => boolean): Caveat[] {
+  const { call, command } = use;
+  // The fix calls a copy of a generic wrapper, which a stub of that wrapper lacks.
+  const stub = call === command.call ? undefined : findWrapperStub(suite, use, runs);
+  if (stub) return [{ change: 'testExpectsCall', at: spanOf(stub) }];
+  const standIns = listStandIns(suite, command.call, methodOf(use));
+  const failing = standIns.filter((member) => !isAnswering(member, use) && !repliesAlike(suite, member, use));
+  const other = standIns.length === 0 ? findOtherDouble(suite, use) : undefined;
+  if ((failing.length === 0 && !other) || !runs(call) || !runs(command.call)) return [];
+  return other ? [other] : failing.map((member) => describeStandIn(member, use));
+}
+
+const methodOf = ({ command }: ChangedUse): string => calleeName(command.call) ?? '';
+
+/** The methods that the application no longer calls. */
+const listDropped = (use: ChangedUse): string[] =>
+  [use, ...(use.guard?.removable ? [use.guard.read] : [])].map(methodOf);
+
+function describeStandIn(member: Member, use: ChangedUse): Caveat {
+  const edits = writeAnswering(member, use);
+  return {
+    change: 'doubleLacksScripts',
+    at: spanOf(member.parent),
+    ...(edits && { repair: { change: 'doubleUpdated', edits } }),
+  };
+}
+
+function findWrapperStub(
+  suite: Suite,
+  { call, command }: ChangedUse,
+  runs: (call: Node) => boolean,
+): Node | undefined {
+  const name = calleeName(call) ?? '';
+  const [[spy], [mention]] = [listSpies(suite, name), nodesNamed(suite, name)];
+  if (!mention || !runs(call)) return undefined;
+  return spy ?? (runs(command.call) ? undefined : mention);
+}
+
+function findOtherDouble(suite: Suite, use: ChangedUse): Caveat | undefined {
+  const { call } = use.command;
+  // A double needs no DEL if its GET never shows the owner, but the script is sent either way.
+  const reader = listDropped(use)
+    .slice(1)
+    .flatMap((name) => listStandIns(suite, call, name))
+    .find((member) => siblingOf(member, 'set'));
+  const double = findGeneratedDouble(suite, call) ?? reader;
+  if (double) return { change: 'doubleLacksScripts', at: spanOf(double) };
+  const [spy] = listDropped(use).flatMap((name) => [
+    ...listSpies(suite, name),
+    // Beside a stand-in for another object, a stub of this name is taken to be that object's.
+    ...(nodesNamed(suite, name).some(isMember) ? [] : listStubUses(suite, name).map(({ node }) => node)),
+    ...nodesNamed(suite, name).filter(
+      (node) => node.type === 'Literal' && node.parent.type === 'ArrayExpression',
+    ),
+  ]);
+  return spy && { change: 'testExpectsCall', at: spanOf(spy) };
+}
+
+/** True if a double keeps no state, its `eval` always succeeds, and no test looks at either command. */
+function repliesAlike(suite: Suite, member: Member, use: ChangedUse): boolean {
+  const script = siblingOf(member, 'eval')?.value;
+  return (
+    !!script &&
+    !use.guard &&
+    // The runtime takes an object with `exec` and `eval` for a pipeline.
+    !siblingOf(member, 'exec') &&
+    constantReplyOf(script) === 1 &&
+    [1, undefined].some((reply) => member.value && constantReplyOf(member.value) === reply) &&
+    [methodOf(use), 'eval'].every(
+      (name) => listStubUses(suite, name).length + listSpies(suite, name).length === 0,
+    ) &&
+    ['resetAllMocks', 'restoreAllMocks'].every((name) => nodesNamed(suite, name).length === 0)
+  );
+}
+
+/** What a stub without effects returns; null if that is unknown. */
+function constantReplyOf(stub: Node): unknown {
+  const node = resolve(stub);
+  if (node.type === 'Literal') return node.value;
+  if (node.type === 'CallExpression' && isCallOf(node, [...SETS_REPLY, 'fn', 'stub', 'resolve'])) {
+    const isChained = callsIn(node.callee).some((inner) => !isCallOf(inner, ['fn', 'stub']));
+    return isChained ? null : node.arguments[0] && constantReplyOf(node.arguments[0]);
+  }
+  if (!isFunction(node)) return null;
+  const [result] = resultsOf(node);
+  const hasEffects =
+    node.body.type === 'BlockStatement' && node.body.body.some(({ type }) => type !== 'ReturnStatement');
+  return hasEffects ? null : result && constantReplyOf(result);
+}
+
+/** A manual mock that no test asks for by name is applied by the runner's configuration, to tests that are not known. */
+export function listUnusedMockDoubts(use: ChangedUse): Caveat[] {
+  const { call } = use.command;
+  const { all } = testFilesOf(call);
+  const isNamed = (path: string): boolean =>
+    projectOf(call)
+      .filesContaining(moduleNameOf(path), MOCKS_MODULE)
+      .some((other) => other !== path && all.has(other));
+  const programs = listManualMocksOf(call).flatMap((path) =>
+    isNamed(path) ? [] : (openProgram(call, path) ?? []),
+  );
+  return nodesNamed({ programs }, methodOf(use))
+    .filter(isMember)
+    .filter((member) => !isAnswering(member, use))
+    .map((member) => describeStandIn(member, use));
+}
+
+const MOCKS_MODULE = { id: 'mocks a module', test: (text: string) => /\.(?:mock|doMock)\(/.test(text) };

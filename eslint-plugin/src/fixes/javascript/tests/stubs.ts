@@ -1,0 +1,137 @@
+/** Finds where test code stands in for a method, and what it asserts about the calls. Methods are matched by name. */
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
+import { calleeName, isWriteTarget, parentOf, rootOf, unwrap, wrapped } from '../../../semantic/ast.js';
+import { chainedCall, invocationOf } from '../../../semantic/functions.js';
+import { nodesIn } from '../../../semantic/sources.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { groupBy } from '../../../support/groups.js';
+import { once } from '../../../support/once.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import { isCallOf, isStubMember, readsArguments, SPIES, ARGUMENT_MATCHERS } from './frameworks.js';
+import type { Suite } from './suite.js';
+
+export type Member = TSESTree.MethodDefinition | TSESTree.Property | TSESTree.PropertyDefinition;
+
+const nodesByName = once((program: Node) => groupBy(nodesIn(program), propertyName));
+
+/** The identifiers, strings, accesses and members with a name. */
+export const nodesNamed = ({ programs }: Pick<Suite, 'programs'>, name: string): Node[] =>
+  programs.flatMap((program) => nodesByName(program).get(name) ?? []);
+
+/** True for a member of an object literal or class that may be a function. */
+export const isMember = (node: Node): node is Member =>
+  (node.type === 'MethodDefinition' ||
+    node.type === 'PropertyDefinition' ||
+    (node.type === 'Property' && node.parent.type === 'ObjectExpression')) &&
+  node.value?.type !== 'Literal';
+
+/** The member with this name in the same object or class. */
+export const siblingOf = ({ parent }: Member, name: string): Member | undefined =>
+  (parent.type === 'ClassBody' ? [...parent.body] : [...parent.properties])
+    .flatMap((node: Node) => (isMember(node) ? node : []))
+    .find((node) => propertyName(node) === name);
+
+/** The calls such as `spyOn(client, 'del')`, and the targets of assignments such as `client.del = …`. */
+export const listSpies = (suite: Pick<Suite, 'programs'>, name: string): Node[] =>
+  nodesNamed(suite, name).flatMap((node): Node | [] => {
+    if (node.type === 'Literal') return isCallOf(node.parent, SPIES) ? node.parent : [];
+    return node.type === 'MemberExpression' && isWriteTarget(node) ? node : [];
+  });
+
+/** One place that configures a stub, or asserts on it. */
+export interface StubUse {
+  readonly node: Node;
+  /** The names that follow the stub or its `expect(…)`, such as `not` and `toHaveBeenCalled`. */
+  readonly members: readonly string[];
+  /** The last call of that chain. */
+  readonly call: CallExpression | null;
+  readonly isAssertion: boolean;
+}
+
+/** Follows the stubs of a method through the variables that hold them. */
+export function listStubUses(suite: Pick<Suite, 'programs'>, name: string): StubUse[] {
+  const stubs = new Set([
+    ...nodesNamed(suite, name).flatMap((node) => stubsAt(suite, node)),
+    ...listSpies(suite, name),
+  ]);
+  const uses: StubUse[] = [];
+  for (const stub of stubs) {
+    const node = wrapped(stub);
+    const parent = parentOf(node);
+    if (!parent || invocationOf(node)) continue;
+    for (const alias of aliasesOf(node, parent)) stubs.add(alias);
+    const isAssertion =
+      parent.type === 'CallExpression' &&
+      ['expect', 'assert', 'sinon'].includes(propertyName(rootOf(parent)) ?? '');
+    const chain = readChain(isAssertion ? parent.callee : node);
+    if (isAssertion || chain.members.some(isStubMember)) uses.push({ node, ...chain, isAssertion });
+  }
+  return uses;
+}
+
+/** The expressions that yield the stub, given a node that has the method's name. */
+function stubsAt(suite: Pick<Suite, 'programs'>, node: Node): Node[] {
+  if (node.type === 'MemberExpression') return [node];
+  if (node.type === 'Identifier')
+    return node.parent.type === 'ImportSpecifier' ? readsOfName(node.parent.local) : [];
+  if ((node.type !== 'Property' && node.type !== 'PropertyDefinition') || !node.value) return [];
+  // A hoisted factory forwards its calls, as in `del: (...args) => mockDel(...args)`.
+  const value = unwrap(node.value);
+  const stub = isFunction(value) && value.body.type === 'CallExpression' ? value.body.callee : value;
+  return stub.type === 'MemberExpression'
+    ? nodesNamed(suite, propertyName(stub) ?? '').filter(({ type }) => type === 'MemberExpression')
+    : readsOfName(stub);
+}
+
+function readsOfName(name: Node): Node[] {
+  const variable = bindingOf(unwrap(name));
+  return variable ? readsOf(variable) : [];
+}
+
+function aliasesOf(node: Node, parent: Node): Node[] {
+  if (parent.type === 'VariableDeclarator') return readsOfName(parent.id);
+  if (parent.type === 'AssignmentExpression')
+    return readsOfName(parent.left === node ? parent.right : parent.left);
+  if (isCallOf(parent, ['mocked'])) return [parent];
+  // Each method that configures a stub returns it.
+  const configured = chainedCall(node);
+  return configured && isStubMember(calleeName(configured) ?? '') ? [configured] : [];
+}
+
+function readChain(start: Node): Pick<StubUse, 'call' | 'members'> {
+  const members = start.type === 'MemberExpression' ? [propertyName(start) ?? ''].filter(readsArguments) : [];
+  let call: CallExpression | null = null;
+  for (
+    let node = wrapped(start), parent = parentOf(node);
+    parent;
+    node = wrapped(parent), parent = parentOf(node)
+  ) {
+    if (parent.type === 'MemberExpression' && parent.object === node)
+      members.push(propertyName(parent) ?? '');
+    else if (parent.type === 'CallExpression' && parent.callee === node) call = parent;
+    else break;
+  }
+  return { members, call };
+}
+
+/** The arguments that a matcher of Jest or Vitest expects; null for any other use. */
+export function expectedArguments({ call }: StubUse): Node[] | null {
+  const skipped = call ? ARGUMENT_MATCHERS.get(calleeName(call) ?? '') : undefined;
+  return call && skipped !== undefined ? call.arguments.slice(skipped) : null;
+}
+
+/** False if a use cannot notice the argument at this position, as `mock.calls[0][0]` or a count of the calls. */
+export function mayReadArgument(use: StubUse, position: number | null): boolean {
+  const { members, call } = use;
+  if (expectedArguments(use) || members.some((member) => /Exact|Snapshot/.test(member))) return true;
+  const index = members.findIndex(readsArguments);
+  if (index < 0) return false;
+  if (members[index] === 'calls') {
+    const [first, second = ''] = members.slice(index + 1).filter((member) => member !== 'arguments');
+    return first !== 'length' && (position === null || !/^\d+$/.test(second) || Number(second) === position);
+  }
+  // Sinon compares only as many arguments as the matcher is given.
+  const given =
+    call && /with/i.test(members[index] ?? '') && call.arguments.filter((each) => each !== use.node);
+  return !given || position === null || given.length > position;
+}

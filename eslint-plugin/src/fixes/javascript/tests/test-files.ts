@@ -1,0 +1,148 @@
+/** Lists a project's tests with the files that are loaded for each. Nothing is parsed, so every list may be too long. */
+import { memoize } from '../../../semantic/memoize.js';
+import { moduleNameOf } from '../../../semantic/references.js';
+import { projectOf, sourceOf, type Sources } from '../../../semantic/sources.js';
+import type { Node } from '../../../support/types.js';
+import { foldersAbove, join } from '../../../workspace/files.js';
+import { isScript } from '../../../workspace/languages.js';
+import { listSpecifiers } from '../../../workspace/module-facts.js';
+
+export interface TestFiles {
+  /** Tests, their helpers, setup files and the files in `__mocks__`. */
+  readonly all: ReadonlySet<string>;
+  /** The files that a runner may start. */
+  readonly entries: readonly string[];
+  readonly setups: readonly Setup[];
+  readonly manualMocks: readonly string[];
+}
+
+interface Setup {
+  readonly path: string;
+  /** It may run before each test below this folder. */
+  readonly folder: string;
+  /** True if a runner's configuration names the file. */
+  readonly isConfigured: boolean;
+}
+
+/** Heuristic, on a file's name and that of its folder. */
+const TEST_SUPPORT =
+  /(?:mock|fake|stub|fixture|\btest|jest|vitest|mocha|setupTest)[^\\/]*(?:[\\/][^\\/]+)?$/i;
+const RUNNER_CONFIG =
+  /^(?:(?:jest|vitest|vite)\b.*(?:config|workspace|json)|\.mocharc|bunfig\.toml|package\.json)/;
+const USES_FRAMEWORK = {
+  id: 'test framework',
+  test: (text: string) => /\b(?:vi|jest|sinon)\s*\.(?:fn|mock|doMock|spyOn|stub|unstable_)/.test(text),
+};
+const HAS_CASES = { id: 'test cases', test: (text: string) => /^\s*(?:describe|it|test)[.(]/m.test(text) };
+
+export const testFilesOf = (node: Node): TestFiles => listTestFiles(sourceOf(node).ast);
+
+const listTestFiles = memoize(
+  (program: Node): TestFiles => {
+    const project = projectOf(program);
+    const mocking = ['vi', 'jest', 'sinon'].flatMap((word) => project.filesContaining(word, USES_FRAMEWORK));
+    const named = project
+      .filesContaining('')
+      .filter((path) => project.isTest(path) || isSupport(project, path));
+    const all = [...new Set([...named, ...mocking])].filter(isScript);
+    const withCases = new Set(
+      ['describe', 'it', 'test'].flatMap((word) => project.filesContaining(word, HAS_CASES)),
+    );
+    const imported = new Set(all.flatMap(project.importsOf));
+    const manualMocks = all.filter((path) => /[\\/]__mocks__[\\/]/.test(path));
+    const setups = all
+      .filter((path) => !withCases.has(path) && !/\.(?:test|spec)\.\w+$/.test(path))
+      .flatMap((path): Setup | [] => {
+        const configured = findConfiguredFolder(project, path);
+        if (configured) return { path, folder: configured, isConfigured: true };
+        const mayBeSetup = mocking.includes(path) && !imported.has(path) && !manualMocks.includes(path);
+        return mayBeSetup ? { path, folder: packageFolderOf(project, path), isConfigured: false } : [];
+      });
+    const entries = all.filter(
+      (path) =>
+        withCases.has(path) || (project.isTest(path) && !imported.has(path) && !manualMocks.includes(path)),
+    );
+    return { all: new Set(all), entries, setups, manualMocks };
+  },
+  { all: new Set<string>(), entries: [], setups: [], manualMocks: [] },
+);
+
+/** The name of the folder that a package is checked out in says nothing about its files. */
+const isSupport = (project: Sources, path: string): boolean =>
+  TEST_SUPPORT.test(path) && TEST_SUPPORT.test(path.slice(packageFolderOf(project, path).length));
+
+export function packageFolderOf({ files }: Sources, path: string): string {
+  const folders = foldersAbove(path);
+  return folders.find((folder) => files.exists(join(folder, 'package.json'))) ?? folders[0] ?? '';
+}
+
+/** The folder of the runner's configuration that names a file, as a setup file or as the target of an alias. */
+function findConfiguredFolder(project: Sources, path: string): string | undefined {
+  const { files } = project;
+  const [home, name] = [packageFolderOf(project, path), moduleNameOf(path)];
+  const namesFile = (config: string, folder: string): boolean => {
+    const text = files.readText(config) ?? '';
+    const written = text.includes(name) ? (text.match(/[\w@./-]+/g) ?? []) : [];
+    return written.some(
+      (word) =>
+        word.includes(name) &&
+        /[./]/.test(word) &&
+        // Jest's paths start at its `rootDir`, which is often `src`.
+        ['.', './src'].some(
+          (root) => project.resolve(join(folder, 'package.json'), `${root}/${word}`) === path,
+        ),
+    );
+  };
+  return foldersAbove(path)
+    .filter((folder) => folder.length >= home.length || files.exists(join(folder, 'package.json')))
+    .find((folder) =>
+      files
+        .listFolder(folder)
+        .some((each) => RUNNER_CONFIG.test(each) && namesFile(join(folder, each), folder)),
+    );
+}
+
+/** The files that `starts` import, directly or not, with `starts` themselves. */
+export function followImports(
+  project: Sources,
+  starts: readonly string[],
+  enters: (path: string) => boolean,
+): Set<string> {
+  const found = new Set(starts);
+  for (const path of found)
+    for (const next of project.importsOf(path)) if (!found.has(next) && enters(next)) found.add(next);
+  return found;
+}
+
+export const setupsOf = ({ setups }: TestFiles, entry: string): Setup[] =>
+  setups.filter(({ folder }) => foldersAbove(entry).includes(folder));
+
+/** The module that a file in `__mocks__` stands in for: the file beside that folder, or else a package. */
+export function moduleMockedBy(project: Sources, path: string): string {
+  const [folder = '', file = ''] = path.split(/[\\/]__mocks__[\\/]/);
+  const name = file.replaceAll('\\', '/').replace(/\.\w+$/, '');
+  const from = join(folder, 'package.json');
+  return project.resolve(from, `./${name}`) ?? project.resolve(from, name) ?? name.replace(/\/index$/, '');
+}
+
+const PASSED_SPECIFIER = /(?:Actual(?:<.*>)?\(\s*['"]|\(\s*['"](?=\.))([^'"\s]+)['"]/g;
+
+/** The files that a test names in calls such as `proxyquire('./a')` and `jest.requireActual('@/a')`. */
+export const listLoadedByCall = (project: Sources, path: string): string[] =>
+  [...(project.textOf(path) ?? '').matchAll(PASSED_SPECIFIER)].flatMap(
+    ([, specifier = '']) => project.resolve(path, specifier) ?? [],
+  );
+
+/** True for a computed specifier, build output, and an alias that only the runner's configuration resolves. */
+export function importsUnknownFile(project: Sources, path: string): boolean {
+  const text = project.textOf(path) ?? '';
+  return (
+    /\b(?:import|require)\(\s*[\w`]/.test(text) ||
+    listSpecifiers(text).some(
+      (specifier) =>
+        /^(?:[#~$]|@\/|@?src\/|@app\/|\..*\/(?:dist|build)\/)/.test(specifier) &&
+        !specifier.endsWith('.json') &&
+        project.resolve(path, specifier) === null,
+    )
+  );
+}
