@@ -10,3 +10,4 @@ export { runRival } from './two-requests/rival.js';
 export { isStartedSideBySide } from './two-requests/references.js';
 export { isTokenAdvice } from './token-sources.js';
 export { replayWithEqualValue } from './unique-token.js';
+export { hasRandomToken, listTokenHolders, type TokenHolder } from './token-holders.js';

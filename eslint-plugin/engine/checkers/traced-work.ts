@@ -7,6 +7,7 @@ import { truth, UNDEFINED } from '../interpreter/values.js';
 import { isBookkeepingName } from '../knowledge/orms.js';
 import { mayWrite } from '../knowledge/writes.js';
 import { methodOf, type Query } from '../models/databases/queries.js';
+import { keptLeasesOf } from '../models/libraries/kept-lease.js';
 import { optionOf } from '../models/libraries/lease.js';
 import type { FunctionNode, Node } from '../syntax.js';
 import type { AnalysisResult, LockOnPath } from './findings.js';
@@ -90,6 +91,8 @@ export function traceWork(key: HeldKey, { traces, locks }: AnalysisResult): Trac
 /** The call that has the runtime renew a lease which the program has to check itself. `withLock` and a fence do that for it. */
 export function findRenewingCall(key: HeldKey): Node | null {
   const { acquire } = key.keyState;
+  const kept = keptLeasesOf(key.baselineTrace.run).started.find(({ keyState }) => keyState === key.keyState);
+  if (kept) return siteIn(sectionOf(key).owner, kept);
   const renews = truth(optionOf('renew', acquire.written) ?? UNDEFINED);
   if (acquire.library !== 'lockproof' || !renews || optionOf('fence', acquire.written)) return null;
   const isScoped = sectionOf(key).release?.site === acquire.site;

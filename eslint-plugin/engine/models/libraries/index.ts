@@ -26,6 +26,7 @@ import { calleePath } from '../platform.js';
 import { beginCommand, UNREACHABLE } from '../redis/begin.js';
 import { executeCommand } from '../redis/commands.js';
 import type { KeyState, Server } from '../redis/server.js';
+import { keepLease, trackLease } from './kept-lease.js';
 import {
   fail,
   invokeCallback,
@@ -43,7 +44,7 @@ const METHODS: ReadonlySet<string> = new Set(
     ...library.releases,
     ...library.extends,
     ...library.forces,
-  ]),
+  ]).concat('keepLease', 'trackLease'),
 );
 
 export class Libraries {
@@ -81,6 +82,12 @@ export class Libraries {
         }),
         module: callee.module,
       };
+    if (name === 'trackLease') return trackLease(call);
+    if (name === 'keepLease') {
+      const kept = keepLease(this.server, library, call);
+      if (kept) this.leases.set(kept.handle.id, kept);
+      return kept?.handle ?? NULL;
+    }
     const method = library.acquires[name];
     const callback = args.at(-1);
     if (method?.returns === 'disposer') {

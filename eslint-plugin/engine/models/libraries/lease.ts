@@ -19,6 +19,7 @@ import {
   type Value,
 } from '../../interpreter/values.js';
 import type { Failure, LockLibrary } from '../../knowledge/libraries.js';
+import { memoizeByNode } from '../../memoize.js';
 import type { Node } from '../../syntax.js';
 import { beginCommand, UNREACHABLE } from '../redis/begin.js';
 import type { Command, KeyState, Server } from '../redis/server.js';
@@ -26,6 +27,9 @@ import type { Command, KeyState, Server } from '../redis/server.js';
 export type LeaseOperation = 'delete' | 'extend';
 
 const ZERO = constant(0);
+
+/** Each call that would have thrown for a lost lease, with the number of events before it. */
+export const leaseChecksOf = memoizeByNode<KeyState, Pick<Command, 'eventIndex' | 'site'>[]>(() => []);
 
 export class Lease {
   readonly library: LockLibrary;
@@ -169,8 +173,9 @@ export class Lease {
     return {
       kind: 'native',
       id: `throwIfLost of ${this.keyState.symbolicKey}`,
-      call: () => {
+      call: (_args, site, _self, { run }) => {
         this.keyState.lossChecked = true;
+        leaseChecksOf(this.keyState).push({ site, eventIndex: run.events.length });
         return this.isLost ? raise(errorAt(this.acquireCall.site)) : UNDEFINED;
       },
     };
@@ -195,6 +200,9 @@ export class Lease {
       yield ['key', keyState.key];
       yield ['signal', signal];
       yield ['throwIfLost', this.throwIfLost];
+      // After `keepLease`, this call only ends the renewal: the program releases the lock itself.
+      if (!keyState.acquire.library)
+        yield ['letExpire', { kind: 'native', id: 'letExpire', call: () => UNDEFINED }];
       yield act(ASYNC_DISPOSE, 'delete');
       const held = {
         kind: 'native',

@@ -18,6 +18,10 @@ export const RENEWAL_REASONS = {
     en: 'another library holds the lock: use its renewing form, such as `using` in Redlock, or `withLock` of lockproof',
     zh: '这把锁由其他库持有：请改用它会自动续期的形式（如 Redlock 的 `using`），或 lockproof 的 `withLock`',
   },
+  needsToken: {
+    en: 'a renewal needs a random token that the release compares: fix `require-unique-token` and `no-blind-release` for this lock first',
+    zh: '续期需要一个随机令牌，且释放时要比较它：请先为这把锁修复 `require-unique-token` 和 `no-blind-release`',
+  },
   notPlainAcquire: {
     en: 'only an awaited SET with NX and a TTL can become a lease: acquire the lock with that one command',
     zh: '只有带 NX 和 TTL 且被 await 的 SET 才能改成租约：请只用这一条命令加锁',
@@ -43,4 +47,8 @@ export const RENEWAL_REASONS = {
 /** What behaves differently after the fix. Each is said only if the edits make it so. */
 export const RENEWAL_CHANGES = {
   keepsLease: { en: 'The lease is renewed during the work', zh: '工作期间会自动续期' },
+  tokenFirst: {
+    en: 'This step gives the lock a token; the renewal is the next fix',
+    zh: '这一步先给锁加上令牌；续期是下一个修复',
+  },
 } satisfies Texts<string>;

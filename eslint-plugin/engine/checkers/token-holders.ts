@@ -1,0 +1,46 @@
+/** Where the function that acquires and releases a lock has the stored value, by the values of one run. */
+import type { Value } from '../interpreter/values.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import type { Node } from '../syntax.js';
+import { callsBelow } from './ordering/section.js';
+import { tokenSourcesOf } from './token-sources.js';
+import { sectionOf, type HeldKey } from './traced-work.js';
+
+export interface TokenHolder {
+  /** An argument of the acquire or of the release, or the acquire itself for its result. */
+  readonly node: Node;
+  /** The property of that object which has the token; null if it is the token. */
+  readonly property: string | null;
+}
+
+export function listTokenHolders(key: HeldKey): TokenHolder[] {
+  const {
+    owner,
+    release,
+    keyState: { acquire, value: token },
+  } = sectionOf(key);
+  const find = (node: Node, value: Value | undefined): TokenHolder[] => {
+    if (value?.kind === 'promise') return find(node, value.value);
+    if (value?.id === token.id) return [{ node, property: null }];
+    // The field of a class may be private.
+    const properties = value?.kind === 'object' && !value.proto ? [...value.properties] : [];
+    return properties.flatMap(([property, { id }]) => (id === token.id ? { node, property } : []));
+  };
+  const listAt = (command: Command): TokenHolder[] => {
+    const { site, args, result } = callsBelow(owner, command).at(-1) ?? {
+      site: command.site,
+      args: command.written,
+      result: undefined,
+    };
+    if (site?.type !== 'CallExpression') return [];
+    return [
+      ...site.arguments.flatMap((argument, index) => find(argument, args[index])),
+      ...(command === acquire ? find(site, result) : []),
+    ];
+  };
+  return [...listAt(acquire), ...(release ? listAt(release) : [])];
+}
+
+/** The runtime finds a lock by its token alone, so the token has to differ between keys too, as a user's id does not. */
+export const hasRandomToken = (keyState: KeyState): boolean =>
+  (['unique', 'random'] as const).some((source) => tokenSourcesOf(keyState).has(source));

@@ -1,0 +1,39 @@
+/** Models `trackLease` and `keepLease` of our runtime, which renew a lock that the program acquires with its own SET. */
+import type { ExternalCall, Run } from '../../interpreter/run.js';
+import { NULL, UNDEFINED, type Value } from '../../interpreter/values.js';
+import type { LockLibrary } from '../../knowledge/libraries.js';
+import { memoizeByNode } from '../../memoize.js';
+import type { Command, KeyState, Server } from '../redis/server.js';
+import { Lease } from './lease.js';
+
+interface KeptLeases {
+  /** The key of each tracked token, by the token's id. */
+  readonly tracked: Map<string, Value>;
+  /** The calls that started a renewal. The key is null if the request has not stored that token. */
+  readonly started: (Pick<Command, 'activation' | 'site'> & { readonly keyState: KeyState | null })[];
+}
+
+export const keptLeasesOf = memoizeByNode<Run, KeptLeases>(() => ({ tracked: new Map(), started: [] }));
+
+export function trackLease({ args: [, key = NULL, token = NULL], scope }: ExternalCall): Value {
+  keptLeasesOf(scope.run).tracked.set(token.id, key);
+  return UNDEFINED;
+}
+
+export function keepLease(server: Server, library: LockLibrary, call: ExternalCall): Lease | null {
+  const {
+    site,
+    scope: { run, activation },
+  } = call;
+  const { tracked, started } = keptLeasesOf(run);
+  const [token = NULL] = call.args;
+  const key = tracked.get(token.id);
+  if (!key) return null;
+  tracked.delete(token.id);
+  const found = server.find(key);
+  const keyState = found?.value.id === token.id ? found : null;
+  started.push({ site, activation, keyState });
+  if (!keyState) return null;
+  keyState.renews = true;
+  return new Lease(server, library, keyState, call, undefined);
+}

@@ -1,0 +1,70 @@
+/** Verifies a renewal fix on one path of the fixed program: with the lease held, with the acquire refused, and with the lease lost. */
+import type { Section } from '../checkers/ordering/section.js';
+import { expressionAt, sectionOf } from '../checkers/traced-work.js';
+import { runContended } from '../explore/contended-run.js';
+import { callStack } from '../explore/key-context.js';
+import { runSteps } from '../explore/steps.js';
+import { startRun, type Trace } from '../explore/trace.js';
+import type { TraceEvent } from '../interpreter/run.js';
+import { keptLeasesOf } from '../models/libraries/kept-lease.js';
+import { leaseChecksOf } from '../models/libraries/lease.js';
+import type { KeyState } from '../models/redis/server.js';
+import type { Node } from '../syntax.js';
+
+interface RenewalFault {
+  readonly kind: 'checksAfterRelease' | 'notRenewed' | 'renewsWhenRefused' | 'writesAfterLoss';
+  readonly site: Node | null;
+}
+
+/** Each costs one run. */
+const MAX_LOSSES = 8;
+
+/**
+ * @param original the lock on the same path before the fix
+ * @param isChecked true for a write, or a call that leads to one, in front of which the fix has put a check
+ */
+export function findRenewalFault(
+  fixed: Trace,
+  original: KeyState,
+  isChecked: (site: Node) => boolean,
+): RenewalFault | null {
+  const keyState = fixed.server.acquired.find(
+    ({ pattern, renews }) => renews && pattern === original.pattern,
+  );
+  if (!keyState) return { kind: 'notRenewed', site: null };
+  const section = sectionOf({ baselineTrace: fixed, keyState });
+  const late = leaseChecksOf(keyState).find(({ eventIndex }) => eventIndex > section.end);
+  if (late) return { kind: 'checksAfterRelease', site: late.site };
+  const unheld = keptLeasesOf(runContended(section).trace.run).started.find((one) => !one.keyState);
+  if (unheld) return { kind: 'renewsWhenRefused', site: unheld.site };
+  const firstEvents = new Map<Node, number>();
+  for (const [index, event] of fixed.events.entries())
+    for (const site of section.start < index && index < section.end ? listSites(event) : [])
+      if (isChecked(site) && !firstEvents.has(site)) firstEvents.set(site, index);
+  const [site] =
+    [...firstEvents].slice(0, MAX_LOSSES).find(([, index]) => happensAfterLoss(section, index)) ?? [];
+  return site ? { kind: 'writesAfterLoss', site } : null;
+}
+
+const listSites = ({ site, scope }: TraceEvent): Node[] => [
+  expressionAt(site),
+  ...callStack(scope).flatMap((call) => call.site ?? []),
+];
+
+/** Gives the lock to another request during the holder's last wait before an event, and tells whether the event still happens. */
+function happensAfterLoss({ baselineTrace, keyState }: Section, index: number): boolean {
+  const { context, plan, events } = baselineTrace;
+  const lastWait = Math.max(...[...baselineTrace.run.settledAt.values()].filter((at) => at <= index));
+  const { module, environment, run } = startRun(context, plan);
+  const findKey = (): KeyState | undefined =>
+    environment.server.acquired.find(({ acquire }) => acquire.number === keyState.acquire.number);
+  run.scheduler.interruptWhen(
+    () => run.events.length >= lastWait,
+    () => {
+      const lost = findKey();
+      if (lost && run.events.length <= index) lost.holder = 'B';
+    },
+  );
+  runSteps(plan, module, environment);
+  return findKey()?.holder === 'B' && run.events[index]?.id === events[index]?.id;
+}
