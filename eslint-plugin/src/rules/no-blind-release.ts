@@ -12,7 +12,7 @@ export default defineRule<'blindDelete'>({
   messages: {
     blindDelete: {
       en: "This deletes {{key}} without checking who owns it: if A loses {{lock}} to B, A deletes B's lock here.",
-      zh: '这里没有校验持有者就删除 {{key}}：如果 A 丢了{{lock}}，锁又被 B 拿到，A 就会在这里删掉 B 的锁。',
+      zh: '这里没有校验持有者就删除 {{key}}：如果请求 A 丢了{{lock}}，锁又被 B 拿到，A 就会在这里删掉 B 的锁。',
     },
   },
   check({ locks, report }) {

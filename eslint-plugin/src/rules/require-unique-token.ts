@@ -60,7 +60,7 @@ export default defineRule<MessageId>({
   messages: {
     fixedValue: {
       en: "Every request stores the same value {{value}} in {{key}}: if A loses the lock to B, A's release {{release}} deletes B's lock.",
-      zh: '所有请求都把同一个值 {{value}} 写进 {{key}}：如果 A 丢锁后 B 拿到锁，A 在{{release}}释放时删掉的就是 B 的锁。',
+      zh: '所有请求都把同一个值 {{value}} 写进 {{key}}：如果请求 A 丢锁后 B 拿到锁，A 在{{release}}释放时删掉的就是 B 的锁。',
     },
     businessValue: {
       en: '{{value}} identifies the work, not this acquisition of {{key}}: if B does the same work, the release {{release}} deletes its lock.',
@@ -76,11 +76,11 @@ export default defineRule<MessageId>({
     },
     sharedSlot: {
       en: "The token of {{key}} is kept {{origin}}, where the next request overwrites it: A's release {{release}} uses B's token and deletes B's lock.",
-      zh: '{{key}} 的令牌保存在{{origin}}，下一个请求会覆盖它：如果 A 丢锁后 B 拿到锁，A 在{{release}}释放时用的是 B 的令牌，删掉的是 B 的锁。',
+      zh: '{{key}} 的令牌保存在{{origin}}，下一个请求会覆盖它：如果请求 A 丢锁后 B 拿到锁，A 在{{release}}释放时用的是 B 的令牌，删掉的是 B 的锁。',
     },
     lostRelease: {
       en: "All requests record {{origin}} that {{key}} is held: if A loses the lock to B, A clears B's record, and B skips its release {{release}}.",
-      zh: '所有请求都在{{origin}}记录是否持有 {{key}}：如果 A 丢锁后 B 拿到锁，A 会清掉 B 的记录，B 便不会在{{release}}释放锁。',
+      zh: '所有请求都在{{origin}}记录是否持有 {{key}}：如果请求 A 丢锁后 B 拿到锁，A 会清掉 B 的记录，B 便不会在{{release}}释放锁。',
     },
   },
   check({ sourceCode, filename, locks, locksIn, report }) {
