@@ -17,6 +17,7 @@ import { findBypass } from './bypass.js';
 import { checkReply, failWorkOnLoss, isOnTimer, writeLossError } from './loss.js';
 import { familyOf } from './route/callers.js';
 import { isPaired, pairedSitesOf, type Site } from './route/sites.js';
+import { mayThrowUnhandled, mayRejectUnhandled } from './unhandled.js';
 
 export interface RenewalLoss {
   /** The statement to run where the command is sent; null if a caller of its helper reacts. */
@@ -59,6 +60,8 @@ export function handleRenewalLoss(
 /** An error may stand for a lost lease only if work follows, and the request awaits the renewal or checks a timer's flag. */
 function mayFailWork({ call, partners }: Site): boolean {
   if (isInCleanup(call) || !isDropped(call) || partners.length === 0) return false;
+  if (partners.some((acquire) => mayThrowUnhandled(functionOf(acquire.call)?.body ?? acquire.call)))
+    return false;
   // After an early release the timer's renewal fails too, although no work needs the lock any more.
   if (isOnTimer(call))
     return partners
@@ -100,7 +103,7 @@ function isOnlyAwaitedByWork(fn: FunctionNode): boolean {
         replyNode(call).parent?.type === 'ExpressionStatement' &&
         precedesWork(call) &&
         isInTryOfOwnFunction(call) &&
-        ![isOnTimer, isInCleanup, isErrorHandled].some((test) => test(call)),
+        ![isOnTimer, isInCleanup, isErrorHandled, mayRejectUnhandled].some((test) => test(call)),
     )
   );
 }
