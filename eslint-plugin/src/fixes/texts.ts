@@ -368,6 +368,10 @@ export const CHANGES = {
     en: 'A generated file changes, and its generator does not',
     zh: '会修改生成的文件，但不会修改生成器',
   },
+  holderUpdatesValue: {
+    en: 'The whole value is compared, so the command does nothing if the holder updates that value at the same time',
+    zh: '比较的是整个值：如果持有者同时更新了这个值，命令将不会生效',
+  },
   holdsLonger: { en: 'The lock is now held until the work ends', zh: '锁会一直持有到工作结束' },
   keepsForcedRelease: {
     en: 'Code that does not acquire the lock goes on deleting it, whoever holds it',

@@ -35,6 +35,7 @@ import { existingRef, stringRef, TokenPlan, type TokenRef } from './token.js';
 import { findOwnUses, findUses, type JavaScriptUse } from './uses.js';
 import { isValueShared } from './facts.js';
 import { isParsedAsJson } from './roles.js';
+import { findConcurrentUpdate } from './match/value-updates.js';
 
 export interface CheckFix {
   /** True if the check parses the value and so has to stay. Passing the token as well would leave its GET without a purpose. */
@@ -116,6 +117,8 @@ function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly J
   // With XX, a missing key stays missing.
   if (token.isNullable && use.command.options.xx) decline('otherCommand', use.call);
   plan.comparesReply = !owner;
+  const update = !owner && findConcurrentUpdate(use, uses);
+  if (update) plan.caveats.push({ change: 'holderUpdatesValue', at: update });
   assertValueFits(plan, [use, ...acquires]);
   // A SET that stores anything but the value that was compared is more than a renewal.
   const { value } = use.command;

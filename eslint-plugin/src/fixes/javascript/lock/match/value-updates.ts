@@ -1,0 +1,53 @@
+/**
+ * Finds the holder's own updates of a lock's value, such as a heartbeat or a progress report. One that lands between a GET and the
+ * command that compares its reply makes that command miss, although the lock is still held.
+ */
+import { outlineScript } from 'lockproof-engine/lua';
+import { functionOf, wrapped } from '../../../../semantic/ast.js';
+import { chainedCall, isInvocation, resultsOf } from '../../../../semantic/functions.js';
+import { callersOf } from '../../../../semantic/references.js';
+import { nodesIn } from '../../../../semantic/sources.js';
+import { resolve } from '../../../../semantic/values.js';
+import type { Node } from '../../../../support/types.js';
+import { scriptTextOf } from '../roles.js';
+import type { JavaScriptUse } from '../uses.js';
+
+/** An update that may be in flight beside the command. The command itself counts, since it may run twice at once. */
+export function findConcurrentUpdate(
+  command: JavaScriptUse,
+  uses: readonly JavaScriptUse[],
+): JavaScriptUse | undefined {
+  const updates = uses.filter(mayChangeValue);
+  if (updates.length === 0) return undefined;
+  const requests = new Set(
+    uses.flatMap(({ role, call }) => (role === 'acquire' ? (functionOf(call) ?? []) : [])),
+  );
+  for (const fn of requests) for (const call of callersOf(fn).calls) requests.add(functionOf(call) ?? fn);
+  return isAwaitedBy(requests, command.call)
+    ? updates.find(({ call }) => !isAwaitedBy(requests, call))
+    : updates[0];
+}
+
+function mayChangeValue({ role, command, value }: JavaScriptUse): boolean {
+  if (role === 'acquire') return false;
+  if (command.op === 'script')
+    return outlineScript(scriptTextOf(command))?.commands.includes('write') ?? true;
+  if (role !== 'renew' || !command.value) return role === 'overwrite' || role === 'unknown';
+  // A renewal spells its value as the acquire does, but a call such as `Date.now()` yields another each time.
+  return (
+    !value ||
+    nodesIn(resolve(value)).some((node) => isInvocation(node) && functionOf(node) === functionOf(value))
+  );
+}
+
+/** True if each caller waits for the call at once, up to one of these functions. */
+function isAwaitedBy(requests: ReadonlySet<Node>, call: Node, seen: readonly Node[] = []): boolean {
+  const [next, fn] = [chainedCall(call), functionOf(call)];
+  if (next) return isAwaitedBy(requests, next, seen);
+  const promise = wrapped(call);
+  if (!fn || seen.includes(fn)) return false;
+  if (promise.parent?.type !== 'AwaitExpression' && !resultsOf(fn).includes(promise)) return false;
+  if (requests.has(fn)) return true;
+  const { calls, escape } = callersOf(fn);
+  return !escape && calls.length > 0 && calls.every((caller) => isAwaitedBy(requests, caller, [...seen, fn]));
+}
