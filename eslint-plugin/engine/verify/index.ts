@@ -187,7 +187,8 @@ export class FixVerifier {
     return null;
   }
 
-  private replay({ plan }: Trace): Trace | null {
+  /** The same path in the fixed program; null if its entry is gone. */
+  replay({ plan }: Trace): Trace | null {
     const translated = translatePlan(plan, this.entries, this.fixed.program);
     return translated && execute(this.context, translated);
   }

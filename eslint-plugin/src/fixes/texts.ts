@@ -477,8 +477,3 @@ export const CHANGES = {
 } satisfies Texts<string>;
 
 export type Change = keyof typeof CHANGES;
-
-export const MOCK_NOTE = {
-  en: 'If a test reaches the lock, its mock of the client needs an `eval` that resolves to 1',
-  zh: '如果测试会执行到这把锁，它模拟的客户端需要添加返回 1 的 `eval`',
-};

@@ -6,6 +6,7 @@ import { fixOwnership } from './lock/index.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { planCheckFix } from './lock/compare-read.js';
 import { noteUncheckedChanges } from './lock/unchecked-changes.js';
+import { noteBrokenTests } from './tests/index.js';
 import { dropsStaleComment } from './text/comments.js';
 import { spreadBlocks } from './text/spread-blocks.js';
 import { groupBy } from '../../support/groups.js';
@@ -34,13 +35,15 @@ export function* listCandidates(request: FixRequest): Generator<Candidate> {
   if (write)
     yield finishDraft(
       request,
-      catchObstacle(() => write(request)),
+      catchObstacle(() => noteBrokenTests(file, write(request))),
     );
 }
 
 /** Offered beside the fix. */
 export const listAlternatives = (request: FixRequest): Candidate[] =>
-  request.lock && fixerOf(request).offersWithLock ? [finishDraft(request, rewriteAsWithLock(request))] : [];
+  request.lock && fixerOf(request).offersWithLock
+    ? [finishDraft(request, noteBrokenTests(request.file, rewriteAsWithLock(request)))]
+    : [];
 
 function finishDraft({ file }: FixRequest, candidate: Candidate): Candidate {
   if (!candidate || candidate instanceof Obstacle) return candidate;

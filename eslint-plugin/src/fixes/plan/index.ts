@@ -6,12 +6,15 @@ import { REASONS } from '../texts.js';
 import { assessDraft, declineFix } from './assess.js';
 import { catchObstacle, Obstacle, type Candidate, type Draft } from './draft.js';
 import { fixerOf } from '../javascript/fixers.js';
+import { planTokenFirst } from './token-first.js';
 
 export interface PlanOptions {
   /** False skips the verifier: the result then predicts a fix, and must not be applied. */
   readonly verify?: boolean | undefined;
   /** For ESLint, which cannot edit other files. */
   readonly singleFile?: boolean | undefined;
+  /** Names the tests that the fix would break, instead of updating them. */
+  readonly keepsTests?: boolean | undefined;
 }
 
 /** The answer for a finding that has gone, or whose planning has thrown. */
@@ -26,7 +29,7 @@ export function declineUnplanned(error?: Error): Declined {
 }
 
 export const planFix = (request: FixRequest, options: PlanOptions = {}): Fix =>
-  chooseFix(request, options).fix;
+  planTokenFirst(request, (one) => chooseFix(one, options).fix, options.singleFile);
 
 /** The best fix, then other ways to write the lock, such as `withLock`. */
 export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[] {
@@ -64,7 +67,7 @@ function candidatesFor(request: FixRequest): Iterable<Candidate> {
 function assess(
   request: FixRequest,
   candidate: Candidate,
-  { verify = true, singleFile }: PlanOptions,
+  { verify = true, singleFile, keepsTests }: PlanOptions,
 ): Rewrite | Obstacle | null {
   if (!candidate || candidate instanceof Obstacle) return candidate;
   const foreign = singleFile
@@ -75,5 +78,5 @@ function assess(
       path: foreign.path,
       range: foreign.range,
     });
-  return catchObstacle(() => assessDraft(request, candidate, verify));
+  return catchObstacle(() => assessDraft(request, candidate, verify, !singleFile && !keepsTests));
 }

@@ -5,7 +5,7 @@ import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { findBypass } from './bypass.js';
 import { wholeKeyOf } from './generic-wrappers.js';
-import type { Mock } from './mocks.js';
+import { findTestDoubts } from '../tests/index.js';
 import { needsToken, pairedSitesOf, type Site } from './route/sites.js';
 import { isKeptPerProcess } from './shared-state.js';
 import type { TokenPlan } from './token.js';
@@ -21,12 +21,18 @@ export function assertRaceRemoved({ changesValue, refs }: TokenPlan, sites: read
       decline('sharedState', use.value);
 }
 
-/** @param mocks those that the new commands would not satisfy */
-export function listCaveats(plan: TokenPlan, sites: readonly Site[], mocks: readonly Mock[]): Caveat[] {
+/** @param uses the commands that get the token */
+export function listCaveats(
+  plan: TokenPlan,
+  sites: readonly Site[],
+  uses: readonly JavaScriptUse[] = [...plan.refs.keys()],
+): Caveat[] {
+  const tests = findTestDoubts({ uses, changesValue: plan.changesValue });
+  const isUnnamed = ({ at }: Caveat): boolean => tests.every((test) => test.at?.path !== at?.path);
   const caveats = [
     ...plan.caveats,
-    ...mocks.filter(({ isDirect }) => isDirect).map(describeMock),
-    ...(plan.changesValue ? sites.flatMap(({ use }) => listTestsOfValue(use)) : []),
+    ...tests,
+    ...(plan.changesValue ? sites.flatMap(({ use }) => listTestsOfValue(use)).filter(isUnnamed) : []),
     ...sites.filter(({ use }) => isBlindRelease(use)).flatMap(listBypasses),
   ];
   if (!plan.names.mayImport()) caveats.push({ change: 'addsDependency' });
@@ -34,11 +40,6 @@ export function listCaveats(plan: TokenPlan, sites: readonly Site[], mocks: read
     caveats.push({ change: 'partialSearch' });
   return caveats;
 }
-
-const describeMock = ({ path, hasEval }: Mock): Caveat => ({
-  change: hasEval ? 'testExpectsDelete' : 'mockNeedsEval',
-  at: { path, range: [0, 0] },
-});
 
 const isBlindRelease = ({ role, guard, isAtomic }: JavaScriptUse): boolean =>
   role === 'release' && !guard?.owner && !isAtomic;

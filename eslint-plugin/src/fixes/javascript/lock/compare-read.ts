@@ -28,7 +28,6 @@ import { identifyClient } from './client.js';
 import { repliesWithText } from './custom-client.js';
 import { namesSameKey, returnsRawValue } from './generic-wrappers.js';
 import { makeAtomic } from './make-atomic.js';
-import { findMocks } from './mocks.js';
 import { isKeptPerProcess } from './shared-state.js';
 import { assertValueFits, hasTextValue } from './stored-value.js';
 import { existingRef, stringRef, TokenPlan, type TokenRef } from './token.js';
@@ -129,13 +128,11 @@ function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly J
     onLoss: owner ? null : findRefusal(use, read),
   });
   const { edits: imports, importsRuntime } = plan.names.finish();
-  const mocks = findMocks(use.call).filter(({ hasEval, expectsDelete }) => !hasEval || expectsDelete);
   return {
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
     edits: withoutDeadCode([...imports, ...plan.edits, ...edits], plan.replaced),
-    caveats: listCaveats(plan, [], mocks),
+    caveats: listCaveats(plan, [], [{ ...use, role, guard: owner ? use.guard : null }]),
     importsRuntime,
-    mocks: mocks.filter(({ isDirect, hasEval }) => !isDirect && !hasEval).map(({ path }) => path),
   };
 }
 

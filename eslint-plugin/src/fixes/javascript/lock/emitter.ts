@@ -16,7 +16,7 @@ import type { LockFacts } from './facts.js';
 import { hasKeptValue, mayKeepValue, removeTokenFromReply, restoreOldValues } from './kept-value.js';
 import { carryInLease, findSection } from './lease.js';
 import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
-import { findMocks } from './mocks.js';
+import { mayReplaceClient } from '../tests/index.js';
 import { onlyShowsValue, readsOnlyFields } from './roles.js';
 import type { Search } from './route/callers.js';
 import { carryExisting } from './route/existing.js';
@@ -158,7 +158,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
       section.release.isAtomic ||
       identifyClient(section.acquire.command).certainty !== 'traced' ||
       isErrorHandled(section.acquire.call) ||
-      findMocks(this.reported).length > 0 ||
+      mayReplaceClient([section.acquire.call, section.release.call]) ||
       this.all.some((site) => !isPaired(site) && mayBeShutdownHook(site)) ||
       listsKeys(fileOf(this.reported))
     )
@@ -212,9 +212,6 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
     const { edits: imports, importsRuntime } = plan.names.finish();
     const edits = withoutUnreadNames([...imports, ...plan.edits, ...rewritten], plan.replaced);
     const sendsScript = [...plan.refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
-    const mocks = sendsScript
-      .flatMap(({ call }) => findMocks(call))
-      .filter(({ hasEval, expectsDelete }) => !hasEval || expectsDelete);
     return {
       title:
         plan.changesValue || plan.signatures.length > 0
@@ -224,10 +221,9 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
             : 'releaseByToken',
       edits: [...edits, ...adapters],
       ...(isKept && { equivalentEdits: restoreOldValues(plan, edits) }),
-      caveats: listCaveats(plan, this.sites, mocks),
+      caveats: listCaveats(plan, this.sites),
       importsRuntime,
       signatures: plan.signatures,
-      mocks: mocks.filter(({ isDirect, hasEval }) => !isDirect && !hasEval).map(({ path }) => path),
     };
   }
 }
