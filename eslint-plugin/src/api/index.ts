@@ -9,6 +9,8 @@ import { Project, type ProjectOptions } from './project.js';
 export type { Preset } from '../workspace/settings.js';
 export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.js';
 export { annotationFor, type Annotation } from '../semantic/annotations.js';
+export { findCacheFolder } from '../workspace/cache-file.js';
+export { formatChange } from '../fixes/format.js';
 export { CONFIG_FILE } from '../workspace/config.js';
 export { buildConfigSchema, validateSettings } from '../rules/config-schema.js';
 export { groupDefects, type Defect } from './defects.js';

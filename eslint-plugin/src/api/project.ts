@@ -18,11 +18,14 @@ import { presetSettings } from '../rules/presets.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import { readSettings, type LockproofSettings, type Preset } from '../workspace/settings.js';
 import type { Text } from '../support/text.js';
-import type { RuleEntries } from '../workspace/config.js';
+import { CacheFile } from '../workspace/cache-file.js';
+import { CONFIG_FILE, type RuleEntries } from '../workspace/config.js';
+import { withoutTexts, withTexts } from './fix-preview.js';
+import { ProjectCache } from './project-cache.js';
 import { respectDisableComments } from '../rules/disabled-code.js';
 import { describeChange } from '../project/dependents.js';
 import type { FileContent } from '../workspace/encoding.js';
-import { attempt, CancelledError, Interruption } from '../workspace/errors.js';
+import { attempt, CancelledError, ConfigError, Interruption } from '../workspace/errors.js';
 import { applyFixes, type AppliedRewrite, type ChooseFix, type FileToFix } from './fix-loop.js';
 import { joinLock, omitHelpers } from '../project/join.js';
 import { languageOfFile, needsFrontend, type FrontendId, type LanguageId } from '../workspace/languages.js';
@@ -59,6 +62,8 @@ export interface ProjectOptions {
   readonly loadFrontend?: (language: FrontendId) => Promise<object>;
   /** Polls the disk for changes at this interval. Without it, the host reports them by `invalidate`. */
   readonly revalidateMs?: number;
+  /** Where `cache.save()` stores results for a later project with the same options; see `findCacheFolder`. */
+  readonly cacheFolder?: string | undefined;
 }
 
 export interface RequestOptions {
@@ -93,10 +98,12 @@ async function loadPackagedFrontend(language: FrontendId): Promise<object> {
 
 /** Paths are absolute. Every request may reject with a `ConfigError`. */
 export class Project {
+  readonly cache: ProjectCache;
   private readonly options: ProjectOptions;
   private readonly workspace: Workspace;
   private readonly model: ProjectModel;
   private readonly frontends = new Map<FrontendId, Frontend>();
+  private readonly hostConfigs = new Map<string, HostConfig | undefined>();
   private lastPath: string | undefined;
   private request: RequestOptions = {};
 
@@ -110,6 +117,12 @@ export class Project {
         if (this.request.isCancelled?.()) throw new CancelledError('The analysis was cancelled');
       },
     });
+    this.cache = new ProjectCache(
+      this.model,
+      this.openCacheFile(),
+      (path) => this.configFor(path),
+      () => this.hostConfigs.keys(),
+    );
   }
 
   /** Returns the same object until the file or a dependency changes. `explicit` also analyses a generated file. */
@@ -147,11 +160,17 @@ export class Project {
   }
 
   /** The best fix. The finding may come from another thread; one that is no longer reported is declined. */
-  async planFix(finding: FindingId, options: RequestOptions & PlanOptions = {}): Promise<Fix> {
-    const fix = await this.plan(finding, options, (request) =>
-      respectDisableComments(request.file, planFix(request, options)),
+  planFix(finding: FindingId, options: RequestOptions & PlanOptions = {}): Promise<Fix> {
+    return this.run(finding.path, options, () => this.planBestFix(finding, options));
+  }
+
+  /** The fix that `planFix` would give, to describe or show. It may come from an earlier run, so it is not for applying. */
+  previewFix(finding: FindingId, options: RequestOptions = {}): Promise<Fix> {
+    const { path, messageId, range } = finding;
+    const plan = () => withoutTexts(this.planBestFix(finding, {}));
+    return this.run(path, options, () =>
+      withTexts(this.model.derive('fix', `${messageId} ${range[0]} ${path}`, plan), this.workspace.store),
     );
-    return !fix || fix instanceof Error ? declineFix(finding, fix) : fix;
   }
 
   /** The best fix, then its alternatives. */
@@ -201,21 +220,54 @@ export class Project {
     return this.workspace.configOf(path).excludes(path);
   }
 
+  private planBestFix(finding: FindingId, options: PlanOptions): Fix {
+    const fix = this.withRequest(finding, (request) =>
+      respectDisableComments(request.file, planFix(request, options)),
+    );
+    return !fix || fix instanceof Error ? declineFix(finding, fix) : fix;
+  }
+
   private plan<T>(
-    { path, messageId, range }: FindingId,
+    finding: FindingId,
     options: RequestOptions,
     compute: (request: FixRequest) => T,
   ): Promise<T | Error | undefined> {
-    return this.run(path, options, () =>
-      attempt(() => {
-        const file = this.model.open(path);
-        if (!file) return undefined;
-        const found = indexByOffset(listReports(this.requestFor(path), file))
-          .get(range[0])
-          ?.find(({ report, isDisabled }) => !isDisabled && report.messageId === messageId);
-        return found && compute({ ...found.report, file });
-      }),
-    );
+    return this.run(finding.path, options, () => this.withRequest(finding, compute));
+  }
+
+  /** Undefined if the finding is no longer reported. */
+  private withRequest<T>(
+    { path, messageId, range }: FindingId,
+    compute: (request: FixRequest) => T,
+  ): T | Error | undefined {
+    return attempt(() => {
+      const file = this.model.open(path);
+      if (!file) return undefined;
+      const found = indexByOffset(listReports(this.requestFor(path), file))
+        .get(range[0])
+        ?.find(({ report, isDisabled }) => !isDisabled && report.messageId === messageId);
+      return found && this.model.trackPlan(() => compute({ ...found.report, file }));
+    });
+  }
+
+  private openCacheFile(): CacheFile | null {
+    const { cacheFolder, root, folders = [], preset, onlyRules, language, parser } = this.options;
+    if (cacheFolder === undefined) return null;
+    const homes = (folders.length > 0 ? folders : [root]).map((folder) => resolve(folder, CONFIG_FILE));
+    try {
+      if (!homes.every((path) => this.settingsFor(path).cache)) return null;
+    } catch (error) {
+      // The first request reports it.
+      if (error instanceof ConfigError) return null;
+      throw error;
+    }
+    const configs = homes.map((path) => this.configFor(path));
+    return new CacheFile(cacheFolder, [root, homes, configs, preset, onlyRules, language, !parser]);
+  }
+
+  private configFor(path: string): HostConfig | undefined {
+    if (!this.hostConfigs.has(path)) this.hostConfigs.set(path, this.options.configFor?.(path));
+    return this.hostConfigs.get(path);
   }
 
   /** Repeats a computation after loading a frontend that it needed; its finished parts are cached. */
@@ -258,11 +310,11 @@ export class Project {
 
   private settingsFor(path: string): LockproofSettings {
     const config = this.workspace.configOf(path);
-    const { preset = config.preset, language, configFor } = this.options;
+    const { preset = config.preset, language } = this.options;
     const settings = readSettings({
       ...presetSettings(preset),
       ...config.settings,
-      ...configFor?.(path)?.settings,
+      ...this.configFor(path)?.settings,
     });
     return language ? { ...settings, language } : settings;
   }
@@ -270,8 +322,8 @@ export class Project {
   private requestFor(path: string, explicit = false): SummaryRequest {
     const rules = (): RuleEntries[] => {
       const config = this.workspace.configOf(path);
-      const { preset = config.preset, configFor, onlyRules } = this.options;
-      return layerRules(preset, config.rules, configFor?.(path)?.rules ?? {}, onlyRules);
+      const { preset = config.preset, onlyRules } = this.options;
+      return layerRules(preset, config.rules, this.configFor(path)?.rules ?? {}, onlyRules);
     };
     return { model: this.model, path, explicit, rules };
   }

@@ -32,6 +32,7 @@ import {
   listEngineGaps,
 } from '../project/fragments.js';
 import { languageOfFile } from '../workspace/languages.js';
+import { pathOfInput } from '../workspace/text-facts.js';
 import { MAX_FILE_BYTES, type ProjectModel } from '../project/model.js';
 import { LineMap } from '../frontends/parse/lines.js';
 import type { FailureReason, FileSummary, Finding, SkipReason } from '../project/records.js';
@@ -59,15 +60,18 @@ const MAX_MEGABYTES = String(MAX_FILE_BYTES / 2 ** 20);
 
 export function summarizeFile(request: SummaryRequest): FileSummary {
   const { model, path, explicit } = request;
-  return model.derive(explicit ? 'explicitSummary' : 'summary', path, (reads) => {
-    const result = attempt(() => analyzeFile(request));
-    return {
-      path,
-      ...(result instanceof Error ? fail(request, 'internal', result.message) : result),
-      dependencies: [...reads].filter(
-        (input) => input !== path && !input.startsWith('<') && languageOfFile(input),
-      ),
-    };
+  const kind = explicit ? 'explicitSummary' : 'summary';
+  return model.view(kind, path, (reads) => {
+    const result = model.derive(kind, path, () => {
+      const analysed = attempt(() => analyzeFile(request));
+      if (!(analysed instanceof Error)) return analysed;
+      model.hasFailed = true;
+      return fail(request, 'internal', analysed.message);
+    });
+    const files = new Set(Array.from(reads, pathOfInput));
+    const isDependency = (file: string | null): file is string =>
+      file !== null && file !== path && languageOfFile(file) !== null;
+    return { path, ...result, dependencies: [...files].filter(isDependency) };
   });
 }
 
@@ -203,16 +207,18 @@ interface Reported<Kind extends Message> {
   readonly isDisabled: boolean;
 }
 
-const reportsByFile = new WeakMap<OpenFile, Reported<Report>[]>();
+const reportsByFile = new WeakMap<OpenFile, () => Reported<Report>[]>();
 
 /** The findings of a file, each with the live report that a fix is planned from. */
 export function listReports(request: SummaryRequest, file: OpenFile): Reported<Report>[] {
   const { text, ast } = file.facts().sourceCode;
   const reported =
     reportsByFile.get(file) ??
-    runRules(request, text, ast.comments, (rule, options) => runRule(rule, file, options));
+    file.project.inputs.lazy(() =>
+      runRules(request, text, ast.comments, (rule, options) => runRule(rule, file, options)),
+    );
   reportsByFile.set(file, reported);
-  return reported;
+  return reported();
 }
 
 /** The first clause of a message, and the rest. Punctuation inside backticks belongs to code. */

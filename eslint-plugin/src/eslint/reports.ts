@@ -15,14 +15,26 @@ import { findLintedFile } from './linted-file.js';
 
 type Message = Pick<Linter.LintMessage, 'ruleId' | 'line' | 'column'>;
 
-const reportsOf = once<object, Map<string, Report & { file: OpenFile }>>(() => new Map());
+const rememberedIn = once<object, Map<string, Report & { file: OpenFile }>>(() => new Map());
+
+const deferredIn = once<object, (() => unknown)[]>(() => []);
+
+/** Stored reports have no lock behind them. `report` runs their rule after all, if a host asks for one. */
+export function deferReports(sourceCode: object, report: () => unknown): void {
+  deferredIn(sourceCode).push(report);
+}
+
+function reportsOf(sourceCode: object): ReturnType<typeof rememberedIn> {
+  for (const report of deferredIn(sourceCode).splice(0)) report();
+  return rememberedIn(sourceCode);
+}
 
 const idOf = ({ ruleId, line, column }: Message): string => `${ruleId ?? ''} ${line} ${column}`;
 
 export function rememberReport(ruleId: string, file: OpenFile, report: Report): void {
   const { sourceCode } = file.facts();
   const { line, column } = sourceCode.getLocFromIndex(report.range[0]);
-  reportsOf(sourceCode).set(idOf({ ruleId, line, column: column + 1 }), { ...report, file });
+  rememberedIn(sourceCode).set(idOf({ ruleId, line, column: column + 1 }), { ...report, file });
 }
 
 function findReport(

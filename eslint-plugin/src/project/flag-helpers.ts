@@ -10,10 +10,11 @@
 import type { Helper } from 'lockproof-engine';
 import { escapeRegExp } from '../support/regexp.js';
 import { maySetAndDelete } from '../workspace/prefilter.js';
+import { defineFact } from '../workspace/text-facts.js';
 import type { CallText } from './call-text.js';
 import type { ProjectModel } from './model.js';
 
-const SETS_AND_DELETES = { id: 'setsAndDeletes', test: maySetAndDelete };
+const SETS_AND_DELETES = defineFact('setsAndDeletes', maySetAndDelete);
 
 export function listFlagHelpers(model: ProjectModel, calls: CallText, imports: readonly string[]): Helper[] {
   const { index } = model.workspace;

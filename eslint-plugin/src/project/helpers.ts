@@ -12,15 +12,18 @@ import { findAnnotation } from '../semantic/annotations.js';
 import { isScript } from '../workspace/languages.js';
 import type { ProjectModel } from './model.js';
 import { LAYOUT } from '../workspace/store.js';
+import { inputOfFact } from '../workspace/text-facts.js';
 
 /** The input that stands for all summaries. */
 const HELPERS = '<helpers>';
 
 interface Module {
-  readonly imports: readonly string[];
+  imports: readonly string[];
   readonly sendsAcquire: boolean;
   helpers: readonly Helper[];
 }
+
+export type HelpersState = ReadonlyMap<string, Module>;
 
 export class HelperGraph {
   private readonly model: ProjectModel;
@@ -41,7 +44,8 @@ export class HelperGraph {
   exportedBy(path: string): readonly Helper[] {
     const { inputs } = this.model.workspace;
     inputs.markRead(HELPERS);
-    inputs.markRead(path);
+    // This lists the module among the caller's dependencies, without tying the caller to its whole text.
+    inputs.markRead(inputOfFact(path, HELPERS));
     if (!this.modules.has(path)) this.unread.add(path);
     if (this.unread.size + this.unsettled.size > 0)
       inputs.untracked(() => {
@@ -63,21 +67,24 @@ export class HelperGraph {
     const functions = imported.filter(({ name, holder }) => name === holder && text.includes(`${name}(`));
     this.methodCall ??= this.buildMethodPattern();
     const called = new Set(Array.from(text.matchAll(this.methodCall), ([, name]) => name));
-    const behind = called.size > 0 ? this.closureOf(imports).flatMap((path) => this.known(path)) : [];
+    const behind = called.size > 0 ? this.listLockModules(imports).flatMap((path) => this.known(path)) : [];
     return [...functions, ...behind.filter(({ name, holder }) => name !== holder && called.has(name))];
   }
 
   /** True if imports lead to a module that may send an acquire, or uses a lock library. */
   leadsToAcquire(imports: readonly string[]): boolean {
     for (const path of imports) this.exportedBy(path);
-    return this.closureOf(imports).some((path) => this.modules.get(path)?.sendsAcquire);
+    return this.listLockModules(imports).some((path) => this.modules.get(path)?.sendsAcquire);
   }
 
-  /** Starts again if a changed file has other imports or helpers than before. Call it before each request. */
+  /** Starts again if a changed file has other helpers than before, or its imports lead to others. Call it before each request. */
   refresh(): void {
     const { inputs } = this.model.workspace;
     const changed = inputs.changedSince(this.revision);
-    if (changed.includes(LAYOUT) || inputs.untracked(() => changed.some((path) => this.isOutdated(path)))) {
+    if (
+      changed.includes(LAYOUT) ||
+      inputs.untracked(() => this.listAffected(changed).some((path) => !this.tryUpdate(path)))
+    ) {
       for (const collection of [this.modules, this.importers, this.unread, this.unsettled])
         collection.clear();
       inputs.markChanged(HELPERS);
@@ -85,13 +92,56 @@ export class HelperGraph {
     this.revision = inputs.revision;
   }
 
-  private isOutdated(path: string): boolean {
+  exportState(): HelpersState {
+    this.settle();
+    return this.modules;
+  }
+
+  /** @param revision at which the state was current; `refresh` looks at every file that has changed since */
+  importState(modules: HelpersState, revision: number): void {
+    for (const [path, module] of modules) {
+      if (this.modules.has(path)) continue;
+      this.modules.set(path, module);
+      for (const imported of module.imports) addTo(this.importers, imported, path);
+    }
+    this.methodCall = null;
+    this.revision = Math.min(this.revision, revision);
+  }
+
+  /** A frontend reads a file's neighbours to lower it, so a change in Go, Java or Python may affect any module of theirs. */
+  private listAffected(changed: readonly string[]): readonly string[] {
+    return changed.every(isScript)
+      ? changed
+      : [...changed, ...[...this.modules.keys()].filter((path) => !isScript(path))];
+  }
+
+  /** Records a module's new imports. False if the change may alter an answer that the graph has given. */
+  private tryUpdate(path: string): boolean {
     const before = this.modules.get(path);
-    if (!before) return false;
+    if (!before) return true;
     const after = this.read(path);
-    if (after.imports.join() !== before.imports.join() || after.sendsAcquire !== before.sendsAcquire)
-      return true;
-    return JSON.stringify(this.summarize(path, after)) !== JSON.stringify(before.helpers);
+    if (after.sendsAcquire !== before.sendsAcquire) return false;
+    if (after.imports.join() !== before.imports.join()) {
+      for (const imported of after.imports) this.exportedBy(imported);
+      if (this.describeImports(path, after) !== this.describeImports(path, before)) return false;
+      for (const imported of after.imports)
+        if (!before.imports.includes(imported)) addTo(this.importers, imported, path);
+      before.imports = after.imports;
+    }
+    return JSON.stringify(this.summarize(path, after)) === JSON.stringify(before.helpers);
+  }
+
+  /** The modules with lock code that a module imports directly, and those that it leads to. */
+  private describeImports(path: string, { imports }: Module): string {
+    return JSON.stringify([
+      imports.filter((each) => this.hasLockCode(each)),
+      this.listLockModules(imports, path),
+    ]);
+  }
+
+  private hasLockCode(path: string): boolean {
+    const module = this.modules.get(path);
+    return !!module && (module.sendsAcquire || module.helpers.length > 0);
   }
 
   private settle(): void {
@@ -167,10 +217,12 @@ export class HelperGraph {
     );
   }
 
-  private closureOf(imports: readonly string[]): string[] {
+  /** The modules with lock code that imports lead to, sorted. @param end a module whose own imports are not followed */
+  private listLockModules(imports: readonly string[], end?: string): string[] {
     const closure = new Set(imports);
-    for (const path of closure) for (const next of this.modules.get(path)?.imports ?? []) closure.add(next);
-    return [...closure];
+    for (const path of closure)
+      if (path !== end) for (const next of this.modules.get(path)?.imports ?? []) closure.add(next);
+    return [...closure].filter((path) => this.hasLockCode(path)).sort();
   }
 
   private known(path: string): readonly Helper[] {

@@ -4,17 +4,17 @@ import { createOpenFile, type OpenFile } from './open-file.js';
 import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../workspace/prefilter.js';
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { Program } from '../support/types.js';
-import { Cache } from '../workspace/cache.js';
+import { Cache, type CacheState } from '../workspace/cache.js';
 import { attempt, ConfigError } from '../workspace/errors.js';
 import { isGenerated } from '../workspace/generated.js';
 import { isWorthExecuting } from './import-relevance.js';
-import { HelperGraph } from './helpers.js';
+import { HelperGraph, type HelpersState } from './helpers.js';
 import { isScript, languageOfFile, type LanguageId } from '../workspace/languages.js';
 import { extractScripts, isComponent } from '../frontends/parse/components.js';
 import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.js';
 import { once } from '../support/once.js';
 import type { TextFilter } from '../workspace/source-index.js';
-import type { Listing } from '../workspace/walk.js';
+import type { SearchScope } from '../workspace/searches.js';
 import { LAYOUT } from '../workspace/store.js';
 import type { Workspace } from '../workspace/workspace.js';
 import type { SourceFile } from '../semantic/sources.js';
@@ -34,7 +34,14 @@ const OPEN_OVERHEAD = 500;
 /** Each file of a project takes a few, and one that is evicted may cost another analysis. */
 const DERIVED_ENTRIES = 100_000;
 
+export interface ModelState {
+  readonly derived: CacheState<unknown>;
+  readonly helpers: HelpersState;
+}
+
 interface ModelOptions {
+  /** Tells the models of one workspace apart: by their parser and settings. */
+  readonly id?: string;
   /** Null if this view cannot parse the language. */
   readonly frontendFor: (language: LanguageId | null) => Frontend | null;
   readonly settingsFor: (path: string) => LockproofSettings;
@@ -43,6 +50,11 @@ interface ModelOptions {
 }
 
 export class ProjectModel {
+  readonly id: string;
+  /** True if a file was parsed or analysed since the last export. */
+  hasUnsavedWork = false;
+  /** True after an error that another run may not have, such as a parser that did not load. */
+  hasFailed = false;
   readonly workspace: Workspace;
   readonly helpers = new HelperGraph(this);
   readonly settingsFor: ModelOptions['settingsFor'];
@@ -51,11 +63,14 @@ export class ProjectModel {
   private readonly parsed: Cache<SourceFile | Error>;
   private readonly opened: Cache<OpenFile | null>;
   private readonly derived: Cache<unknown>;
+  private readonly viewed: Cache<unknown>;
+  private readonly planReads = new Set<string>();
   private adopted: OpenFile | null = null;
   private current: { revision: number } | null = null;
 
   constructor(workspace: Workspace, options: ModelOptions) {
     const { inputs } = workspace;
+    this.id = options.id ?? '';
     this.workspace = workspace;
     this.frontendFor = options.frontendFor;
     this.settingsFor = options.settingsFor;
@@ -65,6 +80,7 @@ export class ProjectModel {
     );
     this.opened = new Cache<OpenFile | null>(inputs, OPEN_CAPACITY, () => OPEN_OVERHEAD);
     this.derived = new Cache(inputs, DERIVED_ENTRIES);
+    this.viewed = new Cache(inputs, DERIVED_ENTRIES);
   }
 
   /** Uses a tree that the linter has already parsed, until the next `trim`. */
@@ -124,9 +140,30 @@ export class ProjectModel {
     return this.parseModule(path) === null;
   }
 
-  /** Caches plain data, which outlives the trees that it came from. Each `kind` has one type. */
+  /** Caches plain data, which outlives the trees that it came from and is stored between runs. Each `kind` has one type. */
   derive<T>(kind: string, key: string, compute: (reads: ReadonlySet<string>) => T): T {
     return this.derived.get(`${kind} ${key}`, compute) as T;
+  }
+
+  /** Like `derive`, for a value that is cheaper to compute again than to store. */
+  view<T>(kind: string, key: string, compute: (reads: ReadonlySet<string>) => T): T {
+    return this.viewed.get(`${kind} ${key}`, compute) as T;
+  }
+
+  /** Fix plans share searches through caches that record no inputs, so each plan depends on all that earlier ones have read. */
+  trackPlan<T>(plan: () => T): T {
+    return this.workspace.inputs.track(this.planReads, plan);
+  }
+
+  exportState(): ModelState {
+    this.hasUnsavedWork = false;
+    return { derived: this.derived.exportState(), helpers: this.helpers.exportState() };
+  }
+
+  /** @param revision at which the state was current */
+  importState({ derived, helpers }: ModelState, revision: number): void {
+    this.derived.importState(derived, revision);
+    this.helpers.importState(helpers, revision);
   }
 
   /** The text of a file, without a component's markup; empty if it cannot be read. */
@@ -165,21 +202,23 @@ export class ProjectModel {
   /** The files in the repository of `from` that contain every needle, apart from the tests that are not analysed. */
   search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
     const { index } = this.workspace;
-    return index.search(this.withoutTests(this.workspace.list(from)), needles, filter);
+    return index.searches.find(this.withoutTests(this.workspace.list(from)), needles, filter);
   }
 
   /** Tests are often half of a project's text. */
-  private readonly withoutTests = once((listing: Listing): Listing => {
-    const sources = listing.sources.filter((path) => {
+  private readonly withoutTests = once((listing: SearchScope): SearchScope => {
+    const tests = listing.sources.filter((path) => {
       try {
-        return !this.isSkippedTest(path);
+        return this.isSkippedTest(path);
       } catch (error) {
         // An invalid configuration is reported only if a search finds one of its files.
-        if (error instanceof ConfigError) return true;
+        if (error instanceof ConfigError) return false;
         throw error;
       }
     });
-    return sources.length === listing.sources.length ? listing : { ...listing, sources };
+    const omitted = new Set(tests);
+    const sources = listing.sources.filter((path) => !omitted.has(path));
+    return { id: `${listing.id}\0code ${this.id}`, sources, omitted };
   });
 
   isSkippedTest(path: string): boolean {
@@ -188,6 +227,7 @@ export class ProjectModel {
 
   /** Counts the traces of an analysis towards the size of the cache. */
   retain(path: string, steps: number): void {
+    this.hasUnsavedWork = true;
     this.opened.addWeight(path, steps);
   }
 
@@ -212,6 +252,7 @@ export class ProjectModel {
       parsed.trim();
     }
     this.derived.trim();
+    this.viewed.trim();
   }
 
   private parseText(path: string, text: string | null, purpose: string): SourceFile | Error {
@@ -220,6 +261,9 @@ export class ProjectModel {
     const frontend = language === 'lua' ? null : this.frontendFor(language);
     if (!frontend || text === null || text.length > MAX_FILE_BYTES) return new Error(`Cannot parse ${path}`);
     countParse(path, purpose);
-    return attempt(() => createSourceFile(this, parseFile(frontend, path, text)));
+    const parsed = attempt(() => createSourceFile(this, parseFile(frontend, path, text)));
+    this.hasUnsavedWork = true;
+    if (parsed instanceof Error && !('lineNumber' in parsed)) this.hasFailed = true;
+    return parsed;
   }
 }

@@ -2,7 +2,6 @@
 import type { ParsedFile } from '../frontends/parse/index.js';
 import { readFile } from '../semantic/file.js';
 import { registerFile, type SourceFile, type Sources } from '../semantic/sources.js';
-import { lazy } from '../support/once.js';
 import { isScript } from '../workspace/languages.js';
 import type { ProjectModel } from './model.js';
 
@@ -12,7 +11,7 @@ export function createSourceFile(model: ProjectModel, parsed: ParsedFile): Sourc
     ...parsed,
     settings,
     project: createSources(model, parsed.path),
-    facts: lazy(() => readFile(parsed.sourceCode, parsed.calls, settings)),
+    facts: model.workspace.inputs.lazy(() => readFile(parsed.sourceCode, parsed.calls, settings)),
   });
 }
 

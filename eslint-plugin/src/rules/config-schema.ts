@@ -34,6 +34,7 @@ const SETTINGS: Readonly<Record<string, Schema>> = {
   language: { enum: ['en', 'zh-CN'], description: 'The language of messages.' },
   imports: { type: 'boolean', description: 'Follow imports and look for the other half of a lock.' },
   tests: { type: 'boolean', description: 'Check test files too.' },
+  cache: { type: 'boolean', description: 'Store results between runs.' },
 };
 
 /** Lists the mistakes in a `settings.lockproof` object. */

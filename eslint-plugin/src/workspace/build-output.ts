@@ -42,9 +42,11 @@ export class BuildOutput {
 
   private buildsAround(folder: string): readonly Build[] {
     return this.builds.get(folder, () => {
-      const names = this.store.isFile(join(folder, 'tsconfig.json')) ? this.store.listFolder(folder) : [];
+      const names = this.store.isFile(join(folder, 'tsconfig.json'))
+        ? this.store.listFolder(folder, /^tsconfig.*\.json$/)
+        : [];
       const own = names
-        .filter((name) => /^tsconfig.*\.json$/.test(name))
+
         .map((name) => attempt(() => readBuild(this.store, join(folder, name))))
         .flatMap((build) => (!build || build instanceof Error ? [] : build));
       return dirname(folder) === folder ? own : [...own, ...this.buildsAround(dirname(folder))];

@@ -43,6 +43,12 @@ export class Inputs {
       : [...this.changedAt].flatMap(([input, at]) => (at > revision ? input : []));
   }
 
+  /** Computes a value on first use, and again after one of its inputs has changed. Every use depends on those inputs. */
+  lazy<T>(compute: () => T): () => T {
+    const cache = new Cache<T>(this, 1);
+    return () => cache.get('', compute);
+  }
+
   /** Runs `compute` without making the enclosing computation depend on what it reads. */
   untracked<T>(compute: () => T): T {
     const outer = this.reading;
@@ -73,6 +79,12 @@ interface Entry<T> {
   weight: number;
   revision: number;
   usedAt: number;
+}
+
+/** The current entries of a cache. Many have the same inputs, so each entry lists their positions in `inputs`. */
+export interface CacheState<T> {
+  readonly inputs: readonly string[];
+  readonly entries: readonly (readonly [key: string, value: T, reads: readonly number[]])[];
 }
 
 export class Cache<T> {
@@ -139,6 +151,29 @@ export class Cache<T> {
   /** True if a cached value depends on the input. */
   hasRead(input: string): boolean {
     return [...this.entries.values()].some(({ reads }) => reads.has(input));
+  }
+
+  exportState(): CacheState<T> {
+    const positions = new Map<string, number>();
+    const positionOf = (input: string): number =>
+      positions.get(input) ?? positions.set(input, positions.size).size - 1;
+    const entries = [...this.entries]
+      .filter(([, { reads, revision }]) => !this.inputs.hasChanged(reads, revision))
+      .map(([key, { value, reads }]) => [key, value, Array.from(reads, positionOf)] as const);
+    return { inputs: [...positions.keys()], entries };
+  }
+
+  /** @param revision at which the entries were current */
+  importState({ inputs, entries }: CacheState<T>, revision: number): void {
+    const changed = new Set(this.inputs.changedSince(revision));
+    const isChanged = inputs.map((input) => changed.has(input));
+    for (const [key, value, positions] of entries) {
+      if (this.entries.has(key) || positions.some((at) => isChanged[at])) continue;
+      const reads = new Set(positions.map((at) => inputs[at] ?? ''));
+      const weight = this.weigh(value);
+      this.entries.set(key, { value, reads, weight, revision: this.inputs.revision, usedAt: 0 });
+      this.weight += weight;
+    }
   }
 
   clear(): void {

@@ -4,6 +4,11 @@ import { basename, dirname, isAbsolute, join } from 'node:path';
 
 export { basename, join };
 
+/** Manifests and links are read by path alone, without a store. The workspace that serves the current request observes those reads. */
+export const diskObserver: {
+  current?: ((probe: 'manifest' | 'realPath', path: string) => void) | undefined;
+} = {};
+
 /** Null if the file cannot be read. */
 export function readText(path: string): string | null {
   try {
@@ -46,6 +51,7 @@ export function namesIn(folder: string): string[] {
 
 /** Resolves symbolic links; null if the path does not exist. */
 export function realPath(path: string): string | null {
+  diskObserver.current?.('realPath', path);
   try {
     return realpathSync(path);
   } catch {

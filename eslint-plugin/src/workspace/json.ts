@@ -1,6 +1,6 @@
 /** Package manifests, read again only when they have changed. */
 import { stripBom } from './encoding.js';
-import { changedAt, readText } from './files.js';
+import { changedAt, diskObserver, readText } from './files.js';
 
 export interface JsonFile {
   path: string;
@@ -24,6 +24,7 @@ const entries = new Map<string, Entry>();
 
 /** Null if the file is missing or does not hold a JSON object. */
 export function jsonAt(path: string): JsonFile | null {
+  diskObserver.current?.('manifest', path);
   const now = performance.now();
   const cached = entries.get(path);
   if (cached && now - cached.checkedAt < REVALIDATE_MS) return cached.file;

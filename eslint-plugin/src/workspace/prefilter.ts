@@ -3,6 +3,7 @@
  * Receivers are ignored, because `cache`, `kv` and `client` may all be Redis.
  */
 import { commandsOfKind } from 'lockproof-engine/commands';
+import { defineFact } from './text-facts.js';
 
 /**
  * Lock words, NX and scripts; not `block`, `clock`, `release` or `please`. Every file is searched, so each alternative starts with a
@@ -107,7 +108,7 @@ const CONDITIONAL_WRITE_CALL = new RegExp(String.raw`${CONDITIONAL_WRITE}|\.${NA
 export const maySendAcquire = (text: string): boolean => CONDITIONAL_WRITE_CALL.test(text);
 
 /** As a filter of the index, which tests each file once. */
-export const SENDS_ACQUIRE = { id: 'sendsAcquire', test: maySendAcquire };
+export const SENDS_ACQUIRE = defineFact('sendsAcquire', maySendAcquire);
 
 /** The configured names of a project's clients and lock wrappers. */
 export const namesIn = (settings: {

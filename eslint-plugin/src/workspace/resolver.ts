@@ -155,6 +155,8 @@ export class ModuleResolver {
     packageResolver().resolve({}, home, request, { missingDependencies: tried }, (_, found) => {
       if (found) tried.add(found);
     });
+    // The library asks the disk itself, so the store learns here which paths the answer depends on.
+    for (const path of tried) this.store.exists(path);
     const targets = [...tried].map((path) => relative(home, path)).filter((path) => /^[^.]/.test(path));
     const sources = targets.map((path) => path.replace(OUTPUT_FOLDER, 'src'));
     return this.findSource([...sources, ...targets].map((path) => join(home, path)));

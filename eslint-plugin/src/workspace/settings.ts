@@ -24,6 +24,7 @@ export interface LockproofSettings {
   wrappers: readonly Wrapper[];
   imports: boolean;
   tests: boolean;
+  cache: boolean;
   /** Set by a host that adds the runtime to `package.json` when a fix imports it. */
   addsRuntime: boolean;
   /** The result of the deprecated `elsewhereIn`. It replaces the search for the other half of a file's locks. */
@@ -47,6 +48,7 @@ export const readSettings = (given: Readonly<Record<string, unknown>>): Lockproo
   wrappers: readWrappers(given.wrappers),
   imports: given.imports !== false,
   tests: given.tests === true,
+  cache: given.cache !== false,
   addsRuntime: given.addsRuntime === true,
   elsewhere: (given.elsewhere ?? {}) as LockproofSettings['elsewhere'],
 });

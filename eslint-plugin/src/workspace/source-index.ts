@@ -1,22 +1,19 @@
 /**
  * Plain facts about each source file, read from its text: what it imports and exports, and its words. A fact is read
- * when it is first asked for, and dropped when its file changes. No file is parsed or lowered.
+ * when it is first asked for, and again when its file changes. No file is parsed or lowered.
  */
 import { basename, dirname, extname, isAbsolute } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { addTo } from '../support/groups.js';
 import { Cache, type Inputs } from './cache.js';
-import { isGenerated } from './generated.js';
 import { isScript } from './languages.js';
 import type { ModuleResolver } from './resolver.js';
 import { LAYOUT, textOf, type FileStore } from './store.js';
 import type { Listing } from './walk.js';
-import { listSpecifiers, readExports, type ModuleExports } from './module-facts.js';
-import { containsWords, hashWords, hasWord, readWords, type Words } from './words.js';
-
-const MAX_SEARCHES = 20_000;
-/** Larger generated files count as empty: a few committed bundles would match every search. */
-const MAX_GENERATED_BYTES = 100_000;
-const NO_WORDS: Words = readWords(new Uint8Array());
+import { listSpecifiers, readExports } from './module-facts.js';
+import { Searches } from './searches.js';
+import { defineFact, findFact, inputOfFact, type TextFact } from './text-facts.js';
+import { hashWords } from './words.js';
 
 /** A further condition of a search. Equal ids must mean equal tests. One object is tested once per file, whatever the search. */
 export interface TextFilter {
@@ -24,35 +21,25 @@ export interface TextFilter {
   readonly test: (text: string) => boolean;
 }
 
-interface Facts {
-  words?: Words;
-  /** Resolved, so they also depend on which files exist. */
-  imports?: readonly string[];
-  exports?: ModuleExports;
-}
+const SPECIFIERS = defineFact('specifiers', (text, path) => (isScript(path) ? listSpecifiers(text) : []));
+const EXPORTS = defineFact('exports', (text, path) => readExports(isScript(path) ? text : ''));
+/** Starts the id of the fact that a file has the words which follow. */
+const MENTIONS = 'mentions ';
 
-interface Search {
-  readonly listing: Listing;
-  readonly matches: (path: string) => boolean;
-  /** Sorted. */
-  paths: readonly string[];
-}
+/** The facts of one file, by id. */
+type Facts = Map<string, unknown>;
 
-/** The words of each file of a listing, in its order, and the files with each word that was asked for. */
-interface ListedWords {
-  readonly words: readonly Words[];
-  readonly files: Map<number, readonly string[]>;
-}
+export type IndexState = ReadonlyMap<string, Facts>;
 
 export class SourceIndex {
+  readonly searches: Searches;
   private readonly store: FileStore;
   private readonly inputs: Inputs;
   private readonly resolver: ModuleResolver;
   private readonly facts = new Map<string, Facts>();
-  /** Past results, kept current so that an edit invalidates only the searches whose result it changes. */
-  private readonly searches = new Map<string, Search>();
-  private wordsByListing = new WeakMap<Listing, ListedWords>();
-  private readonly passed = new WeakMap<TextFilter, WeakMap<Facts, boolean>>();
+  /** Resolved, so they also depend on which files exist. */
+  private readonly imports = new Map<string, readonly string[]>();
+  private readonly passed = new WeakMap<TextFact<unknown>, WeakMap<Facts, boolean>>();
   private readonly exportedNames: Cache<ReadonlySet<string> | null>;
   private readonly passedOn: Cache<ReadonlySet<string>>;
 
@@ -62,17 +49,16 @@ export class SourceIndex {
     this.resolver = resolver;
     this.exportedNames = new Cache(inputs, Infinity);
     this.passedOn = new Cache(inputs, Infinity);
-    store.onChange((input) => {
-      if (input === LAYOUT) for (const facts of this.facts.values()) delete facts.imports;
-      else this.update(input);
-    });
+    this.searches = new Searches(store, inputs, (path, filter) => this.testFilter(path, filter));
   }
 
   /** The project's files that a JavaScript or TypeScript file imports. Other languages import by their frontend's rules. */
   importsOf(path: string): readonly string[] {
-    this.inputs.markRead(path);
+    const specifiers = this.read(path, SPECIFIERS);
     this.inputs.markRead(LAYOUT);
-    return (this.factsOf(path).imports ??= this.importsIn(path, this.readScript(path)));
+    let imports = this.imports.get(path);
+    if (!imports) this.imports.set(path, (imports = this.resolveAll(path, specifiers)));
+    return imports;
   }
 
   /** The same for a text that the store may not have. */
@@ -102,7 +88,7 @@ export class SourceIndex {
   /** False if neither a module nor those behind its `export *` have the export. */
   mayExport(path: string, name: string): boolean {
     const names = this.exportedNames.get(path, () => {
-      const lists = [...this.follow(path, 'stars')].map((each) => this.exportsOf(each).names);
+      const lists = [...this.follow(path, 'stars')].map((each) => this.read(each, EXPORTS).names);
       return lists.includes(null) ? null : new Set(lists.flatMap((list) => [...(list ?? [])]));
     });
     return names?.has(name) ?? true;
@@ -126,105 +112,79 @@ export class SourceIndex {
 
   /** False if a file lacks one of the words of a text. */
   mayMention(path: string, text: string): boolean {
-    this.inputs.markRead(path);
-    return this.hasWords(path, hashWords(text));
+    this.inputs.markRead(inputOfFact(path, MENTIONS + text));
+    return this.peek(path, MENTIONS + text) as boolean;
   }
 
-  /** The files that contain every needle, and not merely as part of a longer word. The first search reads all files. */
-  search(listing: Listing, needles: readonly string[], filter?: TextFilter): string[] {
-    const id = `<search> ${listing.sources[0] ?? ''} ${listing.sources.length}\n${filter?.id ?? ''}\n${needles.join('\n')}`;
-    this.inputs.markRead(id);
-    let search = this.searches.get(id);
-    if (search?.listing !== listing) {
-      const hashes = hashWords(needles.join(' '));
-      // A single word needs no look at the text.
-      const phrases = needles.filter((needle) => !/^[a-z\d]+$/i.test(needle));
-      const matches = (path: string): boolean =>
-        this.hasWords(path, hashes) &&
-        phrases.every((each) => containsWords(textOf(this.store.peek(path)) ?? '', each)) &&
-        (!filter || this.passes(path, filter));
-      search = { listing, matches, paths: this.filesWith(listing, hashes).filter(matches).sort() };
-      this.searches.set(id, search);
-    }
-    return [...search.paths];
+  /** The caller comes to depend on this fact of the file, and not on the rest of its text. @param fact from `defineFact` */
+  read<Value>(path: string, { id }: TextFact<Value>): Value {
+    this.inputs.markRead(inputOfFact(path, id));
+    return this.peek(path, id) as Value;
   }
 
-  trim(): void {
-    if (this.searches.size < MAX_SEARCHES) return;
-    for (const id of this.searches.keys()) this.inputs.markChanged(id);
-    this.searches.clear();
-    this.wordsByListing = new WeakMap();
-  }
-
-  /** The files with the first of the words. Scans one array, because a lookup by path for each file would cost more than the test. */
-  private filesWith(listing: Listing, [hash]: Int32Array): readonly string[] {
-    const { sources } = listing;
-    const listed: ListedWords = this.wordsByListing.get(listing) ?? {
-      words: sources.map((path) => this.wordsOf(path)),
-      files: new Map(),
-    };
-    this.wordsByListing.set(listing, listed);
-    if (hash === undefined) return sources;
-    const files =
-      listed.files.get(hash) ?? sources.filter((_, at) => hasWord(listed.words[at] ?? NO_WORDS, hash));
-    listed.files.set(hash, files);
-    return files;
-  }
-
-  /** The filter's answer for a file. The caller does not come to depend on the file. */
+  /** A filter's answer for one file. The caller comes to depend on the whole file, unless the filter is a defined fact. */
   passes(path: string, filter: TextFilter): boolean {
+    this.inputs.markRead(findFact(filter.id) === filter ? inputOfFact(path, filter.id) : path);
+    return this.testFilter(path, filter);
+  }
+
+  /** Evaluates the facts of a changed file again, and invalidates those that differ. */
+  update(path: string): void {
+    const before = this.facts.get(path) ?? [];
+    this.facts.delete(path);
+    this.imports.delete(path);
+    this.searches.forgetWords(path);
+    for (const [id, value] of before)
+      if (!isDeepStrictEqual(value, this.peek(path, id))) this.inputs.markChanged(inputOfFact(path, id));
+  }
+
+  forgetLayout(): void {
+    this.imports.clear();
+    this.searches.clear();
+  }
+
+  exportState(): IndexState {
+    return this.facts;
+  }
+
+  importState(state: IndexState): void {
+    for (const [path, facts] of state) {
+      const own = this.facts.get(path);
+      this.facts.set(path, own ? new Map([...own, ...facts]) : facts);
+    }
+  }
+
+  private peek(path: string, id: string): unknown {
+    const facts = this.factsOf(path);
+    if (!facts.has(id))
+      facts.set(
+        id,
+        id.startsWith(MENTIONS)
+          ? this.searches.hasWords(path, hashWords(id.slice(MENTIONS.length)))
+          : findFact(id)?.test(this.peekText(path), path),
+      );
+    return facts.get(id);
+  }
+
+  private testFilter(path: string, filter: TextFact<unknown>): boolean {
+    if (findFact(filter.id) === filter) return !!this.peek(path, filter.id);
     const results = this.passed.get(filter) ?? new WeakMap<Facts, boolean>();
     const facts = this.factsOf(path);
-    const result = results.get(facts) ?? filter.test(textOf(this.store.peek(path)) ?? '');
+    const result = results.get(facts) ?? !!filter.test(this.peekText(path), path);
     this.passed.set(filter, results.set(facts, result));
     return result;
   }
 
-  private update(path: string): void {
-    // A file that no search has read is in none of their listings.
-    const wasSearched = this.facts.get(path)?.words !== undefined;
-    this.facts.delete(path);
-    if (wasSearched) this.wordsByListing = new WeakMap();
-    for (const [id, search] of wasSearched ? this.searches : []) {
-      const { listing, matches, paths } = search;
-      const wasFound = paths.includes(path);
-      if (matches(path) === wasFound || !listing.sources.includes(path)) continue;
-      search.paths = wasFound ? paths.filter((each) => each !== path) : [...paths, path].sort();
-      this.inputs.markChanged(id);
-    }
-  }
-
   private factsOf(path: string): Facts {
     let facts = this.facts.get(path);
-    if (!facts) this.facts.set(path, (facts = {}));
+    if (!facts) this.facts.set(path, (facts = new Map<string, unknown>()));
     return facts;
-  }
-
-  private wordsOf(path: string): Words {
-    return (this.factsOf(path).words ??= this.loadWords(path));
-  }
-
-  private hasWords(path: string, hashes: Int32Array): boolean {
-    const words = this.wordsOf(path);
-    for (const hash of hashes) if (!hasWord(words, hash)) return false;
-    return true;
-  }
-
-  private loadWords(path: string): Words {
-    const bytes = this.store.peekBytes(path);
-    const isBundle = bytes.length > MAX_GENERATED_BYTES && isGenerated(path, bytes.toString('latin1'));
-    return isBundle ? NO_WORDS : readWords(bytes);
-  }
-
-  private exportsOf(path: string): ModuleExports {
-    this.inputs.markRead(path);
-    return (this.factsOf(path).exports ??= readExports(this.readScript(path)));
   }
 
   private follow(path: string, kind: 'reExports' | 'stars'): Set<string> {
     const modules = new Set([path]);
     for (const module of modules)
-      for (const next of this.resolveAll(module, this.exportsOf(module)[kind])) modules.add(next);
+      for (const next of this.resolveAll(module, this.read(module, EXPORTS)[kind])) modules.add(next);
     return modules;
   }
 
@@ -235,7 +195,7 @@ export class SourceIndex {
     return sources.filter(
       (source) =>
         this.mayMention(source, name) &&
-        listSpecifiers(this.readScript(source)).some(
+        this.read(source, SPECIFIERS).some(
           (specifier) => nameOf(specifier) === name && this.resolver.resolve(source, specifier) === null,
         ),
     );
@@ -245,7 +205,7 @@ export class SourceIndex {
     return [...new Set(specifiers.flatMap((specifier) => this.resolver.resolve(from, specifier) ?? []))];
   }
 
-  private readScript(path: string): string {
-    return isScript(path) ? (textOf(this.store.peek(path)) ?? '') : '';
+  private peekText(path: string): string {
+    return textOf(this.store.peek(path)) ?? '';
   }
 }

@@ -1,37 +1,64 @@
 /** The project's files: open buffers first, then the disk. Every read is recorded as an input of the running computation. */
-import {
-  closeSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  readSync,
-  statSync,
-  type Dirent,
-  type Stats,
-} from 'node:fs';
-import { dirname } from 'node:path';
-import { lazy } from '../support/once.js';
+import { readdirSync, type Dirent } from 'node:fs';
+import { basename } from 'node:path';
 import type { Inputs } from './cache.js';
+import { digestOf } from './digest.js';
+import {
+  distrustRecent,
+  isSameKind,
+  isSameStamp,
+  readFileBytes,
+  readStamp,
+  type ReadFailure,
+  type Stamp,
+} from './disk.js';
 import { decode, isWide, stripBom, type FileContent } from './encoding.js';
 import { languageOfFile } from './languages.js';
+import { runProbe, type Probe } from './probes.js';
 
-/** Larger files are not read at all. */
-const MAX_READ_BYTES = 64 * 1024 * 1024;
 const MAX_CACHED_CHARS = 12_000_000;
 
-/** The input that stands for which files exist, and for the manifests and configuration among them. */
+/** The input that stands for the existence of every path that was asked about, and for manifests and configuration. */
 export const LAYOUT = '<layout>';
+/** Tells listeners that a folder may have gained or lost files. No result reads it. */
+export const FOLDERS = '<folders>';
 
-interface ReadFailure {
-  readonly failure: 'encoding' | 'tooLarge' | 'unreadable';
-  readonly detail: string;
+/** The digest of a file that two reads have found with different contents. It equals no other. */
+const UNSTABLE = '';
+
+/** What the store has seen of the disk. */
+export interface StoreState {
+  readonly paths: readonly (readonly [
+    path: string,
+    stamp: Stamp | null,
+    digest: string | undefined,
+    isInLayout: boolean,
+    isWalked: boolean,
+  ])[];
+  readonly answers: ReadonlyMap<string, Answer>;
 }
 
+interface SeenPath {
+  stamp: Stamp | null;
+  /** Of the content, or of the failure to read it. Undefined until it is read. */
+  digest: string | undefined;
+  /** True if a result may depend on its existence. */
+  isInLayout: boolean;
+  /** True for a folder of a listing. */
+  isWalked: boolean;
+}
+
+type Answer = readonly [probe: Probe, path: string, answer: string];
+
 export class FileStore {
+  /** The number of files that were read again because their stamps changed, since the last export. */
+  touchedFiles = 0;
+  private readonly createdAt = Date.now();
   private readonly inputs: Inputs;
   private readonly buffers = new Map<string, string>();
   private readonly contents = new Map<string, FileContent>();
-  private readonly stamps = new Map<string, Stamp | null>();
+  private readonly seen = new Map<string, SeenPath>();
+  private readonly answers = new Map<string, Answer>();
   private readonly listeners: ((path: string) => void)[] = [];
   private cachedChars = 0;
 
@@ -41,6 +68,7 @@ export class FileStore {
 
   read(path: string): FileContent | ReadFailure {
     this.inputs.markRead(path);
+    if (isManifest(path)) this.probe('manifest', path);
     return this.peek(path);
   }
 
@@ -64,19 +92,39 @@ export class FileStore {
 
   readonly exists = (path: string): boolean => this.isFile(path) || this.stampOf(path) !== null;
 
-  readonly listFolder = (folder: string): string[] => (this.readFolder(folder) ?? []).map(({ name }) => name);
+  /** @param pattern without flags. Every result is computed again when a matching name comes or goes, so keep it narrow. */
+  readonly listFolder = (folder: string, pattern?: RegExp): string[] =>
+    this.probe('names', `${folder}\0${pattern?.source ?? ''}`)
+      .split('/')
+      .filter(Boolean);
+
+  /** The answer becomes part of the layout. */
+  readonly probe = (probe: Probe, path: string): string => {
+    this.inputs.markRead(LAYOUT);
+    const id = `${probe} ${path}`;
+    let known = this.answers.get(id);
+    if (!known) this.answers.set(id, (known = [probe, path, runProbe(probe, path)]));
+    return known[2];
+  };
+
+  /** True if a file has this text. One whose digest is known is not read for that. */
+  hasText(path: string, text: string): boolean {
+    const digest =
+      this.buffers.has(path) || this.contents.has(path) ? undefined : this.seen.get(path)?.digest;
+    return (digest !== undefined && digest === digestOf(text)) || textOf(this.peek(path)) === text;
+  }
 
   isFile(path: string): boolean {
     return this.isOnDisk(path) || this.buffers.has(path);
   }
 
   isOnDisk(path: string): boolean {
-    return this.stampOf(path)?.isFile ?? false;
+    return this.stampOf(path)?.[0] ?? false;
   }
 
-  /** Sorted by name; null if the folder cannot be read. */
+  /** Sorted by name; null if the folder cannot be read. A change is announced as `FOLDERS`. */
   readFolder(folder: string): Dirent[] | null {
-    this.stampOf(folder);
+    this.see(folder).isWalked = true;
     try {
       return readdirSync(folder, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
     } catch {
@@ -90,42 +138,124 @@ export class FileStore {
     if (text === null) this.buffers.delete(path);
     else this.buffers.set(path, stripBom(text));
     const after = textOf(this.peek(path));
-    if (before !== after) this.markChanged(path, before === null || after === null);
+    if (before === after) return;
+    if (before === null || after === null || languageOfFile(path) === null) this.notify(LAYOUT);
+    this.notify(path);
   }
 
   /** Compares a path with the disk again; without one, every path seen so far. */
   refresh(path?: string): void {
-    if (path !== undefined && !this.stamps.has(path)) this.notify(LAYOUT);
-    for (const each of path === undefined ? [...this.stamps.keys()] : [path, dirname(path)]) {
-      const [before, after] = [this.stamps.get(each), toStamp(tryStat(each))];
-      if (before === undefined || (isSameStamp(before, after) && each !== path)) continue;
-      const text = this.evict(each);
-      this.stamps.set(each, after);
-      const isEdit = before?.isFile && after?.isFile;
-      if (!isEdit || text !== textOf(this.load(each))) this.markChanged(each, !isEdit);
+    const isEdit = path !== undefined && !!this.seen.get(path)?.stamp?.[0] && !!readStamp(path)?.[0];
+    const changed = new Set<string>(path === undefined || isEdit ? [] : [FOLDERS]);
+    for (const each of isEdit ? [path] : this.seen.keys()) this.compare(each, each === path, changed);
+    for (const [id, [probe, at, before]] of this.answers) {
+      const after = runProbe(probe, at);
+      if (after === before) continue;
+      this.answers.set(id, [probe, at, after]);
+      changed.add(LAYOUT);
     }
+    if (changed.delete(LAYOUT)) this.notify(LAYOUT);
+    for (const input of changed) this.notify(input);
   }
 
-  /** @param listener receives the path of each changed file, and `LAYOUT` */
+  /** An open buffer is exported as the content of its file, so the importer notices if it was never saved. */
+  exportState(): StoreState {
+    this.touchedFiles = 0;
+    const paths = Array.from(this.seen, ([path, { stamp, digest, isInLayout, isWalked }]) => {
+      const buffer = this.buffers.get(path);
+      // A failure to read may pass without a change of the file.
+      const since = digest?.includes(' ') ? -Infinity : this.createdAt;
+      if (buffer === undefined)
+        return [path, distrustRecent(stamp, since), digest, isInLayout, isWalked] as const;
+      return [
+        path,
+        [true, 0, NaN, 0],
+        stamp && digest !== UNSTABLE ? digestOf(buffer) : UNSTABLE,
+        isInLayout,
+        isWalked,
+      ] as const;
+    });
+    return { paths, answers: this.answers };
+  }
+
+  /** Takes over what another store has seen, unless it contradicts this one. `refresh` then finds what has changed since. */
+  importState({ paths, answers }: StoreState): boolean {
+    const agrees =
+      this.buffers.size === 0 &&
+      paths.every(([path, stamp, digest]) => {
+        const own = this.seen.get(path);
+        return !own || (isSameKind(own.stamp, stamp) && (own.digest ?? digest) === (digest ?? own.digest));
+      }) &&
+      [...answers].every(([id, [, , answer]]) => (this.answers.get(id)?.[2] ?? answer) === answer);
+    if (!agrees) return false;
+    for (const [path, stamp, digest, isInLayout, isWalked] of paths) {
+      const own = this.seen.get(path);
+      this.seen.set(path, {
+        // Whichever side is behind the disk, `refresh` has to notice it.
+        stamp: !own || isSameStamp(own.stamp, stamp) ? stamp : distrustRecent(stamp, -Infinity),
+        digest: digest ?? own?.digest,
+        isInLayout: isInLayout || !!own?.isInLayout,
+        isWalked: isWalked || !!own?.isWalked,
+      });
+    }
+    for (const [id, answer] of answers) this.answers.set(id, answer);
+    return true;
+  }
+
+  /** @param listener receives the path of each changed file, `LAYOUT` and `FOLDERS` */
   onChange(listener: (input: string) => void): void {
     this.listeners.push(listener);
   }
 
-  private markChanged(path: string, changesLayout: boolean): void {
-    if (changesLayout || languageOfFile(path) === null) this.notify(LAYOUT);
-    this.notify(path);
+  /** Adds the inputs that a path has changed. @param isForced compares the content even if the stamp is the same */
+  private compare(path: string, isForced: boolean, changed: Set<string>): void {
+    const seen = this.see(path);
+    const { stamp, digest } = seen;
+    seen.stamp = readStamp(path);
+    if (!isForced && digest !== UNSTABLE && isSameStamp(stamp, seen.stamp)) return;
+    if (seen.isInLayout && !isSameKind(stamp, seen.stamp)) changed.add(LAYOUT);
+    if (seen.isWalked || !isSameKind(stamp, seen.stamp)) changed.add(FOLDERS);
+    if (digest === undefined) return;
+    this.touchedFiles++;
+    this.evict(path);
+    seen.digest = undefined;
+    this.loadBytes(path);
+    if (this.see(path).digest === digest) return;
+    // A manifest has a probe, which leaves out the fields that nothing reads.
+    if (languageOfFile(path) === null && !isManifest(path)) changed.add(LAYOUT);
+    // Saving a buffer changes nothing that a result has read.
+    if (!this.buffers.has(path)) changed.add(path);
   }
 
-  private notify(input: string): void {
+  notify(input: string): void {
+    if (input === LAYOUT) this.forgetLayout();
     this.inputs.markChanged(input);
     for (const listener of this.listeners) listener(input);
   }
 
+  /** No result depends on the old layout any more. */
+  private forgetLayout(): void {
+    this.answers.clear();
+    for (const [path, seen] of this.seen)
+      if (seen.digest === undefined) this.seen.delete(path);
+      else seen.isInLayout = seen.isWalked = false;
+  }
+
   private stampOf(path: string): Stamp | null {
     this.inputs.markRead(LAYOUT);
-    let stamp = this.stamps.get(path);
-    if (stamp === undefined) this.stamps.set(path, (stamp = toStamp(tryStat(path))));
-    return stamp;
+    const seen = this.see(path);
+    seen.isInLayout = true;
+    return seen.stamp;
+  }
+
+  private see(path: string): SeenPath {
+    let seen = this.seen.get(path);
+    if (!seen)
+      this.seen.set(
+        path,
+        (seen = { stamp: readStamp(path), digest: undefined, isInLayout: false, isWalked: false }),
+      );
+    return seen;
   }
 
   private load(path: string): FileContent | ReadFailure {
@@ -137,20 +267,11 @@ export class FileStore {
   }
 
   private loadBytes(path: string): Buffer | ReadFailure {
-    try {
-      // Most files are read for several purposes, and the first read has checked their kind and size.
-      const stamp = this.stamps.get(path);
-      if (stamp?.isFile && stamp.size <= MAX_READ_BYTES) return readBytes(path, stamp.size);
-      const stats = statSync(path, { throwIfNoEntry: false });
-      if (!this.stamps.has(path)) this.stamps.set(path, toStamp(stats));
-      if (!stats) return { failure: 'unreadable', detail: 'ENOENT: no such file or directory' };
-      // Reading a named pipe would block.
-      if (!stats.isFile()) return { failure: 'unreadable', detail: 'not a regular file' };
-      if (stats.size > MAX_READ_BYTES) return { failure: 'tooLarge', detail: '' };
-      return readBytes(path, stats.size);
-    } catch (error) {
-      return { failure: 'unreadable', detail: (error as Error).message.replace(/, \w+ '.*/s, '') };
-    }
+    const seen = this.see(path);
+    const bytes = readFileBytes(path, seen.stamp);
+    const digest = 'failure' in bytes ? `${bytes.failure} ${bytes.detail}` : digestOf(bytes);
+    seen.digest = (seen.digest ?? digest) === digest ? digest : UNSTABLE;
+    return bytes;
   }
 
   private remember(path: string, content: FileContent): void {
@@ -163,48 +284,14 @@ export class FileStore {
     this.cachedChars += content.text.length;
   }
 
-  private evict(path: string): string | undefined {
+  private evict(path: string): void {
     const text = this.contents.get(path)?.text;
     this.contents.delete(path);
     this.cachedChars -= text?.length ?? 0;
-    return text;
   }
 }
+
+const isManifest = (path: string): boolean => path.endsWith('.json') && basename(path) === 'package.json';
 
 export const textOf = (content: FileContent | ReadFailure): string | null =>
   'text' in content ? content.text : null;
-
-/** Uses ctime, because package managers set mtime to a fixed date. */
-interface Stamp extends Pick<Stats, 'ctimeMs' | 'size'> {
-  readonly isFile: boolean;
-}
-
-const toStamp = (stats: Stats | undefined): Stamp | null =>
-  stats ? { isFile: stats.isFile(), ctimeMs: stats.ctimeMs, size: stats.size } : null;
-
-const isSameStamp = (a: Stamp | null, b: Stamp | null): boolean =>
-  a?.isFile === b?.isFile && a?.ctimeMs === b?.ctimeMs && a?.size === b?.size;
-
-/** Allocating a buffer for each file costs more than reading it. */
-const sharedBuffer = lazy(() => Buffer.allocUnsafeSlow(2 ** 20));
-
-/** The result is valid until the next call. @param size the expected one; the file may have changed since */
-function readBytes(path: string, size: number): Buffer {
-  const buffer = sharedBuffer();
-  if (size >= buffer.length) return readFileSync(path);
-  const descriptor = openSync(path, 'r');
-  try {
-    const length = readSync(descriptor, buffer, 0, buffer.length, 0);
-    return length === size ? buffer.subarray(0, length) : readFileSync(descriptor);
-  } finally {
-    closeSync(descriptor);
-  }
-}
-
-function tryStat(path: string): Stats | undefined {
-  try {
-    return statSync(path, { throwIfNoEntry: false });
-  } catch {
-    return undefined;
-  }
-}

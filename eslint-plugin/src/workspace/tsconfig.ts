@@ -42,7 +42,10 @@ export function parseConfig(store: FileStore, path: string): TsConfigJsonResolve
         if (typeof text === 'string') reads.set(key, removeBase(text, missing));
     } finally {
       // Registers the files of the chain, so that an edit of any of them is noticed.
-      for (const key of reads.keys()) store.exists(/^readFileSync:(.*):utf8$/.exec(key)?.[1] ?? path);
+      for (const key of reads.keys()) {
+        const [, method, file = path] = /^(\w+)Sync:(.*?)(?::utf8)?$/.exec(key) ?? [];
+        if (store.exists(file) && method === 'readFile') store.read(file);
+      }
     }
   }
 }

@@ -2,6 +2,7 @@
 import { homedir, tmpdir } from 'node:os';
 import { basename, dirname, join, sep } from 'node:path';
 import { foldersAbove } from './files.js';
+import { parseJsonObject } from './json.js';
 import { languageOfFile } from './languages.js';
 import type { FileStore } from './store.js';
 import { lazy } from '../support/once.js';
@@ -30,18 +31,24 @@ export interface Listing {
   readonly isComplete: boolean;
 }
 
-/** The git root of a file; outside git, the wider of its package and `root`. Null for a stray file. */
+/** The git root of a file; outside git, the widest of its package, that package's workspace, and `root`. Null for a stray file. */
 export function findRepository(store: FileStore, path: string, root: string): string | null {
   const shared = [homedir(), tmpdir()];
   let found: string | null = null;
+  let hasPackage = false;
   for (const folder of foldersAbove(path)) {
     if (basename(folder) === 'node_modules' || folder === dirname(folder) || shared.includes(folder)) break;
     if (store.exists(join(folder, '.git'))) return folder;
-    if (folder === root || (found === null && MANIFESTS.some((name) => store.isFile(join(folder, name)))))
-      found = folder;
+    const isPackage = MANIFESTS.some((name) => store.isFile(join(folder, name)));
+    if (folder === root || (isPackage && (!hasPackage || isWorkspaceRoot(store, folder)))) found = folder;
+    hasPackage ||= isPackage;
   }
   return found;
 }
+
+const isWorkspaceRoot = (store: FileStore, folder: string): boolean =>
+  store.isFile(join(folder, 'pnpm-workspace.yaml')) ||
+  parseJsonObject(store.readText(join(folder, 'package.json')))?.workspaces !== undefined;
 
 /** True if a path is ignored, false if a `!` pattern includes it again, null if no pattern matches. Folders end in a slash. */
 export type PathMatcher = (path: string) => boolean | null;

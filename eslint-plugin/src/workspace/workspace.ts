@@ -1,18 +1,33 @@
 /** What is known of a project without parsing code: files, imports, configuration and the index. */
 import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { once } from '../support/once.js';
+import { diskObserver } from './files.js';
+import type { SearchesState, SearchScope } from './searches.js';
 import { isTestFile } from './settings.js';
-import { SourceIndex, type TextFilter } from './source-index.js';
+import { SourceIndex, type IndexState, type TextFilter } from './source-index.js';
 import { BuildOutput } from './build-output.js';
 import { Inputs } from './cache.js';
 import { LayoutCache } from './layout-cache.js';
 import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config.js';
 import { forgetManifests } from './json.js';
 import { ModuleResolver } from './resolver.js';
-import { FileStore } from './store.js';
+import { FileStore, FOLDERS, LAYOUT, type StoreState } from './store.js';
 import { findRepository, listRepository, mergeListings, type Listing } from './walk.js';
 import type { Schema } from './validate.js';
 
-const NO_FILES: Listing = { sources: [], foreignSources: [], packages: [], isComplete: true };
+type Repository = Listing & SearchScope;
+
+export interface WorkspaceState {
+  readonly store: StoreState;
+  readonly index: IndexState;
+  readonly searches: SearchesState;
+  readonly listings: ReadonlyMap<string, Repository>;
+}
+
+const sourcesOf = once(({ sources }: Listing) => new Set(sources));
+
+const NO_FILES: Repository = { id: '', sources: [], foreignSources: [], packages: [], isComplete: true };
 
 /** Keeps polling a large repository to a small share of the time. */
 const POLL_INTERVAL_FACTOR = 50;
@@ -28,7 +43,10 @@ export class Workspace {
   readonly buildOutput = new BuildOutput(this.store, this.inputs);
   private readonly configSchema: () => Schema;
   private readonly repositories = new LayoutCache<string | null>(this.inputs);
-  private readonly listings = new LayoutCache<Listing>(this.inputs);
+  /** By folder. Results depend on their sources only through searches, so a new file invalidates few of them. */
+  private readonly listings = new Map<string, Repository>();
+  /** By repository, its listing together with those of the editor's folders. */
+  private readonly merged = new Map<string | null, Repository>();
   private readonly configs = new LayoutCache<ProjectConfig>(this.inputs);
   private polledAt = performance.now();
   private pollDuration = 0;
@@ -41,21 +59,26 @@ export class Workspace {
     this.root = root;
     this.configSchema = configSchema;
     this.folders = folders.map((folder) => resolve(folder)).sort((a, b) => b.length - a.length);
+    this.store.onChange((input) => {
+      this.handleChange(input);
+    });
   }
 
   /** Lists the repository of a file, then the editor's folders and their repositories. */
-  list(from: string): Listing {
+  list(from: string): Repository {
     const repository = this.store.isOnDisk(from) ? this.repositoryOf(from) : null;
     if (this.folders.length === 0) return this.listFolder(repository);
-    return this.listings.get(`<with folders> ${repository ?? ''}`, () => {
-      const roots = new Set([repository, ...this.folders.flatMap((folder) => this.rootsOf(folder))]);
-      return mergeListings([...roots].map((root) => this.listFolder(root)));
-    });
+    let merged = this.merged.get(repository);
+    if (merged) return merged;
+    const roots = [...new Set([repository, ...this.folders.flatMap((folder) => this.rootsOf(folder))])];
+    merged = { id: roots.join('\0'), ...mergeListings(roots.map((root) => this.listFolder(root))) };
+    this.merged.set(repository, merged);
+    return merged;
   }
 
   /** The source files in the repository of `from` that contain every needle. */
   search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
-    return this.index.search(this.list(from), needles, filter);
+    return this.index.searches.find(this.list(from), needles, filter);
   }
 
   /** The nearest `lockproof.config.json` above a file. @throws ConfigError */
@@ -82,9 +105,10 @@ export class Workspace {
     this.store.refresh(path);
   }
 
-  /** Looks for changes on disk, for hosts that have no file watcher. */
+  /** Starts a request, and looks for changes on disk at an interval, for hosts that have no file watcher. */
   poll(intervalMs: number): void {
-    this.index.trim();
+    diskObserver.current = this.store.probe;
+    this.index.searches.trim();
     const now = performance.now();
     if (now - this.polledAt < Math.max(intervalMs, this.pollDuration * POLL_INTERVAL_FACTOR)) return;
     this.invalidate();
@@ -92,12 +116,77 @@ export class Workspace {
     this.pollDuration = this.polledAt - now;
   }
 
-  private listFolder(folder: string | null): Listing {
+  exportState(): WorkspaceState {
+    const { store, index, listings } = this;
+    return {
+      store: store.exportState(),
+      index: index.exportState(),
+      searches: index.searches.exportState(),
+      listings,
+    };
+  }
+
+  /** Takes over another workspace's view, and invalidates what has changed since. False if that view contradicts this one. */
+  importState({ store, index, searches, listings }: WorkspaceState): boolean {
+    const agrees = [...listings].every(([folder, listing]) =>
+      isDeepStrictEqual(this.listings.get(folder) ?? listing, listing),
+    );
+    if (!agrees || !this.store.importState(store)) return false;
+    this.index.importState(index);
+    this.index.searches.importState(searches);
+    for (const [folder, listing] of listings) this.listings.set(folder, listing);
+    this.invalidate();
+    this.polledAt = performance.now();
+    return true;
+  }
+
+  private handleChange(input: string): void {
+    if (input === LAYOUT) {
+      this.listings.clear();
+      this.merged.clear();
+      this.index.forgetLayout();
+    } else if (input === FOLDERS) for (const listing of this.listings.values()) this.relist(listing);
+    else {
+      this.index.update(input);
+      this.updateSearches(input);
+    }
+  }
+
+  private relist(before: Repository): void {
+    const after = this.walk(before.id);
+    if (!isDeepStrictEqual({ ...before, sources: [] }, { ...after, sources: [] })) {
+      this.store.notify(LAYOUT);
+      return;
+    }
+    const changed = [
+      ...before.sources.filter((path) => !sourcesOf(after).has(path)),
+      ...after.sources.filter((path) => !sourcesOf(before).has(path)),
+    ];
+    if (changed.length === 0) return;
+    this.listings.set(after.id, after);
+    this.merged.clear();
+    for (const path of changed) this.index.searches.update(path, sourcesOf(after).has(path));
+  }
+
+  private updateSearches(path: string): void {
+    if ([...this.listings.values()].some((listing) => sourcesOf(listing).has(path)))
+      this.index.searches.update(path, true);
+  }
+
+  private listFolder(folder: string | null): Repository {
     if (folder === null) return NO_FILES;
-    return this.listings.get(folder, () => {
-      const listing = listRepository(this.store, folder);
-      return { ...listing, sources: listing.sources.filter((path) => !this.buildOutput.includes(path)) };
-    });
+    let listing = this.listings.get(folder);
+    if (!listing) this.listings.set(folder, (listing = this.inputs.untracked(() => this.walk(folder))));
+    return listing;
+  }
+
+  private walk(folder: string): Repository {
+    const listing = listRepository(this.store, folder);
+    return {
+      ...listing,
+      id: folder,
+      sources: listing.sources.filter((path) => !this.buildOutput.includes(path)),
+    };
   }
 
   /** A folder is listed apart from its repository, whose `.gitignore` may exclude it. The home folder has neither. */

@@ -125,7 +125,7 @@ export class Scan {
 
   annotate(params: AnnotateParams): Promise<TextDocumentEdit[]> {
     this.#thread.invalidate('disk');
-    return this.#thread.run('annotateLock', { ...params, targets: this.#listTargets() });
+    return this.#thread.run('annotateLock', { ...params, targets: this.listTargets() });
   }
 
   async #update(token: CancellationToken): Promise<void> {
@@ -185,7 +185,7 @@ export class Scan {
     this.#results.set(path, result);
   }
 
-  #listTargets(): Target[] {
+  listTargets(): Target[] {
     return [...this.#results.values()].flatMap(({ target }) => target ?? []);
   }
 
@@ -194,7 +194,7 @@ export class Scan {
   }
 
   #listLocks(token: CancellationToken): Promise<ScanUpdate['locks']> {
-    return this.#thread.run('listLocks', { targets: this.#listTargets() }, { token, isBackground: true });
+    return this.#thread.run('listLocks', { targets: this.listTargets() }, { token, isBackground: true });
   }
 
   #takeUnsent(): ScannedFile[] {

@@ -50,7 +50,7 @@ export class Window {
   readonly #eslint: EslintLevelReader;
   readonly #warnings = new Set<string>();
   #capabilities: ClientCapabilities = {};
-  #isTrusted = false;
+  isTrusted = false;
   #settling: NodeJS.Timeout | undefined;
 
   constructor(connection: Connection, hooks: Hooks) {
@@ -79,7 +79,7 @@ export class Window {
     this.language = languageOf(locale);
     this.isExtension = drawsRace === true;
     this.#capabilities = capabilities;
-    this.#isTrusted = trusted === true;
+    this.isTrusted = trusted === true;
   }
 
   /** Subscribes to the changes that the editor can report. */
@@ -104,7 +104,7 @@ export class Window {
       this.#handleFileEvents(changes);
     });
     this.#connection.onNotification(TrustedNotification.type, () => {
-      this.#isTrusted = true;
+      this.isTrusted = true;
       this.#reloadSoon();
     });
   }
@@ -114,7 +114,7 @@ export class Window {
   }
 
   async eslintLevelsOf(path: string, isExact: boolean): Promise<EslintAnswer> {
-    return this.#isTrusted ? this.#eslint.read(path, isExact) : null;
+    return this.isTrusted ? this.#eslint.read(path, isExact) : null;
   }
 
   warnOnce(message: string): void {

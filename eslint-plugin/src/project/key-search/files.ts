@@ -34,7 +34,10 @@ const isSamePart = (part: string, other: string): boolean =>
   trimColons(part) === trimColons(other) && (!/^\w+:$/.test(part) || other.endsWith(':'));
 
 /** Adds the files that import the key from `from`, from its imports, or from one of `literalFiles`. */
-export function findKeyFiles(model: ProjectModel, pattern: string, from: string): string[] {
+export const findKeyFiles = (model: ProjectModel, pattern: string, from: string): string[] =>
+  model.derive('keyFiles', `${from}\n${pattern}`, () => searchKeyFiles(model, pattern, from));
+
+function searchKeyFiles(model: ProjectModel, pattern: string, from: string): string[] {
   const literalFiles = findLiteralFiles(model, pattern, from);
   const files = new Set([from, ...literalFiles.filter((path) => model.isApplicationCode(path))]);
   const definers = new Set([...files, ...listKeyImports(model, from, pattern)]);
@@ -76,7 +79,9 @@ export function listKeyImports(model: ProjectModel, path: string, pattern: strin
         literalPartsOf(mention.pattern).some((part) => !/\s/.test(part) && wordsOf(part).at(-1) === word),
       ),
     );
-  return model.settingsFor(path).imports ? listImports(model, path).filter(mayDefine) : [];
+  return model.derive('keyImports', `${word} ${path}`, () =>
+    model.settingsFor(path).imports ? listImports(model, path).filter(mayDefine) : [],
+  );
 }
 
 const readDefinitions = (model: ProjectModel, path: string): ReadonlyMap<string, string[]> =>

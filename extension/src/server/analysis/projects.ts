@@ -32,8 +32,10 @@ export class Projects {
   /** Buffers whose latest text the models have not received. */
   readonly #pending = new Set<string>();
   readonly #options: RequestOptions;
+  readonly #parser: typeof parseScript;
 
-  constructor(isCancelled: () => boolean) {
+  constructor(isCancelled: () => boolean, parser: typeof parseScript = parseScript) {
+    this.#parser = parser;
     this.#options = { isCancelled };
   }
 
@@ -42,9 +44,10 @@ export class Projects {
    * @param needsExactText for tasks that compute edits
    */
   update({ buffers, saved, disk, settings }: Changes, needsExactText: boolean): void {
-    if (settings) for (const cache of [this.#projects, this.declined]) cache.clear();
+    // Other settings make another scope, and each model notices the configuration files that it has read.
+    if (settings) this.declined.clear();
     for (const path of [...buffers.keys(), ...saved]) this.declined.forgetAfterChange(path);
-    if (disk) for (const project of this.#projects.values()) project.invalidate();
+    if (disk || settings) for (const project of this.#projects.values()) project.invalidate();
     for (const [path, buffer] of buffers) {
       if (buffer) this.#buffers.set(path, buffer);
       else this.#buffers.delete(path);
@@ -77,7 +80,7 @@ export class Projects {
   }
 
   #parse(text: string, path: string): ReturnType<typeof parseScript> {
-    const program = parseScript(text, path);
+    const program = this.#parser(text, path);
     if (text === this.#buffers.get(path)?.text)
       this.#parsed.set(path, { text, comments: (program.comments ?? []).map(({ range }) => range) });
     return program;

@@ -15,6 +15,7 @@ export interface AnalyzerSetup extends Pick<CheckOptions, 'preset' | 'rules'> {
   readonly root: string;
   readonly language: keyof Text;
   readonly configs: ReadonlyMap<string, HostConfig>;
+  readonly cacheFolder: string | undefined;
 }
 
 export interface FileReport extends FileSummary {
@@ -27,13 +28,14 @@ export class Analyzer {
   readonly #canAddRuntime = new Map<string, boolean>();
 
   constructor(model: Model, setup: AnalyzerSetup) {
-    const { root, language, preset, rules } = setup;
+    const { root, language, preset, rules, cacheFolder } = setup;
     this.setup = setup;
     this.project = model.createProject({
       root,
       language,
       preset,
       onlyRules: rules,
+      cacheFolder,
       configFor: (path) => this.#configFor(path),
     });
   }
@@ -52,7 +54,7 @@ export class Analyzer {
 
   async #describeFinding(finding: Finding): Promise<ReportedFinding> {
     const { language } = this.setup;
-    const fix = await this.project.planFix(finding);
+    const fix = await this.project.previewFix(finding);
     const text = this.project.read(finding.path)?.text ?? '';
     return {
       ...finding,

@@ -35,6 +35,7 @@ export const command = defineCommand(FLAGS, async (given) => {
   if (options.gitlab !== undefined)
     writeJson(options.gitlab, (await import('./formats/gitlab.js')).toGitlab(run));
   for (const path of run.result.unmatched) terminal.aside(`lockproof: ${texts.check.noMatch(path)}`);
+  run.analyzer.project.cache.save();
   return exitCodeOf(run.result, options);
 });
 

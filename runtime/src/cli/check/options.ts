@@ -28,6 +28,7 @@ export const FLAGS = {
   'require-baseline': { type: 'boolean' },
   sarif: { type: 'string', value: 'FILE' },
   gitlab: { type: 'string', value: 'FILE' },
+  'no-cache': { type: 'boolean' },
   threads: { type: 'string', value: 'N' },
 } as const satisfies Options;
 
@@ -46,6 +47,7 @@ export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'gitlab' |
   readonly failOn: Threshold;
   readonly fix: 'write' | 'preview' | null;
   readonly unsafeFixes: boolean;
+  readonly usesCache: boolean;
   readonly listsLocks: boolean;
   readonly requiresBaseline: boolean;
   readonly threads: { readonly count: number; readonly isForced: boolean };
@@ -78,6 +80,8 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     format: choose('format', FORMATS) ?? 'text',
     failOn: choose('fail-on', THRESHOLDS) ?? 'warning',
     unsafeFixes: flags['unsafe-fixes'] ?? false,
+    // Nothing that an edit rests on comes from an earlier run.
+    usesCache: !flags['no-cache'] && !fix,
     listsLocks: flags.locks ?? false,
     trustsProject: !flags['no-eslint-config'],
     requiresBaseline: flags['require-baseline'] ?? false,

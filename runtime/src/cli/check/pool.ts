@@ -20,6 +20,9 @@ export interface Job {
   readonly cursor: Int32Array;
 }
 
+/** A worker sends each report, and at its end the results for the cache. */
+export type WorkerMessage = FileReport | Uint8Array;
+
 export function* claimFiles({ files, cursor }: Job): Generator<SourceFile> {
   for (;;) {
     const start = Atomics.add(cursor, 0, BATCH_SIZE);
@@ -40,6 +43,16 @@ export async function analyzeFiles(files: readonly SourceFile[], pool: Pool): Pr
   const reports = new Map<string, FileReport>();
   const byPath = new Map(files.map((file) => [file.path, file]));
   const workers: Worker[] = [];
+  const exits: Promise<unknown>[] = [];
+  const results: Uint8Array[] = [];
+  const addWorker = (): void => {
+    const worker = startWorker(job).on('message', (message: WorkerMessage) => {
+      if (message instanceof Uint8Array) results.push(message);
+      else reports.set(message.path, message);
+    });
+    workers.push(worker);
+    exits.push(new Promise((resolve) => worker.once('exit', resolve)));
+  };
   const analyze = async (file: SourceFile): Promise<void> => {
     await progress.step(reports.size, files.length, file.path);
     if (reports.has(file.path)) return;
@@ -58,10 +71,12 @@ export async function analyzeFiles(files: readonly SourceFile[], pool: Pool): Pr
       const elapsed = performance.now() - start;
       const remaining = elapsed * (files.length / reports.size - 1);
       if (threads.isForced || (elapsed > WARM_UP_MS && remaining > 2 * WARM_UP_MS)) {
-        while (workers.length < threads.count - 1) workers.push(startWorker(job, reports));
+        while (workers.length < threads.count - 1) addWorker();
       }
       await analyze(file);
     }
+    if (analyzer.setup.cacheFolder !== undefined) await Promise.all(exits);
+    for (const bytes of results) analyzer.project.cache.import(bytes);
     // Taking over what the workers have not delivered also covers a worker that failed.
     for (const file of files.toReversed()) if (!reports.has(file.path)) await analyze(file);
     return files.flatMap(({ path }) => reports.get(path) ?? []);
@@ -70,9 +85,10 @@ export async function analyzeFiles(files: readonly SourceFile[], pool: Pool): Pr
   }
 }
 
-function startWorker(job: Job, reports: Map<string, FileReport>): Worker {
+function startWorker(job: Job): Worker {
   const { Worker } = process.getBuiltinModule('node:worker_threads');
-  return new Worker(join(packageFolder, 'dist/cli/worker.js'), { workerData: job })
-    .on('message', (report: FileReport) => reports.set(report.path, report))
-    .on('error', () => undefined);
+  return new Worker(join(packageFolder, 'dist/cli/worker.js'), { workerData: job }).on(
+    'error',
+    () => undefined,
+  );
 }

@@ -2,7 +2,7 @@
 import { mayContainLock } from 'eslint-plugin-lockproof/gate';
 import { languageOf } from 'eslint-plugin-lockproof/text';
 import { Problem } from '../command.js';
-import { findRepository, relativePath } from '../paths.js';
+import { ancestorsOf, findRepository, relativePath } from '../paths.js';
 import { findModel, type Model } from '../plugin.js';
 import type { Texts } from '../texts/index.js';
 import { Analyzer, type FileReport } from './analyzer.js';
@@ -53,7 +53,7 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
   // Workers would not see the fixed texts.
   const threads = fix ? { count: 1, isForced: false } : options.threads;
   const pool = { analyzer, progress, threads, modelUrl: await findModel(texts, options) };
-  const plan = fix && createFixPlan(await fixInMemory(selection, options, pool), model, texts);
+  const plan = fix && createFixPlan(await fixInMemory(model, selection, options, pool), model, texts);
   const result = {
     ...(await analyzeSelection({ ...selection, files }, failures, pool)),
     plan,
@@ -95,6 +95,8 @@ async function prepareAnalyzer(
   texts: Texts,
 ): Promise<Prepared> {
   const { preset, rules, trustsProject } = options;
+  const homes = trustsProject ? ancestorsOf(process.cwd(), root) : [];
+  const cacheFolder = options.usesCache ? model.findCacheFolder(homes) : undefined;
   const configure = async (paths: readonly string[]): Promise<Omit<Prepared, 'files'>> => {
     const { configs, failures } = await readEslintConfigs(trustsProject ? paths : [], texts);
     const setup = {
@@ -103,6 +105,7 @@ async function prepareAnalyzer(
       preset,
       rules,
       configs,
+      cacheFolder,
     };
     return { analyzer: new Analyzer(model, setup), failures };
   };
@@ -122,6 +125,7 @@ async function prepareAnalyzer(
 }
 
 async function fixInMemory(
+  model: Model,
   { files, isExcluded }: Selection,
   options: CheckOptions,
   { analyzer, progress }: Pool,
@@ -129,6 +133,7 @@ async function fixInMemory(
   const fixer = new Fixer(analyzer, isExcluded);
   await fixer.fixFiles(files, ['safe'], progress);
   if (options.unsafeFixes) await fixer.fixFiles(files, ['safe', 'unsafe'], progress);
+  if (options.trustsProject) await fixer.format(model.formatChange);
   if (options.fix === 'preview') fixer.revert();
   return fixer;
 }

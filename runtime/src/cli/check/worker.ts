@@ -2,8 +2,11 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import type { Model } from '../plugin.js';
 import { Analyzer } from './analyzer.js';
-import { claimFiles, type Job } from './pool.js';
+import { claimFiles, type Job, type WorkerMessage } from './pool.js';
 
 const job = workerData as Job;
 const analyzer = new Analyzer((await import(job.modelUrl)) as Model, job.setup);
-for (const file of claimFiles(job)) parentPort?.postMessage(await analyzer.analyze(file));
+const post = (message: WorkerMessage): void => parentPort?.postMessage(message);
+for (const file of claimFiles(job)) post(await analyzer.analyze(file));
+const results = analyzer.project.cache.export();
+if (results) post(results);

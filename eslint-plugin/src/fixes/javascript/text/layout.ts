@@ -65,14 +65,13 @@ const DEFAULT_WIDTH = 80;
 /** The settings may be JSON, YAML, TOML or code, which must not be run. Those that only name a shared preset say nothing. */
 function readConfiguredWidth({ path, project: { files } }: SourceFile): number | null {
   for (const folder of foldersAbove(path)) {
-    const names = files.listFolder(folder);
-    const name = names.find((one) => FORMATTER_FILE.test(one));
+    const [name] = files.listFolder(folder, FORMATTER_FILE);
     const settings = name && files.readText(join(folder, name));
     if (settings) {
       const width = /(?:print|line)Width['"]?\s*[:=]\s*(\d+)/.exec(settings)?.[1];
       return width ? Number(width) : /[qQ]uote|semi|tab|indent/.test(settings) ? DEFAULT_WIDTH : null;
     }
-    if (names.includes('.git')) break;
+    if (files.exists(join(folder, '.git'))) break;
   }
   return null;
 }

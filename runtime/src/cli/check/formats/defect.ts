@@ -100,7 +100,7 @@ function formatFix(finding: ReportedFinding, run: Run): string[] {
 }
 
 async function formatPreview({ findings }: Entry, run: Run): Promise<string[]> {
-  const fix = await run.analyzer.project.planFix(findings[0]);
+  const fix = await run.analyzer.project.previewFix(findings[0]);
   return fix.kind === 'declined' ? [] : drawPreview(fix, findings, run);
 }
 

@@ -1,0 +1,95 @@
+/** Keeps the reports of unchanged files between ESLint processes. Unlike `eslint --cache`, it notices changes in other files. */
+import type { ProjectModel } from '../project/model.js';
+import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/snapshot.js';
+import { lazy } from '../support/once.js';
+import type { Node } from '../support/types.js';
+import { CacheFile, findCacheFolder } from '../workspace/cache-file.js';
+import type { Workspace } from '../workspace/workspace.js';
+
+interface Storage {
+  readonly workspace: Workspace;
+  readonly file: CacheFile;
+  readonly restore: (model: ProjectModel) => void;
+  /** By id. */
+  readonly models: Map<string, ProjectModel>;
+}
+
+/** A long-lived process may see any number of settings. */
+const MAX_MODELS = 4;
+
+let storage: Storage | undefined;
+
+/** ESLint tells a plugin nothing of the end of a run. */
+const saveAtExit = lazy(() =>
+  process.once('exit', () => {
+    const models = [...(storage?.models.values() ?? [])];
+    const bytes =
+      storage && isWorthSaving(storage.workspace, models) && takeSnapshot(storage.workspace, models);
+    if (bytes) storage?.file.write(bytes);
+  }),
+);
+
+/** Gives a new model the results of earlier processes, and stores its own. Its id must name its parser and settings. */
+export function connectToCache(model: ProjectModel): void {
+  const { workspace } = model;
+  if (storage?.workspace !== workspace) storage = openStorage(workspace);
+  if (!storage || storage.models.size >= MAX_MODELS) return;
+  storage.models.set(model.id, model);
+  storage.restore(model);
+  saveAtExit();
+}
+
+function openStorage(workspace: Workspace): Storage | undefined {
+  const folder = findCacheFolder([workspace.root]);
+  if (folder === undefined) return undefined;
+  const file = new CacheFile(folder, ['eslint', workspace.root]);
+  return { workspace, file, restore: restoreSnapshot(workspace, file.read()), models: new Map() };
+}
+
+const isConnected = (model: ProjectModel): boolean => storage?.models.get(model.id) === model;
+
+/** The prefilter's answer for a linted text, which may differ from the file on disk. */
+export function isRelevantText(model: ProjectModel, path: string, text: string): boolean {
+  const { index, inputs, store } = model.workspace;
+  if (!isConnected(model) || !store.hasText(path, text))
+    return model.isRelevant(path, text, () => index.importsIn(path, text));
+  return model.derive('relevantText', path, () => {
+    inputs.markRead(path);
+    return model.isRelevant(path, text, () => index.importsOf(path));
+  });
+}
+
+interface Descriptor {
+  readonly node?: Pick<Node, 'range' | 'type'>;
+  readonly fix?: unknown;
+  readonly suggest?: unknown;
+}
+
+/**
+ * The report descriptors of one rule for the linted file, whose text the store must have. Those with an edit are computed anew.
+ * @param variant what they depend on beside the project and the model's settings: the rule and its options
+ * @returns `isStored` is true if `compute` was not called
+ */
+export function recallReports(
+  model: ProjectModel,
+  path: string,
+  variant: unknown,
+  compute: () => readonly Descriptor[],
+): { descriptors: readonly Descriptor[]; isStored: boolean } {
+  let fresh: readonly Descriptor[] | undefined;
+  const stored =
+    isConnected(model) &&
+    model.derive('reports', `${JSON.stringify(variant)} ${path}`, () => {
+      model.workspace.inputs.markRead(path);
+      fresh = compute();
+      return fresh.every(({ fix, suggest }) => !fix && !suggest) && fresh.map(withoutTree);
+    });
+  return stored && !fresh
+    ? { descriptors: stored, isStored: true }
+    : { descriptors: fresh ?? compute(), isStored: false };
+}
+
+const withoutTree = ({ node, ...descriptor }: Descriptor): Descriptor => ({
+  ...descriptor,
+  ...(node && { node: { type: node.type, range: node.range } }),
+});

@@ -1,0 +1,150 @@
+/** Searches for words in a repository. Each search is an input, which changes when an edited, new or deleted file changes its result. */
+import type { Inputs } from './cache.js';
+import { isGenerated } from './generated.js';
+import { textOf, type FileStore } from './store.js';
+import { findFact, type TextFact } from './text-facts.js';
+import { containsWords, hashWords, hasWord, readWords, type Words } from './words.js';
+
+const MAX_SEARCHES = 20_000;
+/** Larger generated files count as empty: a few committed bundles would match every search. */
+const MAX_GENERATED_BYTES = 100_000;
+const NO_WORDS: Words = readWords(new Uint8Array());
+
+export interface SearchScope {
+  /** Stays the same while files come and go. */
+  readonly id: string;
+  readonly sources: readonly string[];
+  /** Files of the repository that are never searched, such as tests. */
+  readonly omitted?: ReadonlySet<string> | undefined;
+}
+
+interface Search extends Pick<SearchScope, 'omitted'> {
+  readonly needles: readonly string[];
+  readonly hashes: Int32Array;
+  /** Only its id is left of a filter that another process made for one search. */
+  readonly filter: TextFact<unknown> | string | undefined;
+  /** Sorted. */
+  readonly paths: readonly string[];
+}
+
+export type SearchesState = readonly (readonly [
+  id: string,
+  Omit<Search, 'filter' | 'hashes'>,
+  filter: string | undefined,
+])[];
+
+/** The words of each file of a scope, in its order, and the files with each word that was asked for. */
+interface ListedWords {
+  readonly words: readonly Words[];
+  readonly files: Map<number, readonly string[]>;
+}
+
+export class Searches {
+  private readonly store: FileStore;
+  private readonly inputs: Inputs;
+  private readonly passes: (path: string, filter: TextFact<unknown>) => boolean;
+  private readonly searches = new Map<string, Search>();
+  private readonly words = new Map<string, Words>();
+  private wordsByScope = new WeakMap<SearchScope, ListedWords>();
+
+  constructor(store: FileStore, inputs: Inputs, passes: Searches['passes']) {
+    this.store = store;
+    this.inputs = inputs;
+    this.passes = passes;
+  }
+
+  /** The files that contain every needle, and not merely as part of a longer word. The first search reads all files. */
+  find(scope: SearchScope, needles: readonly string[], filter?: TextFact<boolean>): string[] {
+    const id = `<search> ${scope.id}\n${filter?.id ?? ''}\n${needles.join('\n')}`;
+    this.inputs.markRead(id);
+    let search = this.searches.get(id);
+    if (!search) {
+      const query = { needles, hashes: hashWords(needles.join(' ')), filter, omitted: scope.omitted };
+      const paths = this.filesWith(scope, query.hashes).filter((path) => this.matches(path, query));
+      this.searches.set(id, (search = { ...query, paths: paths.sort() }));
+    }
+    return [...search.paths];
+  }
+
+  hasWords(path: string, hashes: Int32Array): boolean {
+    const words = this.wordsOf(path);
+    for (const hash of hashes) if (!hasWord(words, hash)) return false;
+    return true;
+  }
+
+  forgetWords(path: string): void {
+    if (this.words.delete(path)) this.wordsByScope = new WeakMap();
+  }
+
+  /** Drops the searches whose result a file may have changed. @param isListed false if no scope has the file now */
+  update(path: string, isListed: boolean): void {
+    for (const [id, search] of this.searches) {
+      if (search.omitted?.has(path)) continue;
+      if ((isListed && this.matches(path, search)) !== search.paths.includes(path)) this.drop(id);
+    }
+  }
+
+  clear(): void {
+    for (const id of this.searches.keys()) this.drop(id);
+    this.wordsByScope = new WeakMap();
+  }
+
+  trim(): void {
+    if (this.searches.size >= MAX_SEARCHES) this.clear();
+  }
+
+  exportState(): SearchesState {
+    return Array.from(this.searches, ([id, { needles, omitted, paths, filter }]) => [
+      id,
+      { needles, omitted, paths },
+      typeof filter === 'object' ? filter.id : filter,
+    ]);
+  }
+
+  importState(state: SearchesState): void {
+    for (const [id, search, filter] of state)
+      this.searches.set(id, {
+        ...search,
+        hashes: hashWords(search.needles.join(' ')),
+        filter: filter && (findFact(filter) ?? filter),
+      });
+  }
+
+  private drop(id: string): void {
+    this.searches.delete(id);
+    this.inputs.markChanged(id);
+  }
+
+  /** Null if the answer depends on a filter that this process does not have. */
+  private matches(path: string, { needles, hashes, filter }: Omit<Search, 'paths'>): boolean | null {
+    // A single word needs no look at the text.
+    const contains = (needle: string): boolean =>
+      /^[a-z\d]+$/i.test(needle) || containsWords(textOf(this.store.peek(path)) ?? '', needle);
+    if (!this.hasWords(path, hashes) || !needles.every(contains)) return false;
+    return typeof filter === 'string' ? null : !filter || this.passes(path, filter);
+  }
+
+  /** The files with the first of the words. Scans one array, because a lookup by path for each file would cost more than the test. */
+  private filesWith(scope: SearchScope, [hash]: Int32Array): readonly string[] {
+    const { sources } = scope;
+    const listed: ListedWords = this.wordsByScope.get(scope) ?? {
+      words: sources.map((path) => this.wordsOf(path)),
+      files: new Map(),
+    };
+    this.wordsByScope.set(scope, listed);
+    if (hash === undefined) return sources;
+    const files =
+      listed.files.get(hash) ?? sources.filter((_, at) => hasWord(listed.words[at] ?? NO_WORDS, hash));
+    listed.files.set(hash, files);
+    return files;
+  }
+
+  private wordsOf(path: string): Words {
+    let words = this.words.get(path);
+    if (words) return words;
+    const bytes = this.store.peekBytes(path);
+    const isBundle = bytes.length > MAX_GENERATED_BYTES && isGenerated(path, bytes.toString('latin1'));
+    this.words.set(path, (words = isBundle ? NO_WORDS : readWords(bytes)));
+    return words;
+  }
+}

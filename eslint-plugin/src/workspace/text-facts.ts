@@ -1,0 +1,30 @@
+/**
+ * Facts that follow from a file's text alone. A result that has read only such a fact survives an edit that leaves the fact as it
+ * was. Facts are registered by id, so that another process can evaluate the ones that a stored result has read.
+ */
+export interface TextFact<Value> {
+  readonly id: string;
+  /** Returns plain data. */
+  readonly test: (text: string, path: string) => Value;
+}
+
+const facts = new Map<string, TextFact<unknown>>();
+
+/** Call it at the top level of a module. */
+export function defineFact<Test extends TextFact<unknown>['test']>(
+  id: string,
+  test: Test,
+): { readonly id: string; readonly test: Test } {
+  const fact = { id, test };
+  facts.set(id, fact);
+  return fact;
+}
+
+export const findFact = (id: string): TextFact<unknown> | undefined => facts.get(id);
+
+/** The input that stands for one fact of one file. */
+export const inputOfFact = (path: string, id: string): string => `${path}\0${id}`;
+
+/** The file that an input stands for, whole or by one of its facts; null for a search and the like. */
+export const pathOfInput = (input: string): string | null =>
+  input.startsWith('<') ? null : (input.split('\0', 1)[0] ?? null);

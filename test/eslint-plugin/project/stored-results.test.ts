@@ -1,0 +1,160 @@
+/** Results that an earlier run has stored are used for as long as a cold run would give the same. */
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { createProject, type Project, type ProjectOptions } from 'eslint-plugin-lockproof/project';
+import fc from 'fast-check';
+import { expect, onTestFinished, test, vi } from 'vitest';
+import { recordWork } from '../../support/work.js';
+import { anyChange, applyChange, INITIAL_FILES, listSources } from './changing-project.js';
+import { CORRECT, setUp } from './support.js';
+
+/** All that `check` prints from. */
+async function check(project: Project, root: string, paths = listSources(root)) {
+  const summaries = [];
+  const fixes = [];
+  for (const path of paths) summaries.push({ ...(await project.summarize(path)), dependencies: [] });
+  for (const finding of summaries.flatMap(({ findings }) => findings))
+    fixes.push(await project.previewFix(finding));
+  return { summaries, fixes, locks: await project.locks(summaries) };
+}
+
+function setUpCached() {
+  const { root, at, write } = setUp(INITIAL_FILES);
+  const cacheFolder = setUp({}).root;
+  const open = (options?: Partial<ProjectOptions>): Project =>
+    createProject({ root, cacheFolder, ...options });
+  const run = async (options?: Partial<ProjectOptions>, paths?: string[]) => {
+    const project = open(options);
+    const result = await check(project, root, paths);
+    project.cache.save();
+    return result;
+  };
+  const listAnalysed = async (): Promise<string[]> => [
+    ...new Set((await recordWork(run)).flatMap(({ path, runs }) => (runs > 0 ? basename(path) : []))),
+  ];
+  return {
+    root,
+    at,
+    write,
+    cacheFolder,
+    open,
+    run,
+    listAnalysed,
+    runCold: () => run({ cacheFolder: undefined }),
+  };
+}
+
+test('after any edits, renames, new files and deletions, a cached run gives what a cold one does', async () => {
+  const step = fc.record({
+    changes: fc.array(anyChange, { minLength: 1, maxLength: 2 }),
+    skipped: fc.nat(12),
+  });
+  await fc.assert(
+    fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 5 }), fc.boolean(), async (steps, isAged) => {
+      const { root, open, run, runCold } = setUpCached();
+      // The stamps of files that were just written are not trusted, so half of the runs take place a minute later.
+      const clock = vi
+        .spyOn(Date, 'now')
+        .mockImplementation(() => new Date().getTime() + (isAged ? 60_000 : 0));
+      onTestFinished(() => {
+        clock.mockRestore();
+      });
+      await run();
+      const editor = open();
+      for (const { changes, skipped } of steps) {
+        for (const change of changes) applyChange(root, change);
+        editor.invalidate();
+        // A run over some files stores the results of the others again.
+        await run({}, listSources(root).slice(skipped));
+        const cold = await runCold();
+        expect(await run()).toEqual(cold);
+        expect(await check(editor, root)).toEqual(cold);
+      }
+    }),
+    { numRuns: Number(process.env.PROGRAMS ?? 2), seed: Number(process.env.SEED ?? 1), endOnFailure: true },
+  );
+});
+
+test.each([
+  ['a new file without a lock', 'c/new.js', 'console.log(42);'],
+  ['an edit of such a file', 'a/other.js', "import '../c/new.js';"],
+  ['a new script in the manifest', 'package.json', '{ "name": "port", "scripts": { "start": "node ." } }'],
+  ['a file that is written again', 'gate.js', INITIAL_FILES['gate.js'] ?? ''],
+])('nothing is parsed or run after %s', async (_, name, text) => {
+  const { run, write } = setUpCached();
+  expect(await recordWork(run)).not.toEqual([]);
+  write(name, text);
+  expect(await recordWork(run)).toEqual([]);
+});
+
+test('the results of an unsaved buffer do not count for the file on disk', async () => {
+  const { root, at, open, run, runCold } = setUpCached();
+  const editor = open();
+  editor.setText(at('dock.js'), CORRECT);
+  await check(editor, root);
+  editor.cache.save();
+  expect(await run()).toEqual(await runCold());
+});
+
+test("a host's other settings for one file are noticed", async () => {
+  const { at, run, runCold } = setUpCached();
+  const ignoring = await run({
+    configFor: (path) => (path === at('dock.js') ? { settings: { ignoreKeys: ['dock:'] } } : undefined),
+  });
+  const cold = await runCold();
+  expect(ignoring).not.toEqual(cold);
+  expect(await run()).toEqual(cold);
+});
+
+test('the results of two threads are stored together', async () => {
+  const { root, open, listAnalysed } = setUpCached();
+  const [main, worker] = [open(), open()];
+  await check(main, root, listSources(root).slice(0, 3));
+  await check(worker, root, listSources(root).slice(3));
+  main.cache.import(worker.cache.export() ?? new Uint8Array());
+  main.cache.save();
+  expect(await listAnalysed()).toEqual([]);
+});
+
+test.each<[string, (bytes: Buffer) => Buffer | string]>([
+  ['empty', () => ''],
+  ['cut short', (bytes) => bytes.subarray(0, bytes.length >> 1)],
+  [
+    'altered',
+    (bytes) => Buffer.from(bytes.toString('latin1').replaceAll('dock:lock', 'duck:lock'), 'latin1'),
+  ],
+])('a cache that is %s is replaced', async (_, damage) => {
+  const { cacheFolder, run, listAnalysed } = setUpCached();
+  const first = await run();
+  const path = join(cacheFolder, readdirSync(cacheFolder)[0] ?? '');
+  writeFileSync(path, damage(readFileSync(path)));
+  expect(await run()).toEqual(first);
+  expect(await listAnalysed()).toEqual([]);
+});
+
+test('a folder that cannot be written changes no result', async () => {
+  const { at, run, runCold } = setUpCached();
+  expect(await run({ cacheFolder: at('dock.js/cache') })).toEqual(await runCold());
+});
+
+test('nothing is stored with the setting off, or after a parser has failed', async () => {
+  const { cacheFolder, run, write } = setUpCached();
+  await run({
+    parser: () => {
+      throw new RangeError('out of memory');
+    },
+  });
+  write('lockproof.config.json', '{ "cache": false }');
+  await run();
+  expect(readdirSync(cacheFolder)).toEqual([]);
+});
+
+test('the oldest caches are removed, and no file of another tool', async () => {
+  const { cacheFolder, run, listAnalysed } = setUpCached();
+  writeFileSync(join(cacheFolder, 'other.cache'), '');
+  for (let index = 0; index < 40; index++) writeFileSync(join(cacheFolder, `lockproof-${index}.cache`), '');
+  await run();
+  expect(readdirSync(cacheFolder)).toHaveLength(33);
+  expect(readdirSync(cacheFolder)).toContain('other.cache');
+  expect(await listAnalysed()).toEqual([]);
+});
