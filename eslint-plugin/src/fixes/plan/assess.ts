@@ -123,6 +123,8 @@ function verifyCallers(
 function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {
   const { file, finding } = request;
   const verifiers = verifiersFor(file, draft, files);
+  const fault = verifiers.changed[0] && draft.verify?.(verifiers.changed[0]);
+  if (fault) throw fault;
   if (!finding) return [];
   const [own] = verifiers.changed;
   const remaining = own ? own.findRemainingDefect(finding) : request.node;

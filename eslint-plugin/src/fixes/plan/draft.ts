@@ -1,4 +1,5 @@
 /** What emitters hand to the planner: unverified edits, or the reason why there are none. */
+import type { FixVerifier } from 'lockproof-engine';
 import type { Node, Span } from '../../support/types.js';
 import type { Edit } from '../result.js';
 import type { Change, Reason, Title } from '../texts.js';
@@ -35,6 +36,8 @@ export interface Draft {
   readonly mocks?: readonly string[];
   /** Files in which the edits import the runtime. */
   readonly importsRuntime?: readonly string[];
+  /** A further run of the fixed program, for a promise that only this draft makes. */
+  readonly verify?: (verifier: FixVerifier) => Obstacle | null;
 }
 
 /** Why a draft cannot be written. Emitters throw it from any depth; `catchObstacle` turns it into a value. */
