@@ -37,9 +37,14 @@ export interface AcquireOptions {
    *
    * - A lease: that one. This is the safe form.
    * - `true`: that of an enclosing `withLock` in this async context, which task queues and callbacks can pass to other requests.
-   * - `false`: none, and nested calls cannot find this one. That avoids the cost of `AsyncLocalStorage`.
+   * - `false`, the default: none.
    */
   reentrant?: boolean | LockLease;
+  /**
+   * For `withLock`: let a nested `reentrant: true` find this lease. False avoids `AsyncLocalStorage`, which slows every promise of
+   * the process before Node 24. The default is true, unless `reentrant` is a lease.
+   */
+  trackContext?: boolean;
 }
 
 export interface ResumeOptions extends AcquireOptions {
@@ -58,10 +63,21 @@ export interface CheckedOptions {
   renew: boolean;
   fence: boolean;
   maxHoldMs: number;
-  reentrant: boolean | object | undefined;
+  reentrant: boolean | object;
+  trackContext: boolean;
 }
 
-const KNOWN = ['ttlMs', 'waitMs', 'signal', 'fair', 'renew', 'fence', 'maxHoldMs', 'reentrant'];
+const KNOWN = [
+  'ttlMs',
+  'waitMs',
+  'signal',
+  'fair',
+  'renew',
+  'fence',
+  'maxHoldMs',
+  'reentrant',
+  'trackContext',
+];
 
 /** Formats a value for an error message, briefly and on one line. */
 export function show(value: unknown): string {
@@ -93,7 +109,7 @@ export function checkKeys(key: unknown): readonly string[] {
 }
 
 /** Converts a command argument to the string that Redis would receive. Returns null for other types and for binary data. */
-function toRedisString(value: unknown): string | null {
+export function toRedisString(value: unknown): string | null {
   if (typeof value === 'string') return value;
   if (typeof value === 'bigint' || Number.isFinite(value)) return String(value);
   if (!ArrayBuffer.isView(value)) return null;
@@ -158,7 +174,7 @@ export function checkFlag(name: string, flag: unknown): boolean {
 }
 
 function checkReentrant(value: unknown): CheckedOptions['reentrant'] {
-  if (value === undefined || typeof value === 'boolean') return value;
+  if (typeof value === 'boolean') return value;
   if (typeof value === 'object' && value !== null && 'throwIfLost' in value) return value;
   return fail(TypeError, `reentrant must be true or false, or a lease, got ${show(value)}`);
 }
@@ -200,7 +216,8 @@ export function checkOptions(
     renew = defaults.renew ?? renewByDefault,
     fence = defaults.fence ?? false,
     maxHoldMs = defaults.maxHoldMs ?? Infinity,
-    reentrant = defaults.reentrant,
+    reentrant = defaults.reentrant ?? false,
+    trackContext = defaults.trackContext ?? typeof reentrant === 'boolean',
   } = options;
   return {
     ttlMs: checkTtl(ttlMs),
@@ -209,6 +226,7 @@ export function checkOptions(
     fair: checkFlag('fair', fair),
     renew: checkFlag('renew', renew),
     reentrant: checkReentrant(reentrant),
+    trackContext: checkFlag('trackContext', trackContext),
     fence: checkFlag('fence', fence),
     maxHoldMs: checkMs('maxHoldMs', maxHoldMs, SHORTEST_TTL_MS, Infinity),
   };

@@ -1,20 +1,14 @@
 /** One attempt to acquire a lock. */
 import type { CheckedOptions } from './arguments.js';
 import { isPermanent, kindOf } from './clients/error-kinds.js';
-import {
-  parseAcquireReply,
-  sendAcquire,
-  sendPlainSet,
-  type BusyReply,
-  type QueueRequest,
-} from './commands/acquire.js';
+import { parseAcquireReply, sendAcquire, type BusyReply, type QueueRequest } from './commands/acquire.js';
 import { releaseOrphan, sendRelease } from './commands/release.js';
 import { deadlineOf } from './deadline.js';
 import { LockUnavailableError } from './errors.js';
 import type { LockTarget, OwnedLock } from './keys.js';
 import type { Acquisition } from './lease-state.js';
 import { FOREIGN_FENCE } from './scripts/fence.js';
-import { ClientClosedError, redactCommand } from './scripts/run.js';
+import { ClientClosedError } from './scripts/run.js';
 import { newToken } from './token.js';
 
 /** A lease with less than this share of its TTL left is released and acquired again. */
@@ -47,16 +41,10 @@ export async function attemptAcquire<Busy>(
     const timeoutMs = Math.min(deadline - start, Math.max(end - start, MIN_TIMEOUT_MS));
     let reply: number | BusyReply;
     try {
-      const set = queue ? null : sendPlainSet(owned, ttlMs, timeoutMs);
-      if (set && String(await set) === 'OK') {
-        reply = 1;
-      } else {
-        const restMs = set ? Math.max(start + timeoutMs - redis.clock.now(), MIN_TIMEOUT_MS) : timeoutMs;
-        reply = parseAcquireReply(target, await sendAcquire(owned, ttlMs, restMs, queue));
-      }
+      reply = parseAcquireReply(target, await sendAcquire(owned, ttlMs, timeoutMs, queue));
     } catch (error) {
-      if (!(error instanceof ClientClosedError)) releaseOrphan(owned);
-      throw explainFailure(target, redactCommand(error));
+      if (!(error instanceof ClientClosedError)) releaseOrphan(owned, { stopsIfRefused: isPermanent(error) });
+      throw explainFailure(target, error);
     }
     if (typeof reply !== 'number') return onBusy(reply);
     const now = redis.clock.now();

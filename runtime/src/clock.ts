@@ -6,8 +6,6 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export interface Timer {
   stop(): void;
-  /** Changes the option `awaited`. A virtual clock has no need for it. */
-  setAwaited?(awaited: boolean): void;
 }
 
 interface TimerOptions {
@@ -75,11 +73,6 @@ class SystemTimer implements Timer {
 
   stop(): void {
     clearTimeout(this.#handle);
-  }
-
-  setAwaited(awaited: boolean): void {
-    if (!awaited) unref(this.#handle);
-    else if (typeof this.#handle === 'object') this.#handle.ref();
   }
 }
 

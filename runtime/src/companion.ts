@@ -1,5 +1,8 @@
 /** Places the queue and the fence of a lock in its Cluster slot. */
 
+/** Follows the stem in the names of keys that only this package uses. */
+export const RESERVED_INFIX = ':lockproof:';
+
 /** https://redis.io/docs/latest/operate/oss_and_stack/reference/cluster-spec/#hash-tags */
 const HASH_TAG = /^[^{]*\{([^}]+)\}/;
 

@@ -1,10 +1,10 @@
 /** The Redis keys of a lock. Names exclude the client's key prefix, which the client adds. */
 import { wrongType } from './arguments.js';
 import type { RedisAdapter } from './clients/adapter.js';
-import { companionStem, hashedPart } from './companion.js';
+import { companionStem, hashedPart, RESERVED_INFIX } from './companion.js';
 
 /** Stored formats: see docs/compatibility.md before changing one. */
-const QUEUE_SUFFIX = ':lockproof:v3:queue';
+const QUEUE_SUFFIX = `${RESERVED_INFIX}v3:queue`;
 const LEGACY_QUEUE_SUFFIX = ':queue';
 const FENCE_SUFFIX = ':fence';
 

@@ -5,8 +5,20 @@ import type { LeaseState } from './lease-state.js';
 const unindexed = new Bag<LeaseState>();
 const byToken = new Map<string, readonly LeaseState[]>();
 
+const MIN_SWEEP_SIZE = 256;
+let sweepSize = MIN_SWEEP_SIZE;
+
 /** @returns the handle for `unregisterLease` */
-export const registerLease = (lease: LeaseState): Entry<LeaseState> => unindexed.add(lease);
+export function registerLease(lease: LeaseState): Entry<LeaseState> {
+  if (unindexed.size + byToken.size >= sweepSize) sweep();
+  return unindexed.add(lease);
+}
+
+/** An unreleased lease leaves by its timer, which a Cloudflare Worker drops when the request ends. */
+function sweep(): void {
+  for (const lease of [unindexed.items(), ...byToken.values()].flat()) lease.detachIfOverdue();
+  sweepSize = Math.max(MIN_SWEEP_SIZE, 2 * (unindexed.size + byToken.size));
+}
 
 export function unregisterLease(entry: Entry<LeaseState>): void {
   if (unindexed.remove(entry)) return;

@@ -41,6 +41,10 @@ export class LeaseState {
   readonly owned: OwnedLock;
   /** The `withLock` calls that share the lease if one of them acquired it. The last to finish releases it. */
   calls = 0;
+  /** The `withLock` calls that run under the lease if it came from `acquire`. */
+  borrowers = 0;
+  /** Its owner has released it under a borrower, so the last borrower sends the release. */
+  isReleaseDeferred = false;
   readonly #clock: Clock;
   readonly #observe: Observe;
   readonly #deadline: Deadline;
@@ -88,9 +92,11 @@ export class LeaseState {
     return this.checkHeld() ? null : (this.#loss ?? new LeaseLostError(this.owned.key, 'released'));
   }
 
-  /** True while an early release by one `withLock` would free the lock under another. */
-  get isShared(): boolean {
-    return this.calls > 1 && this.checkHeld();
+  /** Returns true if a release now would free the lock under a running `withLock`. The last such call then releases it. */
+  deferRelease(): boolean {
+    if ((this.calls <= 1 && this.borrowers === 0) || !this.checkHeld()) return false;
+    this.isReleaseDeferred = true;
+    return true;
   }
 
   /** Such a lease reports no loss. */
@@ -150,6 +156,13 @@ export class LeaseState {
   end(): void {
     this.#stop();
     if (this.#signal) this.abort(this.endReason);
+  }
+
+  /** Drops the references to a lease past its deadline. Its loss is left for its own request to report, if that still runs. */
+  detachIfOverdue(): void {
+    if (this.#leftMs(this.#clock.now()) > 0) return;
+    unregisterLease(this.#registration);
+    this.stopRenewing();
   }
 
   letExpire(): void {

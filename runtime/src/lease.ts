@@ -91,7 +91,7 @@ export class LockLease {
 
   /**
    * Releases the lock if it is still yours. Never rejects: a failure emits a process warning. You can call it more than once.
-   * In a nested `withLock`, the lock stays with the outer call.
+   * A lock that is shared by `reentrant` stays held until the last `withLock` under it ends.
    *
    * @returns the outcome, the same each time. `absent` and `taken` mean that the lock was lost
    */
@@ -101,7 +101,7 @@ export class LockLease {
 
   /** @internal Use `releaseLease`. */
   releaseAs(sendAs: SendAs, throws: boolean): Promise<ReleaseOutcome> {
-    if (this.#state.isShared || (this.#isBorrowed && this.held)) return Promise.resolve({ released: true });
+    if (this.#isBorrowed ? this.held : this.#state.deferRelease()) return Promise.resolve({ released: true });
     return this.#state.release(sendAs).then((result) => reportRelease(this.#state.owned, result, throws));
   }
 

@@ -56,8 +56,8 @@ export class Locks {
   #closed = false;
   /** Cancels each pending acquire on `close()`. */
   readonly #pendingAcquires = new Bag<() => void>();
-  /** Aborts once these locks are closed and nothing is held any more. */
-  readonly #idle = new AbortController();
+  /** Each ends the grace period of a `close()`, once nothing is held any more. */
+  readonly #graces: AbortController[] = [];
   readonly #metrics = new Metrics();
   readonly #observe: Observe = (event) => {
     this.#metrics.record(event);
@@ -117,7 +117,7 @@ export class Locks {
     }
     this.#runningWork += 1;
     try {
-      return await runWork(hold, work, this.#observe, reentrant === true || reentrant === undefined);
+      return await runWork(hold, work, this.#observe, checked.trackContext);
     } finally {
       this.#runningWork -= 1;
       this.#signalIfIdle();
@@ -201,8 +201,10 @@ export class Locks {
     this.#closed = true;
     for (const close of this.#pendingAcquires.items()) close();
     for (const lease of this.#leases.items()) lease.abort(new LocksClosedError(lease.owned.key));
+    const grace = new AbortController();
+    this.#graces.push(grace);
     this.#signalIfIdle();
-    if (graceMs > 0) await sleep(this.#redis.clock, graceMs, this.#idle.signal);
+    if (graceMs > 0) await sleep(this.#redis.clock, graceMs, grace.signal);
     for (const lease of this.#leases.items()) lease.stopRenewing();
     subscriberOf(this.#redis).closeWhenIdle(0);
   }
@@ -305,7 +307,9 @@ export class Locks {
   }
 
   #signalIfIdle(): void {
-    if (this.#closed && this.#leases.size === 0 && this.#runningWork === 0) this.#idle.abort();
+    if (this.#closed && this.#leases.size === 0 && this.#runningWork === 0) {
+      for (const grace of this.#graces.splice(0)) grace.abort();
+    }
   }
 }
 

@@ -1,6 +1,8 @@
 /** A quorum of independent servers. The majority decides, and an unresponsive minority delays nothing. */
 import { wrongType } from './arguments.js';
+import { backlogOf, type QuorumCommand } from './backlog.js';
 import type { ClientAdapter, QuorumAdapter } from './clients/adapter.js';
+import { kindOf } from './clients/error-kinds.js';
 import type { Timer } from './clock.js';
 
 /** With fewer servers, none may fail. */
@@ -44,7 +46,7 @@ export function quorumOf(nodes: readonly ClientAdapter[]): QuorumAdapter {
     nodes,
     isClosed: () => nodes.filter((node) => !node.isClosed()).length < majorityOf(nodes.length),
     connection: () => {
-      const now = nodes.map((node) => node.connection());
+      const now = nodes.map((node) => node.connection?.());
       if (now.some((connection, i) => connection !== connections[i])) connections = now;
       return connections;
     },
@@ -52,12 +54,13 @@ export function quorumOf(nodes: readonly ClientAdapter[]): QuorumAdapter {
 }
 
 /**
- * Sends a command to every member, and resolves as soon as `decide` returns something other than undefined.
+ * Sends a command to every member that is not stalled, and resolves as soon as `decide` returns something other than undefined.
  *
  * @throws NoMajorityError if the replies that arrive in time decide nothing
  */
 export function collectReplies<Reply, Result>(
   { nodes, clock }: QuorumAdapter,
+  command: QuorumCommand,
   send: (node: ClientAdapter) => Promise<Reply>,
   decide: (replies: readonly Reply[]) => Result | undefined,
 ): Promise<Result> {
@@ -66,11 +69,13 @@ export function collectReplies<Reply, Result>(
     const replies: Reply[] = [];
     const errors: unknown[] = [];
     const start = clock.now();
+    const silent = new Set(nodes);
     let grace: Timer | null = null;
     let isSettled = false;
     const settle = (result?: Result): void => {
       isSettled = true;
       grace?.stop();
+      for (const node of silent) backlogOf(node).recordMissedVote(clock.now());
       if (result === undefined) reject(new NoMajorityError(nodes.length, replies.length, errors));
       else resolve(result);
     };
@@ -83,12 +88,20 @@ export function collectReplies<Reply, Result>(
         grace ??= clock.startTimer(clock.now() - start + GRACE_MS, settle, { awaited: true });
     };
     for (const node of nodes) {
+      const backlog = backlogOf(node);
+      if (!backlog.admit(command, start)) continue;
+      const recordReply = (): void => {
+        silent.delete(node);
+        backlog.recordReply();
+      };
       send(node).then(
         (reply) => {
+          recordReply();
           replies.push(reply);
           evaluate();
         },
         (error: unknown) => {
+          if (kindOf(error) !== 'stillQueued') recordReply();
           errors.push(error);
           evaluate();
         },
@@ -100,11 +113,12 @@ export function collectReplies<Reply, Result>(
 /** Positive replies count as yes. Returns the largest yes of a majority, or the largest no once a majority is impossible. */
 export function voteOn(
   quorum: QuorumAdapter,
+  command: QuorumCommand,
   send: (node: ClientAdapter) => Promise<number>,
 ): Promise<number> {
   const members = quorum.nodes.length;
   const majority = majorityOf(members);
-  return collectReplies(quorum, send, (votes) => {
+  return collectReplies(quorum, command, send, (votes) => {
     const yes = votes.filter((vote) => vote > 0);
     const no = votes.filter((vote) => vote <= 0);
     if (yes.length >= majority) return Math.max(...yes);

@@ -61,7 +61,7 @@ export function resolveTokenCall(
 }
 
 /**
- * Releases a lock if it is still yours, in one round trip.
+ * Releases a lock if it is still yours. The command runs before whatever you send next.
  *
  * @param lease a lease, or the null of a failed acquire, for which nothing is sent
  * @throws LockUnavailableError only with `throws: true`. The lock may stay until its TTL ends
@@ -104,7 +104,7 @@ async function releaseByToken(
 ): Promise<ReleaseOutcome> {
   if (isMissing(token)) return { released: false, reason: 'absent' };
   const { owned, affected } = resolveTokenCall(adapterOf(client), key, token);
-  if (affected.some(({ lease }) => lease.isShared)) return { released: true };
+  if (affected.some(({ lease }) => lease.deferRelease())) return { released: true };
   const now = owned.redis.clock.now();
   const command = sendRelease(owned, { sendAs: 'text' });
   let isTracked = false;

@@ -2,7 +2,7 @@
 import { lossOf, type ReleaseOutcome } from './commands/release.js';
 import { LeaseLostError } from './errors.js';
 import type { Observe } from './events/publish.js';
-import type { LockLease } from './lease.js';
+import { LockLease } from './lease.js';
 import { runInScope, type Hold } from './reentrancy.js';
 
 /** Work under a lock. */
@@ -14,7 +14,7 @@ export type Work<T> = (lease: LockLease) => T | PromiseLike<T>;
  * @param isScoped whether nested calls can find the hold in their async context
  */
 export async function runWork<T>(hold: Hold, work: Work<T>, observe: Observe, isScoped: boolean): Promise<T> {
-  if (!hold.isBorrowed) hold.state.calls += 1;
+  hold.state[hold.isBorrowed ? 'borrowers' : 'calls'] += 1;
   const run = (): Promise<T> => measureWork(hold, work, observe);
   let result: T;
   try {
@@ -23,7 +23,8 @@ export async function runWork<T>(hold: Hold, work: Work<T>, observe: Observe, is
     await leaveHold(hold);
     throw error;
   }
-  const { loss } = hold.state;
+  // A borrower cannot end the lease itself, so any end, such as a `resume` with `rotate`, left its work unprotected.
+  const loss = hold.isBorrowed ? hold.state.endReason : hold.state.loss;
   // After the deadline Redis may still have the key. It is released, but the caller does not wait for that.
   const releasing = leaveHold(hold);
   if (loss) throw loss.withResult(result);
@@ -33,7 +34,10 @@ export async function runWork<T>(hold: Hold, work: Work<T>, observe: Observe, is
 }
 
 function leaveHold({ state, lease, isBorrowed }: Hold): Promise<ReleaseOutcome> | null {
-  if (isBorrowed) return null;
+  if (isBorrowed) {
+    state.borrowers -= 1;
+    return state.borrowers === 0 && state.isReleaseDeferred ? new LockLease(state).release() : null;
+  }
   state.calls -= 1;
   return state.calls === 0 ? lease.release() : null;
 }

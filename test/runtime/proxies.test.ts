@@ -10,7 +10,7 @@ const keysOf = (count: number): string[] => Array.from({ length: count }, (_, i)
 
 test.each([1, 2, 16])('scripts for %i keys name each as a literal KEYS[n]', async (count) => {
   const client = connect();
-  const sent = vi.spyOn(client, 'eval');
+  const sent = vi.spyOn(client, 'sendCommand');
   const keys = keysOf(count);
   for (const fence of [true, false]) {
     const locks = createLocks(client, { ttlMs, fence, fair: false });
@@ -20,10 +20,22 @@ test.each([1, 2, 16])('scripts for %i keys name each as a literal KEYS[n]', asyn
     await renewLease(client, keys, token, ttlMs, { exact: true });
     await (await locks.resume(keys, token, { rotate: true }))?.release();
   }
-  const lua = sent.mock.calls.map(([text]) => String(text)).join('\n');
+  const lua = sent.mock.calls.map(([{ args }]) => String(args[0])).join('\n');
   const calls = Array.from(lua.matchAll(/redis\.p?call\((?!'time'|'publish')[^)]*/g), ([call]) => call);
   expect(calls.length).toBeGreaterThan(20);
   expect(calls.filter((call) => !/\('\w+', KEYS\[\d+\](?:,|$)/.test(call))).toEqual([]);
+});
+
+test('a wrapper releases without a receipt where the proxy rejects computed keys', async () => {
+  const proxy = {
+    eval: (text: string, count: number, ...args: string[]) =>
+      /call\('\w+', receipt/.test(text)
+        ? Promise.reject(new Error('ERR bad lua script for redis cluster'))
+        : redis.eval(text, count, ...args),
+  };
+  const lease = await createLocks(proxy, { ttlMs }).acquire('computed');
+  expect(await lease.release()).toEqual({ released: true });
+  expect(await redis.keys('computed*')).toEqual([]);
 });
 
 test('a lock on hundreds of keys works', async () => {

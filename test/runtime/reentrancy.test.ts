@@ -116,8 +116,39 @@ test('a lease from acquire is shared, and only its owner releases it', async () 
   });
 });
 
-test('with reentrant: false, only a call that is given the lease enters', () =>
+test.each(earlyReleases)(
+  "the owner's release by %s waits for the work of all borrowers",
+  async (_, release) => {
+    const owner = await locks.acquire('a');
+    const borrowers = [createGate(), createGate()].map(({ opened, open }) => ({
+      open,
+      done: locks.withLock('a', { reentrant: owner }, () => opened),
+    }));
+    await release(owner);
+    for (const { open, done } of borrowers) {
+      expect(await store.get('a')).toBe(owner.token);
+      open();
+      await done;
+    }
+    expect(await store.keys()).toEqual([]);
+  },
+);
+
+test('a borrower rejects if the lease was handed on during its work', async () => {
+  const owner = await locks.acquire('a');
+  const work = locks.withLock('a', { reentrant: owner }, () =>
+    locks.resume('a', owner.token, { rotate: true }),
+  );
+  await expect(work).rejects.toMatchObject({ code: 'LOCKPROOF_LOST' });
+});
+
+test('reentrant: false is the default, and hides nothing from nested calls', () =>
   locks.withLock('a', { reentrant: false }, async (outer) => {
+    expect(await enter()).toBe(outer);
+  }));
+
+test('with trackContext: false, only a call that is given the lease enters', () =>
+  locks.withLock('a', { trackContext: false }, async (outer) => {
     await expect(enter()).rejects.toThrow(/someone else/);
     expect(await locks.withLock('a', { reentrant: outer }, ({ token }) => token)).toBe(outer.token);
   }));

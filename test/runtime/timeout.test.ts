@@ -1,4 +1,3 @@
-/** Commands share a timer for their timeouts. */
 import { VirtualClock } from 'lockproof/testing';
 import { expect, test } from 'vitest';
 import { systemClock } from '../../runtime/src/clock.js';
@@ -17,7 +16,7 @@ test('each timeout fires on time, whichever command came first', async () => {
   }
 });
 
-test('the shared timer keeps the process alive only while a command is pending', async () => {
+test('a timeout keeps the process alive only while a command is pending', async () => {
   const countTimers = (): number =>
     process.getActiveResourcesInfo().filter((type) => type === 'Timeout').length;
   const before = countTimers();

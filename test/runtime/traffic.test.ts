@@ -26,14 +26,12 @@ async function connectThroughProxy() {
   return { proxy, client };
 }
 
-test('a SET whose reply is lost still yields the lease', async () => {
-  const { proxy, client } = await connectThroughProxy();
-  await withLock(client, 'lost', TTL, () => undefined);
-  const call = vi.spyOn(client, 'call');
-  void proxy.dropReply();
-  const lease = await acquireLease(client, 'lost', TTL);
-  expect(call.mock.calls.map(([name]) => name)).toEqual(['set']);
-  expect(await redis.get('lost')).toBe(lease.token);
+test('a lock on a plain connection takes two commands', async () => {
+  const client = connect();
+  for (let round = 0; round < 2; round++) await withLock(client, 'plain', TTL, () => undefined);
+  const send = vi.spyOn(client, 'sendCommand');
+  await withLock(client, 'plain', TTL, () => undefined);
+  expect(send.mock.calls.map(([{ name }]) => name)).toEqual(['evalsha', 'evalsha']);
 });
 
 test("the release of an application's token is short, and runs before QUIT on a server without scripts", async () => {

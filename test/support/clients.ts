@@ -85,7 +85,16 @@ const behindSentinel = (url: string) => ({
   failoverDetector: true,
 });
 /** By itself it gives up after 250 ms, which a busy machine takes. */
-const glideTo = (url: string) => ({ addresses: [addressOf(url)], requestTimeout: 2_000 });
+function glideTo(url: string) {
+  const { password, pathname } = new URL(url);
+  const login = password && { credentials: { password }, databaseId: Number(pathname.slice(1)) };
+  return {
+    addresses: [addressOf(url)],
+    requestTimeout: 2_000,
+    advancedConfiguration: { connectionTimeout: 20_000 },
+    ...login,
+  };
+}
 const sentinelOf = (url: string) => ({ sentinelRootNodes: [addressOf(url)], name: SENTINEL_GROUP });
 
 // It would tell of each script that a server has forgotten.

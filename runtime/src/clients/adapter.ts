@@ -19,8 +19,8 @@ interface Connection {
   readonly keyPrefix: string;
   /** True if the client was closed or never connected. */
   isClosed(): boolean;
-  /** Returns a value that changes whenever the client may have resent commands, which can then have run twice. */
-  connection(): unknown;
+  /** Returns a value that changes when commands are known to have been resent, and can have run twice. */
+  connection?(): unknown;
   /**
    * Subscribes on a separate connection that does not keep the process alive. Without this method, waiters poll.
    *
@@ -37,9 +37,11 @@ interface Connection {
 export interface ClientAdapter extends Connection {
   /** `script` describes the text, for a store that cannot run Lua. */
   eval(text: string, keys: readonly string[], args: readonly string[], script: Script): Promise<unknown>;
-  evalSha?: SendScript;
-  /** A shortcut for one server. Without it, scripts do the same work. */
-  command?: SendCommand;
+  evalSha?: SendScript | undefined;
+  /** The client sends straight to one server, so `connection` shows every resend and a release needs no receipt. */
+  readonly isDirect?: boolean;
+  /** A mock runs no Lua, and replies without the command's id. The first reply with an id clears this. */
+  mayBeMock?: boolean;
 }
 
 export interface QuorumAdapter extends Connection {
@@ -51,13 +53,6 @@ export const ADAPTER = Symbol.for('lockproof.adapter');
 
 type SendScript = (textOrSha: string, keys: readonly string[], args: readonly string[]) => Promise<unknown>;
 
-/** Names are in lower case: iovalkey and older ioredis 5 apply `keyPrefix` to no other spelling. */
-export type SendCommand = (
-  name: 'set' | 'mget',
-  keys: readonly string[],
-  args: readonly string[],
-) => Promise<unknown>;
-
 export type Scripting = Record<'eval' | 'evalSha', SendScript>;
 
 /** Runs scripts on a client that takes whole commands. */
@@ -67,6 +62,21 @@ export function byCommand(send: (command: string, args: string[]) => Promise<unk
     (script, keys, args) =>
       send(command, [script, String(keys.length), ...keys, ...args]);
   return { eval: call('EVAL'), evalSha: call('EVALSHA') };
+}
+
+/**
+ * True if a subclass, a patch or a Proxy has replaced one of `methods`. It may rename keys in one of them only, or resend commands.
+ *
+ * @param landmark a command that the library defines on the same prototype
+ */
+export function isWrapped(client: object, methods: readonly string[], landmark: string): boolean {
+  let library = client;
+  for (let each: object | null = client; each; each = Reflect.getPrototypeOf(each)) {
+    if (Object.hasOwn(each, landmark)) library = each;
+  }
+  return (
+    library === client || methods.some((name) => Reflect.get(client, name) !== Reflect.get(library, name))
+  );
 }
 
 /** Commands per socket write: enough to save system calls, few enough that Redis works in parallel with us. */

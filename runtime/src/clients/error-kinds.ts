@@ -19,6 +19,8 @@ const KINDS = {
     glide: /connection (?:error|lost)/i,
     bun: /connection closed/i,
   },
+  /** The client has stopped waiting, but keeps the command until the server replies. */
+  stillQueued: { ioredis: /Command timed out/ },
   /** Nothing was written, and a later attempt may succeed. */
   notNow: {
     redis: /\b(?:READONLY|OOM|MISCONF|LOADING|CLUSTERDOWN|max number of clients)\b/i,
@@ -54,7 +56,7 @@ export function kindOf(error: unknown): ErrorKind | undefined {
   return kinds.find((kind) => Object.values(KINDS[kind]).some((wording) => wording.test(text)));
 }
 
-/** True if the same command would fail again. */
+/** True if the same command would fail again until the server's configuration or data changes. */
 export function isPermanent(error: unknown): boolean {
   const kind = kindOf(error);
   return kind === 'keysRefused' || kind === 'denied' || kind === 'invalid';

@@ -24,9 +24,6 @@ export function glide(client: GlideClient): ClientAdapter {
     keyPrefix: '',
     isCluster: callable.invokeScriptWithRoute !== undefined,
     isClosed: () => callable.isClosed === true,
-    ...withResend({
-      ...byCommand((command, args) => callable.customCommand([command, ...args])),
-      command: (name, keys, args) => callable.customCommand([name, ...keys, ...args]),
-    }),
+    ...withResend(byCommand((command, args) => callable.customCommand([command, ...args]))),
   };
 }

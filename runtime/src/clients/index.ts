@@ -49,12 +49,17 @@ function adapterOfOne(client: unknown): ClientAdapter {
   let adapter = adapters.get(client);
   if (!adapter) {
     adapter = hidesItsMembers(client) ? opaque(client) : detect(client);
+    adapter.mayBeMock ??= isObjectLiteral(client);
     adapters.set(client, adapter);
   }
   return adapter;
 }
 
 const isObject = (value: unknown): value is object => typeof value === 'object' && value !== null;
+
+/** Libraries make their clients from classes. A test runner's sandbox has an `Object.prototype` of its own. */
+const isObjectLiteral = (value: object): boolean =>
+  Reflect.getPrototypeOf(Reflect.getPrototypeOf(value) ?? value) === null;
 
 const refuse = (what: string, instead = EXPECTED): never => wrongType(`client is ${what}: ${instead}`);
 

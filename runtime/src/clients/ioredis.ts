@@ -2,7 +2,7 @@
 import type { Writable } from 'node:stream';
 import { systemClock } from '../clock.js';
 import { emitWarning } from '../warnings.js';
-import { COMMANDS_AT_ONCE, type ClientAdapter } from './adapter.js';
+import { COMMANDS_AT_ONCE, isWrapped, type ClientAdapter } from './adapter.js';
 
 /** The methods that the runtime calls. */
 export interface IoredisClient {
@@ -18,12 +18,10 @@ interface Callable {
   commandQueue?: { length: number };
   isCluster?: boolean;
   options?: { keyPrefix?: string; sentinels?: unknown[] | null; failoverDetector?: boolean };
-  on(event: '-node', listener: () => void): unknown;
   duplicate(options: object): SubscribingClient | Promise<SubscribingClient>;
   nodes(role: 'master'): Callable[] | Promise<Callable[]>;
   eval(script: string, keys: number, ...rest: string[]): Promise<unknown>;
   connector?: object;
-  call(command: string, ...args: string[]): Promise<unknown>;
   evalsha(sha: string, keys: number, ...rest: string[]): Promise<unknown>;
 }
 
@@ -55,24 +53,23 @@ export function ioredis(client: IoredisClient): ClientAdapter {
   const callable = client as unknown as Callable;
   warnIfFailoverUndetected(callable);
   const joinBatch = batchWrites(callable);
+  const isPlain = !isWrapped(client, ['eval', 'evalsha'], 'setnxBuffer');
+  // ioredis-mock has no connector.
+  const isMock = !callable.connector && !callable.isCluster;
+  const evalSha: ClientAdapter['evalSha'] = (sha, keys, args) => {
+    joinBatch();
+    return callable.evalsha(sha, keys.length, ...keys, ...args);
+  };
   return {
     library: 'ioredis',
     clock: systemClock,
     keyPrefix: callable.options?.keyPrefix ?? '',
     isClosed: () => callable.status === 'end',
-    connection: callable.isCluster ? countDroppedNodes(callable) : () => callable.stream,
+    connection: () => callable.stream,
+    isDirect: isMock || (isPlain && !callable.isCluster),
+    mayBeMock: isMock,
     eval: (script, keys, args) => callable.eval(script, keys.length, ...keys, ...args),
-    evalSha: (sha, keys, args) => {
-      joinBatch();
-      return callable.evalsha(sha, keys.length, ...keys, ...args);
-    },
-    // Not `set`, which subclasses redefine. ioredis-mock has no connector, and rejects `call`.
-    ...(callable.connector && {
-      command: (name: string, keys: readonly string[], args: readonly string[]) => {
-        joinBatch();
-        return callable.call(name, ...keys, ...args);
-      },
-    }),
+    evalSha: isPlain ? evalSha : undefined,
     isCluster: callable.isCluster === true,
     subscribe(channel, onMessage, onEnd) {
       let subscriber: SubscribingClient | undefined;
@@ -113,15 +110,6 @@ function warnIfFailoverUndetected({ options }: Callable): void {
     'This Sentinel client stays on the old primary for about 10 s after a planned failover, so a lock can have two holders. ' +
       'Create the client with { failoverDetector: true }.',
   );
-}
-
-/** A Cluster client resends the pending commands of each node that it drops. */
-function countDroppedNodes(cluster: Callable): () => number {
-  let lost = 0;
-  cluster.on('-node', () => {
-    lost += 1;
-  });
-  return () => lost;
 }
 
 /**

@@ -1,12 +1,6 @@
 /** node-redis 4, 5 and 6: client, cluster, pool and sentinel take keys and arguments in one object, strings only. */
 import { systemClock } from '../clock.js';
-import {
-  byCommand,
-  COMMANDS_AT_ONCE,
-  type ClientAdapter,
-  type Scripting,
-  type SendCommand,
-} from './adapter.js';
+import { byCommand, COMMANDS_AT_ONCE, isWrapped, type ClientAdapter, type Scripting } from './adapter.js';
 import { withResend } from './resend.js';
 
 /** The methods that the runtime calls. */
@@ -40,7 +34,6 @@ interface Callable extends Partial<SingleClient> {
   /** Present only on a Cluster client. */
   masters?: object[];
   nodeClient?(node: object | undefined): SingleClient | Promise<SingleClient>;
-  sendCommand(command: string[]): Promise<unknown>;
   sendCommand(firstKey: string | undefined, isReadonly: boolean, command: string[]): Promise<unknown>;
   eval(script: string, call: Call): Promise<unknown>;
   evalSha(sha: string, call: Call): Promise<unknown>;
@@ -49,14 +42,16 @@ interface Callable extends Partial<SingleClient> {
 export function nodeRedis(client: NodeRedisClient): ClientAdapter {
   const callable = client as unknown as Callable;
   const keyPrefix = String(callable._self?._keyPrefix ?? '');
+  const isPlain = !isWrapped(client, ['eval', 'evalSha'], 'SETNX');
   return {
     library: 'node-redis',
     clock: systemClock,
     keyPrefix,
     isClosed: () => callable.isOpen === false,
-    ...withResend(
-      callable.nodeClient ? clusterScripting(callable, keyPrefix) : clientScripting(callable, keyPrefix),
-    ),
+    ...withResend(callable.nodeClient ? clusterScripting(callable, keyPrefix) : clientScripting(callable)),
+    ...(!isPlain && { evalSha: undefined }),
+    // Only a single client has `unref`, and only a pool `totalClients`.
+    isDirect: isPlain && (callable.unref !== undefined || 'totalClients' in client),
     isCluster: callable.nodeClient !== undefined,
     // A pool and a sentinel can't be duplicated.
     ...((callable.nodeClient ?? callable.unref) && { subscribe: subscriberFor(callable) }),
@@ -87,15 +82,11 @@ function createBatcher(): (send: () => Promise<unknown>) => Promise<unknown> {
   };
 }
 
-function clientScripting(client: Callable, keyPrefix: string): Scripting & { command?: SendCommand } {
+function clientScripting(client: Callable): Scripting {
   const inBatch = createBatcher();
-  const command: SendCommand = (name, keys, args) =>
-    inBatch(() => client.sendCommand([name, ...keys.map((key) => keyPrefix + key), ...args]));
   return {
     eval: (script, keys, args) => client.eval(script, { keys, arguments: args }),
     evalSha: (sha, keys, args) => inBatch(() => client.evalSha(sha, { keys, arguments: args })),
-    // Only a single client has `unref`. A sentinel's `sendCommand` takes other arguments.
-    ...(client.unref && { command }),
   };
 }
 

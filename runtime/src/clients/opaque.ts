@@ -73,7 +73,7 @@ export function opaque(client: object): ClientAdapter {
     keyPrefix: '',
     isOpaque: true,
     isClosed: () => false,
-    connection: () => undefined,
+    mayBeMock: true,
     async eval(script, keys, args) {
       if (known) return await known(invoke, script, keys, args);
       const made = orUndefined(() => invoke('createScript', ''));

@@ -1,11 +1,9 @@
 /** For clients that reject pending commands on a disconnect instead of resending them. */
-import type { ClientAdapter, Scripting, SendCommand } from './adapter.js';
+import type { ClientAdapter, Scripting } from './adapter.js';
 import { kindOf } from './error-kinds.js';
 
-type Sending = Scripting & { command?: SendCommand };
-
 /** Resends an interrupted command once. The token makes every command safe to repeat. */
-export function withResend(client: Sending): Sending & Pick<ClientAdapter, 'connection'> {
+export function withResend(client: Scripting): Scripting & Pick<ClientAdapter, 'connection'> {
   let resends = 0;
   const resendOnce =
     <Call extends unknown[]>(send: (...call: Call) => Promise<unknown>) =>
@@ -24,6 +22,5 @@ export function withResend(client: Sending): Sending & Pick<ClientAdapter, 'conn
     connection: () => resends,
     eval: resendOnce(client.eval),
     evalSha: resendOnce(client.evalSha),
-    ...(client.command && { command: resendOnce(client.command) }),
   };
 }

@@ -10,20 +10,15 @@ export interface UpstashClient {
 }
 
 interface Requester {
-  retry?: { attempts: number; backoff(retries: number): number };
   request(request: { body: string[] }): Promise<{ result?: unknown; error?: string }>;
 }
 
 export function upstash(client: UpstashClient): ClientAdapter {
-  let retries = 0;
-  const requester = observeRetries((client as unknown as { client: Requester }).client, () => {
-    retries += 1;
-  });
+  const requester = (client as unknown as { client: Requester }).client;
   return {
     library: '@upstash/redis',
     clock: systemClock,
     keyPrefix: '',
-    connection: () => retries,
     isClosed: () => false,
     ...byCommand(async (command, args) => {
       const { result, error } = await requester.request({ body: [command, ...args] }).catch(throwRedacted);
@@ -31,17 +26,6 @@ export function upstash(client: UpstashClient): ClientAdapter {
       return result;
     }),
   };
-}
-
-/** Derives a requester that reports its retries, without changing the user's. */
-function observeRetries(requester: Requester, onRetry: () => void): Requester {
-  const { retry } = requester;
-  if (!retry) return requester;
-  const backoff = (retries: number): number => {
-    onRetry();
-    return retry.backoff(retries);
-  };
-  return Object.create(requester, { retry: { value: { ...retry, backoff } } }) as Requester;
 }
 
 /** Error messages end with the whole command, which includes the token. */

@@ -1,9 +1,9 @@
-import type { RedisAdapter } from '../clients/adapter.js';
 import { SAME_TAG_HINT, type LockTarget, type OwnedLock } from '../keys.js';
 import { NoMajorityError } from '../quorum.js';
 import { ACQUIRE, RENEW, STORE_FENCE } from '../scripts/index.js';
 import type { WaitMode } from '../scripts/protocol.js';
-import { parseInteger, runScript, runWithFallback } from '../scripts/run.js';
+import { parseInteger } from '../scripts/replies.js';
+import { runScript, runWithFallback } from '../scripts/run.js';
 import { withTimeout } from '../timeout.js';
 import { releaseOrphan } from './release.js';
 
@@ -21,20 +21,6 @@ export interface BusyReply {
   urgency: number;
 }
 
-/** Clients on which a script has run. On others, a plain SET could acquire a lock that cannot be released. */
-const canRunScripts = new WeakSet<RedisAdapter>();
-
-/**
- * Sends a plain SET, which is faster than the script, or returns null if this lock or client needs the script.
- * Only `OK` is an answer: after nil, the SET may have been resent, or have hit a key of another type.
- */
-export function sendPlainSet(owned: OwnedLock, ttlMs: number, timeoutMs: number): Promise<unknown> | null {
-  const { redis, locks, fences, token } = owned;
-  if (locks.length > 1 || fences.length > 0) return null;
-  if ('nodes' in redis || !redis.command || !canRunScripts.has(redis) || redis.isClosed()) return null;
-  return releaseIfLate(owned, redis.command('set', locks, [token, 'NX', 'PX', String(ttlMs)]), timeoutMs);
-}
-
 /** Sends the acquire script; {@link parseAcquireReply} reads the reply. */
 export function sendAcquire(
   owned: OwnedLock,
@@ -46,20 +32,12 @@ export function sendAcquire(
   const args = [owned.token, String(ttlMs)];
   if (queue) args.push(queue.channel, queue.mode, String(Math.round(queue.waitedMs)));
   let command = runWithFallback(queue ? owned : { redis, locks, fences }, ACQUIRE, args);
-  if (!canRunScripts.has(redis))
-    command.then(
-      () => canRunScripts.add(redis),
-      () => undefined,
-    );
   if (locks.length > 1 && !redis.isCluster) command = confirmSameShard(owned, command);
   if ('nodes' in redis) command = confirmQuorum(owned, command);
-  return releaseIfLate(owned, command, timeoutMs);
-}
-
-const releaseIfLate = (owned: OwnedLock, command: Promise<unknown>, timeoutMs: number): Promise<unknown> =>
-  withTimeout(owned.redis.clock, command, timeoutMs, () => {
+  return withTimeout(redis.clock, command, timeoutMs, () => {
     releaseOrphan(owned);
   });
+}
 
 /** Returns the fencing token (1 without a fence) if the lock was acquired. */
 export function parseAcquireReply({ locks, key }: LockTarget, reply: unknown): number | BusyReply {
@@ -73,7 +51,7 @@ const CHECKS_AT_ONCE = 200;
 
 /**
  * A sharding proxy looks like one server, but sends a script to the shard of its first key, where the other keys exclude no one.
- * So the other keys are read back by commands that it routes by key: MGET, or else a renewal of each that extends nothing.
+ * So the other keys are read back by commands that it routes by key: a renewal of each that extends nothing.
  */
 async function confirmSameShard(
   { redis, locks, token }: OwnedLock,
@@ -91,13 +69,7 @@ async function confirmSameShard(
     }
     return true;
   };
-  // An ACL need not allow MGET.
-  const holders =
-    'nodes' in redis || others.length < 2
-      ? null
-      : await redis.command?.('mget', others, []).catch(() => null);
-  if (Array.isArray(holders) ? holders.every((holder) => String(holder) === token) : await areOwned(others))
-    return reply;
+  if (await areOwned(others)) return reply;
   if (!(await isOwned(first))) throw new Error('the lock was lost right after it was acquired');
   throw new Error(
     `CROSSSLOT a proxy stores these keys on different shards, so they cannot be locked atomically: ${SAME_TAG_HINT}`,

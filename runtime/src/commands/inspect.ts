@@ -35,7 +35,7 @@ async function inspectQuorum(quorum: QuorumAdapter, key: string): Promise<Holder
     return latest && { ...latest, leftMs: Math.min(...agreeing.map((reply) => reply?.leftMs ?? 0)) };
   };
   try {
-    return await collectReplies(quorum, (node) => inspectServer(node, key), decide);
+    return await collectReplies(quorum, { locks: [key] }, (node) => inspectServer(node, key), decide);
   } catch (error) {
     if (error instanceof NoMajorityError && error.majorityReplied) return null;
     throw error;

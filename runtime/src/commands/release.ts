@@ -1,9 +1,18 @@
+import type { RedisAdapter } from '../clients/adapter.js';
 import { isPermanent } from '../clients/error-kinds.js';
 import { LockUnavailableError } from '../errors.js';
 import type { OwnedLock } from '../keys.js';
-import { LEAVE, RELEASE, RELEASE_FOREIGN } from '../scripts/index.js';
+import {
+  DROP_RECEIPT,
+  LEAVE,
+  RELEASE,
+  RELEASE_FOREIGN,
+  RELEASE_FOREIGN_WITH_RECEIPT,
+  RELEASE_WITH_RECEIPT,
+} from '../scripts/index.js';
 import { RELEASED_BEFORE_WAITERS, RELEASED_TO_POLLERS } from '../scripts/protocol.js';
-import { parseInteger, runScript, runWithFallback, type SendAs } from '../scripts/run.js';
+import { newCommandId, parseInteger } from '../scripts/replies.js';
+import { runScript, runWithFallback, type SendAs } from '../scripts/run.js';
 import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
 import { PACKAGE_MARK } from '../token.js';
 import { shouldOpenHandover, yieldedLocks } from '../waiting/fairness.js';
@@ -40,28 +49,75 @@ export async function sendRelease(
   owned: OwnedLock,
   { holdMs = 0, timeoutMs = COMMAND_TIMEOUT_MS, sendAs }: ReleaseRequest,
 ): Promise<ReleaseResult> {
-  const { redis, token, locks, queues, fences } = owned;
-  const connection = redis.connection();
-  const args = shouldOpenHandover(holdMs) ? [token, 'open'] : [token];
-  const isForeign =
-    locks.length === 1 && fences.length === 0 && !token.endsWith(PACKAGE_MARK) && !('nodes' in redis);
+  const { redis, locks } = owned;
+  const connection = redis.connection?.();
+  const handover = shouldOpenHandover(holdMs) ? 'open' : '';
+  const receipt = needsReceipt(redis) ? newCommandId() : null;
   let reply: number;
   try {
-    const command = isForeign
-      ? runWithFallback({ redis, locks, queues: queues.slice(1) }, RELEASE_FOREIGN, [token], 'text')
-      : runWithFallback(owned, RELEASE, args, sendAs);
+    const command = receipt
+      ? runWithReceipt(owned, handover, sendAs, receipt)
+      : runRelease(owned, handover, sendAs);
     reply = parseInteger(await withTimeout(redis.clock, command, timeoutMs));
   } catch (cause) {
-    if (!isPermanent(cause)) releaseOrphan(owned);
+    releaseOrphan(owned);
     const error = new LockUnavailableError(owned.key, 'release', cause);
     return { outcome: { released: false, reason: 'unconfirmed' }, error };
   }
   if (reply === RELEASED_TO_POLLERS) for (const lock of locks) yieldedLocks.add(redis, lock);
   if (reply === RELEASED_BEFORE_WAITERS) runScript(owned, LEAVE, [''], 'text').catch(() => undefined);
+  if (reply > 0 && receipt) await dropReceipt(owned, receipt);
   if (reply > 0) return { outcome: { released: true } };
   // After a reconnect the script may have run twice, and the second run proves no loss.
-  if (redis.connection() !== connection) return { outcome: { released: false, reason: 'unconfirmed' } };
+  if (redis.connection?.() !== connection) return { outcome: { released: false, reason: 'unconfirmed' } };
   return { outcome: { released: false, reason: reply === 0 ? 'taken' : 'absent' } };
+}
+
+function runRelease(owned: OwnedLock, handover: string, sendAs?: SendAs, receipt?: string): Promise<unknown> {
+  const { redis, token, locks, queues, fences } = owned;
+  const args = receipt ? [token, handover, receipt] : handover ? [token, handover] : [token];
+  const isForeign =
+    locks.length === 1 && fences.length === 0 && !token.endsWith(PACKAGE_MARK) && !('nodes' in redis);
+  if (!isForeign) return runWithFallback(owned, receipt ? RELEASE_WITH_RECEIPT : RELEASE, args, sendAs);
+  const script = receipt ? RELEASE_FOREIGN_WITH_RECEIPT : RELEASE_FOREIGN;
+  return runWithFallback({ redis, locks, queues: queues.slice(1) }, script, args, 'text');
+}
+
+/** Clients of a proxy that rejects scripts with computed keys, as Alibaba Cloud's does. */
+const refusesReceipts = new WeakSet<RedisAdapter>();
+
+function needsReceipt(redis: RedisAdapter): boolean {
+  const mayResendUnseen =
+    'nodes' in redis ? redis.nodes.some(needsReceipt) : !redis.isDirect && !redis.mayBeMock;
+  return mayResendUnseen && !refusesReceipts.has(redis);
+}
+
+/** Gets the first run's result however often the client sends the release. */
+async function runWithReceipt(
+  owned: OwnedLock,
+  handover: string,
+  sendAs: SendAs | undefined,
+  receipt: string,
+): Promise<unknown> {
+  try {
+    return await runRelease(owned, handover, sendAs, receipt);
+  } catch (error) {
+    if (!isPermanent(error)) throw error;
+    const reply = await runRelease(owned, handover, sendAs);
+    refusesReceipts.add(owned.redis);
+    return reply;
+  }
+}
+
+const DROP_TIMEOUT_MS = 1_000;
+
+/**
+ * A receipt would show up in the application's searches for its lock keys. The caller waits for this, because it may close the
+ * client next, which some clients do not survive with a command in flight.
+ */
+function dropReceipt({ redis, locks }: OwnedLock, receipt: string): Promise<unknown> {
+  const command = runScript({ redis, locks: locks.slice(0, 1) }, DROP_RECEIPT, [receipt], 'text');
+  return withTimeout(redis.clock, command, DROP_TIMEOUT_MS).catch(() => undefined);
 }
 
 /** Returns the outcome. A failure is never silent: it is thrown on request, and emits a warning otherwise. */
@@ -79,13 +135,17 @@ const FIRST_RETRY_MS = 500;
 /** The delay doubles up to this, which covers an outage of a minute. */
 const LAST_RETRY_MS = 32_000;
 
-/** Releases, in the background, a lock that may exist without a lease. It runs at least twice, as the acquire may land late. */
-export function releaseOrphan(owned: OwnedLock): void {
+/**
+ * Releases, in the background, a lock that may exist without a lease. It runs at least twice, as the acquire may land late.
+ *
+ * @param stopsIfRefused for an acquire that was itself refused: on a server that forbids locks, retries would only add load
+ */
+export function releaseOrphan(owned: OwnedLock, { stopsIfRefused = false } = {}): void {
   let isRefused = false;
   const release = (): Promise<boolean> =>
     runWithFallback(owned, RELEASE, [owned.token]).then(
       () => true,
-      (error: unknown) => (isRefused = isPermanent(error)),
+      (error: unknown) => (isRefused = stopsIfRefused && isPermanent(error)),
     );
   const retryAfter = (delayMs: number): void => {
     owned.redis.clock.startTimer(delayMs, () => {

@@ -2,7 +2,8 @@ import type { QuorumAdapter, RedisAdapter } from '../clients/adapter.js';
 import type { OwnedLock } from '../keys.js';
 import { voteOn } from '../quorum.js';
 import { ACQUIRE, RENEW, ROTATE, SET_TTL } from '../scripts/index.js';
-import { parseInteger, runScript, runWithFallback } from '../scripts/run.js';
+import { parseInteger } from '../scripts/replies.js';
+import { runScript, runWithFallback } from '../scripts/run.js';
 import { COMMAND_TIMEOUT_MS, withTimeout } from '../timeout.js';
 import { storeQuorumFence } from './acquire.js';
 import { releaseOrphan } from './release.js';
@@ -37,7 +38,7 @@ function renewOnQuorum(
   isWanted: () => boolean,
 ): Promise<number> {
   const { locks, token } = owned;
-  const vote = voteOn(quorum, async (redis) => {
+  const vote = voteOn(quorum, { locks }, async (redis) => {
     const status = parseInteger(await runScript({ redis, locks }, RENEW, args));
     if (status === -1) restore(redis).catch(() => undefined);
     return status;

@@ -1,11 +1,12 @@
 /**
  * The lock scripts. Each compares and acts atomically on all of its locks, and is safe to resend.
- * Unless noted, ARGV[1] is the token and ARGV[2] the TTL, and the reply is positive on success, 0 if a lock has another holder,
+ * Unless noted, ARGV[1] is the token and ARGV[2] the TTL, and the result is positive on success, 0 if a lock has another holder,
  * and -1 if a lock is gone.
  */
 import { FENCE_TTL_MS, readFences, recordRelease, returnNextFence } from './fence.js';
 import { RELEASED_BEFORE_WAITERS } from './protocol.js';
 import { dequeue, enqueue, handOver, hasNoWaiters, isReservedFor } from './queue.js';
+import { receiptKey, withReceipt } from './receipt.js';
 import { defineScript, forEachLock, luaKeys, when, type KeyLayout, type LuaKeys } from './template.js';
 
 /** Sets `status` to 1, 0 or -1. The DEL of a missing key fails on a replica, whose data may be too stale to report a loss. */
@@ -49,7 +50,7 @@ export const ACQUIRE = defineScript('acquire', (layout) => {
 });
 
 /** Frees every lock that the token still holds, even if another is lost. ARGV[2]: see `handOver`. */
-export const RELEASE = defineScript('release', (layout) => {
+function release(layout: KeyLayout): string {
   const first = luaKeys(layout, 1);
   const freeIfOwned = (keys: LuaKeys): string => {
     // A full server refuses a script's other writes unless a DEL came first.
@@ -68,17 +69,32 @@ export const RELEASE = defineScript('release', (layout) => {
     ${forEachLock(layout, freeIfOwned)}
     ${when(layout.hasFences, detectResend)}
     return status == 1 and reply or status`;
-});
+}
+
+export const RELEASE = defineScript('release', release);
+export const RELEASE_WITH_RECEIPT = defineScript('release', (layout) => withReceipt(release(layout)));
 
 /**
  * RELEASE for one lock with the application's own token, short enough to send as text. Current waiters poll behind such a holder,
  * so the only queue is the legacy one, KEYS[2], whose waiters LEAVE wakes afterwards.
  */
-export const RELEASE_FOREIGN = defineScript(
+const releaseForeign = ({ hasQueues }: KeyLayout): string =>
+  "local v=redis.call('get',KEYS[1])if v and v~=ARGV[1]then return 0 end return redis.call('del',KEYS[1])<1 and-1 or " +
+  (hasQueues ? `redis.pcall('exists',KEYS[2])==1 and ${RELEASED_BEFORE_WAITERS} or 1` : '1');
+
+/** It grants nothing, so it needs no command id, and applications' tests can expect the token as its only argument. */
+export const RELEASE_FOREIGN = defineScript('release', releaseForeign, { echoesId: false });
+export const RELEASE_FOREIGN_WITH_RECEIPT = defineScript(
   'release',
-  ({ hasQueues }) =>
-    "local v=redis.call('get',KEYS[1])if v and v~=ARGV[1]then return 0 end return redis.call('del',KEYS[1])<1 and-1 or " +
-    (hasQueues ? `redis.pcall('exists',KEYS[2])==1 and ${RELEASED_BEFORE_WAITERS} or 1` : '1'),
+  (layout) => withReceipt(releaseForeign(layout)),
+  { echoesId: false },
+);
+
+/** ARGV[1] identifies the receipt. */
+export const DROP_RECEIPT = defineScript(
+  'dropReceipt',
+  () => `redis.pcall('del', ${receiptKey('ARGV[1]')}) return 1`,
+  { echoesId: false },
 );
 
 /** Extends the TTL and never shortens it. With fence keys, returns a new fencing token. */
@@ -136,7 +152,7 @@ export const LEAVE = defineScript('leave', (layout) => {
 /** Returns the value of one lock (empty if it is free) and its TTL. */
 export const INSPECT = defineScript(
   'inspect',
-  () => `return { redis.call('get', KEYS[1]) or '', redis.call('pttl', KEYS[1]) }`,
+  () => `return redis.call('get', KEYS[1]) or '', redis.call('pttl', KEYS[1])`,
 );
 
 /** Returns a new fencing token. The fence hashes are passed in place of the locks. */

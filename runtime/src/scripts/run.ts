@@ -3,7 +3,8 @@ import type { ClientAdapter, RedisAdapter } from '../clients/adapter.js';
 import { kindOf } from '../clients/error-kinds.js';
 import type { LockTarget } from '../keys.js';
 import { voteOn } from '../quorum.js';
-import { ACQUIRE, NEXT_FENCE, RELEASE, ROTATE } from './index.js';
+import { ACQUIRE, NEXT_FENCE, ROTATE } from './index.js';
+import { newCommandId, parseInteger, verifyReply } from './replies.js';
 import type { Script, ScriptTemplate } from './template.js';
 
 /** Nothing was sent. */
@@ -29,10 +30,11 @@ export function runScript(
   recover?: (error: unknown) => Promise<unknown>,
 ): Promise<unknown> {
   if (redis.isClosed()) return Promise.reject(new ClientClosedError(redis.library));
+  const isRelease = template.scriptName === 'release';
   if ('nodes' in redis) {
     // The vote does not wait for a slow member, so an acquire resent after NOSCRIPT could land behind its release.
     const how = template === ACQUIRE || template === ROTATE ? 'text' : sendAs;
-    return voteOn(redis, (node) =>
+    return voteOn(redis, { locks, isRelease }, (node) =>
       runScript({ redis: node, locks, queues, fences }, template, args, how).then(parseInteger),
     ).catch(recover);
   }
@@ -42,13 +44,16 @@ export function runScript(
     hasFences: fences.length > 0,
   });
   const keys = queues.length + fences.length === 0 ? locks : [...locks, ...queues, ...fences];
-  const isFirstRelease = template === RELEASE && markFirstUse(redis, script);
+  const id = script.echoesId ? newCommandId() : null;
+  const argv = id ? [...args, id] : args;
+  const verify = id ? (reply: unknown): unknown => verifyReply(redis, id, reply) : null;
+  const isFirstRelease = isRelease && markFirstUse(redis, script);
   if (sendAs === 'text' || script.sha === null || !redis.evalSha || isFirstRelease) {
-    return sendText(redis, script, keys, args).catch(recover);
+    return sendText(redis, script, keys, argv).then(verify, recover);
   }
   // The server forgets scripts on a restart, a failover, SCRIPT FLUSH or eviction.
-  return redis.evalSha(script.sha, keys, args).catch((error: unknown) => {
-    if (kindOf(error) === 'noScript') return sendText(redis, script, keys, args).catch(recover);
+  return redis.evalSha(script.sha, keys, argv).then(verify, (error: unknown) => {
+    if (kindOf(error) === 'noScript') return sendText(redis, script, keys, argv).then(verify, recover);
     redactCommand(error);
     if (recover) return recover(error);
     throw error;
@@ -72,7 +77,7 @@ const sentScripts = new WeakMap<ClientAdapter, { connection: unknown; scripts: S
 
 /** Returns true once for each script and connection. */
 function markFirstUse(redis: ClientAdapter, script: Script): boolean {
-  const connection = redis.connection();
+  const connection = redis.connection?.();
   let sent = sentScripts.get(redis);
   if (!sent || sent.connection !== connection) {
     sent = { connection, scripts: new Set() };
@@ -84,7 +89,7 @@ function markFirstUse(redis: ClientAdapter, script: Script): boolean {
 }
 
 /** ioredis attaches the command to its errors, which would put the token in logs. */
-export function redactCommand(error: unknown): unknown {
+function redactCommand(error: unknown): unknown {
   if (error instanceof Error && 'command' in error) delete error.command;
   return error;
 }
@@ -122,16 +127,6 @@ async function runSeparately(
   args: readonly string[],
 ): Promise<unknown> {
   const reply = await runScript({ redis, locks }, template, args, 'text');
-  const needsFence = fences.length > 0 && template !== RELEASE && Number(reply) > 0;
+  const needsFence = fences.length > 0 && template.scriptName !== 'release' && Number(reply) > 0;
   return needsFence ? runScript({ redis, locks: fences }, NEXT_FENCE, [], 'text') : reply;
-}
-
-/** Clients return integers as numbers, strings or buffers. */
-export function parseInteger(reply: unknown): number {
-  const value = Number(reply);
-  if (Number.isNaN(value))
-    throw new Error(`Redis returned ${String(reply)} instead of an integer: is a MULTI open on this client?`);
-  // No script returns nil, but @upstash/redis does for an aborted request. As 0, it would report another holder.
-  if (reply === null) throw new Error('the client returned no reply: was the request aborted?');
-  return value;
 }

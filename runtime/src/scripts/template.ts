@@ -12,31 +12,57 @@ export interface KeyLayout {
 }
 
 export type ScriptName =
-  'acquire' | 'release' | 'renew' | 'setTtl' | 'rotate' | 'leave' | 'inspect' | 'nextFence' | 'storeFence';
+  | 'acquire'
+  | 'release'
+  | 'renew'
+  | 'setTtl'
+  | 'rotate'
+  | 'leave'
+  | 'inspect'
+  | 'nextFence'
+  | 'storeFence'
+  | 'dropReceipt';
 
 export interface Script {
   readonly name: ScriptName;
   readonly layout: KeyLayout;
   readonly text: string;
+  /** Its last argument is a command id, and its reply is a list that starts with that id. */
+  readonly echoesId: boolean;
   /** Null without `node:crypto`; the text is then sent each time. */
   readonly sha: string | null;
 }
 
-export type ScriptTemplate = (layout: KeyLayout) => Script;
+export interface ScriptTemplate {
+  (layout: KeyLayout): Script;
+  readonly scriptName: ScriptName;
+}
 
-export function defineScript(name: ScriptName, emit: (layout: KeyLayout) => string): ScriptTemplate {
+/** `body` returns one or two values, or an error as a table. */
+const echoId = (body: string): string => `
+  local result, detail = (function() ${body} end)()
+  if type(result) == 'table' then return result end
+  return { ARGV[#ARGV], result, detail }`;
+
+export function defineScript(
+  name: ScriptName,
+  emit: (layout: KeyLayout) => string,
+  { echoesId = true } = {},
+): ScriptTemplate {
   const scripts = new Map<number, Script>();
-  return (layout) => {
+  const template = (layout: KeyLayout): Script => {
     const id = layout.count * 4 + (layout.hasQueues ? 2 : 0) + (layout.hasFences ? 1 : 0);
     let script = scripts.get(id);
     if (!script) {
-      const text = emit(layout).replace(/\n\s+/g, '\n').trim();
+      const body = emit(layout);
+      const text = (echoesId ? echoId(body) : body).replace(/\n\s+/g, '\n').trim();
       const sha = builtin('node:crypto')?.createHash('sha1').update(text).digest('hex') ?? null;
-      script = { name, layout, text, sha };
+      script = { name, layout, text, echoesId, sha };
       scripts.set(id, script);
     }
     return script;
   };
+  return Object.assign(template, { scriptName: name });
 }
 
 /** Lua expressions for one lock's keys and its 1-based index. */

@@ -11,6 +11,8 @@ import type { Wait } from './wait.js';
 /** Several locks are seldom free together, so their waiter polls faster. */
 const MAX_MULTI_KEY_POLL_MS = 50;
 const MIN_POLL_MS = 20;
+/** How often a waiter checks that the one ahead of it in this process still runs. */
+const CHECK_AHEAD_MS = 1_000;
 const BACKOFF_FACTOR = 1.1;
 /** The backoff restarts after this many attempts, so that new waiters have no lasting advantage. */
 const BACKOFF_STEPS = 25;
@@ -41,8 +43,11 @@ export async function acquireWithin(
       const { leftMs, waitedMs } = wait;
       const queue = subscriber.queueRequest(options.fair, waitedMs);
       mayBeQueued ||= queue !== null;
+      waiters.add(lock, wait);
+      waiters.dropAbandonedBefore(lock, wait);
       if (waiters.isFirst(lock, wait) || leftMs === 0) {
         wait.attempts += 1;
+        wait.expectStepWithin(timeoutMs);
         const attempt = attemptAcquire(
           target,
           options,
@@ -73,7 +78,7 @@ export async function acquireWithin(
       const usualMs =
         queue?.mode === 'wake' ? maxPollMs : MIN_POLL_MS * BACKOFF_FACTOR ** (wait.attempts % BACKOFF_STEPS);
       const pollMs = Math.min(usualMs, Math.max(MIN_POLL_MS, maxPollMs / (1 + urgency)));
-      await wait.pause(waiters.isFirst(lock, wait) ? jitter(pollMs) : Infinity);
+      await wait.pause(waiters.isFirst(lock, wait) ? jitter(pollMs) : CHECK_AHEAD_MS);
     }
     return null;
   } finally {

@@ -2,25 +2,33 @@
 import type { Wait } from './wait.js';
 
 export class LocalWaiters {
-  readonly #byLock = new Map<string, Wait[]>();
+  readonly #byLock = new Map<string, Set<Wait>>();
 
   get isEmpty(): boolean {
     return this.#byLock.size === 0;
   }
 
+  /** A wait that is already listed keeps its place. */
   add(lock: string, wait: Wait): void {
-    const waits = this.#byLock.get(lock);
-    if (waits) waits.push(wait);
-    else this.#byLock.set(lock, [wait]);
+    this.#byLock.set(lock, (this.#byLock.get(lock) ?? new Set<Wait>()).add(wait));
   }
 
   /** Wakes the next waiter, which must acquire the lock or put the client back in the queue. */
   remove(lock: string, wait: Wait): void {
     const wasFirst = this.isFirst(lock, wait);
     const waits = this.#byLock.get(lock);
-    waits?.splice(waits.indexOf(wait), 1);
-    if (waits?.length === 0) this.#byLock.delete(lock);
+    waits?.delete(wait);
+    if (waits?.size === 0) this.#byLock.delete(lock);
     else if (wasFirst) this.wake(lock);
+  }
+
+  /** Lets `wait` move up past abandoned waits. One that was only paused adds itself again. */
+  dropAbandonedBefore(lock: string, wait: Wait): void {
+    const waits = this.#byLock.get(lock);
+    for (const earlier of waits ?? []) {
+      if (earlier === wait || !earlier.isAbandoned) return;
+      waits?.delete(earlier);
+    }
   }
 
   isFirst(lock: string, wait: Wait): boolean {
@@ -40,6 +48,6 @@ export class LocalWaiters {
   }
 
   #first(lock: string): Wait | undefined {
-    return this.#byLock.get(lock)?.[0];
+    return this.#byLock.get(lock)?.values().next().value;
   }
 }

@@ -23,14 +23,18 @@ class Subscriber {
   readonly #channel: string;
   #subscription: Subscription | null = null;
   #isOpen = false;
-  #mustPoll: boolean;
+  #pollsUntil: number;
   /** Closes an idle connection. */
   #timer: Timer | null = null;
 
   constructor(redis: RedisAdapter) {
     this.#redis = redis;
     this.#channel = (redis.isCluster ? REMOTE_CHANNEL_PREFIX : CHANNEL_PREFIX) + newToken();
-    this.#mustPoll = redis.subscribe === undefined;
+    this.#pollsUntil = redis.subscribe ? -Infinity : Infinity;
+  }
+
+  get #mustPoll(): boolean {
+    return this.#redis.clock.now() < this.#pollsUntil;
   }
 
   /** Returns how this client joins a queue, or null until the subscription has opened or failed. */
@@ -48,7 +52,7 @@ class Subscriber {
     const onEnd = (): void => {
       if (this.#subscription !== subscription) return;
       if (this.#isOpen) this.waiters.wakeAll();
-      else this.#fallBackToPolling();
+      else this.#pollsUntil = clock.now() + RESUBSCRIBE_MS;
       this.#close();
     };
     const subscription = this.#redis.subscribe?.(this.#channel, this.#onWakeUp, onEnd) ?? null;
@@ -67,13 +71,6 @@ class Subscriber {
     this.#subscription?.close();
     this.#subscription = null;
     this.#isOpen = false;
-  }
-
-  #fallBackToPolling(): void {
-    this.#mustPoll = true;
-    this.#redis.clock.startTimer(RESUBSCRIBE_MS, () => {
-      this.#mustPoll = false;
-    });
   }
 
   /** Closes the connection after `idleMs` if no waiter is left. */

@@ -1,6 +1,9 @@
 /** One pending acquire: its time limit, and a pause that a wake-up interrupts. */
 import type { Clock } from '../clock.js';
 
+/** A wait that is this late for its next step counts as abandoned. */
+const OVERDUE_MS = 500;
+
 export class Wait {
   attempts = 0;
   readonly #clock: Clock;
@@ -8,6 +11,7 @@ export class Wait {
   readonly #start: number;
   #isCancelled = false;
   #woken = false;
+  #nextStepAt = Infinity;
   #endPause: () => void = () => undefined;
 
   constructor(clock: Clock, waitMs: number) {
@@ -29,6 +33,15 @@ export class Wait {
     return this.#isCancelled;
   }
 
+  /** True if its timers do not fire, as after its request has ended in a Cloudflare Worker. A pause of the process looks the same. */
+  get isAbandoned(): boolean {
+    return this.#clock.now() > this.#nextStepAt + OVERDUE_MS;
+  }
+
+  expectStepWithin(ms: number): void {
+    this.#nextStepAt = this.#clock.now() + Math.min(ms, this.leftMs);
+  }
+
   cancel(): void {
     this.#isCancelled = true;
     this.wake();
@@ -40,7 +53,8 @@ export class Wait {
   }
 
   /** Resolves after `ms`, at the time limit, or on a wake-up, including one since the last pause. */
-  async pause(ms = Infinity): Promise<void> {
+  async pause(ms: number): Promise<void> {
+    this.expectStepWithin(ms);
     if (!this.#woken) {
       await new Promise<void>((resolve) => {
         const timer = this.#clock.startTimer(Math.min(ms, this.leftMs), resolve, { awaited: true });
@@ -51,5 +65,6 @@ export class Wait {
       });
     }
     this.#woken = false;
+    this.expectStepWithin(0);
   }
 }

@@ -183,3 +183,15 @@ test('a value of 20 MB is not kept', () => {
   expect(lengths).toHaveLength(1);
   expect(lengths[0]).toBeLessThan(1_000);
 });
+
+test.each(['', 'lua DEL job:lock; '])('a reservation that expires is no hold, after %j', (deletion) => {
+  const { faults, measures } = replay(
+    repeat(
+      6,
+      (i) =>
+        `A SET job:lock t${i} NX PX 500; A EVAL s 1 job:lock t${i}; lua GET job:lock; ${deletion}lua SET job:lock waiter PX 100; wait`,
+    ),
+  );
+  expect(faults).toEqual([]);
+  expect(measures.get('job:lock').counts.acquired).toBe(6);
+});

@@ -19,9 +19,7 @@ test.each([{ fence: true }, { fence: false }])('over HTTP, %j', async ({ fence }
   expect(await redis.get(key)).toBe(lease.token);
 
   front.dropNextReply();
-  expect(await releaseLease(lease)).toEqual(
-    fence ? { released: true } : { released: false, reason: 'unconfirmed' },
-  );
+  expect(await releaseLease(lease)).toEqual({ released: true });
   expect(await redis.get(key)).toBeNull();
   expect(lost).toEqual([]);
   front.stop();

@@ -11,6 +11,7 @@ const runtimes = {
   v1: loadReleasedRuntime(RELEASES.v1),
   v2: loadReleasedRuntime(RELEASES.v2),
   v3: loadReleasedRuntime(RELEASES.v3),
+  plainSet: loadReleasedRuntime(RELEASES.plainSet),
   current,
 };
 type Version = keyof typeof runtimes;
@@ -53,12 +54,26 @@ test.each<[string, Version[]]>([
   ['job:{1}', ['v1', 'current', 'current', 'current']],
   ['job:{2}', ['v2', 'v2', 'v2', 'current']],
   ['job:{3}', ['v3', 'v3', 'v3', 'current']],
+  ['job:{4}', ['plainSet', 'plainSet', 'current', 'current']],
   ['report', ['v2', 'current', 'current', 'current']],
 ])('%s is shared by %j', async (key, versions) => {
   const { errors, smallestShare } = await compete(key, versions);
   expect(errors).toEqual([]);
   // A fair share is a quarter.
   expect(smallestShare).toBeGreaterThan(1 / 10);
+});
+
+test.each<[Version, Version]>([
+  ['plainSet', 'current'],
+  ['current', 'plainSet'],
+])('without a fence, a lease of %s excludes %s, which can resume it', async (first, second) => {
+  const create = (version: Version) => runtimes[version].createLocks(connect(), { ttlMs: OPTIONS.ttlMs });
+  const [holder, other] = [create(first), create(second)];
+  // A client's first acquire is always a script.
+  for (const locks of [holder, other]) await locks.withLock('job', () => undefined);
+  const { token } = await holder.acquire('job');
+  expect(await other.tryAcquire('job')).toBeNull();
+  expect(await (await other.resume('job', token))?.release()).toEqual({ released: true });
 });
 
 test('all three versions exclude each other and get turns', async () => {

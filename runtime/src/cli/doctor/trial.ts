@@ -7,7 +7,6 @@ import type { RedisConnection } from '../redis/connection.js';
 import { ReplyError } from '../redis/resp.js';
 
 const TTL_MS = 10_000;
-const SUCCESS = 1;
 /** A renewal sends PEXPIRE only after some of the TTL has elapsed. */
 const RENEW_AFTER_MS = 5;
 /** Under the prefix of the runtime's wake-up channels. */
@@ -35,7 +34,8 @@ async function tryLock(
   const usedKeys = new Set([key]);
   const errors: string[] = [];
   const adapter = createAdapter(async (command, args) => {
-    if (errors.length > 0) return SUCCESS;
+    const success = [args.at(-1), 1];
+    if (errors.length > 0) return success;
     if (uncached && command === 'EVALSHA') throw new ReplyError('NOSCRIPT');
     for (const used of args.slice(2, 2 + Number(args[1]))) usedKeys.add(used);
     const reply = await connection.trySend(command, ...args);
@@ -43,7 +43,7 @@ async function tryLock(
     if (reply.kind === 'NOSCRIPT') throw reply;
     // The error is the trial's result. Passed on, it would make the runtime retry and print warnings.
     errors.push(reply.message);
-    return SUCCESS;
+    return success;
   });
   const locks = createLocks({ [ADAPTER]: adapter }, { ttlMs: TTL_MS, renew: false, fence });
   try {
@@ -65,7 +65,7 @@ const createAdapter = (send: Parameters<typeof byCommand>[0]): ClientAdapter => 
   clock: systemClock,
   keyPrefix: '',
   isClosed: () => false,
-  connection: () => undefined,
+  isDirect: true,
   ...byCommand(send),
 });
 

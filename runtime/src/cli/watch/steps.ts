@@ -1,4 +1,5 @@
 /** Attributes key operations to their client and enclosing script or transaction. MONITOR lists a script before its commands. */
+import { isCommandId } from '../../scripts/replies.js';
 import { BoundedMap } from '../../testing/bounded-map.js';
 import { decodeCommand, decodeScriptCall, type Operation } from '../../testing/operations.js';
 import { MAX_CONNECTIONS, type Clients } from './clients.js';
@@ -26,6 +27,7 @@ export interface ScriptRun extends Origin {
   /** By key id. */
   readonly guards: Map<string, Step['guard']>;
   readonly written: Set<string>;
+  readonly deleted: Set<string>;
   /** It has changed a counter or a collection. */
   mutatesData: boolean;
 }
@@ -81,9 +83,10 @@ export class StepDecoder {
     if (call) {
       this.#script = {
         ...origin,
-        tokens: call.values,
+        tokens: call.values.filter((value) => !isCommandId(value)),
         guards: new Map(),
         written: new Set(),
+        deleted: new Set(),
         mutatesData: false,
       };
     } else if (command === 'WATCH') {
@@ -101,6 +104,7 @@ export class StepDecoder {
 
 function recordInScript(script: ScriptRun, id: string, operation: Operation): void {
   if (operation.type === 'mutate') script.mutatesData = true;
+  if (operation.type === 'delete') script.deleted.add(id);
   if (operation.type !== 'read') script.written.add(id);
   else if (operation.returnsValue) script.guards.set(id, 'value');
   else if (!script.guards.has(id)) script.guards.set(id, 'existence');

@@ -1,4 +1,5 @@
 /** Replays one server's commands on a model of its lock keys, and passes each delete and renewal to the checker. */
+import { RESERVED_INFIX } from '../../companion.js';
 import { BoundedMap } from '../../testing/bounded-map.js';
 import type { Operation } from '../../testing/operations.js';
 import { Checker, type Analysis } from './checker.js';
@@ -43,6 +44,7 @@ export class Tracker {
     if (command.from !== 'lua') this.#endScript();
     this.#applyFlush(command);
     for (const step of this.#decoder.decode(command)) {
+      if (isBookkeeping(step.operation.key)) continue;
       if (this.#options.includes?.(step.db, step.operation.key) ?? true) this.#applyStep(step);
     }
   }
@@ -149,8 +151,9 @@ export class Tracker {
       this.#checker.checkRenewal(key, holder, step);
     key.markDeleted();
     const next = key.createHold(step, value, ttlMs);
+    const wasOccupied = holder !== null || step.script?.deleted.has(toKeyId(key.db, key.name));
     // A reservation is not among the script's arguments; a new token is.
-    const isReservation = step.script !== null && holder !== null && !step.tokens.includes(value);
+    const isReservation = step.script !== null && wasOccupied && !step.tokens.includes(value);
     if (this.#isAcquire(step) && !isReservation) this.#acquire(key, next);
     else key.acquire({ ...next, state: 'ignored' });
   }
@@ -229,6 +232,10 @@ export class Tracker {
     return size - this.#keys.size;
   }
 }
+
+/** The runtime's queues and receipts. They have a hash tag, unlike most keys that merely contain the package's name. */
+const isBookkeeping = (key: string): boolean =>
+  key.includes('}') && key.includes(RESERVED_INFIX, key.indexOf('}'));
 
 function meetsCondition({ condition, ttlMs }: Operation<'expire'>, hold: Hold, nowMs: number): boolean {
   if (condition === 'NX' || condition === 'XX') return (hold.ttlMs === null) === (condition === 'NX');

@@ -37,7 +37,7 @@ export class InMemoryRedis {
       clock: this.#clock,
       keyPrefix: '',
       isClosed: () => this.#closed,
-      connection: () => undefined,
+      isDirect: true,
       eval: run,
       subscribe: (channel, onMessage) => ({
         opened: Promise.resolve(),

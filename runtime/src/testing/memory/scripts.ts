@@ -86,6 +86,7 @@ const SCRIPTS: Record<ScriptName, (call: Call) => Reply> = {
     return 1;
   },
   inspect: ({ store, locks: [lock = ''] }) => [store.get(lock) ?? '', store.pttl(lock)],
+  dropReceipt: () => 1,
   nextFence: (call) => nextFence({ ...call, fences: call.locks.map((key) => call.store.companion(key)) }),
   storeFence(call) {
     const status = checkOwnership(call);
@@ -94,16 +95,19 @@ const SCRIPTS: Record<ScriptName, (call: Call) => Reply> = {
   },
 };
 
-export function emulateScript({ name, layout }: Script, request: Request): Reply {
+export function emulateScript({ name, layout, echoesId }: Script, request: Request): unknown {
   const { count, hasQueues, hasFences } = layout;
-  const { store, keys, args } = request;
+  const { store, keys } = request;
+  const args = echoesId ? request.args.slice(0, -1) : request.args;
   const open = (key: string): Map<string, string> => store.companion(key);
-  return SCRIPTS[name]({
+  const reply = SCRIPTS[name]({
     ...request,
+    args,
     token: args[0] ?? '',
     ttlMs: Number(args[1]),
     locks: keys.slice(0, count),
     queues: hasQueues ? keys.slice(count, 2 * count).map(open) : [],
     fences: hasFences ? keys.slice(-count).map(open) : [],
   });
+  return echoesId ? [request.args.at(-1), reply].flat() : reply;
 }
