@@ -87,15 +87,25 @@ export const countFiles = ({ analysed, outcomes }: CheckResult): number =>
 export const countChecked = ({ analysed, outcomes }: CheckResult): number =>
   analysed.length + outcomes.filter(({ status }) => status === 'partial').length;
 
-export type Verdict = Lock['verdict'] | 'suppressed';
+export type Verdict = Lock['verdict'] | 'suppressed' | 'unchecked';
 
-/** A lock whose findings are all disabled by comments or excluded fails no run, but it has not passed either. */
-export const verdictOf = ({ verdict, suppressed }: Lock): Verdict =>
-  verdict === 'pass' && suppressed.length > 0 ? 'suppressed' : verdict;
+interface RuleSelection {
+  readonly rules?: readonly string[] | undefined;
+}
 
-export function countLocks({ locks }: CheckResult): Record<Verdict, number> {
-  const counts = { pass: 0, wrong: 0, undecided: 0, suppressed: 0 };
-  for (const lock of locks) counts[verdictOf(lock)] += 1;
+/** A lock has not passed if comments or exclusions hide its findings, or if `--rule` left out the rules that may have some. */
+export function verdictOf({ verdict, suppressed }: Lock, { rules }: RuleSelection): Verdict {
+  if (verdict !== 'pass') return verdict;
+  if (suppressed.length > 0) return 'suppressed';
+  return rules ? 'unchecked' : 'pass';
+}
+
+type LockCounts = Record<Exclude<Verdict, 'unchecked'>, number> & { unchecked?: number };
+
+export function countLocks({ locks }: CheckResult, selection: RuleSelection): LockCounts {
+  const counts: LockCounts = { pass: 0, wrong: 0, undecided: 0, suppressed: 0 };
+  for (const verdict of locks.map((lock) => verdictOf(lock, selection)))
+    counts[verdict] = (counts[verdict] ?? 0) + 1;
   return counts;
 }
 

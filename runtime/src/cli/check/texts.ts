@@ -63,6 +63,7 @@ export const catalog = {
       zh: '同时生成供代码扫描使用的 SARIF 2.1.0 报告',
     },
     gitlab: { en: 'also write a GitLab Code Quality report', zh: '同时生成 GitLab Code Quality 报告' },
+    'no-cache': { en: 'neither read nor store the results of earlier runs', zh: '不读取也不保存以往运行的结果' },
     threads: {
       en: 'the number of threads; by default only long runs use several',
       zh: '线程数；默认只在耗时较长时启用多线程',
@@ -140,6 +141,7 @@ export const catalog = {
     wrong: { en: 'Wrong lock', zh: '错误的锁' },
     undecided: { en: 'Undecided', zh: '待确认' },
     suppressed: { en: 'Suppressed', zh: '已忽略' },
+    unchecked: { en: 'Other rules not checked', zh: '未检查其他规则' },
   },
   disabledRule: message({
     en: (rule: string) => `a comment or an exclusion hides ${rule}`,

@@ -28,7 +28,7 @@ export function printForAgent(run: Run): void {
       lock.verdict === 'undecided'
         ? `${describeDoubt(lock, run)} → ${describeSettling(lock, run)}`
         : `\`${nameLock(lock)}\``;
-    printLine(`${formatPosition(location)} ${verdictOf(lock)}: ${text}`);
+    printLine(`${formatPosition(location)} ${verdictOf(lock, options)}: ${text}`);
   }
   printSummary(run, ' ');
 }

@@ -28,7 +28,7 @@ export function toJson(run: Run) {
     install: plan && installCommandOf(plan),
     fixes: plan?.fixes.map(withFile) ?? [],
     findings: findings.map((finding) => toFinding(finding, run)),
-    summary: { locks: result.locks.length, ...countLocks(result) },
+    summary: { locks: result.locks.length, ...countLocks(result, options) },
     locks: result.locks.map((lock) => toLock(lock, indexes, run)),
     gaps: result.gaps.map(toGap),
     unread: outcomes
@@ -71,7 +71,7 @@ function toLock(lock: Lock, indexes: ReadonlyMap<string, number>, run: Run) {
     key,
     keyPattern,
     ttlMs,
-    verdict: verdictOf(lock),
+    verdict: verdictOf(lock, run.options),
     confidence,
     uses: lock.uses.map((use) => ({
       role: use.role,

@@ -28,7 +28,7 @@ export function toSarif(run: Run): object {
           { executionSuccessful: !hasFailed(result), toolExecutionNotifications: toNotifications(run) },
         ],
         results: toResults(run),
-        properties: { locks: countLocks(result) },
+        properties: { locks: countLocks(result, run.options) },
       },
     ],
   };

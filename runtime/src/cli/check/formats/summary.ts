@@ -28,7 +28,7 @@ export function printSummary(run: Run, separator: string): void {
     );
 
   const defects = model.groupDefects(result.findings, result.locks);
-  const { wrong, undecided } = countLocks(result);
+  const { wrong, undecided } = countLocks(result, options);
   const isClean = listIncomplete(result).length + wrong + undecided === 0 && countChecked(result) > 0;
   const color = exitCodeOf(result, options) !== EXIT.fine ? 'red' : isClean ? 'green' : 'yellow';
   const counts = terminal.styled(color, describeCounts(defects.length, run));
@@ -41,7 +41,7 @@ function describeCounts(defects: number, { result, options, texts: { check } }: 
   const incomplete = listIncomplete(result);
   if (files + incomplete.length === 0) return check.noFiles;
   const failed = incomplete.filter(({ status }) => status === 'failed').length;
-  const { pass, wrong, undecided, suppressed } = countLocks(result);
+  const { pass, wrong, undecided, suppressed } = countLocks(result, options);
   const hasNoLocks = locks.length + findings.length + incomplete.length === 0;
   return check.checked(
     files,

@@ -14,7 +14,13 @@ import {
   paragraph,
 } from './wording.js';
 
-const COLORS = { pass: 'green', suppressed: 'yellow', wrong: 'red', undecided: 'yellow' } as const;
+const COLORS = {
+  pass: 'green',
+  suppressed: 'yellow',
+  unchecked: 'yellow',
+  wrong: 'red',
+  undecided: 'yellow',
+} as const;
 /** More previews would bury the other entries; `--fix-dry-run` prints them all. */
 const MAX_PREVIEWS = 2;
 
@@ -52,7 +58,7 @@ function formatLock(lock: Lock, run: Run): string {
     texts: { check },
   } = run;
   const { ttlMs, confidence, uses } = lock;
-  const verdict = verdictOf(lock);
+  const verdict = verdictOf(lock, run.options);
   const facts = [
     ttlMs === null ? check.unknownTtl : `TTL ${ttlMs} ms`,
     confidence !== 'confirmed' &&
@@ -77,8 +83,8 @@ function listReasons(lock: Lock, run: Run): string[] {
   const { check } = run.texts;
   return [
     ...evidence.map(({ message }) => `· ${message}`),
-    // What two requests did says nothing about a lock that has a finding.
-    ...(verdict === 'wrong' ? [] : basis).map(
+    // What two requests did says nothing about a lock that has a finding, or may have one under another rule.
+    ...(verdict === 'wrong' || run.options.rules ? [] : basis).map(
       ({ isAssumption, message }) => `${isAssumption ? '~' : '✓'} ${message}`,
     ),
     ...[...groupBy(gaps, ({ message }) => message)].map(
