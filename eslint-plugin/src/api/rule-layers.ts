@@ -1,6 +1,8 @@
 /** The order in which a preset, `lockproof.config.json` and a host's configuration set the rules. */
 import { PRESETS, type Preset } from '../workspace/settings.js';
-import { presetRules, resolveRule } from '../rules/presets.js';
+import { presetRules, resolveRule, RULE_PREFIX, UNSELECTED } from '../rules/presets.js';
+import type { Finding } from '../project/records.js';
+import { formerRulesOf, movedFrom } from '../rules/former-rules.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import type { RuleEntries } from '../workspace/config.js';
 
@@ -31,5 +33,27 @@ export function layerRules(
     withoutDefaults(hosted),
   ];
   const others = RULE_DEFINITIONS.filter(({ name }) => only?.includes(name) === false);
-  return [...layers, Object.fromEntries(others.map(({ name }) => [name, 'off']))];
+  return [...layers, Object.fromEntries(others.map(({ name }) => [name, UNSELECTED]))];
+}
+
+/**
+ * Adds a finding's former rules. It gets the level that the user chose for the rule that it moved from, unless the user has also
+ * chosen one for its present rule.
+ *
+ * @param layers those of {@link layerRules}, and any stronger ones
+ * @returns no item if that level is `off`
+ */
+export function applyFormerRules<Item extends { finding: Finding }>(
+  item: Item,
+  layers: readonly RuleEntries[],
+): Item[] {
+  const { rule, messageId } = item.finding;
+  const formerRules = formerRulesOf(messageId).map((name) => RULE_PREFIX + name);
+  if (formerRules.length === 0) return [item];
+  const [, ...chosen] = layers.filter((layer) => !Object.values(layer).includes(UNSELECTED));
+  const former = movedFrom(messageId);
+  const inherits = former && !resolveRule({ name: rule.slice(RULE_PREFIX.length) }, chosen).severity;
+  const severity =
+    (inherits ? resolveRule({ name: former }, chosen).severity : null) ?? item.finding.severity;
+  return severity === 'off' ? [] : [{ ...item, finding: { ...item.finding, severity, formerRules } }];
 }

@@ -26,6 +26,8 @@ interface OutcomeWithReason<Status, Reason> {
 export interface Finding extends Location {
   /** With its prefix: `lockproof/no-blind-release`. */
   readonly rule: string;
+  /** The rules under which earlier releases may have reported it. */
+  readonly formerRules?: readonly string[];
   readonly messageId: string;
   readonly severity: 'error' | 'warning';
   /** Without advice on fixing, which depends on a fix plan. */

@@ -1,5 +1,7 @@
 /** Comments that disable or configure rules: Lockproof's own, and ESLint's for the views that run without ESLint. */
 import pluginKit from '../frontends/lua/plugin-kit.cjs';
+import type { Message } from './define-rule.js';
+import { formerRulesOf, movedFrom } from './former-rules.js';
 import { RULE_PREFIX } from './presets.js';
 import type { Range } from '../support/types.js';
 import type { RuleEntries } from '../workspace/config.js';
@@ -17,6 +19,8 @@ interface Directives {
   readonly mayDisable: boolean;
   /** @param rule without its prefix */
   readonly isDisabled: (rule: string, range: Range) => boolean;
+  /** Returns the rule by which a comment disables a finding: its own, or else a former one. */
+  readonly findDisabledRule: (rule: string, message: Message) => string | undefined;
 }
 
 const OWN = /^\s*lockproof-(?:dis|en)able/;
@@ -53,22 +57,24 @@ export function readDirectives(text: string, comments: readonly Comment[], under
       if (parsed.ok) Object.assign(rules, parsed.config);
     }
   }
+  const covers = (names: string[], rule: string): boolean =>
+    names.length === 0 || names.includes(RULE_PREFIX + rule);
+  const isLineDisabled = (rule: string, [start]: Range): boolean =>
+    singleLines.some(({ line, names }) => line === lineAt(start) && covers(names, rule));
+  const isDisabled = (rule: string, range: Range): boolean => {
+    // `eslint-enable` does not end a `lockproof-disable`, nor the reverse.
+    const isSwitchedOff = (isOwn: boolean): boolean =>
+      switches.findLast((each) => each.isOwn === isOwn && each.offset <= range[0] && covers(each.names, rule))
+        ?.disables === true;
+    return isSwitchedOff(true) || isSwitchedOff(false) || isLineDisabled(rule, range);
+  };
   return {
     rules,
     mayDisable: switches.length + singleLines.length > 0,
-    isDisabled(rule, [start]) {
-      const applies = ({ names }: { names: string[] }): boolean =>
-        names.length === 0 || names.includes(RULE_PREFIX + rule);
-      // `eslint-enable` does not end a `lockproof-disable`, nor the reverse.
-      const isSwitchedOff = (isOwn: boolean): boolean =>
-        switches.findLast((each) => each.isOwn === isOwn && each.offset <= start && applies(each))
-          ?.disables === true;
-      return (
-        isSwitchedOff(true) ||
-        isSwitchedOff(false) ||
-        singleLines.some((each) => each.line === lineAt(start) && applies(each))
-      );
-    },
+    isDisabled,
+    findDisabledRule: (rule, { messageId, range }) =>
+      [rule, movedFrom(messageId)].find((each) => each !== undefined && isDisabled(each, range)) ??
+      formerRulesOf(messageId).find((each) => isLineDisabled(each, range)),
   };
 }
 

@@ -15,9 +15,9 @@ const EDITS_DISABLED_CODE: Text = {
 
 const listDisabledRanges = once((file: OpenFile): Range[] => {
   const { text, ast } = file.facts().sourceCode;
-  const { mayDisable, isDisabled } = readDirectives(text, ast.comments);
+  const { mayDisable, findDisabledRule } = readDirectives(text, ast.comments);
   return (mayDisable ? RULE_DEFINITIONS : []).flatMap((rule) =>
-    runRule(rule, file, {}).flatMap(({ range }) => (isDisabled(rule.name, range) ? [range] : [])),
+    runRule(rule, file, {}).flatMap((report) => (findDisabledRule(rule.name, report) ? [report.range] : [])),
   );
 });
 

@@ -29,17 +29,24 @@ interface RuleSetting {
   readonly options: RuleOptions;
 }
 
+/** Turns off a rule that `--rule` leaves out. Unlike `off`, it is no setting of the user's. */
+export const UNSELECTED = 'unselected';
+
 const SEVERITIES: Readonly<Record<string, RuleSetting['severity']>> = {
   0: 'off',
   1: 'warning',
   2: 'error',
   off: 'off',
+  [UNSELECTED]: 'off',
   warn: 'warning',
   error: 'error',
 };
 
 /** Later layers win. */
-export const resolveRule = ({ name }: RuleDefinition, layers: readonly RuleEntries[]): RuleSetting =>
+export const resolveRule = (
+  { name }: Pick<RuleDefinition, 'name'>,
+  layers: readonly RuleEntries[],
+): RuleSetting =>
   layers.reduce<RuleSetting>(
     (setting, entries) => {
       const entry = entries[RULE_PREFIX + name] ?? entries[name];

@@ -11,7 +11,7 @@ import { ancestorsOf, relativePath } from '../paths.js';
 import type { Model } from '../plugin.js';
 import { writeInto } from '../project.js';
 import type { Texts } from '../texts/index.js';
-import type { BaselineSummary, ReportedFinding } from './result.js';
+import { ruleName, type BaselineSummary, type ReportedFinding } from './result.js';
 
 const VERSION = 2;
 
@@ -118,11 +118,12 @@ export function writeBaseline(file: string, findings: readonly ReportedFinding[]
   return { file, written: findings.length, old: 0, repaired: 0 };
 }
 
-/** @param analysed only entries of these files can count as repaired */
+/** Only entries of the `analysed` files, and of the `rules` that ran, can count as repaired. */
 export function subtractBaseline(
   findings: readonly ReportedFinding[],
   entries: readonly Entry[],
   analysed: ReadonlySet<string>,
+  rules?: readonly string[],
 ): { fresh: readonly ReportedFinding[]; repaired: number } {
   const groups = new Map<string, Entry[]>();
   for (const entry of entries) {
@@ -131,17 +132,22 @@ export function subtractBaseline(
     groups.set(entry.rule + entry.file, group);
   }
   let fresh = findings;
-  for (const matches of MATCHERS) {
+  const passes = MATCHERS.flatMap((matches) =>
+    [false, true].map((byFormerRule) => ({ matches, byFormerRule })),
+  );
+  for (const { matches, byFormerRule } of passes) {
     fresh = fresh.filter((finding) => {
-      const { path, rule, code, expression } = finding;
+      const { path, rule, formerRules = [], code, expression } = finding;
       const normalized = { code: normalize(code), expression: normalize(expression) };
-      const entry = groups
-        .get(rule + path)
-        ?.find((each) => each.count > 0 && isSameLock(each, finding) && matches(each, normalized));
+      const entry = (byFormerRule ? formerRules : [rule])
+        .flatMap((name) => groups.get(name + path) ?? [])
+        .find((each) => each.count > 0 && isSameLock(each, finding) && matches(each, normalized));
       if (entry) entry.count -= 1;
       return !entry;
     });
   }
-  const unmatched = [...groups.values()].flat().filter(({ file }) => analysed.has(file));
+  const unmatched = [...groups.values()]
+    .flat()
+    .filter((entry) => analysed.has(entry.file) && (rules?.includes(ruleName(entry)) ?? true));
   return { fresh, repaired: unmatched.reduce((sum, { count }) => sum + count, 0) };
 }

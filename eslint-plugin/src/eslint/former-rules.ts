@@ -1,0 +1,56 @@
+/** Applies the comments and settings of a finding's former rules. ESLint itself knows only the rule that reports. */
+import type { Rule } from 'eslint';
+import type { Message, RuleDefinition } from '../rules/define-rule.js';
+import { readDirectives, type Comment } from '../rules/directives.js';
+import { formerRulesOf, movedFrom } from '../rules/former-rules.js';
+import { RULE_DEFINITIONS } from '../rules/index.js';
+import { resolveRule } from '../rules/presets.js';
+import { once } from '../support/once.js';
+import { fill, inLanguage } from '../support/text.js';
+import { openLintedFile } from './linted-file.js';
+
+/** The rules that ESLint runs on a linted file, by name. */
+export const runningRulesOf = once<object, Map<string, Rule.RuleContext>>(() => new Map());
+
+/** ESLint does not show a rule the levels of others. A rule that is missing among most of `recommended` was turned off. */
+function isOffInEslint(name: string, running: ReadonlyMap<string, unknown>): boolean {
+  const recommended = RULE_DEFINITIONS.filter(({ preset }) => preset === 'recommended');
+  return (
+    !running.has(name) && recommended.filter((rule) => running.has(rule.name)).length > recommended.length / 2
+  );
+}
+
+/**
+ * Returns true if a former rule disables the finding. For an `eslint-disable` comment, that rule reports it, or ESLint would call
+ * the comment unused and remove it.
+ */
+export function deferToFormerRule(
+  rule: RuleDefinition,
+  context: Rule.RuleContext,
+  message: Message,
+): boolean {
+  const { messageId, range, data } = message;
+  const linted = formerRulesOf(messageId).length > 0 && openLintedFile(context);
+  if (!linted) return false;
+  const { sourceCode } = context;
+  const read = (ownOnly: boolean) =>
+    readDirectives(sourceCode.text, sourceCode.ast.comments as Comment[], ownOnly);
+  if (read(true).findDisabledRule(rule.name, message)) return true;
+
+  const running = runningRulesOf(linted);
+  const directives = read(false);
+  const disabled = directives.findDisabledRule(rule.name, message);
+  if (disabled === rule.name) return false;
+  if (disabled) {
+    const { language } = linted.settings;
+    running.get(disabled)?.report({
+      loc: { start: sourceCode.getLocFromIndex(range[0]), end: sourceCode.getLocFromIndex(range[1]) },
+      message: fill(rule.messages[messageId]?.[language] ?? '', inLanguage(data, language)),
+    });
+    return true;
+  }
+  const name = movedFrom(messageId);
+  const layers = [linted.config.rules, directives.rules];
+  if (!name || resolveRule(rule, layers).severity) return false;
+  return resolveRule({ name }, layers).severity === 'off' || isOffInEslint(name, running);
+}
