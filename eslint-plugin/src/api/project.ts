@@ -15,6 +15,7 @@ import { groupBy } from '../support/groups.js';
 import installFolder from '../install-folder.cjs';
 import { once } from '../support/once.js';
 import { presetSettings } from '../rules/presets.js';
+import { findCallerRace, type CallerRace } from '../locks/caller-race.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import { readSettings, type LockproofSettings, type Preset } from '../workspace/settings.js';
 import type { Text } from '../support/text.js';
@@ -194,6 +195,20 @@ export class Project {
   async fixedRace(finding: FindingId, options: RequestOptions = {}): Promise<LockRace['steps'] | null> {
     const steps = await this.plan(finding, options, fixedRace);
     return !steps || steps instanceof Error ? null : steps;
+  }
+
+  /** The race that a helper's finding causes at one of its calls. */
+  callerRace(
+    call: Pick<Finding, 'path' | 'range'>,
+    messageId: string,
+    options: RequestOptions = {},
+  ): Promise<CallerRace | null> {
+    return this.run(call.path, options, () =>
+      this.model.derive('callerRace', `${messageId} ${call.range.join()} ${call.path}`, () => {
+        const file = this.model.open(call.path);
+        return file && findCallerRace(file.locks(), call.range, messageId);
+      }),
+    );
   }
 
   /** Overlays a file with unsaved text; null returns to the text on disk. */
