@@ -17,12 +17,15 @@ import { readSettings, type LockproofSettings } from '../workspace/settings.js';
 import type { Calls, SourceCode } from '../support/types.js';
 import { buildConfigSchema } from '../rules/config-schema.js';
 import { SKIPS_GENERATED } from './ci-preset.js';
+import { connectToCache, isRelevantText } from './stored-reports.js';
 
 interface LintedFile {
   readonly config: ProjectConfig;
   readonly settings: LockproofSettings;
   /** Null for a `.lua` file. It may be analysed only after the linter's traversal. */
   readonly file: OpenFile | null;
+  /** Absent for a `.lua` file. */
+  readonly model?: ProjectModel;
   /** Collects the calls during that traversal. The first rule takes the listeners. */
   listeners: Rule.RuleListener;
   hasFailed: boolean;
@@ -77,7 +80,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const traits = (context.sourceCode.parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
   const model = findModel(session, context, traits);
   const { text } = sourceCode;
-  if (!model.isRelevant(path, text, () => workspace.index.importsIn(path, text))) return null;
+  if (!isRelevantText(model, path, text)) return null;
 
   setBuffer(session, path, text);
   if (context.settings[SKIPS_GENERATED] && model.isGenerated(path)) return null;
@@ -87,7 +90,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const file = model.adopt(parsed);
   model.helpers.refresh();
   const listeners = { CallExpression: collect, NewExpression: collect };
-  return { config, settings, file, listeners, hasFailed: false };
+  return { config, settings, model, file, listeners, hasFailed: false };
 }
 
 function setBuffer(current: Session, path: string, text: string): void {
@@ -96,8 +99,13 @@ function setBuffer(current: Session, path: string, text: string): void {
   store.setText((current.buffer = path), text);
 }
 
+interface ParserName {
+  name?: string;
+  version?: string;
+}
+
 interface LanguageOptions {
-  parser?: EslintParser;
+  parser?: EslintParser & ParserName & { meta?: ParserName };
   parserOptions?: object;
   ecmaVersion?: unknown;
   sourceType?: unknown;
@@ -149,11 +157,15 @@ function createModel(workspace: Workspace, context: Rule.RuleContext, traits: Tr
     const program = attempt(() => parseJavaScript(text, path));
     return program instanceof Error ? parse(text, path) : program;
   });
-  return new ProjectModel(workspace, {
+  const { name, version } = parser.meta ?? parser;
+  const model = new ProjectModel(workspace, {
+    id: JSON.stringify([name, version, given]),
     settingsFor: (path) => mergeSettings(workspace.configOf(path), given),
     frontendFor(language) {
       if (traits.language && language === ownLanguage) return { parse, traits };
       return needsFrontend(language) ? null : javascript;
     },
   });
+  if (name && !traits.language && model.settingsFor(context.filename).cache) connectToCache(model);
+  return model;
 }

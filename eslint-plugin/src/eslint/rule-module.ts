@@ -11,9 +11,11 @@ import {
 } from '../rules/define-rule.js';
 import { REASONS, SUGGESTIONS } from '../fixes/texts.js';
 import { once } from '../support/once.js';
+import type { ProjectModel } from '../project/model.js';
 import type { OpenFile } from '../project/open-file.js';
 import { pageOf } from '../support/page.js';
 import { optionsSchema } from '../rules/config-schema.js';
+import { RULE_DEFINITIONS } from '../rules/index.js';
 import { resolveRule } from '../rules/presets.js';
 import { readDirectives, type Comment } from '../rules/directives.js';
 import { attempt } from '../workspace/errors.js';
@@ -21,8 +23,10 @@ import { OUTCOMES } from '../project/texts.js';
 import { fill, inLanguage, localize, type Text } from '../support/text.js';
 import { openLintedFile } from './linted-file.js';
 import { adviseByHand } from './advice.js';
+import { deferToFormerRule, runningRulesOf } from './former-rules.js';
 import { offerFix } from './offer.js';
-import { rememberReport } from './reports.js';
+import { deferReports, rememberReport } from './reports.js';
+import { recallReports } from './stored-reports.js';
 
 /** Ends each message: what to do if `--fix` leaves the finding, or nothing. */
 const ADVICE = '{{byHand}}';
@@ -57,18 +61,26 @@ export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
 function createListeners(rule: RuleDefinition, context: Rule.RuleContext): Rule.RuleListener {
   const linted = openLintedFile(context);
   if (!linted) return {};
-  const { file, listeners, config, settings } = linted;
+  runningRulesOf(linted).set(rule.name, context);
+  const { model, file, listeners, config, settings } = linted;
   const { severity, options } = resolveRule(rule, [config.rules]);
   if (severity === 'off') return {};
   const check = (): void => {
     if (linted.hasFailed) return;
+    const running = RULE_DEFINITIONS.map(({ name }) => Number(runningRulesOf(linted).has(name))).join('');
     const descriptors = attempt(() =>
-      file
-        ? checkCode(rule, context, file, { ...(context.options[0] as RuleOptions | undefined), ...options })
+      model && file
+        ? recallCode(
+            rule,
+            context,
+            { model, file, running },
+            { ...(context.options[0] as RuleOptions | undefined), ...options },
+          )
         : checkLua(rule, context, settings.language),
     );
     if (descriptors instanceof Error) {
       linted.hasFailed = true;
+      if (model) model.hasFailed = true;
       const message = fill(OUTCOMES.internal[settings.language], { detail: descriptors.message });
       context.report({ loc: { line: 1, column: 0 }, message });
     } else for (const descriptor of descriptors) context.report(descriptor as Rule.ReportDescriptor);
@@ -81,20 +93,47 @@ const directivesOf = once(({ text, ast }: Rule.RuleContext['sourceCode']) =>
   readDirectives(text, ast.comments as Comment[], true),
 );
 
-const isEnabled = ({ name }: RuleDefinition, { sourceCode }: Rule.RuleContext, { range }: Message): boolean =>
-  !directivesOf(sourceCode).isDisabled(name, range);
+const isEnabled = (rule: RuleDefinition, context: Rule.RuleContext, message: Message): boolean =>
+  !directivesOf(context.sourceCode).isDisabled(rule.name, message.range) &&
+  !deferToFormerRule(rule, context, message);
+
+interface Code {
+  readonly model: ProjectModel;
+  readonly file: OpenFile;
+  /** Identifies the rules that run on the file. */
+  readonly running: string;
+}
+
+function recallCode(
+  rule: RuleDefinition,
+  context: Rule.RuleContext,
+  code: Code,
+  options: RuleOptions,
+): readonly object[] {
+  const compute = (): object[] => checkCode(rule, context, code, options);
+  // A former rule's report, which keeps its disable comment in use, is not among the descriptors.
+  if (/eslint-disable[^]*lockproof\//.test(context.sourceCode.text)) return compute();
+  const { descriptors, isStored } = recallReports(
+    code.model,
+    code.file.path,
+    [context.id, options, code.running],
+    compute,
+  );
+  if (isStored) deferReports(context.sourceCode, compute);
+  return descriptors;
+}
 
 function checkCode(
   rule: RuleDefinition,
   context: Rule.RuleContext,
-  file: OpenFile,
+  { model, file }: Code,
   options: RuleOptions,
 ): object[] {
   return runRule(rule, file, options)
     .filter((report) => meetsConfidence(report, file) && isEnabled(rule, context, report))
     .map((report) => {
       rememberReport(context.id, file, report);
-      const { advice = '', ...offer } = offerFix({ ...report, file }, rule.name);
+      const { advice = '', ...offer } = model.trackPlan(() => offerFix({ ...report, file }, rule.name));
       const data = { ...report.data, byHand: advice };
       return {
         node: report.node,
