@@ -1,5 +1,5 @@
 /** Puts the server's bundles into the package. They are the same that the extension ships; the build makes them. */
-import { cp, rm } from 'node:fs/promises';
+import { cp, readdir, rm } from 'node:fs/promises';
 
 const here = import.meta.dirname;
 const PARTS = [
@@ -11,6 +11,7 @@ const PARTS = [
   'eslint-levels.js',
   'rules',
   'NOTICES.txt',
+  ...(await readdir(`${here}/../dist`)).filter((name) => name.endsWith('.tgz')),
 ];
 
 await rm(`${here}/dist`, { recursive: true, force: true });

@@ -24,7 +24,7 @@ it('hints at the calls of a wrong helper, with its fix and race and a link to it
     relatedInformation: [{ location: { uri: uriOf('mutex.js'), range: { start: { line: 8 } } } }],
   });
   expect(server.statusOf(caller)).toMatchObject({ state: 'inconclusive', findings: 0 });
-  expect(await caller.fixAll()).toEqual([]);
+  expect(await caller.codeActions(caller.rangeOf(''), ['source.fixAll.lockproof'])).toEqual([]);
   expect(JSON.stringify(await caller.hover("unlock('cron"))).toContain(
     `[Open the helper](${uriOf('mutex.js')}#L9)`,
   );

@@ -15,6 +15,7 @@ const vsce = (...options: string[]) =>
   execFileSync(VSCE, [...options, '--no-dependencies'], { cwd, encoding: 'utf8' });
 
 const manifest = JSON.parse(readFileSync(join(cwd, 'package.json'), 'utf8')) as {
+  version: string;
   activationEvents: string[];
   engines: { vscode: string };
   devDependencies: Record<string, string>;
@@ -32,6 +33,7 @@ it('holds the bundles, the licences, and nothing else', () => {
     'dist/eslint-levels.js',
     'dist/extension.js',
     'dist/frontends.js',
+    `dist/lockproof-${manifest.version}.tgz`,
     ...readdirSync(join(root, 'eslint-plugin/docs/rules'))
       .map((page) => `dist/rules/${page}`)
       .sort(),
@@ -64,11 +66,11 @@ it('has a page with the example and then all rules, and without links or build s
   expect(changelog).not.toContain('](');
 });
 
-it('is at most 2.0 MB', () => {
+it('is at most 2.4 MB, with the runtime', () => {
   const folder = mkdtempSync(join(tmpdir(), 'lockproof-vsix-'));
   const vsix = join(folder, 'lockproof.vsix');
   vsce('package', '--no-rewrite-relative-links', '--out', vsix);
-  expect(statSync(vsix).size).toBeLessThanOrEqual(2_000_000);
+  expect(statSync(vsix).size).toBeLessThanOrEqual(2_400_000);
   rmSync(folder, { recursive: true });
 });
 

@@ -33,9 +33,14 @@ export class ConfigError extends Interruption {
   override readonly name = 'ConfigError';
   /** The message in both languages. */
   readonly text: Text;
+  readonly path: string;
+  /** The message without the path. */
+  readonly mistake: Text;
 
   constructor(path: string, { en, zh }: Text) {
     super(`${path}: ${en}`);
+    this.path = path;
+    this.mistake = { en, zh };
     this.text = { en: this.message, zh: `${path}：${zh}` };
   }
 }

@@ -10,11 +10,11 @@ import {
   type LogOutputChannel,
 } from 'vscode';
 import { ExecuteCommandRequest, type Position } from 'vscode-languageclient/node';
-import { DebugInfoRequest } from '../protocol/messages.js';
+import { DebugInfoRequest, type FindingParams } from '../protocol/messages.js';
 import { EXPLAIN, FIX_FINDING, LOCKPROOF, SHOW_RACE } from '../protocol/names.js';
 import { deprecatedCommands } from './deprecated.js';
 import { openExample } from './example.js';
-import { annotateLock, fixAll, fixFinding, runOnLock } from './fixes.js';
+import { annotateLock, fixAll, fixFinding, fixWorkspace, runOnLock } from './fixes.js';
 import type { Row } from './locks/rows.js';
 import { addRuntime } from './runtime.js';
 import type { WorkspaceScan } from './scan/scan.js';
@@ -31,11 +31,12 @@ export function registerCommands(
   const handlers: Record<string, (...values: never[]) => unknown> = {
     scanWorkspace: () => scan.run(),
     ...deprecatedCommands(context, scan),
-    fixAll,
+    fixAll: () => fixAll(server),
+    fixWorkspace: async () => (await scan.complete()) && fixWorkspace(server),
     fixFinding: (uri: string, position: Position, id?: string) => fixFinding(server, uri, position, id),
     fixLock: (row?: Row) => runOnLock(FIX_FINDING, row),
     showLockRace: (row?: Row) => runOnLock(SHOW_RACE, row),
-    addRuntime,
+    addRuntime: (finding: FindingParams) => addRuntime(server, finding),
     markAsLock: (row?: Row) => annotateLock(server, row, 'lock'),
     markAsNotLock: (row?: Row) => annotateLock(server, row, 'not-a-lock'),
     explain: (explanation: object) =>

@@ -30,9 +30,11 @@ export class Findings implements Disposable {
   constructor(extension: Uri) {
     // VS Code writes `source(code)`, so the code goes without the prefix.
     const link = (finding: Diagnostic): Diagnostic =>
-      Object.assign(finding, {
-        code: { value: withoutPrefix(ruleOf(finding)), target: pageOf(ruleOf(finding), extension) },
-      });
+      finding.code === undefined
+        ? finding
+        : Object.assign(finding, {
+            code: { value: withoutPrefix(ruleOf(finding)), target: pageOf(ruleOf(finding), extension) },
+          });
     this.open = new Layer(link, this.#show);
     this.scanned = new Layer(link, this.#show);
   }

@@ -1,7 +1,19 @@
 /** The commands that edit code. */
-import { commands, l10n, Range, Uri, ViewColumn, window, workspace, type CodeAction } from 'vscode';
-import type { Position } from 'vscode-languageclient';
-import { AnnotateRequest, FixRequest, type AnnotateParams } from '../protocol/messages.js';
+import { commands, l10n, ProgressLocation, Range, Uri, ViewColumn, window, workspace } from 'vscode';
+import {
+  CodeAction,
+  CodeActionRequest,
+  CodeActionTriggerKind,
+  type LanguageClient,
+  type Position,
+  type WorkspaceEdit,
+} from 'vscode-languageclient/node';
+import {
+  AnnotateRequest,
+  FixRequest,
+  FixWorkspaceRequest,
+  type AnnotateParams,
+} from '../protocol/messages.js';
 import { FIX_ALL } from '../protocol/names.js';
 import type { Row } from './locks/rows.js';
 import type { Server } from './server.js';
@@ -9,25 +21,49 @@ import type { Server } from './server.js';
 /** `files.refactoring.autoSave` then saves an edit to several files, as it does for the menu of quick fixes. */
 const LIKE_QUICK_FIX = { isRefactoring: true };
 
-/** The edits of fix on save, without its time limit. */
-export async function fixAll(): Promise<void> {
+/** Asks the server itself, because `vscode.executeCodeActionProvider` drops an edit's request for a preview. */
+export async function fixAll({ client }: Server): Promise<void> {
   const document = window.activeTextEditor?.document;
   if (!document) return;
-  const { uri, version, lineCount } = document;
-  const [action] = await commands.executeCommand<CodeAction[]>(
-    'vscode.executeCodeActionProvider',
-    uri,
-    new Range(0, 0, lineCount, 0),
-    FIX_ALL,
+  const converter = client.code2ProtocolConverter;
+  const actions = await client.sendRequest(CodeActionRequest.type, {
+    textDocument: converter.asTextDocumentIdentifier(document),
+    range: converter.asRange(new Range(0, 0, document.lineCount, 0)),
+    context: { diagnostics: [], only: [FIX_ALL], triggerKind: CodeActionTriggerKind.Invoked },
+  });
+  await applySafeFixes(client, actions?.find((action) => CodeAction.is(action))?.edit);
+}
+
+/** Needs a complete scan. */
+export async function fixWorkspace({ client }: Server): Promise<void> {
+  const options = {
+    location: ProgressLocation.Notification,
+    title: l10n.t('Planning the safe fixes'),
+    cancellable: true,
+  };
+  const edit = await window.withProgress(options, (_progress, token) =>
+    client.sendRequest(FixWorkspaceRequest.type, token).catch((error: unknown) => {
+      if (token.isCancellationRequested) return 'cancelled' as const;
+      throw error;
+    }),
   );
-  if (document.version !== version) reportChanged();
-  else if (action?.edit) await workspace.applyEdit(action.edit);
+  if (edit !== 'cancelled') await applySafeFixes(client, edit);
+}
+
+async function applySafeFixes(client: LanguageClient, edit: WorkspaceEdit | null | undefined): Promise<void> {
+  if (edit) await applyFix(client, edit);
   else
     void window.showInformationMessage(
       l10n.t(
         'Nothing here can be fixed automatically. Put the cursor on a finding and press Ctrl+. (Cmd+. on a Mac) to see what you can do.',
       ),
     );
+}
+
+async function applyFix(client: LanguageClient, edit: WorkspaceEdit | undefined): Promise<void> {
+  if (edit && client.validateWorkspaceEdit(edit))
+    await workspace.applyEdit(await client.protocol2CodeConverter.asWorkspaceEdit(edit), LIKE_QUICK_FIX);
+  else void window.showInformationMessage(l10n.t('The code has changed. Choose the fix again.'));
 }
 
 /** "Fix" in the hover and in the race panel. */
@@ -41,12 +77,7 @@ export async function fixFinding(
   await hideHover();
   const action = await client.sendRequest(FixRequest.type, { textDocument: { uri }, position, findingId });
   if (action?.command) await commands.executeCommand(action.command.command, action.command.arguments?.[0]);
-  else if (!action?.edit || !client.validateWorkspaceEdit(action.edit)) reportChanged();
-  else
-    await workspace.applyEdit(
-      await client.protocol2CodeConverter.asWorkspaceEdit(action.edit),
-      LIKE_QUICK_FIX,
-    );
+  else await applyFix(client, action?.edit);
 }
 
 /** Runs a finding's command from a row of the view. The server answers for open documents only. */
@@ -93,8 +124,4 @@ export function showSource(uri: string, range?: Range): ReturnType<typeof window
 /** A hover stays open after a click on its link, and would cover the result. Older versions of VS Code lack this command. */
 export async function hideHover(): Promise<void> {
   await commands.executeCommand('editor.action.hideHover').then(undefined, () => undefined);
-}
-
-function reportChanged(): void {
-  void window.showInformationMessage(l10n.t('The code has changed. Choose the fix again.'));
 }

@@ -1,24 +1,18 @@
-/** Helps to install the runtime, which is in no registry. */
-import { env, l10n, Uri, window, workspace } from 'vscode';
-import type { RuntimeInstall } from '../protocol/messages.js';
+/** Installs the runtime, and then fixes a lock with it. */
+import { commands, l10n, ProgressLocation, window } from 'vscode';
+import { AddRuntimeRequest, type FindingParams } from '../protocol/messages.js';
+import { LOCKPROOF } from '../protocol/names.js';
+import { fixFinding } from './fixes.js';
+import type { Server } from './server.js';
 
-export async function addRuntime({ folder, tarball, command, instructions }: RuntimeInstall): Promise<void> {
-  const choose = l10n.t('Choose the Tarball…');
-  const copy = l10n.t('Copy the Command');
-  const choice = await window.showInformationMessage(
-    l10n.t('Add the lockproof runtime'),
-    { modal: true, detail: instructions },
-    choose,
-    copy,
+export async function addRuntime(server: Server, finding: FindingParams): Promise<void> {
+  const failure = await window.withProgress(
+    { location: ProgressLocation.Notification, title: l10n.t('Installing the lockproof runtime') },
+    () => server.client.sendRequest(AddRuntimeRequest.type, finding),
   );
-  if (choice === copy) await env.clipboard.writeText(command);
-  if (choice !== choose) return;
-  const [source] = (await window.showOpenDialog({ filters: { npm: ['tgz'] } })) ?? [];
-  if (!source) return;
-  const cwd = Uri.parse(folder);
-  const target = Uri.joinPath(cwd, tarball);
-  if (source.path !== target.path) await workspace.fs.copy(source, target, { overwrite: true });
-  const terminal = window.createTerminal({ name: 'Lockproof', cwd });
-  terminal.show();
-  terminal.sendText(command);
+  if (failure === null)
+    await fixFinding(server, finding.textDocument.uri, finding.position, finding.findingId);
+  // A notification would turn `[text](target)` in the package manager's output into a link.
+  else if (await window.showErrorMessage(failure.replaceAll('](', '] ('), l10n.t('Show Output')))
+    await commands.executeCommand(`${LOCKPROOF}.showOutput`);
 }

@@ -1,7 +1,13 @@
-/** The plugin's languages, by the names that editors use. The module is imported directly to keep the engine out of the client. */
-import { languageOfFile, LANGUAGES, needsFrontend } from '../../../eslint-plugin/dist/workspace/languages.js';
+/** The plugin's languages, by the names that editors use. */
+import {
+  extractScripts,
+  isComponent,
+  languageOfFile,
+  LANGUAGES,
+  needsFrontend,
+} from '../../../eslint-plugin/dist/api/internal.js';
 
-export { languageOfFile, needsFrontend };
+export { extractScripts, isComponent, languageOfFile, needsFrontend };
 
 /** The usual file extension for each LSP language identifier. Editors have identifiers of their own for JSX and components. */
 export const EDITOR_LANGUAGES: Readonly<Record<string, string>> = {

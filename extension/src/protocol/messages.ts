@@ -199,15 +199,15 @@ export const FixRequest = {
   type: new ProtocolRequestType<FindingParams, CodeAction | null, never, void, void>('lockproof/fix'),
 } as const;
 
-/** The argument of the `ADD_RUNTIME` command. */
-export interface RuntimeInstall {
-  /** The URI of the package that gets the dependency. */
-  readonly folder: string;
-  /** Where `command` expects the tarball, relative to `folder`. */
-  readonly tarball: string;
-  readonly command: string;
-  readonly instructions: string;
-}
+/** Client to server: installs the runtime wherever the finding's fix imports it. Returns null, or why nothing was changed. */
+export const AddRuntimeRequest = {
+  type: new ProtocolRequestType<FindingParams, string | null, never, void, void>('lockproof/addRuntime'),
+} as const;
+
+/** Client to server: all safe fixes of the scanned files, as one edit; null if there is none. */
+export const FixWorkspaceRequest = {
+  type: new ProtocolRequestType0<WorkspaceEdit | null, never, void, void>('lockproof/fixWorkspace'),
+} as const;
 
 export interface DebugInfo {
   /** Versions, settings, memory and recent timings, without source text. */

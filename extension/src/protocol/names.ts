@@ -8,7 +8,7 @@ export const FIX_ALL = 'source.fixAll.lockproof';
 export const SHOW_RACE = 'lockproof.showRace';
 export const FIX_FINDING = 'lockproof.fixFinding';
 
-/** The extension's dialog for installing the runtime. */
+/** Installs the runtime, and then fixes a finding. Its argument is the finding's `FindingParams`. */
 export const ADD_RUNTIME = 'lockproof.addRuntime';
 
 /** The server's command for actions that edit nothing. It shows a message and offers to open related files. */

@@ -11,19 +11,20 @@ import {
   type TextDocuments,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { FixRequest, RaceRequest } from '../protocol/messages.js';
-import { EXPLAIN, FIX_ALL } from '../protocol/names.js';
+import { AddRuntimeRequest, FixRequest, RaceRequest, type FindingParams } from '../protocol/messages.js';
+import { ADD_RUNTIME, EXPLAIN, FIX_ALL } from '../protocol/names.js';
 import type { AnalysisThread } from './analysis/thread.js';
-import type { Explanation, Offers } from './analysis/types.js';
+import type { Explanation, FindingTarget, Offers } from './analysis/types.js';
 import {
   asksForFixAll,
   asksForQuickFixes,
-  editActions,
+  isNotebookCell,
   listQuickFixes,
   toAction,
 } from './answers/code-actions.js';
 import { findingAt, findingsIn, selectFinding } from './answers/diagnostics.js';
 import { createHover } from './answers/hover.js';
+import { installRuntime } from './install-runtime.js';
 import type { Report } from './reports.js';
 import { textsIn } from './texts.js';
 import type { Window } from './window.js';
@@ -64,14 +65,8 @@ export function handleFindingRequests(services: Services): void {
       : null;
   });
 
-  connection.onRequest(FixRequest.type, async (params, token) => {
-    const { uri } = params.textDocument;
-    const { findings, target } = await reportOf(uri, token);
-    const finding = selectFinding(findings, params);
-    const offers =
-      target && finding && (await thread.run('listOffers', { ...target, findingId: finding.id }, { token }));
-    return offers?.fixes[0] ? toAction(uri, offers.fixes[0], window, true) : null;
-  });
+  connection.onRequest(FixRequest.type, (params, token) => planBestAction(services, params, token));
+  connection.onRequest(AddRuntimeRequest.type, (params, token) => addRuntime(services, params, token));
 
   connection.onCodeAction(async ({ textDocument: { uri }, range, context }, token) => {
     const isInvoked = context.triggerKind === CodeActionTriggerKind.Invoked;
@@ -89,9 +84,68 @@ export function handleFindingRequests(services: Services): void {
   // Some clients resolve every action that has no edit.
   connection.onCodeActionResolve((action) => action);
 
-  connection.onExecuteCommand(({ command, arguments: args }) => {
+  connection.onExecuteCommand(async ({ command, arguments: args }, token) => {
+    if (command === ADD_RUNTIME && args?.[0])
+      await addRuntimeAndFix(services, args[0] as FindingParams, token);
     if (command === EXPLAIN && args?.[0]) void explain(connection, args[0] as Explanation);
   });
+}
+
+async function findTarget(
+  { reportOf }: Services,
+  params: FindingParams,
+  token: CancellationToken,
+): Promise<FindingTarget | undefined> {
+  const { findings, target } = await reportOf(params.textDocument.uri, token);
+  const finding = selectFinding(findings, params);
+  return target && finding && { ...target, findingId: finding.id };
+}
+
+async function planBestAction(
+  services: Services,
+  params: FindingParams,
+  token: CancellationToken,
+): Promise<CodeAction | null> {
+  const target = await findTarget(services, params, token);
+  const offers = target && (await services.thread.run('listOffers', target, { token }));
+  return offers?.fixes[0] ? toAction(params.textDocument.uri, offers.fixes[0], services.window, true) : null;
+}
+
+/** @returns why it failed, or null */
+async function addRuntime(
+  services: Services,
+  params: FindingParams,
+  token: CancellationToken,
+): Promise<string | null> {
+  const { connection, thread, window } = services;
+  const texts = textsIn(window.language);
+  // Other editors have no restricted mode. There the user's choice of the action, which names the command, is the consent.
+  if (window.isExtension && !window.isTrusted) return texts.installFailed(texts.needsTrust);
+  const target = await findTarget(services, params, token);
+  if (!target) return texts.installFailed(texts.findingGone);
+  const manifests = await thread.run('listRuntimeUsers', target, { token });
+  if (manifests.length === 0) return texts.installFailed(texts.runtimeUnusable);
+  try {
+    await installRuntime(manifests, connection.console.info.bind(connection.console));
+    return null;
+  } catch (error) {
+    return texts.installFailed((error as Error).message);
+  } finally {
+    thread.invalidate('settings');
+  }
+}
+
+/** For other editors. The extension shows progress, and applies the fix itself. */
+async function addRuntimeAndFix(
+  services: Services,
+  params: FindingParams,
+  token: CancellationToken,
+): Promise<void> {
+  const { window, workspace } = services.connection;
+  const failure = await addRuntime(services, params, token);
+  const action = failure === null ? await planBestAction(services, params, token) : null;
+  if (action?.edit) await workspace.applyEdit({ label: action.title, edit: action.edit });
+  else window.showErrorMessage(failure ?? action?.title ?? textsIn(services.window.language).findingGone);
 }
 
 async function planQuickFixes(
@@ -117,9 +171,14 @@ async function fixAll(
   isSave = false,
 ): Promise<CodeAction[]> {
   const { findings, target } = await reportOf(uri, token);
-  const edit =
-    target && findings.length > 0 ? await thread.run('fixAll', { ...target, isSave }, { token }) : null;
-  return editActions(textsIn(window.language).fixAll, edit).map((action) => ({ ...action, kind: FIX_ALL }));
+  if (!target || findings.length === 0) return [];
+  // A save must not edit other files, and in a notebook or another editor it cannot be told from a command.
+  const edits =
+    isSave || !window.isExtension || isNotebookCell(uri)
+      ? await thread.run('fixWithinFile', { ...target, isSave }, { token })
+      : await thread.run('fixFile', target, { token });
+  const fix = { title: textsIn(window.language).fixAll, isSafe: true, caveats: [], edits, raceTest: null };
+  return edits.length > 0 ? [{ ...toAction(uri, fix, window), kind: FIX_ALL }] : [];
 }
 
 /** After the time limit, the planning goes on until the next edit, so that later saves can skip the fixes that it declines. */

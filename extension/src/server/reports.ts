@@ -16,9 +16,6 @@ export interface Report extends Pick<StatusParams, 'reason' | 'state'> {
   readonly target?: Target;
 }
 
-/** How long a text that does not parse keeps its last findings, so that they do not flicker during typing. */
-const GRACE_MS = 2_000;
-
 /** In characters, about 500 lines. A shorter text is analysed after every key. */
 const LONG_TEXT = 16_000;
 const ANALYSED: ReadonlySet<StatusParams['state']> = new Set(['clean', 'findings', 'inconclusive']);
@@ -26,13 +23,11 @@ const ANALYSED: ReadonlySet<StatusParams['state']> = new Set(['clean', 'findings
 interface Entry {
   readonly path: string;
   status?: StatusParams & { readonly version: number };
-  lastParsed?: { readonly text: string; findings: readonly EditorFinding[]; expiry?: NodeJS.Timeout };
+  lastParsed?: { readonly text: string; readonly findings: readonly EditorFinding[] };
 }
 
 interface Hooks {
   readonly onStatus: (status: StatusParams, document: TextDocument) => void;
-  /** Findings that were carried over have expired. */
-  readonly onExpired: () => void;
 }
 
 export class Reports {
@@ -125,7 +120,6 @@ export class Reports {
     if (outcome.status === 'failed' && outcome.reason === 'syntax')
       return { state: 'skipped', reason: outcome.message, findings: this.#carryOver(document) };
     const entry = this.#entryOf(document);
-    clearTimeout(entry.lastParsed?.expiry);
     entry.lastParsed = { text: document.getText(), findings };
     if (outcome.status === 'failed' || outcome.status === 'skipped')
       return { state: outcome.status, reason: outcome.message, findings };
@@ -143,12 +137,7 @@ export class Reports {
 
   #carryOver(document: TextDocument): EditorFinding[] {
     const { lastParsed } = this.#entryOf(document);
-    if (!lastParsed?.findings.length) return [];
-    lastParsed.expiry ??= setTimeout(() => {
-      lastParsed.findings = [];
-      this.#hooks.onExpired();
-    }, GRACE_MS);
-    return carryOver(lastParsed.findings, lastParsed.text, document);
+    return lastParsed ? carryOver(lastParsed.findings, lastParsed.text, document) : [];
   }
 
   #describeError(error: unknown): Report {

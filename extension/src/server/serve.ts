@@ -10,20 +10,23 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import {
   AnnotateRequest,
   DebugInfoRequest,
+  FixWorkspaceRequest,
   ScanFilesNotification,
   ScanRequest,
   ScanUpdateNotification,
   StatusNotification,
 } from '../protocol/messages.js';
-import { EXPLAIN, FIX_ALL, LOCKPROOF } from '../protocol/names.js';
+import { ADD_RUNTIME, EXPLAIN, FIX_ALL, LOCKPROOF } from '../protocol/names.js';
 import { AnalysisThread } from './analysis/thread.js';
 import { withPreview } from './answers/code-actions.js';
 import { collectDebugInfo } from './answers/debug-info.js';
+import { ConfigProblems } from './config-problems.js';
 import { handleFindingRequests } from './finding-requests.js';
 import { Publisher } from './publisher.js';
 import { Reports } from './reports.js';
 import { Scan } from './scan.js';
 import { followDocuments, propagateDiskChange, type Session } from './session.js';
+import { textsIn } from './texts.js';
 import { VERSION } from './version.js';
 import { Window } from './window.js';
 
@@ -40,8 +43,8 @@ const listCapabilities = ({ pullsDiagnostics, isExtension }: Window): ServerCapa
       workspaceDiagnostics: false,
     },
   }),
-  // The extension registers the command itself, so that a restarted server cannot register it twice.
-  ...(!isExtension && { executeCommandProvider: { commands: [EXPLAIN] } }),
+  // The extension registers the commands itself, so that a restarted server cannot register them twice.
+  ...(!isExtension && { executeCommandProvider: { commands: [EXPLAIN, ADD_RUNTIME] } }),
 });
 
 /** The caller starts the connection. */
@@ -87,11 +90,18 @@ export function serve(connection: Connection): void {
 
 function createSession(connection: Connection): Session {
   const documents = new TextDocuments(TextDocument);
-  const thread = new AnalysisThread((line) => {
-    connection.console.error(line);
+  const configProblems = new ConfigProblems(connection);
+  const thread = new AnalysisThread({
+    log: (line) => {
+      connection.console.error(line);
+    },
+    onConfigRead: (path, mistake) => {
+      configProblems.update(path, mistake, window.language);
+    },
   });
   const window = new Window(connection, {
     onSettingsChanged: () => {
+      configProblems.clear();
       thread.invalidate('settings');
       publisher.refresh();
       scan.markChanged();
@@ -101,9 +111,6 @@ function createSession(connection: Connection): Session {
     },
   });
   const reports = new Reports(thread, window, {
-    onExpired: () => {
-      publisher.schedule();
-    },
     onStatus: (status, document) => {
       const { uri, state, reason = '' } = status;
       // An analysis can finish after its document was closed, and then describes the disk.
@@ -123,7 +130,7 @@ function createSession(connection: Connection): Session {
   return session;
 }
 
-function handleScanRequests(connection: Connection, { scan, publisher, window }: Session): void {
+function handleScanRequests(connection: Connection, { scan, publisher, thread, window }: Session): void {
   connection.onRequest(ScanRequest.type, ({ uris, partialResultToken }, token) => {
     publisher.schedule();
     return scan.run(uris, token, (part) => {
@@ -133,6 +140,11 @@ function handleScanRequests(connection: Connection, { scan, publisher, window }:
   });
   connection.onNotification(ScanFilesNotification.type, ({ uris }) => {
     scan.setFiles(uris);
+  });
+  connection.onRequest(FixWorkspaceRequest.type, async (token) => {
+    const edits = await thread.run('fixWorkspace', { targets: scan.listTargets() }, { token });
+    const title = textsIn(window.language).fixAll;
+    return edits.length > 0 ? withPreview({ title, caveats: [], edits, raceTest: null }, window) : null;
   });
   connection.onRequest(AnnotateRequest.type, async (params) => {
     const edits = await scan.annotate(params);

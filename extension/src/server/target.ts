@@ -1,6 +1,6 @@
 /** Combines the editor's settings and the ESLint configuration into the scope in which a file is analysed. */
 import { parse } from 'node:path';
-import type { EslintLevels } from '../../../runtime/dist/esm/cli/eslint-levels.js';
+import type { EslintLevels } from './cli.js';
 import { isInstalled, languageOfFile, needsFrontend } from '../protocol/languages.js';
 import { withoutPrefix } from '../protocol/names.js';
 import type { Settings } from '../protocol/settings.js';
@@ -26,7 +26,7 @@ export async function resolveTarget(
   path: string,
   isExact = true,
 ): Promise<Target | { skipped: string }> {
-  const { folders, language } = window;
+  const { folders, language, isTrusted } = window;
   const texts = textsIn(language);
   const root = folderOf(path, folders)?.path ?? parse(path).root;
   const settings = await window.settingsOf(path);
@@ -38,12 +38,20 @@ export async function resolveTarget(
   if (eslint === 'ignored') return { skipped: texts.ignoredByEslint };
   return {
     path,
-    scope: { folders: folders.map((folder) => folder.path), language, ...configure(settings, eslint) },
+    scope: {
+      folders: folders.map((folder) => folder.path),
+      language,
+      isTrusted,
+      ...configure(settings, eslint),
+    },
   };
 }
 
 /** Settings at their defaults are left out, so that they do not override `lockproof.config.json`. */
-function configure(settings: Settings, eslint: EslintLevels | null): Omit<Scope, 'folders' | 'language'> {
+function configure(
+  settings: Settings,
+  eslint: EslintLevels | null,
+): Omit<Scope, 'folders' | 'isTrusted' | 'language'> {
   const changed = changedSettings(settings);
   const shared = Object.entries(changed).filter(([name]) => SHARED.has(name));
   const onlyListedRules = eslint?.isLinted ?? false;

@@ -19,6 +19,10 @@ const catalog = {
 
   fix: { en: 'Fix', zh: '修复' },
   showRace: { en: 'Show the race', zh: '显示竞态' },
+  showRaceOf: message({
+    en: (rule: string) => `Show the race of ${rule}`,
+    zh: (rule) => `显示 ${rule} 的竞态`,
+  }),
   openHelper: { en: 'Open the helper', zh: '打开辅助函数' },
   readMore: { en: 'Read more', zh: '了解更多' },
   showHow: { en: 'Show how', zh: '查看修复方法' },
@@ -55,15 +59,26 @@ const catalog = {
     zh: '用 lockproof 运行时修复，并把它加入 dependencies',
   },
   runInstall: { en: 'Install the dependencies again afterwards', zh: '之后请重新安装依赖' },
-  addRuntime: {
-    en: 'Add the lockproof runtime for a shorter fix…',
-    zh: '添加 lockproof 运行时，让修复更简短…',
+  addRuntime: message({
+    en: (command: string) => `Add the lockproof runtime and fix with it (runs ${command})`,
+    zh: (command) => `添加 lockproof 运行时并用它修复（会运行 ${command}）`,
+  }),
+  installFailed: message({
+    en: (cause: string) => `The runtime was not installed, and your files are unchanged. ${cause}`,
+    zh: (cause) => `运行时没有安装，你的文件保持不变。${cause}`,
+  }),
+  needsTrust: {
+    en: 'An install runs code of the workspace, so it needs your trust.',
+    zh: '安装依赖会运行工作区里的代码，因此需要先信任该工作区。',
   },
-  howToInstall: message({
-    en: (tarball: string, command: string) =>
-      `The runtime is not on npm. “npm run package” in a clone of Lockproof builds artifacts/${tarball}. Copy it into this package's vendor folder, and run “${command}”.`,
-    zh: (tarball, command) =>
-      `运行时没有发布到 npm。在 Lockproof 的仓库中运行“npm run package”可生成 artifacts/${tarball}。请把它复制到这个包的 vendor 目录，再运行“${command}”。`,
+  findingGone: { en: 'The finding is no longer there.', zh: '该问题已不存在。' },
+  runtimeUnusable: {
+    en: 'This fix cannot use it: the runtime needs Node.js 20 or later, and a client that it supports.',
+    zh: '这项修复用不上它：运行时需要 Node.js 20 或更高版本，以及它支持的客户端。',
+  },
+  invalidConfig: message({
+    en: (mistake: string) => `No locks are checked until this is corrected: ${mistake}`,
+    zh: (mistake) => `改正之前不会检查任何锁：${mistake}`,
   }),
   fixOnSaveTimedOut: message({
     en: (file: string) =>

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ancestorsOf } from '../../../runtime/dist/esm/cli/paths.js';
+import { ancestorsOf } from './cli.js';
 
 /** Set by the bundler. */
 export const VERSION = process.env.LOCKPROOF_VERSION ?? 'unknown';

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { ancestorsOf } from './paths.js';
+import { ancestorsOf, findRepository, readOrEmpty } from './paths.js';
 
 /**
  * Resolves a package as the project's code would.
@@ -25,29 +25,41 @@ export function writeInto(file: string, text: string): void {
   writeFileSync(file, text);
 }
 
-const NPM = { name: 'npm', lockFiles: ['package-lock.json'], add: 'install', dev: '--save-dev' };
+const NPM = { name: 'npm', files: ['package-lock.json'], add: 'install', dev: '--save-dev' };
 const MANAGERS = [
-  { name: 'pnpm', lockFiles: ['pnpm-lock.yaml'], add: 'add', dev: '--save-dev' },
-  { name: 'yarn', lockFiles: ['yarn.lock'], add: 'add', dev: '--dev' },
-  { name: 'bun', lockFiles: ['bun.lock', 'bun.lockb'], add: 'add', dev: '--dev' },
+  { name: 'pnpm', files: ['pnpm-lock.yaml', 'pnpm-workspace.yaml'], add: 'add', dev: '--save-dev' },
+  { name: 'yarn', files: ['yarn.lock'], add: 'add', dev: '--dev' },
+  { name: 'bun', files: ['bun.lock', 'bun.lockb'], add: 'add', dev: '--dev' },
   NPM,
 ];
 
+/** The package manager that a folder names, or else the one whose files it has. */
+function findManagerIn(folder: string): typeof NPM | undefined {
+  const declared = /"packageManager"\s*:\s*"(\w+)@/.exec(readOrEmpty(join(folder, 'package.json')))?.[1];
+  return (
+    MANAGERS.find(({ name }) => name === declared) ??
+    MANAGERS.find(({ files }) => files.some((file) => existsSync(join(folder, file))))
+  );
+}
+
 const detectManager = (folder: string): typeof NPM =>
-  ancestorsOf(folder).flatMap((ancestor) =>
-    MANAGERS.filter(({ lockFiles }) => lockFiles.some((file) => existsSync(join(ancestor, file)))),
-  )[0] ?? NPM;
+  ancestorsOf(folder).map(findManagerIn).find(Boolean) ?? NPM;
+
+/** The folder whose lock file covers a package, and the package manager's files there. Never a folder above the repository. */
+export function findInstallRoot(folder: string): { root: string; files: string[] } {
+  const isWorkspaceRoot = (each: string): boolean =>
+    existsSync(join(each, 'pnpm-workspace.yaml')) ||
+    readOrEmpty(join(each, 'package.json')).includes('"workspaces"');
+  const root = findManagerIn(folder)
+    ? folder
+    : (ancestorsOf(folder, findRepository(folder) ?? undefined).find(isWorkspaceRoot) ?? folder);
+  return { root, files: detectManager(folder).files.map((file) => join(root, file)) };
+}
 
 /** The command that adds development dependencies. Not for Lockproof's own packages, which are not in the registry. */
 export function installing(packages: readonly string[], folder: string = process.cwd()): string {
   const { name, add, dev } = detectManager(folder);
   return [name, add, dev, ...packages].join(' ');
-}
-
-/** The command that adds a production dependency. */
-export function adding(source: string, folder: string): string {
-  const { name, add } = detectManager(folder);
-  return `${name} ${add} ${source}`;
 }
 
 /** The command that installs what `package.json` lists. */

@@ -68,13 +68,13 @@ export class WorkspaceScan implements Disposable {
     );
   }
 
+  /** Scans without a summary, which repeats no finished analysis. False if the scan was cancelled, or had no files. */
+  async complete(): Promise<boolean> {
+    return (await this.#scanWithProgress())?.cancelled === false;
+  }
+
   async run(): Promise<void> {
-    const options = {
-      location: ProgressLocation.Notification,
-      title: l10n.t('Looking for wrong locks'),
-      cancellable: true,
-    };
-    const result = await window.withProgress(options, this.#scan.bind(this));
+    const result = await this.#scanWithProgress();
     if (!result) return;
     await this.#view.reveal();
     await showSummary(result);
@@ -89,6 +89,15 @@ export class WorkspaceScan implements Disposable {
   dispose(): void {
     clearTimeout(this.#timer);
     this.#subscriptions.dispose();
+  }
+
+  async #scanWithProgress(): Promise<ScanResult | undefined> {
+    const options = {
+      location: ProgressLocation.Notification,
+      title: l10n.t('Looking for wrong locks'),
+      cancellable: true,
+    };
+    return window.withProgress(options, this.#scan.bind(this));
   }
 
   async #scan(

@@ -1,16 +1,10 @@
 /** What may come with a fix: the runtime as a dependency, and a test that replays the race. */
 import { existsSync, readFileSync } from 'node:fs';
-import { dirname } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
-import { planTest } from '../../../../runtime/dist/esm/cli/init-test/plan.js';
-import { addRuntime, findRuntimeSpec, manifestFor } from '../../../../runtime/dist/esm/cli/manifest.js';
-import { adding } from '../../../../runtime/dist/esm/cli/project.js';
-import { LANGUAGES } from '../../../../runtime/dist/esm/cli/texts/index.js';
 import { languageOfFile } from '../../protocol/languages.js';
-import type { RuntimeInstall } from '../../protocol/messages.js';
-import { textsIn, type Language } from '../texts.js';
-import { VERSION } from '../version.js';
+import { addRuntime, findRuntimeSpec, LANGUAGES, manifestFor, planTest } from '../cli.js';
+import type { Language } from '../texts.js';
 import { editsBetween } from './edits.js';
 import type { Sources } from './sources.js';
 import type { EditOffer } from './types.js';
@@ -29,16 +23,6 @@ export function runtimeStateOf(path: string): 'declared' | 'missing' | 'producti
   } catch {
     return null;
   }
-}
-
-/** How to add the runtime to the package of a file, with its package manager. */
-export function describeInstall(path: string, language: Language): RuntimeInstall {
-  const folder = dirname(manifestFor(path) ?? path);
-  const name = `lockproof-${VERSION}.tgz`;
-  const tarball = `./vendor/${name}`;
-  const command = adding(tarball, folder);
-  const instructions = textsIn(language).howToInstall(name, command);
-  return { folder: pathToFileURL(folder).href, tarball, command, instructions };
 }
 
 /** Edits the manifests of the given files; none unless every one of them can get the runtime. */

@@ -1,6 +1,6 @@
 /** Edits that add a directive comment: `lockproof-disable…`, `eslint-disable…` or `lockproof: …`. */
 import { languageOfFile, LANGUAGES, type Annotation, type Edit } from 'eslint-plugin-lockproof/project';
-import { extractScripts, isComponent } from '../../../../eslint-plugin/dist/frontends/parse/components.js';
+import { extractScripts, isComponent } from '../../protocol/languages.js';
 import { withoutPrefix } from '../../protocol/names.js';
 import { parseScript } from './parser.js';
 import type { Span } from './sources.js';

@@ -1,5 +1,5 @@
 import type { Edit } from 'eslint-plugin-lockproof/project';
-import { linesOf, runsBetween } from '../../../../runtime/dist/esm/cli/lines.js';
+import { linesOf, runsBetween } from '../cli.js';
 
 /** Returns one edit for each run of lines that differ, so that the cursor and folds elsewhere stay put. */
 export function editsBetween(before: string, after: string): Edit[] {

@@ -1,20 +1,18 @@
 /** Plans fixes on request, for the findings that the user points at. */
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import type { Declined, Fix } from 'eslint-plugin-lockproof/project';
 import type { FixableRace } from '../../protocol/messages.js';
 import { withoutPrefix } from '../../protocol/names.js';
+import { installingAll, manifestFor } from '../cli.js';
 import { textsIn } from '../texts.js';
-import { addRuntimeTo, describeInstall, planRaceTest, runtimeStateOf } from './additions.js';
+import { addRuntimeTo, planRaceTest, runtimeStateOf } from './additions.js';
 import { disableFile, disableLine, findCommentStyle } from './comments.js';
+import { formatResult, hasLegacyEncoding, toFormattedEdit } from './file-changes.js';
 import { describeFile, type Described } from './findings.js';
 import { toPlainText } from './messages.js';
 import type { Context, Projects } from './projects.js';
 import { describeRace } from './race.js';
-import type { EditOffer, Explanation, Offers, Target } from './types.js';
-
-interface FindingTarget extends Target {
-  readonly findingId: string;
-}
+import type { EditOffer, Explanation, FindingTarget, Offers, Scope, Target } from './types.js';
 
 /** The fixes of a finding, best first. While the lock's acquire lacks NX, the acquire's fix stands in for them. */
 async function planFinding(
@@ -43,7 +41,7 @@ export async function listOffers(projects: Projects, target: FindingTarget): Pro
   const withRuntime = fixes.some(inlinesScript) ? await offerRuntime(projects, target, described) : [];
   return {
     finding: described.finding,
-    fixes: [...fixes.map((fix) => describeFix(context, described, fix)), ...withRuntime],
+    fixes: [...(await Promise.all(fixes.map((fix) => describeFix(context, described, fix)))), ...withRuntime],
     ...offerDisabling(context, described),
   };
 }
@@ -70,33 +68,47 @@ const inlinesScript = (fix: Fix): boolean =>
 
 async function offerRuntime(
   projects: Projects,
-  { scope }: Target,
+  { scope, path: open }: Target,
   described: Described,
 ): Promise<Offers['fixes']> {
   const texts = textsIn(scope.language);
   const { path } = described.record;
   const state = runtimeStateOf(path);
-  const install = state === 'missing' && describeInstall(path, scope.language);
-  if (install) return [{ title: texts.addRuntime, message: install.instructions, links: [], install }];
+  if (state === 'missing') {
+    const { id: findingId, range } = described.finding;
+    const textDocument = { uri: projects.open(scope).sources.uriOf(open) };
+    const title = texts.addRuntime(installingAll(dirname(path)));
+    return [{ title, finding: { textDocument, position: range.start, findingId } }];
+  }
   if (state !== 'declared') return [];
-  const context = projects.openFresh({ ...scope, settings: { ...scope.settings, addsRuntime: true } });
+  const context = openWithRuntime(projects, scope);
   const fix = await context.project.planFix(described.record, context.options);
   const manifests = fix.kind === 'declined' ? [] : addRuntimeTo(fix.needsRuntime, context.sources);
-  const offer = describeFix(context, described, fix);
+  const offer = await describeFix(context, described, fix);
   if (manifests.length === 0 || !('edits' in offer)) return [];
   const caveats = [...offer.caveats, texts.runInstall];
   return [{ ...offer, title: texts.fixWithRuntime, caveats, edits: [...offer.edits, ...manifests] }];
 }
 
-function describeFix(context: Context, described: Described, fix: Fix): EditOffer | Explanation {
-  const { project, sources, scope } = context;
-  const { language } = scope;
+const openWithRuntime = (projects: Projects, scope: Scope): Context =>
+  projects.openFresh({ ...scope, settings: { ...scope.settings, addsRuntime: true } });
+
+/** The `package.json` of each package in which the finding's fix would import the runtime. */
+export async function listRuntimeUsers(projects: Projects, target: FindingTarget): Promise<string[]> {
+  const fix = (await planFinding(openWithRuntime(projects, target.scope), target))?.fixes[0];
+  const paths = !fix || fix.kind === 'declined' ? [] : fix.needsRuntime;
+  return [...new Set(paths.flatMap((path) => manifestFor(path) ?? []))];
+}
+
+async function describeFix(
+  context: Context,
+  described: Described,
+  fix: Fix,
+): Promise<EditOffer | Explanation> {
+  const { language } = context.scope;
   if (fix.kind === 'declined')
     return explainRefusal(context, described, fix.message[language], fix.blockedAt);
-  // The editor would open such a file as UTF-8 and save replacement characters.
-  const legacy = fix.files.find(
-    ({ path }) => !sources.isOpen(path) && project.read(path)?.encoding === 'latin1',
-  );
+  const legacy = fix.files.find(({ path }) => hasLegacyEncoding(context, path));
   if (legacy) {
     const reason = textsIn(language).otherEncoding(basename(legacy.path));
     return explainRefusal(context, described, reason, { path: legacy.path, line: 1 });
@@ -105,7 +117,7 @@ function describeFix(context: Context, described: Described, fix: Fix): EditOffe
     title: fix.title[language],
     isSafe: fix.kind === 'safe',
     caveats: [...fix.changes, ...fix.notes].map((text) => toPlainText(text[language])),
-    edits: fix.files.map(({ path, edits }) => sources.toEdit(path, edits)),
+    edits: await Promise.all(fix.files.map((file) => toFormattedEdit(context, file))),
     raceTest: fix.files.length > 1 && !described.lock ? planRaceTest(described.record.path, language) : null,
   };
 }
@@ -143,12 +155,14 @@ export async function replayRace(projects: Projects, target: FindingTarget): Pro
   const current = {
     ...finding.race,
     findingId: finding.id,
-    advice: describeFix(context, described, fix).title,
+    advice: (await describeFix(context, described, fix)).title,
   };
   if (fix.kind === 'declined') return { ...current, fixed: null };
   const steps = await project.fixedRace(record, options);
-  const race =
-    steps && describeRace(context, { ...record, race: { ...record.race, steps } }, lock, fix.files);
-  const texts = Object.fromEntries(fix.files.map(({ path, after }) => [sources.uriOf(path), after]));
+  const files = await Promise.all(
+    fix.files.map(async (file) => ({ ...file, formatted: await formatResult(context, file) })),
+  );
+  const race = steps && describeRace(context, { ...record, race: { ...record.race, steps } }, lock, files);
+  const texts = Object.fromEntries(files.map(({ path, formatted }) => [sources.uriOf(path), formatted]));
   return { ...current, fixed: { texts, race } };
 }

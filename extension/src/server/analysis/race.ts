@@ -4,12 +4,14 @@ import type { FileChange, Finding, Lock } from 'eslint-plugin-lockproof/project'
 import { durationIn } from '../../protocol/duration.js';
 import type { RaceStep } from '../../protocol/messages.js';
 import { raceTextsIn } from '../answers/race-texts.js';
-import { mapRange } from './edits.js';
+import { editsBetween, mapRange } from './edits.js';
 import type { Context } from './projects.js';
 import type { Span } from './sources.js';
 import type { EditorFinding } from './types.js';
 
 const MAX_CODE_LENGTH = 80;
+
+type FormattedChange = FileChange & { readonly formatted: string };
 
 /**
  * @param lock supplies the commands and the TTL that are in other files
@@ -19,18 +21,20 @@ export function describeRace(
   context: Context,
   { path, race, outline }: Finding & { race: LockRace },
   lock: Lock | undefined,
-  fixed?: readonly FileChange[],
+  fixed?: readonly FormattedChange[],
 ): NonNullable<EditorFinding['race']> {
   const { language } = context.scope;
-  const sources = fixed ? context.sources.withChanges(fixed) : context.sources;
+  const sources = fixed
+    ? context.sources.withChanges(fixed.map(({ path, formatted }) => ({ path, after: formatted })))
+    : context.sources;
   const { deeds, costs, expiresAfterCheck, endsWell } = raceTextsIn(language);
   const ttlMs = race.ttlMs ?? lock?.ttlMs ?? null;
   const ttl = ttlMs === null ? null : durationIn(language, ttlMs);
   const steps = race.steps.map((step, index): RaceStep => {
     const { who, deed, within, redis, holder, isHarm } = step;
     const site = step.range ? { path, range: step.range } : findRemoteSite(step, lock);
-    const edits = fixed?.find((file) => file.path === site?.path)?.edits ?? [];
-    const span = site && { path: site.path, range: step.fixedRange ?? mapRange(site.range, edits) };
+    const change = fixed?.find((file) => file.path === site?.path);
+    const span = site && change ? locateAfter(change, site, step.fixedRange) : site;
     const isDecisive = fixed ? deed === 'isTold' : isHarm;
     const followsCheck = deed === 'outlives' && !site && race.steps[index - 1]?.deed === 'reads';
     const standard = followsCheck ? expiresAfterCheck : deeds[deed](who, who === 'A' ? 'B' : 'A', ttl);
@@ -51,6 +55,15 @@ export function describeRace(
     cost: fixed ? endsWell : (race.costText?.[language] ?? costs[race.cost]),
     expiresAfter: race.steps.some(({ deed }) => deed === 'outlives') ? ttl : null,
   };
+}
+
+function locateAfter(
+  change: FormattedChange,
+  { path, range }: Span,
+  known: Span['range'] | null | undefined,
+): Span {
+  const unformatted = known ?? mapRange(range, change.edits);
+  return { path, range: mapRange(unformatted, editsBetween(change.after, change.formatted)) };
 }
 
 function findRemoteSite({ deed }: LockRace['steps'][number], lock: Lock | undefined): Span | undefined {

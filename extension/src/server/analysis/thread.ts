@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { LSPErrorCodes, ResponseError, type CancellationToken } from 'vscode-languageserver/node';
-import type { Changes, OpenBuffer } from './types.js';
+import { PROGRESS } from './progress.js';
+import type { Changes, ConfigMistake, OpenBuffer } from './types.js';
 import type { Reply, Tasks } from './worker.js';
 
 /** CPU time, which a busy machine does not stretch. */
@@ -43,8 +44,14 @@ const pathOf = ({ params, task }: Job): string => ('path' in params ? String(par
 
 const noChanges = (): Changes => ({ buffers: new Map(), saved: new Set(), disk: false, settings: false });
 
+interface Hooks {
+  readonly log: (line: string) => void;
+  /** The analysis of a file has ended, with or without a mistake in the configuration. */
+  readonly onConfigRead: (path: string, mistake: ConfigMistake | undefined) => void;
+}
+
 export class AnalysisThread {
-  readonly #log: (line: string) => void;
+  readonly #hooks: Hooks;
   readonly #interrupt = new Int32Array(new SharedArrayBuffer(4));
   readonly #buffers = new Map<string, OpenBuffer>();
   readonly #crashes = new Map<string, number>();
@@ -55,8 +62,8 @@ export class AnalysisThread {
   #running: Job | null = null;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(log: (line: string) => void) {
-    this.#log = log;
+  constructor(hooks: Hooks) {
+    this.#hooks = hooks;
   }
 
   setBuffer(path: string, buffer: OpenBuffer | null): void {
@@ -130,6 +137,7 @@ export class AnalysisThread {
 
   /** Measures the whole process, whose main thread is nearly idle. */
   #limitCpu(start: NodeJS.CpuUsage): void {
+    clearTimeout(this.#timer);
     const { user, system } = process.cpuUsage(start);
     const leftMs = MAX_CPU_MS - (user + system) / 1_000;
     if (leftMs <= 0) this.#recover(`no result within ${MAX_CPU_MS} ms of CPU time`);
@@ -145,8 +153,10 @@ export class AnalysisThread {
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MB, maxYoungGenerationSizeMb: YOUNG_GENERATION_MB },
       stdout: true, // A library's output must not corrupt the protocol stream.
     });
-    worker.on('message', (reply: Reply) => {
-      if (this.#worker === worker) this.#finish(reply);
+    worker.on('message', (reply: Reply | typeof PROGRESS) => {
+      if (this.#worker !== worker) return;
+      if (reply === PROGRESS) this.#limitCpu(process.cpuUsage());
+      else this.#finish(reply);
     });
     worker.on('error', (error) => {
       if (this.#worker === worker) this.#recover(error.message);
@@ -159,6 +169,8 @@ export class AnalysisThread {
     if (!job) return;
     clearTimeout(this.#timer);
     this.#running = null;
+    if (reply !== 'interrupted' && job.task === 'analyze')
+      this.#hooks.onConfigRead(pathOf(job), 'error' in reply ? reply.mistake : undefined);
     if (reply === 'interrupted' || this.#changes.buffers.size > 0) this.#queue.push(job);
     else if ('error' in reply) job.reject(new Error(reply.error));
     else job.resolve(reply.result as never);
@@ -170,7 +182,7 @@ export class AnalysisThread {
     this.#terminate();
     const job = this.#running;
     if (!job) return;
-    this.#log(`The analysis thread ended on ${pathOf(job)}: ${reason}`);
+    this.#hooks.log(`The analysis thread ended on ${pathOf(job)}: ${reason}`);
     this.#crashes.set(this.#hashInput(job), this.#countCrashes(job) + 1);
     this.#finish('interrupted');
   }

@@ -2,7 +2,7 @@
 import type { LockStep } from 'eslint-plugin-lockproof';
 import type { HostConfig, Outcome, Preset } from 'eslint-plugin-lockproof/project';
 import type { Location, Range, TextDocumentEdit } from 'vscode-languageserver/node';
-import type { Race, RuntimeInstall } from '../../protocol/messages.js';
+import type { FindingParams, Race } from '../../protocol/messages.js';
 import type { Level } from '../../protocol/settings.js';
 import type { Language } from '../texts.js';
 
@@ -11,6 +11,8 @@ export interface Scope extends HostConfig {
   /** All workspace folders of the window. */
   readonly folders: readonly string[];
   readonly language: Language;
+  /** Allows running the project's formatter. */
+  readonly isTrusted: boolean;
   readonly preset: Preset | undefined;
   /** As in ESLint, rules that `rules` does not list are off. */
   readonly onlyListedRules: boolean;
@@ -21,6 +23,10 @@ export interface Scope extends HostConfig {
 export interface Target {
   readonly scope: Scope;
   readonly path: string;
+}
+
+export interface FindingTarget extends Target {
+  readonly findingId: string;
 }
 
 export interface OpenBuffer {
@@ -81,14 +87,24 @@ export interface Explanation {
   readonly title: string;
   readonly message: string;
   readonly links: readonly { readonly title: string; readonly uri: string; readonly line?: number }[];
-  /** The extension shows its own dialog for this. */
-  readonly install?: RuntimeInstall;
+}
+
+/** Installs the runtime, and then fixes the finding. */
+interface InstallOffer {
+  readonly title: string;
+  readonly finding: FindingParams;
+}
+
+/** An invalid `lockproof.config.json`. */
+export interface ConfigMistake {
+  readonly path: string;
+  readonly message: string;
 }
 
 export interface Offers {
   readonly finding: EditorFinding;
   /** The best one first. */
-  readonly fixes: readonly (EditOffer | Explanation)[];
+  readonly fixes: readonly (EditOffer | Explanation | InstallOffer)[];
   readonly disableLine: TextDocumentEdit | null;
   readonly disableFile: TextDocumentEdit | null;
 }

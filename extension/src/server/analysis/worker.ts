@@ -2,34 +2,57 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { CancelledError, ConfigError } from 'eslint-plugin-lockproof/project';
 import { analyze, warmUp } from './findings.js';
-import { fixAll } from './fix-all.js';
-import { listOffers, replayRace } from './fixes.js';
+import { fixFile, fixWithinFile, fixWorkspace } from './fix-all.js';
+import { listOffers, listRuntimeUsers, replayRace } from './fixes.js';
+import { HalfTypedBuffers } from './half-typed.js';
 import { annotateLock, listLocks } from './locks.js';
 import { Projects } from './projects.js';
-import type { Changes, Target } from './types.js';
+import type { Changes, ConfigMistake, Target } from './types.js';
 
-const TASKS = { analyze, annotateLock, fixAll, listLocks, listOffers, replayRace, warmUp };
+const TASKS = {
+  analyze,
+  annotateLock,
+  fixFile,
+  fixWithinFile,
+  fixWorkspace,
+  listLocks,
+  listOffers,
+  listRuntimeUsers,
+  replayRace,
+  warmUp,
+};
 
 export type Tasks = typeof TASKS;
-export type Reply = 'interrupted' | { readonly error: string } | { readonly result: unknown };
+export type Reply =
+  'interrupted' | { readonly error: string; readonly mistake?: ConfigMistake } | { readonly result: unknown };
 
 interface Request {
   readonly task: keyof Tasks;
-  readonly params: Partial<Target>;
+  readonly params: Partial<Target> & { readonly isOpen?: boolean };
   readonly changes: Changes;
 }
 
-const projects = new Projects(() => Atomics.load(workerData as Int32Array, 0) === 1);
+const halfTyped = new HalfTypedBuffers();
+const projects = new Projects(() => Atomics.load(workerData as Int32Array, 0) === 1, halfTyped.parse);
 
 async function runTask({ task, params, changes }: Request): Promise<Reply> {
+  const computesEdits = task !== 'analyze' && task !== 'listLocks';
+  const needsCurrent = (path: string): boolean =>
+    computesEdits || (params.isOpen === true && path === params.path);
   try {
-    projects.update(changes, task !== 'analyze' && task !== 'listLocks');
-    return { result: await TASKS[task](projects, params as never) };
+    let buffers = halfTyped.substitute(changes.buffers, needsCurrent);
+    for (;;) {
+      projects.update({ ...changes, buffers }, computesEdits);
+      const result = await TASKS[task](projects, params as never);
+      // The task may have been the first to parse a half-typed buffer.
+      buffers = halfTyped.substitute(new Map(), needsCurrent);
+      if (buffers.size === 0) return { result };
+    }
   } catch (error) {
     if (error instanceof CancelledError) return 'interrupted';
-    return {
-      error: error instanceof ConfigError ? error.text[params.scope?.language ?? 'en'] : String(error),
-    };
+    if (!(error instanceof ConfigError)) return { error: String(error) };
+    const language = params.scope?.language ?? 'en';
+    return { error: error.text[language], mistake: { path: error.path, message: error.mistake[language] } };
   }
 }
 

@@ -8,7 +8,7 @@ import {
   type TextDocumentEdit,
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
-import { ADD_RUNTIME, EXPLAIN, FIX_ALL, SHOW_RACE } from '../../protocol/names.js';
+import { ADD_RUNTIME, EXPLAIN, FIX_ALL, SHOW_RACE, withoutPrefix } from '../../protocol/names.js';
 import type { EditOffer, Offers } from '../analysis/types.js';
 import { textsIn } from '../texts.js';
 import type { Window } from '../window.js';
@@ -18,6 +18,8 @@ type Client = Pick<Window, 'isExtension' | 'language'>;
 type Request = Pick<CodeActionContext, 'only' | 'triggerKind'>;
 
 const START = Range.create(0, 0, 0, 0);
+
+export const isNotebookCell = (uri: string): boolean => uri.startsWith('vscode-notebook-cell:');
 
 /** A request without kinds gets quick fixes. */
 export const asksForQuickFixes = ({ only }: Request): boolean =>
@@ -29,7 +31,7 @@ export const asksForQuickFixes = ({ only }: Request): boolean =>
  */
 export function asksForFixAll(uri: string, { only = [], triggerKind }: Request): boolean {
   // VS Code marks the requests of a notebook's save as invoked too.
-  const isMenu = triggerKind === CodeActionTriggerKind.Invoked && !uri.startsWith('vscode-notebook-cell:');
+  const isMenu = triggerKind === CodeActionTriggerKind.Invoked && !isNotebookCell(uri);
   const kinds = only.filter(
     (kind) => kind === CodeActionKind.Empty || kind.split('.')[0] === CodeActionKind.Source,
   );
@@ -51,8 +53,11 @@ export function listQuickFixes(uri: string, offers: readonly Offers[], client: C
       isPreferred: index === 0 && 'edits' in fix && fix.isSafe,
     })),
   );
-  const races = collect(({ finding: { race, range, id } }) => {
-    const command = { command: SHOW_RACE, title: texts.showRace, arguments: [uri, range.start, id] };
+  const hasOneRace =
+    new Set(offers.flatMap(({ finding: { race } }) => (race ? JSON.stringify(race) : []))).size === 1;
+  const races = collect(({ finding: { race, range, id, rule } }) => {
+    const title = hasOneRace ? texts.showRace : texts.showRaceOf(withoutPrefix(rule));
+    const command = { command: SHOW_RACE, title, arguments: [uri, range.start, id] };
     return race && client.isExtension ? [{ title: command.title, command }] : [];
   });
   const disables = collect(({ finding: { rule }, disableLine, disableFile }) => [
@@ -63,7 +68,7 @@ export function listQuickFixes(uri: string, offers: readonly Offers[], client: C
   return omitRepeats([...fixes.sort((a, b) => rank(a) - rank(b)), ...races, ...disables]);
 }
 
-export const editActions = (title: string, edit: TextDocumentEdit | null): CodeAction[] =>
+const editActions = (title: string, edit: TextDocumentEdit | null): CodeAction[] =>
   edit ? [{ title, edit: { documentChanges: [edit] } }] : [];
 
 /** The findings of one lock share its fix. */
@@ -80,8 +85,7 @@ export function toAction(
   isUnread = false,
 ): CodeAction {
   if (!('edits' in fix)) {
-    const [command, argument] =
-      fix.install && client.isExtension ? [ADD_RUNTIME, fix.install] : [EXPLAIN, fix];
+    const [command, argument] = 'finding' in fix ? [ADD_RUNTIME, fix.finding] : [EXPLAIN, fix];
     return { title: fix.title, command: { command, title: fix.title, arguments: [argument] } };
   }
   const texts = textsIn(client.language);
@@ -106,14 +110,27 @@ export function withPreview(
   const texts = textsIn(client.language);
   const documentChanges: WorkspaceEdit['documentChanges'] = edits.map((edit) => annotate('fix', edit));
   const fix = { label: texts.withCaveats(title, caveats), needsConfirmation: !client.isExtension };
-  if (!client.isExtension || !edits[0]) return { documentChanges, changeAnnotations: { fix } };
-  // VS Code leaves edits that need confirmation unticked, which invites applying half a fix. The optional test, or an empty edit,
-  // opens the preview instead.
-  if (raceTest) documentChanges.push({ kind: 'create', uri: raceTest.uri, annotationId: 'optional' });
-  const textDocument = raceTest ? { uri: raceTest.uri, version: null } : edits[0].textDocument;
-  documentChanges.push(
-    annotate('optional', { textDocument, edits: [{ range: START, newText: raceTest?.text ?? '' }] }),
-  );
+  if (!client.isExtension) return { documentChanges, changeAnnotations: { fix } };
+  // VS Code leaves edits that need confirmation unticked, which invites applying half a fix, so another change opens the preview:
+  // the optional test, or else the creation of a file that exists, for which VS Code shows no row.
+  const existing = edits.map(({ textDocument }) => textDocument.uri).find((uri) => uri.startsWith('file:'));
+  if (raceTest) {
+    const { uri, text } = raceTest;
+    documentChanges.push(
+      { kind: 'create', uri, annotationId: 'optional' },
+      annotate('optional', {
+        textDocument: { uri, version: null },
+        edits: [{ range: START, newText: text }],
+      }),
+    );
+  } else if (existing)
+    documentChanges.push({
+      kind: 'create',
+      uri: existing,
+      options: { ignoreIfExists: true },
+      annotationId: 'optional',
+    });
+  else fix.needsConfirmation = true;
   const optional = { label: raceTest ? texts.addTest : texts.review, needsConfirmation: true };
   return { documentChanges, changeAnnotations: { fix, optional } };
 }

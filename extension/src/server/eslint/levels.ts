@@ -6,12 +6,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import {
-  createConfigFinder,
-  usesLockproof,
-  type ConfigFile,
-  type EslintLevels,
-} from '../../../../runtime/dist/esm/cli/eslint-levels.js';
+import { createConfigFinder, usesLockproof, type ConfigFile, type EslintLevels } from '../cli.js';
 import { findPluginManifest } from '../version.js';
 
 /** Includes the start of the process: a busy machine takes long to load many plugins. */

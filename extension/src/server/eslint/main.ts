@@ -2,8 +2,7 @@
 import { dirname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { ESLint } from 'eslint';
-import { readLevels, type ConfigFile } from '../../../../runtime/dist/esm/cli/eslint-levels.js';
-import { createEslint } from '../../../../runtime/dist/esm/cli/eslint.js';
+import { createEslint, readLevels, type ConfigFile } from '../cli.js';
 import type { EslintAnswer, Question } from './levels.js';
 
 /** `isPathIgnored` is also true for a file that no entry matches. With this entry, only real `ignores` remain. */

@@ -1,0 +1,2 @@
+/** What the server shares with the command line. */
+export * from '../../../runtime/dist/esm/cli/internal.js';

@@ -1,0 +1,55 @@
+/** Shows a mistake in `lockproof.config.json` as a diagnostic of that file, because it removes all findings. */
+import { pathToFileURL } from 'node:url';
+import { DiagnosticSeverity, type Connection, type Range } from 'vscode-languageserver/node';
+import { TextDocument } from 'vscode-languageserver-textdocument';
+import { LOCKPROOF } from '../protocol/names.js';
+import type { ConfigMistake } from './analysis/types.js';
+import { readOrEmpty } from './cli.js';
+import { textsIn, type Language } from './texts.js';
+
+export class ConfigProblems {
+  readonly #connection: Connection;
+  /** By configuration file: its mistake, and the sources whose analysis has failed on it. */
+  readonly #shown = new Map<string, { readonly message: string; readonly sources: Set<string> }>();
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  update(source: string, mistake: ConfigMistake | undefined, language: Language): void {
+    for (const [path, { sources }] of this.#shown)
+      if (path !== mistake?.path && sources.has(source)) this.#hide(path);
+    if (!mistake) return;
+    if (this.#shown.get(mistake.path)?.message !== mistake.message) this.#show(mistake, language);
+    this.#shown.get(mistake.path)?.sources.add(source);
+  }
+
+  /** After a change to the configuration. The next analysis shows a mistake that remains. */
+  clear(): void {
+    for (const path of this.#shown.keys()) this.#hide(path);
+  }
+
+  #show({ path, message }: ConfigMistake, language: Language): void {
+    this.#shown.set(path, { message, sources: new Set() });
+    const diagnostic = {
+      source: LOCKPROOF,
+      severity: DiagnosticSeverity.Error,
+      message: textsIn(language).invalidConfig(message),
+      range: locateMistake(readOrEmpty(path), message),
+    };
+    void this.#connection.sendDiagnostics({ uri: pathToFileURL(path).href, diagnostics: [diagnostic] });
+  }
+
+  #hide(path: string): void {
+    this.#shown.delete(path);
+    void this.#connection.sendDiagnostics({ uri: pathToFileURL(path).href, diagnostics: [] });
+  }
+}
+
+/** Heuristic: the last key of the path that the message quotes, as in `"rules.no-such-rule"`; otherwise the file's start. */
+function locateMistake(text: string, message: string): Range {
+  const key = `"${/([^".[\]]+)(?:\[\d+\])*"/.exec(message.slice(message.indexOf('"')))?.[1] ?? ''}"`;
+  const start = text.indexOf(key);
+  const document = TextDocument.create('', '', 0, text);
+  return { start: document.positionAt(start), end: document.positionAt(start < 0 ? 1 : start + key.length) };
+}

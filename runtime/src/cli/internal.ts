@@ -1,0 +1,15 @@
+/** The parts of the command line that the extension bundles. They are no public interface. */
+export {
+  createConfigFinder,
+  readLevels,
+  usesLockproof,
+  type ConfigFile,
+  type EslintLevels,
+} from './eslint-levels.js';
+export { createEslint } from './eslint.js';
+export { planTest } from './init-test/plan.js';
+export { linesOf, runsBetween } from './lines.js';
+export { addRuntime, findRuntimeSpec, manifestFor } from './manifest.js';
+export { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
+export { findInstallRoot, installingAll } from './project.js';
+export { LANGUAGES } from './texts/index.js';

@@ -1,0 +1,5 @@
+/** Packs the runtime into the built extension, which installs it on request. */
+import { join } from 'node:path';
+import { packTarball } from './tarball.js';
+
+await packTarball('runtime', join(import.meta.dirname, '../../extension/dist'));
