@@ -7,7 +7,7 @@ import { damageToCompetitor, entryOf, hasEffect, usesOf, type LockContext } from
 import { callerNames } from '../explore/names.js';
 import { keyOfRequest } from '../explore/overlap.js';
 import { unreachedBy } from '../explore/path.js';
-import { prescan } from '../explore/prescan/index.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import { localSite } from '../explore/sites.js';
 import type { Step, Trace } from '../explore/trace.js';
 import { identifiersIn } from '../interpreter/facts.js';
@@ -42,7 +42,7 @@ function mayTakeKeyFromState(trace: Trace): boolean {
   const [first] = plan.steps;
   if (plan.branchOverrides || plan.goal || server.acquired.length > 0 || !first || !('entry' in first))
     return false;
-  const releases = nodesWithin(first.entry.node, prescan(context.program).releaseCalls);
+  const releases = nodesWithin(first.entry.node, scanOf(context).releaseCalls);
   return (
     unreachedBy([{ trace }], releases).length > 0 ||
     commands.some(({ effects }) => effects.some(({ key }) => key.kind === 'unknown' && !dependsOnInput(key)))
@@ -94,7 +94,7 @@ function noteUnreachedReleases(
   );
   if (lists.length === 0) return;
   const paths = traces.map((trace) => ({ trace }));
-  for (const call of unreachedBy(paths, prescan(baselineTrace.context.program).releaseCalls)) {
+  for (const call of unreachedBy(paths, scanOf(baselineTrace.context).releaseCalls)) {
     const sources = ancestorsOf(call).flatMap((node) =>
       node.type === 'ForOfStatement' ? node.right : node.type === 'CallExpression' ? node.callee : [],
     );

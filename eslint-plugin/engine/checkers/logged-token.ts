@@ -4,11 +4,13 @@ import type { LockContext } from '../explore/key-context.js';
 import { leavesOf, type Value } from '../interpreter/values.js';
 
 export function checkLoggedToken({
+  skips,
   baselineTrace,
   keyState: { value: token },
   traces,
   report,
 }: LockContext): void {
+  if (skips.has('loggedToken')) return;
   if (!isSecret(token)) return;
   for (const trace of [baselineTrace, ...traces])
     for (const log of trace.events)

@@ -3,7 +3,7 @@ import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { tracesWithKey } from '../classify/trace-index.js';
 import { callStack, hasEffect, usesOf, type KeyContext, type KeyUse } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
-import { prescan } from '../explore/prescan/index.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import { identifiersIn } from '../interpreter/facts.js';
 import { isReleaseName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, sharedPattern } from '../models/redis/keys.js';
@@ -19,7 +19,7 @@ const mayActForHolder = (name = ''): boolean =>
 function mayBeCalledByHolder(deletion: Command, acquire: Command): boolean {
   const [deleter, holder] = [deletion, acquire].map((each) => callStack(each).findLast(({ fn }) => fn));
   if (!deleter?.fn || !holder?.fn) return false;
-  const candidates = [...prescan(holder.module.program).lockFunctions].filter(isFunction);
+  const candidates = [...scanOf(holder.module).lockFunctions].filter(isFunction);
   const reached = new Set<Node>([holder.fn]);
   for (const caller of reached)
     for (const fn of candidates) if (identifiersIn(caller).has(functionName(fn) ?? '')) reached.add(fn);

@@ -1,7 +1,7 @@
 /** Makes the work or the release fail, and checks the releases in the `catch` that then runs. */
 import { catchAround, lastCallCaughtBy } from '../explore/failures.js';
 import { comparesToken, hasEffect, usesOf, type KeyContext } from '../explore/key-context.js';
-import { prescan } from '../explore/prescan/index.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import type { Plan } from '../explore/trace.js';
 import type { Node } from '../syntax.js';
 import { checkExpiredLease } from './expired-lease.js';
@@ -13,7 +13,7 @@ export function checkReleaseAfterFailure(lock: KeyContext): void {
 /** The lock on each path through a `catch`. */
 export function listFailurePaths(lock: KeyContext): KeyContext[] {
   const { baselineTrace, keyState, replay } = lock;
-  return prescan(baselineTrace.context.program).catches.flatMap((clause) => {
+  return scanOf(baselineTrace.context).catches.flatMap((clause) => {
     const fault = faultBefore(clause, lock);
     const failed = fault && replay(fault);
     const held = failed?.server.acquired.find(({ acquire }) => acquire.number === keyState.acquire.number);

@@ -2,7 +2,8 @@
 import { hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
 import { isUnconditionalUpdate } from '../models/databases/updates.js';
 
-export function checkUnguardedWrite({ baselineTrace, keyState, uses, report }: LockContext): void {
+export function checkUnguardedWrite({ baselineTrace, keyState, uses, skips, report }: LockContext): void {
+  if (skips.has('unguardedWrite')) return;
   const release = uses.find((use) => hasEffect(use, 'delete'))?.command;
   if (!release || stepIndexOf(baselineTrace, release) !== stepIndexOf(baselineTrace, keyState.acquire))
     return;

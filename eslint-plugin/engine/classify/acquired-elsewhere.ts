@@ -6,7 +6,7 @@ import { branchesToFlip } from '../explore/flips.js';
 import { creationKind, hasEffect, usesOf } from '../explore/key-context.js';
 import { callerNames, entryNames, wordsOf } from '../explore/names.js';
 import { lastSegment } from '../explore/path.js';
-import { prescan } from '../explore/prescan/index.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite } from '../explore/sites.js';
 import { execute, flipBranch, type Trace } from '../explore/trace.js';
 import type { Value } from '../interpreter/values.js';
@@ -100,7 +100,7 @@ function hasReleaseNames(command: Command, key: Value, trace: Trace): boolean {
 /** The entry's other releases of the key: further on, and in each `catch`. */
 function* findOtherReleases(defaultTrace: Trace, { keyState, uses }: HeldKey): Generator<HeldKey> {
   const { context, plan } = defaultTrace;
-  const failures = prescan(context.program).catches.flatMap((clause) => {
+  const failures = scanOf(context).catches.flatMap((clause) => {
     const failingCall = lastCallCaughtBy(clause, defaultTrace, [{ eventIndex: -1 }]);
     return failingCall === null ? [] : execute(context, { ...plan, failingCall });
   });

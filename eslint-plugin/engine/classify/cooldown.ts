@@ -1,6 +1,6 @@
 /** Recognises a cooldown that borrows a lock helper: `if (!(await locks.lock(`ping:${id}`, 60))) return`, and no release. */
 import { callStack } from '../explore/key-context.js';
-import { prescan } from '../explore/prescan/index.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import type { Activation } from '../interpreter/scope.js';
 import { leavesOf } from '../interpreter/values.js';
 import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.js';
@@ -59,5 +59,5 @@ function isNamedForLocking({ fn }: Activation): boolean {
 }
 
 /** A release that no run has reached, or whose command could not be followed, may be this key's. */
-const mayRelease = ({ fn, module: { program } }: Activation): boolean =>
-  nodesWithin(fn ?? program, prescan(program).releaseCalls).length > 0;
+const mayRelease = ({ fn, module }: Activation): boolean =>
+  nodesWithin(fn ?? module.program, scanOf(module).releaseCalls).length > 0;

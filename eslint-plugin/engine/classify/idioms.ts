@@ -4,7 +4,7 @@ import { readsValue } from '../explore/control-dependence.js';
 import { comparesToken, hasEffect, initialValue } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
 import { unreachedBy } from '../explore/path.js';
-import { prescan } from '../explore/prescan/index.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import { derivesFrom } from '../interpreter/values.js';
 import {
   hasLockSegment,
@@ -220,7 +220,7 @@ export const mayBeReleasedExternally = ({ keyState, contended }: Facts): boolean
 export const hasUnreachedRelease = ({ keyState, traces, baselineTrace }: Facts): boolean =>
   unreachedBy(
     traces.map((trace) => ({ trace })),
-    prescan(baselineTrace.context.program).releaseCalls,
+    scanOf(baselineTrace.context).releaseCalls,
   ).some((call) => {
     const [key] = call.type === 'CallExpression' ? call.arguments : [];
     const parts = key?.type === 'TemplateLiteral' ? key.quasis.map(({ value }) => value.cooked) : [];

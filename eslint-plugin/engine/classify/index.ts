@@ -4,7 +4,7 @@ import { lastCallCaughtBy } from '../explore/failures.js';
 import type { Paths } from '../explore/index.js';
 import { callStack, comparesToken, creationKind } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
-import { prescan } from '../explore/prescan/index.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import type { AnalysisContext, Trace } from '../explore/trace.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
@@ -12,7 +12,7 @@ import { isModelledCommand } from '../knowledge/commands.js';
 import { hasLockWord, isGenericName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState } from '../models/redis/server.js';
-import { nodesWithin, type Node, type Program } from '../syntax.js';
+import { nodesWithin, type Node } from '../syntax.js';
 import { fileWithPattern, findPreheldKeys } from './acquired-elsewhere.js';
 import { isDeliberateRelease } from './deliberate-release.js';
 import type { Classification } from './evidence.js';
@@ -76,7 +76,7 @@ function failurePaths(key: KeyOnPath): Trace[] {
     plan.failingCall
   )
     return [];
-  return catchesAround(keyState.acquire, context.program).flatMap((clause) => {
+  return catchesAround(keyState.acquire, context).flatMap((clause) => {
     const failingCall = lastCallCaughtBy(clause, baselineTrace, [keyState.acquire]);
     return failingCall === null
       ? []
@@ -84,8 +84,8 @@ function failurePaths(key: KeyOnPath): Trace[] {
   });
 }
 
-const catchesAround = (command: Command, program: Program): Node[] =>
-  callStack(command).flatMap(({ fn }) => (fn ? nodesWithin(fn, prescan(program).catches) : []));
+const catchesAround = (command: Command, context: AnalysisContext): Node[] =>
+  callStack(command).flatMap(({ fn }) => (fn ? nodesWithin(fn, scanOf(context).catches) : []));
 
 function classifyPaired(keys: readonly KeyOnPath[], assumedLocks: ReadonlySet<string>): ClassifiedKey[] {
   const attempts = new Map<string, number>();

@@ -16,7 +16,7 @@ import { readsValue } from './control-dependence.js';
 import { comparesToken, creationKind } from './key-context.js';
 import { isCalledLockKey } from './names.js';
 import { forwardsCommand, isLockCandidate, lastSegment, unreachedBy, type Path } from './path.js';
-import { prescan } from './prescan/index.js';
+import { scanOf } from './prescan/scanned-files.js';
 import { localSite } from './sites.js';
 import { execute, type AnalysisContext, type Plan, type Step, type Trace } from './trace.js';
 
@@ -26,7 +26,7 @@ const STEPS_FOR_OTHER_PAIRS = 6_000;
 const MAX_GOALS = 6;
 
 export function* explorePairs(context: AnalysisContext, single: readonly Path[]): Generator<Trace> {
-  const { acquireCalls, releaseCalls } = prescan(context.program);
+  const { acquireCalls, releaseCalls } = scanOf(context);
   const unreached = new Set(unreachedBy(single, [...acquireCalls, ...releaseCalls]));
   const covered = new Set<string>();
   for (const [index, pair] of rankPairs(single, acquireCalls).entries()) {
@@ -53,7 +53,7 @@ function runPair({ trace: { context, plan: first }, partner }: Pair, unreached: 
   };
   const trace = execute(context, plan);
   if (trace.run.isTruncated) return [trace];
-  const { acquireCalls, releaseCalls } = prescan(context.program);
+  const { acquireCalls, releaseCalls } = scanOf(context);
   const calls =
     'entry' in partner.step ? nodesWithin(partner.step.entry.node, acquireCalls, releaseCalls) : [];
   // Some calls run only while the key is held, as when its owner re-enters.

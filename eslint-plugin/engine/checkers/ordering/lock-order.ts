@@ -14,7 +14,7 @@ interface Nesting {
 }
 
 export function checkLockOrder(sections: readonly Section[]): void {
-  const nestings = findNestings(sections);
+  const nestings = findNestings(sections.filter(({ skips }) => !skips.has('lockOrder')));
   for (const nesting of nestings) {
     const { outer, inner } = nesting;
     const isOneFamily = outer.keyState.pattern === inner.keyState.pattern;

@@ -18,6 +18,7 @@ import {
 } from './section.js';
 
 export function checkNestedAcquire(section: Section): void {
+  if (section.skips.has('nestedAcquire')) return;
   const { keyState, uses, release, baselineTrace } = section;
   const inner = uses.find(
     (use) => isRefusal(use, section) && isAcquiredInside(section, use.command),

@@ -39,7 +39,7 @@ import {
 } from './section.js';
 
 export function checkStaleRead(section: Section): void {
-  if (!section.release) return;
+  if (!section.release || section.skips.has('staleRead')) return;
   for (const [read, write] of [...findStaleQueries(section), ...findStaleKeys(section)]) {
     const { acquire } = section.keyState;
     const caller = commonCall(read, acquire);
