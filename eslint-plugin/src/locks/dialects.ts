@@ -8,11 +8,17 @@ import { isFunction } from 'lockproof-engine/syntax';
 import { libraryOf } from '../semantic/clients.js';
 import { startsWithCount, type RedisCommand } from '../semantic/commands.js';
 import type { FileFacts } from '../semantic/file.js';
-import { packagesOf, type ClientLibrary } from 'lockproof-engine/clients';
+import {
+  packagesOf,
+  type ClientLibrary,
+  type ScriptForm,
+  libraryOfScriptForm,
+  returnsPromises,
+  libraryOfSpelling,
+} from 'lockproof-engine/clients';
 import { importOf, resolve } from '../semantic/values.js';
 import type { Locks } from './index.js';
 import { asParameter } from '../semantic/functions.js';
-import { LIBRARY_BY_SPELLING } from '../semantic/options.js';
 import { FILE } from '../semantic/reach.js';
 import { hasType } from '../semantic/types.js';
 import { importsReach } from '../semantic/sources.js';
@@ -114,26 +120,26 @@ export const SCRIPT_CALLS: Readonly<
   upstash: (keys, args) => `[${keys.join(', ')}], [${args.join(', ')}]`,
 };
 
-/** The library that each type of second argument of `eval` indicates. */
-const SHAPES: Readonly<Record<string, ClientLibrary>> = {
-  Literal: 'ioredis',
-  ObjectExpression: 'node-redis',
-};
+/** The form that each type of second argument of `eval` indicates. */
+const SHAPES: Readonly<Record<string, ScriptForm>> = { Literal: 'count', ObjectExpression: 'object' };
 
-/** The library whose form an `eval` or `evalSha` call has. */
-function scriptDialectOf({ op, call, queued }: RedisCommand): ClientLibrary | null {
+/** The form of an `eval` or `evalSha` call. */
+function scriptFormOf({ op, call, queued }: RedisCommand): ScriptForm | null {
   const [, second, third] = call.arguments;
   if (op !== 'script' || queued || !second || !/^eval(?:sha)?$/i.test(calleeName(call) ?? '')) return null;
   // `eval(script, 0)` has no keys in any form.
   if (call.arguments.length === 2 && second.type === 'Literal') return null;
   const shape = unwrap(second);
   if (shape.type !== 'ArrayExpression') return SHAPES[shape.type] ?? null;
-  if (startsWithCount(shape)) return 'ioredis';
+  if (startsWithCount(shape)) return 'count';
   // A first item that is not known to be text may be the count, unless it stands alone before the arguments.
   const [first, another] = shape.elements;
   const isAlone = !!third && !another && first?.type !== 'SpreadElement';
-  return isAlone || (first && hasType(first, 'string')) ? 'upstash' : null;
+  return isAlone || (first && hasType(first, 'string')) ? 'lists' : null;
 }
+
+const scriptDialectOf = (command: RedisCommand): ClientLibrary | null =>
+  libraryOfScriptForm(scriptFormOf(command));
 
 /** The client's library, if a script call passes its keys in another library's form. */
 export function foreignScriptCall(
@@ -145,14 +151,12 @@ export function foreignScriptCall(
   if (!written || !command.receiver) return null;
   const library = locks.libraryAt(command.call);
   if (!library || !SCRIPT_CALLS[library]) return null;
-  if (library === 'node-redis' && (nodeRedisMajor(filename) ?? 0) < 4) return null;
+  if (!returnsPromises(library, nodeRedisMajor(filename) ?? 0)) return null;
   return written === library ? null : library;
 }
 
-const dialectOf = (command: RedisCommand): ClientLibrary | null =>
-  calleeName(command.call) === 'set'
-    ? (LIBRARY_BY_SPELLING[command.options.spelling] ?? null)
-    : scriptDialectOf(command);
+const libraryByForm = (command: RedisCommand): ClientLibrary | null =>
+  calleeName(command.call) === 'set' ? libraryOfSpelling(command.options.spelling) : scriptDialectOf(command);
 
 /**
  * Finds a script call in another library's form than the SET on the same client. One of them fails, whichever library that is.
@@ -163,12 +167,13 @@ export function findMixedDialects(
   acquire: RedisCommand,
   script: RedisCommand,
 ): { setLibrary: ClientLibrary; scriptLibrary: ClientLibrary } | null {
-  const [setLibrary, scriptLibrary] = [dialectOf(acquire), scriptDialectOf(script)];
+  const [setLibrary, scriptLibrary] = [libraryByForm(acquire), scriptDialectOf(script)];
   if (!setLibrary || !scriptLibrary || setLibrary === scriptLibrary) return null;
   const [client, other] = [acquire, script].map(({ receiver }) => receiver && untypedParameter(receiver));
   // Code that has one command in two forms chooses between them at run time.
   const adapts = [acquire, script].some(
-    ({ op }) => new Set(commands.flatMap((each) => (each.op === op ? (dialectOf(each) ?? []) : []))).size > 1,
+    ({ op }) =>
+      new Set(commands.flatMap((each) => (each.op === op ? (libraryByForm(each) ?? []) : []))).size > 1,
   );
   return client && client === other && !adapts ? { setLibrary, scriptLibrary } : null;
 }

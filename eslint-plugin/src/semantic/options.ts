@@ -5,7 +5,7 @@ import { propertyName } from 'lockproof-engine/syntax';
 import { nodesIn, sourceOf, textOf } from './sources.js';
 import { resolve } from './values.js';
 import { bindingOf, readsOf } from './variables.js';
-import type { ClientLibrary } from 'lockproof-engine/clients';
+import { keywordOfCondition, SET_OPTIONS, type Spelling } from 'lockproof-engine/clients';
 
 type Unit = 's' | 'ms' | 'unix';
 
@@ -16,8 +16,7 @@ export interface SetOptions {
   ttl: { node: Node; unit: Unit } | null;
   /** True if a part is opaque, conditional or changed by other code, such as `...options` of a parameter. It may hold any option. */
   hidden: boolean;
-  /** How the options are written: `'NX'`, `{ NX: true }`, `{ nx: true }`, `{ condition: 'NX' }`, `{ conditionalSet: … }`. */
-  spelling: 'none' | 'positional' | 'upper' | 'lower' | 'condition' | 'glide';
+  spelling: Spelling | 'none';
 }
 
 export const NO_OPTIONS: SetOptions = {
@@ -29,16 +28,9 @@ export const NO_OPTIONS: SetOptions = {
   spelling: 'none',
 };
 
-/** The library that each spelling of the options belongs to. */
-export const LIBRARY_BY_SPELLING: Partial<Record<SetOptions['spelling'], ClientLibrary>> = {
-  condition: 'node-redis',
-  glide: 'glide',
-  lower: 'upstash',
-  positional: 'ioredis',
-  upper: 'node-redis',
-};
-
 const UNITS: Readonly<Record<string, Unit>> = { EX: 's', PX: 'ms', EXAT: 'unix', PXAT: 'unix' };
+
+const FLAGS: Readonly<Record<string, 'get' | 'nx' | 'xx'>> = { GET: 'get', NX: 'nx', XX: 'xx' };
 
 const TIME_UNITS: Readonly<Record<string, Unit>> = { Seconds: 's', Milliseconds: 'ms' };
 
@@ -49,12 +41,11 @@ export function readSetOptions(args: readonly Node[]): SetOptions {
     const word = resolve(written);
     const text = stringValue(word)?.toUpperCase();
     const unit = text === undefined ? undefined : UNITS[text];
+    const flag = FLAGS[text ?? ''];
     if (unit) {
       const amount = words.next();
       if (!amount.done) options.ttl = { node: amount.value, unit };
-    } else if (text === 'NX') options.nx = true;
-    else if (text === 'XX') options.xx = true;
-    else if (text === 'GET') options.get = true;
+    } else if (flag) options[flag] = true;
     else if (word.type === 'ObjectExpression') readNamedObject(written, word, options);
     else if (text === undefined && !isCallback(word)) options.hidden = true;
     if (text !== undefined && options.spelling === 'none') options.spelling = 'positional';
@@ -80,7 +71,11 @@ function readNamedObject(written: Node, object: TSESTree.ObjectExpression, optio
   readObject(object, options);
   options.hidden ||= unwrap(written) !== object && (isHandedOut(written) || isChangedInFile(unwrap(written)));
   // Code for several versions spells an option in each one's way.
-  const flags = ['NX', 'nx', 'condition', 'conditionalSet'].filter((name) => objectProperty(object, name));
+  const flags = [...SET_OPTIONS].filter(
+    ([name, option]) =>
+      (option.kind === 'flag' ? option.keyword === 'NX' : option.kind === 'condition') &&
+      objectProperty(object, name),
+  );
   if (flags.length > 1) options.spelling = 'none';
 }
 
@@ -110,51 +105,34 @@ function readObject(object: TSESTree.ObjectExpression, options: SetOptions): voi
       continue;
     }
     const name = propertyName(property);
-    const value = property.value as Node;
-    switch (name) {
-      case null:
-        options.hidden = true;
-        break;
-      case 'NX':
-      case 'nx':
-        options.nx = readFlag(value, options);
-        options.spelling = name === 'NX' ? 'upper' : 'lower';
-        break;
-      case 'XX':
-      case 'xx':
-        options.xx = readFlag(value, options);
-        break;
-      case 'GET':
-      case 'get':
-        options.get = readFlag(value, options);
-        break;
-      case 'EX':
-      case 'ex':
-      case 'PX':
-      case 'px':
-      case 'EXAT':
-      case 'exat':
-      case 'PXAT':
-      case 'pxat':
-        options.ttl = { node: value, unit: UNITS[name.toUpperCase()] ?? 'ms' };
-        if (options.spelling === 'none') options.spelling = name === name.toUpperCase() ? 'upper' : 'lower';
-        break;
-      case 'condition':
-        options.nx ||= stringValue(value)?.toUpperCase() === 'NX';
-        options.xx ||= stringValue(value)?.toUpperCase() === 'XX';
-        options.hidden ||= stringValue(value) === null;
-        options.spelling = 'condition';
-        break;
-      case 'conditionalSet':
-        options.nx ||= stringValue(value) === 'onlyIfDoesNotExist';
-        options.xx ||= stringValue(value) === 'onlyIfExists';
-        options.spelling = 'glide';
-        break;
-      case 'expiration':
-      case 'expiry':
-        readExpiration(resolve(value), options);
-        break;
+    if (name === null) options.hidden = true;
+    else readProperty(name, property.value, options);
+  }
+}
+
+function readProperty(name: string, value: Node, options: SetOptions): void {
+  const option = SET_OPTIONS.get(name);
+  switch (option?.kind) {
+    case 'flag': {
+      const flag = FLAGS[option.keyword];
+      if (flag) options[flag] = readFlag(value, options);
+      if (flag === 'nx') options.spelling = option.spelling;
+      break;
     }
+    case 'amount':
+      options.ttl = { node: value, unit: UNITS[option.keyword] ?? 'ms' };
+      if (options.spelling === 'none') options.spelling = option.spelling;
+      break;
+    case 'condition': {
+      const flag = FLAGS[keywordOfCondition(stringValue(value) ?? '') ?? ''];
+      if (flag) options[flag] = true;
+      else options.hidden = true;
+      options.spelling = option.spelling;
+      break;
+    }
+    case 'expiry':
+      readExpiration(resolve(value), options);
+      break;
   }
 }
 

@@ -1,6 +1,7 @@
 /** Normalises the argument styles of Redis clients to the arguments that the server receives. */
 import { keyOfName, nameOfKey } from '../../interpreter/keys.js';
 import { constant, unknown, type Value } from '../../interpreter/values.js';
+import { keywordOfCondition, SET_OPTIONS } from '../../knowledge/clients.js';
 import { commandSpec, isModelledCommand } from '../../knowledge/commands.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
 import { lastName, type Node } from '../../syntax.js';
@@ -48,6 +49,9 @@ const word = (text: string): Value => constant(text);
 
 const isOff = (value: Value): boolean => value.kind === 'constant' && !value.value;
 
+/** A wrapper may spell a client's option in its own case. */
+const OPTIONS_IN_ANY_CASE = new Map([...SET_OPTIONS].map(([name, option]) => [name.toUpperCase(), option]));
+
 /** Converts any client's option object to Redis keywords. */
 function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
   const isOpen =
@@ -56,38 +60,24 @@ function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
   const groups = [...options.properties].map(([name, value]): Value[] => {
     if (isOff(value)) return [];
     const option = name.toUpperCase();
-    switch (option) {
-      case 'NX':
-      case 'XX':
-      case 'GET':
-      case 'KEEPTTL':
-        return [word(option)];
-      case 'RETURNOLDVALUE':
-        return [word('GET')];
-      case 'EX':
-      case 'PX':
-      case 'EXAT':
-      case 'PXAT':
-      case 'MATCH':
-        return [word(option), value];
-      case 'CONDITION':
-      case 'CONDITIONALSET':
-        return conditionWords(nameOfKey(value));
-      case 'EXPIRATION':
-      case 'EXPIRY':
+    const known = OPTIONS_IN_ANY_CASE.get(option);
+    switch (known?.kind) {
+      case 'flag':
+        return [word(known.keyword)];
+      case 'amount':
+        return [word(known.keyword), value];
+      case 'condition':
+        return [keywordOfCondition(nameOfKey(value)) ?? []].flat().map(word);
+      case 'expiry':
         return expiryWords(value);
       default:
+        if (option === 'MATCH') return [word(option), value];
         return /^(?:TTL|EXPIR)/.test(option) ? [word(/MS$|MILLI/.test(option) ? 'PX' : 'EX'), value] : [];
     }
   });
   // Code for several versions spells an option twice, and each version reads one.
   const distinct = new Map(groups.map((words) => [words[0]?.id, words]));
   return [...[...distinct.values()].flat(), ...hidden];
-}
-
-function conditionWords(condition: string): Value[] {
-  if (/^nx$|notexist/i.test(condition)) return [word('NX')];
-  return /^xx$|onlyifexists/i.test(condition) ? [word('XX')] : [];
 }
 
 /** `{ type: 'PX', value: ms }`, `{ type: TimeUnit.Milliseconds, count: ms }` or a number. */

@@ -1,6 +1,14 @@
 /** Converts raw replies to the form that each client returns. */
 import type { Run } from '../../interpreter/run.js';
 import { clientReply, listOf, NULL, type Primitive, type Value } from '../../interpreter/values.js';
+import {
+  dialectOf,
+  hasBooleanFlags,
+  isClientPackage,
+  libraryOfPackage,
+  returnsPromises,
+  type ClientLibrary,
+} from '../../knowledge/clients.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import type { Command } from './server.js';
 
@@ -10,22 +18,20 @@ export interface ClientVersion {
   readonly major: number | null;
 }
 
-/** True if the client converts 1 and 0 to booleans; null if unknown. */
-function returnsBooleans({ name, major }: ClientVersion): boolean | null {
-  if (name === 'ioredis' || name === 'iovalkey') return false;
-  return (name === 'redis' || name === '@redis/client') && major !== null ? major === 4 : null;
-}
+/** Null also for a framework, which may wrap its client. */
+const libraryOf = (name: ClientVersion['name']): ClientLibrary | null =>
+  name && isClientPackage(name) ? libraryOfPackage(name) : null;
 
 /** Up to version 3, a node-redis call without a callback returns true, whatever the server replies. */
 export const returnsSynchronously = ({ name, major }: ClientVersion): boolean =>
-  name === 'redis' && major !== null && major <= 3;
+  name === 'redis' && !returnsPromises(libraryOf(name), major);
 
 /** The kinds of symbolic scalar reply. */
 const SINGLE: ReadonlySet<Value['kind']> = new Set(['reply', 'fresh', 'template', 'unknown']);
 
 /** One reply of `exec()`. ioredis returns `[error, reply]`; for an unknown client, both forms can be read. */
 export function batchReply(reply: Value, name: ClientVersion['name'], { expandos }: Run): Value {
-  if (name === 'ioredis' || name === 'iovalkey') return listOf(`pair(${reply.id})`, [NULL, reply]);
+  if (dialectOf(libraryOf(name)).batchItem === 'pair') return listOf(`pair(${reply.id})`, [NULL, reply]);
   if (name === null && SINGLE.has(reply.kind)) {
     expandos.set(`${reply.id}.0`, NULL);
     expandos.set(`${reply.id}.1`, reply);
@@ -41,7 +47,8 @@ export function replyOf(
 ): Value {
   if (value.kind !== 'constant' || commandSpec(name)?.reply === 'value') return value;
   const { value: raw } = value;
-  const booleans = commandSpec(name)?.reply === 'flag' ? returnsBooleans(client) : false;
+  const booleans =
+    commandSpec(name)?.reply === 'flag' ? hasBooleanFlags(libraryOf(client.name), client.major) : false;
   const variants: Primitive[] = [];
   if (booleans !== true) variants.push(raw);
   if (booleans !== false) variants.push(Boolean(raw));

@@ -21,18 +21,20 @@ import {
 } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import { adaptTest } from './expiry.js';
-import { SPELLINGS, writeLockOptions } from './options.js';
+import { writeLockOptions, spellingOf } from './options.js';
+import { dialectOf } from 'lockproof-engine/clients';
 
-/** Where the first command's reply is in the result of `exec()`. ioredis pairs each reply with its error. */
-const FIRST_REPLY: Readonly<Record<string, readonly number[]>> = { ioredis: [0, 1], 'node-redis': [0] };
+/** Where the first command's reply is in the result of `exec()`. */
+const FIRST_REPLY = { pair: [0, 1], reply: [0] };
 
 export function mergeBatchIntoSet(expire: RedisCommand, { releases }: FileLock): Draft | null {
   const batch = matchBatch(expire);
   if (!batch) return null;
   const { client, acquire, exec } = batch;
   const { library, certainty } = identifyClient({ ...acquire, queued: false });
+  const { batchItem } = dialectOf(library);
   const [path, spelling] =
-    library && certainty === 'traced' ? [FIRST_REPLY[library], SPELLINGS[library]] : [];
+    batchItem && certainty === 'traced' ? [FIRST_REPLY[batchItem], spellingOf(library)] : [];
   const [[key], [ttl, mode]] = [acquire.keys, expire.args];
   const unit = { expire: 'EX', pexpire: 'PX' } as const;
   const method = calleeName(expire.call)?.toLowerCase();

@@ -9,6 +9,7 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { statementOf } from '../text/edits.js';
 import { identifyClient } from '../lock/client.js';
+import { dialectOf } from 'lockproof-engine/clients';
 
 export interface BatchReply {
   /** The `exec()`, which is awaited as a statement. */
@@ -23,6 +24,7 @@ export function findBatchReply(command: RedisCommand): BatchReply {
   const calls = listQueuedCalls(batch, statementOf(call)?.parent);
   const exec = calls.at(-1);
   const { library, certainty } = identifyClient({ ...command, queued: false, keys: keys.slice(0, 1) });
+  const { batchItem } = dialectOf(library);
   const index = calls.indexOf(call);
   if (
     !exec ||
@@ -30,7 +32,7 @@ export function findBatchReply(command: RedisCommand): BatchReply {
     exec.arguments.length > 0 ||
     index <= calls.lastIndexOf(null) ||
     certainty !== 'traced' ||
-    (library !== 'ioredis' && library !== 'node-redis') ||
+    !batchItem ||
     isOptionalChain(exec) ||
     replyNode(exec).type !== 'AwaitExpression' ||
     replyNode(exec).parent?.type !== 'ExpressionStatement'
@@ -40,7 +42,7 @@ export function findBatchReply(command: RedisCommand): BatchReply {
     exec,
     writeIsZero(replies) {
       const position = calls.includes(null) ? `${replies}.length - ${calls.length - 1 - index}` : index;
-      if (library === 'ioredis') return `${replies}?.[${position}]?.[1] === 0`;
+      if (batchItem === 'pair') return `${replies}?.[${position}]?.[1] === 0`;
       // The type that node-redis declares for a reply does not include numbers.
       return isTypeScript(call) ? `Number(${replies}[${position}]) === 0` : `${replies}[${position}] === 0`;
     },

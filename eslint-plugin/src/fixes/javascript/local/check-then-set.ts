@@ -6,7 +6,6 @@ import { replyNode } from '../../../semantic/commands.js';
 import type { Draft } from '../../plan/draft.js';
 import { readsOfReply, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
 import { spanOf, textOf } from '../../../semantic/sources.js';
-import { mayBeList } from '../lock/atomic-call.js';
 import { hasSpread, identifyClient } from '../lock/client.js';
 import { isPure } from '../text/purity.js';
 import {
@@ -21,7 +20,8 @@ import {
 } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import { mayThrowAt, readsSharedState } from './early-reads.js';
-import { SPELLINGS, writeLockOptions } from './options.js';
+import { writeLockOptions, spellingOf } from './options.js';
+import { mayBeList } from '../lock/command-operands.js';
 
 export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall): Draft | null {
   const [read, another] = readsOfReply(check.call);
@@ -73,7 +73,7 @@ export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall):
   )
     return null;
   const { library, certainty } = identifyClient(command);
-  const spelling = library && certainty === 'traced' ? SPELLINGS[library] : undefined;
+  const spelling = library && certainty === 'traced' ? spellingOf(library) : undefined;
   const { options, keys } = command;
   const { ttl } = options;
   if (

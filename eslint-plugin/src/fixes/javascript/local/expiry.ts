@@ -41,7 +41,7 @@ import {
   withParentheses,
 } from '../text/edits.js';
 import { mayChangeBefore, mayThrowAt } from './early-reads.js';
-import { SPELLINGS, writeLockOptions } from './options.js';
+import { writeLockOptions, spellingOf } from './options.js';
 
 export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere }: LockCall): Draft | null {
   if (!command || isSentElsewhere) decline('sentElsewhere', call);
@@ -184,7 +184,7 @@ function setWithTtl(
   } = command;
   const { library, certainty } = identifyClient(command);
   // Other clients silently ignore options in a foreign spelling, which would drop NX.
-  const spelling = SPELLINGS[library ?? (calleeName(call) === 'setNX' ? 'node-redis' : 'ioredis')];
+  const spelling = spellingOf(library ?? (calleeName(call) === 'setNX' ? 'node-redis' : 'ioredis'));
   if (!receiver || !key || !value || !spelling || isOptionalChain(call)) return null;
   const written = writeLockOptions(call, spelling, unit, ttl);
   const draft = {

@@ -2,16 +2,13 @@
 import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
-import { replyNode } from '../../../semantic/commands.js';
+import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { checkReplyInCallback } from '../lock/callback.js';
-import { trackHeld } from '../lock/held.js';
-import { checkReply, failWorkOnLoss, isOnTimer, writeIsFailure, writeLossWarning } from '../lock/loss.js';
-import { existingRef, TokenPlan } from '../lock/token.js';
+import { existingRef } from '../lock/token.js';
 import {
   insertAfter,
   insertAt,
@@ -22,29 +19,54 @@ import {
   replaceStatement,
   statementOf,
   statementsIn,
+  append,
+  declareBefore,
+  ifStatement,
 } from '../text/edits.js';
 import { findBatchReply } from './batch-reply.js';
 import { Names } from '../text/names.js';
+import { matchHeldFlag } from '../lock/match/held.js';
+import { writeHeldFlag } from '../lock/write/held.js';
+import { writeLossWarning, checkReply, writeIsFailure, writeWorkFailure } from '../lock/write/loss.js';
+import { matchWorkFailure, isOnTimer } from '../lock/match/work-failure.js';
 
 export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: LockCall | null): Draft {
-  const plan = new TokenPlan();
+  const names = new Names();
+  const needed = acquire && matchHeldFlag(acquire.call, call);
+  const flag = needed && writeHeldFlag(needed, names);
   const [token] = command?.args ?? [];
-  const held =
-    (acquire && trackHeld(plan, acquire.call, call)) ??
-    (token && existingRef(token, call).isNullable ? operandText(token) : null);
+  const held = flag?.name ?? (token && existingRef(token, call).isNullable ? operandText(token) : null);
   const isHandle =
     !!keyNode &&
     valuesOf(keyNode).some(({ kind, node }) => kind === 'shape' || node?.type === 'ObjectExpression');
   const [warning, condition] = [writeLossWarning(call, isHandle ? null : keyNode), held ? `${held} && ` : ''];
   if (command?.callback) {
     if (held) decline('answersCallback', call);
-    return { title: 'warnWhenLost', edits: checkReplyInCallback(plan.names, command, warning) };
+    return { title: 'warnWhenLost', edits: checkReplyInCallback(names, command, warning) };
   }
   const batch = command?.queued ? findBatchReply(command) : null;
+  if (!batch && !isDropped(call)) decline('replyPassedOn', call);
   const check = batch
-    ? checkReply(plan.names, batch.exec, 'replies', warning, (name) => condition + batch.writeIsZero(name))
-    : checkReply(plan.names, call, 'released', warning, (name) => condition + writeIsFailure(call, name));
-  return { title: 'warnWhenLost', edits: [...plan.edits, ...check] };
+    ? checkReply(names, batch.exec, 'replies', warning, (name) => condition + batch.writeIsZero(name))
+    : checkReply(names, call, 'released', warning, (name) => condition + writeIsFailure(call, name));
+  return { title: 'warnWhenLost', edits: [...(flag?.edits ?? []), ...check] };
+}
+
+/** Runs a statement at the start of the callback if the reply is 0. After an error there is no reply. */
+function checkReplyInCallback(names: Names, { call, callback }: RedisCommand, onLoss: string): DraftEdit[] {
+  const [error, reply] = callback?.params ?? [];
+  if (!callback || reply || (error && error.type !== 'Identifier')) decline('answersCallback', call);
+  const source = sourceOf(callback);
+  const name = names.declare(callback, 'released');
+  const open = source.getFirstToken(callback, ({ value }) => value === '(');
+  const isBare = !!error && source.getTokenAfter(error)?.value === '=>';
+  const parameters = error
+    ? [...(isBare ? [prepend(error, '(')] : []), append(error, `, ${name}${isBare ? ')' : ''}`)]
+    : [insertAt(callback, open?.range[1] ?? 0, `${names.declare(callback, '_error')}, ${name}`)];
+  const { body } = callback;
+  const first = body.type === 'BlockStatement' ? body.body[0] : body;
+  if (!first || (first !== body && first.loc.start.line === body.loc.start.line)) decline('sharedLine', body);
+  return [...parameters, ...declareBefore(first, ifStatement(first, `${name} === 0`, onLoss))];
 }
 
 const stopWhenLost = (edits: readonly DraftEdit[]): Draft => ({
@@ -55,7 +77,9 @@ const stopWhenLost = (edits: readonly DraftEdit[]): Draft => ({
 
 export function throwWhenLost(renewal: CallExpression): Draft | null {
   const names = new Names();
-  const { statement, edits, throws } = failWorkOnLoss(names, renewal) ?? decline('onTimer', renewal);
+  const failure = matchWorkFailure(renewal) ?? decline('onTimer', renewal);
+  const { statement, edits } = writeWorkFailure(failure, names, renewal);
+  const throws = failure.kind === 'throw';
   if (throws && replyNode(renewal).type !== 'AwaitExpression') return null;
   if (isDropped(renewal))
     return stopWhenLost([...edits, ...checkReply(names, renewal, 'renewed', statement)]);

@@ -2,25 +2,22 @@
 import type { LockCall } from '../../../locks/index.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import { SCRIPT_CALLS, type Mismatch } from '../../../locks/dialects.js';
-import type { ClientLibrary } from 'lockproof-engine/clients';
+import { type ClientLibrary, dialectOf, libraryOfSpelling } from 'lockproof-engine/clients';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { textOf } from '../../../semantic/sources.js';
 import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
 import { clientOf } from '../../../semantic/clients.js';
-import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
 import { hasType } from '../../../semantic/types.js';
 import { PROJECT } from '../../../semantic/reach.js';
 
 type Spelling = NonNullable<Mismatch['right']>;
 
-/** valkey-glide is missing, because its unit needs an import. */
-export const SPELLINGS: Readonly<Partial<Record<ClientLibrary, Spelling>>> = {
-  ioredis: 'positional',
-  bun: 'positional',
-  'node-redis': 'upper',
-  upstash: 'lower',
-};
+/** Null for GLIDE, whose unit needs an import. */
+export function spellingOf(library: ClientLibrary | null): Spelling | null {
+  const [first = null] = dialectOf(library).spellings ?? [];
+  return first === 'glide' || first === 'condition' ? null : first;
+}
 
 /** The SET of Upstash silently drops a TTL that is text, although its EXPIRE and SETEX take one. */
 const needsNumber = (spelling: Spelling, ttl: Node): boolean =>
@@ -93,9 +90,8 @@ export const passKeysAsArray = ({ call }: RedisCommand): Draft => ({
 
 export function addNx({ command, call }: LockCall): Draft | null {
   const client =
-    command?.receiver &&
-    (clientOf(command.receiver, PROJECT) ?? LIBRARY_BY_SPELLING[command.options.spelling]);
-  const spelling = client && client !== 'adapter' && client !== 'lookAlike' ? SPELLINGS[client] : undefined;
+    command?.receiver && (clientOf(command.receiver, PROJECT) ?? libraryOfSpelling(command.options.spelling));
+  const spelling = client && client !== 'adapter' && client !== 'lookAlike' ? spellingOf(client) : undefined;
   const last = call.arguments.at(-1);
   if (command?.op !== 'set' || command.callback || !spelling || !last) return null;
   const option = spelling === 'upper' ? 'NX: true' : 'nx: true';

@@ -13,7 +13,7 @@ import {
   unwrap,
 } from '../../../semantic/ast.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
-import { clientOf } from '../../../semantic/clients.js';
+import { clientOf, libraryOf } from '../../../semantic/clients.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { importOf, resolve } from '../../../semantic/values.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
@@ -27,8 +27,14 @@ import { contains, propertyName } from 'lockproof-engine/syntax';
 import { operandText } from '../text/edits.js';
 import type { JavaScriptUse } from './uses.js';
 import { liftKey, liftOperand } from './generic-wrappers.js';
-import { packagesOf, type ClientLibrary } from 'lockproof-engine/clients';
-import { LIBRARY_BY_SPELLING } from '../../../semantic/options.js';
+import {
+  packagesOf,
+  type ClientLibrary,
+  libraryOfSpelling,
+  returnsPromises,
+  dialectOf,
+  hasBooleanFlags,
+} from 'lockproof-engine/clients';
 import { PROJECT } from '../../../semantic/reach.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { libraryOfFramework } from '../../../semantic/framework-clients.js';
@@ -73,9 +79,8 @@ export function identifyClient(
         textOf(unwrap(other.receiver)) === textOf(unwrap(receiver)),
     );
   const provided = traced ? null : libraryOfFramework(receiver);
-  const library = traced ?? LIBRARY_BY_SPELLING[spelled?.options.spelling ?? 'none'] ?? provided;
-  // Before version 4, node-redis returns no promises.
-  if (library === 'node-redis' && (installedMajor(path, 'redis') ?? 4) < 4) decline('otherClient', call);
+  const library = traced ?? libraryOfSpelling(spelled?.options.spelling ?? 'none') ?? provided;
+  if (!returnsPromises(library, installedMajor(path, 'redis'))) decline('otherClient', call);
   const setting = findCustomSetting(call);
   if (setting) decline('customClient', setting);
   if (definitions.some(isProxy)) return { library, certainty: 'guessed' };
@@ -105,7 +110,7 @@ function isBoundToPromiseClient(call: CallExpression, receiver: Node): boolean {
     bindingOf(self) === client &&
     variableNamed(call, client.name) === client &&
     ![client, method].some(isReassigned) &&
-    clientOf(receiver, PROJECT) === 'ioredis'
+    !!dialectOf(libraryOf(receiver, PROJECT)).takesCallbacks
   );
 }
 
@@ -210,10 +215,5 @@ function testsForKeys(test: Node): boolean {
 }
 
 /** True for clients that turn the 1 and 0 of EXPIRE and SETNX into booleans. */
-export function repliesWithBooleans(command: RedisCommand): boolean {
-  const { library } = identifyClient(command);
-  return (
-    library === 'glide' ||
-    (library === 'node-redis' && installedMajor(fileOf(command.call).path, 'redis') === 4)
-  );
-}
+export const repliesWithBooleans = (command: RedisCommand): boolean =>
+  !!hasBooleanFlags(identifyClient(command).library, installedMajor(fileOf(command.call).path, 'redis'));

@@ -16,7 +16,7 @@ import { replyNode } from '../../../semantic/commands.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import { chainedCall, isErrorHandled, isInCleanup } from '../../../semantic/functions.js';
 import { conditionsOf, holderOf, isDropped, outcomeAt, readsOfReply } from '../../../semantic/reply-uses.js';
-import { nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { variableNamed, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { catchObstacle, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
@@ -35,6 +35,7 @@ import { findOwnUses, findUses, type JavaScriptUse } from './uses.js';
 import { isValueShared } from './facts.js';
 import { isParsedAsJson } from './roles.js';
 import { findConcurrentUpdate } from './match/value-updates.js';
+import { dialectOf } from 'lockproof-engine/clients';
 
 export interface CheckFix {
   /** True if the check parses the value and so has to stay. Passing the token as well would leave its GET without a purpose. */
@@ -125,7 +126,7 @@ function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly J
   const edits = makeAtomic(plan, { ...use, role, guard: owner ? use.guard : null }, token, {
     all: [],
     alwaysThrows: !!owner || isErrorHandled(use.call),
-    onLoss: owner ? null : findRefusal(use, read),
+    refusal: owner ? null : findRefusal(use, read),
   });
   const { edits: imports, importsRuntime } = plan.names.finish();
   return {
@@ -140,7 +141,7 @@ function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly J
 function nameValueRead(plan: TokenPlan, { call }: JavaScriptUse, read: JavaScriptUse): TokenRef {
   if (!repliesWithText(read.command)) decline('otherCommand', read.call);
   // Upstash and some wrappers return what they have parsed.
-  if (!returnsRawValue(read) || identifyClient(read.command).library === 'upstash')
+  if (!returnsRawValue(read) || dialectOf(identifyClient(read.command).library).converts === 'json')
     decline('valueType', read.call);
   const reply = replyNode(read.call);
   const isNullable = outcomeAt(call, read.call) !== true && !isNarrowedByChain(call, read.call);
@@ -196,7 +197,7 @@ const mayMoveAhead = (expression: Node, statement: Node): boolean =>
   nodesIn(statement).every((node) => node.range[1] > expression.range[0] || isPure(node));
 
 /** The `return` or `throw` with which the code gives up after a failed check. A failed command then does the same. */
-function findRefusal({ call, role }: JavaScriptUse, read: JavaScriptUse): string | null {
+function findRefusal({ call, role }: JavaScriptUse, read: JavaScriptUse): Node | null {
   const statement = statementOf(call);
   const siblings = statementsIn(statement?.parent) ?? [];
   // After a release, only a result could claim a success that it did not have.
@@ -222,6 +223,5 @@ function findRefusal({ call, role }: JavaScriptUse, read: JavaScriptUse): string
         (variableNamed(node, node.name)?.identifiers[0]?.range[0] ?? 0) <
           (statementOf(read.call)?.range[0] ?? 0),
     );
-  if (!isReusable) return null;
-  return sourceOf(exit).getLastToken(exit)?.value === ';' ? textOf(exit) : `${textOf(exit)};`;
+  return isReusable ? exit : null;
 }

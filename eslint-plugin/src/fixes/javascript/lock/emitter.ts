@@ -15,7 +15,7 @@ import { identifyClient } from './client.js';
 import type { LockFacts } from './facts.js';
 import { hasKeptValue, mayKeepValue, removeTokenFromReply, restoreOldValues } from './kept-value.js';
 import { carryInLease, findSection } from './lease.js';
-import { checkScriptReply, makeAtomic, replaceValue, type LockContext } from './make-atomic.js';
+import { makeAtomic } from './make-atomic.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { onlyShowsValue, readsOnlyFields } from './roles.js';
 import type { Search } from './route/callers.js';
@@ -31,6 +31,9 @@ import { isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
 import { followsFromKey, isRecord, type TokenPlan, type ValueNeeds } from './token.js';
 import type { JavaScriptUse } from './uses.js';
+import type { LockContext } from './match/plain.js';
+import { writeTokenAsValue } from './write/plain.js';
+import { checkScriptReply } from './write/loss.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, TokenPlan>, LockContext {
   /** The commands that have to change together. Other requests on the same key keep their own value, and get their own fix. */
@@ -195,7 +198,8 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
     // The file of a lone release may not look like a lock, so no finding there would add the check later.
     const isApart =
       use.role === 'release' && this.sites.every((site) => !isAcquire(site) || site.use.path !== use.path);
-    return [...replaceValue(plan, use, token), ...(isApart ? checkScriptReply(plan, use, token) : [])];
+    if (use.value) plan.replaced.push(use.value);
+    return [...writeTokenAsValue(use, token), ...(isApart ? checkScriptReply(plan, use, token) : [])];
   }
 
   finish(rewritten: readonly DraftEdit[], plan: TokenPlan): Draft {

@@ -19,10 +19,10 @@ import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import { invocationOf, isInvocation } from '../../../semantic/functions.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
-import { statementStartingWith, statementsIn } from '../text/edits.js';
-import { findPlainCheck } from './merge-guard.js';
+import { statementStartingWith, statementsIn } from '../../../semantic/statements.js';
 import type { JavaScriptUse } from './uses.js';
 import { isPure } from '../text/purity.js';
+import { findPlainCheck } from './check-branches.js';
 
 export interface Guard {
   readonly read: JavaScriptUse;
@@ -33,7 +33,7 @@ export interface Guard {
   readonly branch: Node;
   /** The declarations that only feed the test; null if the check has to stay, because more depends on it. */
   readonly removable: readonly Node[] | null;
-  /** The same in front of a command with a `.catch(…)`, which is not among the replies that a check can be merged with. */
+  /** Set if the command has a `.catch` that only logs. The GET and its test can then be removed. */
   readonly beforeCatch: { readonly removable: readonly Node[]; readonly caught: CallExpression } | null;
 }
 

@@ -49,10 +49,6 @@ export class TokenPlan {
   readonly replaced: Node[] = [];
   /** Functions whose parameters or result change. */
   readonly signatures: Span[] = [];
-  /** By acquire call, the flag that says whether it succeeded. */
-  readonly heldFlags = new Map<object, string>();
-  /** Wrapper methods that have got an atomic copy. */
-  readonly twins = new Set<object>();
   changesValue = false;
   /** True if the value is a record that gains a field for the token. */
   extendsRecord = false;

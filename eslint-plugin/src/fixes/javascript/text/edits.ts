@@ -1,15 +1,21 @@
 /** Edits in the style of their file. Generated code has a tab per level and semicolons, which `render` converts. */
 import { parentOf } from '../../../semantic/ast.js';
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import type { CallExpression, Node, Range, TSESTree } from '../../../support/types.js';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { chainedCall } from '../../../semantic/functions.js';
+import { type DraftEdit, decline } from '../../plan/draft.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { styleOf } from '../import/declaration.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine, newlineOf } from '../import/text.js';
 import { layoutOf } from './layout.js';
+import { statementsIn } from '../../../semantic/statements.js';
+
+export {
+  firstCommonStatement,
+  statementOf,
+  statementsIn,
+  statementStartingWith,
+} from '../../../semantic/statements.js';
 
 /** Marks a line break of generated code, so that line breaks in the user's own expressions stay as they are. */
 const BREAK = '\0';
@@ -169,13 +175,6 @@ export function withParentheses(node: Node): Range {
   return before?.value === '(' && after?.value === ')' ? [before.range[0], after.range[1]] : node.range;
 }
 
-export const statementsIn = (node: Node | undefined): readonly Node[] | null =>
-  node?.type === 'BlockStatement' || node?.type === 'Program'
-    ? node.body
-    : node?.type === 'SwitchCase'
-      ? node.consequent
-      : null;
-
 /** Inserts above the statement and its comments. */
 export const insertBefore = (statement: Node, code: string): DraftEdit =>
   insertAt(statement, startWithComments(sourceOf(statement), statement), lines(code, ''));
@@ -222,7 +221,7 @@ export function replaceStatement(statement: Node, code: string): DraftEdit {
 /** Removes a statement with its line, and a blank line that would be left over. */
 export const removeStatement = (statement: Node): DraftEdit => removeLines(statement, statement.range[0]);
 
-/** The same for a range that starts or ends in a comment. */
+/** Removes the lines of a statement, from and to offsets that may be in its comments. */
 export function removeLines(statement: Node, from: number, to = ownRange(statement)[1]): DraftEdit {
   const { text } = sourceOf(statement);
   const [above, below] = [text.slice(0, from), text.slice(to)];
@@ -260,36 +259,19 @@ export function unindentRange(container: Node, range: Range): DraftEdit[] {
     .map((offset) => replaceRange(container, [offset, offset + level.length], ''));
 }
 
-/** The statement in a list that contains the node, within the node's own function. */
-export function statementOf(node: Node): Node | null {
-  const found = [node, ...ancestorsOf(node)].find((one) => statementsIn(one.parent) ?? isFunction(one));
-  return found && statementsIn(found.parent) ? found : null;
+export function replaceKeepingComments([first, second]: [Node] | [Node, Node], code: string): DraftEdit[] {
+  const source = sourceOf(first);
+  const comments = source.getCommentsInside(first).map(({ range }) => source.text.slice(...range));
+  return [
+    ...(second ? [removeStatement(first)] : []),
+    replaceStatement(second ?? first, lines(...comments, code)),
+  ];
 }
 
-/** The statement whose first action is to evaluate the node, so that the node may move in front of it. */
-export function statementStartingWith(node: Node): Node | null {
-  const parent = parentOf(node);
-  if (!parent || statementsIn(parent)) return node;
-  if (parent.type === 'CallExpression' && textOf(parent.callee) === 'expect')
-    return statementStartingWith(chainedCall(parent) ?? parent);
-  const isFirst =
-    'left' in parent
-      ? parent.left === node
-      : 'test' in parent
-        ? parent.test === node
-        : parent.type !== 'VariableDeclaration' || parent.declarations[0] === node;
-  return isFirst &&
-    /^(?:(?:Binary|Logical|Unary|Conditional|TSAs)Expression|(?:If|Return|Expression)Statement|VariableDeclarat(?:or|ion))$/.test(
-      parent.type,
-    )
-    ? statementStartingWith(parent)
-    : null;
-}
-
-/** The first statement with one of the nodes, in the smallest list that has them all. */
-export function firstCommonStatement(nodes: readonly Node[]): Node | null {
-  const list =
-    nodes[0] &&
-    ancestorsOf(nodes[0]).find((one) => statementsIn(one) && nodes.every((node) => contains(one, node)));
-  return statementsIn(list)?.find((statement) => nodes.some((node) => contains(statement, node))) ?? null;
+/** The text of a range after edits within it. Edits that overlap fail the draft, as they do when it is applied. */
+export function editRange(at: Node, [start, end]: Range, edits: readonly DraftEdit[]): string {
+  const relative = normalizeEdits(
+    edits.map(({ range, text }) => ({ range: [range[0] - start, range[1] - start], text })),
+  );
+  return applyEdits(sourceOf(at).text.slice(start, end), relative ?? decline('invalidEdit', at));
 }

@@ -34,7 +34,14 @@ const namesUsedIn = once(
     ),
 );
 
+/** A name with the edits that declare it. */
+export interface Declaration {
+  readonly name: string;
+  readonly edits: readonly DraftEdit[];
+}
+
 export class Names {
+  private readonly shared = new Map<Node, string>();
   private readonly locals: { name: string; scope: Node }[] = [];
   private readonly imports = new Map<string, Import>();
   private readonly constants = new Map<
@@ -59,13 +66,21 @@ export class Names {
     return name;
   }
 
+  /** A declaration that several commands need. Only the first request for a subject gets its edits. */
+  share(subject: Node, write: () => Declaration): Declaration {
+    const name = this.shared.get(subject);
+    const declaration = name ? { name, edits: [] } : write();
+    this.shared.set(subject, declaration.name);
+    return declaration;
+  }
+
   import(at: Node, name: string, source = RUNTIME): string {
     const id = `${source} ${fileOf(at).path}`;
     const request = this.imports.get(id) ?? { at: [at], source, names: new Set() };
     this.imports.set(id, request);
     request.at.push(at);
     request.names.add(name);
-    return resolveImport(request).local[name] ?? name;
+    return resolveImport(request)?.local[name] ?? name;
   }
 
   /** A call that makes a random token, by the function that the file already uses if there is one. */
@@ -122,7 +137,10 @@ export class Names {
       insertBefore(firstStatementWithCode(firstUse), lines(...comments, `const ${name} = ${value};`, '')),
     );
     const importEdits = imports.flatMap((request) =>
-      resolveImport(request).edits.map((edit) => ({ ...edit, path: pathOf(request) })),
+      (resolveImport(request) ?? decline('importClash', request.at[0])).edits.map((edit) => ({
+        ...edit,
+        path: pathOf(request),
+      })),
     );
     // Only imports above a file's first statement end in a line break. A blank line follows the last of them.
     const separate = (edit: DraftEdit): DraftEdit =>
@@ -207,7 +225,7 @@ function declaresFunction(statement: Node): boolean {
   );
 }
 
-function resolveImport({ at, source, names }: Import): ImportedNames {
+function resolveImport({ at, source, names }: Import): ImportedNames | null {
   const sourceCode = sourceOf(at[0]);
   // Every scope that declares one of the names counts, so that an alias does not depend on the order of requests.
   const written = [...names].filter((name) => namesUsedIn(sourceCode.ast).has(name));
@@ -221,7 +239,7 @@ function resolveImport({ at, source, names }: Import): ImportedNames {
     at: [...at, ...shadowing.map(({ block }) => block)],
     filename: fileOf(at[0]).path,
   };
-  return ensureImport(sourceCode, request) ?? decline('importClash', at[0]);
+  return ensureImport(sourceCode, request);
 }
 
 function isPropertyName(node: Node): boolean {

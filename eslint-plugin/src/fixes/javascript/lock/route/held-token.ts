@@ -2,10 +2,10 @@
 import { fileOf, isTypeScript, sourceOf, spanOf } from '../../../../semantic/sources.js';
 import { decline } from '../../../plan/draft.js';
 import { insertBefore, lines, statementOf } from '../../text/edits.js';
-import { insertAfterSuccess } from '../held.js';
 import { stringRef, type TokenPlan, type TokenRef } from '../token.js';
 import { findDeclarationPlace, isFixedWithin } from './instance.js';
 import { evaluateAt, isAcquire, type Site } from './sites.js';
+import { insertAfterSuccess } from '../write/held.js';
 
 /**
  * Keeps the holder's token in a variable of the module, from each successful acquire to its release. Only the hook reads it; each

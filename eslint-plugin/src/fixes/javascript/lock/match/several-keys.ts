@@ -1,29 +1,33 @@
-/**
- * Releases the locks that one DEL deletes as a list, one by one.
- *
- *     await redis.del(...taken);        for (const key of taken) await releaseLease(redis, key, token);
- */
-import { alwaysExits, contains } from 'lockproof-engine/syntax';
-import { calleeName, isOptionalChain, unwrap } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
-import { activationOf, chainedCall } from '../../../semantic/functions.js';
-import { outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
-import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { logCallAround } from '../../../semantic/trace.js';
-import { soleValueOf } from '../../../semantic/values.js';
-import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
-import type { Node, TSESTree } from '../../../support/types.js';
-import { decline, type DraftEdit } from '../../plan/draft.js';
-import { isPure } from '../text/purity.js';
-import { block, statementsIn } from '../text/edits.js';
-import { suitsRuntime, writeAtomicCall } from './atomic-call.js';
-import { writeLossWarning } from './loss.js';
-import { replaceKeepingComments, writeStatements } from './rewrite.js';
-import type { Site } from './route/sites.js';
-import type { TokenPlan, TokenRef } from './token.js';
+/** Matches a DEL of several keys: all of them locks of the request, or one lock beside other keys. */
+import { alwaysExits, contains, isFunction } from 'lockproof-engine/syntax';
+import { calleeName, isOptionalChain, unwrap } from '../../../../semantic/ast.js';
+import { replyNode } from '../../../../semantic/commands.js';
+import { valuesOf } from '../../../../semantic/definitions.js';
+import { activationOf, chainedCall } from '../../../../semantic/functions.js';
+import { outcomeAt, testsOf } from '../../../../semantic/reply-uses.js';
+import { nodesIn, textOf } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
+import { evaluateString, identityOf, keyPatternOf } from '../../../../semantic/strings.js';
+import { logCallAround } from '../../../../semantic/trace.js';
+import { soleValueOf } from '../../../../semantic/values.js';
+import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
+import type { Node, TSESTree } from '../../../../support/types.js';
+import { decline } from '../../../plan/draft.js';
+import { isPure } from '../../text/purity.js';
+import { suitsRuntime } from '../command-operands.js';
+import type { Site } from '../route/sites.js';
+import type { TokenRef } from '../token.js';
+import type { JavaScriptUse } from '../uses.js';
+import { matchSender, type DirectSender } from './sender.js';
 
-export function releaseEach(plan: TokenPlan, site: Site, token: TokenRef, throws: boolean): DraftEdit[] {
+export interface KeyList {
+  readonly kind: 'keyList';
+  /** The statement that a loop replaces. */
+  readonly whole: Node;
+  readonly sender: DirectSender;
+}
+
+export function matchKeyList(site: Site, token: TokenRef, throws: boolean): KeyList {
   const { use, call } = site;
   const reply = replyNode(call);
   const statement = reply.parent;
@@ -37,19 +41,42 @@ export function releaseEach(plan: TokenPlan, site: Site, token: TokenRef, throws
     !(namesOnlyAcquiredKeys(site) || holdsOnlyAcquiredKeys(use.key, site))
   )
     decline('severalKeys', call);
-  const whole = findTestForKeys(statement, use.key) ?? statement;
-  const element = plan.names.declare(whole, 'key', 'lockKey', 'heldKey');
-  const atomic = writeAtomicCall(plan, { ...use, command: { ...use.command, keys: [use.key] } }, token, {
-    throws,
-    keepsTtl: false,
-    element,
-  });
-  const onLoss = atomic.recordsLoss ? null : writeLossWarning(call, element);
-  const release = writeStatements({ names: plan.names, atomic, flag: 'released', onLoss }, whole);
-  const { keys } = use.command;
-  const list = keys.length > 1 ? `[${keys.map(textOf).join(', ')}]` : textOf(use.key);
-  plan.replaced.push(call);
-  return replaceKeepingComments([whole], block(`for (const ${element} of ${list})`, release));
+  const sender = matchSender(withOwnKeyOnly(use), token, { throws, isPerKey: true });
+  return { kind: 'keyList', whole: findTestForKeys(statement, use.key) ?? statement, sender };
+}
+
+export const withOwnKeyOnly = (use: JavaScriptUse): JavaScriptUse => ({
+  ...use,
+  command: { ...use.command, keys: [use.key] },
+});
+
+/** The keys that get a DEL of their own, above this statement. */
+export interface OtherKeys {
+  readonly statement: Node;
+  readonly keys: readonly Node[];
+  readonly isArray: boolean;
+}
+
+export function matchOtherKeys(
+  { call, command, key, guard, wrappers, isHeldKey }: JavaScriptUse,
+  isInRequest: boolean,
+): OtherKeys {
+  if (valuesOf(command.keys.at(-1) ?? call).some(({ node }) => node && isFunction(node)))
+    decline('answersCallback', call);
+  const statement = replyNode(call).parent;
+  const [first] = call.arguments;
+  const list =
+    call.arguments.length === 1 && first?.type === 'ArrayExpression' ? first.elements : call.arguments;
+  const keys = command.keys.filter((one) => one !== key);
+  // A second key of this lock needs a release of its own, and the call counts as one use.
+  const patternOf = (one: Node): string => keyPatternOf(evaluateString(one));
+  const isOnlyLock = isInRequest && isHeldKey && keys.every((one) => patternOf(one) !== patternOf(key));
+  const mayRepeat = [call.callee, ...list].every((one) => one && one.type !== 'SpreadElement' && isPure(one));
+  const standsAlone =
+    replyNode(call) !== call && statement?.type === 'ExpressionStatement' && !!statementsIn(statement.parent);
+  return isOnlyLock && mayRepeat && standsAlone && !guard && wrappers.length === 0
+    ? { statement, keys, isArray: list !== call.arguments }
+    : decline('severalKeys', call);
 }
 
 /** True for `del(from, to)` after both acquires have succeeded. */

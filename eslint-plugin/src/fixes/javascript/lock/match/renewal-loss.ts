@@ -1,60 +1,49 @@
 /** Decides how the request learns that a renewal, whose reply it has ignored so far, found the lock lost. */
 import { alwaysExits, ancestorsOf, isLoop } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
-import { activationOf, isErrorHandled, isInCleanup, resultsOf } from '../../../semantic/functions.js';
-import { WITH_TESTS } from '../../../semantic/reach.js';
-import { callersOf } from '../../../semantic/references.js';
-import { isDropped, widenTest } from '../../../semantic/reply-uses.js';
-import { fileOf, nodesIn } from '../../../semantic/sources.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { isPublished } from '../../manifest.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { replace, statementsIn } from '../text/edits.js';
-import type { Names } from '../text/names.js';
-import type { AtomicCall } from './atomic-call.js';
-import { findBypass } from './bypass.js';
-import { checkReply, failWorkOnLoss, isOnTimer, writeLossError } from './loss.js';
-import { familyOf } from './route/callers.js';
-import { isPaired, pairedSitesOf, type Site } from './route/sites.js';
-import { mayThrowUnhandled, mayRejectUnhandled } from './unhandled.js';
+import { functionOf } from '../../../../semantic/ast.js';
+import { replyNode } from '../../../../semantic/commands.js';
+import { activationOf, isErrorHandled, isInCleanup, resultsOf } from '../../../../semantic/functions.js';
+import { WITH_TESTS } from '../../../../semantic/reach.js';
+import { callersOf } from '../../../../semantic/references.js';
+import { isDropped, widenTest } from '../../../../semantic/reply-uses.js';
+import { fileOf, nodesIn } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
+import { isPublished } from '../../../manifest.js';
+import { findBypass } from '../bypass.js';
+import { familyOf } from '../route/callers.js';
+import { isPaired, pairedSitesOf, type Site } from '../route/sites.js';
+import { mayRejectUnhandled, mayThrowUnhandled } from '../unhandled.js';
+import { isOnTimer, matchWorkFailure, type WorkFailure } from './work-failure.js';
 
-export interface RenewalLoss {
-  /** The statement to run where the command is sent; null if a caller of its helper reacts. */
-  readonly statement: string | null;
-  /** True if the helper has to return the outcome for that. */
-  readonly needsResult?: boolean;
-  readonly edits: readonly DraftEdit[];
+/** The renewal is in a helper, whose one caller tests the outcome. */
+interface FailureInCaller {
+  readonly kind: 'inCaller';
+  readonly call: CallExpression;
+  readonly failure: WorkFailure;
+  /** True if the helper does not return the outcome yet. */
+  readonly needsResult: boolean;
 }
 
+export type RenewalLoss = FailureInCaller | WorkFailure;
+
 /** Null if a loss can only be logged. */
-export function handleRenewalLoss(
-  names: Names,
-  site: Site,
-  { precondition }: AtomicCall,
-): RenewalLoss | null {
+export function matchRenewalLoss(site: Site, isConditional: boolean): RenewalLoss | null {
   // A request that works without the lock has not lost it.
   if (!isPaired(site) || pairedSitesOf(site).some(findBypass)) return null;
-  if (mayFailWork(site)) return failWorkOnLoss(names, site.call);
+  if (mayFailWork(site)) return matchWorkFailure(site.call);
   const { call, use } = site;
   const fn = functionOf(call);
   if (!fn) return null;
   const { node: test, isPositive } = widenTest(replyNode(call));
   if (!isPositive || !isLastAction(test, fn, use.guard?.branch)) return null;
   const returnsOutcome = test !== replyNode(call);
-  if (!returnsOutcome && isOnlyAwaitedByWork(fn)) return { statement: writeLossError(call), edits: [] };
+  if (!returnsOutcome && isOnlyAwaitedByWork(fn)) return { kind: 'throw' };
   const [caller, another] = site.helper?.fn === fn && !site.helper.escape ? site.helper.callers : [];
-  if (!caller || another || use.guard || precondition || !fn.async || familyOf(fn).signatures.length > 0)
+  if (!caller || another || use.guard || isConditional || !fn.async || familyOf(fn).signatures.length > 0)
     return null;
-  const handler = mayFailWork(caller) ? failWorkOnLoss(names, caller.call) : null;
-  if (!handler) return null;
-  const retyped =
-    fn.returnType && !returnsOutcome ? [replace(fn.returnType.typeAnnotation, 'Promise<boolean>')] : [];
-  return {
-    statement: null,
-    needsResult: !returnsOutcome,
-    edits: [...handler.edits, ...checkReply(names, caller.call, 'renewed', handler.statement), ...retyped],
-  };
+  const failure = mayFailWork(caller) ? matchWorkFailure(caller.call) : null;
+  return failure && { kind: 'inCaller', call: caller.call, failure, needsResult: !returnsOutcome };
 }
 
 /** An error may stand for a lost lease only if work follows, and the request awaits the renewal or checks a timer's flag. */

@@ -1,0 +1,65 @@
+/** What the branches of a client-side owner check do, besides sending the command. */
+import { alwaysExits } from 'lockproof-engine/syntax';
+import { functionOf, parentOf } from '../../../semantic/ast.js';
+import { isLogCall, isNamedAsLog } from '../../../semantic/logging.js';
+import { holderOf } from '../../../semantic/reply-uses.js';
+import { nodesIn } from '../../../semantic/sources.js';
+import { onlyStatementOf, statementsIn } from '../../../semantic/statements.js';
+import { isReassigned, readsOf } from '../../../semantic/variables.js';
+import type { Node } from '../../../support/types.js';
+
+/** The statements of a check that does nothing but send the command. */
+export function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node] | null {
+  if (branch.type === 'LogicalExpression')
+    return branch.parent.type === 'ExpressionStatement' ? [branch.parent] : null;
+  const statement = parentOf(reply);
+  if (branch.type !== 'IfStatement' || branch.alternate || statement?.type !== 'ExpressionStatement')
+    return null;
+  const only = onlyStatementOf(branch.consequent);
+  if (only === statement) return [branch];
+  return only && only === findNeedlessReturn(branch, statement) ? [branch, statement] : null;
+}
+
+/**
+ * The `return;` that ends a failed check, if it skips only the command.
+ * @param check the branch, or the statement around it, that the command follows
+ */
+export function findNeedlessReturn(branch: Node, command: Node, check: Node = branch): Node | null {
+  const body = statementsIn(functionOf(branch)?.body);
+  if (branch.type !== 'IfStatement' || branch.alternate || body?.at(-1) !== command || body.at(-2) !== check)
+    return null;
+  const exit = statementsIn(branch.consequent)?.at(-1) ?? branch.consequent;
+  return exit.type === 'ReturnStatement' && !exit.argument ? exit : null;
+}
+
+/** True if the branch for a failed check already logs, throws or changes state. */
+export function handlesLoss(branch: Node, isPositive: boolean): boolean {
+  if (branch.type !== 'IfStatement') return false;
+  const following = alwaysExits(branch.consequent)
+    ? (statementsIn(branch.parent)?.filter(({ range }) => range[0] > branch.range[0]) ?? [])
+    : [];
+  const lost = !isPositive ? [branch.consequent] : branch.alternate ? [branch.alternate] : following;
+  return lost
+    .flatMap(nodesIn)
+    .some(
+      (node) =>
+        (node.type === 'CallExpression' && (isNamedAsLog(node) || isLogCall(node))) ||
+        node.type === 'ThrowStatement' ||
+        node.type === 'AssignmentExpression',
+    );
+}
+
+/** The one read of the constant that holds a reply. */
+export function onlyReadOf(reply: Node): Node | null {
+  const variable = holderOf(reply);
+  const declaration = reply.parent?.parent;
+  const [read, another] =
+    variable &&
+    !isReassigned(variable) &&
+    declaration?.type === 'VariableDeclaration' &&
+    declaration.declarations.length === 1 &&
+    declaration.kind !== 'var'
+      ? readsOf(variable)
+      : [];
+  return read && !another ? read : null;
+}

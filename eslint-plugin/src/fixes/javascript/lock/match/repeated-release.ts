@@ -1,0 +1,91 @@
+/** Finds a release that one request sends twice. */
+import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { calledOn, calleeName, functionOf, parentOf, stringValue } from '../../../../semantic/ast.js';
+import { asParameter, invocationOf, isInCleanup } from '../../../../semantic/functions.js';
+import { referencesTo } from '../../../../semantic/references.js';
+import { conditionsOf } from '../../../../semantic/reply-uses.js';
+import { nodesIn, spanOf } from '../../../../semantic/sources.js';
+import { statementOf } from '../../../../semantic/statements.js';
+import { resolve } from '../../../../semantic/values.js';
+import { bindingOf } from '../../../../semantic/variables.js';
+import type { Node } from '../../../../support/types.js';
+import type { Caveat } from '../../../plan/draft.js';
+import { hasSameKey } from '../route/same-key.js';
+import { pairedSitesOf, type Site } from '../route/sites.js';
+import { isAssignedAfter } from './held.js';
+
+export function findRepeatedRelease(site: Site): Caveat[] {
+  const repeated = pairedSitesOf(site).find(isReleasedAgain);
+  return repeated ? [{ change: 'releasesTwice', at: spanOf(repeated.call) }] : [];
+}
+
+/** True if a request sends this release twice, so that the second would report a lost lease. */
+function isReleasedAgain(site: Site): boolean {
+  const releases = site.partners
+    .flatMap(({ partners }) => partners)
+    .filter((other) => other.use.role === 'release' && hasSameKey(site, other));
+  const events = new Set(releases.flatMap(({ call }) => listUnguardedEvents(call)));
+  // A stream emits `close` after its `finish`, `end` or `error`.
+  return (
+    (events.has('close') && events.size > 1) ||
+    isRepeatedInFinally(site, releases) ||
+    isHandedToWork(site.call)
+  );
+}
+
+/** The references to the function that sends the release, unless a condition in it may skip that. */
+function listUnguardedSenders(release: Node): Node[] {
+  const fn = functionOf(release);
+  const isGuarded = [release, ...ancestorsOf(release)].some(
+    (node) => fn && contains(fn.body, node) && conditionsOf(node).length > 0,
+  );
+  return !fn || isGuarded ? [] : [fn, ...referencesTo(fn)];
+}
+
+/** True if the work gets the release function, which a `finally` calls as well. */
+function isHandedToWork(release: Node): boolean {
+  const senders =
+    functionOf(release)?.parent.type === 'VariableDeclarator' ? listUnguardedSenders(release) : [];
+  const isPassedToParameter = ({ parent }: Node): boolean =>
+    parent?.type === 'CallExpression' && !!asParameter(parent.callee);
+  return senders.some(isPassedToParameter) && senders.some((one) => invocationOf(one) && isInCleanup(one));
+}
+
+/** The events whose listeners run the release. */
+function listUnguardedEvents(release: Node): string[] {
+  return listUnguardedSenders(release).flatMap((listener) => {
+    const call = parentOf(listener);
+    return call?.type === 'CallExpression' && /^(?:on|once)$/.test(calleeName(call) ?? '')
+      ? listEventNames(call.arguments[0] ?? call)
+      : [];
+  });
+}
+
+/** A literal, or each item of the array that a `for…of` or a `forEach` walks through. */
+function listEventNames(event: Node): string[] {
+  const { node, parent } = bindingOf(event)?.defs[0] ?? {};
+  const walk = (parent ?? node)?.parent;
+  const list =
+    walk?.type === 'ForOfStatement' ? walk.right : walk?.type === 'CallExpression' ? calledOn(walk) : null;
+  const items = list && resolve(list);
+  return (items?.type === 'ArrayExpression' ? items.elements : [event]).flatMap(
+    (one) => stringValue(one ?? undefined) ?? [],
+  );
+}
+
+/** True if a `finally` around this release repeats it, under no condition that the release changes. */
+function isRepeatedInFinally(site: Site, releases: readonly Site[]): boolean {
+  return ancestorsOf(site.call).some((region) => {
+    const finalizer = region.type === 'TryStatement' && region.finalizer;
+    if (!finalizer || contains(finalizer, site.call)) return false;
+    return releases.some(
+      ({ call }) =>
+        contains(finalizer, call) &&
+        !ancestorsOf(call)
+          .filter((node) => contains(finalizer, node))
+          .flatMap(conditionsOf)
+          .flatMap(([condition]) => nodesIn(condition))
+          .some((name) => isAssignedAfter(name, statementOf(site.call)?.parent ?? site.call)),
+    );
+  });
+}

@@ -1,0 +1,113 @@
+/** Decides where the atomic call goes, so that the code does with its outcome what it did with the reply of the DEL or EXPIRE. */
+import { contains } from 'lockproof-engine/syntax';
+import { functionOf, wrapped } from '../../../../semantic/ast.js';
+import { replyNode } from '../../../../semantic/commands.js';
+import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
+import { WITH_TESTS } from '../../../../semantic/reach.js';
+import { findCallers } from '../../../../semantic/references.js';
+import {
+  holderOf,
+  isDropped,
+  isEquality,
+  testsPresence,
+  widenTest,
+  type Test,
+} from '../../../../semantic/reply-uses.js';
+import { fileOf, nodesIn } from '../../../../semantic/sources.js';
+import { statementOf, statementsIn, statementStartingWith } from '../../../../semantic/statements.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
+import { isPublished } from '../../../manifest.js';
+import { decline } from '../../../plan/draft.js';
+import { onlyReadOf } from '../check-branches.js';
+
+/** A read of the reply, with the largest expression that only tests it. */
+export interface ReplyRead {
+  readonly node: Node;
+  readonly test: Test;
+}
+
+export type ReplyUse =
+  /** Nothing reads the reply, and the command's statement is replaced. */
+  | { readonly kind: 'unread'; readonly statement: Node }
+  /** The promise is passed on, chained or not awaited. `conditional` is the statement that gets the precondition. */
+  | { readonly kind: 'promise'; readonly isRead: boolean; readonly conditional: Node | null }
+  /** The reply is read within an expression that cannot move. */
+  | { readonly kind: 'inline'; readonly read: ReplyRead }
+  /** The outcome is declared above the statement, or in its place if that only declares the reply. */
+  | { readonly kind: 'declared'; readonly statement: Node; readonly read: ReplyRead }
+  /** The new call replies as the old one did. */
+  | { readonly kind: 'same' }
+  /** The helper ends with the command, and now returns whether it succeeded. */
+  | { readonly kind: 'returned' };
+
+interface ReplyFacts {
+  /** True if the reply is returned, and no caller reads it. */
+  readonly isUnread: boolean;
+  /** True if the reply is the stored value, which the code tests or compares with its own. */
+  readonly isCompared: boolean;
+  /** True if a statement has to run for a lost lease. */
+  readonly handlesLoss: boolean;
+  /** True if the new call has a precondition. */
+  readonly isConditional: boolean;
+}
+
+export function matchReply(call: CallExpression, facts: ReplyFacts): ReplyUse {
+  const [reply, fn] = [replyNode(call), functionOf(call)];
+  const { parent } = reply;
+  const isAwaited = nodesIn(reply).some((node) => node.type === 'AwaitExpression' && contains(node, call));
+  const isReturned = !!fn?.async && parent?.type === 'ReturnStatement';
+  const isLastReturn = isReturned && statementsIn(fn.body)?.at(-1) === parent;
+  if (parent && (isLastReturn ? facts.isUnread : isAwaited && parent.type === 'ExpressionStatement'))
+    return { kind: 'unread', statement: parent };
+  const statement = statementStartingWith(reply);
+  if (facts.isCompared) return matchComparedReply(reply, isAwaited ? statement : null);
+  const isRead = !facts.isUnread && !isDropped(call);
+  const mayAwait = isAwaited || (isReturned && !isErrorHandled(call));
+  if (!mayAwait || (facts.handlesLoss ? !statement : !isRead))
+    return { kind: 'promise', isRead, conditional: facts.isConditional ? findOwnStatement(call) : null };
+  const node = (statement && onlyReadOf(reply)) ?? reply;
+  const read = { node, test: widenTest(node) };
+  return statement ? { kind: 'declared', statement, read } : { kind: 'inline', read };
+}
+
+function matchComparedReply(reply: Node, statement: Node | null): ReplyUse {
+  const node = holderOf(reply) ? onlyReadOf(reply) : reply;
+  const test = node && widenComparison(node);
+  return statement && test
+    ? { kind: 'declared', statement, read: { node, test } }
+    : decline('replyPassedOn', reply);
+}
+
+/** Widens a reply that is compared with the token to the largest expression that only tests this. */
+function widenComparison(reply: Node): Test | null {
+  if (testsPresence(wrapped(reply))) return widenTest(reply);
+  const { parent } = wrapped(reply);
+  return isEquality(parent) ? widenTest(parent, parent.operator.startsWith('=')) : null;
+}
+
+function findOwnStatement(call: CallExpression): Node {
+  const statement = statementOf(call);
+  return statement?.type === 'ExpressionStatement' && startsWith(statement.expression, call)
+    ? statement
+    : decline('replyPassedOn', call);
+}
+
+const startsWith = (expression: Node, call: Node): boolean =>
+  expression.type === 'AwaitExpression' || expression.type === 'UnaryExpression'
+    ? startsWith(expression.argument, call)
+    : expression.range[0] === call.range[0];
+
+/** True for the result of a function of an application, if none of its callers reads it. */
+export function isResultUnread(call: CallExpression): boolean {
+  const fn = functionOf(call);
+  if (!fn || fn.returnType || !resultsOf(fn).includes(replyNode(call))) return false;
+  const { calls, passedOn, possible, unreadable, isExported } = findCallers(fn, WITH_TESTS, true);
+  return (
+    // A wrapper is often named after the command that it sends.
+    [...passedOn, ...possible].every((node) => node === call.callee) &&
+    !unreadable &&
+    !(isExported && isPublished(fileOf(fn).path)) &&
+    calls.length > 0 &&
+    calls.every((one) => one.type === 'CallExpression' && isDropped(one))
+  );
+}

@@ -1,0 +1,142 @@
+/** Decides how a compare-and-delete or compare-and-expire is sent: by the runtime, or by the client's own `eval`. */
+import { dialectOf, type ClientLibrary, type ScriptForm } from 'lockproof-engine/clients';
+import { contains } from 'lockproof-engine/syntax';
+import { calleeName, functionOf, isOptionalChain } from '../../../../semantic/ast.js';
+import { replyNode } from '../../../../semantic/commands.js';
+import { fileOf, isTypeScript, nodesIn, textOf } from '../../../../semantic/sources.js';
+import { statementStartingWith } from '../../../../semantic/statements.js';
+import { hasType, mayHaveType } from '../../../../semantic/types.js';
+import type { Node } from '../../../../support/types.js';
+import { mayImportRuntime } from '../../../manifest.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
+import { clientText, identifyClient } from '../client.js';
+import { mayBeList, suitsRuntime, ttlOf, type Ttl } from '../command-operands.js';
+import type { TokenRef } from '../token.js';
+import { mayRejectUnhandled } from '../unhandled.js';
+import type { JavaScriptUse } from '../uses.js';
+
+export interface Script {
+  readonly library: ClientLibrary;
+  readonly form: ScriptForm;
+  /** Null for a release. */
+  readonly ttl: Ttl | null;
+  /** The value that a SET stores in place of the old one. */
+  readonly newValue: Node | null;
+}
+
+export type DirectSender = {
+  /** An expression for the client, or one that has to go into a constant above a statement. */
+  readonly client: string | { readonly computed: Node; readonly statement: Node };
+  /** What may be missing, in which case nothing is sent. */
+  readonly requires: readonly ('client' | 'token')[];
+  readonly doubts: readonly Caveat[];
+} & (
+  | { readonly kind: 'script'; readonly script: Script }
+  | {
+      readonly kind: 'runtime';
+      readonly ttl: Ttl | null;
+      readonly option: 'exact' | 'throws' | null;
+      readonly convertsToken: boolean;
+    }
+);
+
+interface Needs {
+  /** True if the code depends on an error from Redis. */
+  readonly throws: boolean;
+  /** True if a renewal sets the TTL that the lock was acquired with. */
+  readonly keepsTtl?: boolean;
+  /** True if the command names a list of keys, and the new one gets them one by one. */
+  readonly isPerKey?: boolean | undefined;
+}
+
+export function matchSender(
+  use: JavaScriptUse,
+  token: TokenRef,
+  { throws, keepsTtl, isPerKey = false }: Needs,
+): DirectSender {
+  const { call, command, key, role } = use;
+  const { library, certainty } = identifyClient(command, use.wrappers.length > 0 || isPerKey);
+  const doubts: Caveat[] = certainty === 'guessed' ? [{ change: 'unknownClient', at: use }] : [];
+  if (!isPerKey && mayBeList(key)) decline('severalKeys', call);
+  const client = matchClient(use);
+  const newValue = role === 'overwrite' ? matchNewValue(use) : null;
+  const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('otherCommand', call));
+  const requires: DirectSender['requires'][number][] = isOptionalChain(call) ? ['client'] : [];
+  // The runtime rejects when Redis stalls, where the client would have waited.
+  const mayCrash = (!!ttl || throws) && mayRejectUnhandled(call);
+  const prefersRuntime = !mayCrash && mayImportRuntime(fileOf(call)) && (isPerKey || suitsRuntime(key));
+  // The runtime stores no new value, but only it can tell how an unidentified client spells `eval`.
+  if (newValue || (library && !token.isLease && !prefersRuntime)) {
+    if (token.isNullable && !newValue) requires.push('token');
+    return {
+      kind: 'script',
+      script: { ...matchScript(library, call), ttl, newValue },
+      client,
+      requires,
+      doubts,
+    };
+  }
+  if (mayCrash) doubts.push({ change: 'runtimeErrors', at: use });
+  if (narrowsToken(use, token)) requires.push('token');
+  const needsOption = ttl ? !keepsTtl || !ttl.suitsLease : throws;
+  const option = ttl ? 'exact' : 'throws';
+  return {
+    kind: 'runtime',
+    ttl,
+    option: needsOption ? option : null,
+    convertsToken: needsConversion(use, token, library),
+    client,
+    requires,
+    doubts,
+  };
+}
+
+/** The script of a release. */
+export function matchScript(library: ClientLibrary | null, at: Node): Script {
+  const { script: form } = dialectOf(library);
+  return library && form ? { library, form, ttl: null, newValue: null } : decline('otherClient', at);
+}
+
+/** The client of `client?.del(key)` is tested and then used, so one that a call or an index yields goes into a constant first. */
+function matchClient(use: JavaScriptUse): DirectSender['client'] {
+  const {
+    call,
+    command: { receiver },
+    guard,
+  } = use;
+  const isComputed = (node: Node): boolean =>
+    node.type === 'CallExpression' ||
+    node.type === 'AwaitExpression' ||
+    (node.type === 'MemberExpression' && node.computed);
+  if (!isOptionalChain(call) || !receiver || !nodesIn(receiver).some(isComputed)) return clientText(use);
+  const statement = statementStartingWith(replyNode(call));
+  return statement && !guard ? { computed: receiver, statement } : decline('computedClient', call);
+}
+
+function matchNewValue({ call, command: { value, options }, wrappers }: JavaScriptUse): Node {
+  if (!value || wrappers.length > 0 || options.get || options.hidden) decline('otherCommand', call);
+  return hasType(value, 'string') ? value : decline('valueType', value);
+}
+
+/** TypeScript lets a GET's reply be compared with a header or an `unknown`, but the runtime takes neither. */
+const needsConversion = (
+  { call, guard }: JavaScriptUse,
+  { isString, isLease }: TokenRef,
+  library: ClientLibrary | null,
+): boolean =>
+  isTypeScript(call) &&
+  !isString &&
+  !isLease &&
+  dialectOf(library).converts !== 'json' &&
+  !!guard?.owner &&
+  calleeName(guard.read.command.call) === 'get' &&
+  !mayHaveType(guard.owner, 'bytes');
+
+/** True if other code behind the check relies on it to show that there is a token. */
+const narrowsToken = ({ call, guard }: JavaScriptUse, { isNullable, text }: TokenRef): boolean =>
+  isTypeScript(call) &&
+  isNullable &&
+  !!guard &&
+  nodesIn(functionOf(call) ?? call).some(
+    (node) => node.range[0] > guard.test.node.range[1] && !contains(call, node) && textOf(node) === text,
+  );

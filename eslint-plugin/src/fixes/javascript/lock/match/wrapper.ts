@@ -1,0 +1,100 @@
+/** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that function which compares the token. */
+import { contains, propertyName } from 'lockproof-engine/syntax';
+import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
+import { functionOf } from '../../../../semantic/ast.js';
+import type { RedisCommand } from '../../../../semantic/commands.js';
+import { fileOf, isTypeScript, nodesIn } from '../../../../semantic/sources.js';
+import { formOf, isSkipped, type StringArgument } from '../../../../semantic/string-argument.js';
+import { hasType, mayHaveType } from '../../../../semantic/types.js';
+import type { FunctionNode, Node, TSESTree } from '../../../../support/types.js';
+import { decline } from '../../../plan/draft.js';
+import { mayBeList, suitsRuntime } from '../command-operands.js';
+import { keyParameterOf } from '../generic-wrappers.js';
+import { hasSameKey } from '../route/same-key.js';
+import { pairedSitesOf, type Site } from '../route/sites.js';
+import type { JavaScriptUse } from '../uses.js';
+import { matchOneKey, type Reduction } from './one-key.js';
+import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
+
+export interface WrapperCopy {
+  readonly fn: FunctionNode;
+  readonly declaration: WrapperDeclaration;
+  /** The name of the copy. */
+  readonly name: string;
+  /** True if an earlier fix has written it. */
+  readonly exists: boolean;
+  /** The wrapper's own command. */
+  readonly inner: JavaScriptUse;
+  readonly lastParameter: Node;
+  /** Set if the original takes a list of keys. The copy takes one. */
+  readonly oneKey: { readonly parameter: TSESTree.Identifier; readonly steps: readonly Reduction[] } | null;
+}
+
+export function matchWrapperCopy(use: JavaScriptUse, site: Site | undefined): WrapperCopy {
+  const { call, command } = use;
+  const fn = functionOf(command.call);
+  const [lastParameter, [key]] = [fn?.params.at(-1), command.keys];
+  if (!fn || !key || !lastParameter || !mayCopy(fn, use, keyParameterOf(key))) decline('sentElsewhere', call);
+  const oneKey = matchListParameter(use, key, site);
+  const declaration = findWrapperDeclaration(fn, call) ?? decline('sentElsewhere', call);
+  const name = declaration.name.name + OWNER_SUFFIX;
+  const exists = nodesIn(declaration.whole.parent ?? fn).some(
+    (node) => node.type === 'Identifier' && node.name === name,
+  );
+  const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
+  return { fn, declaration, name, exists, inner, lastParameter, oneKey };
+}
+
+const listOtherCommands = (fn: FunctionNode, command: RedisCommand): RedisCommand[] =>
+  fileOf(fn)
+    .facts()
+    .commands.filter((other) => other !== command && contains(fn, other.call));
+
+/** True if the wrapper changes the key by this command alone, and a token can follow the arguments of its call. */
+function mayCopy(
+  fn: FunctionNode,
+  { call, command, wrappers }: JavaScriptUse,
+  given: StringArgument | null,
+): boolean {
+  const last = fn.params.at(-1);
+  const takesToken =
+    (!!given?.isRest || (last?.type === 'Identifier' && !last.optional)) &&
+    call.arguments.length === fn.params.length &&
+    call.arguments.every(({ type }) => type !== 'SpreadElement') &&
+    !nodesIn(fn).some((node) => node.type === 'Identifier' && node.name === 'arguments');
+  const sendsMore = listOtherCommands(fn, command).some((other) => !given || !isSkipped(other.call, given));
+  // A second store, such as an in-memory fallback, would still delete unconditionally.
+  const hasFallback = nodesIn(fn).some(
+    (node) => node.type === 'MemberExpression' && propertyName(node) === 'delete',
+  );
+  return wrappers.length === 1 && !command.value && takesToken && !sendsMore && !hasFallback;
+}
+
+function matchListParameter(use: JavaScriptUse, key: Node, site: Site | undefined): WrapperCopy['oneKey'] {
+  const given = keyParameterOf(key);
+  const [parameter] = given?.variable.identifiers ?? [];
+  if (!given || !parameter) return null;
+  const type = parameter.typeAnnotation?.typeAnnotation;
+  const takesList =
+    given.isRest ||
+    listOtherCommands(given.fn, use.command).length > 0 ||
+    formOf(key, given) === 'list' ||
+    (isTypeScript(key) ? !!type && mayHaveType(key, 'object') : mayBeList(key));
+  if (!takesList) return null;
+  const steps =
+    (!type || acceptsAnyString(type)) && passesOneKey(use, site) && matchOneKey(given, use.command.call);
+  return steps ? { parameter, steps } : decline('severalKeys', use.call);
+}
+
+/** The copy's key is a `string`. A narrower or generic type may be needed by the wrapper's other code. */
+const acceptsAnyString = (type: Node): boolean =>
+  type.type === 'TSUnionType' ? type.types.some(acceptsAnyString) : type.type === 'TSStringKeyword';
+
+/** JavaScript declares no types, so there it is enough that each request passes the key of its acquire. */
+const passesOneKey = ({ key }: JavaScriptUse, site: Site | undefined): boolean =>
+  hasType(key, 'string') ||
+  (!isTypeScript(key) &&
+    suitsRuntime(key) &&
+    (site ? pairedSitesOf(site) : []).every((one) =>
+      one.partners.some((acquire) => hasSameKey(acquire, one)),
+    ));

@@ -1,0 +1,141 @@
+/**
+ * Writes the call that compares the token and changes the key in one step.
+ *
+ *     redis.del(key)        releaseLease(redis, key, token)
+ *                           redis.eval(RELEASE_LOCK_SCRIPT, 1, key, token)
+ */
+import { dialectOf, type ScriptForm } from 'lockproof-engine/clients';
+import { isTypeScript, textOf } from '../../../../semantic/sources.js';
+import type { Node } from '../../../../support/types.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import { formatCall, insertBefore, operandText, stringLiteral } from '../../text/edits.js';
+import type { Names } from '../../text/names.js';
+import type { DirectSender, Script } from '../match/sender.js';
+import type { TokenRef } from '../token.js';
+import type { JavaScriptUse } from '../uses.js';
+
+/** The command to rewrite, and how generated code names its operands there. */
+export interface Target {
+  readonly names: Names;
+  readonly use: JavaScriptUse;
+  readonly token: TokenRef;
+  /** The name for one key, if the command acts on a list of them. */
+  readonly element?: string | undefined;
+}
+
+export interface AtomicCall {
+  /** @param before the code in front of the call on its line */
+  readonly write: (at: Node, before: string) => string;
+  /** The property of the result that says whether it succeeded; empty if the result itself does. */
+  readonly outcome: '.released' | '';
+  /** The runtime records a lost lease by itself. */
+  readonly recordsLoss: boolean;
+  /** Guard for the generated call, such as `token`. Null if the call always runs. */
+  readonly precondition: string | null;
+  /** The declarations that the call needs. */
+  readonly edits: readonly DraftEdit[];
+}
+
+export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCall {
+  const { client, edits } = nameClient(sender, target.names);
+  const operands = { client, token: target.token.text };
+  const isRuntime = sender.kind === 'runtime';
+  const [callee, ...args] = isRuntime
+    ? writeRuntimeCall(sender, client, target)
+    : writeScriptCall(sender.script, target);
+  return {
+    write: (at, before) => formatCall(at, before, isRuntime ? callee : `${client}.${callee}`, args),
+    outcome: isRuntime && !sender.ttl ? '.released' : '',
+    recordsLoss: isRuntime,
+    precondition: sender.requires.map((operand) => operands[operand]).join(' && ') || null,
+    edits,
+  };
+}
+
+function nameClient({ client }: DirectSender, names: Names): { client: string; edits: DraftEdit[] } {
+  if (typeof client === 'string') return { client, edits: [] };
+  const { computed, statement } = client;
+  const name = names.declare(statement.parent ?? statement, 'client', 'lockClient');
+  return { client: name, edits: [insertBefore(statement, `const ${name} = ${textOf(computed)};`)] };
+}
+
+/** An argument that is a list stands for the properties of an object. */
+type Call = readonly [callee: string, ...args: (string | readonly string[])[]];
+
+function writeRuntimeCall(
+  { ttl, option, convertsToken }: Extract<DirectSender, { kind: 'runtime' }>,
+  client: string,
+  {
+    names,
+    use: {
+      call,
+      command: { receiver },
+      key,
+    },
+    token,
+    element,
+  }: Target,
+): Call {
+  const bare = receiver && client === operandText(receiver) ? textOf(receiver) : client;
+  return [
+    names.import(call, ttl ? 'renewLease' : 'releaseLease'),
+    ...(token.isLease ? [] : [bare, element ?? textOf(key)]),
+    convertsToken ? `String(${token.text})` : token.text,
+    ...(ttl ? [ttl.text] : []),
+    ...(option ? [[`${option}: true`]] : []),
+  ];
+}
+
+/** The method and the arguments with which a client runs the script itself. */
+export function writeScriptCall(script: Script, target: Target): Call {
+  const { use, element: key = textOf(use.key) } = target;
+  const [name, values] = [declareScript(script, target), writeScriptArguments(script, target)];
+  const [command, raw] = [
+    stringLiteral(use.call, 'EVAL'),
+    [name, stringLiteral(use.call, '1'), key, ...values].join(', '),
+  ];
+  const forms: Record<ScriptForm, Call> = {
+    count: ['eval', name, '1', key, ...values],
+    object: ['eval', name, [`keys: [${key}]`, `arguments: [${values.join(', ')}]`]],
+    lists: ['eval', name, `[${key}]`, `[${values.join(', ')}]`],
+    customCommand: ['customCommand', `[${command}, ${raw}]`],
+    send: ['send', command, `[${raw}]`],
+  };
+  return forms[script.form];
+}
+
+function declareScript({ ttl, newValue }: Script, { names, use: { call }, token }: Target): string {
+  if (newValue)
+    return names.script(
+      call,
+      'UPDATE_LOCK_SCRIPT',
+      ifOwner("'set', KEYS[1], ARGV[3], 'PX', ARGV[2]", token.isNullable),
+    );
+  return ttl
+    ? names.script(call, 'RENEW_LOCK_SCRIPT', ifOwner("'pexpire', KEYS[1], ARGV[2]"))
+    : names.script(call, 'RELEASE_LOCK_SCRIPT', ifOwner("'del', KEYS[1]"));
+}
+
+/** @param mayBeMissing lets an empty string stand for a missing key */
+const ifOwner = (command: string, mayBeMissing = false): string[] => [
+  `\tif ${mayBeMissing ? "(redis.call('get', KEYS[1]) or '')" : "redis.call('get', KEYS[1])"} == ARGV[1] then`,
+  `\t\treturn redis.call(${command})`,
+  '\tend',
+  '\treturn 0',
+];
+
+function writeScriptArguments(
+  { library, ttl, newValue }: Script,
+  { use: { call }, token }: Target,
+): string[] {
+  const { converts } = dialectOf(library);
+  const isAccepted = token.isString || converts === 'json' || (converts && !isTypeScript(call));
+  const fallback = newValue && token.isNullable ? ` ?? ${stringLiteral(call, '')}` : '';
+  const asText = (ms: string): string =>
+    Number.isInteger(Number(ms)) ? stringLiteral(call, ms) : `String(${ms})`;
+  return [
+    isAccepted ? token.text + fallback : `String(${token.text})`,
+    ...(ttl ? [converts ? ttl.text : asText(ttl.text)] : []),
+    ...(newValue ? [textOf(newValue)] : []),
+  ];
+}

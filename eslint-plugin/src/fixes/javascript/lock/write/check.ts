@@ -1,0 +1,149 @@
+/**
+ * Merges the client-side check in front of a DEL or EXPIRE into the atomic call, keeping what each of its branches does.
+ *
+ *     if ((await redis.get(key)) !== token) return false;        const { released } = await releaseLease(redis, key, token);
+ *     await redis.del(key);                                      if (!released) return false;
+ */
+import { alwaysExits } from 'lockproof-engine/syntax';
+import { replyNode } from '../../../../semantic/commands.js';
+import { widenTest, type Test } from '../../../../semantic/reply-uses.js';
+import { isTypeScript, textOf } from '../../../../semantic/sources.js';
+import { onlyStatementOf } from '../../../../semantic/statements.js';
+import type { Node, TSESTree } from '../../../../support/types.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import { removeWithComments } from '../../text/comments.js';
+import {
+  append,
+  asCode,
+  block,
+  editRange,
+  insertBefore,
+  lines,
+  prepend,
+  removeStatement,
+  replace,
+  replaceKeepingComments,
+  replaceOperand,
+  replaceRange,
+  replaceStatement,
+  withParentheses,
+} from '../../text/edits.js';
+import { findNeedlessReturn, handlesLoss, onlyReadOf } from '../check-branches.js';
+import type { Guard } from '../guard.js';
+import type { MergedCheck } from '../match/check.js';
+import { declareOutcome, writeLossCheck, writeStatements, type Outcome, type Rewriting } from './reply.js';
+
+export function mergeCheck(form: MergedCheck, rewriting: Rewriting): DraftEdit[] {
+  if (form.kind === 'decidesCheck') return branchOnOutcome(rewriting, form.guard, form.statement);
+  const { guard, whole, condition } = form;
+  const code = writeStatements(rewriting, whole[0]);
+  return [
+    ...(guard.removable ?? []).map(removeRead),
+    ...replaceKeepingComments(whole, condition ? block(`if (${textOf(condition)})`, code) : code),
+  ];
+}
+
+/** Puts the statement of a command with a `.catch` in the place of its check. @param rewritten the edits within the statement */
+export const removeCheckAround = (
+  statement: Node,
+  { beforeCatch, branch }: Guard,
+  rewritten: readonly DraftEdit[],
+): DraftEdit[] => [
+  ...(beforeCatch?.removable ?? []).map(removeRead),
+  ...replaceKeepingComments([branch], asCode(editRange(statement, statement.range, rewritten), statement)),
+];
+
+function branchOnOutcome(rewriting: Rewriting, guard: Guard, statement: Node): DraftEdit[] {
+  const { branch, test } = guard;
+  const reply = replyNode(rewriting.call);
+  const { name, edits: head } = declareBeforeCheck(rewriting, guard, statement);
+  const own = reply.parent?.type === 'ExpressionStatement' ? reply.parent : null;
+  if (
+    own &&
+    branch.type === 'IfStatement' &&
+    branch.alternate &&
+    onlyStatementOf(test.isPositive ? branch.consequent : branch.alternate) === own
+  ) {
+    const emptied = test.isPositive
+      ? replaceRange(branch, [branch.consequent.range[0], branch.alternate.range[0]], '')
+      : replaceRange(branch, [branch.consequent.range[1], branch.range[1]], '');
+    return [...head, replace(test.node, `!${name}`), emptied];
+  }
+  const tested = replaceTest(test, name);
+  if (!own) return [...head, tested, ...assumeSuccess(reply, rewriting.replies[0])];
+  const exit = findNeedlessReturn(branch, own);
+  const isAlone = branch.type === 'IfStatement' && onlyStatementOf(branch.consequent) === exit;
+  return [...head, tested, ...[own, ...(exit && !isAlone ? [exit] : [])].map((one) => removeStatement(one))];
+}
+
+/** Sends the atomic call in the place of the GET. The command behind the check is left to the caller. */
+export function testOutcomeInstead(rewriting: Outcome, guard: Guard): DraftEdit[] {
+  const { name, edits } = declareBeforeCheck(rewriting, guard, guard.branch);
+  return [...edits, replaceTest(guard.test, name)];
+}
+
+const replaceTest = ({ node, isPositive }: Test, outcome: string): DraftEdit =>
+  replaceRange(node, withParentheses(node), isPositive ? outcome : `!${outcome}`);
+
+function declareBeforeCheck(
+  rewriting: Outcome,
+  guard: Guard,
+  statement: Node,
+): { name: string; edits: DraftEdit[] } {
+  const { removable, branch, test } = guard;
+  const { name, code } = declareOutcome(rewriting, statement);
+  const takesElse =
+    branch.type === 'IfStatement' &&
+    !branch.alternate &&
+    branch.consequent.type === 'BlockStatement' &&
+    !alwaysExits(branch.consequent);
+  const inBranch =
+    rewriting.onLoss && (!test.isPositive || takesElse) && !rewriting.atomic.precondition
+      ? recordLossInGuard(guard, rewriting.onLoss)
+      : [];
+  const loss =
+    inBranch.length > 0 || handlesLoss(branch, test.isPositive)
+      ? []
+      : writeLossCheck(rewriting, statement, name);
+  const removed = (removable ?? []).map(removeRead);
+  return { name, edits: [...removed, prepend(statement, lines(code, ...loss, '')), ...inBranch] };
+}
+
+/** The comment above the GET is about the whole check, and the one behind it only about the value. */
+export const removeRead = (declaration: Node): DraftEdit => removeWithComments(declaration, false);
+
+/** TypeScript would reject a later comparison of the literal with another reply. */
+const KEEPS_LITERAL_TYPE = new Set(['BinaryExpression', 'SwitchStatement', 'VariableDeclarator']);
+const TYPES: Readonly<Record<string, string>> = { 1: 'number', true: 'boolean' };
+
+/** Behind the merged check, the old command's reply is a constant. */
+function assumeSuccess(reply: Node, success: string): DraftEdit[] {
+  const read = onlyReadOf(reply);
+  const { node, isPositive } = widenTest(read ?? reply);
+  const declaration = read && reply.parent?.parent;
+  const isValue = node === (read ?? reply);
+  const type =
+    isValue && isTypeScript(node) && KEEPS_LITERAL_TYPE.has(node.parent?.type ?? '') && TYPES[success];
+  return [
+    ...(declaration ? [removeStatement(declaration)] : []),
+    type
+      ? replaceOperand(node, `${success} as ${type}`)
+      : replace(node, isValue ? success : String(isPositive)),
+  ];
+}
+
+/** A check that stays would hide the loss from the atomic call behind it, so its other branch records it. */
+export function recordLossInGuard({ branch, test }: Guard, warning: string): DraftEdit[] {
+  if (branch.type !== 'IfStatement' || branch.test !== test.node || handlesLoss(branch, test.isPositive))
+    return [];
+  const lost: TSESTree.Statement | null = test.isPositive ? branch.alternate : branch.consequent;
+  if (!lost)
+    return [
+      append(
+        branch,
+        branch.consequent.type === 'BlockStatement' ? block(' else', warning) : lines('', `else ${warning}`),
+      ),
+    ];
+  if (lost.type !== 'BlockStatement') return [replaceStatement(lost, lines(warning, textOf(lost)))];
+  return lost.body[0] ? [insertBefore(lost.body[0], warning)] : [];
+}

@@ -1,0 +1,132 @@
+/** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
+import { outlineScript } from 'lockproof-engine/lua';
+import { isOptionalChain } from '../../../../semantic/ast.js';
+import { replyNode } from '../../../../semantic/commands.js';
+import { isTypeScript, textOf } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import {
+  append,
+  block,
+  ifStatement,
+  insertAfter,
+  insertBefore,
+  lines,
+  prepend,
+  replaceRange,
+  replaceStatement,
+  stringLiteral,
+} from '../../text/edits.js';
+import { writeWarning } from '../../text/logger.js';
+import type { Names } from '../../text/names.js';
+import type { WorkEnd, WorkFailure } from '../match/work-failure.js';
+import type { TokenPlan, TokenRef } from '../token.js';
+import type { JavaScriptUse } from '../uses.js';
+
+/** @param key an expression, or the name of a variable that the fix declares */
+export function writeLossWarning(
+  at: Node,
+  key: Node | string | null,
+  action: 'release' | 'renewal' = 'release',
+): string {
+  const name = typeof key === 'string' ? `\${${key}}` : key && writeKeyInMessage(key);
+  return writeWarning(
+    at,
+    name
+      ? `\`${name.startsWith('lock') ? '' : 'Lock '}${name} expired before ${action}\``
+      : stringLiteral(at, `Lock expired before ${action}`),
+  );
+}
+
+/** The key as a part of a template. Null if it is too long for a message, or evaluating it again may have an effect. */
+function writeKeyInMessage(key: Node): string | null {
+  const isName = (node: Node): boolean =>
+    node.type === 'MemberExpression'
+      ? !node.computed && isName(node.object)
+      : node.type === 'Identifier' || node.type === 'ThisExpression';
+  if (key.type !== 'TemplateLiteral') return isName(key) ? `\${${textOf(key)}}` : null;
+  return key.loc.start.line === key.loc.end.line && key.expressions.every(isName)
+    ? textOf(key).slice(1, -1)
+    : null;
+}
+
+/** A call that `?.` has skipped replies nothing. */
+export const writeIsFailure = (call: CallExpression, reply: string): string =>
+  isOptionalChain(call) ? `${reply} === 0` : `!${reply}`;
+
+/** Runs a statement if a call whose reply was dropped reports failure. The call itself stays as it is. */
+export function checkReply(
+  names: Names,
+  call: CallExpression,
+  flag: string,
+  onLoss: string,
+  writeTest = (name: string): string => writeIsFailure(call, name),
+): DraftEdit[] {
+  const reply = replyNode(call);
+  const statement = reply.parent;
+  if (reply.type !== 'AwaitExpression' || statement?.type !== 'ExpressionStatement') {
+    return [
+      append(
+        call,
+        `.then(${block(`(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`, ifStatement(call, writeTest(flag), onLoss))})`,
+      ),
+    ];
+  }
+  const name = names.declare(statement.parent, flag);
+  const check = ifStatement(statement, writeTest(name), onLoss);
+  const hasOwnLine =
+    statementsIn(statement.parent) && statement.loc.start.line > statement.parent.loc.start.line;
+  return hasOwnLine
+    ? [prepend(statement, `const ${name} = `), insertAfter(statement, check)]
+    : [replaceStatement(statement, lines(`const ${name} = ${textOf(reply)};`, check))];
+}
+
+interface LossHandler {
+  /** The statement to run when the command fails. */
+  readonly statement: string;
+  readonly edits: readonly DraftEdit[];
+}
+
+export function writeWorkFailure(failure: WorkFailure, names: Names, renewal: Node): LossHandler {
+  const fail = `throw new Error(${stringLiteral(renewal, 'the lock was lost')});`;
+  if (failure.kind === 'throw') return { statement: fail, edits: [] };
+  const { start, end } = failure;
+  const flag = names.declare(start.parent ?? start, 'isLost');
+  return {
+    statement: `${flag} = true;`,
+    edits: [insertBefore(start, `let ${flag} = false;`), ...insertAtEnd(end, names, `if (${flag}) ${fail}`)],
+  };
+}
+
+function insertAtEnd({ position, statement }: WorkEnd, names: Names, code: string): DraftEdit[] {
+  if (position !== 'withinReturn')
+    return [(position === 'after' ? insertAfter : insertBefore)(statement, code)];
+  const [result, [start]] = [names.declare(statement.parent ?? statement, 'result'), statement.range];
+  return [
+    replaceRange(statement, [start, start + 'return'.length], `const ${result} =`),
+    insertAfter(statement, lines(code, `return ${result};`)),
+  ];
+}
+
+/** Records a lost lease after the user's own release script, if its reply is dropped. */
+export function checkScriptReply(
+  { names }: TokenPlan,
+  { call, command, key }: JavaScriptUse,
+  token: TokenRef,
+): DraftEdit[] {
+  const reply = replyNode(call);
+  const statement = reply.type === 'AwaitExpression' ? reply.parent : null;
+  if (
+    statement?.type !== 'ExpressionStatement' ||
+    !statementsIn(statement.parent) ||
+    !outlineScript(command.script?.text ?? '')?.returnsCount
+  )
+    return [];
+  const name = names.declare(statement.parent, 'released');
+  const test = `${token.isNullable ? `${token.text} && ` : ''}${name} === 0`;
+  return [
+    prepend(statement, `const ${name} = `),
+    insertAfter(statement, ifStatement(statement, test, writeLossWarning(call, key))),
+  ];
+}

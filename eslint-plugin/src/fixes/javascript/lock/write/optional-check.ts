@@ -1,0 +1,53 @@
+/**
+ * A release helper may read and compare the value only if it is given a token. The atomic call takes the place of that check, and the
+ * DEL stays for the callers without a token:
+ *
+ *     if (token) {                                          if (token) {
+ *       if ((await redis.get(key)) !== token) return;         await releaseLease(redis, key, token, { throws: true });
+ *     }                                                     } else {
+ *     await redis.del(key);                                   await redis.del(key);
+ *                                                           }
+ */
+import { sourceOf } from '../../../../semantic/sources.js';
+import { onlyStatementOf } from '../../../../semantic/statements.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import { startWithComments } from '../../import/header.js';
+import { endOfLine } from '../../import/text.js';
+import {
+  asCode,
+  block,
+  insertAfter,
+  removeStatement,
+  replaceKeepingComments,
+  replaceRange,
+} from '../../text/edits.js';
+import { findNeedlessReturn } from '../check-branches.js';
+import type { OptionalCheck } from '../optional-check.js';
+import { removeRead, testOutcomeInstead } from './check.js';
+import { writeStatements, type Outcome } from './reply.js';
+
+export function mergeOptionalCheck(outcome: Outcome, check: OptionalCheck): DraftEdit[] {
+  const { outer, guard, deletion } = check;
+  const { branch, removable } = guard;
+  if (deletion.type === 'ReturnStatement')
+    return [
+      ...testOutcomeInstead(outcome, guard),
+      insertAfter(branch, `return ${check.isCounted ? '1' : 'true'};`),
+    ];
+  const exit = findNeedlessReturn(branch, deletion, outer);
+  const onlyExits = branch.type === 'IfStatement' && onlyStatementOf(branch.consequent) === exit;
+  const merged = onlyExits
+    ? [
+        ...(removable ?? []).map(removeRead),
+        ...replaceKeepingComments([branch], writeStatements(outcome, branch)),
+      ]
+    : [...testOutcomeInstead(outcome, guard), ...(exit ? [removeStatement(exit)] : [])];
+  return [...merged, moveIntoElse(check)];
+}
+
+function moveIntoElse({ outer, deletion }: OptionalCheck): DraftEdit {
+  const source = sourceOf(deletion);
+  const end = endOfLine(source, deletion.range[1]) ?? deletion.range[1];
+  const moved = source.text.slice(startWithComments(source, deletion), end);
+  return replaceRange(outer, [outer.range[1], end], block(' else', asCode(moved, deletion)));
+}

@@ -1,0 +1,104 @@
+/** Puts together the rewrite of a plain release or renewal: its call, its reaction to a lost lease, and the code around it. */
+import { textOf } from '../../../../semantic/sources.js';
+import type { Node } from '../../../../support/types.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import { removeNotesOfRace, requoteValue } from '../../text/comments.js';
+import { replace, replaceOperand, stringLiteral } from '../../text/edits.js';
+import type { Names } from '../../text/names.js';
+import type { Loss, PlainCommand } from '../match/plain.js';
+import type { TokenRef } from '../token.js';
+import type { JavaScriptUse } from '../uses.js';
+import { writeAtomicCall, type AtomicCall, type Target } from './atomic-call.js';
+import { mergeCheck, recordLossInGuard, removeCheckAround } from './check.js';
+import { skipRefusedCallers, writeHeldFlag } from './held.js';
+import { checkReply, writeLossWarning, writeWorkFailure } from './loss.js';
+import { writeReply, type Rewriting } from './reply.js';
+import { callOwnerCheckedCopy } from './wrapper.js';
+
+export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit[] {
+  const {
+    names,
+    use: { call, guard, key, role },
+    element,
+  } = target;
+  const atomic = requireHeld(writeSender(form, target), form, names);
+  const skipped = skipRefusedCallers(form.refusedCallers, names);
+  const warning = writeLossWarning(call, element ?? key, role === 'release' ? 'release' : 'renewal');
+  const { statement, edits = [] } = writeLoss(form.loss, target);
+  const rewriting: Rewriting = {
+    names,
+    call,
+    atomic,
+    flag: role === 'release' ? 'released' : 'renewed',
+    onLoss: statement ?? (atomic.recordsLoss ? null : warning),
+    replies: writeReplies(form, call),
+  };
+  return [
+    ...atomic.edits,
+    ...skipped,
+    ...edits,
+    ...removeNotesOfRace([guard?.read.call ?? call, guard?.branch ?? call]),
+    ...writePlace(form, target, rewriting, warning),
+  ];
+}
+
+function writeSender({ sender }: PlainCommand, target: Target): AtomicCall {
+  if (sender.kind !== 'copy') return writeAtomicCall(sender, target);
+  const { copy, inner } = sender;
+  return callOwnerCheckedCopy(copy, target, inner && ((within) => writePlainCommand(inner, within)));
+}
+
+function requireHeld(atomic: AtomicCall, { held }: PlainCommand, names: Names): AtomicCall {
+  if (!held) return atomic;
+  const { name, edits } = writeHeldFlag(held, names);
+  const precondition = atomic.precondition ? `${name} && ${atomic.precondition}` : name;
+  return { ...atomic, precondition, edits: [...atomic.edits, ...edits] };
+}
+
+function writeLoss(loss: Loss, { names, use }: Target): { statement?: string; edits?: readonly DraftEdit[] } {
+  switch (loss.kind) {
+    case 'logged':
+    case 'recorded':
+      return {};
+    case 'refused':
+      return { statement: textOf(loss.exit).replace(/;?$/, ';') };
+    case 'flag':
+    case 'throw':
+      return writeWorkFailure(loss, names, use.call);
+    case 'inCaller': {
+      const { statement, edits } = writeWorkFailure(loss.failure, names, loss.call);
+      return { edits: [...edits, ...checkReply(names, loss.call, 'renewed', statement)] };
+    }
+  }
+}
+
+function writeReplies({ success }: PlainCommand, at: Node): Rewriting['replies'] {
+  if (success === 'OK') return [stringLiteral(at, success), 'null'];
+  return success === 1 ? ['1', '0'] : ['true', 'false'];
+}
+
+function writePlace(
+  { place, caught }: PlainCommand,
+  { use, token }: Target,
+  rewriting: Rewriting,
+  warning: string,
+): DraftEdit[] {
+  if ('guard' in place) return mergeCheck(place, rewriting);
+  const [{ guard }, edits] = [use, writeReply(place, rewriting)];
+  if (!guard) return edits;
+  if (caught) return removeCheckAround(caught, guard, edits);
+  return [
+    ...(guard.owner ? writeTokenAsValue(use, token) : []),
+    ...edits,
+    ...recordLossInGuard(guard, warning),
+  ];
+}
+
+/** Puts the token where a command stores or expects the old value. */
+export function writeTokenAsValue({ value }: JavaScriptUse, { text, isNullable }: TokenRef): DraftEdit[] {
+  if (!value || textOf(value) === text) return [];
+  return [
+    isNullable ? replaceOperand(value, `${text} ?? ${stringLiteral(value, '')}`) : replace(value, text),
+    ...requoteValue(value, text),
+  ];
+}

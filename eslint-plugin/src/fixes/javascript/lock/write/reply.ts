@@ -1,0 +1,192 @@
+/**
+ * Puts an atomic call in the place of a DEL or EXPIRE, keeping what the code does with the reply.
+ *
+ *     const count = await redis.del(key);        const { released } = await releaseLease(redis, key, token);
+ *     return count === 1;                        return released;
+ */
+import { contains } from 'lockproof-engine/syntax';
+import { functionOf } from '../../../../semantic/ast.js';
+import { replyNode } from '../../../../semantic/commands.js';
+import { isCondition } from '../../../../semantic/reply-uses.js';
+import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import {
+  block,
+  fitsLine,
+  ifStatement,
+  indent,
+  insertAfter,
+  lines,
+  prepend,
+  replace,
+  replaceKeepingComments,
+  replaceOperand,
+  replaceRange,
+  textBefore,
+  withParentheses,
+} from '../../text/edits.js';
+import type { Names } from '../../text/names.js';
+import { handlesLoss } from '../check-branches.js';
+import type { ReplyRead, ReplyUse } from '../match/reply.js';
+import type { AtomicCall } from './atomic-call.js';
+
+export interface Rewriting {
+  readonly names: Names;
+  readonly call: CallExpression;
+  readonly atomic: AtomicCall;
+  /** The name for the outcome. */
+  readonly flag: 'released' | 'renewed';
+  /** The statement to run for a lost lease, if the call does not record that itself. */
+  readonly onLoss: string | null;
+  /** What the old command replied for success and for failure. */
+  readonly replies: readonly [success: string, failure: string];
+}
+
+export type Outcome = Pick<Rewriting, 'atomic' | 'flag' | 'names' | 'onLoss'>;
+
+/** `const released = await …;`, as a statement in front of `at`. */
+export function declareOutcome(
+  { names, atomic, flag }: Outcome,
+  at: Node,
+  isGuarded = true,
+): { name: string; code: string } {
+  const name = names.declare(
+    statementsIn(at.parent) ? (at.parent ?? at) : at,
+    flag,
+    `lock${flag.replace('r', 'R')}`,
+  );
+  if (atomic.precondition && isGuarded) return { name, code: `const ${name} = ${writeOutcome(atomic, at)};` };
+  const head = `const ${atomic.outcome ? (name === flag ? `{ ${name} }` : `{ ${flag}: ${name} }`) : name} = await `;
+  return { name, code: `${head}${atomic.write(at, head)};` };
+}
+
+const writeOutcome = ({ precondition, write, outcome }: AtomicCall, at: Node): string =>
+  `${precondition ? `${precondition} && ` : ''}(await ${write(at, 'const released = (await ')})${outcome}`;
+
+/** A request without a token or a client has lost nothing. */
+export const writeLossCheck = ({ atomic, onLoss }: Outcome, at: Node, name: string): string[] =>
+  onLoss
+    ? [ifStatement(at, `${atomic.precondition ? `${atomic.precondition} && ` : ''}!${name}`, onLoss)]
+    : [];
+
+/** The call as statements of their own. */
+export function writeStatements(rewriting: Outcome, at: Node): string {
+  const { atomic, onLoss } = rewriting;
+  let code = `await ${atomic.write(at, 'await ')};`;
+  if (onLoss) {
+    const outcome = declareOutcome(rewriting, at, false);
+    code = lines(outcome.code, ifStatement(at, `!${outcome.name}`, onLoss));
+  }
+  return atomic.precondition ? ifStatement(at, atomic.precondition, code) : code;
+}
+
+export function writeReply(form: ReplyUse, rewriting: Rewriting): DraftEdit[] {
+  switch (form.kind) {
+    case 'unread':
+      return replaceOwnStatement(rewriting, form.statement);
+    case 'promise':
+      return rewritePromise(rewriting, form.isRead, form.conditional);
+    case 'inline':
+      return [rewriteInline(rewriting, form.read)];
+    case 'declared':
+      return rewriteWithDeclaration(rewriting, form.statement, form.read);
+    case 'same':
+      return [replace(rewriting.call, rewriting.atomic.write(rewriting.call, ''))];
+    case 'returned':
+      return returnOutcome(rewriting);
+  }
+}
+
+const yieldsBoolean = ({ recordsLoss, precondition }: AtomicCall): boolean => recordsLoss && !precondition;
+
+function replaceRead(rewriting: Rewriting, { node, test }: ReplyRead, outcome: string): DraftEdit {
+  if (test.node === node && !isCondition(node))
+    return hasSameReply(rewriting)
+      ? replace(node, outcome)
+      : replaceOperand(node, `${outcome} ? ${rewriting.replies.join(' : ')}`);
+  const truth = yieldsBoolean(rewriting.atomic) || isCondition(test.node) ? outcome : `Boolean(${outcome})`;
+  return replaceRange(node, withParentheses(test.node), test.isPositive ? truth : `!${outcome}`);
+}
+
+function rewriteInline(rewriting: Rewriting, read: ReplyRead): DraftEdit {
+  const { call, atomic } = rewriting;
+  const { node, isPositive } = read.test;
+  const isOutcome = yieldsBoolean(atomic) && !atomic.outcome && isPositive && node !== read.node;
+  if (isOutcome && node.parent?.type === 'AssignmentExpression')
+    return replace(node, `await ${atomic.write(call, `${textOf(node.parent.left)} = await `)}`);
+  const outcome = writeOutcome(atomic, call);
+  return replaceRead(rewriting, read, atomic.precondition ? `(${outcome})` : outcome);
+}
+
+function rewriteWithDeclaration(rewriting: Rewriting, statement: Node, read: ReplyRead): DraftEdit[] {
+  const { name, code } = declareOutcome(rewriting, statement);
+  const { node, isPositive } = read.test;
+  const isHandled = !!node.parent && handlesLoss(node.parent, isPositive);
+  const declared = lines(code, ...(isHandled ? [] : writeLossCheck(rewriting, statement, name)));
+  return [
+    contains(statement, read.node) ? prepend(statement, lines(declared, '')) : replace(statement, declared),
+    replaceRead(rewriting, read, name),
+  ];
+}
+
+/** A script of the fix replies 1 or 0 itself, but TypeScript does not know that. */
+const hasSameReply = ({ atomic, replies, call }: Rewriting): boolean =>
+  !atomic.recordsLoss && !atomic.precondition && replies[0] === '1' && !isTypeScript(call);
+
+function returnOutcome({ call, atomic }: Rewriting): DraftEdit[] {
+  const type = functionOf(call)?.returnType?.typeAnnotation;
+  const reply = replyNode(call);
+  const head = reply.parent?.type === 'ExpressionStatement' ? 'return ' : '';
+  const code = atomic.write(call, `${textBefore(reply)}${head}(await `);
+  return [
+    ...(type ? [replace(type, 'Promise<boolean>')] : []),
+    replace(reply, head + (atomic.recordsLoss ? code : `(await ${code}) === 1`)),
+  ];
+}
+
+/** A comment behind the statement, such as a directive for the linter, stays behind the call. */
+function replaceOwnStatement(rewriting: Rewriting, statement: Node): DraftEdit[] {
+  const { atomic, onLoss } = rewriting;
+  const next = sourceOf(statement).getTokenAfter(statement, { includeComments: true });
+  const isCommented = next?.type === 'Line' && next.loc.start.line === statement.loc.end.line;
+  if (!isCommented || !onLoss || atomic.precondition || !statementsIn(statement.parent))
+    return replaceKeepingComments([statement], writeStatements(rewriting, statement));
+  const { name, code } = declareOutcome(rewriting, statement);
+  return [
+    ...replaceKeepingComments([statement], code),
+    insertAfter(statement, ifStatement(statement, `!${name}`, onLoss)),
+  ];
+}
+
+function rewritePromise(rewriting: Rewriting, isRead: boolean, conditional: Node | null): DraftEdit[] {
+  const { call, atomic, onLoss, flag, replies } = rewriting;
+  const converted = hasSameReply(rewriting) ? onLoss && flag : `${flag} ? ${replies.join(' : ')}`;
+  const result = isRead ? converted : null;
+  const type = isTypeScript(call) && !atomic.recordsLoss ? ': unknown' : '';
+  const parameter = atomic.outcome ? `({ ${flag} }) =>` : `(${flag}${type}) =>`;
+  const head = onLoss ? `${parameter} {` : result && `${parameter} (${result}));`;
+  const written = atomic.write(call, textBefore(call));
+  // A call that is itself broken ends in a short line.
+  const breaksChain =
+    !!head &&
+    fitsLine(call, textBefore(call) + written) &&
+    !fitsLine(call, `${textBefore(call)}${written}.then(${head}`);
+  const callback = onLoss
+    ? block(
+        parameter,
+        ifStatement(call, `!${flag}`, onLoss, breaksChain ? 2 : 1),
+        ...(result ? [`return ${result};`] : []),
+      )
+    : result && `${parameter} (${result})`;
+  const then = callback ? `.then(${callback})` : '';
+  // A chain that was broken over lines continues after the new call, as that is laid out.
+  const next = sourceOf(call).getTokenAfter(call, { includeComments: true });
+  const dot = next?.value === '.' ? next : null;
+  const code = breaksChain ? lines(written, indent(then), ...(dot ? [indent('')] : [])) : written + then;
+  const edit = replaceRange(call, [call.range[0], dot?.range[0] ?? call.range[1]], code);
+  return conditional && atomic.precondition
+    ? [prepend(conditional, `if (${atomic.precondition}) `), edit]
+    : [edit];
+}

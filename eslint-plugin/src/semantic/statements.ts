@@ -1,0 +1,50 @@
+/** The statements around an expression. */
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import type { Node } from '../support/types.js';
+import { parentOf } from './ast.js';
+import { chainedCall } from './functions.js';
+import { textOf } from './sources.js';
+
+export const statementsIn = (node: Node | undefined): readonly Node[] | null =>
+  node?.type === 'BlockStatement' || node?.type === 'Program'
+    ? node.body
+    : node?.type === 'SwitchCase'
+      ? node.consequent
+      : null;
+
+/** The statement in a list that contains the node, within the node's own function. */
+export function statementOf(node: Node): Node | null {
+  const found = [node, ...ancestorsOf(node)].find((one) => statementsIn(one.parent) ?? isFunction(one));
+  return found && statementsIn(found.parent) ? found : null;
+}
+
+/** The statement whose first action is to evaluate the node, so that the node may move in front of it. */
+export function statementStartingWith(node: Node): Node | null {
+  const parent = parentOf(node);
+  if (!parent || statementsIn(parent)) return node;
+  if (parent.type === 'CallExpression' && textOf(parent.callee) === 'expect')
+    return statementStartingWith(chainedCall(parent) ?? parent);
+  const isFirst =
+    'left' in parent
+      ? parent.left === node
+      : 'test' in parent
+        ? parent.test === node
+        : parent.type !== 'VariableDeclaration' || parent.declarations[0] === node;
+  return isFirst &&
+    /^(?:(?:Binary|Logical|Unary|Conditional|TSAs)Expression|(?:If|Return|Expression)Statement|VariableDeclarat(?:or|ion))$/.test(
+      parent.type,
+    )
+    ? statementStartingWith(parent)
+    : null;
+}
+
+/** The first statement with one of the nodes, in the smallest list that has them all. */
+export function firstCommonStatement(nodes: readonly Node[]): Node | null {
+  const list =
+    nodes[0] &&
+    ancestorsOf(nodes[0]).find((one) => statementsIn(one) && nodes.every((node) => contains(one, node)));
+  return statementsIn(list)?.find((statement) => nodes.some((node) => contains(statement, node))) ?? null;
+}
+
+export const onlyStatementOf = (node: Node): Node | undefined =>
+  node.type !== 'BlockStatement' ? node : node.body.length === 1 ? node.body[0] : undefined;
