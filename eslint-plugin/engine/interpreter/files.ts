@@ -10,10 +10,19 @@ export interface SourceFile {
 /** Finds the file behind an import; null for packages, and where none can be read. */
 export type Resolve = (from: string, source: string) => SourceFile | null;
 
+/** The project's Lua scripts that no JavaScript import leads to. */
+export interface ScriptFiles {
+  /** The text of a `.lua` file, by an import specifier or a relative path; null if there is none. */
+  readonly read: (from: string, path: string) => string | null;
+  /** The specifiers of the files that may define a custom command of this name. */
+  readonly findDefiners: (from: string, command: string) => readonly string[];
+}
+
 /** The immutable kinds of value. */
 const IMMUTABLE: ReadonlySet<Value['kind']> = new Set(['constant', 'template', 'unknown']);
 
 export class Files {
+  readonly scripts: ScriptFiles | undefined;
   private readonly found = new Map<string, SourceFile | null>();
   private tags = new Map<string, string>();
   private readonly exports = new Map<string, Value>();
@@ -30,7 +39,9 @@ export class Files {
   constructor(
     resolve: Resolve,
     mayExport: (from: string, source: string, name: string) => boolean = () => true,
+    scripts?: ScriptFiles,
   ) {
+    this.scripts = scripts;
     this.resolve = resolve;
     this.mayExport = mayExport;
   }
