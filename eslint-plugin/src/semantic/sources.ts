@@ -103,9 +103,11 @@ export function searchFiles(from: Node, text: string, filter?: TextFilter, reach
   return [...new Set([home, ...found.filter((path) => reach.tests || !project.isTest(path))])];
 }
 
-/** The syntax trees of those files, without the ones that cannot be parsed. */
+/** The syntax trees of the files with this text, without the ones that cannot be parsed. */
 export const searchPrograms = (from: Node, text: string, filter?: TextFilter, reach?: Reach): Node[] =>
-  limitSearch(searchFiles(from, text, filter, reach)).flatMap((path) => openProgram(from, path) ?? []);
+  limitSearch(searchFiles(from, text, filter, reach))
+    .filter((path) => path !== fileOf(from).path || sourceOf(from).text.includes(text))
+    .flatMap((path) => openProgram(from, path) ?? []);
 
 /** Thrown instead of an incomplete answer. */
 export class SearchTooLarge extends Error {

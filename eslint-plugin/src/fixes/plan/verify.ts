@@ -10,6 +10,7 @@ import type { Node, Program, Range, SourceCode, Span } from '../../support/types
 import type { FileChange } from '../result.js';
 import { mapOffsetsBack } from './apply.js';
 import { Obstacle } from './draft.js';
+import { withoutOtherLocks } from './other-locks.js';
 
 export interface Verifiers {
   /** For the reported file, then for each other changed file. */
@@ -32,7 +33,7 @@ export function createVerifiers(
   const fixed = files.map((file) => ({
     file,
     path: file.path,
-    program: parseFixed(file, changeOf(file.path)),
+    program: parseFixed(file, changeOf(file.path), files.length === 1),
   }));
   const editsAt = (node: Node): FileChange['edits'] =>
     changeOf(findFile(node)?.path ?? origin.path)?.edits ?? [];
@@ -80,9 +81,10 @@ function withOriginals(host: ReceiverHost, files: readonly OpenFile[]): Receiver
     *candidatesOf(receiver, method) {
       yield* host.candidatesOf(receiver, method);
       const ast = files.find(({ path }) => path === findFile(receiver)?.path)?.facts().sourceCode.ast;
-      const original = (ast ? nodesIn(ast) : []).find(
-        ({ type, range }) => type === receiver.type && range.join() === receiver.range.join(),
-      );
+      const original = (ast?.body ?? [])
+        .filter(({ range }) => range[0] <= receiver.range[0] && receiver.range[1] <= range[1])
+        .flatMap(nodesIn)
+        .find(({ type, range }) => type === receiver.type && range.join() === receiver.range.join());
       if (original && original !== receiver) yield* host.candidatesOf(original, method);
     },
   };
@@ -99,10 +101,11 @@ export function spanBeforeFix(node: Node | null): Span | null {
   return path ? { path, range: [Math.ceil(node.range[0]), Math.ceil(node.range[1])] } : null;
 }
 
-function parseFixed(file: OpenFile, change: FileChange | undefined): Program {
+/** @param isAlone true if the fix edits no other file */
+function parseFixed(file: OpenFile, change: FileChange | undefined, isAlone: boolean): Program {
   const { sourceCode } = file.facts();
   if (!change) return sourceCode.ast;
-  const program = file.parse(change.after);
+  const program = file.parse(isAlone && !file.language ? withoutOtherLocks(file, change) : change.after);
   const parsed = program && findFile(program);
   if (!parsed) throw new Obstacle('invalidEdit');
   const mapBack = mapOffsetsBack(change.before, change.edits);
@@ -146,25 +149,30 @@ const GLOBALS = [
   'undefined',
 ];
 
+const referencesIn = ({ scopeManager }: SourceCode) =>
+  scopeManager?.scopes.flatMap(({ references }) => references) ?? [];
+
+const listNames = once((source: SourceCode) => ({
+  globals: new Set([
+    ...GLOBALS,
+    ...referencesIn(source).flatMap(({ resolved, identifier }) =>
+      resolved?.defs.length ? [] : identifier.name,
+    ),
+  ]),
+  declared: new Set(
+    source.scopeManager?.scopes.flatMap(({ variables }) =>
+      variables.flatMap(({ name, defs }) => (defs.length > 0 ? name : [])),
+    ),
+  ),
+}));
+
 /** A name that lost its declaration, or that new code reads without or ahead of one. */
 function findUnboundName(
   before: SourceCode,
   after: SourceCode,
   isNew: (offset: number) => boolean,
 ): Node | undefined {
-  const referencesIn = ({ scopeManager }: SourceCode) =>
-    scopeManager?.scopes.flatMap(({ references }) => references) ?? [];
-  const globals = new Set([
-    ...GLOBALS,
-    ...referencesIn(before).flatMap(({ resolved, identifier }) =>
-      resolved?.defs.length ? [] : identifier.name,
-    ),
-  ]);
-  const declared = new Set(
-    before.scopeManager?.scopes.flatMap(({ variables }) =>
-      variables.flatMap(({ name, defs }) => (defs.length > 0 ? name : [])),
-    ),
-  );
+  const { globals, declared } = listNames(before);
   return referencesIn(after).find(({ identifier: { name, range }, resolved, from, init }) => {
     const declaration: Node | undefined = resolved?.defs[0]?.node;
     if (!declaration) return !globals.has(name) && (isNew(range[0]) || declared.has(name));
