@@ -1,6 +1,7 @@
 /** Analyses one file at a time. The main thread and each worker have their own instance. */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { FileSummary, Finding, HostConfig, Project, Rewrite } from 'eslint-plugin-lockproof/project';
 import type { Text } from 'eslint-plugin-lockproof/text';
 import { findRuntimeSpec, manifestFor } from '../manifest.js';
@@ -16,20 +17,27 @@ export interface AnalyzerSetup extends Pick<CheckOptions, 'preset' | 'rules'> {
   readonly language: keyof Text;
   readonly configs: ReadonlyMap<string, HostConfig>;
   readonly cacheFolder: string | undefined;
+  readonly showsFixPer: 'defect' | 'finding';
+  readonly hasBaseline: boolean;
 }
 
 export interface FileReport extends FileSummary {
   readonly findings: readonly ReportedFinding[];
 }
 
+/** Stands in until `planShownFixes`. */
+const NOT_PLANNED = { kind: 'declined', reason: '' } as const;
+
 export class Analyzer {
   readonly project: Project;
   readonly setup: AnalyzerSetup;
+  readonly #model: Model;
   readonly #canAddRuntime = new Map<string, boolean>();
 
   constructor(model: Model, setup: AnalyzerSetup) {
     const { root, language, preset, rules, cacheFolder } = setup;
     this.setup = setup;
+    this.#model = model;
     this.project = model.createProject({
       root,
       language,
@@ -43,8 +51,21 @@ export class Analyzer {
   async analyze({ path, explicit }: SourceFile): Promise<FileReport> {
     const summary = await this.project.summarize(path, { explicit });
     const findings: ReportedFinding[] = [];
-    for (const finding of summary.findings) findings.push(await this.#describeFinding(finding));
+    // These are planned while this thread still has the file's analysis.
+    const shown = new Set(this.#predictShown(summary.findings));
+    for (const finding of summary.findings) {
+      const quoted = this.#quote(finding);
+      findings.push(shown.has(finding) ? { ...quoted, fix: await this.previewFix(quoted) } : quoted);
+    }
     return { ...summary, findings };
+  }
+
+  async previewFix(finding: ReportedFinding): Promise<ReportedFinding['fix']> {
+    if (!isDeepStrictEqual(finding.fix, NOT_PLANNED)) return finding.fix;
+    const fix = await this.project.previewFix(finding);
+    return fix.kind === 'declined'
+      ? { kind: fix.kind, reason: fix.message[this.setup.language] }
+      : this.describeFix(fix);
   }
 
   describeFix({ kind, title, changes, notes }: Rewrite): FixDescription {
@@ -52,16 +73,21 @@ export class Analyzer {
     return { kind, title: localize(title), changes: changes.map(localize), notes: notes.map(localize) };
   }
 
-  async #describeFinding(finding: Finding): Promise<ReportedFinding> {
-    const { language } = this.setup;
-    const fix = await this.project.previewFix(finding);
+  #predictShown(findings: readonly Finding[]): readonly Finding[] {
+    if (this.setup.hasBaseline || findings.length === 0) return [];
+    if (this.setup.showsFixPer === 'finding') return findings;
+    // A finding with its cause in a helper is listed under that helper's.
+    const own = findings.filter((finding) => !('cause' in finding));
+    return this.#model.groupDefects(own, []).map((defect) => defect.findings[0]);
+  }
+
+  #quote(finding: Finding): ReportedFinding {
     const text = this.project.read(finding.path)?.text ?? '';
     return {
       ...finding,
       code: /.*/.exec(text.slice(finding.range[0] - finding.column + 1))?.[0].trim() ?? '',
       expression: text.slice(...finding.range),
-      fix:
-        fix.kind === 'declined' ? { kind: fix.kind, reason: fix.message[language] } : this.describeFix(fix),
+      fix: NOT_PLANNED,
     };
   }
 

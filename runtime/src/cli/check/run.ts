@@ -5,7 +5,7 @@ import { Problem } from '../command.js';
 import { ancestorsOf, findRepository, relativePath } from '../paths.js';
 import { findModel, type Model } from '../plugin.js';
 import type { Texts } from '../texts/index.js';
-import { Analyzer, type FileReport } from './analyzer.js';
+import { Analyzer, type AnalyzerSetup, type FileReport } from './analyzer.js';
 import { readBaseline, subtractBaseline, writeBaseline } from './baseline.js';
 import type { SourceFile } from './discover.js';
 import { listSettingMistakes, readEslintConfigs } from './eslint-config.js';
@@ -18,6 +18,7 @@ import { findDependents, findOutsideFindings, suppressLeftOut } from './related.
 import { countUnrenewed } from './renewal.js';
 import { findingId, ruleName, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
 import { byPath, selectFiles, type Selection } from './select.js';
+import { planShownFixes } from './shown-fixes.js';
 
 /** A finished run, with everything that the output formats need. */
 export interface Run extends Session {
@@ -44,7 +45,7 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
   const root = findRepository(process.cwd()) ?? process.cwd();
   const selection = selectFiles(model, root, options, texts);
   for (const folder of selection.emptyFolders) terminal.aside(`lockproof: ${texts.check.noMatch(folder)}`);
-  const { analyzer, files, failures } = await prepareAnalyzer(model, root, selection, options, texts);
+  const { analyzer, files, failures } = await prepareAnalyzer(model, root, selection, options, session);
   for (const mistake of listSettingMistakes(analyzer.setup.configs, model, texts))
     terminal.aside(`lockproof: ${mistake}`);
   // The unread settings may forbid a fix.
@@ -61,6 +62,10 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
   };
 
   const isRun = (entry: { rule: string }): boolean => options.rules?.includes(ruleName(entry)) ?? true;
+  const fresh = baseline && entries ? applyBaseline(result, baseline, entries.filter(isRun)) : result;
+  // A mistyped path would leave an incomplete baseline that later runs never replace.
+  const writesBaseline = baseline && !entries && result.unmatched.length === 0;
+  const shown = writesBaseline ? fresh : await planShownFixes(fresh, model, pool);
   await progress.throwIfStopped();
   if (plan && fix === 'write') writeReplacements([...plan.sources, ...plan.manifests], texts);
   const advisesRenewal = fix === 'write' && !options.rules && !terminal.json;
@@ -70,7 +75,9 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
     options,
     analyzer,
     unrenewed: advisesRenewal ? await countUnrenewed(result.locks, model, analyzer.setup) : 0,
-    result: baseline ? applyBaseline(result, baseline, entries?.filter(isRun) ?? null) : result,
+    result: writesBaseline
+      ? { ...shown, findings: [], baseline: writeBaseline(baseline, shown.findings) }
+      : shown,
   };
 }
 
@@ -92,20 +99,23 @@ async function prepareAnalyzer(
   root: string,
   selection: Selection,
   options: CheckOptions,
-  texts: Texts,
+  { terminal, texts }: Session,
 ): Promise<Prepared> {
+  const isTextOnly = options.format === 'text' && !terminal.json && !options.sarif && !options.gitlab;
   const { preset, rules, trustsProject } = options;
   const homes = trustsProject ? ancestorsOf(process.cwd(), root) : [];
   const cacheFolder = options.usesCache ? model.findCacheFolder(homes) : undefined;
   const configure = async (paths: readonly string[]): Promise<Omit<Prepared, 'files'>> => {
     const { configs, failures } = await readEslintConfigs(trustsProject ? paths : [], texts);
-    const setup = {
+    const setup: AnalyzerSetup = {
       root,
       language: languageOf(texts.language),
       preset,
       rules,
       configs,
       cacheFolder,
+      showsFixPer: isTextOnly ? 'defect' : 'finding',
+      hasBaseline: options.baseline !== undefined,
     };
     return { analyzer: new Analyzer(model, setup), failures };
   };
@@ -183,12 +193,10 @@ function toOutcome({ path, outcome }: FileReport, { analyzer }: Pool): FileOutco
 function applyBaseline(
   result: CheckResult,
   file: string,
-  entries: ReturnType<typeof readBaseline>,
+  entries: NonNullable<ReturnType<typeof readBaseline>>,
 ): CheckResult {
   const { findings, analysed } = result;
-  // A mistyped path would leave an incomplete baseline that later runs never replace.
-  if (!entries && result.unmatched.length > 0) return result;
-  if (!entries) return { ...result, findings: [], baseline: writeBaseline(file, findings) };
+
   const { fresh, repaired } = subtractBaseline(findings, entries, new Set(analysed));
   return {
     ...result,

@@ -1,0 +1,25 @@
+/** Planning a fix costs more than finding its defect, so only the fixes that the output shows are planned. */
+import type { Model } from '../plugin.js';
+import type { Pool } from './pool.js';
+import type { CheckResult, ReportedFinding } from './result.js';
+
+/** Completes the findings that a baseline has left. Where the output shows one fix per defect, its findings share that. */
+export async function planShownFixes(
+  result: CheckResult,
+  model: Model,
+  { analyzer, progress }: Pool,
+): Promise<CheckResult> {
+  const { findings, locks } = result;
+  const groups =
+    analyzer.setup.showsFixPer === 'defect'
+      ? model.groupDefects(findings, locks).map((defect) => defect.findings)
+      : findings.map((finding) => [finding] as const);
+  const fixes = new Map<ReportedFinding, ReportedFinding['fix']>();
+  for (const [index, group] of groups.entries()) {
+    const [first] = group;
+    await progress.step(index, groups.length, first.path);
+    const fix = await analyzer.previewFix(first);
+    for (const finding of group) fixes.set(finding, fix);
+  }
+  return { ...result, findings: findings.map((each) => ({ ...each, fix: fixes.get(each) ?? each.fix })) };
+}
