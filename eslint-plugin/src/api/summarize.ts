@@ -37,6 +37,7 @@ import { MAX_FILE_BYTES, type ProjectModel } from '../project/model.js';
 import { LineMap } from '../frontends/parse/lines.js';
 import type { FailureReason, FileSummary, Finding, SkipReason } from '../project/records.js';
 import { createGap, OUTCOMES, UNKNOWN_SYNTAX } from '../project/texts.js';
+import { applyFormerRules } from './rule-layers.js';
 
 export interface SummaryRequest {
   readonly model: ProjectModel;
@@ -267,7 +268,9 @@ function runRules<Kind extends Message>(
         outline: null,
         race: null,
       },
-      isDisabled: directives.isDisabled(rule.name, report.range),
+      isDisabled: directives.findDisabledRule(rule.name, report) !== undefined,
     }));
-  }).sort((a, b) => compareLocations(a.finding, b.finding));
+  })
+    .flatMap((each) => applyFormerRules(each, layers))
+    .sort((a, b) => compareLocations(a.finding, b.finding));
 }

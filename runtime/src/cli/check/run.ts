@@ -16,7 +16,7 @@ import { analyzeFiles, type Pool } from './pool.js';
 import { Progress, type Session } from './progress.js';
 import { findDependents, findOutsideFindings, suppressLeftOut } from './related.js';
 import { countUnrenewed } from './renewal.js';
-import { findingId, ruleName, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
+import { findingId, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
 import { byPath, selectFiles, type Selection } from './select.js';
 import { planShownFixes } from './shown-fixes.js';
 
@@ -61,8 +61,7 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
     baseline: null,
   };
 
-  const isRun = (entry: { rule: string }): boolean => options.rules?.includes(ruleName(entry)) ?? true;
-  const fresh = baseline && entries ? applyBaseline(result, baseline, entries.filter(isRun)) : result;
+  const fresh = baseline && entries ? applyBaseline(result, baseline, entries, options) : result;
   // A mistyped path would leave an incomplete baseline that later runs never replace.
   const writesBaseline = baseline && !entries && result.unmatched.length === 0;
   const shown = writesBaseline ? fresh : await planShownFixes(fresh, model, pool);
@@ -194,10 +193,11 @@ function applyBaseline(
   result: CheckResult,
   file: string,
   entries: NonNullable<ReturnType<typeof readBaseline>>,
+  { rules }: CheckOptions,
 ): CheckResult {
   const { findings, analysed } = result;
 
-  const { fresh, repaired } = subtractBaseline(findings, entries, new Set(analysed));
+  const { fresh, repaired } = subtractBaseline(findings, entries, new Set(analysed), rules);
   return {
     ...result,
     findings: fresh,
