@@ -1,6 +1,12 @@
 /** The thread's project models, one per scope, with the open buffers laid over each. */
 import { parse } from 'node:path';
-import { createProject, RULES, type Project, type RequestOptions } from 'eslint-plugin-lockproof/project';
+import {
+  createProject,
+  findCacheFolder,
+  RULES,
+  type Project,
+  type RequestOptions,
+} from 'eslint-plugin-lockproof/project';
 import { LOCKPROOF } from '../../protocol/names.js';
 import { editsOnlyProse, type ParsedText } from './comment-edit.js';
 import { DeclinedFixes } from './declined-fixes.js';
@@ -11,6 +17,9 @@ import type { Changes, OpenBuffer, Scope } from './types.js';
 const MAX_PROJECTS = 12;
 /** Some editors have no file watcher, and none watches outside its folders. */
 const REVALIDATE_MS = 2_000;
+
+/** The thread may be killed at any time, so results are stored once it has been idle for this long. */
+const SAVE_AFTER_MS = 10_000;
 
 const ALL_OFF = Object.fromEntries(Object.keys(RULES).map((name) => [`${LOCKPROOF}/${name}`, 'off']));
 
@@ -32,6 +41,9 @@ export class Projects {
   /** Buffers whose latest text the models have not received. */
   readonly #pending = new Set<string>();
   readonly #options: RequestOptions;
+  readonly #saving = setTimeout(() => {
+    for (const { cache } of this.#projects.values()) cache.save();
+  }, SAVE_AFTER_MS).unref();
   readonly #parser: typeof parseScript;
 
   constructor(isCancelled: () => boolean, parser: typeof parseScript = parseScript) {
@@ -63,6 +75,7 @@ export class Projects {
   }
 
   open(scope: Scope): Context {
+    this.#saving.refresh();
     const key = JSON.stringify(scope);
     const project = this.#projects.get(key) ?? this.#create(scope);
     this.#projects.delete(key);
@@ -86,7 +99,7 @@ export class Projects {
     return program;
   }
 
-  #create({ folders, language, preset, settings, rules, onlyListedRules }: Scope): Project {
+  #create({ folders, language, preset, settings, rules, onlyListedRules, isTrusted }: Scope): Project {
     const config = { settings, rules: { ...(onlyListedRules && ALL_OFF), ...rules } };
     const project = createProject({
       root: parse(__dirname).root,
@@ -97,6 +110,7 @@ export class Projects {
       parser: (text, path) => this.#parse(text, path),
       loadFrontend: async (id) => (await import('./frontends.js')).loadFrontend(id),
       revalidateMs: REVALIDATE_MS,
+      cacheFolder: folders.length > 0 ? findCacheFolder(isTrusted ? folders : []) : undefined,
     });
     for (const [path, { text }] of this.#buffers) project.setText(path, text);
     return project;
