@@ -42,6 +42,8 @@ export interface ClientAdapter extends Connection {
   readonly isDirect?: boolean;
   /** A mock runs no Lua, and replies without the command's id. The first reply with an id clears this. */
   mayBeMock?: boolean;
+  /** @deprecated Never called: every command is a script. */
+  command?: (name: 'set' | 'mget', keys: readonly string[], args: readonly string[]) => Promise<unknown>;
 }
 
 export interface QuorumAdapter extends Connection {

@@ -68,7 +68,12 @@ function detect(client: object): ClientAdapter {
   const has = (...methods: string[]): boolean => methods.every((name) => typeof members[name] === 'function');
   const refuseBatch = (): never => refuse('a pipeline or a transaction', 'pass the client itself');
 
-  if (isObject(members[ADAPTER])) return members[ADAPTER] as ClientAdapter;
+  if (isObject(members[ADAPTER])) {
+    const own = members[ADAPTER] as ClientAdapter;
+    // The `InMemoryRedis` of an earlier release replies without ids.
+    own.mayBeMock ??= true;
+    return own;
+  }
   if (members.isPipeline === true) return refuseBatch();
   // These two come first, because their users add methods of any name: in subclasses, and as scripts.
   if (has('defineCommand', 'eval', 'evalsha', 'duplicate')) {
