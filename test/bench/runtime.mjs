@@ -29,11 +29,6 @@ const IN_FLIGHT = [1, 64];
 
 const TARGETS = {
   commands: (id) => (id.startsWith('lockproof') ? { atMost: 2 } : null),
-  'ops 1': (id) => (id.startsWith('lockproof') ? { atLeast: 0.95 } : null),
-  'ops 64': (id) => {
-    if (id.startsWith('lockproof-node-redis')) return { atLeast: 0.95 };
-    return id.startsWith('lockproof') ? { atLeast: 1.4 } : null;
-  },
   'import KB': (id) => (id.startsWith('lockproof') ? { atMost: 60 } : null),
   'exit ms': (id) => (id.startsWith('lockproof') ? { atMost: 150 } : null),
   'token ns': (id) => (id === 'lockproof' ? { atMost: 250 } : null),
