@@ -35,8 +35,15 @@ export function findCallerWithDeadline(
   const mention = source.root
     .descendantsOfType(['identifier', 'field_identifier'])
     .find((each) => each.text === name.text && each.id !== name.id && !hasNoOwnDeadline(each));
-  return mention ? spanOf(source, mention) : findCallElsewhere(name.text, source);
+  if (mention) return spanOf(source, mention);
+  return (
+    findCallElsewhere(name.text, source) ?? (isImportable(name.text, source) ? spanOf(source, name) : null)
+  );
 }
+
+/** True if other modules, whose calls cannot be listed, can call this function or method. */
+const isImportable = (name: string, { root }: Source): boolean =>
+  /^\p{Lu}/u.test(name) && root.descendantsOfType('package_identifier')[0]?.text !== 'main';
 
 /** The call passes on the context that its function was given, so that function's callers decide the deadline. */
 function forwardsParameter(call: Syntax): boolean {
