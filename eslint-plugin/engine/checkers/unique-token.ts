@@ -13,7 +13,7 @@ import {
   type KeyUse,
   type Report,
 } from '../explore/key-context.js';
-import { prescan } from '../explore/prescan/index.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import type { Trace } from '../explore/trace.js';
 import { derivesFrom, isParameter, leavesOf, type Value } from '../interpreter/values.js';
 import type { BasisName } from '../knowledge/basis.js';
@@ -147,7 +147,7 @@ const hasOwnerField = ({ keyState: { key, value, pattern }, traces }: KeyContext
 /** The other calls with which a refused request retries, storing the same value. */
 function findRetries({ keyState, replay }: KeyContext): Command[] {
   const { number, name, site } = keyState.acquire;
-  const { acquireCalls } = prescan(keyState.acquire.activation.module.program);
+  const { acquireCalls } = scanOf(keyState.acquire.activation.module);
   const { fn } = keyState.acquire.activation;
   if (!fn || !acquireCalls.some((call) => call !== site && contains(fn, call))) return [];
   const stored = (command: Command): string => patternOf(valueArgument(command) ?? keyState.key);

@@ -21,7 +21,7 @@ const listDisabledRanges = once((file: OpenFile): Range[] => {
   );
 });
 
-export const editsDisabledCode = ({ open }: OpenFile, { files }: Rewrite): boolean =>
+const editsDisabledCode = ({ open }: OpenFile, { files }: Rewrite): boolean =>
   files.some(({ path, edits }) => {
     const file = open(path);
     return (file ? listDisabledRanges(file) : []).some(([start, end]) =>
