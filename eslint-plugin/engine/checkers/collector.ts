@@ -1,6 +1,6 @@
 /** Collects the findings of one file, without duplicates. */
 import type { ClassifiedKey } from '../classify/index.js';
-import type { KeyContext, Report } from '../explore/key-context.js';
+import { callStack, type KeyContext, type Report } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
 import type { Defect } from '../knowledge/defects.js';
 import { contains, type Program } from '../syntax.js';
@@ -55,8 +55,20 @@ export class FindingCollector {
     const isSubsumed = ({ defect, site, confidence }: Finding): boolean =>
       SUBSUMED_BY[defect]?.some((other) => this.has({ defect: other, site }, confidence)) ?? false;
     return [...reported.values(), ...findHandWrittenLocks(locks, reported.values())]
-      .filter((finding) => !isSubsumed(finding) && !cleared.has(idOf(finding)))
+      .filter(
+        (finding) => !isSubsumed(finding) && !this.repeatsCallee(finding) && !cleared.has(idOf(finding)),
+      )
       .sort((a, b) => a.site.range[0] - b.site.range[0]);
+  }
+
+  /** True at a caller that passes an id to a function which is itself reported for storing that parameter in the same key. */
+  private repeatsCallee({ defect, site, confidence, keyState: { acquire, pattern } }: Finding): boolean {
+    if (defect !== 'businessValue') return false;
+    const calls = [acquire.site, ...callStack(acquire).map((call) => call.site)];
+    return calls.slice(0, Math.max(calls.indexOf(site), 0)).some((call) => {
+      const inner = call && this.reported.get(idOf({ defect, site: call }));
+      return inner?.site === call && inner.keyState.pattern === pattern && this.has(inner, confidence);
+    });
   }
 
   private add(report: Report, { verdict, keyState, baselineTrace }: ClassifiedKey): void {

@@ -92,7 +92,7 @@ function sectionsOf({
 }
 
 /** The calls that only acquire, release or renew. Their own set-up, such as connecting, is not work. */
-function helpersOf({ keyState: { acquire }, uses, contended }: LockContext): ReadonlySet<Activation> {
+function helpersOf({ keyState: { acquire }, uses, contended }: LockContext): Activation[] {
   const mutations = uses.flatMap((use) => (hasEffect(use, 'delete', 'extend', 'miss') ? use.command : []));
   const isOutsideOf = (one: Command, other: Command): boolean => !callStack(other).includes(one.activation);
   const onlyAcquires =
@@ -101,7 +101,7 @@ function helpersOf({ keyState: { acquire }, uses, contended }: LockContext): Rea
     ...mutations.filter((command) => isOutsideOf(command, acquire)),
     ...(onlyAcquires ? [acquire] : []),
   ];
-  return new Set(helpers.map(({ activation }) => activation));
+  return helpers.map(({ activation }) => activation);
 }
 
 /** True if a refused request does all the work or, where no work is visible, hides the refusal from its caller. */
@@ -129,11 +129,14 @@ export function worksWithoutLock(lock: LockContext): boolean {
   // In `items.map(async (item) => …)`, the other calls of the callback work under their own locks.
   const isForOtherItem = (each: TraceEvent): boolean =>
     !isInConsumer(each) && callStack(each.scope).some(({ fn }) => fn && fn === consumer.fn);
+  // A loop that starts a thread for each item calls the releasing function again, from the same place.
+  const isInHelper = ({ scope: { activation } }: TraceEvent): boolean =>
+    helpers.some(
+      ({ fn, site, caller }) =>
+        fn === activation.fn && site === activation.site && caller?.site === activation.caller?.site,
+    );
   const works = (each: TraceEvent): boolean =>
-    isWork(each) &&
-    !helpers.has(each.scope.activation) &&
-    !own.has(`${each.kind} ${each.id}`) &&
-    !isForOtherItem(each);
+    isWork(each) && !isInHelper(each) && !own.has(`${each.kind} ${each.id}`) && !isForOtherItem(each);
   const consumerWorks = done.some((each) => works(each) && isInConsumer(each));
   const work = countOccurrences(
     eventIds(done.filter((each) => works(each) && (!consumerWorks || isInConsumer(each)))),

@@ -113,6 +113,20 @@ const REDLOCK: LockLibrary = {
 };
 
 export const LIBRARIES: readonly LockLibrary[] = [
+  // The Python frontend gives `lock` this name. The row precedes redlock's, which would claim the receiver by its name.
+  {
+    ...DEFAULTS,
+    name: 'redlock-py',
+    packages: /^redlock-py$/,
+    distinctiveMethod: 'tryRedlock',
+    factories: /^Redlock$/,
+    acquires: { tryRedlock: handle('false') },
+    key: { argument: 0 },
+    ttl: { argument: 1 },
+    releases: ['unlock'],
+    extends: [],
+    lost: 'nothing',
+  },
   REDLOCK,
   // A fork of redlock 5.
   {

@@ -10,8 +10,29 @@ import { lowerStatements } from './statements.js';
 
 const RECEIVER = /^(?:self|cls|mcs)$/;
 
+/** `key=key` captures the outer variable. In JavaScript, that default would read the parameter itself. */
+const capturesOuterName = (param: Syntax): boolean => {
+  const value = field(param, 'value');
+  return !!value && value.text === field(param, 'name')?.text;
+};
+
+const capturedValueOf = (param: Syntax, tree: Tree): Node => tree.name(param, `default@${tree.idOf(param)}`);
+
+/** Evaluates such defaults where the function is defined. */
+export const captureDefaults = (definition: Syntax, file: PythonFile): Node[] =>
+  childrenOf(field(definition, 'parameters'))
+    .filter(capturesOuterName)
+    .map((param) =>
+      file.tree.declare(
+        param,
+        capturedValueOf(param, file.tree),
+        lowerExpression(field(param, 'value') ?? param, file),
+        'var',
+      ),
+    );
+
 /** @param node a function or a lambda */
-export function lowerParameters(node: Syntax, file: PythonFile): Node[] {
+export function lowerParameters(node: Syntax, file: PythonFile, hasCapturedDefaults = false): Node[] {
   const { tree } = file;
   const params = childrenOf(field(node, 'parameters')).filter(
     ({ text, type }) => !RECEIVER.test(text) && type !== 'dictionary_splat_pattern',
@@ -25,6 +46,10 @@ export function lowerParameters(node: Syntax, file: PythonFile): Node[] {
     if (isRest && index < params.length - 1) return [];
     const id = tree.name(name, name.text.replace(/^\*/, ''));
     if (isRest) return [tree.make(param, 'RestElement', { argument: id })];
+    // A lambda has no statement before it, so its body reads the outer variable instead.
+    if (node.type === 'lambda' && params.slice(index).every(capturesOuterName)) return [];
+    if (hasCapturedDefaults && capturesOuterName(param))
+      return [tree.make(param, 'AssignmentPattern', { left: id, right: capturedValueOf(param, tree) })];
     const value = field(param, 'value');
     return [
       value ? tree.make(param, 'AssignmentPattern', { left: id, right: lowerExpression(value, file) }) : id,
@@ -53,7 +78,7 @@ export function lowerFunction(
   };
   return tree.make(node, kind, {
     id: kind === 'FunctionDeclaration' && name ? tree.name(name, name.text) : null,
-    params: lowerParameters(node, file),
+    params: lowerParameters(node, file, kind === 'FunctionDeclaration'),
     body: tree.block(body, [
       ...(isMethod
         ? [tree.declare(start, tree.name(start, first), tree.make(start, 'ThisExpression'), 'const')]

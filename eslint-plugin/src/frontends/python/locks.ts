@@ -50,6 +50,10 @@ export function keyOfLock(variable: Syntax, file: PythonFile): Syntax | null {
 const isProjectMethod = (name: string, on: Syntax | null, { outline, modules }: PythonFile): boolean =>
   outline.params.has(name) && (!on || !outline.functions.has(name) || modules.has(on.text));
 
+/** While the lock is busy, the synchronous Redlock packages return False. aioredlock, which is awaited, raises. */
+const isSyncRedlock = (call: Syntax, on: Syntax): boolean =>
+  call.parent?.type !== 'await' && [on, ...valuesOf(on)].some(({ text }) => /redlock/i.test(text));
+
 /** Lowers the creation or acquisition of a lock; null for other calls. */
 export function lowerLibraryCall(call: Syntax, file: PythonFile): Node | null {
   const { tree } = file;
@@ -68,6 +72,24 @@ export function lowerLibraryCall(call: Syntax, file: PythonFile): Node | null {
   }
   const on = field(field(call, 'function') ?? call, 'object');
   const name = field(field(call, 'function') ?? call, 'attribute')?.text;
+  if (
+    name === 'lock' &&
+    on &&
+    isSyncRedlock(call, on) &&
+    ![...file.outline.classes].some((each) => /redlock/i.test(each))
+  ) {
+    const params = ['resource', 'ttl'];
+    const args = params.flatMap((param) => argumentFor(param, params, argumentsOf(call)) ?? []);
+    return tree.wait(
+      call,
+      tree.send(
+        call,
+        asTarget(lowerExpression(on, file)),
+        'tryRedlock',
+        args.map((arg) => lowerExpression(arg, file)),
+      ),
+    );
+  }
   if (name !== 'acquire' || !on || (isProjectMethod(name, on, file) && !holdsLock(on, file))) return null;
   return tree.send(
     call,
@@ -85,6 +107,13 @@ export function toMilliseconds(seconds: Syntax, file: PythonFile): Node {
 
 /** True if neither the call nor the lock limits the wait, so that it returns only with the lock. */
 function blocksUntilAcquired(call: Syntax, lock: Syntax): boolean {
+  // The `RedLock` class gives up after a few tries, and returns False.
+  if (
+    valuesOf(lock).some(
+      ({ text }) => /RedLock\(|\.create_lock\(/.test(text) && /\bRedLock/.test(lock.tree.rootNode.text),
+    )
+  )
+    return false;
   const made = argumentsOf(lastValueOf(lock) ?? lock).filter(({ type }) => type === 'keyword_argument');
   const [blocks, limit] = ['blocking', 'blocking_timeout'].map(
     (param) =>

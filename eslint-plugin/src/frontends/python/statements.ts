@@ -9,7 +9,7 @@ import { lowerClass } from './classes.js';
 import { synthesizeWithBlock, lowerWith } from './contexts.js';
 import { lowerExpression, lowerTarget } from './expressions.js';
 import type { PythonFile } from './file.js';
-import { lowerFunction } from './functions.js';
+import { captureDefaults, lowerFunction } from './functions.js';
 import { neverReturns } from './known-functions.js';
 import { lowerCondition } from './truthiness.js';
 
@@ -45,7 +45,7 @@ export function lowerStatement(node: Syntax, file: PythonFile): Node[] {
     case 'with_statement':
       return lowerWith(node, file);
     case 'function_definition':
-      return [lowerFunction(node, 'FunctionDeclaration', file)];
+      return [...captureDefaults(node, file), lowerFunction(node, 'FunctionDeclaration', file)];
     case 'class_definition':
       return [lowerClass(node, file), ...synthesizeWithBlock(node, file)];
     case 'decorated_definition': {
