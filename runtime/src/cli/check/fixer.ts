@@ -26,9 +26,13 @@ export class Fixer {
     const positions = new Map(files.map(({ path }, index) => [path, index]));
     const choose = async (finding: Finding): Promise<Rewrite | null> => {
       await progress.step(positions.get(finding.path) ?? 0, files.length, finding.path);
-      const fix = await project.planFix(finding);
-      if (fix.kind === 'declined' || !kinds.includes(fix.kind)) return null;
-      return fix.files.some(({ path }) => this.#isExcluded(path)) ? null : fix;
+      // The lock is also fixed if its tests are excluded. The fix then only names them.
+      for (const keepsTests of [false, true]) {
+        const fix = await project.planFix(finding, { keepsTests });
+        if (fix.kind === 'declined' || !kinds.includes(fix.kind)) break;
+        if (!fix.files.some(({ path }) => this.#isExcluded(path))) return fix;
+      }
+      return null;
     };
     for await (const { fix, finding } of project.applyFixes(files, { choose })) this.#record(fix, finding);
   }
