@@ -31,7 +31,7 @@ export function assessDraft(
   request: FixRequest,
   draft: Draft,
   verify: boolean,
-  updatesTests = false,
+  updatesTests: boolean,
 ): Rewrite {
   const { file } = request;
   const whole = updatesTests ? withRepairs(draft) : draft;

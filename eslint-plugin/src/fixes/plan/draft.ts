@@ -32,8 +32,6 @@ export interface Draft {
   readonly isCorrection?: boolean;
   /** Functions whose parameters or result change. */
   readonly signatures?: readonly Span[];
-  /** Test files whose mock of the client needs `eval`. */
-  readonly mocks?: readonly string[];
   /** Files in which the edits import the runtime. */
   readonly importsRuntime?: readonly string[];
   /** A further run of the fixed program, for a promise that only this draft makes. */

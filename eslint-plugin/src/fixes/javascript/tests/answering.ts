@@ -32,6 +32,7 @@ import { Names } from '../text/names.js';
 import type { ChangedUse } from './change.js';
 import { callsIn, isCallOf } from './frameworks.js';
 import { siblingOf, type Member } from './stubs.js';
+import { isUsedByApplication } from './test-files.js';
 
 const [HELPER, SOURCE] = ['answerLockScripts', `${RUNTIME}/testing`];
 
@@ -76,7 +77,8 @@ export function isAnswering(member: Member, use: ChangedUse): boolean {
 export function writeAnswering(member: Member, use: ChangedUse): DraftEdit[] | null {
   const file = fileOf(member);
   const isInstalled = mayImportRuntime(file) || isRuntimeDeclared(file.path);
-  if (!isInstalled || findHelperCall(member) || !isReplayable(member, use)) return null;
+  if (!isInstalled || isUsedByApplication(member) || findHelperCall(member) || !isReplayable(member, use))
+    return null;
   const double = doubleOf(member);
   const options = use.guard?.removable || hasStore(member) ? ', { checkOwner: true }' : '';
   const hoisted = findHoistedCall(double);

@@ -1,7 +1,9 @@
 /** Finds what a suite puts in the place of the object that a call is made on. */
 import { isClientPackage, libraryOfPackage } from 'lockproof-engine/clients';
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { commandSpec } from 'lockproof-engine/commands';
+import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, rootOf, stringValue } from '../../../semantic/ast.js';
+import { commandName } from '../../../semantic/commands.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { FILE, IMPORTS } from '../../../semantic/reach.js';
 import { moduleNameOf } from '../../../semantic/references.js';
@@ -10,13 +12,12 @@ import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { foldersAbove } from '../../../workspace/files.js';
-import { AUTOMOCKS, callsIn, isCallOf } from './frameworks.js';
-import { isMember, nodesNamed, type Member } from './stubs.js';
+import { statementOf } from '../text/edits.js';
+import { isUse, sharedFactoryOf } from './shared-factories.js';
+import { AUTOMOCKS, callsIn, CLIENT_WORD, isCallOf, moduleNamedBy, type ModuleMock } from './frameworks.js';
+import { isMember, nodesNamed, siblingsOf, type Member } from './stubs.js';
 import type { Suite } from './suite.js';
 import { followImports, moduleMockedBy, packageFolderOf, testFilesOf } from './test-files.js';
-
-/** Heuristic: the name of a client, or of a module or type that provides one. */
-export const CLIENT_WORD = /redis|valkey|upstash|\bkv\b/i;
 
 /** Packages that imitate a client and run no Lua. */
 const FAKES_WITHOUT_LUA = ['fakeredis', 'redis-js', 'redis-mock'];
@@ -62,8 +63,11 @@ export function providesReceiver(module: string, call: CallExpression): boolean 
 export const listStandIns = (suite: Suite, call: CallExpression, name: string): Member[] =>
   nodesNamed(suite, name)
     .filter(isMember)
+    .filter(mayBeOfClient)
     .filter((member) => {
       if (suite.overridden.some((mock) => contains(mock.call, member))) return false;
+      const factory = sharedFactoryOf(suite.tests, member);
+      if (factory !== null && !nodesNamed(suite, factory).some(isUse)) return false;
       const modules = listModulesMockedWith(suite, member);
       return (
         modules.length === 0 ||
@@ -72,26 +76,39 @@ export const listStandIns = (suite: Suite, call: CallExpression, name: string): 
       );
     });
 
+/** False for the `del` of `{ list, create, del }`: its object has further methods, but no other command of Redis. */
+function mayBeOfClient(member: Member): boolean {
+  const others = siblingsOf(member).filter((each) => each !== member);
+  return (
+    others.length === 0 ||
+    others.some((each) => commandSpec(commandName(propertyName(each) ?? ''))) ||
+    CLIENT_WORD.test(textOf(statementOf(member) ?? member))
+  );
+}
+
 /** The modules whose mock contains a member, or reads the variable around it. */
-function listModulesMockedWith({ mocks }: Suite, member: Member): string[] {
+function listModulesMockedWith({ mocks, tests }: Suite, member: Member): string[] {
   const { path, project } = fileOf(member);
   const declarator = ancestorsOf(member).find((node) => node.type === 'VariableDeclarator');
   const variable = declarator && bindingOf(declarator.id);
   const places = [member, ...(variable ? readsOf(variable) : [])];
-  const manual = testFilesOf(member).manualMocks.includes(path) ? moduleMockedBy(project, path) : null;
+  const manual = tests.manualMocks.includes(path) ? moduleMockedBy(project, path) : null;
   return mocks.flatMap(({ call, module }) =>
     module === manual || places.some((place) => contains(call, place)) ? module : [],
   );
 }
 
 /** A double whose methods are not written out: an automatic mock, a proxy, or a package without Lua. */
-export function findGeneratedDouble(suite: Suite, call: CallExpression): Node | undefined {
+export function findGeneratedDouble(
+  suite: Pick<Suite, 'mocks' | 'programs' | 'tests'>,
+  call: CallExpression,
+): Node | undefined {
   const project = projectOf(call);
-  const manual = testFilesOf(call).manualMocks.map((path) => moduleMockedBy(project, path));
+  const manual = suite.tests.manualMocks.map((path) => moduleMockedBy(project, path));
   const mocks = suite.mocks.filter(({ module }) => providesReceiver(module, call));
   const isAutomock = (made: CallExpression): boolean =>
     isCallOf(made, AUTOMOCKS) &&
-    !suite.mocks.some((mock) => mock.call === made) &&
+    moduleNamedBy(made) === null &&
     (isCallOf(made, ['useMocker']) || CLIENT_WORD.test(textOf(made.parent)));
   return (
     mocks.find(({ factory, module }) => !factory && !manual.includes(module))?.call ??
@@ -110,3 +127,8 @@ export const listManualMocksOf = (call: CallExpression): string[] =>
       foldersAbove(fileOf(call).path).includes(packageFolderOf(projectOf(call), path)) &&
       providesReceiver(moduleMockedBy(projectOf(call), path), call),
   );
+
+/** True for a mock of `crypto` that does not keep the module's other functions. */
+export const mocksCrypto = ({ module, call }: ModuleMock): boolean =>
+  (module === 'crypto' || module === 'node:crypto') &&
+  !nodesIn(call).some(({ type }) => type === 'SpreadElement');

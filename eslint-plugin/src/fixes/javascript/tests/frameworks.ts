@@ -1,9 +1,13 @@
 /** How Jest, Vitest, Sinon and the runners of Node.js and Bun spell tests, mocks and assertions. */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, rootOf, stringValue, unwrap } from '../../../semantic/ast.js';
+import { memoize } from '../../../semantic/memoize.js';
 import { fileOf, nodesIn, projectOf } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
+
+/** Heuristic: the name of a client, or of a module or type that provides one. */
+export const CLIENT_WORD = /redis|valkey|upstash|\bkv\b/i;
 
 export const callsIn: (root: Node) => readonly CallExpression[] = once((root: Node) =>
   nodesIn(root).filter((node) => node.type === 'CallExpression'),
@@ -102,15 +106,18 @@ export function moduleNamedBy({ arguments: [first] }: CallExpression): string | 
   return projectOf(first).resolve(fileOf(first).path, specifier) ?? specifier;
 }
 
-export const listModuleMocks = (program: Node): ModuleMock[] =>
-  callsIn(program).flatMap((call) => {
-    const module = isCallOf(call, MOCKS_MODULE) && calledOn(call) ? moduleNamedBy(call) : null;
-    if (module === null) return [];
-    const factory = call.arguments[1] ? unwrap(call.arguments[1]) : null;
-    // Vitest passes `importOriginal` to a factory, and keeps the original with `{ spy: true }`.
-    const keepsOriginal = !!factory && (!isFunction(factory) || factory.params.length > 0);
-    return { call, module, factory, isPartial: keepsOriginal || !precedesAllCases(call) };
-  });
+export const listModuleMocks: (program: Node) => ModuleMock[] = memoize(
+  (program: Node): ModuleMock[] =>
+    callsIn(program).flatMap((call) => {
+      const module = isCallOf(call, MOCKS_MODULE) && calledOn(call) ? moduleNamedBy(call) : null;
+      if (module === null) return [];
+      const factory = call.arguments[1] ? unwrap(call.arguments[1]) : null;
+      // Vitest passes `importOriginal` to a factory, and keeps the original with `{ spy: true }`.
+      const keepsOriginal = !!factory && (!isFunction(factory) || factory.params.length > 0);
+      return { call, module, factory, isPartial: keepsOriginal || !precedesAllCases(call) };
+    }),
+  [],
+);
 
 /** The modules that a file loads in spite of their mocks. */
 export const listOriginals = (program: Node): string[] =>

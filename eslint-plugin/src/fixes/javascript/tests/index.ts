@@ -3,33 +3,37 @@
  * assertion that notices the change. Where the test can be updated, its caveat carries the edits.
  */
 import { calleeName } from '../../../semantic/ast.js';
-import { fileOf, nodesIn, projectOf, spanOf, textOf, type SourceFile } from '../../../semantic/sources.js';
+import { openProgram, projectOf, spanOf, textOf, type SourceFile } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { Obstacle, type Candidate, type Caveat } from '../../plan/draft.js';
 import { listArgumentDoubts, listValueDoubts } from './assertions.js';
-import { becomesScript, type LockChange } from './change.js';
-import {
-  CLIENT_WORD,
-  findGeneratedDouble,
-  listManualMocksOf,
-  listStandIns,
-  providesReceiver,
-} from './doubles.js';
+import { examineSuites, namesMethod } from './candidates.js';
+import { becomesScript, type ChangedUse, type LockChange } from './change.js';
+import { listManualMocksOf, listStandIns, mocksCrypto, providesReceiver } from './doubles.js';
+import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
 import { mayRun } from './runs.js';
 import { listScriptDoubts, listUnusedMockDoubts } from './scripts.js';
-import { listSpies, listStubUses, mayReadArgument } from './stubs.js';
-import { listSuites, type Suite } from './suite.js';
+import { isMember, listSpies, listStubUses, mayReadArgument, nodesNamed } from './stubs.js';
+import type { Suite } from './suite.js';
 import { testFilesOf } from './test-files.js';
+
+const callsOf = ({ call, command }: ChangedUse): CallExpression[] => [call, command.call];
 
 export function findTestDoubts(change: LockChange): Caveat[] {
   const { uses, changesValue, moved = [] } = change;
   const scripts = uses.filter(becomesScript);
   const acquires = changesValue ? uses.filter(({ role }) => role === 'acquire') : [];
-  const commands = [...scripts, ...acquires].flatMap(({ call, command }) => [call, command.call]);
   const callers = moved.map(({ call }) => call);
-  const suites = listSuitesFor([...commands, ...callers], callers.length > 0 ? callers : commands);
-  const doubts = suites.flatMap((suite) => {
+  const wanted = {
+    stubbed: scripts.flatMap(callsOf),
+    asserted: [
+      ...[...acquires, ...scripts.flatMap(({ guard }) => guard?.read ?? [])].flatMap(callsOf),
+      ...callers,
+    ],
+    targets: callers.length > 0 ? callers : [...scripts, ...acquires].flatMap(callsOf),
+  };
+  const doubts = examineSuites(wanted, (suite) => {
     const runs = (call: Node, beside?: Node): boolean =>
       (callers.length === 0 || callers.some((caller) => mayRun(suite, caller, beside))) &&
       mayRun(suite, call, beside);
@@ -60,11 +64,12 @@ export function noteBrokenTests(file: SourceFile, candidate: Candidate): Candida
     .facts()
     .commands.map(({ call }) => call)
     .filter(isChanged);
-  const doubts = listSuitesFor(calls, calls).flatMap((suite) =>
+  const replaced = calls.filter(({ callee }) => isChanged(callee));
+  const doubts = examineSuites({ stubbed: replaced, asserted: calls, targets: calls }, (suite) =>
     calls.flatMap((call): Caveat | [] => {
       const name = calleeName(call) ?? '';
       const uses = listStubUses(suite, name);
-      const node = isChanged(call.callee)
+      const node = replaced.includes(call)
         ? (listStandIns(suite, call, name)[0] ?? listSpies(suite, name)[0] ?? uses[0]?.node)
         : uses.find((use) => mayReadArgument(use, null))?.node;
       return node && mayRun(suite, call) ? { change: 'testExpectsCall', at: spanOf(node) } : [];
@@ -74,44 +79,32 @@ export function noteBrokenTests(file: SourceFile, candidate: Candidate): Candida
 }
 
 /** True if any test code may replace the client of these commands, or one of their methods. */
-export function mayReplaceClient(calls: readonly CallExpression[]): boolean {
-  const replaces = (suite: Suite, call: CallExpression, name = calleeName(call) ?? ''): boolean =>
-    listStandIns(suite, call, name).length + listSpies(suite, name).length > 0 ||
-    suite.mocks.some(({ module }) => providesReceiver(module, call)) ||
-    !!findGeneratedDouble(suite, call);
-  return (
-    calls.some((call) => listManualMocksOf(call).length > 0) ||
-    listSuitesFor(calls, []).some((suite) => calls.some((call) => replaces(suite, call)))
-  );
-}
+export const mayReplaceClient = (calls: readonly CallExpression[]): boolean =>
+  calls.some((call) => {
+    const [project, { all }, name] = [projectOf(call), testFilesOf(call), calleeName(call) ?? ''];
+    const replaces = (path: string): boolean => {
+      const programs = [openProgram(call, path) ?? []].flat();
+      return (
+        nodesNamed({ programs }, name).some(isMember) ||
+        listSpies({ programs }, name).length + listStubUses({ programs }, name).length > 0 ||
+        programs.flatMap(listModuleMocks).some(({ module }) => providesReceiver(module, call))
+      );
+    };
+    const files =
+      all.size > 0
+        ? [...project.filesContaining(name, namesMethod(name)), ...project.filesContaining('', MOCKS_CLIENT)]
+        : [];
+    return listManualMocksOf(call).length > 0 || files.some((path) => all.has(path) && replaces(path));
+  });
 
-const NAMES_CLIENT = {
-  id: 'client or crypto',
-  test: (text: string) => CLIENT_WORD.test(text) || /mock\(['"](?:node:)?crypto/.test(text),
+const MOCKS_CLIENT = {
+  id: 'mocks a client',
+  test: (text: string) => /mock/i.test(text) && CLIENT_WORD.test(text),
 };
-
-/** The suites whose text names a client or one of the calls, and that may load one of the targets. */
-function listSuitesFor(calls: readonly CallExpression[], targets: readonly Node[]): Suite[] {
-  const [from] = calls;
-  if (!from) return [];
-  const [project, { all }] = [projectOf(from), testFilesOf(from)];
-  if (all.size === 0) return [];
-  const names = new Set(calls.flatMap((call) => calleeName(call) ?? []));
-  const files = [
-    ...[...names].flatMap((name) => project.filesContaining(name)),
-    ...project.filesContaining('', NAMES_CLIENT),
-  ];
-  return listSuites(
-    from,
-    new Set(files.filter((path) => all.has(path))),
-    targets.map((node) => fileOf(node).path),
-  );
-}
 
 const listCryptoDoubts = (suite: Suite, makers: readonly Node[]): Caveat[] =>
   suite.mocks
-    .filter(({ module }) => module === 'crypto' || module === 'node:crypto')
-    .filter(({ call }) => !nodesIn(call).some(({ type }) => type === 'SpreadElement'))
+    .filter(mocksCrypto)
     .flatMap(({ call }) =>
       makers.some((node) => mayRun(suite, node)) ? { change: 'testMocksCrypto', at: spanOf(call) } : [],
     );

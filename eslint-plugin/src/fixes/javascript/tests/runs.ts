@@ -1,7 +1,7 @@
 /** Decides whether a suite may run a piece of the application, by climbing from that code to its callers. */
-import { ancestorsOf, functionName, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { classOf, functionsAround, isWriteTarget, parentOf, wrapped } from '../../../semantic/ast.js';
-import { chainedCall } from '../../../semantic/functions.js';
+import { chainedCall, invocationOf } from '../../../semantic/functions.js';
 import { WITH_TESTS } from '../../../semantic/reach.js';
 import { callersOf, referencesTo } from '../../../semantic/references.js';
 import { fileOf, nodesIn, projectOf, SearchTooLarge, sourceOf } from '../../../semantic/sources.js';
@@ -28,6 +28,11 @@ export function mayRun(suite: Suite, target: Node, beside?: Node): boolean {
       if (!suite.loads(fileOf(node).path) || functionsAround(node).some((fn) => isReplaced(suite, fn)))
         continue;
       const fn = functionsAround(node).at(-1);
+      const holder = fn ? null : findWrappingCall(suite, node);
+      if (holder) {
+        for (const reference of referencesTo(holder)) nodes.add(reference);
+        continue;
+      }
       if (!fn || functions.size > MAX_FUNCTIONS) return true;
       if (functions.has(fn)) continue;
       functions.add(fn);
@@ -43,12 +48,25 @@ export function mayRun(suite: Suite, target: Node, beside?: Node): boolean {
   }
 }
 
+/** For the function in `const handler = traced(async () => …)`, that call: other files reach the function through its result. */
+function findWrappingCall({ programs }: Suite, node: Node): Node | null {
+  const { path, project } = fileOf(node);
+  const init = ancestorsOf(node).find((each) => each.type === 'VariableDeclarator')?.init;
+  const isImported = programs.some((program) => project.mayUse(fileOf(program).path, path));
+  return (isFunction(node) || node.parent?.type === 'Property') &&
+    init?.type === 'CallExpression' &&
+    !isImported &&
+    referencesTo(init).length > 0
+    ? init
+    : null;
+}
+
 const isInType = (node: Node): boolean =>
   /^TS(?:\w+Signature|AbstractMethodDefinition)$/.test(node.type) || node.parent?.type === 'TSTypeQuery';
 
 /** Tests get their subject from containers and casts, and call private methods, so an access by name counts as a call. */
 const listAccesses = (suite: Suite, fn: FunctionNode): Node[] =>
-  nodesNamed(suite, functionName(fn) ?? '').filter(
+  nodesNamed({ programs: suite.programs.slice(0, 1) }, functionName(fn) ?? '').filter(
     (node) => node.type === 'MemberExpression' || node.parent?.type === 'ObjectPattern',
   );
 
@@ -78,7 +96,10 @@ function mayBeCalledByFramework(suite: Suite, fn: FunctionNode, hasCallers: bool
   if (!hasCallers && classOf(fn)?.superClass) return true;
   const isDecorated = !!classOf(fn) && nodesIn(fn.parent).some(({ type }) => type === 'Decorator');
   return (
-    (isDecorated || !hasCallers) && STARTS_APPLICATION.some((name) => nodesNamed(suite, name).length > 0)
+    (isDecorated || !hasCallers) &&
+    STARTS_APPLICATION.some((name) =>
+      nodesNamed(suite, name).some((node) => node.type === 'Literal' || !!invocationOf(node)),
+    )
   );
 }
 

@@ -25,11 +25,14 @@ export const isMember = (node: Node): node is Member =>
     (node.type === 'Property' && node.parent.type === 'ObjectExpression')) &&
   node.value?.type !== 'Literal';
 
-/** The member with this name in the same object or class. */
-export const siblingOf = ({ parent }: Member, name: string): Member | undefined =>
-  (parent.type === 'ClassBody' ? [...parent.body] : [...parent.properties])
-    .flatMap((node: Node) => (isMember(node) ? node : []))
-    .find((node) => propertyName(node) === name);
+/** All members of the same object or class. */
+export const siblingsOf = ({ parent }: Member): Member[] =>
+  (parent.type === 'ClassBody' ? [...parent.body] : [...parent.properties]).flatMap((node: Node) =>
+    isMember(node) ? node : [],
+  );
+
+export const siblingOf = (member: Member, name: string): Member | undefined =>
+  siblingsOf(member).find((node) => propertyName(node) === name);
 
 /** The calls such as `spyOn(client, 'del')`, and the targets of assignments such as `client.del = …`. */
 export const listSpies = (suite: Pick<Suite, 'programs'>, name: string): Node[] =>

@@ -11,10 +11,11 @@ import {
   moduleMockedBy,
   packageFolderOf,
   setupsOf,
-  testFilesOf,
+  type TestFiles,
 } from './test-files.js';
 
 export interface Suite {
+  readonly tests: TestFiles;
   /** The test file, then the other test code. */
   readonly programs: readonly Node[];
   /** The mocks that are in force. */
@@ -25,43 +26,12 @@ export interface Suite {
   readonly loads: (path: string) => boolean;
 }
 
-/**
- * The suites whose test code has one of the files.
- * @param targets if any are given, a test that cannot import one of them is not parsed
- */
-export function listSuites(from: Node, files: ReadonlySet<string>, targets: readonly string[]): Suite[] {
-  const [project, tests] = [projectOf(from), testFilesOf(from)];
-  const mockedFolders = tests.manualMocks
-    .filter((path) => withHelpers(from, [path]).some((each) => files.has(each)))
-    .map((path) => packageFolderOf(project, path));
-  const unrelated = new Set<string>();
-  const mayLoadTarget = (entry: string): boolean => {
-    if (targets.length === 0 || importsUnknownFile(project, entry)) return true;
-    const imported = followImports(
-      project,
-      [entry, ...listLoadedByCall(project, entry)],
-      (path) => !unrelated.has(path),
-    );
-    if (targets.some((path) => imported.has(path))) return true;
-    for (const path of imported) unrelated.add(path);
-    return false;
-  };
-  return tests.entries.flatMap((entry) => {
-    const own = withHelpers(from, [entry, ...setupsOf(tests, entry).map(({ path }) => path)]);
-    const isRelevant =
-      own.some((path) => files.has(path)) ||
-      mockedFolders.some((folder) => foldersAbove(entry).includes(folder));
-    return isRelevant && mayLoadTarget(entry) ? openSuite(from, entry, own) : [];
-  });
-}
-
-const withHelpers = (from: Node, paths: readonly string[]): string[] => {
-  const { all } = testFilesOf(from);
-  return [...followImports(projectOf(from), paths, (path) => all.has(path))];
-};
-
-function openSuite(from: Node, entry: string, paths: readonly string[]): Suite {
-  const [project, tests] = [projectOf(from), testFilesOf(from)];
+export function openSuite(from: Node, tests: TestFiles, entry: string): Suite {
+  const project = projectOf(from);
+  const withHelpers = (starts: readonly string[]): string[] => [
+    ...followImports(project, starts, (path) => tests.all.has(path)),
+  ];
+  const paths = withHelpers([entry, ...setupsOf(tests, entry).map(({ path }) => path)]);
   const open = (files: readonly string[]): Node[] => files.flatMap((path) => openProgram(from, path) ?? []);
   const written = open(paths).flatMap(listModuleMocks);
   const isOwn = ({ call }: ModuleMock): boolean => fileOf(call).path === entry;
@@ -77,15 +47,16 @@ function openSuite(from: Node, entry: string, paths: readonly string[]): Suite {
     return !project.files.exists(module) && foldersAbove(entry).includes(packageFolderOf(project, path));
   });
   const named = paths.flatMap((path) => listLoadedByCall(project, path));
-  const own = withHelpers(from, [...paths, ...manual, ...named.filter((path) => tests.all.has(path))]);
+  const own = withHelpers([...paths, ...manual, ...named.filter((path) => tests.all.has(path))]);
   const programs = open(own);
   const originals = programs.flatMap(listOriginals);
   const guessed = setupsOf(tests, entry).flatMap(({ path, isConfigured }) => (isConfigured ? [] : path));
-  const isReplaced = (path: string): boolean =>
-    !originals.includes(path) &&
-    mocks.some(
-      ({ module, isPartial, call }) => module === path && !isPartial && !guessed.includes(fileOf(call).path),
-    );
+  const replaced = new Set(
+    mocks.flatMap(({ module, isPartial, call }) =>
+      isPartial || originals.includes(module) || guessed.includes(fileOf(call).path) ? [] : module,
+    ),
+  );
+  const isReplaced = (path: string): boolean => replaced.has(path);
   const loaded = lazy(() =>
     followImports(
       project,
@@ -95,6 +66,7 @@ function openSuite(from: Node, entry: string, paths: readonly string[]): Suite {
   );
   const hasUnknownImport = lazy(() => importsUnknownFile(project, entry));
   return {
+    tests,
     programs,
     mocks,
     overridden,

@@ -1,7 +1,8 @@
 /** Lists a project's tests with the files that are loaded for each. Nothing is parsed, so every list may be too long. */
 import { memoize } from '../../../semantic/memoize.js';
 import { moduleNameOf } from '../../../semantic/references.js';
-import { projectOf, sourceOf, type Sources } from '../../../semantic/sources.js';
+import { fileOf, projectOf, sourceOf, type Sources } from '../../../semantic/sources.js';
+import { addTo } from '../../../support/groups.js';
 import type { Node } from '../../../support/types.js';
 import { foldersAbove, join } from '../../../workspace/files.js';
 import { isScript } from '../../../workspace/languages.js';
@@ -11,7 +12,9 @@ export interface TestFiles {
   /** Tests, their helpers, setup files and the files in `__mocks__`. */
   readonly all: ReadonlySet<string>;
   /** The files that a runner may start. */
-  readonly entries: readonly string[];
+  readonly entries: ReadonlySet<string>;
+  /** For each file, the test code that imports it. */
+  readonly importers: ReadonlyMap<string, readonly string[]>;
   readonly setups: readonly Setup[];
   readonly manualMocks: readonly string[];
 }
@@ -24,11 +27,15 @@ interface Setup {
   readonly isConfigured: boolean;
 }
 
-/** Heuristic, on a file's name and that of its folder. */
+/** Heuristic, on the path within a package. */
 const TEST_SUPPORT =
-  /(?:mock|fake|stub|fixture|\btest|jest|vitest|mocha|setupTest)[^\\/]*(?:[\\/][^\\/]+)?$/i;
+  /mock|fake|stub|\b(?:fixtures|testing|tests?(?:setup|utils?|helpers?)?|jest|vitest|mocha|setupTests?)\b/i;
+const TEST_PACKAGE = /[\\/]packages[\\/](?:testing|test-\w+)$/;
 const RUNNER_CONFIG =
   /^(?:(?:jest|vitest|vite)\b.*(?:config|workspace|json)|\.mocharc|bunfig\.toml|package\.json)/;
+/** The parts of a manifest that name files for a runner to load first. Its other scripts and its exports do not. */
+const RUNNER_SETTINGS =
+  /"(?:setupFiles\w*|require|file)":\s*\[[^\]]*|"moduleNameMapper":[^}]*|\s-(?:r|-require|-import|-preload|-file|-setupFiles\w*)[ =][^\s"]+/g;
 const USES_FRAMEWORK = {
   id: 'test framework',
   test: (text: string) => /\b(?:vi|jest|sinon)\s*\.(?:fn|mock|doMock|spyOn|stub|unstable_)/.test(text),
@@ -37,7 +44,7 @@ const HAS_CASES = { id: 'test cases', test: (text: string) => /^\s*(?:describe|i
 
 export const testFilesOf = (node: Node): TestFiles => listTestFiles(sourceOf(node).ast);
 
-const listTestFiles = memoize(
+const listTestFiles = memoize<Node, TestFiles>(
   (program: Node): TestFiles => {
     const project = projectOf(program);
     const mocking = ['vi', 'jest', 'sinon'].flatMap((word) => project.filesContaining(word, USES_FRAMEWORK));
@@ -48,28 +55,32 @@ const listTestFiles = memoize(
     const withCases = new Set(
       ['describe', 'it', 'test'].flatMap((word) => project.filesContaining(word, HAS_CASES)),
     );
-    const imported = new Set(all.flatMap(project.importsOf));
+    const importers = new Map<string, string[]>();
+    for (const path of all) for (const imported of project.importsOf(path)) addTo(importers, imported, path);
     const manualMocks = all.filter((path) => /[\\/]__mocks__[\\/]/.test(path));
     const setups = all
       .filter((path) => !withCases.has(path) && !/\.(?:test|spec)\.\w+$/.test(path))
       .flatMap((path): Setup | [] => {
         const configured = findConfiguredFolder(project, path);
         if (configured) return { path, folder: configured, isConfigured: true };
-        const mayBeSetup = mocking.includes(path) && !imported.has(path) && !manualMocks.includes(path);
+        const mayBeSetup = mocking.includes(path) && !importers.has(path) && !manualMocks.includes(path);
         return mayBeSetup ? { path, folder: packageFolderOf(project, path), isConfigured: false } : [];
       });
     const entries = all.filter(
       (path) =>
-        withCases.has(path) || (project.isTest(path) && !imported.has(path) && !manualMocks.includes(path)),
+        withCases.has(path) || (project.isTest(path) && !importers.has(path) && !manualMocks.includes(path)),
     );
-    return { all: new Set(all), entries, setups, manualMocks };
+    return { all: new Set(all), entries: new Set(entries), importers, setups, manualMocks };
   },
-  { all: new Set<string>(), entries: [], setups: [], manualMocks: [] },
+  { all: new Set(), entries: new Set(), importers: new Map(), setups: [], manualMocks: [] },
 );
 
 /** The name of the folder that a package is checked out in says nothing about its files. */
-const isSupport = (project: Sources, path: string): boolean =>
-  TEST_SUPPORT.test(path) && TEST_SUPPORT.test(path.slice(packageFolderOf(project, path).length));
+function isSupport(project: Sources, path: string): boolean {
+  if (!TEST_SUPPORT.test(path)) return false;
+  const folder = packageFolderOf(project, path);
+  return TEST_SUPPORT.test(path.slice(folder.length)) || TEST_PACKAGE.test(folder);
+}
 
 export function packageFolderOf({ files }: Sources, path: string): string {
   const folders = foldersAbove(path);
@@ -81,7 +92,8 @@ function findConfiguredFolder(project: Sources, path: string): string | undefine
   const { files } = project;
   const [home, name] = [packageFolderOf(project, path), moduleNameOf(path)];
   const namesFile = (config: string, folder: string): boolean => {
-    const text = files.readText(config) ?? '';
+    const whole = files.readText(config) ?? '';
+    const text = config.endsWith('package.json') ? (whole.match(RUNNER_SETTINGS) ?? []).join(' ') : whole;
     const written = text.includes(name) ? (text.match(/[\w@./-]+/g) ?? []) : [];
     return written.some(
       (word) =>
@@ -96,9 +108,7 @@ function findConfiguredFolder(project: Sources, path: string): string | undefine
   return foldersAbove(path)
     .filter((folder) => folder.length >= home.length || files.exists(join(folder, 'package.json')))
     .find((folder) =>
-      files
-        .listFolder(folder)
-        .some((each) => RUNNER_CONFIG.test(each) && namesFile(join(folder, each), folder)),
+      files.listFolder(folder, RUNNER_CONFIG).some((each) => namesFile(join(folder, each), folder)),
     );
 }
 
@@ -145,4 +155,13 @@ export function importsUnknownFile(project: Sources, path: string): boolean {
         project.resolve(path, specifier) === null,
     )
   );
+}
+
+/** True if the application imports a file that is named like test code, such as a fake for development. */
+export function isUsedByApplication(node: Node): boolean {
+  const { path, project } = fileOf(node);
+  const { all } = testFilesOf(node);
+  return project
+    .codeContaining(moduleNameOf(path))
+    .some((other) => !all.has(other) && project.importsOf(other).includes(path));
 }

@@ -26,4 +26,8 @@ export const TEST_CHANGES = {
     en: 'A test replaces `crypto`, which now makes the token',
     zh: '有测试替换了 `crypto`，而令牌现在由它生成',
   },
+  testsNotRead: {
+    en: 'Too many tests share a double to read them all; run them after the fix',
+    zh: '共用同一个替身的测试太多，未能全部读取；请在修复后运行测试',
+  },
 } satisfies Texts<string>;

@@ -1,0 +1,145 @@
+/** Selects the tests that are worth parsing for a change: a large project has thousands, and few of them have a double. */
+import { calleeName } from '../../../semantic/ast.js';
+import { fileOf, openProgram, projectOf, type Sources } from '../../../semantic/sources.js';
+import { escapeRegExp } from '../../../support/regexp.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { foldersAbove } from '../../../workspace/files.js';
+import type { TextFilter } from '../../../workspace/source-index.js';
+import type { Caveat } from '../../plan/draft.js';
+import { findGeneratedDouble, mocksCrypto } from './doubles.js';
+import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
+import { isUse, sharedFactoryOf } from './shared-factories.js';
+import { nodesNamed } from './stubs.js';
+import { openSuite, type Suite } from './suite.js';
+import {
+  followImports,
+  importsUnknownFile,
+  listLoadedByCall,
+  packageFolderOf,
+  testFilesOf,
+  type TestFiles,
+} from './test-files.js';
+
+interface Wanted {
+  /** Calls that any test code may stub. */
+  readonly stubbed: readonly CallExpression[];
+  /** Calls whose arguments a test may assert. */
+  readonly asserted: readonly CallExpression[];
+  /** A test has to load the file of one of these. */
+  readonly targets: readonly Node[];
+}
+
+/** Only a double that all tests share selects more. */
+const MAX_SUITES = 150;
+
+/** Collects the doubts of each suite that may notice the change. */
+export function examineSuites(
+  { stubbed, asserted, targets }: Wanted,
+  examine: (suite: Suite) => Caveat[],
+): Caveat[] {
+  const [from] = targets;
+  const tests = from && testFilesOf(from);
+  if (!tests || tests.entries.size === 0) return [];
+  const project = projectOf(from);
+  const generatesDouble = (path: string): boolean => {
+    const programs = [openProgram(from, path) ?? []].flat();
+    const mocks = programs.flatMap(listModuleMocks);
+    return (
+      mocks.some(mocksCrypto) || stubbed.some((call) => findGeneratedDouble({ tests, programs, mocks }, call))
+    );
+  };
+  const files = [
+    ...namesOf(stubbed).flatMap((name) => listStubbingFiles(from, tests, name)),
+    ...namesOf(asserted)
+      .flatMap((name) => project.filesContaining(name, namesMethod(name)))
+      .filter((path) => tests.entries.has(path)),
+    ...project
+      .filesContaining('', MAY_NOTICE_UNNAMED)
+      .filter((path) => tests.entries.has(path) || (tests.all.has(path) && generatesDouble(path))),
+  ];
+  const isRelated = mayImport(project, targets);
+  const doubts: Caveat[] = [];
+  let count = 0;
+  for (const entry of new Set([
+    ...files.filter((path) => tests.entries.has(path)),
+    ...listEntriesWith(project, tests, files),
+  ])) {
+    if (!isRelated(entry)) continue;
+    if (++count > MAX_SUITES)
+      return [...doubts, { change: 'testsNotRead', at: { path: entry, range: [0, 0] } }];
+    doubts.push(...examine(openSuite(from, tests, entry)));
+  }
+  return doubts;
+}
+
+const namesOf = (calls: readonly CallExpression[]): string[] => [
+  ...new Set(calls.flatMap((call) => calleeName(call) ?? [])),
+];
+
+/** Rules out a file that only calls a method, or has its name in prose. */
+export function namesMethod(name: string): TextFilter {
+  const word = escapeRegExp(name);
+  const pattern = new RegExp(`(?<![.\\w])${word}\\s*[:(,}=<)]|['"\`]${word}['"\`]|\\.${word}\\b(?!\\s*[(<])`);
+  return { id: 'names a method', test: (text) => pattern.test(text) };
+}
+
+/** A mock without a factory, another generated double, or an assertion on a stored value. */
+const NAMES_NO_METHOD =
+  /\.(?:mock|doMock)\([^,\n)]+\)|\b(?:createMock|mockDeep|createStubInstance|stubInterface|mockObject|useMocker)\b|\.mock\([^;]{0,300}new Proxy|\bmock<|['"](?:redis-mock|fakeredis|redis-js)|(?:expect|assert).*\.get\(/;
+
+const MAY_NOTICE_UNNAMED: TextFilter = {
+  id: 'notices a command without naming it',
+  test: (text) =>
+    (CLIENT_WORD.test(text) && NAMES_NO_METHOD.test(text)) || /[mM]ock\w*\(['"](?:node:)?crypto/.test(text),
+};
+
+/** A stub in a shared factory such as `createMockRedis` belongs to the files that name that factory. */
+function listStubbingFiles(from: Node, tests: TestFiles, method: string): string[] {
+  const [names, files] = [new Set([method]), new Set<string>()];
+  for (const name of names)
+    for (const path of projectOf(from).filesContaining(
+      name,
+      name === method ? namesMethod(name) : undefined,
+    )) {
+      if (!tests.all.has(path)) continue;
+      const program = tests.entries.has(path) ? null : openProgram(from, path);
+      const factories = program
+        ? nodesNamed({ programs: [program] }, name)
+            .filter(isUse)
+            .map((node) => sharedFactoryOf(tests, node))
+        : [null];
+      for (const factory of factories)
+        if (factory === null) files.add(path);
+        else names.add(factory);
+    }
+  return [...files];
+}
+
+/** The tests for which one of the files is loaded: through imports, as a setup file or as a manual mock. */
+function listEntriesWith(project: Sources, tests: TestFiles, files: readonly string[]): string[] {
+  const found = new Set(files.filter((path) => tests.all.has(path)));
+  for (const path of found) for (const importer of tests.importers.get(path) ?? []) found.add(importer);
+  const folders = [
+    ...tests.setups.filter(({ path }) => found.has(path)).map(({ folder }) => folder),
+    ...tests.manualMocks.filter((path) => found.has(path)).map((path) => packageFolderOf(project, path)),
+  ];
+  return [...tests.entries].filter(
+    (entry) => found.has(entry) || folders.some((folder) => foldersAbove(entry).includes(folder)),
+  );
+}
+
+/** Returns a test for whether a test file imports the file of a target, directly or not. */
+function mayImport(project: Sources, targets: readonly Node[]): (entry: string) => boolean {
+  const unrelated = new Set<string>();
+  return (entry) => {
+    if (importsUnknownFile(project, entry)) return true;
+    const imported = followImports(
+      project,
+      [entry, ...listLoadedByCall(project, entry)],
+      (path) => !unrelated.has(path),
+    );
+    if (targets.some((node) => imported.has(fileOf(node).path))) return true;
+    for (const path of imported) unrelated.add(path);
+    return false;
+  };
+}

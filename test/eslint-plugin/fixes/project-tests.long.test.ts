@@ -1,0 +1,83 @@
+/** Runs the tests of the cases in `fixtures/fixes/tests` under Vitest, after their fix. */
+import { spawnSync } from 'node:child_process';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join, relative } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { fixProject, type Files } from './fix-project.js';
+import { readCase } from './golden/case-file.js';
+
+const FOLDER = join(import.meta.dirname, '../fixtures/fixes/tests');
+const MODULES = join(import.meta.dirname, '../../../node_modules');
+
+/** One run for all projects. Each case replaces its client, so nothing connects. */
+function runVitest(projects: ReadonlyMap<string, Files>): Record<string, string> {
+  const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-tests-')));
+  onTestFinished(() => {
+    rmSync(root, { recursive: true, force: true });
+  });
+  mkdirSync(join(root, 'node_modules'));
+  for (const name of ['ioredis', 'ioredis-mock', 'lockproof', 'vitest'])
+    symlinkSync(realpathSync(join(MODULES, name)), join(root, 'node_modules', name), 'junction');
+  const configs = [...projects].map(([name, files]) => {
+    for (const [file, text] of Object.entries(files)) {
+      mkdirSync(dirname(join(root, name, file)), { recursive: true });
+      writeFileSync(join(root, name, file), text);
+    }
+    return {
+      ...('vitest.config.js' in files && { extends: join(root, name, 'vitest.config.js') }),
+      root: join(root, name),
+      test: { name, globals: true, pool: 'threads', server: { deps: { external: ['/runtime/dist/'] } } },
+    };
+  });
+  const config = JSON.stringify({ test: { projects: configs } }).replaceAll(
+    '"/runtime/dist/"',
+    '/runtime.dist/',
+  );
+  writeFileSync(join(root, 'vitest.config.mjs'), `export default ${config};`);
+  const args = [
+    join(MODULES, 'vitest/vitest.mjs'),
+    'run',
+    '--reporter=json',
+    '--outputFile=results.json',
+    '--maxWorkers=1',
+  ];
+  spawnSync(process.execPath, args, { cwd: root, env: { ...process.env, REDIS_URL: join(root, 'no.sock') } });
+  const { testResults } = JSON.parse(readFileSync(join(root, 'results.json'), 'utf8')) as {
+    testResults: { name: string; status: string }[];
+  };
+  return Object.fromEntries(testResults.map(({ name, status }) => [relative(root, dirname(name)), status]));
+}
+
+const withoutRelease = (files: Files): Files =>
+  Object.fromEntries(
+    Object.entries(files).map(([name, text]) => [
+      name,
+      text.replace(/await (?:releaseLease|redis\.eval)\(/, 'Boolean('),
+    ]),
+  );
+
+test('a test passes after its fix, and an updated one fails without the release', async () => {
+  const [projects, expected] = [new Map<string, Files>(), new Map<string, string>()];
+  const add = (name: string, files: Files, status: string): void => {
+    projects.set(name, files);
+    expected.set(name, status);
+  };
+  for (const name of readdirSync(FOLDER).filter((each) => !each.startsWith('jest-'))) {
+    const { files, options, outcome } = readCase(readFileSync(join(FOLDER, name), 'utf8'));
+    if (outcome === 'unchanged' || options.singleFile) continue;
+    const fixed = await fixProject(files, options);
+    add(name, fixed.files, 'passed');
+    if (name.startsWith('updates-')) add(`${name} without release`, withoutRelease(fixed.files), 'failed');
+  }
+  expect(runVitest(projects)).toEqual(Object.fromEntries(expected));
+});
