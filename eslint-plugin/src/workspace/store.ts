@@ -1,6 +1,6 @@
 /** The project's files: open buffers first, then the disk. Every read is recorded as an input of the running computation. */
 import { readdirSync, type Dirent } from 'node:fs';
-import { basename } from 'node:path';
+import { basename, dirname } from 'node:path';
 import type { Inputs } from './cache.js';
 import { digestOf } from './digest.js';
 import {
@@ -243,6 +243,12 @@ export class FileStore {
 
   private stampOf(path: string): Stamp | null {
     this.inputs.markRead(LAYOUT);
+    // Most paths that an import may mean are in a missing folder, which then stands for all of them.
+    const folder = dirname(path);
+    if (folder !== path && !this.seen.has(path) && !this.see(folder).stamp) {
+      this.see(folder).isInLayout = true;
+      return null;
+    }
     const seen = this.see(path);
     seen.isInLayout = true;
     return seen.stamp;
