@@ -51,14 +51,11 @@ const queryOf = once((model: ProjectModel) =>
       path,
       sourceCode: { text },
     } = fileOf(program);
-    const helpers = listReceivedHelpers(model, {
+    return listReceivedHelpers(model, {
       path,
       text,
       imports: model.workspace.index.importsIn(path, text),
     });
-    // A file's summary scans it without these helpers, which must not happen in the middle of its analysis.
-    if (helpers.length > 0) model.helpers.exportedBy(path);
-    return helpers;
   }, []),
 );
 
