@@ -5,7 +5,7 @@ import { Run, type Branch, type TraceEvent } from '../interpreter/run.js';
 import type { Steering } from '../interpreter/steering.js';
 import type { ProjectNames } from '../models/index.js';
 import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/server.js';
-import type { Node, Program } from '../syntax.js';
+import type { FunctionNode, Node, Program } from '../syntax.js';
 import { Budget } from './budget.js';
 import type { Entry } from './entries.js';
 import type { Meanwhile, Overlap } from './overlap.js';
@@ -89,6 +89,10 @@ export interface Host {
   /** The lock helpers that a file may call without importing them. */
   readonly helpersReceivedBy?: (program: Program) => readonly Helper[];
   readonly receivers?: ReceiverHost;
+  /** The project's Lua scripts that no JavaScript import leads to. */
+  readonly scripts?: Files['scripts'];
+  /** The expressions in the project that call a function or pass it on; null if they are not all known. */
+  readonly referencesTo?: (fn: FunctionNode) => readonly Node[] | null;
   readonly crossFile?: CrossFileFacts;
   /** False for a language that returns errors instead of throwing them. */
   readonly throws?: boolean;

@@ -11,11 +11,15 @@ export class ScannedFiles extends Files {
 
   constructor(program: Program, host: Host) {
     const scans = new Map([[program, linkFile({ path: host.path, program }, host)]]);
-    super((from, source) => {
-      const file = isLibrary(source) ? null : host.resolve(from, source);
-      if (file && !scans.has(file.program)) scans.set(file.program, linkFile(file, host));
-      return file;
-    }, host.mayExport);
+    super(
+      (from, source) => {
+        const file = isLibrary(source) ? null : host.resolve(from, source);
+        if (file && !scans.has(file.program)) scans.set(file.program, linkFile(file, host));
+        return file;
+      },
+      host.mayExport,
+      host.scripts,
+    );
     this.scans = scans;
   }
 }
