@@ -195,7 +195,7 @@ const valueOf = {
 const misses = [];
 for (const [id, result] of Object.entries(results)) {
   for (const column of COLUMNS) {
-    const target = OURS.includes(id) && TARGETS[column](id);
+    const target = OURS.includes(id) && TARGETS[column]?.(id);
     if (target && !meets(valueOf[column](result), target)) {
       misses.push({ id, column, value: valueOf[column](result), ...target });
     }
