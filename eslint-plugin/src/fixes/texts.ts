@@ -2,6 +2,7 @@
 import type { Texts } from '../support/text.js';
 import { RENEWAL_REASONS, RENEWAL_CHANGES } from './javascript/renewal/texts.js';
 import { TEST_CHANGES } from './javascript/tests/texts.js';
+import { COMMAND_REASONS, COMMAND_CHANGES } from './javascript/lock/match/texts.js';
 
 /** Titles for an editor's menu. Each key is also a messageId of the rules. */
 export const SUGGESTIONS = {
@@ -77,6 +78,7 @@ export type Title = keyof typeof SUGGESTIONS;
 
 /** Each is read after "because". */
 export const REASONS = {
+  ...COMMAND_REASONS,
   ...RENEWAL_REASONS,
   answersCallback: {
     en: 'one of its replies goes to a callback: await the command instead',
@@ -338,6 +340,7 @@ export const REASONS = {
 export type Reason = keyof typeof REASONS;
 
 export const CHANGES = {
+  ...COMMAND_CHANGES,
   ...RENEWAL_CHANGES,
   ...TEST_CHANGES,
   addsDependency: {

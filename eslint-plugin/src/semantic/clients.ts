@@ -57,7 +57,7 @@ const createsCollection = ({ node }: Definition): boolean =>
   node?.type === 'NewExpression' && NOT_REDIS.has(propertyName(node.callee) ?? '');
 
 /** Empty if the definition says nothing. */
-function clientsOf(definition: Definition, reach: Reach): NonNullable<Client>[] {
+export function clientsOf(definition: Definition, reach: Reach): NonNullable<Client>[] {
   switch (definition.kind) {
     case 'package': {
       if (STORES.has(definition.name) || isInLegacyMode(definition.node)) return ['adapter'];

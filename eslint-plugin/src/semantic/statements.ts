@@ -1,6 +1,6 @@
 /** The statements around an expression. */
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
-import type { Node } from '../support/types.js';
+import { ancestorsOf, contains, isFunction, alwaysExits } from 'lockproof-engine/syntax';
+import type { Node, TSESTree } from '../support/types.js';
 import { parentOf } from './ast.js';
 import { chainedCall } from './functions.js';
 import { textOf } from './sources.js';
@@ -48,3 +48,19 @@ export function firstCommonStatement(nodes: readonly Node[]): Node | null {
 
 export const onlyStatementOf = (node: Node): Node | undefined =>
   node.type !== 'BlockStatement' ? node : node.body.length === 1 ? node.body[0] : undefined;
+
+/** The statements of its function that follow a node, in its own block and in those around it. */
+export function statementsAfter(node: Node): Node[] {
+  const statement = statementOf(node);
+  const siblings = statementsIn(statement?.parent);
+  return statement?.parent && siblings
+    ? [...siblings.slice(siblings.indexOf(statement) + 1), ...statementsAfter(statement.parent)]
+    : [];
+}
+
+/** The statements up to the first that always leaves their block, which is included. */
+export const upToExit = (statements: readonly Node[]): Node[] =>
+  statements.slice(
+    0,
+    statements.findIndex((one) => alwaysExits(one as TSESTree.Statement)) + 1 || statements.length,
+  );

@@ -1,6 +1,6 @@
 /** What the branches of a client-side owner check do, besides sending the command. */
 import { alwaysExits } from 'lockproof-engine/syntax';
-import { functionOf, parentOf } from '../../../semantic/ast.js';
+import { functionOf, parentOf, unwrap } from '../../../semantic/ast.js';
 import { isLogCall, isNamedAsLog } from '../../../semantic/logging.js';
 import { holderOf } from '../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
@@ -62,4 +62,10 @@ export function onlyReadOf(reply: Node): Node | null {
       ? readsOf(variable)
       : [];
   return read && !another ? read : null;
+}
+
+/** Also by its name, for a logger that cannot be read. */
+export function isLogStatement(statement: Node): boolean {
+  const call = statement.type === 'ExpressionStatement' ? unwrap(statement.expression) : null;
+  return call?.type === 'CallExpression' && (isNamedAsLog(call) || isLogCall(call));
 }

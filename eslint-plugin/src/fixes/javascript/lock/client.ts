@@ -1,7 +1,7 @@
 /** Identifies the Redis client behind a command, and how generated code can name it. */
 import { commandSpec } from 'lockproof-engine/commands';
 import { installedMajor } from '../../../workspace/packages.js';
-import { hasOwnShape } from '../../../semantic/type-annotations.js';
+import { hasOwnShape, annotationOf } from '../../../semantic/type-annotations.js';
 import {
   calledOn,
   calleeName,
@@ -11,18 +11,19 @@ import {
   rootOf,
   stringValue,
   unwrap,
+  wrapped,
 } from '../../../semantic/ast.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
-import { clientOf, libraryOf } from '../../../semantic/clients.js';
+import { clientOf, libraryOf, clientsOf } from '../../../semantic/clients.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { importOf, resolve } from '../../../semantic/values.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { valuesOf, type Definition } from '../../../semantic/definitions.js';
-import { asParameter, isInCleanup, isInvocation } from '../../../semantic/functions.js';
+import { asParameter, isInCleanup, isInvocation, invocationOf } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
-import { isDropped } from '../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
-import { decline } from '../../plan/draft.js';
+import { isDropped, holderOf } from '../../../semantic/reply-uses.js';
+import { fileOf, nodesIn, textOf, spanOf, isTypeScript } from '../../../semantic/sources.js';
+import { decline, type Caveat } from '../../plan/draft.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { operandText } from '../text/edits.js';
 import type { JavaScriptUse } from './uses.js';
@@ -39,12 +40,15 @@ import { PROJECT } from '../../../semantic/reach.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { libraryOfFramework } from '../../../semantic/framework-clients.js';
 import { restIndexOf } from '../../../project/key-search/keys.js';
-import { findCustomSetting } from './custom-client.js';
+import { listCustomSettings, isOfOtherClient } from './custom-client.js';
+import { referencesTo } from '../../../semantic/references.js';
 
-export interface IdentifiedClient {
+interface IdentifiedClient {
   readonly library: ClientLibrary | null;
   /** `traced` to its package; `inferred` from the project's dependencies, with a framework or the spelling of SET; or `guessed` from the spelling alone. */
   readonly certainty: 'guessed' | 'inferred' | 'traced';
+  /** Why the client may not answer a new command. With any, it counts as guessed. */
+  readonly doubts: readonly Caveat[];
 }
 
 /**
@@ -64,11 +68,24 @@ export function identifyClient(
   const spreadsKnownOptions = op === 'set' && !options.hidden && options.nx;
   if (keys.length !== 1 || (!isBypassed && !spreadsKnownOptions && hasSpread(call)))
     decline('severalKeys', call);
-  const { path } = fileOf(call);
-  const definitions = valuesOf(receiver);
+  const client = traceClient(receiver, call);
+  if (!returnsPromises(client.library, installedMajor(fileOf(call).path, 'redis')))
+    decline('answersCallback', call);
+  const settings = listCustomSettings(call);
+  const own = settings.find((setting) => !isOfOtherClient(setting, receiver));
+  if (own) decline('customClient', own);
+  const doubts = [
+    ...client.doubts,
+    ...settings.map((setting): Caveat => ({ change: 'customSetting', at: spanOf(setting) })),
+  ];
+  return doubts.length > 0 ? { ...client, certainty: 'guessed', doubts } : client;
+}
+
+function traceClient(receiver: Node, call: CallExpression): IdentifiedClient {
   const traced = clientOf(receiver, PROJECT);
-  if (traced === 'adapter' || traced === 'lookAlike' || traced === 'redis-mock' || hasOwnShape(receiver))
-    decline('otherClient', call);
+  if (hasOwnShape(receiver)) decline('narrowClientType', call);
+  if (traced === 'adapter' || traced === 'lookAlike' || traced === 'redis-mock')
+    return findClientBesideStub(receiver) ?? decline('otherClient', call);
   const spelled = fileOf(call)
     .facts()
     .commands.find(
@@ -80,15 +97,47 @@ export function identifyClient(
     );
   const provided = traced ? null : libraryOfFramework(receiver);
   const library = traced ?? libraryOfSpelling(spelled?.options.spelling ?? 'none') ?? provided;
-  if (!returnsPromises(library, installedMajor(path, 'redis'))) decline('otherClient', call);
-  const setting = findCustomSetting(call);
-  if (setting) decline('customClient', setting);
-  if (definitions.some(isProxy)) return { library, certainty: 'guessed' };
-  if (traced) return { library, certainty: 'traced' };
-  if (provided && library === provided) return { library, certainty: 'inferred' };
-  const isInstalled = library && packagesOf(library).some((name) => installedMajor(path, name) !== null);
-  return { library, certainty: isInstalled && !isUnresolvedImport(receiver) ? 'inferred' : 'guessed' };
+  const isInstalled = (): boolean =>
+    !!library && packagesOf(library).some((name) => installedMajor(fileOf(call).path, name) !== null);
+  const isKnown =
+    !!traced || (!!provided && library === provided) || (isInstalled() && !isUnresolvedImport(receiver));
+  return isKnown && !valuesOf(receiver).some(isProxy)
+    ? { library, certainty: traced ? 'traced' : 'inferred', doubts: [] }
+    : { library, certainty: 'guessed', doubts: [{ change: 'unknownClient', at: spanOf(call) }] };
 }
+
+/** For a choice such as `isOffline ? new Stub() : new Redis()`. Null in TypeScript if `eval` would not compile on that union. */
+function findClientBesideStub(receiver: Node): IdentifiedClient | null {
+  const definitions = valuesOf(receiver);
+  const isStub = (one: Definition): boolean =>
+    one.kind !== 'package' && clientsOf(one, PROJECT).includes('adapter');
+  const [library, another] = new Set(
+    definitions.flatMap((one) => (isStub(one) ? [] : clientsOf(one, PROJECT))),
+  );
+  const stubs = definitions.flatMap((one) => (isStub(one) ? (one.node ?? []) : []));
+  if (!library || another || library === 'adapter' || library === 'lookAlike' || stubs.length === 0)
+    return null;
+  if (isTypeScript(receiver) && annotationOf(receiver)?.type !== 'TSAnyKeyword' && !stubs.every(losesItsType))
+    return null;
+  return {
+    library,
+    certainty: 'guessed',
+    doubts: stubs.map((stub) => ({ change: 'stubClient', at: spanOf(stub) })),
+  };
+}
+
+/** True if the object, or an instance of the class, is cast or stored in a variable of type `any`. */
+const losesItsType = (stub: Node): boolean =>
+  [stub, ...referencesTo(stub)]
+    .map((one) => invocationOf(one) ?? one)
+    .some((made) => {
+      const value = made.parent?.type === 'ConditionalExpression' ? made.parent : made;
+      const [name] = holderOf(value)?.identifiers ?? [];
+      return (
+        [made, value].some((one) => wrapped(one).type === 'TSAsExpression') ||
+        name?.typeAnnotation?.typeAnnotation.type === 'TSAnyKeyword'
+      );
+    });
 
 /**
  * True for the call of `promisify(redis.del).bind(redis)`, if `redis` still names that client there. Only ioredis answers both with

@@ -8,21 +8,21 @@
  * of the key are no obstacle.
  */
 import { TOKEN_DEFECTS, type Basis } from 'lockproof-engine';
-import { alwaysExits, ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
-import { chainedCall, isErrorHandled, isInCleanup } from '../../../semantic/functions.js';
-import { conditionsOf, holderOf, isDropped, outcomeAt, readsOfReply } from '../../../semantic/reply-uses.js';
-import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { chainedCall, isErrorHandled } from '../../../semantic/functions.js';
+import { conditionsOf, holderOf, outcomeAt, readsOfReply } from '../../../semantic/reply-uses.js';
+import { nodesIn, spanOf, textOf, isTypeScript } from '../../../semantic/sources.js';
 import { variableNamed, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { catchObstacle, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
 import { withoutDeadCode } from '../text/dead-code.js';
 import { isPure } from '../text/purity.js';
-import { insertBefore, replaceRange, statementOf, statementsIn, withParentheses } from '../text/edits.js';
+import { insertBefore, replaceRange, statementOf, withParentheses } from '../text/edits.js';
 import { listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
 import { repliesWithText } from './custom-client.js';
@@ -36,6 +36,8 @@ import { isValueShared } from './facts.js';
 import { isParsedAsJson } from './roles.js';
 import { findConcurrentUpdate } from './match/value-updates.js';
 import { dialectOf } from 'lockproof-engine/clients';
+import { type Guard, findComparison } from './guard.js';
+import { hasType, mayHaveType } from '../../../semantic/types.js';
 
 export interface CheckFix {
   /** True if the check parses the value and so has to stay. Passing the token as well would leave its GET without a purpose. */
@@ -115,7 +117,7 @@ function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly J
   const owner = use.guard?.removable && hasTextValue([use, ...acquires]) ? use.guard.owner : null;
   const token = owner ? existingRef(owner, use.call) : nameValueRead(plan, use, read);
   // With XX, a missing key stays missing.
-  if (token.isNullable && use.command.options.xx) decline('otherCommand', use.call);
+  if (token.isNullable && use.command.options.xx) decline('checkApart', use.call);
   plan.comparesReply = !owner;
   const update = !owner && findConcurrentUpdate(use, uses);
   if (update) plan.caveats.push({ change: 'holderUpdatesValue', at: update });
@@ -126,7 +128,7 @@ function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly J
   const edits = makeAtomic(plan, { ...use, role, guard: owner ? use.guard : null }, token, {
     all: [],
     alwaysThrows: !!owner || isErrorHandled(use.call),
-    refusal: owner ? null : findRefusal(use, read),
+    read,
   });
   const { edits: imports, importsRuntime } = plan.names.finish();
   return {
@@ -138,13 +140,16 @@ function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly J
 }
 
 /** The reply of the GET at the command. One that is used in place gets a variable first. */
-function nameValueRead(plan: TokenPlan, { call }: JavaScriptUse, read: JavaScriptUse): TokenRef {
-  if (!repliesWithText(read.command)) decline('otherCommand', read.call);
-  // Upstash and some wrappers return what they have parsed.
-  if (!returnsRawValue(read) || dialectOf(identifyClient(read.command).library).converts === 'json')
-    decline('valueType', read.call);
+function nameValueRead(plan: TokenPlan, { call, guard }: JavaScriptUse, read: JavaScriptUse): TokenRef {
+  if (
+    !repliesWithText(read.command) ||
+    !returnsRawValue(read) ||
+    dialectOf(identifyClient(read.command).library).converts === 'json'
+  )
+    decline('convertedReply', read.call);
   const reply = replyNode(read.call);
-  const isNullable = outcomeAt(call, read.call) !== true && !isNarrowedByChain(call, read.call);
+  const isNullable =
+    outcomeAt(call, read.call) !== true && !isNarrowedByChain(call, read.call) && !equalsOwner(guard);
   const then = reply === read.call ? chainedCall(reply) : null;
   const [callback] = then && calleeName(then) === 'then' ? then.arguments : [];
   const [parameter] = callback && isFunction(callback) && contains(callback, call) ? callback.params : [];
@@ -155,13 +160,17 @@ function nameValueRead(plan: TokenPlan, { call }: JavaScriptUse, read: JavaScrip
       ({ writeExpr = null }) => writeExpr !== reply && !isEmptyValue(writeExpr),
     );
     if (other || variableNamed(call, variable.name) !== variable)
-      decline('outOfScope', other?.identifier ?? read.call);
+      decline('readNotKept', other?.identifier ?? read.call);
     return stringRef(variable.name, isNullable);
   }
   const statement = statementOf(reply);
-  if (reply.type !== 'AwaitExpression' || !statement?.parent || !contains(statement.parent, call))
-    decline('outOfScope', read.call);
-  if (!mayMoveAhead(reply, statement)) decline('replyPassedOn', read.call);
+  if (
+    reply.type !== 'AwaitExpression' ||
+    !statement?.parent ||
+    !contains(statement.parent, call) ||
+    !mayMoveAhead(reply, statement)
+  )
+    decline('readNotKept', read.call);
   const name = plan.names.declare(statement.parent, 'stored', 'storedLock');
   plan.edits.push(
     insertBefore(statement, `const ${name} = ${textOf(reply)};`),
@@ -169,6 +178,12 @@ function nameValueRead(plan: TokenPlan, { call }: JavaScriptUse, read: JavaScrip
   );
   return stringRef(name, isNullable);
 }
+
+/** True behind `if (value === owner)`, if the owner is never missing. TypeScript has to know that too. */
+const equalsOwner = (guard: Guard | null): boolean =>
+  !!guard?.owner &&
+  !findComparison(guard.read)?.isLenient &&
+  (isTypeScript(guard.owner) ? hasType(guard.owner, 'string') : !mayHaveType(guard.owner, 'empty'));
 
 /** True behind `if (raw?.startsWith(owner))`, which fails for a missing key. */
 function isNarrowedByChain(place: Node, get: CallExpression): boolean {
@@ -195,33 +210,3 @@ const mayMoveAhead = (expression: Node, statement: Node): boolean =>
     .filter((node) => node !== statement && contains(statement, node))
     .every((node) => conditionsOf(node).length === 0 && !(node.parent && isLoop(node.parent))) &&
   nodesIn(statement).every((node) => node.range[1] > expression.range[0] || isPure(node));
-
-/** The `return` or `throw` with which the code gives up after a failed check. A failed command then does the same. */
-function findRefusal({ call, role }: JavaScriptUse, read: JavaScriptUse): Node | null {
-  const statement = statementOf(call);
-  const siblings = statementsIn(statement?.parent) ?? [];
-  // After a release, only a result could claim a success that it did not have.
-  const next = statement && siblings[siblings.indexOf(statement) + 1];
-  const matters = role !== 'release' || next?.type === 'ReturnStatement';
-  if (!statement || !isDropped(call) || isInCleanup(call) || !matters) return null;
-  const check = siblings
-    .slice(0, siblings.indexOf(statement))
-    .findLast(
-      (one) => one.range[1] > read.range[0] && one.type === 'IfStatement' && alwaysExits(one.consequent),
-    );
-  const [exit, another] =
-    check?.type === 'IfStatement' ? (statementsIn(check.consequent) ?? [check.consequent]) : [];
-  // A message with the value that was read would name this request as the other holder.
-  const isReusable =
-    exit &&
-    !another &&
-    exit.loc.start.line === exit.loc.end.line &&
-    functionOf(exit) === functionOf(read.call) &&
-    nodesIn(exit).every(
-      (node) =>
-        node.type !== 'Identifier' ||
-        (variableNamed(node, node.name)?.identifiers[0]?.range[0] ?? 0) <
-          (statementOf(read.call)?.range[0] ?? 0),
-    );
-  return isReusable ? exit : null;
-}

@@ -7,6 +7,7 @@ import { calleeName, stringValue } from '../../../semantic/ast.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
 import { nodesIn, searchPrograms, textOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
+import { valuesOf } from '../../../semantic/definitions.js';
 
 /** By a word that its file contains. */
 type Settings = Readonly<Record<string, (node: Node) => boolean>>;
@@ -36,16 +37,25 @@ const REPLY_SETTINGS: Settings = {
     /^(?:get)?$/.test(stringValue(node.arguments[0]) ?? ''),
 };
 
-const findSetting = (settings: Settings, from: Node): Node | undefined =>
+const listSettings = (settings: Settings, from: Node): Node[] =>
   Object.entries(settings).flatMap(([word, isSetting]) =>
     searchPrograms(from, word).flatMap(nodesIn).filter(isSetting),
-  )[0];
+  );
 
-export const findCustomSetting = (from: Node): Node | undefined => findSetting(SCRIPT_SETTINGS, from);
+export const listCustomSettings = (from: Node): Node[] => listSettings(SCRIPT_SETTINGS, from);
+
+/** True for an option in a `new` that, as far as it can be followed, does not make this client. */
+export function isOfOtherClient(setting: Node, client: Node): boolean {
+  const made = setting.parent?.parent;
+  return (
+    made?.type === 'NewExpression' &&
+    valuesOf(client).every(({ node }) => node?.type === 'NewExpression' && node !== made)
+  );
+}
 
 /** False for the list of an MGET, the bytes of `getBuffer`, a raw command, whose reply has no known type, and a client that may convert it. */
 export const repliesWithText = ({ op, call }: RedisCommand): boolean =>
   op === 'get' &&
   call.arguments.length === 1 &&
   /^get(?:Async)?$/i.test(calleeName(call) ?? '') &&
-  !findSetting(REPLY_SETTINGS, call);
+  listSettings(REPLY_SETTINGS, call).length === 0;

@@ -170,7 +170,9 @@ const isInert = (statement: Node): boolean =>
 function followsDirectly(command: CallExpression, branch: Node): boolean {
   const reply = wrapped(replyNode(command));
   if (branch.type !== 'IfStatement') return reply.parent === branch;
-  const statement = statementStartingWith(reply) ?? reply.parent;
+  const { node: result } = widenTest(reply);
+  const action = (holderOf(result) && result.parent) ?? reply;
+  const statement = statementStartingWith(action) ?? action.parent;
   if (
     !statement ||
     (reply.type !== 'AwaitExpression' && !/^(?:Return|Expression)Statement$/.test(reply.parent?.type ?? ''))

@@ -66,6 +66,17 @@ export function ifStatement(at: Node, test: string, then: string, depth = 0): st
     : block(`if (${test})`, then);
 }
 
+/** Puts a statement of a list into an `if`. Its own text stays in place, so that other edits may insert into it. */
+export function underCondition(statement: Node, test: string): DraftEdit[] {
+  if (!ifStatement(statement, test, asCode(textOf(statement), statement)).includes(BREAK))
+    return [prepend(statement, `if (${test}) `)];
+  return [
+    prepend(statement, lines(`if (${test}) {`, '\t')),
+    ...indentRange(statement, ownRange(statement)),
+    insertAfter(statement, '}'),
+  ];
+}
+
 const separate = (items: readonly string[], hasTrailingComma: boolean): string[] =>
   items.map((item, index) => (hasTrailingComma || index < items.length - 1 ? `${item},` : item));
 

@@ -30,6 +30,8 @@ import { conditionsOf, testsPresence } from '../../../semantic/reply-uses.js';
 const LEVELS = ['warn', 'error', 'info', 'log', 'debug'];
 const LOGGER_NAME = /(?:^|[#_])log(?:ger)?$|Log(?:ger)?$|LOG(?:GER)?$/;
 
+const MAX_MODELS = 20;
+
 /** @param message an expression */
 export const writeWarning = (at: Node, message: string): string =>
   `${writeOwnWarning(at, message) ?? formatWarning(at, 'console.warn', [message])};`;
@@ -39,10 +41,14 @@ export function writeOwnWarning(at: Node, message: string): string | null {
   const program = sourceOf(at).ast;
   const own = listLogCalls(program).filter((call) => isInScope(calledOn(call), at));
   const inScope = own.length > 0 ? own : listInheritedLogCalls(at);
-  const all =
-    [...groupBy(inScope, (call) => textOf(calledOn(call) ?? call)).values()].find(
-      (calls) => isAlwaysSet(calledOn(calls[0]) ?? calls[0]) && calls.some((call) => showsPresence(call, at)),
-    ) ?? [];
+  const loggers = [...groupBy(inScope, (call) => textOf(calledOn(call) ?? call)).values()];
+  const present = loggers.find(
+    (calls) => isAlwaysSet(calledOn(calls[0]) ?? calls[0]) && calls.some((call) => showsPresence(call, at)),
+  );
+  const optional = present
+    ? undefined
+    : loggers.map((calls) => calls.filter(allowsMissingLogger)).find(({ length }) => length > 0);
+  const all = (present ?? optional ?? []).slice(0, MAX_MODELS);
   // A call of `info` may show the way to `warn` where one of `error`, with other parameters, does not.
   const calls = [
     ...all.filter(
@@ -56,9 +62,22 @@ export function writeOwnWarning(at: Node, message: string): string | null {
   const method = calls
     .flatMap((call) => findMethod(call) ?? [])
     .find((name) => logger && args && !requiresMore(logger, name, args.length));
-  if (logger && method && args) return formatWarning(at, `${textOf(logger)}.${method}`, args);
+  const [dot, guard] = [optional ? '?.' : '.', all.some((call) => call.optional) ? '?.' : ''];
+  if (logger && method && args) return formatWarning(at, textOf(logger) + dot + method + guard, args);
   const callee = findLogFunction(at) ?? findUnusedLogger(at);
   return callee && formatWarning(at, callee, [message]);
+}
+
+/** True for `this.logger?.warn(…)`, if what holds the logger is always there or optional too. */
+function allowsMissingLogger({ callee }: CallExpression): boolean {
+  if (callee.type !== 'MemberExpression' || !callee.optional) return false;
+  const logger = callee.object;
+  return (
+    logger.type !== 'MemberExpression' ||
+    logger.optional ||
+    logger.object.type === 'ThisExpression' ||
+    isAlwaysSet(logger.object)
+  );
 }
 
 /** A warning stands in a branch, one level deeper than the code that it is about. */
@@ -177,8 +196,8 @@ function isInScope(logger: Node | null, at: Node): boolean {
   return logger?.type === 'ThisExpression' && !!holderOfThis(at) && holderOfThis(logger) === holderOfThis(at);
 }
 
-/** False for a logger that the file tests for, or sets only later or on some paths. */
-function isAlwaysSet(logger: Node): boolean {
+/** False for a logger or client that the file tests for, or sets only later or on some paths. */
+export const isAlwaysSet: (logger: Node) => boolean = once((logger: Node) => {
   const variable = bindingOf(logger);
   const owner =
     logger.type === 'MemberExpression' && logger.object.type === 'ThisExpression' ? classOf(logger) : null;
@@ -204,11 +223,14 @@ function isAlwaysSet(logger: Node): boolean {
       logger.object.type === 'ThisExpression' ||
       isAlwaysSet(logger.object))
   );
-}
+});
 
 /** The body of the class, or the object literal such as a mixin, whose method a node is in. */
 function holderOfThis(node: Node): Node | null {
-  const member = functionsAround(node).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
+  const member =
+    node.type === 'MethodDefinition'
+      ? node
+      : functionsAround(node).find(({ type }) => type !== 'ArrowFunctionExpression')?.parent;
   return member?.type === 'Property' || (member?.type === 'MethodDefinition' && !member.static)
     ? member.parent
     : null;

@@ -6,7 +6,7 @@ import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, mayLackRandomUuid, RUNTIME, targetsEdge } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { insertBefore, lines, stringLiteral } from './edits.js';
 import { listImportSources } from '../import/declaration.js';
@@ -44,10 +44,7 @@ export class Names {
   private readonly shared = new Map<Node, string>();
   private readonly locals: { name: string; scope: Node }[] = [];
   private readonly imports = new Map<string, Import>();
-  private readonly constants = new Map<
-    string,
-    { name: string; value: string; comments: string[]; firstUse: Node }
-  >();
+  private readonly constants = new Map<string, { name: string; code: string; firstUse: Node }>();
 
   /** The first of the wanted names that neither shadows nor is shadowed within a block or function. */
   declare(place: Node, ...wanted: [string, ...string[]]): string {
@@ -109,15 +106,18 @@ export class Names {
 
   /** A module constant, declared once per file. */
   constant(at: Node, wanted: string, value: string, comment?: string): string {
+    return this.define(at, wanted, (name) =>
+      lines(...(comment ? [`// ${comment}`] : []), `const ${name} = ${value};`),
+    );
+  }
+
+  /** A declaration of the module, written once per file. */
+  define(at: Node, wanted: string, write: (name: string) => string): string {
     const id = `${wanted} ${fileOf(at).path}`;
-    const constant = this.constants.get(id) ?? {
-      name: this.declare(ancestorsOf(at).at(-1) ?? at, wanted),
-      value,
-      comments: comment ? [`// ${comment}`] : [],
-      firstUse: at,
-    };
-    this.constants.set(id, constant);
-    return constant.name;
+    const known = this.constants.get(id);
+    const name = known?.name ?? this.declare(sourceOf(at).ast, wanted);
+    this.constants.set(id, known ?? { name, code: write(name), firstUse: at });
+    return name;
   }
 
   /** False if a file imports the runtime although its package does not allow that. */
@@ -133,8 +133,8 @@ export class Names {
       (a, b) => Number(a.source === RUNTIME) - Number(b.source === RUNTIME),
     );
     const pathOf = ({ at }: Import): string => fileOf(at[0]).path;
-    const constants = [...this.constants.values()].map(({ name, value, comments, firstUse }) =>
-      insertBefore(firstStatementWithCode(firstUse), lines(...comments, `const ${name} = ${value};`, '')),
+    const constants = [...this.constants.values()].map(({ code, firstUse }) =>
+      insertBefore(firstStatementWithCode(firstUse), lines(code, '')),
     );
     const importEdits = imports.flatMap((request) =>
       (resolveImport(request) ?? decline('importClash', request.at[0])).edits.map((edit) => ({

@@ -31,7 +31,12 @@ export type CommandForm =
   | OwnScript
   | PlainCommand
   /** The script replies 1 or 0 as the DEL did, so it takes the place of this method, and the batch or the callback stays. */
-  | { readonly kind: 'callback' | 'queued'; readonly method: Node; readonly script: Script }
+  | {
+      readonly kind: 'callback' | 'queued';
+      readonly method: Node;
+      readonly script: Script;
+      readonly doubts: readonly Caveat[];
+    }
   | { readonly kind: 'besideOtherKeys'; readonly others: OtherKeys; readonly own: PlainCommand }
   | { readonly kind: 'optionalCheck'; readonly check: OptionalCheck; readonly sender: DirectSender };
 
@@ -44,8 +49,7 @@ export const matchCommand = (
 /** What a reviewer has to check. Any doubt makes the fix unsafe. */
 export function doubtsOf(form: CommandForm): readonly Caveat[] {
   if (form.kind === 'besideOtherKeys') return form.own.doubts;
-  if ('doubts' in form) return form.doubts;
-  return 'sender' in form ? form.sender.doubts : [];
+  return ('doubts' in form ? form : form.sender).doubts;
 }
 
 function chooseForm(use: JavaScriptUse, token: TokenRef, context: LockContext): CommandForm {
@@ -102,17 +106,17 @@ function findMethodName({ call, role, wrappers }: JavaScriptUse, token: TokenRef
 
 function matchQueued(use: JavaScriptUse, token: TokenRef): CommandForm | null {
   if (use.command.keys.length > 1) return null;
-  const { library, certainty } = identifyClient({ ...use.command, queued: false });
-  const method = certainty === 'traced' && dialectOf(library).batchItem && findMethodName(use, token);
-  return method ? { kind: 'queued', method, script: matchScript(library, method) } : null;
+  const { library, doubts } = identifyClient({ ...use.command, queued: false });
+  const method = dialectOf(library).batchItem && findMethodName(use, token);
+  return method ? { kind: 'queued', method, doubts, script: matchScript(library, method) } : null;
 }
 
 function matchCallback(use: JavaScriptUse, token: TokenRef): CommandForm | null {
   const { call, command, key, guard } = use;
-  const { library, certainty } = identifyClient({ ...command, callback: null });
+  const { library, doubts } = identifyClient({ ...command, callback: null });
   // In TypeScript, the callback of `eval` gets an unknown reply.
   const readsTypedReply = isTypeScript(call) && (command.callback?.params.length ?? 0) > 1;
   if (command.op !== 'del' || guard || readsTypedReply || call.arguments[0] !== key) return null;
-  const method = certainty !== 'guessed' && dialectOf(library).takesCallbacks && findMethodName(use, token);
-  return method ? { kind: 'callback', method, script: matchScript(library, method) } : null;
+  const method = dialectOf(library).takesCallbacks && findMethodName(use, token);
+  return method ? { kind: 'callback', method, doubts, script: matchScript(library, method) } : null;
 }

@@ -4,10 +4,10 @@ import { calleeName, objectProperty } from '../../../../semantic/ast.js';
 import type { RedisCommand } from '../../../../semantic/commands.js';
 import { valuesOf } from '../../../../semantic/definitions.js';
 import { referencesTo } from '../../../../semantic/references.js';
-import { fileOf, textOf } from '../../../../semantic/sources.js';
+import { fileOf, spanOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, Node, Range, TSESTree } from '../../../../support/types.js';
 import { isPublished } from '../../../manifest.js';
-import { decline } from '../../../plan/draft.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
 import { identifyClient } from '../client.js';
 import { mayBeList } from '../command-operands.js';
 import { scriptTextOf } from '../roles.js';
@@ -22,6 +22,7 @@ export interface OwnScript {
   readonly guarded: string;
   /** The call, the array or the object without `arguments` that gets the token; null if the call passes it already. */
   readonly argv: CallExpression | TSESTree.ArrayExpression | TSESTree.ObjectExpression | null;
+  readonly doubts: readonly Caveat[];
 }
 
 export function matchOwnScript(
@@ -33,17 +34,21 @@ export function matchOwnScript(
   const [literal, argv] = [findScriptLiteral(command), findArgv(call)];
   const passed = token.isString ? command.args.findIndex((one) => textOf(one) === token.text) : -1;
   const takesToken = (passed >= 0 || argv) && !token.isNullable && lastArgument <= command.args.length;
-  if (!literal || !takesToken || guard || wrappers.length > 0) decline('otherCommand', call);
+  if (!literal || !takesToken || guard || wrappers.length > 0) decline('unreadScript', call);
   const { path } = fileOf(literal);
   const other = referencesTo(literal).find((one) => one !== call.arguments[0]);
-  if (other || (path !== use.path && isPublished(path))) decline('sharedScript', other ?? literal);
-  identifyClient({ ...command, keys: [use.key] });
+  if (other) decline('sharedScript', other);
+  const doubts = identifyClient({ ...command, keys: [use.key] }).doubts.filter(
+    ({ change }) => change !== 'unknownClient',
+  );
+  if (path !== use.path && isPublished(path)) doubts.push({ change: 'newSignature', at: spanOf(literal) });
   return {
     kind: 'ownScript',
     literal,
     range: [offsetIn(literal, range[0]), offsetIn(literal, range[1])],
     guarded: writeGuarded(passed + 1 || command.args.length + 1),
     argv: passed < 0 ? argv : null,
+    doubts,
   };
 }
 

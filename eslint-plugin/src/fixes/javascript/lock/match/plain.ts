@@ -1,25 +1,31 @@
 /** Matches a release or renewal of one key that returns a promise: who sends it, where it goes, and what a lost lease does. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../../semantic/ast.js';
-import { replyNode } from '../../../../semantic/commands.js';
 import { isErrorHandled, isInvocation } from '../../../../semantic/functions.js';
 import { isLogCall } from '../../../../semantic/logging.js';
 import { isDropped } from '../../../../semantic/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, Node, Span } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
-import { findPlainCheck } from '../check-branches.js';
 import { findClientText, repliesWithBooleans } from '../client.js';
 import { ttlOf } from '../command-operands.js';
 import { returnsRawValue } from '../generic-wrappers.js';
 import { connect, isAcquire, isPaired, type Site } from '../route/sites.js';
 import { stringRef, type TokenRef } from '../token.js';
 import type { JavaScriptUse } from '../uses.js';
-import { findCaughtCommand, matchMergedCheck, type MergedCheck } from './check.js';
+import { findCaughtCommand } from './check.js';
 import { matchHeldFlagAt, matchRefusedCallers, type HeldFlag, type RefusedCaller } from './held.js';
-import { matchRenewalLoss, type RenewalLoss } from './renewal-loss.js';
+import { matchLocalHelper, type LocalHelper } from './local-helper.js';
+import { matchOwnRelease, type OwnRelease } from './own-release.js';
+import {
+  findEmptyCatch,
+  matchPlacement,
+  onlyGuardsCommand,
+  type CallFacts,
+  type Placement,
+} from './placement.js';
 import { findRepeatedRelease } from './repeated-release.js';
-import { isResultUnread, matchReply, type ReplyUse } from './reply.js';
+import { isResultUnread } from './reply.js';
 import { matchSender, type DirectSender } from './sender.js';
 import { matchWrapperCopy, type WrapperCopy } from './wrapper.js';
 
@@ -28,37 +34,31 @@ export interface LockContext {
   readonly all: readonly Site[];
   /** Makes each release reject when Redis fails, as DEL did, even where no handler is in sight. */
   readonly alwaysThrows: boolean;
-  /** The statement with which the code already reacts to a lost lock. */
-  readonly refusal?: Node | null;
+  /** The GET of a check that stays, if the use has no guard. */
+  readonly read?: JavaScriptUse;
   /** The functions whose parameters or result change. */
   readonly signatures?: readonly Span[];
   /** Set for the command within the copy of a wrapper, whose callers are among those of the original. */
   readonly within?: WrapperCopy;
 }
 
-interface CopySender extends Pick<DirectSender, 'doubts' | 'requires'> {
-  readonly kind: 'copy';
-  readonly copy: WrapperCopy;
-  /** Null if the copy exists. */
-  readonly inner: PlainCommand | null;
-}
+/** A function of the project sends the script. `inner` is the command of a copy that does not exist yet. */
+type FunctionSender = Pick<DirectSender, 'doubts' | 'requires'> &
+  (
+    | { readonly kind: 'copy'; readonly copy: WrapperCopy; readonly inner: PlainCommand | null }
+    | { readonly kind: 'own'; readonly release: OwnRelease }
+    | { readonly kind: 'local'; readonly helper: LocalHelper }
+  );
 
-/** `recorded` needs no code: the runtime or the copy of the wrapper does it. */
-export type Loss =
-  RenewalLoss | { readonly kind: 'logged' | 'recorded' } | { readonly kind: 'refused'; readonly exit: Node };
-
-export interface PlainCommand {
+export interface PlainCommand extends Placement {
   readonly kind: 'plain';
-  readonly sender: CopySender | DirectSender;
-  readonly place: MergedCheck | ReplyUse;
-  readonly loss: Loss;
+  readonly sender: DirectSender | FunctionSender;
   /** What the old command replied for success. */
   readonly success: 'OK' | true | 1;
   readonly held: HeldFlag | null;
   readonly refusedCallers: readonly RefusedCaller[];
   /** The statement with the command and its `.catch`, if that replaces the check. */
   readonly caught: Node | null;
-  readonly doubts: readonly Caveat[];
 }
 
 export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: LockContext): PlainCommand {
@@ -69,36 +69,30 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   const mayChangeResult =
     (!!context.within && role === 'release') || isOnRoute(context, call) || !context.alwaysThrows;
   const isUnread = mayChangeResult && isResultUnread(call);
-  const sender =
-    findClientText(use) === null
-      ? matchCopySender(use, site, token)
-      : matchSender(use, token, {
-          throws:
-            dependsOnError(context, site) ||
-            !onlyGuardsCommand(use) ||
-            !(isDropped(call) || (isOnRoute(context, call) && isUnread)),
-          keepsTtl: hasOneTtl(context.all),
-          isPerKey: !!context.within?.oneKey,
-        });
+  const throws =
+    dependsOnError(context, site) ||
+    !onlyGuardsCommand(use) ||
+    !(isDropped(call) || (isOnRoute(context, call) && isUnread));
+  const sender = matchWrapperSender(use, site, token) ?? matchClientSender(use, token, context, throws);
   const held = site ? matchHeldFlagAt(site) : null;
-  const isConditional = !!held || sender.requires.length > 0;
-  const mayFailWork = site && role !== 'release' && onlyGuardsCommand(use) && sender.kind !== 'copy';
-  const loss: Loss = context.refusal
-    ? { kind: 'refused', exit: context.refusal }
-    : ((mayFailWork ? matchRenewalLoss(site, isConditional) : null) ?? {
-        kind: sender.kind === 'script' ? 'logged' : 'recorded',
-      });
+  const placement = matchPlacement(use, {
+    site,
+    read: (guard?.read ?? context.read)?.call,
+    isUnread,
+    isConditional: !!held || sender.requires.length > 0,
+    reply: replyOf(sender),
+  });
   return {
     kind: 'plain',
     sender,
-    place: matchPlace(use, { sender, loss }, isUnread, isConditional),
-    loss,
+    ...placement,
     success: command.value ? 'OK' : (command.op === 'expire' && repliesWithBooleans(command)) || 1,
     held,
     refusedCallers: site && !token.isNullable ? matchRefusedCallers(site) : [],
     caught: guard && sender.kind !== 'copy' ? findCaughtCommand(guard) : null,
     doubts: [
       ...sender.doubts,
+      ...placement.doubts,
       ...(site && role === 'release' ? findRepeatedRelease(site) : []),
       ...findScriptFallback(call, context.all),
     ],
@@ -115,51 +109,51 @@ function assertComparable(
     command.op === 'getdel' &&
     (!site || !isPaired(site) || wrappers.length > 0 || (guard && !isDropped(call)))
   )
-    decline('otherCommand', call);
+    decline('consumesKey', call);
   if (guard && !returnsRawValue(guard.read)) decline('convertedValue', guard.read.call);
   if (role === 'renew' && command.value && guard?.owner && textOf(command.value) !== textOf(guard.owner))
     decline('newValue', call);
 }
 
-function matchCopySender(use: JavaScriptUse, site: Site | undefined, token: TokenRef): CopySender {
+/** Null if the command is no wrapper's, or if the wrapper can be bypassed. */
+function matchWrapperSender(
+  use: JavaScriptUse,
+  site: Site | undefined,
+  token: TokenRef,
+): FunctionSender | null {
+  const requires = token.isNullable ? ['token' as const] : [];
+  const release = token.isLease ? null : matchOwnRelease(use);
+  if (release && isDropped(use.call)) return { kind: 'own', release, requires, doubts: [] };
+  if (findClientText(use) !== null) return null;
   const copy = matchWrapperCopy(use, site);
   const inner = copy.exists
     ? null
     : matchPlainCommand(copy.inner, stringRef('token'), { all: [], alwaysThrows: true, within: copy });
-  return {
-    kind: 'copy',
-    copy,
-    inner,
-    requires: token.isNullable ? ['token'] : [],
-    doubts: inner?.doubts ?? [],
-  };
+  return { kind: 'copy', copy, inner, requires, doubts: [...copy.doubts, ...(inner?.doubts ?? [])] };
 }
 
-function matchPlace(
+function matchClientSender(
   use: JavaScriptUse,
-  { sender, loss }: Pick<PlainCommand, 'loss' | 'sender'>,
-  isUnread: boolean,
-  isConditional: boolean,
-): PlainCommand['place'] {
-  const { call, command, guard } = use;
-  if (loss.kind === 'inCaller' && loss.needsResult) return { kind: 'returned' };
-  // The copy keeps the wrapper's result, which therefore cannot decide the branches of a check.
-  const merged = guard && (sender.kind !== 'copy' || onlyGuardsCommand(use)) && matchMergedCheck(guard, call);
-  if (merged) return merged;
-  if (sender.kind === 'copy' && !isDropped(call))
-    return isConditional ? decline('replyPassedOn', call) : { kind: 'same' };
-  const handlesLoss = loss.kind === 'inCaller' ? sender.kind === 'script' : loss.kind !== 'recorded';
-  return matchReply(call, {
-    isUnread,
-    isConditional,
-    handlesLoss,
-    isCompared: command.op === 'getdel' && !isDropped(call),
+  token: TokenRef,
+  { all, within }: LockContext,
+  throws: boolean,
+): PlainCommand['sender'] {
+  const sender = matchSender(use, token, {
+    throws: throws && !findEmptyCatch(use.call),
+    keepsTtl: hasOneTtl(all),
+    isPerKey: !!within?.oneKey,
   });
+  const { requires, doubts } = sender;
+  const mayShare =
+    !within && token.isString && (isDropped(use.call) || (!use.guard && requires.length === 0));
+  const helper = sender.kind === 'script' && mayShare && matchLocalHelper(use, sender.script, all);
+  return helper ? { kind: 'local', helper, requires, doubts } : sender;
 }
 
-/** True without a check, and for one that decides about nothing else. */
-const onlyGuardsCommand = ({ call, guard }: JavaScriptUse): boolean =>
-  !guard || (!!guard.removable && !!findPlainCheck(guard.branch, replyNode(call)));
+function replyOf(sender: PlainCommand['sender']): CallFacts['reply'] {
+  if (sender.kind === 'own') return sender.release.returnsOutcome ? 'unlogged' : 'opaque';
+  return ({ copy: 'opaque', local: 'count', runtime: 'runtime', script: 'unlogged' } as const)[sender.kind];
+}
 
 export const dependsOnError = ({ alwaysThrows }: LockContext, site: Site | undefined): boolean =>
   alwaysThrows ||

@@ -30,7 +30,12 @@ export type ReplyUse =
   /** Nothing reads the reply, and the command's statement is replaced. */
   | { readonly kind: 'unread'; readonly statement: Node }
   /** The promise is passed on, chained or not awaited. `conditional` is the statement that gets the precondition. */
-  | { readonly kind: 'promise'; readonly isRead: boolean; readonly conditional: Node | null }
+  | {
+      readonly kind: 'promise';
+      readonly isRead: boolean;
+      readonly conditional: Node | null;
+      readonly emptyCatch?: Node | null;
+    }
   /** The reply is read within an expression that cannot move. */
   | { readonly kind: 'inline'; readonly read: ReplyRead }
   /** The outcome is declared above the statement, or in its place if that only declares the reply. */

@@ -55,16 +55,19 @@ export function matchSender(
   { throws, keepsTtl, isPerKey = false }: Needs,
 ): DirectSender {
   const { call, command, key, role } = use;
-  const { library, certainty } = identifyClient(command, use.wrappers.length > 0 || isPerKey);
-  const doubts: Caveat[] = certainty === 'guessed' ? [{ change: 'unknownClient', at: use }] : [];
+  const { library, doubts: ofClient } = identifyClient(command, use.wrappers.length > 0 || isPerKey);
+  const doubts = [...ofClient];
   if (!isPerKey && mayBeList(key)) decline('severalKeys', call);
   const client = matchClient(use);
   const newValue = role === 'overwrite' ? matchNewValue(use) : null;
-  const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('otherCommand', call));
+  const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('unreadTtl', call));
   const requires: DirectSender['requires'][number][] = isOptionalChain(call) ? ['client'] : [];
   // The runtime rejects when Redis stalls, where the client would have waited.
   const mayCrash = (!!ttl || throws) && mayRejectUnhandled(call);
-  const prefersRuntime = !mayCrash && mayImportRuntime(fileOf(call)) && (isPerKey || suitsRuntime(key));
+  // The runtime would refuse a stub, which can be given an `eval`.
+  const mayBeStub = doubts.some(({ change }) => change === 'stubClient');
+  const prefersRuntime =
+    !mayCrash && !mayBeStub && mayImportRuntime(fileOf(call)) && (isPerKey || suitsRuntime(key));
   // The runtime stores no new value, but only it can tell how an unidentified client spells `eval`.
   if (newValue || (library && !token.isLease && !prefersRuntime)) {
     if (token.isNullable && !newValue) requires.push('token');
@@ -114,7 +117,7 @@ function matchClient(use: JavaScriptUse): DirectSender['client'] {
 }
 
 function matchNewValue({ call, command: { value, options }, wrappers }: JavaScriptUse): Node {
-  if (!value || wrappers.length > 0 || options.get || options.hidden) decline('otherCommand', call);
+  if (!value || wrappers.length > 0 || options.get || options.hidden) decline('newValue', call);
   return hasType(value, 'string') ? value : decline('valueType', value);
 }
 

@@ -3,11 +3,11 @@ import { contains, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import { functionOf } from '../../../../semantic/ast.js';
 import type { RedisCommand } from '../../../../semantic/commands.js';
-import { fileOf, isTypeScript, nodesIn } from '../../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, spanOf } from '../../../../semantic/sources.js';
 import { formOf, isSkipped, type StringArgument } from '../../../../semantic/string-argument.js';
 import { hasType, mayHaveType } from '../../../../semantic/types.js';
 import type { FunctionNode, Node, TSESTree } from '../../../../support/types.js';
-import { decline } from '../../../plan/draft.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
 import { mayBeList, suitsRuntime } from '../command-operands.js';
 import { keyParameterOf } from '../generic-wrappers.js';
 import { hasSameKey } from '../route/same-key.js';
@@ -26,6 +26,7 @@ export interface WrapperCopy {
   /** The wrapper's own command. */
   readonly inner: JavaScriptUse;
   readonly lastParameter: Node;
+  readonly doubts: readonly Caveat[];
   /** Set if the original takes a list of keys. The copy takes one. */
   readonly oneKey: { readonly parameter: TSESTree.Identifier; readonly steps: readonly Reduction[] } | null;
 }
@@ -34,15 +35,21 @@ export function matchWrapperCopy(use: JavaScriptUse, site: Site | undefined): Wr
   const { call, command } = use;
   const fn = functionOf(command.call);
   const [lastParameter, [key]] = [fn?.params.at(-1), command.keys];
-  if (!fn || !key || !lastParameter || !mayCopy(fn, use, keyParameterOf(key))) decline('sentElsewhere', call);
+  if (!fn || !key || !lastParameter || !mayCopy(fn, use, keyParameterOf(key)))
+    decline('wrapperDoesMore', call);
   const oneKey = matchListParameter(use, key, site);
-  const declaration = findWrapperDeclaration(fn, call) ?? decline('sentElsewhere', call);
+  const declaration = findWrapperDeclaration(fn, call) ?? decline('wrapperOutOfReach', call);
   const name = declaration.name.name + OWNER_SUFFIX;
   const exists = nodesIn(declaration.whole.parent ?? fn).some(
     (node) => node.type === 'Identifier' && node.name === name,
   );
   const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
-  return { fn, declaration, name, exists, inner, lastParameter, oneKey };
+  // A second store, such as an in-memory fallback, goes on deleting unconditionally.
+  const fallback = nodesIn(fn).find(
+    (node) => node.type === 'MemberExpression' && propertyName(node) === 'delete',
+  );
+  const doubts: Caveat[] = fallback ? [{ change: 'uncheckedChange', at: spanOf(fallback) }] : [];
+  return { fn, declaration, doubts, name, exists, inner, lastParameter, oneKey };
 }
 
 const listOtherCommands = (fn: FunctionNode, command: RedisCommand): RedisCommand[] =>
@@ -50,7 +57,7 @@ const listOtherCommands = (fn: FunctionNode, command: RedisCommand): RedisComman
     .facts()
     .commands.filter((other) => other !== command && contains(fn, other.call));
 
-/** True if the wrapper changes the key by this command alone, and a token can follow the arguments of its call. */
+/** True if the wrapper sends only this command, and a token can follow the arguments of its call. */
 function mayCopy(
   fn: FunctionNode,
   { call, command, wrappers }: JavaScriptUse,
@@ -63,11 +70,8 @@ function mayCopy(
     call.arguments.every(({ type }) => type !== 'SpreadElement') &&
     !nodesIn(fn).some((node) => node.type === 'Identifier' && node.name === 'arguments');
   const sendsMore = listOtherCommands(fn, command).some((other) => !given || !isSkipped(other.call, given));
-  // A second store, such as an in-memory fallback, would still delete unconditionally.
-  const hasFallback = nodesIn(fn).some(
-    (node) => node.type === 'MemberExpression' && propertyName(node) === 'delete',
-  );
-  return wrappers.length === 1 && !command.value && takesToken && !sendsMore && !hasFallback;
+
+  return wrappers.length === 1 && !command.value && takesToken && !sendsMore;
 }
 
 function matchListParameter(use: JavaScriptUse, key: Node, site: Site | undefined): WrapperCopy['oneKey'] {

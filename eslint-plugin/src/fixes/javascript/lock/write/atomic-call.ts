@@ -30,6 +30,8 @@ export interface AtomicCall {
   readonly outcome: '.released' | '';
   /** The runtime records a lost lease by itself. */
   readonly recordsLoss: boolean;
+  /** False if the outcome is only truthy or falsy. */
+  readonly isBoolean: boolean;
   /** Guard for the generated call, such as `token`. Null if the call always runs. */
   readonly precondition: string | null;
   /** The declarations that the call needs. */
@@ -47,8 +49,22 @@ export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCal
     write: (at, before) => formatCall(at, before, isRuntime ? callee : `${client}.${callee}`, args),
     outcome: isRuntime && !sender.ttl ? '.released' : '',
     recordsLoss: isRuntime,
+    isBoolean: isRuntime,
     precondition: sender.requires.map((operand) => operands[operand]).join(' && ') || null,
     edits,
+  };
+}
+
+/** The call of a function of the project that takes the token last, and records a lost lease. */
+export function callWithToken(callee: string, args: readonly Node[], { use, token }: Target): AtomicCall {
+  const last = token.isString || !isTypeScript(use.call) ? token.text : `String(${token.text})`;
+  return {
+    write: (at, before) => formatCall(at, before, callee, [...args.map(textOf), last]),
+    outcome: '',
+    recordsLoss: true,
+    isBoolean: false,
+    precondition: token.isNullable ? token.text : null,
+    edits: [],
   };
 }
 

@@ -31,10 +31,20 @@ import {
 import { findNeedlessReturn, handlesLoss, onlyReadOf } from '../check-branches.js';
 import type { Guard } from '../guard.js';
 import type { MergedCheck } from '../match/check.js';
-import { declareOutcome, writeLossCheck, writeStatements, type Outcome, type Rewriting } from './reply.js';
+import type { JoinedCheck } from '../match/kept-check.js';
+import {
+  declareOutcome,
+  replaceRead,
+  writeLossCheck,
+  writeOutcome,
+  writeStatements,
+  type Outcome,
+  type Rewriting,
+} from './reply.js';
 
 export function mergeCheck(form: MergedCheck, rewriting: Rewriting): DraftEdit[] {
   if (form.kind === 'decidesCheck') return branchOnOutcome(rewriting, form.guard, form.statement);
+  if (form.kind === 'replacesCount') return replaceCount(form, rewriting);
   const { guard, whole, condition } = form;
   const code = writeStatements(rewriting, whole[0]);
   return [
@@ -58,22 +68,64 @@ function branchOnOutcome(rewriting: Rewriting, guard: Guard, statement: Node): D
   const reply = replyNode(rewriting.call);
   const { name, edits: head } = declareBeforeCheck(rewriting, guard, statement);
   const own = reply.parent?.type === 'ExpressionStatement' ? reply.parent : null;
-  if (
-    own &&
-    branch.type === 'IfStatement' &&
-    branch.alternate &&
-    onlyStatementOf(test.isPositive ? branch.consequent : branch.alternate) === own
-  ) {
-    const emptied = test.isPositive
-      ? replaceRange(branch, [branch.consequent.range[0], branch.alternate.range[0]], '')
-      : replaceRange(branch, [branch.consequent.range[1], branch.range[1]], '');
-    return [...head, replace(test.node, `!${name}`), emptied];
-  }
+  const emptied = own && removeOwnBranch(branch, test.isPositive, own);
+  if (emptied) return [...head, replace(test.node, `!${name}`), emptied];
   const tested = replaceTest(test, name);
   if (!own) return [...head, tested, ...assumeSuccess(reply, rewriting.replies[0])];
   const exit = findNeedlessReturn(branch, own);
   const isAlone = branch.type === 'IfStatement' && onlyStatementOf(branch.consequent) === exit;
   return [...head, tested, ...[own, ...(exit && !isAlone ? [exit] : [])].map((one) => removeStatement(one))];
+}
+
+/** Removes the owner's branch of an `if … else`, if it has only this statement. The test then has to hold for another holder. */
+function removeOwnBranch(branch: Node, isPositive: boolean, statement: Node): DraftEdit | null {
+  if (branch.type !== 'IfStatement' || !branch.alternate) return null;
+  const { consequent, alternate } = branch;
+  if (onlyStatementOf(isPositive ? consequent : alternate) !== statement) return null;
+  return replaceRange(
+    branch,
+    isPositive ? [consequent.range[0], alternate.range[0]] : [consequent.range[1], branch.range[1]],
+    '',
+  );
+}
+
+/**
+ * Sends a renewal as the last term of a check that has to stay.
+ *
+ *     if (holder === me) {                     if (holder === me && (await renewLease(redis, key, holder, 30000))) {
+ *       await redis.expire(key, 30);
+ */
+export function joinCheck(
+  { branch, isPositive, statement }: JoinedCheck,
+  { atomic }: Rewriting,
+): DraftEdit[] {
+  const { test } = branch;
+  const outcome = writeOutcome(atomic, branch, `if (${textOf(test)} && (await )) `);
+  const emptied = removeOwnBranch(branch, isPositive, statement);
+  const isLooser =
+    test.type === 'LogicalExpression'
+      ? test.operator !== (isPositive ? '&&' : '||')
+      : test.type === 'ConditionalExpression' || test.type === 'AssignmentExpression';
+  const term = isPositive ? ` && ${outcome}` : ` || !${atomic.precondition ? `(${outcome})` : outcome}`;
+  const isNegated = isPositive && !!emptied;
+  return [
+    prepend(test, (isNegated ? '!(' : '') + (isLooser ? '(' : '')),
+    append(test, (isLooser ? ')' : '') + term + (isNegated ? ')' : '')),
+    emptied ?? removeStatement(statement),
+  ];
+}
+
+function replaceCount(
+  { guard, counter: { declaration, reads, isFlag } }: Extract<MergedCheck, { kind: 'replacesCount' }>,
+  rewriting: Rewriting,
+): DraftEdit[] {
+  const { name, code } = declareOutcome(rewriting, guard.branch);
+  const replies = isFlag ? (['true', 'false'] as const) : rewriting.replies;
+  return [
+    ...[...(guard.removable ?? []), declaration].map(removeRead),
+    ...replaceKeepingComments([guard.branch], lines(code, ...writeLossCheck(rewriting, guard.branch, name))),
+    ...reads.map((node) => replaceRead({ ...rewriting, replies }, { node, test: widenTest(node) }, name)),
+  ];
 }
 
 /** Sends the atomic call in the place of the GET. The command behind the check is left to the caller. */

@@ -3,17 +3,18 @@ import { textOf } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { removeNotesOfRace, requoteValue } from '../../text/comments.js';
-import { replace, replaceOperand, stringLiteral } from '../../text/edits.js';
+import { asCode, editRange, lines, replace, replaceOperand, stringLiteral } from '../../text/edits.js';
 import type { Names } from '../../text/names.js';
-import type { Loss, PlainCommand } from '../match/plain.js';
+import type { PlainCommand } from '../match/plain.js';
 import type { TokenRef } from '../token.js';
 import type { JavaScriptUse } from '../uses.js';
 import { writeAtomicCall, type AtomicCall, type Target } from './atomic-call.js';
-import { mergeCheck, recordLossInGuard, removeCheckAround } from './check.js';
+import { joinCheck, mergeCheck, recordLossInGuard, removeCheckAround } from './check.js';
 import { skipRefusedCallers, writeHeldFlag } from './held.js';
+import { callLocalHelper } from './local-helper.js';
 import { checkReply, writeLossWarning, writeWorkFailure } from './loss.js';
-import { writeReply, type Rewriting } from './reply.js';
-import { callOwnerCheckedCopy } from './wrapper.js';
+import { writeClaims, writeReply, type Rewriting } from './reply.js';
+import { callOwnerCheckedCopy, callOwnRelease } from './wrapper.js';
 
 export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit[] {
   const {
@@ -24,7 +25,7 @@ export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit
   const atomic = requireHeld(writeSender(form, target), form, names);
   const skipped = skipRefusedCallers(form.refusedCallers, names);
   const warning = writeLossWarning(call, element ?? key, role === 'release' ? 'release' : 'renewal');
-  const { statement, edits = [] } = writeLoss(form.loss, target);
+  const { statement, edits = [] } = writeLoss(form, target, atomic.recordsLoss ? [] : [warning]);
   const rewriting: Rewriting = {
     names,
     call,
@@ -43,6 +44,8 @@ export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit
 }
 
 function writeSender({ sender }: PlainCommand, target: Target): AtomicCall {
+  if (sender.kind === 'own') return callOwnRelease(sender.release, target);
+  if (sender.kind === 'local') return callLocalHelper(sender.helper, target);
   if (sender.kind !== 'copy') return writeAtomicCall(sender, target);
   const { copy, inner } = sender;
   return callOwnerCheckedCopy(copy, target, inner && ((within) => writePlainCommand(inner, within)));
@@ -55,11 +58,23 @@ function requireHeld(atomic: AtomicCall, { held }: PlainCommand, names: Names): 
   return { ...atomic, precondition, edits: [...atomic.edits, ...edits] };
 }
 
-function writeLoss(loss: Loss, { names, use }: Target): { statement?: string; edits?: readonly DraftEdit[] } {
-  switch (loss.kind) {
-    case 'logged':
-    case 'recorded':
+function writeLoss(
+  { loss }: PlainCommand,
+  { names, use }: Target,
+  log: readonly string[],
+): { statement?: string; edits?: readonly DraftEdit[] } {
+  switch (loss?.kind) {
+    case undefined:
       return {};
+    case 'denied': {
+      const { result, success } = loss;
+      return {
+        statement: lines(
+          ...log,
+          `return ${asCode(editRange(result, result.range, [replace(success, 'false')]), result)};`,
+        ),
+      };
+    }
     case 'refused':
       return { statement: textOf(loss.exit).replace(/;?$/, ';') };
     case 'flag':
@@ -84,14 +99,13 @@ function writePlace(
   warning: string,
 ): DraftEdit[] {
   if ('guard' in place) return mergeCheck(place, rewriting);
-  const [{ guard }, edits] = [use, writeReply(place, rewriting)];
+  const { guard } = use;
+  const compared = guard?.owner ? writeTokenAsValue(use, token) : [];
+  if (place.kind === 'joinsCheck') return [...compared, ...joinCheck(place, rewriting)];
+  const edits = place.kind === 'claimed' ? writeClaims(place, rewriting) : writeReply(place, rewriting);
   if (!guard) return edits;
   if (caught) return removeCheckAround(caught, guard, edits);
-  return [
-    ...(guard.owner ? writeTokenAsValue(use, token) : []),
-    ...edits,
-    ...recordLossInGuard(guard, warning),
-  ];
+  return [...compared, ...edits, ...recordLossInGuard(guard, warning)];
 }
 
 /** Puts the token where a command stores or expects the old value. */

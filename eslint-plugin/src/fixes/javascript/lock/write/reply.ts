@@ -25,10 +25,12 @@ import {
   replaceOperand,
   replaceRange,
   textBefore,
+  underCondition,
   withParentheses,
 } from '../../text/edits.js';
 import type { Names } from '../../text/names.js';
 import { handlesLoss } from '../check-branches.js';
+import type { Claims } from '../match/claims.js';
 import type { ReplyRead, ReplyUse } from '../match/reply.js';
 import type { AtomicCall } from './atomic-call.js';
 
@@ -62,8 +64,11 @@ export function declareOutcome(
   return { name, code: `${head}${atomic.write(at, head)};` };
 }
 
-const writeOutcome = ({ precondition, write, outcome }: AtomicCall, at: Node): string =>
-  `${precondition ? `${precondition} && ` : ''}(await ${write(at, 'const released = (await ')})${outcome}`;
+export const writeOutcome = (
+  { precondition, write, outcome }: AtomicCall,
+  at: Node,
+  before = 'const released = (await ',
+): string => `${precondition ? `${precondition} && ` : ''}(await ${write(at, before)})${outcome}`;
 
 /** A request without a token or a client has lost nothing. */
 export const writeLossCheck = ({ atomic, onLoss }: Outcome, at: Node, name: string): string[] =>
@@ -87,22 +92,22 @@ export function writeReply(form: ReplyUse, rewriting: Rewriting): DraftEdit[] {
     case 'unread':
       return replaceOwnStatement(rewriting, form.statement);
     case 'promise':
-      return rewritePromise(rewriting, form.isRead, form.conditional);
+      return rewritePromise(rewriting, form);
     case 'inline':
       return [rewriteInline(rewriting, form.read)];
     case 'declared':
       return rewriteWithDeclaration(rewriting, form.statement, form.read);
     case 'same':
-      return [replace(rewriting.call, rewriting.atomic.write(rewriting.call, ''))];
+      return [replace(rewriting.call, rewriting.atomic.write(rewriting.call, textBefore(rewriting.call)))];
     case 'returned':
       return returnOutcome(rewriting);
   }
 }
 
-const yieldsBoolean = ({ recordsLoss, precondition }: AtomicCall): boolean => recordsLoss && !precondition;
+const yieldsBoolean = ({ isBoolean, precondition }: AtomicCall): boolean => isBoolean && !precondition;
 
-function replaceRead(rewriting: Rewriting, { node, test }: ReplyRead, outcome: string): DraftEdit {
-  if (test.node === node && !isCondition(node))
+export function replaceRead(rewriting: Rewriting, { node, test }: ReplyRead, outcome: string): DraftEdit {
+  if (test.node === node && !isCondition(node) && rewriting.replies[0] !== 'true')
     return hasSameReply(rewriting)
       ? replace(node, outcome)
       : replaceOperand(node, `${outcome} ? ${rewriting.replies.join(' : ')}`);
@@ -160,7 +165,10 @@ function replaceOwnStatement(rewriting: Rewriting, statement: Node): DraftEdit[]
   ];
 }
 
-function rewritePromise(rewriting: Rewriting, isRead: boolean, conditional: Node | null): DraftEdit[] {
+function rewritePromise(
+  rewriting: Rewriting,
+  { isRead, conditional, emptyCatch }: Extract<ReplyUse, { kind: 'promise' }>,
+): DraftEdit[] {
   const { call, atomic, onLoss, flag, replies } = rewriting;
   const converted = hasSameReply(rewriting) ? onLoss && flag : `${flag} ? ${replies.join(' : ')}`;
   const result = isRead ? converted : null;
@@ -182,11 +190,28 @@ function rewritePromise(rewriting: Rewriting, isRead: boolean, conditional: Node
     : result && `${parameter} (${result})`;
   const then = callback ? `.then(${callback})` : '';
   // A chain that was broken over lines continues after the new call, as that is laid out.
-  const next = sourceOf(call).getTokenAfter(call, { includeComments: true });
+  const last = emptyCatch ?? call;
+  const next = sourceOf(call).getTokenAfter(last, { includeComments: true });
   const dot = next?.value === '.' ? next : null;
   const code = breaksChain ? lines(written, indent(then), ...(dot ? [indent('')] : [])) : written + then;
-  const edit = replaceRange(call, [call.range[0], dot?.range[0] ?? call.range[1]], code);
+  const edit = replaceRange(call, [call.range[0], dot?.range[0] ?? last.range[1]], code);
   return conditional && atomic.precondition
     ? [prepend(conditional, `if (${atomic.precondition}) `), edit]
     : [edit];
+}
+
+/**
+ * Lets what a helper announces depend on the outcome.
+ *
+ *     await redis.del(key);          const { released } = await releaseLease(redis, key, token);
+ *     log.info('released');          if (released) log.info('released');
+ *     return true;                   return released;
+ */
+export function writeClaims({ statement, logs, success }: Claims, rewriting: Rewriting): DraftEdit[] {
+  const { name, code } = declareOutcome(rewriting, statement);
+  return [
+    ...replaceKeepingComments([statement], lines(code, ...writeLossCheck(rewriting, statement, name))),
+    ...logs.flatMap((log) => underCondition(log, name)),
+    ...(success ? [replace(success, rewriting.atomic.isBoolean ? name : `Boolean(${name})`)] : []),
+  ];
 }

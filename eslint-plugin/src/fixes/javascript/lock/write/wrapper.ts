@@ -1,5 +1,5 @@
 /**
- * Copies a generic wrapper, with an owner check, and calls the copy.
+ * Calls a function with an owner check in place of a generic wrapper: the project's own, or a copy of the wrapper.
  *
  *     await cache.del(key);        await cache.delIfOwner(key, token);
  */
@@ -10,18 +10,19 @@ import type { DraftEdit } from '../../../plan/draft.js';
 import {
   append,
   editRange,
-  formatCall,
   insertAfter,
   insertIntoList,
   lines,
+  operandText,
   replace,
   replaceRange,
 } from '../../text/edits.js';
 import type { Names } from '../../text/names.js';
+import type { OwnRelease } from '../match/own-release.js';
 import { mayBeRemoved } from '../match/wrapper-declaration.js';
 import type { WrapperCopy } from '../match/wrapper.js';
 import { stringRef } from '../token.js';
-import type { AtomicCall, Target } from './atomic-call.js';
+import { callWithToken, type AtomicCall, type Target } from './atomic-call.js';
 import { reduceToOneKey } from './one-key.js';
 
 type InnerWriter = (target: Target) => DraftEdit[];
@@ -29,9 +30,13 @@ type InnerWriter = (target: Target) => DraftEdit[];
 /** @param writeInner makes the wrapper's own command atomic; null if the copy exists */
 export function callOwnerCheckedCopy(
   copy: WrapperCopy,
-  { names, use: { call }, token }: Target,
+  target: Target,
   writeInner: InnerWriter | null,
 ): AtomicCall {
+  const {
+    names,
+    use: { call },
+  } = target;
   const {
     fn,
     name,
@@ -42,17 +47,17 @@ export function callOwnerCheckedCopy(
     edits: writeInner ? declareCopy(copy, names, writeInner) : [],
   }));
   const callee = source ? names.import(call, name, source) : textOf(call.callee) + OWNER_SUFFIX;
-  const args = [
-    ...call.arguments.map(textOf),
-    token.isString || !isTypeScript(call) ? token.text : `String(${token.text})`,
-  ];
-  return {
-    write: (at, before) => formatCall(at, before, callee, args),
-    outcome: '',
-    recordsLoss: true,
-    precondition: token.isNullable ? token.text : null,
-    edits,
-  };
+  return { ...callWithToken(callee, call.arguments, target), edits };
+}
+
+export function callOwnRelease({ name, source, returnsOutcome }: OwnRelease, target: Target): AtomicCall {
+  const {
+    names,
+    use: { call },
+  } = target;
+  const receiver = call.callee.type === 'MemberExpression' ? `${operandText(call.callee.object)}.` : '';
+  const callee = source ? names.import(call, name, source) : receiver + name;
+  return { ...callWithToken(callee, call.arguments, target), recordsLoss: !returnsOutcome };
 }
 
 function declareCopy(copy: WrapperCopy, names: Names, writeInner: InnerWriter): DraftEdit[] {

@@ -1,0 +1,112 @@
+/** Finds the project's own compare-and-delete, such as `deleteIfEquals(key, value)` beside a store's `delete(key)`. */
+import { outlineScript } from 'lockproof-engine/lua';
+import { contains, functionName } from 'lockproof-engine/syntax';
+import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
+import { functionOf, isOptionalChain } from '../../../../semantic/ast.js';
+import type { RedisCommand } from '../../../../semantic/commands.js';
+import { ownerOf, signaturesOf } from '../../../../semantic/contracts.js';
+import { asParameter, isErrorHandled, isInvocation, resultsOf } from '../../../../semantic/functions.js';
+import { isLogCall } from '../../../../semantic/logging.js';
+import { callersOf } from '../../../../semantic/references.js';
+import { testsOf } from '../../../../semantic/reply-uses.js';
+import { fileOf, nodesIn, textOf } from '../../../../semantic/sources.js';
+import { resolve } from '../../../../semantic/values.js';
+import type { FunctionNode, Node } from '../../../../support/types.js';
+import { editRange, replace } from '../../text/edits.js';
+import { isPure } from '../../text/purity.js';
+import { keyParameterOf } from '../generic-wrappers.js';
+import { describeCommand, scriptTextOf } from '../roles.js';
+import type { JavaScriptUse } from '../uses.js';
+import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
+
+export interface OwnRelease {
+  readonly name: string;
+  /** The module to import it from; null if it is in scope, or a member of the wrapper's receiver. */
+  readonly source: string | null;
+  /** True if it returns whether it has deleted the key, and leaves it to its caller to log that. */
+  readonly returnsOutcome: boolean;
+}
+
+/** Null unless the wrapper's caller can reach such a function in the same way, and loses nothing by calling it. */
+export function matchOwnRelease({ call, command, role, wrappers }: JavaScriptUse): OwnRelease | null {
+  const [wrapper, [key]] = [functionOf(command.call), command.keys];
+  if (
+    !wrapper ||
+    !key ||
+    role !== 'release' ||
+    wrappers.length !== 1 ||
+    call.arguments.length !== 1 ||
+    isOptionalChain(call)
+  )
+    return null;
+  for (const { fn, script } of listCompareAndDeletes(command)) {
+    const [name, [ownKey = key]] = [functionName(fn), script.keys];
+    const isAlike =
+      ownerOf(fn) === ownerOf(wrapper) &&
+      (asParameter(ownKey) ? !!keyParameterOf(key) : spellKey(ownKey) === spellKey(key)) &&
+      isErrorHandled(script.call) === isErrorHandled(command.call) &&
+      listOtherCallees(wrapper, command).every((callee) => listOtherCallees(fn, script).includes(callee));
+    const declaration = isAlike ? findWrapperDeclaration(wrapper, call) : null;
+    if (!name || !isAlike || name.endsWith(OWNER_SUFFIX) || !isReachable(fn, wrapper, declaration)) continue;
+    const returnsOutcome = testsOf(script.call).some(
+      ({ node, isPositive }) => isPositive && resultsOf(fn).includes(node),
+    );
+    return { name, source: declaration?.source ?? null, returnsOutcome };
+  }
+  return null;
+}
+
+/** The functions of `(key, token)` in a command's file that send nothing but a compare-and-delete, through the same client. */
+export function listCompareAndDeletes({
+  call,
+  receiver,
+}: RedisCommand): { fn: FunctionNode; script: RedisCommand }[] {
+  const { commands } = fileOf(call).facts();
+  const clientOf = (node: Node | null): string | null => node && textOf(resolve(node));
+  return commands.flatMap((script) => {
+    const fn = functionOf(script.call);
+    if (script.op !== 'script' || fn?.params.length !== 2 || clientOf(script.receiver) !== clientOf(receiver))
+      return [];
+    const { role, value, isAtomic } = describeCommand(script, script.call, undefined);
+    const comparesParameter = role === 'release' && isAtomic && value && asParameter(value)?.index === 1;
+    const doesNoMore =
+      outlineScript(scriptTextOf(script))?.commands.length === 2 &&
+      commands.every((other) => other === script || !contains(fn, other.call));
+    return comparesParameter && doesNoMore ? { fn, script } : [];
+  });
+}
+
+/** The expression that makes the key, whatever the function calls its parameter. */
+function spellKey(key: Node): string {
+  const made = resolve(key);
+  const reads = nodesIn(made).filter((node) => asParameter(node)?.index === 0);
+  return editRange(
+    made,
+    made.range,
+    reads.map((read) => replace(read, '‹key›')),
+  );
+}
+
+const listOtherCallees = (fn: FunctionNode, { call }: RedisCommand): string[] =>
+  nodesIn(fn.body)
+    .filter(isInvocation)
+    .flatMap((other) => (other === call || isLogCall(other) || isPure(other) ? [] : textOf(other.callee)));
+
+/** @param declaration that of the wrapper, if its caller's type or import has whatever is declared beside it */
+function isReachable(
+  fn: FunctionNode,
+  wrapper: FunctionNode,
+  declaration: WrapperDeclaration | null,
+): boolean {
+  if (!ownerOf(fn))
+    return !!declaration && !functionOf(fn) && (callersOf(fn).isExported || !callersOf(wrapper).isExported);
+  const describeAccess = ({ parent }: FunctionNode): string =>
+    parent.type === 'MethodDefinition'
+      ? [parent.static, parent.accessibility ?? 'public', parent.key.type].join()
+      : parent.type;
+  const contracts = signaturesOf(wrapper).length;
+  const isDeclared =
+    contracts > 0 &&
+    signaturesOf(fn).filter((one) => !('optional' in one && one.optional)).length >= contracts;
+  return describeAccess(fn) === describeAccess(wrapper) && (!!declaration || isDeclared);
+}

@@ -1,0 +1,56 @@
+/** Why a release or renewal cannot be rewritten, and what to review in one that can. */
+import type { Texts } from '../../../../support/text.js';
+
+export const COMMAND_REASONS = {
+  consumesKey: {
+    en: 'this GETDEL may be meant to take the key from any holder: if it is a release, write it as a DEL',
+    zh: '这条 GETDEL 可能有意取走任何持有者的键：如果它是释放锁，请改写成 DEL',
+  },
+  convertedReply: {
+    en: 'this read does not return the stored text as it is: compare the owner and change the key in one script',
+    zh: '这次读取返回的不是原样存储的文本：请在同一个脚本中比较持有者并修改键',
+  },
+  narrowClientType: {
+    en: "the client's declared type lists only some commands: give it the type of the Redis client",
+    zh: '客户端声明的类型只列出了部分命令：请改用 Redis 客户端自身的类型',
+  },
+  readNotKept: {
+    en: 'the value that was read is not available at the command: store it in a constant above the check',
+    zh: '读到的值在命令处不可用：请在检查之前把它存入一个常量',
+  },
+  renewalApart: {
+    en: 'the code would go on as the holder after a failed renewal: test the reply of this command, and treat a failure as another holder',
+    zh: '续期失败后代码仍会以持有者身份继续：请检查这条命令的返回值，失败时按锁属于他人处理',
+  },
+  unreadScript: {
+    en: 'the script or its arguments cannot be edited as they are written: pass it the token, and compare that with GET before its DEL',
+    zh: '脚本或其参数按现在的写法无法修改：请把令牌传给脚本，并在 DEL 之前与 GET 的结果比较',
+  },
+  unreadTtl: {
+    en: 'the renewal does not set a plain duration: write it as EXPIRE or PEXPIRE without options',
+    zh: '续期设置的不是单纯的时长：请改写成不带选项的 EXPIRE 或 PEXPIRE',
+  },
+  wrapperDoesMore: {
+    en: 'the wrapper does more than send this command: give it a sibling that compares a token in a script, and call that here',
+    zh: '封装函数不只是发送这条命令：请在它旁边添加一个用脚本比较令牌的函数，并在这里调用',
+  },
+  wrapperOutOfReach: {
+    en: "the caller's type or import would not have a copy of the wrapper: add a compare-and-delete to both, and call that here",
+    zh: '调用方的类型或导入中不会有封装函数的副本：请在两处都添加“比较后删除”的函数，并在这里调用',
+  },
+} satisfies Texts<string>;
+
+export const COMMAND_CHANGES = {
+  claimsSuccess: {
+    en: 'The helper goes on reporting success for a lock that was lost',
+    zh: '锁已丢失时，辅助函数仍会报告成功',
+  },
+  customSetting: {
+    en: 'Another client has a setting that changes replies, which this one must not share',
+    zh: '另一个客户端有会改变返回值的设置，这个客户端不能使用该设置',
+  },
+  stubClient: {
+    en: 'The client may also be this stand-in, which needs an `eval` that answers the script',
+    zh: '客户端也可能是这个替代对象，需要为它添加能响应该脚本的 `eval`',
+  },
+} satisfies Texts<string>;
