@@ -32,6 +32,7 @@ import { swapInRuntime } from './lock/index.js';
 import { awaitRelease, canAwait, catchRejection, correctUnit } from './ordering/expressions.js';
 import { releaseAfterCommit } from './ordering/release-after-commit.js';
 import { releaseInFinally } from './ordering/release-in-finally.js';
+import { rewriteAsWithLock } from './renewal/index.js';
 
 interface Fixer {
   /** True if the first candidates rewrite the whole lock. */
@@ -195,10 +196,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   unguardedScript: WHOLE_LOCK,
   unguardedWrite: { otherwise: 'yourData' },
   unrenewedLease: { offersWithLock: true },
-  waitExceedsTtl: {
-    write: ({ file, lock }) => (lock ? swapInRuntime(file, lock, 'useWithLock') : null),
-    otherwise: 'unknownDuration',
-  },
+  waitExceedsTtl: { write: rewriteAsWithLock, otherwise: 'unknownDuration' },
   weakToken: WHOLE_LOCK,
   wrongUnit: { write: correctUnit },
 };
