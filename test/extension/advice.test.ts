@@ -7,19 +7,19 @@ import { createWorkspace, shareServer } from './support/workspace.js';
 
 const server = await shareServer({ isExtension: true });
 
-it('hints at the calls of a wrong helper, with its fix and race and a link to it', async () => {
+it('reports the calls of a wrong helper, with its fix and race and a link to it', async () => {
   const { open, apply, uriOf } = createWorkspace(server, {
     'mutex.js': MUTEX,
     'backup.js': mutexCaller('backup'),
   });
   const caller = await open('backup.js');
-  const hints = await caller.diagnostics();
-  expect(hints.map(({ range }) => caller.textAt(range))).toEqual([
+  const calls = await caller.diagnostics();
+  expect(calls.map(({ range }) => caller.textAt(range))).toEqual([
     "lock('cron:backup')",
     "unlock('cron:backup')",
   ]);
-  expect(hints[1]).toMatchObject({
-    severity: DiagnosticSeverity.Hint,
+  expect(calls[1]).toMatchObject({
+    severity: DiagnosticSeverity.Error,
     code: 'lockproof/no-blind-release',
     relatedInformation: [{ location: { uri: uriOf('mutex.js'), range: { start: { line: 8 } } } }],
   });
@@ -34,7 +34,25 @@ it('hints at the calls of a wrong helper, with its fix and race and a link to it
   expect(apply(actions[0]?.edit)).toEqual(expect.arrayContaining(['backup.js', 'mutex.js']));
 });
 
-it('gives no hint for a finding that the helper disables', async () => {
+it.each(["lock('cron", "unlock('cron"])("shows the caller's own key, TTL and lines at %s", async (call) => {
+  const { open } = createWorkspace(server, {
+    'mutex.js': MUTEX.replace('lock(key)', 'lock(key, seconds)').replace('60', 'seconds'),
+    'backup.js': mutexCaller('backup').replace("backup')", "backup', 7)"),
+  });
+  const caller = await open('backup.js');
+  const params = { textDocument: { uri: caller.uri }, position: caller.rangeOf(call).start };
+  const race = await server.connection.sendRequest(RaceRequest.type, params);
+  expect(race?.key).toBe('cron:backup');
+  expect(race?.steps.map(({ uri, range }) => uri === caller.uri && range && caller.textAt(range))).toEqual([
+    "lock('cron:backup', 7)",
+    'work()',
+    "lock('cron:backup', 7)",
+    "unlock('cron:backup')",
+  ]);
+  expect(JSON.stringify(await caller.hover(call))).toMatch(/7\ss TTL/);
+});
+
+it('reports no call for a finding that the helper disables', async () => {
   const files = { 'mutex.js': `// lockproof-disable\n${MUTEX}`, 'backup.js': mutexCaller('backup') };
   expect(await (await createWorkspace(server, files).open('backup.js')).diagnostics()).toEqual([]);
 });

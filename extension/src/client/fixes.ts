@@ -82,7 +82,7 @@ export async function fixFinding(
 
 /** Runs a finding's command from a row of the view. The server answers for open documents only. */
 export async function runOnLock(command: string, row: Row | undefined): Promise<void> {
-  const finding = row?.lock?.mainFinding;
+  const finding = row?.finding;
   if (!finding) return;
   const { line, character } = finding.range.start;
   await showSource(finding.uri, new Range(line, character, line, character));

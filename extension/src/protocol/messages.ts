@@ -104,6 +104,16 @@ export interface LockUse extends Location {
   readonly problems: readonly Problem[];
 }
 
+export interface MainFinding extends Problem {
+  readonly hasRace: boolean;
+}
+
+export interface HelperDefect extends MainFinding {
+  readonly id: string;
+  /** The helper's function, or else its file. */
+  readonly label: string;
+}
+
 export interface LockEntry extends Pick<Lock, 'confidence' | 'ttlMs'> {
   /** `warning`: none of its findings is an error. `suppressed`: disable comments hide all of them. */
   readonly verdict: Lock['verdict'] | 'suppressed' | 'warning';
@@ -112,10 +122,12 @@ export interface LockEntry extends Pick<Lock, 'confidence' | 'ttlMs'> {
   readonly label: string;
   readonly evidence: readonly string[];
   readonly uses: readonly LockUse[];
-  /** The findings that lie on none of `uses`, such as those inside a helper. */
+  /** The findings that lie on none of `uses`, apart from those of `helperDefect`. */
   readonly otherFindings: readonly Problem[];
   /** The finding that Fix and Show the race refer to. */
-  readonly mainFinding: (Location & { readonly hasRace: boolean }) | null;
+  readonly mainFinding: MainFinding | null;
+  /** The defect of a helper that makes this lock wrong. The view shows it once, above all of its locks. */
+  readonly helperDefect: HelperDefect | null;
   /** What a pass rests on: runs of two requests, then assumptions. Empty for other verdicts. */
   readonly basis: readonly (Note & { readonly isAssumption: boolean })[];
   readonly gaps: readonly Note[];

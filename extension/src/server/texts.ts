@@ -13,8 +13,9 @@ const catalog = {
     helper: { en: 'The finding is here.', zh: '问题在这里。' },
   },
   inHelper: message({
-    en: (place: string, finding: string) => `This call goes through ${place}. ${finding}`,
-    zh: (place, finding) => `这个调用会经过 ${place}。${finding}`,
+    en: (finding: string, place: string, key: string | null) =>
+      `${key === null ? 'This call' : `“${key}”`} goes through ${place}. ${finding}`,
+    zh: (finding, place, key) => `${key === null ? '这个调用' : `“${key}”`}会经过 ${place}。${finding}`,
   }),
 
   fix: { en: 'Fix', zh: '修复' },

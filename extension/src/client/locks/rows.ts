@@ -13,11 +13,13 @@ import {
 } from 'vscode';
 import type { Location } from 'vscode-languageclient';
 import { durationIn } from '../../protocol/duration.js';
-import type { LockEntry, LockUse, Note, Problem } from '../../protocol/messages.js';
+import type { HelperDefect, LockEntry, LockUse, Note, Problem } from '../../protocol/messages.js';
 
 export interface Row extends Readonly<TreeItem> {
   readonly children?: Row[];
   readonly lock?: LockEntry;
+  /** What Fix and Show the Race refer to. */
+  readonly finding?: Location | undefined;
 }
 
 const { Collapsed, Expanded } = TreeItemCollapsibleState;
@@ -45,7 +47,41 @@ const ROLES: Record<LockUse['role'], [label: string, icon: string]> = {
   unknown: [l10n.t('Other command'), 'question'],
 };
 
-export function createLockRow(lock: LockEntry): Row {
+/** A helper's defect takes the place of its first lock, and has all of them below it. */
+export const createLockRows = (locks: readonly LockEntry[]): Row[] =>
+  locks.flatMap((lock) => {
+    const { helperDefect } = lock;
+    if (!helperDefect) return createLockRow(lock);
+    const affected = locks.filter((other) => other.helperDefect?.id === helperDefect.id);
+    return affected[0] === lock ? createDefectRow(helperDefect, affected) : [];
+  });
+
+function createDefectRow(defect: HelperDefect, locks: readonly LockEntry[]): Row {
+  const { place, tooltip, command } = linkTo(defect, [defect.message]);
+  return {
+    id: defect.id,
+    label: defect.label,
+    description: l10n.t('{0}, locks: {1}', place, locks.length),
+    iconPath: iconOf([defect]),
+    tooltip,
+    command,
+    contextValue: defect.hasRace ? 'finding race' : 'finding',
+    collapsibleState: Expanded,
+    children: locks.map((lock) => {
+      const row = createLockRow(lock);
+      return {
+        ...row,
+        iconPath: new ThemeIcon('lock'),
+        collapsibleState: Collapsed,
+        // At its own call, the lock has its own race and fix.
+        finding: lock.uses.findLast(({ problems }) => problems.length > 0) ?? row.finding,
+      };
+    }),
+    finding: defect,
+  };
+}
+
+function createLockRow(lock: LockEntry): Row {
   const { id, label, verdict, confidence, ttlMs, uses, otherFindings, mainFinding, basis, gaps, evidence } =
     lock;
   const [verdictLabel, iconPath] = VERDICTS[verdict];
@@ -61,7 +97,10 @@ export function createLockRow(lock: LockEntry): Row {
     label,
     iconPath,
     description: facts.reduce((list, fact) => l10n.t('{0}, {1}', list, fact)),
-    tooltip: [`${label}: ${verdictLabel}`, ...basis.map(({ message }) => message), ...evidence].join('\n'),
+    tooltip: [
+      `${label}: ${verdictLabel}`,
+      ...(mainFinding ? [mainFinding.message] : [...basis.map(({ message }) => message), ...evidence]),
+    ].join('\n'),
     // The menus of the manifest match these words.
     contextValue: [
       confidence === 'confirmed' && verdict !== 'undecided' ? 'lock' : 'possibleLock',
@@ -76,6 +115,7 @@ export function createLockRow(lock: LockEntry): Row {
       ...gaps.map((note) => createNoteRow(note, UNDECIDED)),
     ],
     lock,
+    finding: mainFinding ?? undefined,
   };
 }
 

@@ -2,7 +2,7 @@
 import { commands, EventEmitter, TreeItem, window, type Disposable } from 'vscode';
 import type { ScanUpdate } from '../../protocol/messages.js';
 import { LOCKPROOF } from '../../protocol/names.js';
-import { createLockRow, createUncheckedRow, type Row } from './rows.js';
+import { createLockRows, createUncheckedRow, type Row } from './rows.js';
 
 const VIEW = `${LOCKPROOF}.locks`;
 
@@ -21,10 +21,7 @@ export class LocksView implements Disposable {
   /** @param update null until a scan has finished */
   update(update: Omit<ScanUpdate, 'results'> | null): void {
     const { locks = [], unchecked = [] } = update ?? {};
-    this.#rows = [
-      ...locks.map(createLockRow),
-      ...(unchecked.length > 0 ? [createUncheckedRow(unchecked)] : []),
-    ];
+    this.#rows = [...createLockRows(locks), ...(unchecked.length > 0 ? [createUncheckedRow(unchecked)] : [])];
     this.#changed.fire();
     void commands.executeCommand('setContext', `${LOCKPROOF}.isScanned`, update !== null);
   }

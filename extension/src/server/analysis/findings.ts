@@ -25,6 +25,11 @@ export interface Described {
   readonly finding: EditorFinding;
 }
 
+interface HelperCall extends Use {
+  /** The race of the helper's finding, from the runs of this caller. */
+  readonly own: Pick<Finding, 'outline' | 'race'> | null;
+}
+
 /** @param target an open file is analysed even if it looks generated */
 export async function analyze(projects: Projects, target: Target & { isOpen: boolean }): Promise<Analysis> {
   const context = projects.open(target.scope);
@@ -51,7 +56,7 @@ export async function describeFile(
   const isJoined = isOpen && (summary.findings.length === 0 || callsHelper(summary));
   const locks = isJoined || summary.findings.some(isSplit) ? await project.locks([summary], options) : [];
   const counts = new Map<string, number>();
-  const describe = (record: Finding, call?: Use): Described => {
+  const describe = (record: Finding, call?: HelperCall): Described => {
     const name = [
       record.rule,
       record.outline?.pattern,
@@ -61,14 +66,16 @@ export async function describeFile(
     counts.set(name, ordinal + 1);
     const lock = isSplit(record) ? locks.find(({ id }) => id === record.lockId) : undefined;
     const parts = { record, lock, racing: findRacing(record, lock) };
-    const finding = describeFinding(context, parts, `${name} ${ordinal}`);
+    const shown = call?.own ? { ...parts, racing: { ...record, ...call.own, path }, lock: undefined } : parts;
+    const finding = describeFinding(context, shown, `${name} ${ordinal}`);
     return { ...parts, finding: call ? moveToCall(context, finding, record, call) : finding };
   };
-  const own = summary.findings.map((record) => describe(record));
-  const hints = (isOpen ? findHelperCalls(summary, locks) : []).map(({ record, call }) =>
-    describe(record, call),
-  );
-  return { summary, locks, described: [...own, ...hints] };
+  const described = summary.findings.map((record) => describe(record));
+  for (const { record, call } of isOpen ? findHelperCalls(summary, locks) : [])
+    described.push(
+      describe(record, { ...call, own: await project.callerRace(call, record.messageId, options) }),
+    );
+  return { summary, locks, described };
 }
 
 const callsHelper = ({ path, locks }: FileSummary): boolean =>
@@ -91,13 +98,16 @@ function moveToCall(
   { scope, sources }: Context,
   finding: EditorFinding,
   record: Finding,
-  call: Use,
+  call: HelperCall,
 ): EditorFinding {
   return {
     ...finding,
     ...locateRanges(sources, call),
-    severity: 'hint',
-    message: textsIn(scope.language).inHelper(placeOf(record), finding.message),
+    message: textsIn(scope.language).inHelper(
+      finding.message,
+      placeOf(record),
+      call.own?.outline?.pattern ?? null,
+    ),
     related: [{ role: 'helper', ...sources.locate(record) }],
     isInHelper: true,
   };

@@ -151,7 +151,7 @@ export async function replayRace(projects: Projects, target: FindingTarget): Pro
   const { described } = planned;
   const { project, sources, options } = context;
   const { racing: record, finding, lock } = described;
-  if (!record.race || !finding.race) return null;
+  if (!finding.race) return null;
   const current = {
     ...finding.race,
     findingId: finding.id,
@@ -162,7 +162,10 @@ export async function replayRace(projects: Projects, target: FindingTarget): Pro
   const files = await Promise.all(
     fix.files.map(async (file) => ({ ...file, formatted: await formatResult(context, file) })),
   );
-  const race = steps && describeRace(context, { ...record, race: { ...record.race, steps } }, lock, files);
+  const race =
+    steps &&
+    record.race &&
+    describeRace(context, { ...record, race: { ...record.race, steps } }, lock, files);
   const texts = Object.fromEntries(files.map(({ path, formatted }) => [sources.uriOf(path), formatted]));
-  return { ...current, fixed: { texts, race } };
+  return { ...current, fixed: { texts, race: race && { ...race, key: current.key } } };
 }

@@ -1,8 +1,14 @@
 /** The `Lock` records of the scanned files, for the "Redis Locks" view. */
 import { basename } from 'node:path';
-import type { FileSummary, Finding, Lock } from 'eslint-plugin-lockproof/project';
+import {
+  groupDefects,
+  type Defect,
+  type FileSummary,
+  type Finding,
+  type Lock,
+} from 'eslint-plugin-lockproof/project';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
-import type { AnnotateParams, LockEntry, Problem } from '../../protocol/messages.js';
+import type { AnnotateParams, LockEntry, MainFinding, Problem } from '../../protocol/messages.js';
 import { annotate } from './comments.js';
 import { findingsOn, findMostSevere, overlaps } from './lock-findings.js';
 import { formatMessage, toPlainText } from './messages.js';
@@ -33,12 +39,24 @@ async function joinLocks(projects: Projects, { targets }: Targets): Promise<Join
 }
 
 export async function listLocks(projects: Projects, targets: Targets): Promise<LockEntry[]> {
-  return (await joinLocks(projects, targets))
-    .map(describeLock)
+  const joined = await joinLocks(projects, targets);
+  const locks = joined.map(({ lock }) => lock);
+  const findings = new Map(locks.flatMap((lock) => lock.findings.map((finding) => [idOf(finding), finding])));
+  const shared = groupDefects([...findings.values()], locks).filter(
+    (defect) => defect.callers.length > 0 && defect.locks.length > 1,
+  );
+  return joined
+    .map((each) => describeLock(each, shared))
     .sort((a, b) => VERDICT_ORDER[a.verdict] - VERDICT_ORDER[b.verdict] || a.label.localeCompare(b.label));
 }
 
-function describeLock({ lock, context: { sources, scope } }: Joined): LockEntry {
+const idOf = ({ path, range, messageId }: Finding): string => `${path}:${range[0]} ${messageId}`;
+
+const isPartOf = (defect: Defect | undefined, finding: Finding): boolean =>
+  !!defect?.findings.some((each) => idOf(each) === idOf(finding));
+
+/** @param shared the defects of helpers that several locks go through */
+function describeLock({ lock, context: { sources, scope } }: Joined, shared: readonly Defect[]): LockEntry {
   const { id, confidence, ttlMs, findings } = lock;
   const toProblem = (finding: Finding): Problem => ({
     ...sources.locate(finding),
@@ -46,6 +64,14 @@ function describeLock({ lock, context: { sources, scope } }: Joined): LockEntry 
     message: formatMessage(finding, scope.language),
   });
   const main = findMostSevere(findings);
+  const toMainFinding = (finding: Finding): MainFinding => ({
+    ...toProblem(finding),
+    hasRace: finding.race !== null,
+  });
+  const defect = shared.find((each) =>
+    findings.some((finding) => finding.severity === main?.severity && isPartOf(each, finding)),
+  );
+  const cause = defect?.findings[0];
   const verdict = chooseVerdict(lock, main);
   return {
     id,
@@ -60,9 +86,12 @@ function describeLock({ lock, context: { sources, scope } }: Joined): LockEntry 
       problems: findingsOn(use, findings).map(toProblem),
     })),
     otherFindings: findings
-      .filter((finding) => !lock.uses.some((use) => overlaps(use, finding)))
+      .filter((finding) => !isPartOf(defect, finding) && !lock.uses.some((use) => overlaps(use, finding)))
       .map(toProblem),
-    mainFinding: main ? { ...sources.locate(main), hasRace: main.race !== null } : null,
+    mainFinding: main ? toMainFinding(main) : null,
+    helperDefect: cause
+      ? { ...toMainFinding(cause), id: idOf(cause), label: cause.within ?? basename(cause.path) }
+      : null,
     basis: (verdict === 'pass' ? lock.basis : []).map(({ isAssumption, message, ...place }) => ({
       ...sources.locate(place),
       isAssumption,

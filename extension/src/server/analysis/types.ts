@@ -56,7 +56,7 @@ export interface EditorFinding {
   readonly underline: Range;
   readonly page: string;
   readonly related: readonly (Location & { readonly role: LockStep['role'] | 'helper' })[];
-  /** True for the hint on a call of a helper that has the finding. */
+  /** True on a call of a helper that has the finding. */
   readonly isInHelper: boolean;
   readonly race: (Race & { readonly expiresAfter: string | null }) | null;
 }

@@ -26,7 +26,7 @@ export function createHover(uri: string, finding: EditorFinding, { language, isE
   const readMore = `[${texts.readMore}](${encodeLink(page)})`;
   const harm = race?.steps.find(({ isHarm }) => isHarm);
   // VS Code shows the message itself, right above; for a hint, only on its first two characters.
-  const withoutRace = isExtension && !finding.isInHelper ? null : escapeMarkdown(finding.message);
+  const withoutRace = isExtension && finding.severity !== 'hint' ? null : escapeMarkdown(finding.message);
   const sentence = race && harm ? moment(harm.text, placeOf(harm), race.expiresAfter) : withoutRace;
   // Other editors have neither command links nor the panel, so they get the steps as a list.
   const steps = race?.steps.map(
