@@ -1,0 +1,79 @@
+/** Install, lint and fix with each package manager, in a workspace. The editor's action installs the runtime. */
+import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { AddRuntimeRequest } from '../../extension/src/protocol/messages.js';
+import { LanguageServer } from '../extension/support/language-server.js';
+import { MUTEX, mutexCaller, REDIS } from '../extension/support/samples.js';
+import { install, pack, run, writeProject } from './support.js';
+
+const LOCK = `${REDIS}export async function ship(id, work) {
+  if (!(await redis.set(\`ship:lock:\${id}\`, 'locked', 'PX', 8000, 'NX'))) return;
+  try { await work(); } finally { await redis.del(\`ship:lock:\${id}\`); }
+}
+`;
+
+const folder = mkdtempSync(join(realpathSync(tmpdir()), 'lockproof-managers-'));
+let plugin: string;
+let env: NodeJS.ProcessEnv;
+
+beforeAll(async () => {
+  plugin = await pack('eslint-plugin', folder);
+  const tools = join(folder, 'tools');
+  writeProject(tools, 'module', {});
+  // The last pnpm that Node 20 runs.
+  await install(tools, ['pnpm@10', '@yarnpkg/cli-dist@4']);
+  // Yarn does not read npm's configuration.
+  const registry = new URL((await run('npm', ['config', 'get', 'registry'], { cwd: tools })).stdout);
+  env = {
+    ...Object.fromEntries(
+      Object.entries(process.env).filter(([name]) => !/^npm_(?!config_registry)/.test(name)),
+    ),
+    CI: 'false',
+    PATH: `${join(tools, 'node_modules/.bin')}${delimiter}${process.env.PATH ?? ''}`,
+    YARN_NPM_REGISTRY_SERVER: registry.href,
+    YARN_UNSAFE_HTTP_WHITELIST: registry.hostname,
+    YARN_ENABLE_TELEMETRY: '0',
+  };
+});
+afterAll(() => {
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test.each([
+  ['npm', 'npx --no --', {}],
+  ['pnpm', 'pnpm exec', { 'pnpm-workspace.yaml': 'packages:\n  - api\n' }],
+  ['yarn', 'yarn', { 'yarn.lock': '' }],
+])('%s', async (manager, exec, files) => {
+  const root = join(folder, manager);
+  const api = join(root, 'api');
+  const devDependencies = { eslint: '10', 'eslint-plugin-lockproof': `file:${plugin}` };
+  writeProject(root, 'module', {
+    ...files,
+    'api/package.json': JSON.stringify({ name: 'api', private: true, type: 'module', devDependencies }),
+    'api/eslint.config.js':
+      "import lockproof from 'eslint-plugin-lockproof';\nexport default [lockproof.configs.ci];\n",
+    'api/required.config.cjs': "module.exports = [require('eslint-plugin-lockproof').configs.ci];\n",
+    'api/ship.js': LOCK,
+    'api/mutex.js': MUTEX,
+    'api/backup.js': mutexCaller('backup'),
+  });
+  writeFileSync(join(root, 'package.json'), '{ "private": true, "workspaces": ["api"] }');
+  const shell = (command: string) => run('sh', ['-c', command], { cwd: api, env });
+
+  const server = await LanguageServer.start(root, { isExtension: true, trusted: true, env });
+  onTestFinished(async () => void (await server.stop()));
+  const document = await server.open(api, 'ship.js', 'javascript', LOCK);
+  const finding = { textDocument: { uri: document.uri }, position: document.rangeOf('redis.del').start };
+  expect(await server.connection.sendRequest(AddRuntimeRequest.type, finding)).toBeNull();
+
+  await expect(shell(`${exec} eslint .`)).rejects.toMatchObject({ code: 1 });
+  await shell(`${exec} eslint --fix ship.js`);
+  expect(readFileSync(join(api, 'ship.js'), 'utf8')).toContain('await releaseLease(');
+  await expect(shell(`${exec} lockproof check`)).rejects.toMatchObject({ code: 1 });
+  await shell(`${exec} lockproof check --fix`);
+  await shell(`${exec} eslint --config required.config.cjs .`);
+  const node = manager === 'yarn' ? 'yarn node' : 'node';
+  expect((await shell(`${node} -p "typeof require('lockproof').releaseLease"`)).stdout).toBe('function\n');
+});
