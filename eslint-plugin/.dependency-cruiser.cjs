@@ -1,8 +1,8 @@
 /** The layers of `src/`, top first. A folder imports only those below it, types included. */
 const LAYERS = [
   'deprecated',
-  'api',
   'eslint',
+  'api',
   'languages',
   'rules',
   'fixes',

@@ -2,7 +2,7 @@
 import type { ESLint, Linter, Rule, SourceCode } from 'eslint';
 import type { FileLocks } from './locks/pairing.js';
 import { lockBehind, locksIn, partsBehind, partsOfKey, raceBehind } from './eslint/reports.js';
-import { listCiRules, SKIPS_GENERATED } from './eslint/ci-preset.js';
+import { listCiRules, IS_CI } from './eslint/ci-preset.js';
 import { createRuleModule } from './eslint/rule-module.js';
 import { splitMessage } from './eslint/advice.js';
 import { luaLanguage } from './frontends/lua/language.js';
@@ -15,7 +15,7 @@ import { NAME, VERSION } from './support/version.js';
 type ConfigName = 'recommended' | 'ci' | 'strict' | 'all';
 
 function presetConfig(name: ConfigName): { rules: Linter.RulesRecord; settings?: Record<string, unknown> } {
-  if (name === 'ci') return { rules: listCiRules(process.cwd()), settings: { [SKIPS_GENERATED]: true } };
+  if (name === 'ci') return { rules: listCiRules(process.cwd()), settings: { [IS_CI]: true } };
   const lockproof = presetSettings(name);
   return { rules: presetRules(name), ...(lockproof && { settings: { lockproof } }) };
 }

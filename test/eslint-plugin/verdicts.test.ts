@@ -15,6 +15,8 @@ const linter = new Linter({ cwd: root });
 
 const config: Linter.Config[] = [
   { files: ['**/*.{js,cjs,ts}'], ...plugin.configs.all },
+  // The samples list defects, not doubts.
+  { rules: { 'lockproof/no-undecided-lock': 'off' } },
   { files: ['**/*.ts'], languageOptions: { parser: tsParser } },
   // These speak of nearly every correct lock.
   { files: ['**/*'], rules: { 'lockproof/prefer-runtime': 'off', 'lockproof/require-renewal': 'off' } },

@@ -8,8 +8,8 @@ import { CONFIG_FILE, NO_CONFIG, type ProjectConfig } from '../workspace/config.
 import { ConfigError } from '../workspace/errors.js';
 import { Workspace } from '../workspace/workspace.js';
 
-/** A shared setting of ESLint. It makes the rules skip generated files, as `check` does. */
-export const SKIPS_GENERATED = 'lockproof/skipGenerated';
+/** A shared setting of ESLint. It makes the rules skip generated files, as `check` does, and follow every module to the locks that import it. */
+export const IS_CI = 'lockproof/ci';
 
 /** A rule cannot turn itself on, so the preset follows the `lockproof.config.json` of the folder where ESLint starts. */
 export function listCiRules(folder: string): Linter.RulesRecord {
@@ -21,7 +21,7 @@ export function listCiRules(folder: string): Linter.RulesRecord {
       const { severity = resolveRule(rule, [rules]).severity ?? 'off', options } = resolveRule(rule, [
         defaults,
       ]);
-      if (severity === 'off') return [];
+      if (severity === 'off' || rule.checkVerdicts) return [];
       return [[RULE_PREFIX + rule.name, Object.keys(options).length > 0 ? ['error', options] : 'error']];
     }),
   );

@@ -7,7 +7,9 @@ import { presetSettings } from '../rules/presets.js';
 import type { ProjectConfig } from '../workspace/config.js';
 import { attempt } from '../workspace/errors.js';
 import { isObject, REVALIDATE_MS } from '../workspace/json.js';
-import { languageOfFile, needsFrontend } from '../workspace/languages.js';
+import { isScript, languageOfFile, needsFrontend } from '../workspace/languages.js';
+import { majorsFor } from '../workspace/packages.js';
+import { listLockImporters } from '../project/lock-importers.js';
 import { ProjectModel } from '../project/model.js';
 import { adaptParser, javascriptFrontend, type EslintParser } from '../frontends/parse/index.js';
 import { parseJavaScript } from '../frontends/parse/javascript.js';
@@ -16,16 +18,18 @@ import { Workspace } from '../workspace/workspace.js';
 import { readSettings, type LockproofSettings } from '../workspace/settings.js';
 import type { Calls, SourceCode } from '../support/types.js';
 import { buildConfigSchema } from '../rules/config-schema.js';
-import { SKIPS_GENERATED } from './ci-preset.js';
+import { IS_CI } from './ci-preset.js';
 import { connectToCache, isRelevantText } from './stored-reports.js';
 
-interface LintedFile {
+export interface LintedFile {
   readonly config: ProjectConfig;
   readonly settings: LockproofSettings;
-  /** Null for a `.lua` file. It may be analysed only after the linter's traversal. */
+  /** Null for a `.lua` file, and for one without a lock of its own. It may be analysed only after the linter's traversal. */
   readonly file: OpenFile | null;
   /** Absent for a `.lua` file. */
   readonly model?: ProjectModel;
+  /** True if the locks of other files may take a value or a command from this one. */
+  readonly suppliesLocks?: boolean;
   /** Collects the calls during that traversal. The first rule takes the listeners. */
   listeners: Rule.RuleListener;
   hasFailed: boolean;
@@ -80,18 +84,38 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const traits = (context.sourceCode.parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
   const model = findModel(session, context, traits);
   const { text } = sourceCode;
-  if (!isRelevantText(model, path, text)) return null;
+  const isRelevant = isRelevantText(model, path, text);
+  const suppliesLocks =
+    settings.imports &&
+    isScript(path) &&
+    maySupplyLocks(context) &&
+    listLockImporters(model, path).length > 0;
+  if (!isRelevant && !suppliesLocks) return null;
 
   setBuffer(session, path, text);
-  if (context.settings[SKIPS_GENERATED] && model.isGenerated(path)) return null;
+  if (context.settings[IS_CI] && model.isGenerated(path)) return null;
+  const linted = { config, settings, model, suppliesLocks, file: null, listeners: {}, hasFailed: false };
+  if (!isRelevant) {
+    model.helpers.refresh();
+    return linted;
+  }
   const calls: Calls = [];
   const collect = (node: unknown): void => void calls.push(node as Calls[number]);
   const parsed = { path, sourceCode, calls, traits, lines: new LineMap(text) };
   const file = model.adopt(parsed);
   model.helpers.refresh();
   const listeners = { CallExpression: collect, NewExpression: collect };
-  return { config, settings, model, file, listeners, hasFailed: false };
+  return { ...linted, file, listeners };
 }
+
+/** Heuristic: a Lua script, or an export with a name that suggests a lock's token or TTL. */
+const LOCK_SUPPLY =
+  /redis\.p?call|export(?:s\.| (?:async )?(?:const|function) )(?:(?:new|make|create|next)_?(?:token|owner)|lock_?(?:token|owner|value|ttl))/i;
+
+/** Finding a module's importers reads the whole repository, so only the preset `ci` does that for every module. */
+const maySupplyLocks = ({ settings, filename, sourceCode }: Rule.RuleContext): boolean =>
+  settings[IS_CI] === true ||
+  (LOCK_SUPPLY.test(sourceCode.text) && Object.keys(majorsFor(filename)).length > 0);
 
 function setBuffer(current: Session, path: string, text: string): void {
   const { store } = current.workspace;

@@ -21,8 +21,10 @@ import { readDirectives, type Comment } from '../rules/directives.js';
 import { attempt } from '../workspace/errors.js';
 import { OUTCOMES } from '../project/texts.js';
 import { fill, inLanguage, localize, type Text } from '../support/text.js';
-import { openLintedFile } from './linted-file.js';
+import { openLintedFile, type LintedFile } from './linted-file.js';
 import { adviseByHand } from './advice.js';
+import { BREAKS_LOCK, examineFile, listBrokenLocks } from './dependent-locks.js';
+import { judgeFile } from './verdicts.js';
 import { deferToFormerRule, runningRulesOf } from './former-rules.js';
 import { offerFix } from './offer.js';
 import { deferReports, rememberReport } from './reports.js';
@@ -51,7 +53,11 @@ export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
       hasSuggestions: rule.fix !== 'none',
       schema: rule.options ? [optionsSchema(rule) as object] : [],
       defaultOptions: rule.options ? [collectOptions(rule, 'default')] : [],
-      messages: { ...Object.fromEntries(messages), ...localize(SUGGESTIONS, 'en') },
+      messages: {
+        ...Object.fromEntries(messages),
+        breaksLock: BREAKS_LOCK.en,
+        ...localize(SUGGESTIONS, 'en'),
+      },
     },
     create: (context) => createListeners(rule, context),
   };
@@ -62,32 +68,88 @@ function createListeners(rule: RuleDefinition, context: Rule.RuleContext): Rule.
   const linted = openLintedFile(context);
   if (!linted) return {};
   runningRulesOf(linted).set(rule.name, context);
-  const { model, file, listeners, config, settings } = linted;
+  const { model, listeners, config, settings } = linted;
   const { severity, options } = resolveRule(rule, [config.rules]);
   if (severity === 'off') return {};
+  const enabled = enabledRulesOf(linted);
+  const given = (context.options[0] as RuleOptions | undefined) ?? {};
+  enabled.set(rule, given);
+  const position = enabled.size;
   const check = (): void => {
     if (linted.hasFailed) return;
-    const running = RULE_DEFINITIONS.map(({ name }) => Number(runningRulesOf(linted).has(name))).join('');
-    const descriptors = attempt(() =>
-      model && file
-        ? recallCode(
-            rule,
-            context,
-            { model, file, running },
-            { ...(context.options[0] as RuleOptions | undefined), ...options },
-          )
-        : checkLua(rule, context, settings.language),
-    );
-    if (descriptors instanceof Error) {
-      linted.hasFailed = true;
-      if (model) model.hasFailed = true;
-      const message = fill(OUTCOMES.internal[settings.language], { detail: descriptors.message });
-      context.report({ loc: { line: 1, column: 0 }, message });
-    } else for (const descriptor of descriptors) context.report(descriptor as Rule.ReportDescriptor);
+    const error = attempt(() => {
+      reportAll(context, checkFile(rule, context, linted, { ...given, ...options }));
+      if (position === enabled.size) reportBrokenLocks(context.filename, linted);
+    });
+    if (!(error instanceof Error)) return;
+    linted.hasFailed = true;
+    if (model) model.hasFailed = true;
+    const message = fill(OUTCOMES.internal[settings.language], { detail: error.message });
+    context.report({ loc: { line: 1, column: 0 }, message });
   };
   linted.listeners = {};
-  return file ? { ...listeners, 'Program:exit': check } : { Chunk: check };
+  return model ? { ...listeners, 'Program:exit': check } : { Chunk: check };
 }
+
+const enabledRulesOf = once<LintedFile, Map<RuleDefinition, RuleOptions>>(() => new Map());
+
+function reportAll(context: Rule.RuleContext, descriptors: readonly object[]): void {
+  for (const descriptor of descriptors) context.report(descriptor as Rule.ReportDescriptor);
+}
+
+function checkFile(
+  rule: RuleDefinition,
+  context: Rule.RuleContext,
+  linted: LintedFile,
+  options: RuleOptions,
+): readonly object[] {
+  const { model, file, settings } = linted;
+  if (!model) return checkLua(rule, context, settings.language);
+  if (!file) return [];
+  if (rule.checkVerdicts)
+    return describeUnfixable(
+      rule,
+      context,
+      rule.checkVerdicts(judgeFile(model, file.path)),
+      settings.language,
+    );
+  if (examineFile(model, file.path, enabledRulesOf(linted)).isClean) return [];
+  const running = RULE_DEFINITIONS.map(({ name }) => Number(runningRulesOf(linted).has(name))).join('');
+  return recallCode(rule, context, { model, file, running }, options);
+}
+
+/** Runs once, after the last rule, and reports for all of them. */
+function reportBrokenLocks(path: string, linted: LintedFile): void {
+  const { model, suppliesLocks, settings } = linted;
+  if (!model || !suppliesLocks) return;
+  const broken = listBrokenLocks(model, path, enabledRulesOf(linted));
+  for (const rule of enabledRulesOf(linted).keys()) {
+    const context = runningRulesOf(linted).get(rule.name);
+    const messages = broken.filter((message) => message.rule === rule.name);
+    if (context)
+      reportAll(
+        context,
+        describeUnfixable(
+          { ...rule, messages: { breaksLock: BREAKS_LOCK } },
+          context,
+          messages,
+          settings.language,
+        ),
+      );
+  }
+}
+
+const describeUnfixable = (
+  rule: RuleDefinition,
+  context: Rule.RuleContext,
+  messages: readonly Message[],
+  language: keyof Text,
+): object[] =>
+  messages
+    .filter((message) => isEnabled(rule, context, message))
+    .map((message) =>
+      describe(rule, context, { ...message, data: { ...message.data, byHand: '' } }, language),
+    );
 
 const directivesOf = once(({ text, ast }: Rule.RuleContext['sourceCode']) =>
   readDirectives(text, ast.comments as Comment[], true),

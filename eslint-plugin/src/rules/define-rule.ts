@@ -3,6 +3,7 @@ import type { Finding } from 'lockproof-engine';
 import type { FileLock, Locks } from '../locks/index.js';
 import { describeKey, describeUnnamedKey } from './messages.js';
 import type { OpenFile } from '../project/open-file.js';
+import type { FileSummary, Lock } from '../project/records.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import type { FileFacts } from '../semantic/file.js';
 import type { Text, TextData, Texts } from '../support/text.js';
@@ -25,9 +26,17 @@ export interface RuleDefinition<MessageId extends string = string> {
   /** Each says what is wrong and, after a colon or full stop, the harm. `{{key}}` is the lock's key pattern, else the report's `key`, else "the key". */
   messages: Texts<MessageId>;
   options?: Readonly<Record<string, RuleOption>>;
-  check: (context: RuleContext<MessageId>) => void;
+  check?: (context: RuleContext<MessageId>) => void;
   /** For rules that also apply to `.lua` files. */
   checkLua?: (context: LuaContext<MessageId>) => void;
+  /** Runs under ESLint only. The other views show verdicts themselves, and a finding would change them. */
+  checkVerdicts?: (verdicts: Verdicts) => Message<MessageId>[];
+}
+
+export interface Verdicts {
+  readonly summary: FileSummary;
+  /** At least those that the file takes part in. */
+  readonly locks: readonly Lock[];
 }
 
 interface RuleOption {
@@ -102,7 +111,7 @@ function withKey(problem: Problem<string>, { messages }: RuleDefinition, { locks
 export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptions): Report[] {
   const reports: Report[] = [];
   const facts = file.facts();
-  rule.check({
+  rule.check?.({
     sourceCode: facts.sourceCode,
     filename: file.path,
     options: { ...collectOptions(rule, 'default'), ...options },

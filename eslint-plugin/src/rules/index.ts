@@ -14,6 +14,7 @@ import noStaleRead from './no-stale-read.js';
 import noTokenInLogs from './no-token-in-logs.js';
 import noUncheckedAcquire from './no-unchecked-acquire.js';
 import noUncheckedRelease from './no-unchecked-release.js';
+import noUndecidedLock from './no-undecided-lock.js';
 import noUnguardedScript from './no-unguarded-script.js';
 import preferRuntime from './prefer-runtime.js';
 import requireExpiry from './require-expiry.js';
@@ -39,6 +40,7 @@ export const RULE_DEFINITIONS: readonly RuleDefinition[] = [
   noTokenInLogs,
   noUncheckedAcquire,
   noUncheckedRelease,
+  noUndecidedLock,
   noUnguardedScript,
   preferRuntime,
   requireExpiry,

@@ -1,8 +1,12 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
 import { keyNamesOf, type Finding } from 'lockproof-engine';
 import type { LockCall, FileLock } from '../locks/index.js';
-import { findFile } from '../semantic/sources.js';
-import { unwrap } from '../semantic/ast.js';
+import { literalPartsOf } from '../semantic/key-patterns.js';
+import { FILE } from '../semantic/reach.js';
+import { callersOf } from '../semantic/references.js';
+import { findFile, importsReach } from '../semantic/sources.js';
+import { evaluateString, keyPatternOf } from '../semantic/strings.js';
+import { functionOf, unwrap } from '../semantic/ast.js';
 import type { Text, TextData } from '../support/text.js';
 import type { Node, SourceCode } from '../support/types.js';
 
@@ -27,7 +31,10 @@ export function soleKeyPatternOf(lock: FileLock): string | null {
 /** Names the key of some locks by its patterns; null for none or too many. An ordering defect belongs to one caller and its key. */
 export function describeKey(locks: readonly FileLock[], finding: Finding | undefined): Text | null {
   const own = finding?.details && keyNamesOf(finding.keyState.acquire).pattern;
-  const patterns = (own ? [own] : [...new Set(locks.flatMap(listKeyPatterns))].sort()).map(quote);
+  const traced = own ? [own] : locks.flatMap(listKeyPatterns);
+  const patterns = [...new Set(traced.length > 0 ? traced : locks.flatMap(listPassedPatterns))]
+    .sort()
+    .map(quote);
   return patterns.length > 0 && patterns.length <= MAX_NAMED_PATTERNS
     ? { en: patterns.join(' or '), zh: patterns.join(' 或 ') }
     : null;
@@ -45,6 +52,17 @@ function listKeyPatterns({ commands }: FileLock): string[] {
     commands.filter(({ command, effect }) => effect.keyState?.acquire === command),
   );
   return acquired.length > 0 ? acquired : listPatterns(commands);
+}
+
+/** The keys that callers in its file pass to a lock which no run has reached through them, as from a callback. */
+function listPassedPatterns({ acquire }: FileLock): string[] {
+  const key = acquire?.keyNode;
+  const fn = key && functionOf(key);
+  const calls = fn ? callersOf(fn, FILE).calls : [];
+  const patterns = key
+    ? calls.map((call) => keyPatternOf(evaluateString(key, [call], importsReach(key))))
+    : [];
+  return patterns.every((pattern) => literalPartsOf(pattern).length > 0) ? patterns : [];
 }
 
 const listPatterns = (commands: FileLock['commands']): string[] => [

@@ -13,8 +13,8 @@ const linter = new Linter({ cwd: root });
 /** No such file is needed: its folder tells what is installed. */
 const filenameOf = ({ file }: Block): string => join(root, file);
 
-/** Advice that applies to nearly every lock is for its own page alone. */
-const ADVICE = ['prefer-runtime', 'require-renewal'];
+/** Advice that applies to nearly every lock, or to any excerpt, is for its own page alone. */
+const ADVICE = ['no-undecided-lock', 'prefer-runtime', 'require-renewal'];
 
 const PARSERS: Readonly<Record<string, Linter.Parser>> = { ts: tsParser, go, java };
 

@@ -62,3 +62,99 @@ export async function load(work) {
     expect(byHand?.page).toContain('no-blind-release');
   });
 });
+
+describe('the file that breaks the lock of another', () => {
+  const SCRIPT = /"if redis.*?"/.exec(CORRECT)?.[0] ?? '';
+  const using = (part: string | RegExp, replacement: string): string =>
+    `import { part } from './part.js';\n${CORRECT.replace(part, replacement)}`;
+  const TOKEN = using('crypto.randomUUID()', 'part()');
+  const PID = 'export const part = () => String(process.pid);';
+  const RELEASE = using(/redis\.eval.*token\)(?=\)\))/, 'part.remove(key, token)');
+  const BLIND = `${CLIENT}export const part = { remove: (key) => redis.del(key) };`;
+  const rulesIn = async (files: Readonly<Record<string, string>>, name = 'part.js') =>
+    (await setUpEslint(files, { config: 'ci' }).messages(name)).map(({ ruleId }) =>
+      ruleId?.replace('lockproof/', ''),
+    );
+
+  test.each([
+    ['a weak token', TOKEN, PID, 'require-unique-token'],
+    [
+      'a constant',
+      using('crypto.randomUUID()', 'part'),
+      'export const part = process.pid;',
+      'require-unique-token',
+    ],
+    [
+      'a token that is made once',
+      TOKEN,
+      'const id = crypto.randomUUID(); export const part = () => id;',
+      'require-unique-token',
+    ],
+    [
+      'a memoized token',
+      TOKEN,
+      'let id; export const part = () => (id ??= crypto.randomUUID());',
+      'require-unique-token',
+    ],
+    [
+      'a script',
+      using(SCRIPT, 'part'),
+      `export const part = "return redis.call('del', KEYS[1])";`,
+      'no-unguarded-script',
+    ],
+    [
+      'a key',
+      using('`dock:lock:${id}`', 'part(id)'),
+      'export const part = (id) => `lock:${id}:${Date.now()}`;',
+      'require-shared-key',
+    ],
+    ['options', using("'PX', 8000, 'NX'", '...part'), "export const part = ['NX'];", 'require-expiry'],
+    ['a helper that ignores the token', RELEASE, BLIND, 'no-blind-release'],
+    [
+      'a helper without NX',
+      using(/redis\.set.*'NX'\)/, 'part.put(key, token)'),
+      `${CLIENT}export const part = { put: (key, value) => redis.set(key, value, 'PX', 8000) };`,
+      'no-unchecked-acquire',
+    ],
+  ])('is reported: %s', async (_name, dock, part, rule) => {
+    expect(await rulesIn({ 'dock.js': dock, 'part.js': part })).toEqual([rule]);
+  });
+
+  test.each([
+    ['a good token', TOKEN, 'export const part = () => crypto.randomUUID();'],
+    [
+      'a good generator that is called once',
+      `${using('crypto.randomUUID()', 'once')}const once = part();`,
+      'export const part = () => crypto.randomUUID();',
+    ],
+    ['a plain DEL', RELEASE.replace('remove(key, token)', 'remove(key)'), BLIND],
+    ['an unrelated import', using('crypto.randomUUID()', "'1'").replace('work()', 'part()'), PID],
+    ['a disable comment', `/* eslint-disable lockproof/require-unique-token */${TOKEN}`, PID],
+    ['a rule that a comment turns off', `/* eslint lockproof/require-unique-token: off */${TOKEN}`, PID],
+  ])('is not reported: %s', async (_name, dock, part) => {
+    expect(await rulesIn({ 'dock.js': dock, 'part.js': part })).toEqual([]);
+  });
+
+  test('is found behind a re-export, and names the lock', async () => {
+    const files = { 'dock.js': TOKEN, 'part.js': "export * from './ids.js';", 'ids.js': PID };
+    const [{ message = '' } = {}] = await setUpEslint(files, { config: 'ci' }).messages('ids.js');
+    expect(message).toMatch(/^This breaks the lock in `dock\.js:5`: two requests can get the same token/);
+  });
+
+  test.each([
+    [['dock.js'], []],
+    [['dock.js', 'part.js'], ['require-unique-token']],
+  ])('leaves no bulk suppression unused, and needs no new one: %s', async (names, rules) => {
+    const entries = names.map((name) => [name, { 'lockproof/require-unique-token': { count: 1 } }] as const);
+    const suppressions = JSON.stringify(Object.fromEntries(entries));
+    expect(
+      await rulesIn({ 'dock.js': TOKEN, 'part.js': PID, 'eslint-suppressions.json': suppressions }),
+    ).toEqual(rules);
+  });
+});
+
+test('a message names a key that arrives through a callback', async () => {
+  const code = `${WRONG.replace('export ', '').replace('`dock:lock:${id}`', 'id')}
+export const later = (ready, bay, work) => ready.then(() => load(\`bay:lock:\${bay}\`, work));`;
+  expect((await setUpEslint({ 'dock.js': code }).messages('dock.js'))[0]?.message).toContain('`bay:lock:*`');
+});

@@ -1,0 +1,139 @@
+/**
+ * Reports, in the linted file, the findings that it causes in other files. `eslint --cache` and lint-staged lint only what has
+ * changed, so they would miss a lock that an edit to its token module, script or helper has broken.
+ */
+import { relative, resolve, sep } from 'node:path';
+import { parseArgs } from 'node:util';
+import { listCauses, type Cause } from '../project/causes.js';
+import { listLockImporters } from '../project/lock-importers.js';
+import type { ProjectModel } from '../project/model.js';
+import {
+  meetsConfidence,
+  runRule,
+  type Message,
+  type RuleDefinition,
+  type RuleOptions,
+} from '../rules/define-rule.js';
+import { readDirectives } from '../rules/directives.js';
+import { resolveRule, RULE_PREFIX } from '../rules/presets.js';
+import { distinct } from '../support/groups.js';
+import type { Text, Texts } from '../support/text.js';
+import { attempt } from '../workspace/errors.js';
+import { readText } from '../workspace/files.js';
+import { parseJsonObject } from '../workspace/json.js';
+
+/** Every rule has this message under ESLint. */
+export const BREAKS_LOCK: Text = {
+  en: 'This breaks the lock in {{place}}: {{part}}.',
+  zh: '这里导致 {{place}} 的锁出错：{{part}}。',
+};
+
+const PARTS: Texts<Cause['part']> = {
+  acquire: {
+    en: 'its SET lacks NX or a TTL, so it excludes nobody or never expires',
+    zh: '它的 SET 缺少 NX 或 TTL，因此无法互斥或永不过期',
+  },
+  comparison: {
+    en: "its token is not compared in one step, so A can delete or renew B's lock",
+    zh: '令牌没有被原子地比较，A 可能删除或续期 B 的锁',
+  },
+  key: {
+    en: 'each request gets a key of its own, so all of them work at once',
+    zh: '每个请求得到的键都不同，所有请求会同时执行',
+  },
+  script: {
+    en: 'its script fails, or changes the key without checking who owns it',
+    zh: '它的脚本会执行失败，或者不校验持有者就修改键',
+  },
+  token: {
+    en: "two requests can get the same token, and A then deletes B's lock",
+    zh: '两个请求可能得到同一个令牌，A 就会删掉 B 的锁',
+  },
+  ttl: {
+    en: 'its TTL ends during the work, or long after a crash',
+    zh: '它的 TTL 会在任务执行期间到期，或在崩溃很久之后才到期',
+  },
+};
+
+/** The rules that run on the linted file, with ESLint's options. ESLint does not tell those of other files. */
+type EnabledRules = ReadonlyMap<RuleDefinition, RuleOptions>;
+
+interface Examined {
+  /** True if no rule has a report, not even a disabled one. */
+  readonly isClean: boolean;
+  readonly findings: readonly {
+    readonly rule: string;
+    readonly line: number;
+    readonly causes: readonly Cause[];
+  }[];
+}
+
+/** A file's findings with their causes. Its own lint asks too, so that a clean file is analysed once. */
+export function examineFile(model: ProjectModel, path: string, rules: EnabledRules): Examined {
+  const variant = JSON.stringify(Array.from(rules, ([{ name }, options]) => [name, options]));
+  return model.derive('examined', `${variant} ${path}`, () => {
+    const config = model.workspace.configOf(path);
+    const file = config.excludes(path) ? null : model.open(path);
+    if (!file) return { isClean: false, findings: [] };
+    const { text, ast } = file.facts().sourceCode;
+    const directives = readDirectives(text, ast.comments);
+    const reports = [...rules].flatMap(([rule, given]) => {
+      const options = { ...given, ...resolveRule(rule, [config.rules]).options };
+      return runRule(rule, file, options).flatMap((report) =>
+        meetsConfidence(report, file) ? { rule, report } : [],
+      );
+    });
+    const findings = reports
+      .filter(({ rule }) =>
+        [config, directives].every((each) => resolveRule(rule, [each.rules]).severity !== 'off'),
+      )
+      .filter(({ rule, report }) => directives.findDisabledRule(rule.name, report) === undefined)
+      .map(({ rule, report }) => ({
+        rule: rule.name,
+        line: file.lines.positionAt(report.range[0]).line,
+        causes: listCauses(file, report),
+      }));
+    return { isClean: reports.length === 0, findings };
+  });
+}
+
+/** One message for each rule and place of the file, however many locks it breaks. Drops the linter's tree from the model. */
+export function listBrokenLocks(
+  model: ProjectModel,
+  path: string,
+  rules: EnabledRules,
+): (Message & { rule: string })[] {
+  const { root } = model.workspace;
+  const countOwn = (rule: string): number =>
+    examineFile(model, path, rules).findings.filter((each) => each.rule === rule).length;
+  const messages = listLockImporters(model, path).flatMap((importer) => {
+    model.trim();
+    const examined = attempt(() => examineFile(model, importer, rules));
+    // A failure is reported where the importer itself is linted.
+    const findings = examined instanceof Error ? [] : examined.findings;
+    // ESLint fails on a suppression that nothing uses, so a report that has its own stays.
+    const isSuppressed = (rule: string): boolean =>
+      countSuppressed(root, importer, rule) >= findings.filter((each) => each.rule === rule).length &&
+      countSuppressed(root, path, rule) <= countOwn(rule);
+    return findings.flatMap(({ rule, line, causes }) => {
+      const cause = causes.find((each) => each.path === path);
+      if (!cause || isSuppressed(rule)) return [];
+      const data = { place: `\`${nameOf(root, importer)}:${line}\``, part: PARTS[cause.part] };
+      return { rule, range: cause.range, messageId: 'breaksLock', data };
+    });
+  });
+  return distinct(messages, ({ rule, range }) => `${rule} ${range[0]}`);
+}
+
+const nameOf = (root: string, path: string): string => relative(root, path).replaceAll(sep, '/');
+
+/** The number of a rule's reports in a file that ESLint's bulk suppressions accept. */
+function countSuppressed(root: string, path: string, rule: string): number {
+  const options = {
+    'suppressions-location': { type: 'string', default: 'eslint-suppressions.json' },
+  } as const;
+  const location = String(parseArgs({ options, strict: false }).values['suppressions-location']);
+  const byRule = parseJsonObject(readText(resolve(root, location)))?.[nameOf(root, path)] as
+    Record<string, { count?: number } | null> | undefined;
+  return byRule?.[RULE_PREFIX + rule]?.count ?? 0;
+}

@@ -1,0 +1,25 @@
+/** The verdicts that `lockproof check` gives to the locks of the linted file. */
+import { layerRules } from '../api/rule-layers.js';
+import { summarizeFile } from '../api/summarize.js';
+import { joinLock, omitHelpers } from '../project/join.js';
+import { listLockImporters } from '../project/lock-importers.js';
+import type { ProjectModel } from '../project/model.js';
+import type { FileSummary, Lock } from '../project/records.js';
+import type { Verdicts } from '../rules/define-rule.js';
+import { groupBy } from '../support/groups.js';
+
+export function judgeFile(model: ProjectModel, linted: string): Verdicts {
+  const summaryOf = (path: string): FileSummary => {
+    const { preset, rules } = model.workspace.configOf(path);
+    return summarizeFile({ model, path, explicit: false, rules: () => layerRules(preset, rules, {}) });
+  };
+  const locksIn = (paths: readonly string[]): Lock[] => {
+    const fragments = paths.toSorted().flatMap((path) => summaryOf(path).locks);
+    const groups = [...groupBy(fragments, ({ id }) => id).values()];
+    return omitHelpers(groups.flatMap((group) => joinLock(model, group, summaryOf) ?? []));
+  };
+  const own = locksIn([linted]);
+  // A helper's own record may be undecided although those of its callers, which replace it, are not.
+  const callers = own.some(({ verdict }) => verdict === 'undecided') ? listLockImporters(model, linted) : [];
+  return { summary: summaryOf(linted), locks: callers.length > 0 ? locksIn([linted, ...callers]) : own };
+}

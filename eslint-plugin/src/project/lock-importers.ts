@@ -1,0 +1,38 @@
+/** Which files with a lock may take a value from a module. */
+import { addTo } from '../support/groups.js';
+import { isScript } from '../workspace/languages.js';
+import { mayContainLock, SENDS_ACQUIRE } from '../workspace/prefilter.js';
+import { defineFact } from '../workspace/text-facts.js';
+import type { ProjectModel } from './model.js';
+
+const SHOWS_LOCK = defineFact('showsLock', (text: string) => mayContainLock(text));
+
+/** The files that may hold a lock and import a module, directly or through one other. Modules that only re-export do not count. */
+export function listLockImporters(model: ProjectModel, path: string): readonly string[] {
+  const { workspace } = model;
+  const importsOf = (file: string): string[] =>
+    workspace.index.importsOf(file).flatMap((module) => [...workspace.index.modulesBehind(module)]);
+  const repository = workspace.list(path).sources[0] ?? '';
+  const importers = model.view('lockImporters', repository, () => {
+    const byModule = new Map<string, string[]>();
+    for (const file of model.derive('lockFiles', repository, () => listLockFiles(model, path))) {
+      const direct = [...new Set(importsOf(file))];
+      for (const module of new Set([...direct, ...direct.flatMap(importsOf)]))
+        if (module !== file) addTo(byModule, module, file);
+    }
+    return byModule;
+  });
+  return importers.get(path) ?? [];
+}
+
+/** The files that show a lock themselves, and then the callers of their helpers. */
+function listLockFiles(model: ProjectModel, from: string): string[] {
+  const files = new Set(
+    [SENDS_ACQUIRE, SHOWS_LOCK].flatMap((filter) => model.search(from, [], filter)).filter(isScript),
+  );
+  for (const file of files)
+    for (const { name, role } of model.helpers.exportedBy(file))
+      for (const caller of role === 'acquire' ? model.search(from, [name]) : [])
+        if (isScript(caller) && model.mayContainLock(caller)) files.add(caller);
+  return [...files].filter((file) => model.mayContainLock(file) && model.isApplicationCode(file));
+}
