@@ -2,6 +2,7 @@
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.js';
+import { memoizeByNode } from '../../memoize.js';
 import {
   ancestorsOf,
   isFunction,
@@ -60,20 +61,17 @@ export interface Prescan {
   readonly closedSections: ReadonlySet<Node>;
 }
 
-const scans = new WeakMap<Program, { readonly signature: string; readonly scan: Prescan }>();
+/** By the signature of their declarations. */
+const scansOf = memoizeByNode<Program, Map<string, Prescan>>(() => new Map());
 
 /** Scans a file, unless it has been scanned with equal declarations. */
 export function prescanWith(program: Program, declarations: Declarations): Prescan {
   const signature = [declarations.hasLockKeys, declarations.holders, ...declarations.roles].join();
-  const cached = scans.get(program);
-  const scan = cached?.signature === signature ? cached.scan : scanProgram(program, declarations);
-  scans.set(program, { signature, scan });
+  const scans = scansOf(program);
+  const scan = scans.get(signature) ?? scanProgram(program, declarations);
+  scans.set(signature, scan);
   return scan;
 }
-
-/** The latest scan of a file. */
-export const prescan = (program: Program): Prescan =>
-  scans.get(program)?.scan ?? prescanWith(program, { roles: new Map(), hasLockKeys: false });
 
 function scanProgram(program: Program, declarations: Declarations): Prescan {
   const graph = buildCallGraph(program, declarations);
