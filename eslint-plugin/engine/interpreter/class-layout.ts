@@ -61,5 +61,5 @@ export class LazyMethods extends Map<string, Value> {
 }
 
 /** JavaScript-only parsers omit `decorators`. */
-const hasDecorators = (node: object): boolean =>
+export const hasDecorators = (node: object): boolean =>
   'decorators' in node && Array.isArray(node.decorators) && node.decorators.length > 0;

@@ -1,6 +1,6 @@
 /** The run makes two requests overlap by force. This decides whether the program can do that by itself. */
 import { enclosingHandler } from '../../classify/behaviour.js';
-import { callStack, isAfterScan, type KeyContext } from '../../explore/key-context.js';
+import { callStack, entryOf, isAfterScan, type KeyContext } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import { bindingsIn } from '../../explore/prescan/module-bindings.js';
 import type { Trace } from '../../explore/trace.js';
@@ -10,6 +10,7 @@ import { isParameter, somePart, type Class, type Value } from '../../interpreter
 import type { BasisName } from '../../knowledge/basis.js';
 import {
   isElectionName,
+  isIterationName,
   isPerRequestBase,
   isPerRequestPackage,
   isRequestScopeName,
@@ -25,6 +26,7 @@ import {
   contains,
   functionName,
   isFunction,
+  isLoop,
   lastName,
   unwrapExpression,
   type ClassNode,
@@ -34,17 +36,19 @@ import { findLimiter } from './limiters.js';
 import type { Outcome } from './outcome.js';
 import { isOnlyCalledDirectly, isStartedSideBySide } from './references.js';
 import { inputsOf, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
+import { isOpenLoop } from './schedulers.js';
 
 /** The assumption or gap under which two calls do not share an object at the same time; null if they can. */
 export function findReasonNotToOverlap(
   lock: KeyContext,
   { repeats, call, isHandler }: RepeatedCall,
   release: Command | undefined,
-  { kind, trace, keyOfB }: Exclude<Outcome, { kind: 'noOverlap' }>,
+  { kind, trace, keyOfB, isInTable }: Exclude<Outcome, { kind: 'noOverlap' }>,
 ): BasisName | null {
   const { acquire, pattern, key } = lock.keyState;
   // A shutdown that scans for the keys of its process is no request's release.
   if (release && isAfterScan(release, lock.baselineTrace)) return 'forcedChange';
+  if (release && isInTable && releasesWholeTable(release, acquire)) return 'forcedChange';
   const owner = classOf(call);
   const limiter = findLimiter(acquire, call, lock.baselineTrace);
   if (limiter || isHandler) return limiter;
@@ -94,6 +98,18 @@ export function findReasonNotToOverlap(
   if (!outlivesCall && runsInPool(acquire)) return null;
   if (outlivesCall || isMainLoop(acquire, release, call)) return 'singleHolder';
   return findSingleCall(call);
+}
+
+/** True for a loop, outside the request, in a function that is given no key: it gives back every lock of the process. */
+function releasesWholeTable(release: Command, acquire: Command): boolean {
+  const calls = callStack(release).filter(({ fn }) => fn);
+  const entry = calls.at(-1)?.fn;
+  const takesNoKey = entry?.params.flatMap(boundNames).every((name) => name === 'signal');
+  return (
+    !!takesNoKey &&
+    entryOf(release) !== entryOf(acquire) &&
+    release.callStack.some((call) => isIterationName(lastName(call)) || ancestorsOf(call).some(isLoop))
+  );
 }
 
 const runsCallersWork = ({ baselineTrace: { events } }: KeyContext): boolean =>
@@ -189,11 +205,7 @@ export function isMainLoop(acquire: Command, release: Command, call: Activation)
     command.site,
     ...callStack(command).flatMap(({ site, depth }) => (site && depth > call.depth ? site : [])),
   ];
-  const loops = sitesOf(acquire)
-    .flatMap(ancestorsOf)
-    .filter(
-      (node) => /^(?:Do)?WhileStatement$/.test(node.type) || (node.type === 'ForStatement' && !node.test),
-    );
+  const loops = sitesOf(acquire).flatMap(ancestorsOf).filter(isOpenLoop);
   return loops.some(
     (loop) =>
       !returnsFrom(loop) && sitesOf(release).some((site) => contains(loop, site) && !breaksAfter(site, loop)),

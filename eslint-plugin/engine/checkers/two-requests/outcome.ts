@@ -16,6 +16,8 @@ export type Outcome =
       readonly keyOfB: KeyState;
       /** The write that puts B's token or flag where A finds it. */
       readonly slot?: Node | undefined;
+      /** True if that write goes to the lock's entry in a table of held locks. */
+      readonly isInTable?: boolean;
       /** A's GET or script, if only a guess about its owner check spares B's key. */
       readonly doubtfulCheck?: Command | undefined;
     };
@@ -53,7 +55,9 @@ export function runTwoRequests(
   const isForeign = (value: Value): boolean =>
     foreignPartsOf(value, keyOfA).some(({ by }) => by === 'B' || (!!slot && 'depth' in repeats));
   if (presentsToken(isForeign, keyOfB, trace))
-    return isSameEntry(write?.entry, keyOfB) ? { kind: 'sharedSlot', ...result, slot } : null;
+    return isSameEntry(write?.entry, keyOfB)
+      ? { kind: 'sharedSlot', ...result, slot, isInTable: !!write?.entry }
+      : null;
   if (scriptIgnoresOwnPart(keyOfB, trace, { keyState, uses, replay }))
     return { kind: 'sharedToken', ...result };
   // Only one request meets an injected failure, and the other may be meant to keep its key.

@@ -19,6 +19,7 @@ import { findReasonNotToOverlap } from './concurrency.js';
 import { runTwoRequests, type Outcome } from './outcome.js';
 import { comparesKeptValue, comparesUntracedValue, isKeptInSharedSlot } from './release-token.js';
 import { findRepeatedCall, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
+import { isCalledInTurn } from './schedulers.js';
 
 const STEPS_PER_LOCK = 30_000;
 
@@ -156,9 +157,12 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
 /** This file's run stands in for callers that it does not know. Where they have been run themselves, their verdict counts. */
 function deferToCallers(
   { keyState, baselineTrace }: KeyContext,
-  { isHandler }: RepeatedCall,
+  { isHandler, call, repeats }: RepeatedCall,
   reason: BasisName | null,
 ): BasisName | null {
+  const { referencesTo } = baselineTrace.context;
+  const isOpen = !isHandler && 'depth' in repeats && (reason === null || reason === 'overlapNotFollowed');
+  if (isOpen && call.fn && referencesTo && isCalledInTurn(call.fn, referencesTo)) return 'singleHolder';
   const isSeparate = baselineTrace.context.separatedByCallers?.has(localSite(keyState.acquire).range[0]);
   if (!isSeparate || isHandler) return reason;
   return reason === 'overlapNotFollowed' ? 'singleHolder' : (reason ?? 'objectPerRequest');

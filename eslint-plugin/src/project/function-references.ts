@@ -1,0 +1,30 @@
+/** Tells the engine where the project uses a function. */
+import { calledName, functionName, type FunctionNode } from 'lockproof-engine/syntax';
+import { classOf } from '../semantic/ast.js';
+import { supertypesOf } from '../semantic/contracts.js';
+import { callersOf } from '../semantic/references.js';
+import { findFile, nodesIn, SearchTooLarge } from '../semantic/sources.js';
+import type { Node } from '../support/types.js';
+
+/** The expressions outside tests that call a function or pass it on. Null if the search is incomplete. */
+export function listFunctionReferences(fn: FunctionNode): Node[] | null {
+  if (!findFile(fn)) return null;
+  try {
+    const { calls, passedOn, unreadable } = callersOf(fn);
+    const callees = [...calls, ...listCallsInBaseClasses(fn)].map(({ callee }) => callee);
+    return unreadable === null ? [...new Set([...callees, ...passedOn])] : null;
+  } catch (error) {
+    if (error instanceof SearchTooLarge) return null;
+    throw error;
+  }
+}
+
+/** A base class's `this.run()` reaches the method that overrides it. */
+function listCallsInBaseClasses(fn: FunctionNode) {
+  const owner = fn.parent.parent?.type === 'ClassBody' ? classOf(fn) : null;
+  return (owner ? supertypesOf(owner) : [])
+    .flatMap(nodesIn)
+    .filter((node) => node.type === 'CallExpression')
+    .filter(({ callee }) => callee.type === 'MemberExpression' && callee.object.type === 'ThisExpression')
+    .filter((call) => calledName(call) === functionName(fn));
+}
