@@ -15,7 +15,7 @@ import { Activation, Scope } from './scope.js';
 import { addAssignedProperties, defineLazily, widenFields } from './services.js';
 import { functionValue, runStatement } from './statements.js';
 import { bindingsOf, listedExportsIn, type Declaration } from './top-level.js';
-import { hasFresh, plainObject, UNDEFINED, unknown, type Value } from './values.js';
+import { constant, hasFresh, isNullish, plainObject, UNDEFINED, unknown, type Value } from './values.js';
 
 export class Module {
   /** Prefixes the ids of this file's values. It is empty for the analysed file. */
@@ -105,6 +105,8 @@ export class Module {
   import(source: string, name: string): Value {
     const { run, files } = this;
     const isWhole = name === 'default' || name === '*';
+    const script = isWhole ? files.scripts?.read(this.path, source) : null;
+    if (script) return constant(script);
     const outside = unknown(`${source}#${name}`, 'import', {
       name: isWhole ? (source.split('/').at(-1) ?? '') : name,
       path: isWhole ? [source] : [source, name],
@@ -115,7 +117,9 @@ export class Module {
     const load = (): Value | null => this.open(source)?.exported(name) ?? null;
     const isExtended = ({ id }: Value): boolean =>
       [...run.expandos.keys()].some((key) => key.startsWith(`${id}.`));
-    return files.onceForAllRuns(`${file.path}#${name}`, () => run.untraced(load), isExtended) ?? outside;
+    const value = files.onceForAllRuns(`${file.path}#${name}`, () => run.untraced(load), isExtended);
+    // An export that is null or undefined comes from a guess about its module's configuration, such as a client that is turned off.
+    return value && !isNullish(value) ? value : outside;
   }
 
   /** The call's parent distinguishes `require(…)` from `require(…).default`. */

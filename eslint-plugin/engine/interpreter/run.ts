@@ -134,6 +134,8 @@ export class Run extends PathCondition {
   exit: Marker | null = null;
   /** The call expressions that were evaluated. */
   readonly reachedCalls: Set<Node> = new Set<Node>();
+  /** The calls and array literals with a spread of unknown length. They may have more items than the run saw. */
+  readonly openSpreads: Set<Node> = new Set<Node>();
   /** The `setInterval` calls whose timers have not been cleared. */
   readonly activeIntervals: Set<Node> = new Set<Node>();
   /** The cost of each function that is unrelated to Redis. */

@@ -6,6 +6,7 @@ import { Libraries } from './libraries/index.js';
 import { callOpaqueWrapper } from './opaque-wrapper.js';
 import { Platform, platformMember } from './platform.js';
 import { Clients } from './redis/client.js';
+import { readScriptFile } from './redis/script-files.js';
 import { Scripts, type ScriptDefinitions } from './redis/scripts.js';
 import { Server, type Interleaving, type PreheldKey, type ServerFaults } from './redis/server.js';
 import { callWrapper, type Wrapper } from './wrappers.js';
@@ -60,6 +61,7 @@ export class Environment {
       this.clients.call(call) ??
       callOpaqueWrapper(this.server, call) ??
       callAsyncStorage(call) ??
+      readScriptFile(call) ??
       this.platform.call(call)
     );
   }

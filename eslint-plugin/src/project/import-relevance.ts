@@ -1,10 +1,12 @@
 /** Selects the imports that the engine executes. This is a heuristic: what a skipped module exports is unknown to the run. */
+import { extractScripts, isComponent } from '../frontends/parse/components.js';
 import { SENDS_ACQUIRE } from '../workspace/prefilter.js';
+import { defineFact } from '../workspace/text-facts.js';
 import type { ProjectModel } from './model.js';
 
 /** Code that may lead to Redis, or hold the constants, tables and re-exports that keys and tokens come from. */
 const RELEVANT_IMPORT =
-  /lock|mutex|lease|leader|redis|valkey|\bnx\b|django\.core\.cache|^exports\.[\w$]+\s*=\s*['"`{]|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])|^(?:export )?const .*= new (?:Weak)?(?:Map|Set)\b/im;
+  /lock|mutex|lease|leader|redis|valkey|\.lua\b|\bnx\b|django\.core\.cache|^exports\.[\w$]+\s*=\s*['"`{]|\bexport\s+(?:\*|\{[^}]*\}\s*from|enum\b|const\s+[\w$]+\s*(?::[^=]*)?=\s*['"`{])|^(?:export )?const .*= new (?:Weak)?(?:Map|Set)\b/im;
 
 const MAX_UTILITY_CHARS = 4_000;
 
@@ -15,16 +17,33 @@ const RELEVANT_UTILITY = [
   /\.(?:del|unlink)\(/,
 ];
 
+const MAX_GENERATOR_CHARS = 20_000;
+
+const codeOf = (text: string, path: string): string =>
+  isComponent(path) ? (extractScripts(text) ?? '') : text;
+
+/** A larger collection of utilities counts if it has a generator of random values and does no I/O. */
+const IS_UTILITY = defineFact('isUtility', (text, path) => {
+  const code = codeOf(text, path);
+  return (
+    code.length <= MAX_UTILITY_CHARS ||
+    (code.length <= MAX_GENERATOR_CHARS &&
+      /random(?:Bytes|UUID)|getRandomValues/.test(code) &&
+      !code.includes('await '))
+  );
+});
+
+const LOOKS_RELEVANT = defineFact('looksRelevant', (text, path) => {
+  const code = codeOf(text, path);
+  return (
+    (code.length <= MAX_UTILITY_CHARS && RELEVANT_UTILITY.some((sign) => sign.test(code))) ||
+    RELEVANT_IMPORT.test(code)
+  );
+});
+
 export function isWorthExecuting(model: ProjectModel, importer: string, path: string): boolean {
-  const isUtility = (): boolean => model.readCode(path).length <= MAX_UTILITY_CHARS;
-  const isRelevant = model.derive('relevant', path, () => {
-    const code = model.readCode(path);
-    return (
-      (isUtility() && RELEVANT_UTILITY.some((sign) => sign.test(code))) ||
-      RELEVANT_IMPORT.test(code) ||
-      model.helpers.exportedBy(path).length > 0
-    );
-  });
+  const { index } = model.workspace;
+  if (index.read(path, LOOKS_RELEVANT) || model.helpers.exportedBy(path).length > 0) return true;
   // A module that acquires may pass its key or value through any of its utilities.
-  return isRelevant || (model.workspace.index.passes(importer, SENDS_ACQUIRE) && isUtility());
+  return index.passes(importer, SENDS_ACQUIRE) && index.read(path, IS_UTILITY);
 }

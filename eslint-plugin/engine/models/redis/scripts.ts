@@ -1,6 +1,18 @@
 /** Finds the text of Lua scripts and runs them on the server model. */
+import type { SourceFile } from '../../interpreter/files.js';
+import { Module } from '../../interpreter/module.js';
 import type { Activation, Scope } from '../../interpreter/scope.js';
 import { constant, unknown, type Value } from '../../interpreter/values.js';
+import { canonicalName } from '../../knowledge/command-aliases.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import {
+  hasLockWord,
+  isAcquireName,
+  isClientName,
+  isOwnerName,
+  isReleaseName,
+  isRenewName,
+} from '../../knowledge/vocabulary.js';
 import { runScript } from '../../lua/run.js';
 import type { Node, Program } from '../../syntax.js';
 import type { ScriptCall } from './arguments.js';
@@ -39,7 +51,8 @@ export class Scripts {
     const definition =
       this.defined.get(method) ??
       this.findDefinition(method, activation) ??
-      (packageOf(client) ? this.findBesideClient(method, activation) : undefined);
+      (packageOf(client) ? this.findBesideClient(method, activation) : undefined) ??
+      (mayBeLockCommand(method, client) ? this.findInProject(method, activation) : undefined);
     if (!definition) return null;
     const read = (...names: string[]): Value | undefined =>
       definition.kind === 'object'
@@ -60,11 +73,32 @@ export class Scripts {
     return outer ? this.findDefinition(method, outer) : undefined;
   }
 
-  /** Looks in the imported files that use a client package. If several define the command, it stays unknown. */
+  /** Looks in the imported files that use a client package. */
   private findBesideClient(method: string, { module }: Activation): Value | undefined {
-    const [file, another] = [...module.files.imported.values()].filter(
-      ({ program }) => importsClient(program) && this.definitionsIn(program).has(method),
+    return this.findOnlyDefinition(
+      method,
+      module,
+      [...module.files.imported.values()].filter(({ program }) => importsClient(program)),
     );
+  }
+
+  private findInProject(method: string, { module }: Activation): Value | undefined {
+    const { files, path } = module;
+    const sources = files.scripts?.findDefiners(path, method) ?? [];
+    return this.findOnlyDefinition(
+      method,
+      module,
+      sources.flatMap((source) => files.find(path, source) ?? []),
+    );
+  }
+
+  /** If several files define the command, it stays unknown. */
+  private findOnlyDefinition(
+    method: string,
+    module: Module,
+    files: readonly SourceFile[],
+  ): Value | undefined {
+    const [file, another] = files.filter(({ program }) => this.definitionsIn(program).has(method));
     const node = file && !another ? this.definitionsIn(file.program).get(method) : undefined;
     return file && node && module.run.untraced(() => module.openFile(file).evaluate(node));
   }
@@ -91,6 +125,13 @@ export class Scripts {
     return from ?? script;
   }
 }
+
+/** The names only decide whether the project is searched for a definition. */
+const mayBeLockCommand = (method: string, client: Value | null): boolean =>
+  client?.kind === 'unknown' &&
+  (packageOf(client) !== null || isClientName(client.name)) &&
+  !commandSpec(canonicalName(method)) &&
+  [hasLockWord, isAcquireName, isReleaseName, isRenewName, isOwnerName].some((test) => test(method));
 
 const isLua = (value: Value): boolean =>
   value.kind === 'constant'
@@ -142,7 +183,8 @@ function runOpaqueScript(
 }
 
 /** True if a call may pass more keys or arguments than the run saw: through a spread, or an array that is unknown. */
-const hasUnknownArity = ({ written }: Command): boolean =>
+const hasUnknownArity = ({ written, callStack, activation }: Command): boolean =>
+  callStack.some((call) => activation.run.openSpreads.has(call)) ||
   written.some((value, index) => {
     if (value.kind === 'list') return value.open || written[index + 1]?.kind === 'unknown';
     // The Go frontend appends the command's context as an abort signal.
