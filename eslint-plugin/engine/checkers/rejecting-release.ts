@@ -8,7 +8,7 @@ import { LIBRARIES } from '../knowledge/libraries.js';
 import { someInput } from '../models/databases/queries.js';
 import { errorAt } from '../models/libraries/lease.js';
 import type { Command } from '../models/redis/server.js';
-import { contains, protectedBlockOf, type Node } from '../syntax.js';
+import { ancestorsOf, contains, protectedBlockOf, type Node } from '../syntax.js';
 import {
   locate,
   openSection,
@@ -64,7 +64,7 @@ const isExpiration = (value: Value): boolean => value.kind === 'unknown' && valu
 /** True if the rejection leaves the function that holds the lock, or ends in the handler for a failure of the work. */
 function replacesResult(section: Section, release: Command, owner: Activation): boolean {
   const work = queriesUnderLock(section).map(({ event }) => siteIn(owner, locate(event)));
-  if (work.length === 0) return false;
+  if (work.length === 0 || isPassedToUnreadCode(release, section)) return false;
   const lost = section.replay({ interleaving: { at: release.number, when: 'reportedLost' } });
   const refused = lost.commands[release.number];
   const usual = settledResult(owner);
@@ -81,6 +81,12 @@ function replacesResult(section: Section, release: Command, owner: Activation): 
     !!covered && fingerprint(usual) !== fingerprint(result) && work.some((site) => contains(covered, site))
   );
 }
+
+/** A helper that was not run, as in `await settle(lock.release())`, may catch the rejection. */
+const isPassedToUnreadCode = ({ callStack }: Command, { baselineTrace, start }: Section): boolean =>
+  baselineTrace.events
+    .slice(start)
+    .some(({ kind, site }) => kind === 'call' && callStack.some((call) => ancestorsOf(call).includes(site)));
 
 /** The value that a call returned, or that its promise settled with; undefined if it threw. */
 function settledResult(call: Activation | undefined): Value | undefined {

@@ -1,5 +1,6 @@
 /** What a lock's value is made of, and whether that can be equal for two requests. */
 import { initialValue } from '../explore/key-context.js';
+import { isGuessedFallback } from '../interpreter/approximations.js';
 import {
   derivesFrom,
   leavesOf,
@@ -8,7 +9,7 @@ import {
   type Unknown,
   type Value,
 } from '../interpreter/values.js';
-import { isRequestContextName } from '../knowledge/concurrency.js';
+import { isHttpRequestName, isRequestContextName } from '../knowledge/concurrency.js';
 import type { Defect } from '../knowledge/defects.js';
 import { keepsPrecision } from '../knowledge/generators.js';
 import { isBusinessName, isDurationName, isOwnerName } from '../knowledge/vocabulary.js';
@@ -21,10 +22,11 @@ export type TokenSources = ReadonlySet<FreshSource | 'shared' | 'external' | 'id
 /** Generated once per process, these distinguish processes but not requests. */
 const RANDOM_SOURCES: ReadonlySet<FreshSource> = new Set<FreshSource>(['unique', 'random']);
 
-export function tokenSourcesOf({ key, value: token }: KeyState): TokenSources {
+export function tokenSourcesOf({ key, value: token, acquire }: KeyState): TokenSources {
   const isPerRequest = dependsOnInput(key);
   return new Set(
     leavesOf(token).map((leaf) => {
+      if (isGuessedFallback(leaf, acquire.activation.run)) return 'external';
       if (leaf.kind === 'fresh')
         return isPerRequest && leaf.created === 'once' && RANDOM_SOURCES.has(leaf.source)
           ? 'shared'
@@ -39,12 +41,21 @@ export function tokenSourcesOf({ key, value: token }: KeyState): TokenSources {
       // Competitors for a key share all of its parts.
       if (leavesOf(key).some(({ id }) => id === leaf.id) && !isOwnerName(leaf.name)) return 'id';
       if (isOwnerName(leaf.name) || leaf.origin === 'result' || leaf.origin === 'state') return 'external';
+      if (isUnread(leaf) || isRequestId(leaf)) return 'external';
       // A property of an argument is the request's data, unless it is named as a token.
       const isOpaque = leaf.origin === 'parameter' || makerOfUnknown(leaf) !== 'caller';
       return leaf === token && isOpaque && !isBusinessName(leaf.name) ? 'external' : 'id';
     }),
   );
 }
+
+/** A value from a module or function that was not run may be anything. */
+const isUnread = ({ origin, isGuessed, name }: Unknown): boolean =>
+  !!isGuessed || (origin === 'import' && !isBusinessName(name));
+
+/** A framework or a middleware sets `req.id`. The request's data is further down, as in `req.params.id`. */
+const isRequestId = ({ name, from: [owner] }: Unknown): boolean =>
+  name === 'id' && owner?.kind === 'unknown' && isHttpRequestName(owner.name);
 
 export const isProcessProperty = (value: Value): boolean =>
   value.kind === 'unknown' && value.path[0] === 'process';
@@ -135,6 +146,7 @@ export function makerOf(keyState: KeyState): TokenMaker {
       return leaf.origin === 'field' && leaf.from.length === 0 ? 'caller' : makerOfUnknown(leaf);
     }
     if (leaf.kind !== 'fresh') return 'key';
+    if (isGuessedFallback(leaf, keyState.acquire.activation.run)) return 'caller';
     if (leaf.created === 'once' || leaf.source === 'host') return 'process';
     if (leaf.isGuessed) return 'unknown';
     if (RANDOM_SOURCES.has(leaf.source)) return 'request';

@@ -12,6 +12,7 @@ import {
   type KeyUse,
 } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
+import { routeHandlerOf } from '../interpreter/external-calls.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import type { Activation } from '../interpreter/scope.js';
 import { derivesFrom, hasFresh } from '../interpreter/values.js';
@@ -25,6 +26,7 @@ import { tracesWithKey } from './trace-index.js';
 /** Two event handlers serve two requests, even if one function registered both. */
 export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boolean {
   if (stepIndexOf(baselineTrace, a) !== stepIndexOf(baselineTrace, b)) return false;
+
   const runsIn = (inner: Command, outer: Command): boolean => {
     const event = enclosingHandler(outer);
     return !event || callStack(inner).includes(event);
@@ -32,14 +34,14 @@ export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boo
   return runsIn(a, b) || runsIn(b, a);
 }
 
-/** The timer or innermost event handler on the call stack; undefined for the request itself. */
+/** The timer, innermost event handler or route handler on the call stack; undefined for the request itself. */
 export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activation | undefined =>
   callStack(inside).find(
     ({ background, caller, fn, site }) =>
       background &&
       (!caller?.background ||
         (site?.type === 'CallExpression' && fn?.parent === site && routeOf(site) !== null)),
-  );
+  ) ?? routeHandlerOf(inside.activation);
 
 /** True if the command compares the owner, or is a GET whose reply keeps the request from changing a competitor's key. */
 export function comparesOwner(

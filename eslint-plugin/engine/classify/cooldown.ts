@@ -4,6 +4,7 @@ import { scanOf } from '../explore/prescan/scanned-files.js';
 import type { Activation } from '../interpreter/scope.js';
 import { leavesOf } from '../interpreter/values.js';
 import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.js';
+import { msOfTtl } from '../models/redis/commands.js';
 import { isSpecificPattern, isSuffixOf, sharedPattern, symbolicKeyOf } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
 import { functionName, nodesWithin } from '../syntax.js';
@@ -61,3 +62,18 @@ function isNamedForLocking({ fn }: Activation): boolean {
 /** A release that no run has reached, or whose command could not be followed, may be this key's. */
 const mayRelease = ({ fn, module }: Activation): boolean =>
   nodesWithin(fn ?? module.program, scanOf(module).releaseCalls).length > 0;
+
+const MIN_PAUSE_MS = 60_000;
+
+/** `await takeLock(`visited:${id}`, 300)`: only the helper suggests a lock, and a key that stays for minutes guards no critical section. */
+export function isPauseMarker({ keyState, names }: Facts): boolean {
+  const user = callStack(keyState.acquire)[findHelperDepth(keyState) + 1];
+  return (
+    msOfTtl(keyState.ttl) > MIN_PAUSE_MS &&
+    isSetThroughHelper(keyState) &&
+    !names.lockKey &&
+    !names.busyKey &&
+    !!user &&
+    !mayRelease(user)
+  );
+}

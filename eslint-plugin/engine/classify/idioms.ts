@@ -26,7 +26,7 @@ import {
   isRespectedElsewhere,
   noticesContention,
 } from './behaviour.js';
-import { isSetThroughHelper } from './cooldown.js';
+import { isPauseMarker, isSetThroughHelper } from './cooldown.js';
 import { hasOnlyDeliberateDeletes } from './deliberate-release.js';
 import type { Facts } from './facts.js';
 import { isDocument, isKeyPassedOn, isReplacedByResult } from './look-alikes.js';
@@ -163,7 +163,7 @@ export const isCheckThenSetFlag = (facts: Facts): boolean =>
 export const isFaultyWithoutRelease = (facts: Facts): boolean =>
   (facts.names.lockKey || hasLockingCaller(facts.keyState)) &&
   (isRespectedElsewhere(facts) ||
-    ((facts.checksReply || worksAfterAttempt(facts)) && isRefusalInvisible(facts)) ||
+    ((facts.checksReply || worksAfterAttempt(facts)) && isRefusalInvisible(facts) && !isPauseMarker(facts)) ||
     (hasSeparateExpiry(facts.keyState) && !storesMarker(facts.keyState)));
 
 /** A value such as `'processed'` records finished work. If such a key misses its TTL, no request is blocked. */

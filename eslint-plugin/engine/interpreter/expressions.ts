@@ -1,6 +1,7 @@
 /** Expressions: one function for each kind of node. */
 import { memoizeByNode } from '../memoize.js';
 import { unwrapExpression, type Node, type TSESTree } from '../syntax.js';
+import { approximateBound } from './approximations.js';
 import { REGEXP_PROTOTYPE } from './built-in/host.js';
 import { callMethod, callValue, construct } from './calls.js';
 import { defineClass, defineMember, keyName, PARENT, PARENT_CONSTRUCTOR } from './classes.js';
@@ -241,7 +242,8 @@ const EVALUATORS: Evaluators = {
     const { test, consequent, alternate } = node;
     const value = yield* evaluate(test, scope);
     const holds = scope.run.truthOf(value) ?? scope.run.decide(value, defaultArm(node, value, scope), test);
-    return yield* evaluate(holds ? consequent : alternate, scope);
+    const arm = holds ? consequent : alternate;
+    return approximateBound(yield* evaluate(arm, scope), arm, scope);
   },
 
   *AssignmentExpression(node, scope) {
@@ -249,7 +251,7 @@ const EVALUATORS: Evaluators = {
     if (left.type === 'ObjectPattern' || left.type === 'ArrayPattern')
       return yield* bind(left, yield* evaluate(right, scope), scope, 'assign');
     const target = yield* referTo(left, scope);
-    if (operator === '=') return target.write(yield* evaluate(right, scope));
+    if (operator === '=') return target.write(approximateBound(yield* evaluate(right, scope), node, scope));
     const before = target.read();
     const plain = operator.slice(0, -1);
     if (plain === '&&' || plain === '||' || plain === '??') {
@@ -319,6 +321,7 @@ function* evaluateAll(
     const from = scope.run.refine(yield* evaluate(node.argument, scope));
     for (const item of eachItem(from, node, scope, 1)) items.push(item);
     open ||= from.kind === 'unknown' || ((from.kind === 'list' || from.kind === 'collection') && from.open);
+    if (open) scope.run.openSpreads.add(node.parent);
   }
   return { items, open };
 }

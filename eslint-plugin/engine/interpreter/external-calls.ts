@@ -1,14 +1,18 @@
 /** Calls of functions whose code is not available. */
 import {
   boundNames,
+  calledName,
   contains,
+  functionName,
   isPromiseMethod,
+  lastName,
   propertyName,
   receiverName,
   routeOf,
   type FunctionNode,
   type Node,
 } from '../syntax.js';
+import { ignoreThrown } from './background.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
 import { gatherAll } from './built-in/promises.js';
@@ -16,6 +20,7 @@ import { callFunction, isBuiltIn } from './calls.js';
 import { raise } from './flow.js';
 import { pending, reject, rejected, resolve, whenReady } from './promises.js';
 import type { ExternalCall, Run, TraceEvent } from './run.js';
+import { Activation } from './scope.js';
 import {
   fingerprint,
   isUndefined,
@@ -65,7 +70,7 @@ export function callExternal(call: ExternalCall): Value {
       : args
           .filter(mayHoldFunctions)
           .flatMap((arg) => [...functionsIn([arg], fails), ...nestedCallbacksIn(arg, site, run)]);
-  const results = callbacks.map((fn) => callBack(fn, call));
+  const results = callAll(callbacks, call);
   if (fails) return failure(call);
   const output = unknown(scope.activation.inputIdAt(site), 'result', {
     name: call.name,
@@ -81,6 +86,36 @@ export function callExternal(call: ExternalCall): Value {
   if (returned.kind === 'promise') return orElse(call, returned, result);
   // In `ask(desk, isValid).then(…)` the result is a promise, not the result of `isValid`.
   return isChained(site) ? result : returned;
+}
+
+/** A further route serves another request, so its handlers wait until those of the earlier routes have ended. */
+function callAll(callbacks: readonly Function[], call: ExternalCall): Value[] {
+  const {
+    site,
+    scope: { run },
+  } = call;
+  const start = (): Value[] => callbacks.map((fn) => callBack(fn, call));
+  const isInEarlierRoute = ({ scope }: TraceEvent): boolean =>
+    (routeHandlerOf(scope.activation)?.site ?? site) !== site;
+  if (!isRoute(site) || !run.events.some(isInEarlierRoute)) return start();
+  run.scheduler.timer(null, false, false, () => {
+    ignoreThrown(start);
+  });
+  return [];
+}
+
+/** `router.post('/orders', handler)`. The middleware of `use` is part of other routes' requests. */
+const isRoute = (site: Node): boolean =>
+  site.type === 'CallExpression' &&
+  !!routeOf(site)?.startsWith('/') &&
+  /^(?:get|post|put|patch|delete)$/.test(calledName(site));
+
+/** The running handler of a route. It is the last argument, after any middleware. */
+export function routeHandlerOf(call: Activation): Activation | undefined {
+  const { site, caller, repeat, fn } = call;
+  const last = repeat && site?.type === 'CallExpression' && isRoute(site) && site.arguments.at(-1);
+  if (last && fn && (last === fn || lastName(last) === functionName(fn))) return call;
+  return caller ? routeHandlerOf(caller) : undefined;
 }
 
 /** When two requests overlap, a Node-style callback comes after the work, so that its request can be parked meanwhile. */

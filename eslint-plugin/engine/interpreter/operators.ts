@@ -1,5 +1,6 @@
 /** Operators, on known and unknown values. */
 import type { Node, TSESTree } from '../syntax.js';
+import { refineInText } from './approximations.js';
 import { typeError } from './built-in/errors.js';
 import { callValue } from './calls.js';
 import { raise } from './flow.js';
@@ -50,7 +51,10 @@ const EQUALITY = new Set(['===', '==', '!==', '!=']);
 
 export function binary(operator: string, left: Value, right: Value, site: Node, scope: Scope): Value {
   const { run } = scope;
-  const [a, b] = [run.refine(left), run.refine(right)];
+  const [a, b] =
+    operator === '+'
+      ? [refineInText(left, scope), refineInText(right, scope)]
+      : [run.refine(left), run.refine(right)];
   if (EQUALITY.has(operator)) {
     if (a.kind === 'reply' || b.kind === 'reply') run.comparisons.push([a, b]);
     if (!isNullish(a) && !isNullish(b))
@@ -156,7 +160,7 @@ function hasName(key: Value, of: Value, scope: Scope): boolean | null {
 
 /** JavaScript's ToString. */
 export function asString(value: Value, scope: Scope, depth = 10): Value {
-  const is = scope.run.refine(value);
+  const is = refineInText(value, scope);
   if (depth === 0) return unknown(`text of ${is.id}`, 'computed', { from: [is] });
   switch (is.kind) {
     case 'constant':

@@ -14,6 +14,7 @@ import {
   type Node,
   type TSESTree,
 } from '../syntax.js';
+import { isArgument } from './approximations.js';
 import { declaredBy } from './definitions.js';
 import { identifiersIn } from './facts.js';
 import { readVariable } from './patterns.js';
@@ -158,6 +159,14 @@ const testsForNullish = (value: Value): boolean =>
   value.predicate?.kind === 'same' &&
   [value.predicate.left, value.predicate.right].some((side) => isNullish(side));
 
+/** `name === 'legacy'` holds for few of the arguments that callers pass. */
+const testsForSpecialCase = (value: Value): boolean =>
+  value.kind === 'unknown' &&
+  value.predicate?.kind === 'same' &&
+  isArgument(value.predicate.left) &&
+  value.predicate.right.kind === 'constant' &&
+  typeof value.predicate.right.value === 'string';
+
 /** `null`, `undefined as never`, `{ reader: undefined }` */
 function isNullishLiteral(node: Node): boolean {
   const inner = unwrapExpression(node);
@@ -188,7 +197,7 @@ export function defaultArm(
   if (isNullishLiteral(consequent) && !isNullishLiteral(alternate)) return false;
   return (
     externals.prefersBranch(consequent, scope) ||
-    !(testsForNullish(test) || externals.prefersBranch(alternate, scope))
+    !(testsForNullish(test) || testsForSpecialCase(test) || externals.prefersBranch(alternate, scope))
   );
 }
 

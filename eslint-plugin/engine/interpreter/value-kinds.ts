@@ -31,6 +31,8 @@ export interface Unknown {
   readonly from: readonly Value[];
   /** For a comparison, the fact that holds when it is true. */
   readonly predicate?: Predicate | undefined;
+  /** True if only the name of a function that was not read suggests that it depends on nothing but `from`. */
+  readonly isGuessed?: boolean;
 }
 
 /** `left` and `right` are the same, or `of` is falsy. */

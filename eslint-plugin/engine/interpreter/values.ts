@@ -188,7 +188,7 @@ function partsOf(value: Value): Iterable<Value> | null {
     case 'promise':
       return [value.value];
     case 'unknown':
-      return value.origin === 'computed' && value.from.length > 0 ? value.from : null;
+      return value.origin === 'computed' && !value.isGuessed && value.from.length > 0 ? value.from : null;
     default:
       return null;
   }

@@ -71,3 +71,6 @@ export const isPerRequestBase = words('^(?:base )?(?:service|controller|subscrip
 
 /** An object whose properties may be getters that read the current request. */
 export const isRequestContextName = words('ctx|context|req|request|cls|als|session');
+
+/** Heuristic: the object that a web framework creates for each request. */
+export const isHttpRequestName = words('^(?:req|request|ctx)$');

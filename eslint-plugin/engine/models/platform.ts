@@ -26,6 +26,7 @@ import { contains, memberDefinedBy, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
 import { derivesFromArguments, fillsArgument, generatesText, uniquenessOf } from '../knowledge/generators.js';
 import { isReportingPath } from '../knowledge/logging.js';
+import { dependsOnInput } from './redis/keys.js';
 
 /** Generators of values that may collide. */
 const FRESH_SOURCES: readonly (readonly [RegExp, FreshSource])[] = [
@@ -39,7 +40,11 @@ const FRESH_SOURCES: readonly (readonly [RegExp, FreshSource])[] = [
 
 /** Functions without side effects. */
 const PURE =
-  /^(?:(?:node:)?(?:path|util|crypto|url|querystring|buffer|Buffer|lodash|_|ramda|R)\.|Buffer|Intl|Reflect|Symbol|structuredClone$)|(?:^|\.)(?:create(?:Hash|Hmac|Sign|Verify)|update)\.update$|\.(?:digest|join|resolve|format|from|stringify|parse|toString|getTime|toISOString|valueOf|replace|split|slice|hex|base64|unix)$|(?:^|\.)hash\w*$/;
+  /^(?:(?:node:)?(?:path|util|crypto|url|querystring|buffer|Buffer|lodash|_|ramda|R)\.|Buffer|Intl|Reflect|Symbol|structuredClone$)/;
+
+/** Heuristic: names of conversions. */
+const CONVERTS =
+  /(?:^|\.)(?:create(?:Hash|Hmac|Sign|Verify)|update)\.update$|\.(?:digest|join|resolve|format|from|stringify|parse|toString|getTime|toISOString|valueOf|replace|split|slice|hex|base64|unix)$|(?:^|\.)hash\w*$/;
 
 /** `ctx.throw(409)`, `throwBusy()`; not `signal.throwIfAborted()`, nor `throwError` of RxJS. */
 const THROWS = /^throw(?!If|On|Unless|When|Error$)(?:[A-Z]\w*)?$/;
@@ -65,7 +70,7 @@ const UNSUBSCRIBES = /^(?:off|remove(?:Event)?Listener|unsubscribe)$/;
 const classifyCallee = memoizeByName((path) => ({
   timing: TIMING.exec(path)?.[1] ?? null,
   isLog: isReportingPath(path) && !DATABASE.test(path),
-  isPure: PURE.test(path) && !DATABASE.test(path),
+  isPure: (PURE.test(path) || CONVERTS.test(path)) && !DATABASE.test(path),
   asserts: ASSERTS.test(path),
   exits: /^(?:node:)?process\.(?:default\.)?exit$/.test(path),
   waits: WAITS.test(path),
@@ -185,10 +190,12 @@ export class Platform {
       return recordDelay(call, args[0], unknown(activation.idAt(site), 'result', { name, from: args }));
     if ((isPure || derives) && functionsIn(args).length === 0) {
       const from = isPure && call.self && call.self.kind !== 'constant' ? [call.self, ...args] : args;
-      return unknown(boundedId(`${path}(${from.map((value) => fingerprint(value)).join()})`), 'computed', {
-        name,
-        from,
-      });
+      const result = unknown(
+        boundedId(`${path}(${from.map((value) => fingerprint(value)).join()})`),
+        'computed',
+        { name, from },
+      );
+      return isPure && mayGenerate(call, path) ? { ...result, isGuessed: true } : result;
     }
     return undefined;
   }
@@ -253,6 +260,13 @@ function watchesConnection(
     ignoreThrown(() => callValue(handler, null, [], site, scope, BACKGROUND));
   return isUp || /^(?:error|end|close|reconnecting)$/.test(String(event.value));
 }
+
+/** `Ids.hex(8)` is named like a conversion, but it is code that was not read and has no input to convert. */
+const mayGenerate = ({ self, name, args }: ExternalCall, path: string): boolean =>
+  !PURE.test(path) &&
+  !(name in String.prototype || name in Date.prototype) &&
+  (!self || (self.kind === 'unknown' && self.origin !== 'computed' && !dependsOnInput(self))) &&
+  args.every(({ kind }) => kind === 'constant');
 
 /** How often one place may start a timer from within a timer. */
 const MAX_ARMED = 3;

@@ -1,5 +1,6 @@
 /** Code that looks wrong and is not. Each false alarm makes a team trust the next report less. */
-import { expectMarked, START } from './analyzed.js';
+import { expect, test } from 'vitest';
+import { expectMarked, judged, START } from './analyzed.js';
 
 const LOCKS = `${START}
     export const acquireLock = (desk, token) => redis.set('lock:' + desk, token, 'EX', 9, 'NX');
@@ -195,4 +196,66 @@ expectMarked(['setWithoutNx'], {
       if (!(await redis.set('lock:' + desk, '1', ...OPTIONS))) return;
       try { await print(); } finally { await redis.del('lock:' + desk); }
     }`,
+});
+
+const sleepingUnder = (ttl: string): string => `${START}
+  export async function rest(wanted) {
+    const token = randomUUID();
+    ${ttl};
+    if (!(await redis.set('lock:dough', token, 'PX', ms, 'NX'))) return;
+    try { await sleep(5000); } finally { await redis.eval(UNLOCK, 1, 'lock:dough', token); } }`;
+
+expectMarked(['waitExceedsTtl'], {
+  'a lower bound in an if': sleepingUnder('let ms = wanted; if (ms < 2000) ms = 2000'),
+  'a lower bound in a conditional': sleepingUnder('const ms = wanted <= 2000 ? 2000 : wanted'),
+  'a lower bound that does apply': `${sleepingUnder('let ms = 10; if (ms < 2000) ms = 2000')} // ! waitExceedsTtl`,
+});
+
+expectMarked(['uncheckedAcquire', 'releaseWithoutAcquire', 'sharedSlot', 'rejectingRelease'], {
+  'two routes are two requests': `${START}
+    export function mount(app) {
+      app.post('/open', async () => { if (await redis.set('lock:gate', '1', 'EX', 60, 'NX')) await open(); });
+      app.post('/shut', async () => { await redis.del('lock:gate'); });
+    }`,
+  'a pause marker borrows the lock helper': `${START}
+    const tryLock = async (key, seconds) => (await redis.set(key, '1', 'EX', seconds, 'NX')) === 'OK';
+    export async function visit(page) { await tryLock('page:' + page, 900); await crawl(page); }`,
+  'a table of tokens serves only the shutdown': `${START}
+    @Injectable() export class Locks {
+      held = new Map();
+      async acquire(key) {
+        const token = randomUUID();
+        if (!(await redis.set(key, token, 'EX', 9, 'NX'))) return null;
+        this.held.set(key, token);
+        return token;
+      }
+      release(key, token) { return redis.eval(UNLOCK, 1, key, token); }
+      async onApplicationShutdown(signal) { for (const [key, token] of this.held) await this.release(key, token); }
+    }`,
+  'unread code may catch the rejection of a release': `import Redlock from 'redlock'; import to from 'await-to-js';
+    const redlock = new Redlock([redis]);
+    export async function run() {
+      const lock = await redlock.acquire(['job'], 9000);
+      try { return await work(); } finally { await to(lock.release()); }
+    }`,
+});
+
+test('a special case of an argument does not name the key', () => {
+  const { locks } = judged(`${START}
+    export async function run(team) {
+      const key = 'lock:' + (team === 'ops' ? team + ':old' : team);
+      if (await redis.set(key, '1', 'EX', 9, 'NX')) try { await work(); } finally { await redis.del(key); }
+    }`);
+  expect(locks.map(({ keyState }) => keyState.pattern)).toEqual(['lock:*', 'lock:*:old']);
+});
+
+test('a spread of unknown length may supply the arguments of a script', () => {
+  const countErrors = (rest: string): number =>
+    judged(`${START}
+      export async function take(count) {
+        const seats = Array.from({ length: count }, () => randomUUID());
+        return redis.eval("return redis.call('set', KEYS[1], ARGV[3], 'NX')", 1, 'lock:row', ${rest});
+      }`).traces.flatMap(({ commands }) => commands.flatMap(({ scriptErrors }) => scriptErrors)).length;
+  expect(countErrors('...seats')).toBe(0);
+  expect(countErrors('seats[0]')).toBeGreaterThan(0);
 });

@@ -21,7 +21,7 @@ import {
 import type { Host } from '../trace.js';
 import { linkFile } from './imported-helpers.js';
 import type { Prescan } from './index.js';
-import { firstWord, isBareRelease, LIBRARY_ACQUIRES, LIBRARY_RELEASES } from './roles.js';
+import { firstWord, isBareRelease, LIBRARY_ACQUIRES, LIBRARY_RELEASES, mentionsNx } from './roles.js';
 
 /** True if every method only forwards a Redis command. Such adapters are analysed through their callers. */
 const isAdapter = ({ acquireCalls, releaseCalls, scripts }: Prescan): boolean =>
@@ -37,7 +37,8 @@ function isForwarded(call: Node): boolean {
   if ((isRawMethod(name) && !isNamed) || sent.startsWith('eval'))
     return /command|eval|exec|script/i.test(ownName);
   const isLocking = LIBRARY_ACQUIRES.has(name) || LIBRARY_RELEASES.has(name) || isWrapperAcquireName(name);
-  return isBareRelease(name, call) || (!isLocking && canonicalName(ownName) === sent);
+  const isSetNx = sent === 'set' && canonicalName(ownName) === 'setnx' && call.arguments.some(mentionsNx);
+  return isBareRelease(name, call) || isSetNx || (!isLocking && canonicalName(ownName) === sent);
 }
 
 const enclosingName = (call: Node): string =>

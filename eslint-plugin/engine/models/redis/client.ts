@@ -197,6 +197,8 @@ export class Clients {
     args: readonly Value[],
     call: ExternalCall,
   ): Send | undefined {
+    // JavaScript's own `eval`
+    if (method === 'eval' && self === null && args.length === 1) return undefined;
     // `has` is no general alias, because the prescan could not tell `cache.has(key)` from a Set.
     const name = method === 'has' ? 'exists' : canonicalName(method);
     if (name === 'script' || name === 'scriptload') return () => this.scripts.load(args);

@@ -27,6 +27,8 @@ export function isOtherReceiver(
   if (self.name === 'c' && key.kind === 'constant') return true;
   // `env.CACHE.delete(key)`: a binding of Cloudflare
   if (method === 'delete' && /\benv\.\w+$/.test(calleePath(self, self.name))) return true;
+  // No client has a `has`, and a wrapper's would be awaited.
+  if (method === 'has' && isUsedAtOnce(site)) return true;
   const written = site.type === 'CallExpression' ? receiverName(site) : '';
   const isLikeMap = /^(?:delete|remove|has)$/.test(method) || isUsedLikeMap(self, method, args, site);
   return isLikeMap && !isClientName(`${self.id} ${written}`);
@@ -39,6 +41,20 @@ const isUsedLikeMap = (self: Unknown, method: string, args: readonly Value[], si
   args.length === (method === 'get' ? 1 : method === 'set' ? 2 : 0) &&
   site.type === 'CallExpression' &&
   site.arguments.length === args.length &&
-  /^(?:ExpressionStatement|VariableDeclarator|BinaryExpression)$/.test(site.parent.type);
+  isUsedAtOnce(site);
+
+const SYNCHRONOUS_USES: ReadonlySet<string | undefined> = new Set([
+  'BinaryExpression',
+  'ExpressionStatement',
+  'IfStatement',
+  'UnaryExpression',
+  'VariableDeclarator',
+]);
+
+function isUsedAtOnce(value: Node): boolean {
+  const { parent } = value;
+  if (parent?.type === 'ConditionalExpression') return parent.test === value;
+  return parent?.type === 'LogicalExpression' ? isUsedAtOnce(parent) : SYNCHRONOUS_USES.has(parent?.type);
+}
 
 const constructorOf = ({ path }: Unknown): string => (path.at(-1) === 'new' ? (path.at(-2) ?? '') : '');
