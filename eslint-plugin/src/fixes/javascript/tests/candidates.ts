@@ -105,7 +105,7 @@ function listStubbingFiles(from: Node, tests: TestFiles, method: string): string
       const program = tests.entries.has(path) ? null : openProgram(from, path);
       const factories = program
         ? nodesNamed({ programs: [program] }, name)
-            .filter(isUse)
+            .filter((node) => (name === method ? node.type !== 'Identifier' : isUse(node)))
             .map((node) => sharedFactoryOf(tests, node))
         : [null];
       for (const factory of factories)
