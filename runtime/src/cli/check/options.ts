@@ -66,6 +66,7 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
   if (flags['require-baseline'] && !baseline) {
     throw new Problem(texts.check.needsFlag('--require-baseline', '--baseline FILE'));
   }
+  const rules = flags.rule?.map((rule) => ruleName({ rule }));
   return {
     paths,
     baseline,
@@ -76,9 +77,9 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     exclude: (flags.exclude ?? []).map((pattern) => pattern.replace(/^\.\//, '/')),
     languages: flags.languages?.toLowerCase().split(/\s*,\s*/),
     preset: choose('preset', PRESETS),
-    rules: flags.rule?.map((rule) => ruleName({ rule })),
+    rules,
     format: choose('format', FORMATS) ?? 'text',
-    failOn: choose('fail-on', THRESHOLDS) ?? 'warning',
+    failOn: choose('fail-on', THRESHOLDS) ?? (rules?.includes('no-undecided-lock') ? 'undecided' : 'warning'),
     unsafeFixes: flags['unsafe-fixes'] ?? false,
     // Nothing that an edit rests on comes from an earlier run.
     usesCache: !flags['no-cache'] && !fix,
