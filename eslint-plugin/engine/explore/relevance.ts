@@ -40,6 +40,7 @@ import { scanOf } from './prescan/scanned-files.js';
 import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
 import type { Receivers } from './receivers.js';
 import { haveSameClass } from './returned.js';
+import { mayReadScriptFile } from '../models/redis/script-files.js';
 
 /** A lock operation whose code or script comes from a module that was not read. */
 export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
@@ -146,6 +147,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       scan.keyFunctions.has(fn.node) ||
       (functionName(fn.node) === 'get' && scan.lockFunctions.size > 0) ||
       isShort(fn.node) ||
+      mayReadScriptFile(fn.node, program) ||
       buildsKeyOrToken(fn.node) ||
       mayReturnToken(fn.node, program, files.originalOf(path) ?? program) ||
       scan.holders.some((name) => constructedIn(fn.node).has(name)) ||
@@ -182,6 +184,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       holders.some((holder) => constructedIn(program).has(holder)) ||
       isConstant(program, name) ||
       exportsClient(program, name) ||
+      mayReadScriptFile(program, program) ||
       mayGenerateToken(program)
     );
   }

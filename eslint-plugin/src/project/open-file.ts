@@ -18,6 +18,8 @@ import { findSeparatedByCallers } from './token-callers.js';
 import { countRun } from './work.js';
 import type { Program } from '../support/types.js';
 import { findFile, type SourceFile } from '../semantic/sources.js';
+import { listFunctionReferences } from './function-references.js';
+import { createScriptFiles } from './script-files.js';
 
 export interface OpenFile extends SourceFile {
   /** The project's root folder. */
@@ -100,6 +102,7 @@ function createHost(model: ProjectModel, { path, project, traits, settings }: So
     ...(!traits.language && {
       helpersReceivedBy: (program) => helpersReceivedBy(model, findFile(program)),
       receivers: createReceiverHost(model),
+      ...(settings.imports && { scripts: createScriptFiles(model), referencesTo: listFunctionReferences }),
     }),
     names: settings,
     throws: traits.throws,
