@@ -62,7 +62,7 @@ const withoutRelease = (files: Files): Files =>
   Object.fromEntries(
     Object.entries(files).map(([name, text]) => [
       name,
-      text.replace(/await (?:releaseLease|redis\.eval)\(/, 'Boolean('),
+      text.replace(/await (?:releaseLease|unlock|redis\.eval)\(/, 'Boolean('),
     ]),
   );
 

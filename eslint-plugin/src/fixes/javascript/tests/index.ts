@@ -3,10 +3,12 @@
  * assertion that notices the change. Where the test can be updated, its caveat carries the edits.
  */
 import { calleeName } from '../../../semantic/ast.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
 import { openProgram, projectOf, spanOf, textOf, type SourceFile } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { Obstacle, type Candidate, type Caveat } from '../../plan/draft.js';
+import { statementOf } from '../text/edits.js';
 import { listArgumentDoubts, listValueDoubts } from './assertions.js';
 import { examineSuites, namesMethod } from './candidates.js';
 import { becomesScript, type ChangedUse, type LockChange } from './change.js';
@@ -17,6 +19,7 @@ import { listScriptDoubts, listUnusedMockDoubts } from './scripts.js';
 import { isMember, listSpies, listStubUses, mayReadArgument, nodesNamed } from './stubs.js';
 import type { Suite } from './suite.js';
 import { testFilesOf } from './test-files.js';
+import { findWarningDoubts } from './warnings.js';
 
 const callsOf = ({ call, command }: ChangedUse): CallExpression[] => [call, command.call];
 
@@ -75,6 +78,11 @@ export function noteBrokenTests(file: SourceFile, candidate: Candidate): Candida
       return node && mayRun(suite, call) ? { change: 'testExpectsCall', at: spanOf(node) } : [];
     }),
   );
+  const isEdited = ({ range: [start, end] }: Node): boolean =>
+    edits.some(({ range }) => start <= range[0] && range[0] < end);
+  if (candidate.title === 'warnWhenLost')
+    for (const call of file.facts().calls)
+      if (isDropped(call) && isEdited(statementOf(call) ?? call)) doubts.push(...findWarningDoubts(call));
   return doubts.length > 0 ? { ...candidate, caveats: [...(candidate.caveats ?? []), ...doubts] } : candidate;
 }
 

@@ -1,17 +1,21 @@
 /** Finds the doubles that would not answer the script which takes the place of a DEL or EXPIRE. */
-import { isFunction } from 'lockproof-engine/syntax';
 import { calleeName } from '../../../semantic/ast.js';
-import { resultsOf } from '../../../semantic/functions.js';
 import { moduleNameOf } from '../../../semantic/references.js';
 import { openProgram, projectOf, spanOf } from '../../../semantic/sources.js';
-import { resolve } from '../../../semantic/values.js';
 import type { Node } from '../../../support/types.js';
 import type { Caveat } from '../../plan/draft.js';
 import { isAnswering, writeAnswering } from './answering.js';
 import type { ChangedUse } from './change.js';
 import { findGeneratedDouble, listManualMocksOf, listStandIns } from './doubles.js';
-import { callsIn, isCallOf, SETS_REPLY } from './frameworks.js';
-import { isMember, listSpies, listStubUses, nodesNamed, siblingOf, type Member } from './stubs.js';
+import {
+  constantReplyOf,
+  isMember,
+  listSpies,
+  listStubUses,
+  nodesNamed,
+  siblingOf,
+  type Member,
+} from './stubs.js';
 import type { Suite } from './suite.js';
 import { testFilesOf } from './test-files.js';
 
@@ -88,21 +92,6 @@ function repliesAlike(suite: Suite, member: Member, use: ChangedUse): boolean {
     ) &&
     ['resetAllMocks', 'restoreAllMocks'].every((name) => nodesNamed(suite, name).length === 0)
   );
-}
-
-/** What a stub without effects returns; null if that is unknown. */
-function constantReplyOf(stub: Node): unknown {
-  const node = resolve(stub);
-  if (node.type === 'Literal') return node.value;
-  if (node.type === 'CallExpression' && isCallOf(node, [...SETS_REPLY, 'fn', 'stub', 'resolve'])) {
-    const isChained = callsIn(node.callee).some((inner) => !isCallOf(inner, ['fn', 'stub']));
-    return isChained ? null : node.arguments[0] && constantReplyOf(node.arguments[0]);
-  }
-  if (!isFunction(node)) return null;
-  const [result] = resultsOf(node);
-  const hasEffects =
-    node.body.type === 'BlockStatement' && node.body.body.some(({ type }) => type !== 'ReturnStatement');
-  return hasEffects ? null : result && constantReplyOf(result);
 }
 
 /** A manual mock that no test asks for by name is applied by the runner's configuration, to tests that are not known. */

@@ -1,13 +1,22 @@
 /** Finds where test code stands in for a method, and what it asserts about the calls. Methods are matched by name. */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, isWriteTarget, parentOf, rootOf, unwrap, wrapped } from '../../../semantic/ast.js';
-import { chainedCall, invocationOf } from '../../../semantic/functions.js';
+import { chainedCall, invocationOf, resultsOf } from '../../../semantic/functions.js';
 import { nodesIn } from '../../../semantic/sources.js';
+import { resolve } from '../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import { groupBy } from '../../../support/groups.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import { isCallOf, isStubMember, readsArguments, SPIES, ARGUMENT_MATCHERS } from './frameworks.js';
+import {
+  callsIn,
+  isCallOf,
+  SETS_REPLY,
+  isStubMember,
+  readsArguments,
+  SPIES,
+  ARGUMENT_MATCHERS,
+} from './frameworks.js';
 import type { Suite } from './suite.js';
 
 export type Member = TSESTree.MethodDefinition | TSESTree.Property | TSESTree.PropertyDefinition;
@@ -137,4 +146,19 @@ export function mayReadArgument(use: StubUse, position: number | null): boolean 
   const given =
     call && /with/i.test(members[index] ?? '') && call.arguments.filter((each) => each !== use.node);
   return !given || position === null || given.length > position;
+}
+
+/** What a stub without effects returns; null if that is unknown. */
+export function constantReplyOf(stub: Node): unknown {
+  const node = resolve(stub);
+  if (node.type === 'Literal') return node.value;
+  if (node.type === 'CallExpression' && isCallOf(node, [...SETS_REPLY, 'fn', 'stub', 'resolve'])) {
+    const isChained = callsIn(node.callee).some((inner) => !isCallOf(inner, ['fn', 'stub']));
+    return isChained ? null : node.arguments[0] && constantReplyOf(node.arguments[0]);
+  }
+  if (!isFunction(node)) return null;
+  const [result] = resultsOf(node);
+  const hasEffects =
+    node.body.type === 'BlockStatement' && node.body.body.some(({ type }) => type !== 'ReturnStatement');
+  return hasEffects ? null : result && constantReplyOf(result);
 }

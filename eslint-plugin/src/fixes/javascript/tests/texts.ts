@@ -26,6 +26,10 @@ export const TEST_CHANGES = {
     en: 'A test replaces `crypto`, which now makes the token',
     zh: '有测试替换了 `crypto`，而令牌现在由它生成',
   },
+  testSeesWarning: {
+    en: "A test's stub of the release may trigger the new warning, which its logger does not expect; make that stub report success",
+    zh: '测试中释放锁的桩可能触发新的警告，而它的日志对象没有预期这条警告；请让该桩返回成功',
+  },
   testsNotRead: {
     en: 'Too many tests share a double to read them all; run them after the fix',
     zh: '共用同一个替身的测试太多，未能全部读取；请在修复后运行测试',

@@ -1,0 +1,39 @@
+/** A stub that returns nothing looks like a failed release, so a new warning runs in its test, where the logger may be a double too. */
+import { calleeName } from '../../../semantic/ast.js';
+import { isNamedAsLog } from '../../../semantic/logging.js';
+import { fileOf, spanOf } from '../../../semantic/sources.js';
+import type { CallExpression } from '../../../support/types.js';
+import type { Caveat } from '../../plan/draft.js';
+import { examineSuites } from './candidates.js';
+import { mayRun } from './runs.js';
+import { constantReplyOf, isMember, listSpies, listStubUses, nodesNamed, siblingOf } from './stubs.js';
+import type { Suite } from './suite.js';
+
+const OTHER_LEVELS = ['debug', 'error', 'info', 'log'];
+
+export function findWarningDoubts(release: CallExpression): Caveat[] {
+  const hasLogger = fileOf(release).facts().calls.some(isNamedAsLog);
+  return examineSuites({ stubbed: [], asserted: [release], targets: [release] }, (suite) => {
+    const loggers = OTHER_LEVELS.flatMap((level) => nodesNamed(suite, level)).filter(isMember);
+    const incomplete = loggers.find(
+      (member) => constantReplyOf(member.value ?? member) === undefined && !siblingOf(member, 'warn'),
+    );
+    // One more warning does not disturb an assertion that a certain one was logged.
+    const counts = listStubUses(suite, 'warn').filter(({ members }) =>
+      members.some((member) => /^not|Times$|Once|Last|Count$|^calls$/.test(member)),
+    );
+    const node = [...(hasLogger && incomplete ? [incomplete] : []), ...counts.map((use) => use.node)].find(
+      (each) => mayFail(suite, release) && mayRun(suite, release, each),
+    );
+    return node ? [{ change: 'testSeesWarning', at: spanOf(node) }] : [];
+  });
+}
+
+function mayFail(suite: Suite, release: CallExpression): boolean {
+  const name = calleeName(release) ?? '';
+  return (
+    listSpies(suite, name).length > 0 ||
+    listStubUses(suite, name).some(({ isAssertion }) => !isAssertion) ||
+    nodesNamed(suite, name).some((node) => isMember(node) && !constantReplyOf(node.value ?? node))
+  );
+}
