@@ -43,7 +43,7 @@ it('searches the package around an open subfolder, outside git too', async () =>
     `${REDIS}export const isTaken = async (id) => (await redis.get(\`order:lock:\${id}\`)) === 'locked';`,
   );
   const folder = join(project.folder, 'jobs');
-  const own = await LanguageServer.start(folder);
+  const own = await LanguageServer.start(folder, { isExtension: true });
   onTestFinished(async () => void (await own.stop()));
   const document = await own.open(folder, 'stock.ts', 'typescript', wrongLock);
   expect(await document.diagnostics()).toHaveLength(2);

@@ -1,4 +1,5 @@
 /** Applies many safe fixes as one edit: those within a file, those of a file's locks, or those of the workspace. */
+import { join, sep } from 'node:path';
 import type { FileChange, Finding, Project, Rewrite } from 'eslint-plugin-lockproof/project';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
 import { fingerprintOf } from './declined-fixes.js';
@@ -70,9 +71,21 @@ async function planSafeFix(context: Context, finding: Finding): Promise<Rewrite 
   const { project, options } = context;
   reportProgress();
   const fix = await project.planFix(finding, options);
-  const isEditable = ({ path }: FileChange): boolean =>
-    !project.isExcluded(path) && !hasLegacyEncoding(context, path);
-  return fix.kind === 'safe' && fix.files.every(isEditable) ? fix : null;
+  return fix.kind === 'safe' && fix.files.every(({ path }) => isEditable(context, path)) ? fix : null;
+}
+
+/** A fix that reaches outside the window's folders is left to the menu, where the user chooses it by itself. */
+function isEditable(context: Context, path: string): boolean {
+  const {
+    project,
+    scope: { folders },
+    sources,
+  } = context;
+  const isInWindow =
+    folders.length === 0 ||
+    sources.isOpen(path) ||
+    folders.some((folder) => path.startsWith(join(folder, sep)));
+  return isInWindow && !project.isExcluded(path) && !hasLegacyEncoding(context, path);
 }
 
 /** Applies the chosen fixes in the project model, on top of `earlier`, and then returns the model to the editor's texts. */
