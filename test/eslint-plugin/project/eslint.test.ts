@@ -1,7 +1,9 @@
 /** ESLint on a project tells what `lockproof check` tells. */
+import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { lint, type LintOptions } from '../lint.js';
+import { lint, root as repository, type LintOptions } from '../lint.js';
 import { plugin } from '../plugin.js';
 import { CLIENT, CORRECT, setUp, WRONG } from './support.js';
 
@@ -157,4 +159,34 @@ test('a message names a key that arrives through a callback', async () => {
   const code = `${WRONG.replace('export ', '').replace('`dock:lock:${id}`', 'id')}
 export const later = (ready, bay, work) => ready.then(() => load(\`bay:lock:\${bay}\`, work));`;
   expect((await setUpEslint({ 'dock.js': code }).messages('dock.js'))[0]?.message).toContain('`bay:lock:*`');
+});
+
+test("oxlint's jsPlugins report across files, and fix", () => {
+  const { rules, settings } = plugin.configs.ci;
+  const jsPlugins = [join(repository, 'eslint-plugin/dist/plugin.js')];
+  const { root, at } = setUpEslint({
+    '.oxlintrc.json': JSON.stringify({ jsPlugins, categories: { correctness: 'off' }, rules, settings }),
+    'bay.js': WRONG.replace('dock:', 'bay:'),
+    'dock.js': `import { owner } from './owner.js';\n${CORRECT.replace('crypto.randomUUID()', 'owner')}`,
+    'owner.js': "export const owner = 'me';",
+  });
+  const oxlint = join(repository, 'node_modules/.bin/oxlint');
+  const { status, stdout } = spawnSync(oxlint, ['--fix', 'bay.js', 'owner.js'], {
+    cwd: root,
+    encoding: 'utf8',
+  });
+  expect(stdout).toContain('This breaks the lock in `dock.js:5`');
+  expect(status).toBe(1);
+  expect(readFileSync(at('bay.js'), 'utf8')).not.toContain('redis.del(');
+});
+
+test('a parser that does not load is named as the cause', () => {
+  const { root } = setUpEslint({ 'dock.js': WRONG });
+  const cli = join(repository, 'runtime/bin/lockproof.js');
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['--no-addons', cli, 'check'], {
+    cwd: root,
+    encoding: 'utf8',
+  });
+  expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toContain('the parser oxc-parser did not load');
+  expect(status).toBe(2);
 });
