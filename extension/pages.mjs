@@ -21,7 +21,8 @@ export async function copyReadme(from, to) {
     ([name, { description, preset }]) => `| \`${name}\` | ${description.en} | \`${preset}\` |`,
   );
   const rules = ['## Rules', '', '| Rule | Purpose | Preset |', '| - | - | - |', ...rows, '', ''].join('\n');
-  const page = withoutLinks(await readFile(from, 'utf8'));
+  const race = await readFile(`${import.meta.dirname}/media/race.md`, 'utf8');
+  const page = withoutLinks((await readFile(from, 'utf8')).replace(/^!\[.*race\.png\)$/m, race));
   await writeFile(
     to,
     page.replace(/^## Install\n.*?(?=^## )/ms, () => rules),

@@ -61,6 +61,7 @@ it('has a page with the example and then all rules, and without links or build s
   );
   const [opening, rules] = page.split(/^## /m);
   expect(opening).toContain('```diff');
+  expect(opening).toContain("deletes B's lock");
   for (const rule of Object.keys(RULES)) expect(rules).toContain(`\`${rule}\``);
   expect(page).not.toMatch(/\]\(|npm ci/);
   expect(changelog).not.toContain('](');

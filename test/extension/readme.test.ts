@@ -3,7 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { readMarkdown } from '../support/markdown.js';
-import { repairedLock, wrongLock } from './support/project.js';
+import { setUp } from '../eslint-plugin/project/support.js';
+import { wrongLock } from './support/project.js';
 
 const extension = resolve(import.meta.dirname, '../../extension');
 const READMES = ['README.md', 'README.zh-CN.md'].map((name) => {
@@ -24,16 +25,23 @@ it('has the same headings, code, tables and pictures in both languages', () => {
 });
 
 it.each([
-  ['-', wrongLock],
-  ['+', repairedLock],
-])('opens with the lock that the tests fix: the lines marked %s', (sign, source) => {
-  const lines = (READMES[0]?.code[0] ?? '')
-    .split('\n')
-    .filter((line) => [sign, ' '].includes(line.charAt(0)));
-  expect(source.replaceAll(/^ *\/\/.*\n/gm, '')).toContain(
-    lines.map((line) => `  ${line.slice(1)}`).join('\n'),
-  );
-});
+  ['-', 'before'],
+  ['+', 'after'],
+] as const)(
+  'opens with the fix that a project without the runtime gets: the lines marked %s',
+  async (sign, side) => {
+    const { project, summarize } = setUp({ 'package.json': '{ "type": "module" }', 'stock.ts': wrongLock });
+    const [finding] = (await summarize('stock.ts')).findings;
+    const fix = finding && (await project.planFix(finding));
+    const source = (fix?.kind === 'safe' ? fix.files[0]?.[side] : null) ?? '';
+    const lines = (READMES[0]?.code[0] ?? '')
+      .split('\n')
+      .filter((line) => [sign, ' '].includes(line.charAt(0)));
+    expect(source.replaceAll(/^ *\/\/.*\n/gm, '')).toContain(
+      lines.map((line) => `  ${line.slice(1)}`).join('\n'),
+    );
+  },
+);
 
 it('shows pictures that exist', () => {
   const missing = READMES.flatMap(({ pictures }) => pictures).filter(
