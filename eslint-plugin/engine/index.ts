@@ -1,8 +1,10 @@
 /** Finds Redis lock defects by bounded symbolic execution with fault injection. */
 export { analyze } from './analyze.js';
 export type { AnalysisResult, Finding, LockOnPath, Sighting, TimeToLive } from './checkers/findings.js';
+export { isBlindDefect, listFaultyCommands } from './checkers/faulty-commands.js';
 export { callsBelow, commonCall } from './checkers/ordering/section.js';
 export * from './checkers/public.js';
+export { storesArgumentOf } from './checkers/token-site.js';
 export { isTokenAdvice, tokenOf, type Token } from './checkers/token-sources.js';
 export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewhere.js';
 export * from './classify/public.js';

@@ -2,7 +2,7 @@
 import { argumentsOf } from '../explore/arguments.js';
 import { callStack, type Report } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';
-import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
+import { derivesFrom, leavesOf } from '../interpreter/values.js';
 import { isRawMethod } from '../knowledge/command-aliases.js';
 import { memoizeByNode } from '../memoize.js';
 import type { KeyState } from '../models/redis/server.js';
@@ -50,15 +50,20 @@ function findValueOrigin(keyState: KeyState): Pick<Report, 'site' | 'part'> {
 }
 
 /** Finds a call such as `acquire({ key, owner: row.id })`, which passes the value to another file's helper. */
-function findHelperCall({ key, value, acquire }: KeyState): Pick<Report, 'site'> | null {
-  const site = localSite(acquire);
+function findHelperCall(keyState: KeyState): Pick<Report, 'site'> | null {
+  const site = localSite(keyState.acquire);
+  return storesArgumentOf(keyState, site) ? { site } : null;
+}
+
+/** True if the value is built from what a call on the acquire's stack passes, other than constants and parts of the key. */
+export function storesArgumentOf({ key, value, acquire }: KeyState, site: Node): boolean {
   const given =
     callStack(acquire)
       .find((call) => call.site === site)
       ?.args.flatMap(leavesOf) ?? [];
-  const isOwner = (part: Value): boolean =>
-    part.kind !== 'constant' && derivesFrom(value, part) && !derivesFrom(key, part);
-  return given.some(isOwner) ? { site } : null;
+  return given.some(
+    (part) => part.kind !== 'constant' && derivesFrom(value, part) && !derivesFrom(key, part),
+  );
 }
 
 /** Finds the `'refunds'` of `new Guard(key, 'refunds')`, where another file's class stores that field as its token. */

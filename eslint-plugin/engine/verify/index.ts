@@ -1,6 +1,8 @@
 /** Verifies a fix by running the fixed program: is the race gone, and is everything else as it was? */
 import { checkPaths } from '../checkers/check-paths.js';
+import { listFaultyCommands } from '../checkers/faulty-commands.js';
 import type { AnalysisResult, Finding, LockOnPath } from '../checkers/findings.js';
+import { isTokenAdvice } from '../checkers/token-sources.js';
 import { replayTwoRequests } from '../checkers/two-requests/index.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { keyOnPath } from '../classify/key-on-path.js';
@@ -17,7 +19,7 @@ import {
   type Trace,
 } from '../explore/trace.js';
 import { BASES } from '../knowledge/basis.js';
-import { defectsWith, isTokenDefect, type Defect } from '../knowledge/defects.js';
+import { defectsWith, hasTrait, isTokenDefect, type Defect } from '../knowledge/defects.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
@@ -95,6 +97,35 @@ export class FixVerifier {
     return {
       isReported: findings.some((one) => isOwn(one) && one.confidence === 'confirmed'),
       gap: bases.find((one) => isOwn(one) && BASES[one.name].kind === 'gap')?.site ?? null,
+    };
+  }
+
+  /**
+   * Judges the request whose calls `isBesideEdit` names. Its helpers may go on serving other requests blindly.
+   * `defect` is where it still lacks a token, has a new defect, or is no longer released.
+   */
+  judgeMove(): ReturnType<FixVerifier['judgeFixedLock']> & { readonly defect: Node | null } {
+    const isMoved = ({ callStack }: Command): boolean => callStack.some(this.fixed.isBesideEdit);
+    const isOwn = ({ keyState }: Pick<Finding, 'keyState'>): boolean => isMoved(keyState.acquire);
+    const findRelease = (locks: readonly LockOnPath[]): Command | undefined =>
+      locks
+        .filter(isOwn)
+        .flatMap(({ uses }) => uses)
+        .find((use) => hasEffect(use, 'delete'))?.command;
+    const after = this.recheck(null);
+    const sightings = after.sightings.filter(
+      (one) => isOwn(one) && !hasTrait(one.defect, 'followUp') && !isTokenAdvice(one.defect, one.keyState),
+    );
+    const remaining = sightings.find(
+      (one) =>
+        listFaultyCommands(one).some(isMoved) ||
+        !this.analysis.sightings.some((old) => isOwn(old) && old.defect === one.defect),
+    );
+    const lost = findRelease(after.locks) ? undefined : findRelease(this.analysis.locks);
+    return {
+      defect: (remaining ?? lost)?.site ?? (after.locks.some(isOwn) ? null : this.fixed.program),
+      isReported: sightings.length > 0,
+      gap: after.bases.find((one) => isOwn(one) && BASES[one.name].kind === 'gap')?.site ?? null,
     };
   }
 

@@ -38,7 +38,16 @@ export function groupDefects<Item extends Finding>(
   findings: readonly Item[],
   locks: readonly Lock[],
 ): Defect<Item>[] {
-  const groups = new Set(groupBy(findings, groupOf).values());
+  const inHelpers = groupBy(
+    findings.filter((finding) => rankOf(finding) >= 0 && !finding.cause),
+    ({ path }) => path,
+  );
+  // A helper may be reported for its release alone, which then also stands for its callers' tokens.
+  const findCause = ({ cause }: Finding): Finding | undefined => {
+    const reported = (cause && inHelpers.get(cause.path)) ?? [];
+    return reported.find(({ range }) => range[0] === cause?.range[0]) ?? reported[0];
+  };
+  const groups = new Set(groupBy(findings, (finding) => groupOf(findCause(finding) ?? finding)).values());
   const byLock = groupBy([...groups], ([{ lockId }]) => lockId);
   // The token is at the acquire, which may be apart from the release: in another file, or one of several.
   for (const tokens of [...groups].filter((group) => group[0].lockId !== null && group.every(isAboutToken))) {
@@ -61,6 +70,7 @@ export function groupDefects<Item extends Finding>(
     .map((group) => {
       const [first] = group.sort(
         (a, b) =>
+          Number(!!a.cause) - Number(!!b.cause) ||
           Number(b.severity === 'error') - Number(a.severity === 'error') ||
           rankOf(a) - rankOf(b) ||
           compareLocations(a, b),

@@ -43,7 +43,9 @@ export async function* applyFixes(
       batch.push({ finding, fix });
       if (!fix.footprint) break;
     }
-    if (batch.length > 0) budgets.set(file, budget - batch.length);
+    // One finding of a helper may stand for any number of requests, and each of them moves only once.
+    if (batch.length > 0)
+      budgets.set(file, budget - batch.filter(({ fix }) => fix.id !== 'passToken').length);
     return chainFixes(batch);
   };
   // The files that have had nothing to fix since the last change.

@@ -9,6 +9,7 @@ import {
   type RuleDefinition,
   type RuleOptions,
 } from '../rules/define-rule.js';
+import { locate } from '../semantic/sources.js';
 import { groupBy } from '../support/groups.js';
 import { outlineOf } from '../locks/outline.js';
 import { raceOf } from '../locks/race.js';
@@ -190,6 +191,7 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Find
   const lock = report.lock ?? file.locks().at(report.node);
   const within = placeOf(report.node).names[0] ?? null;
   if (!lock) return { ...finding, within, race: report.race ?? null };
+  const cause = report.cause && locate(report.cause);
   const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
   return {
     ...finding,
@@ -197,6 +199,7 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Find
     keyPattern: soleKeyPatternOf(lock),
     lockId: idOfLock(file, lock),
     outline: outlineOf(lock),
+    ...(cause && { cause }),
     race,
   };
 }

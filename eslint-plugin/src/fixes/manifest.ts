@@ -1,17 +1,12 @@
 /** What the package around a file allows a fix to do. */
 import type { SourceFile } from '../semantic/sources.js';
-import { foldersAbove, join, realPath } from '../workspace/files.js';
-import { jsonAt, type JsonFile } from '../workspace/json.js';
+import { join, realPath } from '../workspace/files.js';
+import type { JsonFile } from '../workspace/json.js';
+import { manifestsAbove } from '../workspace/manifests.js';
 
 export const RUNTIME = 'lockproof';
 /** The oldest major version in the runtime's `engines`. */
 const MIN_NODE_MAJOR = 20;
-
-/** Nearest first. A manifest such as `{ "type": "module" }` only sets the module format of a folder, and is skipped. */
-const manifestsAbove = (path: string): JsonFile[] =>
-  foldersAbove(path)
-    .flatMap((folder) => jsonAt(join(folder, 'package.json')) ?? [])
-    .filter(({ json }) => Object.keys(json).join() !== 'type');
 
 export const mayImportRuntime = (file: SourceFile): boolean =>
   (file.settings.addsRuntime || isRuntimeInProduction(file.path)) && oldestNodeMajor(file) >= MIN_NODE_MAJOR;
@@ -71,15 +66,6 @@ export function mayLackRandomUuid(file: SourceFile): boolean {
     );
   };
   return oldestNodeMajor(file) < NODE_WITH_RANDOM_UUID || manifestsAbove(file.path).some(isOld);
-}
-
-/** Heuristic: other projects may import this package. `main` does not count, because `npm init` writes it. */
-export function isPublished(path: string): boolean {
-  const json = manifestsAbove(path)[0]?.json ?? {};
-  return (
-    json.private !== true &&
-    ['exports', 'types', 'typings', 'files', 'publishConfig'].some((field) => field in json)
-  );
 }
 
 /** Cloudflare Workers have a global `crypto`, and `node:crypto` only behind a flag. */

@@ -1,7 +1,7 @@
 import type { Finding } from 'lockproof-engine';
 import type { FileLock } from '../locks/index.js';
 import type { OpenFile } from '../project/open-file.js';
-import type { Node } from '../support/types.js';
+import type { Node, Span } from '../support/types.js';
 import type { Language } from '../frontends/traits.js';
 import type { Candidate } from './plan/draft.js';
 
@@ -13,6 +13,10 @@ export interface FixRequest {
   readonly lock?: FileLock | undefined;
   /** Absent for reports that come from syntax alone. */
   readonly finding?: Finding | undefined;
+  /** Set if the node is a call that passes no token to a helper that takes one. */
+  readonly cause?: Node | undefined;
+  /** For a helper's finding: a call of the one lock to fix. */
+  readonly caller?: Span | undefined;
 }
 
 export interface FixContext {

@@ -16,6 +16,8 @@ export const SUGGESTIONS = {
     zh: '在工作期间为租约续期',
   },
   ownToken: { en: 'Give each request a token of its own', zh: '让每个请求都有自己的令牌' },
+  passToken: { en: 'Pass this lock a token of its own', zh: '给这把锁传入它自己的令牌' },
+  acceptToken: { en: 'Let the helper take a token', zh: '让辅助函数接收令牌' },
   whenHeld: { en: 'Release the lock only where it was acquired', zh: '只在拿到锁时释放' },
   cacheLock: { en: 'Use the lock of django-redis', zh: '改用 django-redis 的锁' },
   releaseByToken: { en: 'Release the lock only while it is yours', zh: '只在锁仍属于自己时释放' },
@@ -130,6 +132,10 @@ export const REASONS = {
   expiryApart: {
     en: 'the EXPIRE does not directly follow the acquire: pass the TTL to the acquire, and remove the EXPIRE',
     zh: 'EXPIRE 没有紧跟在加锁之后：请把 TTL 传给加锁命令，再删掉 EXPIRE',
+  },
+  extraArgument: {
+    en: 'a call passes more arguments than the helper declares: remove them, so that none is taken for the token',
+    zh: '有一处调用传入的参数多于辅助函数声明的参数：请删掉多余的参数，以免被当作令牌',
   },
   fixedSignature: {
     en: 'a helper is passed on or declared a second time, so its signature cannot change',
@@ -367,6 +373,10 @@ export const CHANGES = {
     en: 'The call now deletes every key, not only the first',
     zh: '这次调用会删除所有键，而不只是第一个',
   },
+  extraArguments: {
+    en: 'Code that could not be followed calls the helper, and must pass no further argument but the token',
+    zh: '有无法追踪的代码会调用辅助函数，除令牌外它不能多传参数',
+  },
   generatedFile: {
     en: 'A generated file changes, and its generator does not',
     zh: '会修改生成的文件，但不会修改生成器',
@@ -393,6 +403,10 @@ export const CHANGES = {
     zh: '有测试模拟了客户端：需要为它添加返回 1 的 `eval`',
   },
   newTtl: { en: 'The TTL is converted to another unit', zh: 'TTL 会换算成另一种单位' },
+  otherKeyStays: {
+    en: 'A call that may also get other keys now changes only a key that holds this token',
+    zh: '有一处调用可能还会收到其他键，而它现在只修改保存着这个令牌的键',
+  },
   partialSearch: {
     en: 'Not all files could be searched for readers of the value',
     zh: '未能在所有文件中查找读取该值的代码',
@@ -463,6 +477,10 @@ export const CHANGES = {
   tokenUnproven: {
     en: 'The value could not be shown to differ between requests; if two share it, the race remains',
     zh: '无法确认各个请求的值互不相同；如果两个请求共用同一个值，竞态依然存在',
+  },
+  valueHandedOn: {
+    en: 'Code that reads the value of the lock and hands it on now gets a token',
+    zh: '读取锁的值并将其传出的代码，现在得到的是令牌',
   },
   uncheckedChange: {
     en: 'A command that could not be checked still deletes or renews the lock, whoever holds it',

@@ -23,6 +23,7 @@ import { contains } from 'lockproof-engine/syntax';
 import type { FileFacts } from '../semantic/file.js';
 import type { Node } from '../support/types.js';
 import { CallDescriber, type LockCall } from './calls.js';
+import { withOmittedTokens } from './omitted-token.js';
 import { describeToken, type LockToken } from './token.js';
 
 export type { LockCall };
@@ -68,6 +69,8 @@ interface LocatedFinding<D extends Defect = Defect> {
   /** The related command, or the call of a helper that only forwards it. */
   readonly relatedSite: Node | null;
   readonly finding: Finding;
+  /** For a call that passes no token to a helper that takes one: the helper's command that is wrong without it. */
+  readonly cause: Node | undefined;
 }
 
 export interface Locks extends Pick<CallDescriber, 'libraryAt'> {
@@ -118,9 +121,9 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   const lockByKey = new Map(
     merged.flatMap(({ paths, lock }) => paths.map(({ keyState }) => [keyState, lock])),
   );
-  const findings = analysis.findings.flatMap((finding) => {
+  const findings = withOmittedTokens(analysis, file.sourceCode.ast).flatMap(({ finding, cause }) => {
     const lock = lockByKey.get(finding.keyState);
-    return lock ? locateFinding(finding, lock, calls) : [];
+    return lock ? { ...locateFinding(finding, lock, calls), cause } : [];
   });
   const byCommand = groupBy(commands, ({ command }) => command);
   return {
@@ -226,7 +229,11 @@ const findReleaseAfterFailure = ({ defect, site, baselineTrace, faultTrace }: Fi
     .filter(({ command, effect }) => localSite(command) === site && isRelease(effect))
     .slice(0, 1);
 
-function locateFinding(finding: Finding, lock: FileLock, calls: CallDescriber): LocatedFinding {
+function locateFinding(
+  finding: Finding,
+  lock: FileLock,
+  calls: CallDescriber,
+): Omit<LocatedFinding, 'cause'> {
   const { defect, site, keyState, related } = finding;
   return {
     defect,

@@ -5,6 +5,7 @@ import { findLocks, type FileLock, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
 import { findAnnotation } from '../semantic/annotations.js';
 import { findConfirmedByCallers } from './callers.js';
+import { withoutUnusedFallbacks } from './fallback-users.js';
 import { crossCheck } from './key-search/index.js';
 import { foldersAbove, join } from '../workspace/files.js';
 import { describeLock } from './fragments.js';
@@ -67,7 +68,9 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
       separatedByCallers,
     };
   });
-  const locks = tracked(() => (host() === localHost() ? localLocks() : analyze(host())));
+  const locks = tracked((): Locks =>
+    withoutUnusedFallbacks(file, host() === localHost() ? localLocks() : analyze(host())),
+  );
   const parse = (text: string): Program | null => model.parseEdited(path, text);
   const file: OpenFile = {
     ...source,

@@ -2,6 +2,7 @@
 import type { LockOutline } from '../locks/outline-steps.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import type { Location } from '../frontends/parse/lines.js';
+import type { Span } from '../support/types.js';
 
 export type { Location };
 
@@ -45,6 +46,8 @@ export interface Finding extends Location {
   /** The lock's commands in this file. */
   readonly outline: LockOutline | null;
   readonly race: LockRace | null;
+  /** For a call that passes no token to a helper: the helper's command that is wrong without one. */
+  readonly cause?: Location;
 }
 
 export type Confidence = 'confirmed' | 'likely' | 'undecided';
@@ -59,6 +62,15 @@ export type Role =
   | 'renew'
   | 'testExists'
   | 'unknown';
+
+/** What a use means for a fix: its role, or something more exact. */
+export type UseFact = Role | 'expectsOldValue' | 'handsValueOn' | 'logsValue' | 'notFollowed' | 'unreachable';
+
+export interface LockUse extends Span {
+  readonly role: Role;
+  /** Defaults to the role. */
+  readonly fact?: UseFact | undefined;
+}
 
 /** A command on a lock's key, located in the file that names the key. */
 export interface Use extends Location {

@@ -1,6 +1,9 @@
 /** A rule selects findings and words their messages. It does not depend on ESLint, so every view runs the same code. */
 import type { Finding } from 'lockproof-engine';
 import type { FileLock, Locks } from '../locks/index.js';
+import { sourceOf } from '../semantic/sources.js';
+import { once } from '../support/once.js';
+import { readDirectives } from './directives.js';
 import { describeKey, describeUnnamedKey } from './messages.js';
 import type { OpenFile } from '../project/open-file.js';
 import type { FileSummary, Lock } from '../project/records.js';
@@ -61,6 +64,8 @@ interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'ra
   lock?: FileLock | undefined;
   /** The engine's finding, against which fixes are verified. */
   finding?: Finding;
+  /** The command of another file that this report follows from. What silences that one silences this one too. */
+  cause?: Node | undefined;
   /** For a report without a finding of the engine. */
   race?: LockRace;
 }
@@ -122,8 +127,12 @@ export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptio
     report: (problem) =>
       reports.push({ range: problem.node.range, ...problem, data: withKey(problem, rule, file.locks()) }),
   });
-  return reports;
+  return reports.filter(
+    ({ cause }) => !cause || !directivesOf(sourceOf(cause)).isDisabled(rule.name, cause.range),
+  );
 }
+
+const directivesOf = once(({ text, ast }: SourceCode) => readDirectives(text, ast.comments));
 
 export function runLuaRule(rule: RuleDefinition, text: string, filename: string): Message[] {
   const messages: Message[] = [];

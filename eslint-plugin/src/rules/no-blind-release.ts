@@ -16,13 +16,14 @@ export default defineRule<'blindDelete'>({
     },
   },
   check({ locks, report }) {
-    for (const { reportedCall, lock, finding } of locks.findingsOf('blindDelete')) {
+    for (const { reportedCall, lock, finding, cause } of locks.findingsOf('blindDelete')) {
       report({
         node: reportedCall.call,
         lock,
         messageId: 'blindDelete',
         data: describeRelease(lock),
         finding,
+        cause,
       });
     }
   },

@@ -20,7 +20,7 @@ export default defineRule<'blindRenew' | 'compareThenRenew'>({
     },
   },
   check({ locks, report }) {
-    for (const { defect, reportedCall, lock, relatedCall, finding } of locks.findingsOf(
+    for (const { defect, reportedCall, lock, relatedCall, finding, cause } of locks.findingsOf(
       'blindRenew',
       'compareThenRenew',
     )) {
@@ -30,6 +30,7 @@ export default defineRule<'blindRenew' | 'compareThenRenew'>({
         messageId: defect === 'compareThenRenew' ? 'compareThenRenew' : 'blindRenew',
         data: { get: relatedCall ? lineOf(relatedCall.call) : '' },
         finding,
+        cause,
       });
     }
   },

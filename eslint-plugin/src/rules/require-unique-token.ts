@@ -84,8 +84,11 @@ export default defineRule<MessageId>({
     },
   },
   check({ sourceCode, filename, locks, locksIn, report }) {
-    for (const { defect, reportedCall, lock, finding } of locks.findingsOf(...TOKEN_DEFECTS)) {
-      if ([...listHelperFiles(finding, filename)].some((path) => isReportedIn(locksIn(path), finding, path)))
+    for (const { defect, reportedCall, lock, finding, cause } of locks.findingsOf(...TOKEN_DEFECTS)) {
+      if (
+        !cause &&
+        [...listHelperFiles(finding, filename)].some((path) => isReportedIn(locksIn(path), finding, path))
+      )
         continue;
       const value = finding.part ?? reportedCall.command?.value;
       const release = releaseIn(finding);
@@ -106,6 +109,7 @@ export default defineRule<MessageId>({
           source: weak ? SOURCE[weak] : '',
         },
         finding,
+        cause,
       });
     }
   },

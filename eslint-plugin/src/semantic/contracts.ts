@@ -1,9 +1,9 @@
 /** The project's own type hierarchy: classes, the interfaces that they implement, and the declared types of object literals. */
 import { escapeRegExp } from '../support/regexp.js';
-import { classOf, functionOf, isClass, wrapped } from './ast.js';
-import { functionName, propertyName } from 'lockproof-engine/syntax';
+import { classOf, functionOf, isClass, unwrap, wrapped } from './ast.js';
+import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../support/types.js';
-import { instantiate, valuesOf } from './definitions.js';
+import { instantiate, targetOf, valuesOf } from './definitions.js';
 import { PROJECT } from './reach.js';
 import { nodesIn, searchPrograms } from './sources.js';
 import { memoize } from './memoize.js';
@@ -111,4 +111,23 @@ export function ownerOf(fn: FunctionNode): Node | null {
   const { parent } = fn;
   if (parent.type === 'Property') return parent.parent;
   return parent.type === 'MethodDefinition' || parent.type === 'PropertyDefinition' ? classOf(fn) : null;
+}
+
+export const methodsNamed = (type: Node, name: string | null): FunctionNode[] =>
+  (isClass(type) ? type.body.body : []).flatMap((member) =>
+    'value' in member && member.value && isFunction(member.value) && propertyName(member) === name
+      ? member.value
+      : [],
+  );
+
+/** The functions that a callee may name: its only target, or the method in each class of its receiver's type. Empty if unknown. */
+export function implementationsOf(callee: Node): FunctionNode[] {
+  const [target, member] = [targetOf(callee), unwrap(callee)];
+  if (target || member.type !== 'MemberExpression') return target ? [target] : [];
+  const found = valuesOf(member.object).map(({ kind, node }) =>
+    kind === 'instance' || kind === 'shape'
+      ? [node, ...subtypesOf(node)].flatMap((type) => methodsNamed(type, propertyName(member)))
+      : [],
+  );
+  return found.every(({ length }) => length > 0) ? [...new Set(found.flat())] : [];
 }

@@ -1,8 +1,8 @@
 /** Evaluates keys and values symbolically, so that two spellings of one string compare equal. */
 import { calledOn, calleeName, classOf, functionOf, objectProperty, stringValue, unwrap } from './ast.js';
-import { isFunction, propertyName } from 'lockproof-engine/syntax';
+import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { resolve, soleValueOf } from './values.js';
-import type { CallExpression, Node } from '../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../support/types.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
 import { parametersOf, resultsOf, type Invocation } from './functions.js';
 import { storedIn } from './members.js';
@@ -90,7 +90,7 @@ function listElements(list: Node, stack: CallStack, reach: Reach): Source[] | nu
     });
   const rest = bindingOf(list)?.identifiers[0]?.parent;
   const fn = rest?.type === 'RestElement' && isFunction(rest.parent) ? rest.parent : null;
-  const level = fn ? stack.findIndex((call) => targetOf(call.callee, reach) === fn) : -1;
+  const level = fn ? stack.findIndex((call) => enters(call, fn, reach)) : -1;
   const collected = fn && stack[level]?.arguments.slice(parametersOf(fn).length - 1);
   return collected?.map((node) => ({ node, stack: stack.slice(level + 1) })) ?? null;
 }
@@ -143,6 +143,12 @@ function stepBack(node: Node, stack: CallStack, depth: number, reach: Reach): So
   return constantOf(node, stack, reach);
 }
 
+/** The calls of a stack are known to lead to each other, so for a method with several implementations its name is enough. */
+function enters({ callee }: Invocation, fn: FunctionNode, reach: Reach): boolean {
+  const target = targetOf(callee, reach);
+  return target ? target === fn : propertyName(unwrap(callee)) === (functionName(fn) ?? '');
+}
+
 /** The argument of a parameter, or the property that a name is destructured from. */
 function sourceOfPattern(pattern: Node, stack: CallStack, depth: number, reach: Reach): Source | null {
   const { parent } = pattern;
@@ -153,7 +159,7 @@ function sourceOfPattern(pattern: Node, stack: CallStack, depth: number, reach: 
     return object && stepBackToProperty(object, propertyName(parent), depth, reach);
   }
   if (!parent || !isFunction(parent)) return null;
-  const level = stack.findIndex((call) => targetOf(call.callee, reach) === parent);
+  const level = stack.findIndex((call) => enters(call, parent, reach));
   const argument = stack[level]?.arguments[parametersOf(parent).indexOf(pattern)];
   return argument ? { node: argument, stack: stack.slice(level + 1) } : null;
 }

@@ -2,6 +2,7 @@
 import { calledOn, calleeName, classOf, functionOf, parentOf, unwrap } from './ast.js';
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../support/types.js';
+import { implementationsOf } from './contracts.js';
 import { targetOf, valuesOf } from './definitions.js';
 import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } from './functions.js';
 import { isLogCall } from './logging.js';
@@ -33,13 +34,15 @@ const CONVERTS =
  * @param consumes names further places that count, such as tests of the value
  */
 export function traceValue(
-  starts: readonly Node[],
+  starts: readonly (Node | Flow['source'])[],
   follows: (built: Flow) => boolean,
   consumes: (flow: Flow) => boolean = () => false,
 ): Flow[] {
   const sinks: Flow[] = [];
   const seen = new Map<Node, Set<string>>();
-  const pending = starts.map((node): Flow => ({ node, stack: [], path: [], source: { node, stack: [] } }));
+  const pending = starts
+    .map((start) => ('type' in start ? { node: start, stack: [] } : start))
+    .map((source): Flow => ({ ...source, path: [], source }));
   for (const flow of pending) {
     const context = `${flow.stack.map((call) => `${fileOf(call).path}:${call.range[0]}`).join()} ${flow.path.join()}`;
     const contexts = seen.get(flow.node) ?? new Set();
@@ -178,7 +181,7 @@ function stepToCallers(flow: Flow): Flow[] | null {
   const fn = functionOf(flow.node);
   const [caller, ...stack] = flow.stack;
   if (!fn) return [];
-  if (caller && targetOf(caller.callee) === fn) return [{ ...flow, node: caller, stack }];
+  if (caller && implementationsOf(caller.callee).includes(fn)) return [{ ...flow, node: caller, stack }];
   if (fn.parent.type === 'CallExpression')
     return ITERATES.test(calleeName(fn.parent) ?? '') ? [{ ...flow, node: fn.parent }] : null;
   if (fn.parent.type === 'MethodDefinition' && fn.parent.kind === 'get')
@@ -194,14 +197,14 @@ function stepToCallers(flow: Flow): Flow[] | null {
 
 function stepIntoCall(call: Invocation, flow: Flow): Flow[] | null {
   const index = call.arguments.findIndex((argument) => argument === flow.node);
-  const fn = targetOf(call.callee);
   if (index < 0 || flow.stack.includes(call)) return [];
-  if (fn) {
+  const entered = implementationsOf(call.callee).map((fn) => {
     const parameter = parametersOf(fn)[index] ?? fn.params.find(({ type }) => type === 'RestElement');
     return parameter && flow.stack.length < MAX_CALL_DEPTH
       ? bind(parameter, { ...flow, stack: [call, ...flow.stack] })
       : null;
-  }
+  });
+  if (entered.length > 0) return entered.every((flows) => flows !== null) ? entered.flat() : null;
   const builtIn = qualifiedNameOf(call.callee) ?? '';
   if (TYPE_TESTS.has(builtIn)) return [];
   const joinsArrays =

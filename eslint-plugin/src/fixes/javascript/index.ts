@@ -1,10 +1,15 @@
 /** Lists the candidates for a finding in JavaScript or TypeScript. */
+import type { FileLock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
+import { findFallbackUser } from '../../project/fallback-users.js';
+import { fileOf, spanOf } from '../../semantic/sources.js';
 import { catchObstacle, Obstacle, type Candidate, type Draft } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
+import type { Change } from '../texts.js';
 import { fixOwnership } from './lock/index.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { planCheckFix } from './lock/compare-read.js';
+import { carryInHandle, listMoves, servesSeveralLocks } from './lock/move/index.js';
 import { noteUncheckedChanges } from './lock/unchecked-changes.js';
 import { noteBrokenTests } from './tests/index.js';
 import { dropsStaleComment } from './text/comments.js';
@@ -16,27 +21,49 @@ import { listRenewals, rewriteAsWithLock } from './renewal/index.js';
 
 /** Lazily, best first. */
 export function* listCandidates(request: FixRequest): Generator<Candidate> {
-  const { file, messageId, node, lock } = request;
+  const { file, lock } = request;
   const { rewritesLock, write } = fixerOf(request);
   for (const candidate of listRenewals(request)) yield finishDraft(request, candidate);
-  if (lock && rewritesLock) {
-    const script =
-      messageId === 'unguardedScript'
-        ? unguardedEffects(file.facts(), file.locks()).find((one) => one.node === node)
-        : null;
-    const read = messageId.startsWith('compare') ? locate(request)?.relatedCall?.call : undefined;
-    const check = read && planCheckFix(file, lock, node, read);
-    const finish = (candidate: Candidate): Candidate =>
-      finishDraft(request, noteUncheckedChanges(file, lock, candidate));
-    if (check?.isPreferred) yield finish(check.write());
-    for (const candidate of fixOwnership(file, lock, script?.command.call ?? node)) yield finish(candidate);
-    if (check?.isPreferred === false) yield finish(check.write());
-  }
+  if (lock && rewritesLock)
+    for (const candidate of listTokenFixes({ ...request, lock })) yield finishDraft(request, candidate);
   if (write)
     yield finishDraft(
       request,
       catchObstacle(() => noteBrokenTests(file, write(request))),
     );
+}
+
+/** Code outside any request releases the lock too. Only the rewrite of the whole helper deals with that. */
+const OTHER_RELEASERS = new Set<Change>(['keepsForcedRelease', 'shutdownKeepsLock']);
+
+/** A handle changes no caller. If all callers can move at once, the token becomes required. Otherwise they move one by one. */
+function* listTokenFixes(request: FixRequest & { readonly lock: FileLock }): Generator<Candidate> {
+  const { file, finding, cause, caller } = request;
+  const user = finding && !caller && findFallbackUser(file, finding);
+  if (user && fileOf(user).path !== file.path) yield new Obstacle('callersToken', spanOf(user));
+  yield carryInHandle(request);
+  let hasOtherReleaser = false;
+  for (const candidate of (cause ?? caller) ? [] : listWholeRewrites(request)) {
+    const caveats = candidate instanceof Obstacle ? [] : (candidate?.caveats ?? []);
+    hasOtherReleaser ||= caveats.some(({ change }) => OTHER_RELEASERS.has(change));
+    yield candidate;
+  }
+  // Moving the only lock would leave its race with that other release.
+  if (!hasOtherReleaser || servesSeveralLocks(request)) yield* listMoves(request);
+}
+
+function* listWholeRewrites(request: FixRequest & { readonly lock: FileLock }): Generator<Candidate> {
+  const { file, messageId, node, lock } = request;
+  const script =
+    messageId === 'unguardedScript'
+      ? unguardedEffects(file.facts(), file.locks()).find((one) => one.node === node)
+      : null;
+  const read = messageId.startsWith('compare') ? locate(request)?.relatedCall?.call : undefined;
+  const check = read && planCheckFix(file, lock, node, read);
+  const finish = (candidate: Candidate): Candidate => noteUncheckedChanges(file, lock, candidate);
+  if (check?.isPreferred) yield finish(check.write());
+  for (const candidate of fixOwnership(file, lock, script?.command.call ?? node)) yield finish(candidate);
+  if (check?.isPreferred === false) yield finish(check.write());
 }
 
 /** Offered beside the fix. */

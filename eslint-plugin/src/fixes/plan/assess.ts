@@ -11,7 +11,7 @@ import type { FixRequest } from '../request.js';
 import type { Declined, FileChange, Rewrite } from '../result.js';
 import { CHANGES, REASONS, SUGGESTIONS, type Reason } from '../texts.js';
 import { applyEdits, normalizeEdits } from './apply.js';
-import { Obstacle, type Caveat, type Draft } from './draft.js';
+import { Obstacle, type Caveat, type Draft, type MovedRequest } from './draft.js';
 import { footprintOf } from './footprint.js';
 import { withRepairs } from './repairs.js';
 import { TEST_CHANGES } from '../javascript/tests/texts.js';
@@ -121,6 +121,7 @@ function verifyCallers(
 }
 
 function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {
+  if (draft.moves) return draft.moves.flatMap((move) => verifyMove(move, draft, files));
   const { file, finding } = request;
   const verifiers = verifiersFor(file, draft, files);
   const fault = verifiers.changed[0] && draft.verify?.(verifiers.changed[0]);
@@ -136,9 +137,20 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
   ];
 }
 
+function verifyMove(move: MovedRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {
+  const verifiers = createVerifiers(move.file, files, [], move.calls);
+  const result = verifiers.changed[0]?.judgeMove();
+  if (!result || result.defect) throw new Obstacle('defectRemains', spanBeforeFix(result?.defect ?? null));
+  return [
+    ...(move.lock.confidence === 'confirmed' ? [] : [{ change: 'unconfirmed' as const }]),
+    ...findUndecidedRest(move, files, result),
+    ...compareBehaviour(move.file, draft, verifiers),
+  ];
+}
+
 function compareBehaviour(file: OpenFile, draft: Draft, verifiers: Verifiers): Caveat[] {
   const [shared] =
-    draft.title === 'ownToken' || draft.title === 'releaseByToken'
+    draft.title === 'ownToken' || draft.title === 'passToken' || draft.title === 'releaseByToken'
       ? verifiers.changed.flatMap((verifier) => verifier.findSharedDelete() ?? [])
       : [];
   if (shared && !file.language) throw new Obstacle('severalKeys', spanOf(shared));

@@ -1,5 +1,7 @@
 /** What emitters hand to the planner: unverified edits, or the reason why there are none. */
 import type { FixVerifier } from 'lockproof-engine';
+import type { FileLock } from '../../locks/index.js';
+import type { OpenFile } from '../../project/open-file.js';
 import type { Node, Span } from '../../support/types.js';
 import type { Edit } from '../result.js';
 import type { Change, Reason, Title } from '../texts.js';
@@ -17,6 +19,14 @@ export interface Caveat {
   readonly repair?: { readonly change: Change; readonly edits: readonly DraftEdit[] };
 }
 
+export interface MovedRequest {
+  /** The file whose analysis runs the request. */
+  readonly file: OpenFile;
+  readonly lock: FileLock;
+  /** Its calls that acquire, renew and release. */
+  readonly calls: readonly Span[];
+}
+
 export interface Draft {
   readonly title: Title;
   /** Insertions at one offset keep their order. */
@@ -32,6 +42,10 @@ export interface Draft {
   readonly isCorrection?: boolean;
   /** Functions whose parameters or result change. */
   readonly signatures?: readonly Span[];
+  /** The requests that get a token while others may keep the finding. They are verified instead of it. */
+  readonly moves?: readonly MovedRequest[];
+  /** The files whose edits only widen a helper, and so also work without the others. */
+  readonly independentFiles?: readonly string[];
   /** Files in which the edits import the runtime. */
   readonly importsRuntime?: readonly string[];
   /** A further run of the fixed program, for a promise that only this draft makes. */

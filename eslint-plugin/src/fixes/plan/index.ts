@@ -1,8 +1,9 @@
 /** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the first reason. */
+import type { Span } from '../../support/types.js';
 import { listAlternatives, listCandidates } from '../javascript/index.js';
 import type { FixingLanguage, FixRequest } from '../request.js';
 import type { Declined, Fix, Rewrite } from '../result.js';
-import { REASONS } from '../texts.js';
+import { REASONS, SUGGESTIONS } from '../texts.js';
 import { assessDraft, declineFix } from './assess.js';
 import { catchObstacle, Obstacle, type Candidate, type Draft } from './draft.js';
 import { fixerOf } from '../javascript/fixers.js';
@@ -13,6 +14,8 @@ export interface PlanOptions {
   readonly verify?: boolean | undefined;
   /** For ESLint, which cannot edit other files. */
   readonly singleFile?: boolean | undefined;
+  /** For a helper's finding: fixes only the lock that makes this call. */
+  readonly caller?: Span | undefined;
   /** Names the tests that the fix would break, instead of updating them. */
   readonly keepsTests?: boolean | undefined;
 }
@@ -42,7 +45,7 @@ export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[]
 export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix; draft: Draft | null } {
   let unsafe: { fix: Rewrite; draft: Draft } | undefined;
   let obstacle: Obstacle | undefined;
-  for (const draft of candidatesFor(request)) {
+  for (const draft of candidatesFor({ ...request, caller: options.caller })) {
     const fix = assess(request, draft, options);
     if (fix instanceof Obstacle) obstacle ??= fix;
     else if (!fix || !draft || draft instanceof Obstacle) continue;
@@ -73,6 +76,8 @@ function assess(
   const foreign = singleFile
     ? candidate.edits.find(({ path }) => path && path !== request.file.path)
     : undefined;
+  if (foreign && candidate.independentFiles?.includes(request.file.path))
+    return catchObstacle(() => keepOwnFile(request, assessDraft(request, candidate, verify, false)));
   if (foreign?.path)
     return new Obstacle(candidate.caveats?.length ? 'callersToken' : 'otherFiles', {
       path: foreign.path,
@@ -80,3 +85,12 @@ function assess(
     });
   return catchObstacle(() => assessDraft(request, candidate, verify, !singleFile && !keepsTests));
 }
+
+/** Only widens the helper. Its callers then get findings of their own, each with the rest of the fix. */
+const keepOwnFile = ({ file }: FixRequest, fix: Rewrite): Rewrite => ({
+  ...fix,
+  id: 'acceptToken',
+  title: SUGGESTIONS.acceptToken,
+  files: fix.files.filter(({ path }) => path === file.path),
+  needsRuntime: fix.needsRuntime.filter((path) => path === file.path),
+});

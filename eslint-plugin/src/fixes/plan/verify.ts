@@ -19,10 +19,12 @@ export interface Verifiers {
   readonly forCaller: (file: OpenFile) => FixVerifier;
 }
 
+/** @param moved the calls of one request. With them, only the paths of `origin` through that request are run. */
 export function createVerifiers(
   origin: OpenFile,
   changes: readonly FileChange[],
   signatures: readonly Span[],
+  moved?: readonly Span[],
 ): Verifiers {
   const files = [
     origin,
@@ -41,6 +43,8 @@ export function createVerifiers(
     !Number.isInteger(node.range[0]) ||
     editsAt(node).some(({ range }) => range[0] <= node.range[0] && node.range[0] < range[1]);
   const isBesideEdit = (node: Node): boolean => {
+    if (moved)
+      return moved.some(({ path, range }) => range[0] === node.range[0] && path === findFile(node)?.path);
     const [start, end] = functionOf(node)?.range ?? [0, Infinity];
     return editsAt(node).some(({ range }) => start <= range[1] && range[0] <= end);
   };
@@ -68,7 +72,7 @@ export function createVerifiers(
   return {
     // A test asserts on the very state that the fix corrects.
     changed: fixed
-      .filter(({ file, path }) => file === origin || !origin.project.isTest(path))
+      .filter(({ file, path }) => file === origin || (!moved && !origin.project.isTest(path)))
       .map(({ file, program }) => verifierOf(file, program)),
     forCaller: once((file: OpenFile) => verifierOf(file, file.facts().sourceCode.ast)),
   };

@@ -1,8 +1,8 @@
 /** The uses in a lock's record that lie outside the commands being fixed. */
 import { callAt, contains } from '../../frontends/syntax.js';
 import type { FileLock } from '../../locks/index.js';
+import type { LockUse } from '../../project/records.js';
 import type { Span } from '../../support/types.js';
-import type { LockUse } from '../plan/lock.js';
 import type { Source } from './dialect.js';
 import { scopeOf } from './nodes.js';
 import { findOwnerCheck, isGuardedBy } from './owner-check.js';

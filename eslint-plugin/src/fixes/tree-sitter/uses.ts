@@ -2,12 +2,12 @@
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt, CALLS, contains, field } from '../../frontends/syntax.js';
+import type { LockUse } from '../../project/records.js';
 import { distinct } from '../../support/groups.js';
 import type { LockCall, FileLock } from '../../locks/index.js';
 import { findGetsOfName, findTextReaders } from '../../project/key-search/mentions.js';
 import { Obstacle } from '../plan/draft.js';
 import type { Span } from '../../support/types.js';
-import type { LockUse } from '../plan/lock.js';
 import { assignedValue, binderOf, findDefinitions, listVariables } from './bindings.js';
 import { obstacleAt, spanOf, type Command, type Dialect, type Source } from './dialect.js';
 import { scopeOf, statementOf } from './nodes.js';

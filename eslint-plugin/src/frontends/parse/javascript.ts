@@ -51,6 +51,8 @@ export function parseJavaScript(text: string, path: string): Program {
   const failures: ParseResult[] = [];
   const toProgram = ({ program, comments }: ParseResult, sourceType: string): Program =>
     Object.assign(program, {
+      // It is no ESTree node, and has no range.
+      hashbang: null,
       comments,
       sourceType: /\.c[jt]s$/i.test(path) ? 'commonjs' : sourceType,
       range: [0, text.length],

@@ -1,5 +1,4 @@
 /** Follows the strings that may become a lock's key, from the files that mention them to the places that consume them. */
-import type { FileLock } from '../../locks/index.js';
 import { functionOf, stringValue } from '../../semantic/ast.js';
 import {
   isDistinctive,
@@ -27,7 +26,7 @@ import { bindingOf, isAppendedTo, readsOf } from '../../semantic/variables.js';
 import { once } from '../../support/once.js';
 import type { Node, Span } from '../../support/types.js';
 import { findClientPrefixes, findOtherReads, spellsKeyInLua } from './aliases.js';
-import { isWrapper, listComposedKeys, listKeys } from './keys.js';
+import { isWrapper } from './keys.js';
 import { findMentions, findTextReaders, pointAt, type Mention } from './mentions.js';
 import { listPatterns, listSpellings } from './spellings.js';
 import { escapeRegExp, matchesGlob } from '../../support/regexp.js';
@@ -57,10 +56,17 @@ export interface KeyFlow {
   readonly textReaders: () => readonly Span[];
 }
 
-export function followKey(file: SourceFile, lock: FileLock): KeyFlow {
+/**
+ * @param keys the key's expressions, each with the calls that bind its parameters
+ * @param composed further spellings
+ */
+export function followKey(
+  file: SourceFile,
+  keys: readonly Flow['source'][],
+  composed: readonly Part[][] = [],
+): KeyFlow {
   const from = file.sourceCode.ast;
-  const keys = listKeys(lock);
-  const spellings = [...keys.flatMap((key) => listSpellings(key)), ...listComposedKeys(lock)];
+  const spellings = [...keys.flatMap(({ node, stack }) => listSpellings(node, stack)), ...composed];
   const written = [...new Set(spellings.map(keyPatternOf))];
   const distinctive = written.filter(isDistinctive);
   const aliases = findClientPrefixes(from).flatMap((prefix) =>
@@ -68,18 +74,24 @@ export function followKey(file: SourceFile, lock: FileLock): KeyFlow {
   );
   const patterns = [...written, ...aliases.filter(isDistinctive)];
   const sources = [...keys, ...spellings.flatMap(sourcesOf)];
+  const isPassed = (pattern: string): boolean =>
+    keys.some(({ node, stack }) =>
+      listSpellings(node, stack, true).some((parts) => keyPatternOf(parts) === pattern),
+    );
   const findAllPieces = (withBareWords: boolean): Pieces => {
     const pieces = patterns.map((own) => findPieces(from, own, withBareWords));
     return { nodes: pieces.flatMap(({ nodes }) => nodes), gaps: pieces.flatMap(({ gaps }) => gaps) };
   };
   const distinctivePieces = findAllPieces(false).nodes;
-  const evident = traceKey([...sources, ...distinctivePieces], patterns);
+  const evident = traceKey([...sources, ...distinctivePieces], patterns, isPassed);
   return {
     evident,
     complete: lazySearch(() => {
       const { nodes, gaps } = findAllPieces(true);
       const ends =
-        nodes.length > distinctivePieces.length ? traceKey([...sources, ...nodes], patterns) : evident;
+        nodes.length > distinctivePieces.length
+          ? traceKey([...sources, ...nodes], patterns, isPassed)
+          : evident;
       return { sinks: ends.sinks, gaps: [...gaps, ...ends.gaps] };
     }),
     wider: () => distinctive.flatMap((own) => traceWiderKeys(from, own)),
@@ -97,7 +109,16 @@ function sourcesOf(parts: readonly Part[]): Node[] {
   });
 }
 
-function traceKey(starts: readonly Node[], patterns: readonly string[]): KeyEnds {
+/** True for `job-*-retries` beside `job-*`. */
+const addsSuffix = (own: string, other: string): boolean =>
+  own.endsWith('*') && other.startsWith(own) && /^[-_.]\p{L}/u.test(other.slice(own.length));
+
+/** @param isPassed true if a caller completes the key to this pattern */
+function traceKey(
+  starts: readonly (Node | Flow['source'])[],
+  patterns: readonly string[],
+  isPassed: (pattern: string) => boolean,
+): KeyEnds {
   const findSuffix = (pattern: string): string | undefined =>
     patterns.find((own) => own !== '*' && pattern.endsWith(own));
   // A function that serves any key may put a prefix in front of it.
@@ -113,12 +134,17 @@ function traceKey(starts: readonly Node[], patterns: readonly string[]): KeyEnds
   };
   // A sink of the bare prefix, as in `'job:lock:'.concat(id)`, may complete the key.
   const isKey = (pattern: string): boolean =>
-    patterns.some((own) => isSameKey(own, pattern)) ||
+    patterns.some((own) => isSameKey(own, pattern) && (!addsSuffix(own, pattern) || isPassed(pattern))) ||
     (/\w\W\w/.test(pattern) && patterns.includes(`${pattern}*`));
   const ends = traceValue(starts, follows).map((flow) => {
     const own = patternAt(flow);
     const pattern = own === '*' ? patternAt(flow.source) : own;
-    return { ...flow, pattern, isDistinctive: isDistinctive(pattern) };
+    // A constant such as `cabin_no` fits the key `cabin*` by chance, unless a command gets it.
+    const fitsByChance =
+      !pattern.includes('*') &&
+      isKey(pattern) &&
+      !patterns.some((one) => isDistinctive(one) && isPieceOf(one, pattern));
+    return { ...flow, pattern, isDistinctive: isDistinctive(pattern) && !fitsByChance };
   });
   const growing = ends.filter((end) => end.isDistinctive && isAppendedTo(bindingOf(end.node)));
   return {
@@ -270,6 +296,7 @@ function isWider(node: Node, own: string): boolean {
   if (fits === mayOverlap && !isConcatenation(node)) return false;
   const local = keyPatternOf(evaluateString(node, [], IMPORTS));
   return (
-    (fits(own, local) || wordsOf(local).length === 0) && listPatterns(node).some((one) => fits(own, one))
+    (fits(own, local) || wordsOf(local).length === 0) &&
+    listPatterns(node).some((one) => fits(own, one) && !addsSuffix(own, one))
   );
 }

@@ -15,6 +15,7 @@ import type { Gap, LockFragment, Use } from '../records.js';
 import { createGap } from '../texts.js';
 import { findKeyFiles } from './files.js';
 import { followKey, type KeyFlow } from './flow.js';
+import { listComposedKeys, listKeys } from './keys.js';
 import { findReferences } from './references.js';
 
 export interface LockRecord extends LockFragment {
@@ -29,7 +30,13 @@ export function recordOf(file: OpenFile, lock: FileLock): LockRecord {
   const records = recordsOf(file.project.generation());
   const record = records.get(lock) ?? {
     ...file.recordOf(lock),
-    flow: lazySearch(() => followKey(file, lock)),
+    flow: lazySearch(() =>
+      followKey(
+        file,
+        listKeys(lock).map((node) => ({ node, stack: [] })),
+        listComposedKeys(lock),
+      ),
+    ),
   };
   records.set(lock, record);
   return record;

@@ -10,22 +10,27 @@ import { bindingOf, isReassigned, writesOf } from '../../semantic/variables.js';
 const MAX_CALLER_DEPTH = 2;
 const MAX_CHOICE_DEPTH = 3;
 
-/** The key as written, with each of its alternatives, and as each caller of a lock helper completes it. */
-export function listSpellings(key: Node, stack: CallStack = []): Part[][] {
+/**
+ * The key as written, with each of its alternatives, and as each caller of a lock helper completes it.
+ * @param isExhaustive also asks the callers of a key that has enough words to be found by them
+ */
+export function listSpellings(key: Node, stack: CallStack = [], isExhaustive = false, depth = 0): Part[][] {
   const parts = evaluateString(key, stack);
   const isSpecific = (keyPatternOf(parts).match(/\p{L}+/gu)?.length ?? 0) > 1;
-  if (isSpecific) return [parts];
-  const fn = stack.length < MAX_CALLER_DEPTH && parts.map(({ node }) => asParameter(node)?.fn).find(Boolean);
+  if (isSpecific && !isExhaustive) return [parts];
+  const fn = depth < MAX_CALLER_DEPTH && parts.map(({ node }) => asParameter(node)?.fn).find(Boolean);
   return [
     parts,
     ...expandChoices(parts, stack),
-    ...(fn ? callersOf(fn).calls.flatMap((call) => listSpellings(key, [...stack, call])) : []),
+    ...(fn
+      ? callersOf(fn).calls.flatMap((call) => listSpellings(key, [...stack, call], isExhaustive, depth + 1))
+      : []),
   ];
 }
 
 /** The most specific patterns of a key. An unknown key counts only if one of its spellings is still unknown. */
-export function listPatterns(key: Node): string[] {
-  const [written = '*', ...completed] = listSpellings(key).map(keyPatternOf);
+export function listPatterns(key: Node, stack: CallStack = []): string[] {
+  const [written = '*', ...completed] = listSpellings(key, stack).map(keyPatternOf);
   return completed.length > 0 ? completed : [written];
 }
 

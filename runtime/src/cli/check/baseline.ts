@@ -118,6 +118,8 @@ export function writeBaseline(file: string, findings: readonly ReportedFinding[]
   return { file, written: findings.length, old: 0, repaired: 0 };
 }
 
+const placeOf = ({ path, range }: Pick<ReportedFinding, 'path' | 'range'>): string => `${path}:${range[0]}`;
+
 /** Only entries of the `analysed` files, and of the `rules` that ran, can count as repaired. */
 export function subtractBaseline(
   findings: readonly ReportedFinding[],
@@ -146,6 +148,9 @@ export function subtractBaseline(
       return !entry;
     });
   }
+  // An entry for a helper covers the callers that pass it no token.
+  const accepted = new Set(findings.flatMap((finding) => (fresh.includes(finding) ? [] : placeOf(finding))));
+  fresh = fresh.filter(({ cause }) => !cause || !accepted.has(placeOf(cause)));
   const unmatched = [...groups.values()]
     .flat()
     .filter((entry) => analysed.has(entry.file) && (rules?.includes(ruleName(entry)) ?? true));

@@ -2,7 +2,8 @@
 import { functionOf, unwrap } from '../../../semantic/ast.js';
 import { alwaysExits, ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
-import { isReassigned } from '../../../semantic/variables.js';
+import { isEmptyValue } from '../../../semantic/definitions.js';
+import { bindingOf, isReassigned, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { resultsOf } from '../../../semantic/functions.js';
 import {
@@ -10,6 +11,7 @@ import {
   holderOf,
   outcomeAt,
   reportsRefusal,
+  splitCondition,
   testsOf,
   widenTest,
   type Test,
@@ -50,11 +52,23 @@ function findSkippingBranch(acquire: Site, release: Site): Node | null {
     );
   return (
     branches
-      .filter((branch) => !hasAlternative(branch))
+      .filter((branch) => !hasAlternative(branch) && !isFlaggedIn(branch, release))
       .flatMap(conditionsOf)
       .find((needed) => mayBeForced(needed, acquire, release))?.[0] ?? null
   );
 }
+
+/** True if the release needs a variable that only this branch sets, as in `if (heldKey) await unlock(heldKey)`. */
+const isFlaggedIn = (branch: Node, { call }: Site): boolean =>
+  [call, ...ancestorsOf(call)]
+    .flatMap(conditionsOf)
+    .flatMap(splitCondition)
+    .some(([condition, isTrue]) => {
+      const flag = isTrue ? bindingOf(condition) : null;
+      const writes = flag?.defs[0]?.node.type === 'VariableDeclarator' ? writesOf(flag) : [];
+      const set = writes.filter(({ writeExpr }) => !isEmptyValue(writeExpr ?? null));
+      return set.length > 0 && set.every(({ identifier }) => contains(branch, identifier));
+    });
 
 /** True for `const mine = isDirty && (await acquire())` with a release under `if (mine)`. */
 function requiresConjunction(acquire: CallExpression, release: Site): boolean {

@@ -44,7 +44,7 @@ export function listCaveats(
 const isBlindRelease = ({ role, guard, isAtomic }: JavaScriptUse): boolean =>
   role === 'release' && !guard?.owner && !isAtomic;
 
-const listBypasses = (release: Site): Caveat[] =>
+export const listBypasses = (release: Site): Caveat[] =>
   pairedSitesOf(release)
     .flatMap((site) => findBypass(site) ?? [])
     .map((condition) => ({ change: 'bypassKeepsLock', at: spanOf(condition) }));

@@ -3,12 +3,13 @@ import type { FileLock, TracedCommand } from '../../../locks/index.js';
 import { isWrapper } from '../../../project/key-search/keys.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { functionOf } from '../../../semantic/ast.js';
-import { targetOf } from '../../../semantic/definitions.js';
+import { implementationsOf } from '../../../semantic/contracts.js';
 import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { decline, Obstacle } from '../../plan/draft.js';
 import { identifyClient } from './client.js';
 import { readsRawText } from './kept-value.js';
+import { describeReader } from './readers.js';
 import { onlyShowsValue, readsOnlyFields } from './roles.js';
 import { findEvidentUses, findOwnUses, findUses, type JavaScriptUse } from './uses.js';
 
@@ -24,7 +25,11 @@ export function refuseEarly(file: OpenFile, lock: FileLock, reported: Node): Obs
     isConstant &&
     findOwnUses(lock).find(
       (use) =>
-        use.role === 'readValue' && !readsOnlyFields(use) && !onlyShowsValue(use) && !readsRawText(use),
+        use.role === 'readValue' &&
+        !readsOnlyFields(use) &&
+        !onlyShowsValue(use) &&
+        !readsRawText(use) &&
+        describeReader(use.command, use.wrappers) === 'readValue',
     );
   if (reader) return new Obstacle('ownerRead', reader);
   const releases = lock.commands.filter(({ effect }) => effect.kind === 'delete');
@@ -59,7 +64,7 @@ function findObstacleOfRelease({ command: { site, activation } }: TracedCommand)
   return call?.type === 'CallExpression' &&
     isWrapper(fn, key) &&
     fileOf(call) !== fileOf(site) &&
-    targetOf(call.callee) !== fn
+    !implementationsOf(call.callee).some((one) => one === fn)
     ? new Obstacle('sentElsewhere', spanOf(call))
     : null;
 }

@@ -1,9 +1,11 @@
 /** The JavaScript and TypeScript side of the lock planner. */
+import type { LockUse } from '../../../project/records.js';
+import { findTokenBranch } from '../../../semantic/optional-token.js';
 import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { catchObstacle, decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
-import type { Carrier, LockEmitter, LockUse } from '../../plan/lock.js';
+import type { Carrier, LockEmitter } from '../../plan/lock.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { isErrorHandled } from '../../../semantic/functions.js';
@@ -17,6 +19,7 @@ import { hasKeptValue, mayKeepValue, removeTokenFromReply, restoreOldValues } fr
 import { carryInLease, findSection } from './lease.js';
 import { makeAtomic } from './make-atomic.js';
 import { mayReplaceClient } from '../tests/index.js';
+import { describeReader } from './readers.js';
 import { onlyShowsValue, readsOnlyFields } from './roles.js';
 import type { Search } from './route/callers.js';
 import { carryExisting } from './route/existing.js';
@@ -30,7 +33,7 @@ import { mayBeShutdownHook } from './route/shutdown.js';
 import { isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
 import { followsFromKey, isRecord, type TokenPlan, type ValueNeeds } from './token.js';
-import type { JavaScriptUse } from './uses.js';
+import { asUse, type JavaScriptUse } from './uses.js';
 import type { LockContext } from './match/plain.js';
 import { writeTokenAsValue } from './write/plain.js';
 import { checkScriptReply } from './write/loss.js';
@@ -92,12 +95,14 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
       ...sites.map(({ use }) => use),
       ...others
         .filter((use) => !this.reports.includes(use))
-        .map((use) => ({ ...use, role: roleOutsideFix(use, all, sites) })),
-      ...[...uses.filter(({ command }) => command.options.get), ...findReaders()].map((use) => ({
-        ...use,
-        role: 'readValue' as const,
-      })),
-      ...gaps.map((gap) => ({ ...gap, role: 'unknown' as const })),
+        .map((use) => ({
+          ...use,
+          role: roleOutsideFix(use, all, sites),
+          fact: use.role === 'readValue' ? describeReader(use.command, use.wrappers) : undefined,
+        })),
+      ...uses.flatMap((use) => (use.command.options.get ? asUse('readValue', use) : [])),
+      ...findReaders(),
+      ...gaps,
     ]);
   }
 
@@ -112,6 +117,9 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
     if (sites.every(isAcquire)) return null;
     const opaque = sites.find((site) => isAcquire(site) && !site.use.value);
     if (opaque) decline('convertedValue', opaque.call);
+    // A blind branch is removed as a whole or stays for the callers without a token.
+    const fallback = sites.find(({ use }) => !use.tokenCheck && findTokenBranch(use.call));
+    if (fallback) decline('optionalToken', fallback.call);
     if (leader) return this.carryInLeader(carrier, leader);
     if (carrier === 'existing') return carryExisting(sites, needs, perAcquisitionClass(sites));
     if (!sites.some(isAcquire))

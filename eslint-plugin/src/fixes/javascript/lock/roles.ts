@@ -3,6 +3,7 @@ import type { LockCall, FileLock } from '../../../locks/index.js';
 import { calledOn, functionOf, wrapped } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { batchOf, type RedisCommand } from '../../../semantic/commands.js';
+import { fallbackOf } from '../../../semantic/optional-token.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { activationOf } from '../../../semantic/functions.js';
 import {
@@ -232,7 +233,9 @@ export function refineRole(use: JavaScriptUse, all: readonly JavaScriptUse[]): J
   if (role === 'overwrite' && value && command.options.ttl && !command.options.get) {
     const storesSame = acquires.some(
       (acquire) =>
-        acquire.value && identityOf(evaluateString(acquire.value)) === identityOf(evaluateString(value)),
+        acquire.value &&
+        identityOf(evaluateString(fallbackOf(acquire.value))) ===
+          identityOf(evaluateString(fallbackOf(value))),
     );
     return storesSame ? { ...use, role: 'renew' } : use;
   }

@@ -70,7 +70,7 @@ export function asStored(token: TokenRef, uses: readonly JavaScriptUse[]): Token
 /** GET decodes its reply, which then differs from the bytes. */
 const storesBytes = ({ value }: JavaScriptUse): boolean => !!value && mayHaveType(value, 'bytes');
 
-function assertTakesToken(use: JavaScriptUse): void {
+export function assertTakesToken(use: JavaScriptUse): void {
   const { call, command, wrappers, guard } = use;
   if (use.role === 'compareOwner' && !returnsRawValue(use)) decline('convertedValue', call);
   for (const { typeArguments } of [call, guard?.read.call ?? call]) {

@@ -1,17 +1,20 @@
 /** Turns the places that a key reaches into commands on the lock. */
 import { commandSpec } from 'lockproof-engine/commands';
-import type { LockCall, FileLock } from '../../../locks/index.js';
-import { calledOn, calleeName, functionOf } from '../../../semantic/ast.js';
+import type { FileLock, LockCall, TracedCommand } from '../../../locks/index.js';
+import type { LockUse, Use, UseFact } from '../../../project/records.js';
+import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import type { RedisCommand } from '../../../semantic/commands.js';
+import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
+import { implementationsOf } from '../../../semantic/contracts.js';
+import { fallbackOf } from '../../../semantic/optional-token.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
-import type { LockUse } from '../../plan/lock.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { activationOf, invocationOf, resultsOf } from '../../../semantic/functions.js';
+import { activationOf, invocationOf, isInvocation, resultsOf } from '../../../semantic/functions.js';
 import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
 import { mayHaveType } from '../../../semantic/types.js';
 import { traceValue, type Flow } from '../../../semantic/trace.js';
-import { fileOf, lazySearch, nodesIn, spanOf } from '../../../semantic/sources.js';
+import { fileOf, findFile, lazySearch, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import {
   findVaryingArgument,
   isBranchForLists,
@@ -24,16 +27,17 @@ import {
   valueParameterOf,
 } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
-import type { KeySink } from '../../../project/key-search/flow.js';
+import type { KeyFlow, KeySink } from '../../../project/key-search/flow.js';
 import { recordOf, type LockRecord } from '../../../project/key-search/index.js';
 import { isWrapper, listKeys } from '../../../project/key-search/keys.js';
 import { callersOf } from '../../../semantic/references.js';
+import { describeReader, worstOf } from './readers.js';
 import { describeCommand, refineRole } from './roles.js';
 import { attachOptionalCheck, type OptionalCheck } from './optional-check.js';
 import { attachTokenChecks, type TokenCheck } from './optional-token.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
 import type { OpenFile } from '../../../project/open-file.js';
-import { isCollection } from '../../../semantic/clients.js';
+import { isCollection, libraryOf } from '../../../semantic/clients.js';
 import { IMPORTS, PROJECT } from '../../../semantic/reach.js';
 import { callsMissingExport } from '../../../semantic/missing-exports.js';
 
@@ -61,13 +65,13 @@ export interface JavaScriptUse extends LockUse {
 export interface KeyUses {
   readonly uses: readonly JavaScriptUse[];
   /** Other code that may read the value. It blocks only a fix that changes the value, and takes a further search. */
-  readonly findReaders: () => readonly Span[];
-  readonly gaps: readonly Span[];
+  readonly findReaders: () => readonly LockUse[];
+  readonly gaps: readonly LockUse[];
 }
 
 export function findUses(file: OpenFile, lock: FileLock): KeyUses {
   const record = recordOf(file, lock);
-  const found = described.get(record) ?? describeRecord(record, lock);
+  const found = described.get(record) ?? describeFlow(lock, record.flow(), record.uses);
   described.set(record, found);
   return found;
 }
@@ -110,48 +114,107 @@ function listDistinctUses(found: readonly (JavaScriptUse | Unexplained | null)[]
     .sort(byPlace);
 }
 
-function describeRecord(record: LockRecord, lock: FileLock): KeyUses {
+/** The uses behind the commands of a trace, and behind the other commands that their functions send on the same key. */
+export function findTracedUses(
+  lock: FileLock,
+  traced: readonly Omit<TracedCommand, 'trace'>[],
+): JavaScriptUse[] {
+  const found = traced.flatMap(({ command: { site, callStack }, effect }) => {
+    const facts = findFile(site)?.facts();
+    const [key, another] = facts?.commandOf.get(site)?.keys ?? [];
+    if (!facts || !key || another) return [];
+    const stack = callStack.slice(1).filter(isInvocation);
+    const fn = functionOf(site) ?? site;
+    return facts.commands.flatMap(({ call, keys: [other] }) => {
+      const isBeside =
+        !!other && contains(fn, call) && textOf(other) === textOf(key) && !isWrapper(functionOf(site), key);
+      const node = other && (call === site || isBeside) && call.arguments.find((one) => contains(one, other));
+      // A wrapper may build its options, so only the run shows that its SET acquires.
+      const acquires = call === site && effect.kind === 'acquire';
+      return node ? [readSink({ node, stack, isDistinctive: true }, lock, [], acquires)] : [];
+    });
+  });
+  const stored = traced.find(({ effect }) => effect.kind === 'acquire')?.command.args[1]?.id;
+  const writesSameValue = ({ role, command: { call, options } }: JavaScriptUse): boolean =>
+    role === 'overwrite' &&
+    !!options.ttl &&
+    traced.some(
+      ({ command: { site, name, args } }) =>
+        site === call && args[commandSpec(name)?.valueAt ?? -1]?.id === stored,
+    );
+  const uses = listDistinctUses(found).map((use): JavaScriptUse =>
+    writesSameValue(use) ? { ...use, role: 'renew' } : use,
+  );
+  return attachGuards(uses.map((use) => refineRole(use, uses)));
+}
+
+/**
+ * @param seen the uses that the runs of all files have shown
+ * @param calls those that bind the acquire's key, if the flow is that of one caller
+ */
+export function describeFlow(
+  lock: FileLock,
+  flow: KeyFlow,
+  seen: readonly Use[],
+  calls: CallStack = [],
+): KeyUses {
   const acts = listActs(lock);
-  const flow = record.flow();
   const { sinks, gaps } = flow.complete();
   const found = sinks.map((sink) => ({ node: sink.node, use: readSink(sink, lock, acts) }));
-  const spansOf = (kind: Unexplained): Span[] =>
-    found.flatMap(({ node, use }) => (use === kind ? spanOf(node) : []));
+  const unexplained = found.flatMap(({ node, use }) =>
+    typeof use === 'string' ? asUse(use, spanOf(node)) : [],
+  );
   const uses = listDistinctUses(found.map(({ use }) => use));
   const isExplained = ({ path, range }: Span): boolean =>
     uses.some((use) =>
       [use, spanOf(use.command.call)].some((span) => span.path === path && span.range[0] === range[0]),
     );
   // The record also has what execution saw and data flow did not, such as a command in another language.
-  const recorded = record.uses.filter(({ callStack }) => !callStack.some(isExplained));
+  const recorded = seen.filter(({ callStack }) => !callStack.some(isExplained));
   const findReaders = lazySearch(() => {
     const byValue = uses.flatMap((use) =>
-      use.role === 'acquire' && use.value ? findValueReaders(wholeKeyOf(use)[0], use.value) : [],
+      use.role === 'acquire' && use.value
+        ? findValueReaders(wholeKeyOf(use)[0], calls, fallbackOf(use.value))
+        : [],
     );
     return [
-      ...spansOf('reader'),
-      ...recorded.filter(({ role }) => role === 'readValue' || role === 'compareOwner'),
-      ...flow.textReaders(),
-      ...[...byValue.map(spanOf), ...findReadersAmong(flow.wider(), lock)].filter(
-        (read) => !isExplained(read),
+      ...unexplained.filter(({ role }) => role === 'readValue'),
+      ...recorded.flatMap((use) =>
+        use.role === 'readValue' || use.role === 'compareOwner' ? asUse('readValue', use) : [],
       ),
+      ...flow.textReaders().map((read) => asUse('readValue', read)),
+      ...[
+        ...byValue.map((read) => asUse('readValue', spanOf(read))),
+        ...findReadersAmong(flow.wider(), lock),
+      ].filter((read) => !isExplained(read)),
     ];
   });
   return {
     uses: attachTokenChecks(attachGuards(uses.map((use) => refineRole(use, uses)))),
     findReaders,
-    gaps: [...gaps, ...spansOf('gap'), ...recorded.filter(({ role }) => role === 'overwrite')],
+    gaps: [
+      ...gaps.map((gap) => asUse('notFollowed', gap)),
+      ...unexplained.filter(({ role }) => role === 'unknown'),
+      ...recorded.flatMap((use) => (use.role === 'overwrite' ? asUse('unknown', use) : [])),
+    ],
   };
 }
 
-/** A place that receives the key, and is no command on the lock. A `reader` cannot change the key; a `gap` may. */
-type Unexplained = 'gap' | 'reader';
+/** A place that receives the key, and is no command on the lock. */
+type Unexplained = Extract<UseFact, 'handsValueOn' | 'logsValue' | 'notFollowed' | 'readValue' | 'unknown'>;
+
+export const asUse = (fact: UseFact, { path, range }: Span): LockUse => ({
+  path,
+  range,
+  fact,
+  role: fact === 'notFollowed' || fact === 'unknown' ? 'unknown' : 'readValue',
+});
 
 const isUse = (found: JavaScriptUse | Unexplained | null): found is JavaScriptUse =>
   typeof found === 'object' && found !== null;
 
 /** Of the commands on keys that may be the lock's, those that read the value for more than the check of their own lock. */
-function findReadersAmong(flows: readonly Flow[], lock: FileLock): Span[] {
+function findReadersAmong(flows: readonly Flow[], lock: FileLock): LockUse[] {
   const found = flows.map((flow) => ({ ...flow, use: readSink({ ...flow, isDistinctive: true }, lock, []) }));
   const uses = found.flatMap(({ use }) => (isUse(use) ? use : []));
   const isOtherLock = ({ path }: JavaScriptUse): boolean =>
@@ -159,43 +222,64 @@ function findReadersAmong(flows: readonly Flow[], lock: FileLock): Span[] {
   const readers = uses.filter(
     (use) => refineRole(use, []).role === 'readValue' || (use.role === 'compareOwner' && !isOtherLock(use)),
   );
-  const unknown = found.filter(
-    ({ use, node: { parent } }) =>
-      use === 'reader' ||
-      (use === 'gap' && parent?.type === 'CallExpression' && READS_STORE.test(calleeName(parent) ?? '')),
-  );
-  return [...readers, ...unknown.map(({ node }) => spanOf(node))];
+  const unknown = found.flatMap(({ use, node }) => {
+    const mayRead = node.parent?.type === 'CallExpression' && READS_STORE.test(calleeName(node.parent) ?? '');
+    if (use === 'notFollowed' || use === 'unknown') return mayRead ? asUse('handsValueOn', spanOf(node)) : [];
+    return typeof use === 'string' ? asUse(use, spanOf(node)) : [];
+  });
+  return [...readers.map((use) => asUse(describeReader(use.command, use.wrappers), use)), ...unknown];
 }
 
-const HARMLESS_COMMANDS =
-  /^(?:p?ttl|type|watch|publish|(?:un)?subscribe|startsWith|endsWith|includes|replace)$/i;
+const IGNORES_VALUE = /^(?:p?ttl|type|watch|publish|(?:un)?subscribe)$/i;
+const STRING_TESTS = /^(?:startsWith|endsWith|includes)$/;
+
+/** True for a command of a Redis client that neither reads nor writes the value, and for a method of strings. */
+function leavesKeyAlone(call: CallExpression): boolean {
+  const [name, receiver] = [calleeName(call) ?? '', calledOn(call)];
+  if (!receiver) return false;
+  const sendsCommands = (): boolean =>
+    fileOf(call)
+      .facts()
+      .commands.some((other) => other.receiver && textOf(other.receiver) === textOf(receiver));
+  if (IGNORES_VALUE.test(name)) return libraryOf(receiver, PROJECT) !== null || sendsCommands();
+  // A store's `replace` is awaited or called for its effect. That of a string is called for its result.
+  const isComputed = replyNode(call) === wrapped(call) && !isDropped(call);
+  const isForeign = valuesOf(receiver).some((one) => one.kind === 'package' && one.member !== null);
+  return STRING_TESTS.test(name) || (name === 'replace' && isComputed && !isForeign);
+}
+
 const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
 
 function readSink(
   { node, stack, isDistinctive }: Pick<KeySink, 'isDistinctive' | 'node' | 'stack'>,
   lock: FileLock,
   acts: readonly LockCall[],
+  acquires = false,
 ): JavaScriptUse | Unexplained | null {
   const sender = node.parent;
-  if (sender?.type !== 'CallExpression') return isDistinctive && sender && passesKeyOn(sender) ? 'gap' : null;
+  if (sender?.type !== 'CallExpression')
+    return isDistinctive && sender && passesKeyOn(sender) ? 'notFollowed' : null;
   // A key that is stored as a map's value can be fetched again.
   const receiver = calledOn(sender);
   if (receiver && isCollection(receiver, PROJECT))
-    return isDistinctive && sender.arguments[1] === node ? 'gap' : null;
+    return isDistinctive && sender.arguments[1] === node ? 'notFollowed' : null;
   if (
-    HARMLESS_COMMANDS.test(calleeName(sender) ?? '') ||
+    leavesKeyAlone(sender) ||
+    sender.parent.type === 'Decorator' ||
     isLibraryAcquire(sender) ||
     callsMissingExport(sender)
   )
     return null;
-  if (LISTS_KEYS.test(calleeName(sender) ?? '')) return readsListedKeys(sender, stack) ? 'reader' : null;
+  if (LISTS_KEYS.test(calleeName(sender) ?? '')) return describeListing(sender, stack);
   const command = fileOf(sender).facts().commandOf.get(sender);
   const listed = command?.keys.filter((one) => contains(node, one)) ?? [];
   // Data flow does not say which element of an array is the key.
   const held = acts.find(({ call }) => call === sender)?.keyNode;
   let key = listed.find((one) => one === held) ?? listed[0] ?? null;
-  if (!command || !key)
-    return (isDistinctive || isKeyOfCommand(node, sender)) && command?.value !== node ? 'gap' : null;
+  if (!command || !key) {
+    if (isKeyOfCommand(node, sender)) return 'unknown';
+    return isDistinctive && command?.value !== node ? 'notFollowed' : null;
+  }
   if (key.type === 'ArrayExpression' && key.elements.length === 1) key = key.elements[0] ?? key;
   let call = sender;
   const wrappers: CallExpression[] = [];
@@ -203,7 +287,11 @@ function readSink(
     const outer = stack[wrappers.length];
     // A `get(id)` that spells the lock's key itself is no wrapper, whatever its name.
     if (!outer && isDistinctive && wrappers.length === 0 && !acquiresInWrapper(lock)) break;
-    if (outer?.type !== 'CallExpression' || targetOf(outer.callee) !== functionOf(call)) return null;
+    if (
+      outer?.type !== 'CallExpression' ||
+      !implementationsOf(outer.callee).some((fn) => fn === functionOf(call))
+    )
+      return null;
     const parameter = keyParameterOf(key);
     const passed = liftKey(key, [outer]);
     if (
@@ -216,7 +304,7 @@ function readSink(
       return null;
     wrappers.push((call = outer));
     const varying: Node | null = passed ?? findVaryingArgument(key, outer);
-    if (!varying) return 'gap';
+    if (!varying) return 'notFollowed';
     key = varying;
   }
   const lockCall = acts.find((one) => one.call === call);
@@ -224,7 +312,7 @@ function readSink(
     role,
     value = null,
     isAtomic = false,
-  } = lockCall && lockCall === lock.acquire && command.op !== 'script'
+  } = (acquires || (lockCall && lockCall === lock.acquire)) && command.op !== 'script'
     ? { role: 'acquire' as const, value: command.value }
     : describeCommand(command, call, lockCall && { lockCall, lock });
   return {
@@ -235,7 +323,7 @@ function readSink(
     wrappers,
     key,
     isAtomic,
-    isHeldKey: key === held,
+    isHeldKey: key === held || (isDistinctive && key === node),
     guard: null,
     value:
       command.op === 'get'
@@ -246,21 +334,26 @@ function readSink(
   };
 }
 
-/** True if a function that lists keys, or one that it hands them to, also reads values. */
-function readsListedKeys(listing: CallExpression, stack: CallStack): boolean {
-  if (traceValue([listing], () => true).every(ignoresValue)) return false;
+/** What a function that lists keys, or one that it hands them to, does with their values. Null if it reads none. */
+function describeListing(listing: CallExpression, stack: CallStack): Unexplained | null {
+  if (traceValue([listing], () => true).every(ignoresValue)) return null;
   const fn = activationOf(listing);
   const callers =
     stack.length === 0 && isFunction(fn) && resultsOf(fn).length > 0 ? callersOf(fn).calls : stack;
-  const sendsGet = (code: Node): boolean =>
-    nodesIn(code).some((call) => fileOf(call).facts().commandOf.get(call)?.op.endsWith('get'));
   const callees = (code: Node): Node[] =>
     nodesIn(code).flatMap((call) =>
       call.type === 'CallExpression' ? (targetOf(call.callee, IMPORTS) ?? []) : [],
     );
-  return [listing, ...callers]
+  const reads = [listing, ...callers]
     .map(activationOf)
-    .some((code) => sendsGet(code) || callees(code).some(sendsGet));
+    .flatMap((code) => [code, ...callees(code)])
+    .flatMap((code) =>
+      fileOf(code)
+        .facts()
+        .commands.filter(({ op, call }) => op.endsWith('get') && contains(code, call)),
+    );
+  const fact = worstOf(reads.map((read) => describeReader(read)));
+  return fact === 'logsValue' ? null : fact;
 }
 
 /** True if a key ends in a command or a method of strings that does not return its value. */
@@ -268,7 +361,7 @@ function ignoresValue({ node: { parent } }: Flow): boolean {
   const call = parent?.type === 'MemberExpression' ? invocationOf(parent) : parent;
   if (call?.type !== 'CallExpression') return false;
   const op = fileOf(call).facts().commandOf.get(call)?.op;
-  return op === 'del' || op === 'exists' || op === 'expire' || HARMLESS_COMMANDS.test(calleeName(call) ?? '');
+  return op === 'del' || op === 'exists' || op === 'expire' || leavesKeyAlone(call);
 }
 
 /** A function that also releases the lock is its request, even if it has a name such as `purge`. */

@@ -9,7 +9,7 @@ import { calleeName, unwrap, wrapped } from '../../../semantic/ast.js';
 import { resolve } from '../../../semantic/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { isEquality, otherOperand } from '../../../semantic/reply-uses.js';
-import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings.js';
 import { traceValue } from '../../../semantic/trace.js';
 import { fileOf, nodesIn, searchPrograms } from '../../../semantic/sources.js';
 import { replyNode } from '../../../semantic/commands.js';
@@ -22,12 +22,12 @@ export function constantValueOf(value: Node): string | null {
 }
 
 /** The calls whose reply is compared with the constant `value`, and that may read `key`. */
-export function findValueReaders(key: Node, value: Node): CallExpression[] {
+export function findValueReaders(key: Node, stack: CallStack, value: Node): CallExpression[] {
   const text = constantValueOf(value);
   if (!text || !/\w/.test(text)) return [];
   const constants = [...evaluateString(value).map(({ node }) => node), ...findComparedLiterals(value, text)];
   const reads = traceValue(constants, () => false).flatMap(({ node }) => findComparedRead(node) ?? []);
-  const own = reads.length > 0 ? listPatterns(key) : [];
+  const own = reads.length > 0 ? listPatterns(key, stack) : [];
   return reads.filter(({ arguments: [other] }) =>
     (other ? listPatterns(other) : []).some((pattern) =>
       own.some((one) => matchesGlob(one, pattern) || matchesGlob(pattern, one)),

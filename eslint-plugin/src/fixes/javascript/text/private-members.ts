@@ -4,7 +4,7 @@ import { calleeName, classOf } from '../../../semantic/ast.js';
 import { patternOf } from '../../../semantic/functions.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
-import { isPublished } from '../../manifest.js';
+import { isPublished } from '../../../workspace/manifests.js';
 
 export const isPrivate = (member: Node): boolean =>
   ('accessibility' in member && member.accessibility === 'private') ||

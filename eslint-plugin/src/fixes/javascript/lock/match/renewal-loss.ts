@@ -9,7 +9,7 @@ import { isDropped, widenTest } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/statements.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { isPublished } from '../../../manifest.js';
+import { isPublished } from '../../../../workspace/manifests.js';
 import { findBypass } from '../bypass.js';
 import { familyOf } from '../route/callers.js';
 import { isPaired, pairedSitesOf, type Site } from '../route/sites.js';

@@ -16,7 +16,7 @@ import {
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { statementOf, statementsIn, statementStartingWith } from '../../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
-import { isPublished } from '../../../manifest.js';
+import { isPublished } from '../../../../workspace/manifests.js';
 import { decline } from '../../../plan/draft.js';
 import { onlyReadOf } from '../check-branches.js';
 

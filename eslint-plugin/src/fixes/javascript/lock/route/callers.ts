@@ -1,9 +1,10 @@
 /** The calls of a function on the route, and the other functions and declarations that those calls depend on. */
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, isClass, unwrap } from '../../../../semantic/ast.js';
+import { calledOn, unwrap } from '../../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import {
   listSignatures,
+  methodsNamed,
   nameOfType,
   ownerOf,
   signaturesOf,
@@ -26,6 +27,8 @@ import type { RouteRecord } from './record.js';
 export interface Search {
   readonly reach: Reach;
   readonly record: RouteRecord;
+  /** Limits a search for requests to these calls of each function. */
+  readonly callsOf?: (fn: FunctionNode) => readonly CallExpression[];
 }
 
 /** A method's relatives. A plain function has none. */
@@ -38,13 +41,6 @@ interface Family {
 }
 
 const NO_FAMILY: Family = { types: [], signatures: [], overridden: [] };
-
-const methodsNamed = (type: Node, name: string | null): FunctionNode[] =>
-  (isClass(type) ? type.body.body : []).flatMap((member) =>
-    'value' in member && member.value && isFunction(member.value) && propertyName(member) === name
-      ? member.value
-      : [],
-  );
 
 export const familyOf: (fn: FunctionNode) => Family = memoize<FunctionNode, Family>((fn) => {
   const [owner, name] = [ownerOf(fn), functionName(fn)];

@@ -2,6 +2,7 @@
 import { propertyName } from 'lockproof-engine/syntax';
 import { objectProperty, unwrap } from '../../../../semantic/ast.js';
 import { asParameter, isOptional, parametersOf, patternOf } from '../../../../semantic/functions.js';
+import { listProperties } from '../../../../semantic/inputs.js';
 import { isTypeScript } from '../../../../semantic/sources.js';
 import { annotationOf } from '../../../../semantic/type-annotations.js';
 import { acceptsString, includesString } from '../../../../semantic/types.js';
@@ -41,8 +42,10 @@ export const findOwnerParameter = (site: Site): Node | null =>
  *
  *     lock(key);        lock(key, undefined, token);
  */
-export function passForDefault({ call, inner }: Site, token: string): DraftEdit {
-  const { index, option } = (inner && inputOf(inner)) ?? decline('callersToken', call);
+export const passForDefault = ({ call, inner }: Site, token: string): DraftEdit =>
+  passInput(call, (inner && inputOf(inner)) ?? decline('callersToken', call), token);
+
+export function passInput(call: CallExpression, { index, option }: Place, token: string): DraftEdit {
   const property = option === token ? token : `${option ?? ''}: ${token}`;
   const options = call.arguments[index];
   if (options?.type === 'ObjectExpression')
@@ -136,13 +139,6 @@ function findDestructured(name: Node, fn: FunctionNode): Place | null {
     parameter.type === 'AssignmentPattern' && listProperties(parameter.right)?.length !== 0;
   return index >= 0 && option !== null && !hasOtherDefaults ? { index, option } : null;
 }
-
-/** Null for anything but an object literal whose properties are all in sight. */
-const listProperties = (node: Node | undefined): readonly Node[] | null =>
-  node?.type === 'ObjectExpression' &&
-  node.properties.every((one) => one.type === 'Property' && !one.computed)
-    ? node.properties
-    : null;
 
 function argumentFor({ index, option }: Input, call: CallExpression): Node | null {
   const argument = call.arguments[index];

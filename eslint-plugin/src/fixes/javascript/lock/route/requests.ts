@@ -63,7 +63,13 @@ const INLINE_PLACES = new Set([
 
 /** True for a function whose calls cannot be given an argument. A token reaches it as a closure. */
 const isInline = (fn: FunctionNode): boolean =>
-  INLINE_PLACES.has(wrapped(fn).parent?.type ?? '') || isLocalCallback(fn);
+  INLINE_PLACES.has(wrapped(fn).parent?.type ?? '') || isLocalCallback(fn) || isOption(fn);
+
+/** True for the callback of `retry({ run: () => … })`, within a function. */
+const isOption = ({ parent }: FunctionNode): boolean =>
+  parent.type === 'Property' &&
+  parent.parent.parent.type === 'CallExpression' &&
+  replyNode(parent.parent.parent).type === 'AwaitExpression';
 
 /** True for the `attempt` of `setTimeout(attempt)`, if it is declared in a function. */
 function isLocalCallback(fn: FunctionNode): boolean {
@@ -103,7 +109,9 @@ function climb(site: Site, all: readonly Site[], search: Search): readonly Site[
     all.some((other) => isAcquire(other) && activationOf(other.call) === fn && hasSameKey(other, site))
   )
     return [];
-  const { calls, escape } = listCalls(fn, search);
+  const { calls, escape } = search.callsOf
+    ? { calls: search.callsOf(fn), escape: null }
+    : listCalls(fn, search);
   const callers = calls.map((call): Site => ({
     use: site.use,
     call,

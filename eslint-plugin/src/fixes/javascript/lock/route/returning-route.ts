@@ -33,9 +33,10 @@ import {
 } from '../../text/edits.js';
 import { bindResult } from '../result-binding.js';
 import { isRecord, stringRef, type TokenRef } from '../token.js';
+import { TOKEN_NAMES } from './declaration.js';
 import { findTokenParameter } from './operands.js';
 import { leadsBack } from './requests.js';
-import { findNestedAcquire, Route, TOKEN_NAMES } from './route.js';
+import { findNestedAcquire, Route } from './route.js';
 import { hasSameKey } from './same-key.js';
 import { isAcquire, isPaired, withCallers, type Site } from './sites.js';
 
@@ -236,7 +237,7 @@ function namesFor(flag = ''): [string, ...string[]] {
     : TOKEN_NAMES;
 }
 
-function returnsStoredValue(site: Site | null): boolean {
+export function returnsStoredValue(site: Site | null): boolean {
   const stored = site?.use.value && !site.inner ? bindingOf(site.use.value) : null;
   const results = (site?.helper ? resultsOf(site.helper.fn) : [])
     .flatMap((result): Node | Node[] =>

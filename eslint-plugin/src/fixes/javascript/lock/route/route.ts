@@ -7,28 +7,16 @@
  *     const token = randomUUID();
  *     if (await lock(id, token)) await unlock(id, token);
  */
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
-import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
-import { conditionsOf } from '../../../../semantic/reply-uses.js';
-import { activationOf, invocationOf, isInvocation, parametersOf } from '../../../../semantic/functions.js';
-import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
+import { contains } from 'lockproof-engine/syntax';
+import { activationOf, parametersOf } from '../../../../semantic/functions.js';
+import { spanOf, textOf } from '../../../../semantic/sources.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
-import { isPure } from '../../text/purity.js';
-import { declareBefore, firstCommonStatement, replace } from '../../text/edits.js';
-import {
-  existingRef,
-  isRandomId,
-  isReturned,
-  stringRef,
-  TokenPlan,
-  writeToken,
-  type TokenRef,
-  type ValueNeeds,
-} from '../token.js';
+import { replace } from '../../text/edits.js';
+import { existingRef, isReturned, stringRef, TokenPlan, type TokenRef, type ValueNeeds } from '../token.js';
 import { removeTokenCheck } from '../optional-token.js';
 import { listCalls, type Search } from './callers.js';
+import { matchDeclaration, TOKEN_NAMES, writeDeclaration } from './declaration.js';
 import { keepForcedRelease } from './forced-release.js';
 import {
   findOptionalSlot,
@@ -39,7 +27,7 @@ import {
   findTokenParameter,
 } from './operands.js';
 import { helperAround, isRecursive, leadsBack } from './requests.js';
-import { isKeptPerProcess, isSharedByIterations, isSharedState } from '../shared-state.js';
+import { isKeptPerProcess } from '../shared-state.js';
 import { trackHeldToken } from './held-token.js';
 import { mayBeShutdownHook } from './shutdown.js';
 import { SignatureChanges } from './signatures.js';
@@ -53,8 +41,6 @@ import {
   withCallers,
   type Site,
 } from './sites.js';
-
-export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 
 export class Route {
   protected readonly plan: TokenPlan;
@@ -101,44 +87,12 @@ export class Route {
     return ref;
   }
 
-  /** Declares the token ahead of the sites, unless the acquire already stores a unique local constant. */
   protected declareToken(sites: readonly Site[], readers: readonly Node[] = []): TokenRef {
-    const acquires = sites.filter(isAcquire);
-    const [acquire] = acquires;
-    const places = [
-      ...sites.flatMap(({ call, use, inner }) => (inner ? [call] : [call, use.guard?.read.call ?? call])),
-      ...readers,
-    ];
-    const statement = acquire && findHome(places, acquire);
-    // A result that is rewritten too would end where the new block does.
-    if (!acquire || !statement?.parent || readers.includes(statement))
-      throw new Obstacle('noCommonScope', acquire && spanOf(acquire.call));
-    const value = operandAt(acquire);
-    const isKept =
-      value &&
-      (this.isUnique || (isRandomId(value) && !acquires.some((one) => isSharedByIterations(value, one)))) &&
-      acquires.every((one) => textOf(operandAt(one) ?? one.call) === textOf(value)) &&
-      isLocalConstant(value, places);
-    const ref = isKept
-      ? existingRef(value, value)
-      : stringRef(this.plan.names.declare(statement.parent, ...TOKEN_NAMES));
-    if (!isKept) {
-      const made = this.writeValue(acquire, statement, acquires.length === 1);
-      this.plan.edits.push(...declareBefore(statement, `const ${ref.text} = ${made};`));
-      this.plan.changesValue ||= !value || made !== textOf(value);
-      this.scopes.set(ref, statement.parent);
-    }
+    const declaration = matchDeclaration(sites, { operandAt, isUnique: this.isUnique, readers });
+    const ref = writeDeclaration(this.plan, declaration);
+    if (declaration.kind === 'new') this.scopes.set(ref, declaration.scope);
     for (const site of sites) this.supplied.set(site, ref);
     return ref;
-  }
-
-  /** The old value becomes the token, or a part of it, if it can be evaluated in front of the statement. */
-  private writeValue(acquire: Site, statement: Node, isAlone: boolean): string {
-    const value = operandAt(acquire);
-    const isMovable = value && isAlone && mayMoveBefore(value, statement);
-    if (isMovable && this.isUnique && value.type === 'CallExpression') return textOf(value);
-    const { use, call } = acquire;
-    return writeToken(this.plan, value ?? use.value ?? call, use.key, isMovable ? value : statement);
   }
 
   private tokenAt(site: Site): TokenRef {
@@ -257,49 +211,3 @@ const requestOf = (site: Site): Site[] => connect([site], ({ partners }) => part
 /** The acquire of this site's request, if that request is a part of a caller's, and so gets its token from there. */
 export const findNestedAcquire = (site: Site): Site | undefined =>
   requestOf(site).find((one) => isAcquire(one) && one.partners.length > 0 && hasPairedCaller(one));
-
-/** The statement of the request before which a variable is visible to all places, or the body of an arrow function without a block. */
-function findHome(places: readonly Node[], acquire: Site): Node | null {
-  const own = activationOf(acquire.call);
-  const request = places.every((place) => contains(own, place)) ? own : (helperAround(acquire) ?? own);
-  const statement = firstCommonStatement(places);
-  if (statement && contains(request, statement)) return statement;
-  const body = request.type === 'ArrowFunctionExpression' && request.expression ? request.body : null;
-  return body && places.every((place) => contains(body, place)) ? body : null;
-}
-
-/** Past a condition, a `try` or another statement, only a value may move that cannot throw and has not changed meanwhile. */
-function mayMoveBefore(value: Node, statement: Node): boolean {
-  const nodes = nodesIn(value);
-  if (nodes.some((node) => contains(statement, bindingOf(node)?.identifiers[0] ?? activationOf(node))))
-    return false;
-  const between = [value, ...ancestorsOf(value)].filter(
-    (node) => node !== statement && contains(statement, node),
-  );
-  const isEvaluatedFirst =
-    between.length > 0 &&
-    between.every(
-      (node) => conditionsOf(node).length === 0 && !isFunction(node) && !node.type.endsWith('Statement'),
-    );
-  const isStable = (node: Node): boolean => {
-    const variable = bindingOf(node);
-    if (node.type !== 'MemberExpression') return !variable || !isReassigned(variable);
-    if (node.object.type === 'ThisExpression') return !isSharedState(node);
-    return qualifiedNameOf(node) !== null || (!!invocationOf(node) && isInvocation(node.object));
-  };
-  return isEvaluatedFirst || (isPure(value) && nodes.every(isStable));
-}
-
-function isLocalConstant(value: Node, places: readonly Node[]): boolean {
-  const variable = bindingOf(value);
-  return (
-    !!variable &&
-    !isReassigned(variable) &&
-    variable.scope.variableScope.block === activationOf(value) &&
-    places.every(
-      (place) =>
-        variableNamed(place, variable.name) === variable &&
-        (variable.identifiers[0]?.range[0] ?? 0) < place.range[0],
-    )
-  );
-}

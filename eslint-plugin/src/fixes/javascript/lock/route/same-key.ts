@@ -3,15 +3,17 @@ import { isLoop } from 'lockproof-engine/syntax';
 import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../../semantic/ast.js';
 import { isEmptyValue, valuesOf } from '../../../../semantic/definitions.js';
 import { activationOf, asParameter, isInCleanup } from '../../../../semantic/functions.js';
+import { argumentFor, inputOf } from '../../../../semantic/inputs.js';
+import { fallbackOf, findForwardedInput, findPreferredRead } from '../../../../semantic/optional-token.js';
 import { readsOfReply } from '../../../../semantic/reply-uses.js';
 import { textOf } from '../../../../semantic/sources.js';
 import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../../semantic/strings.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
 import { wholeKeyOf } from '../generic-wrappers.js';
-import { evaluateAt, type Site } from './sites.js';
+import { chainOf, evaluateAt, type Site } from './sites.js';
 
-const keyAt = (site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use));
+export const keyAt = (site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use));
 const identify = (node: Node): string => identityOf(evaluateString(node));
 
 export function hasSameKey(acquire: Site, other: Site): boolean {
@@ -51,7 +53,7 @@ function singletonOf(expression: Node): Node | null {
 }
 
 /** True for `handle.release()` and `release(handle)`, where the acquire returned the handle. */
-function receivesHandle({ call }: Site, acquire: Site): boolean {
+export function receivesHandle({ call }: Site, acquire: Site): boolean {
   const operand = call.arguments.length === 0 ? calledOn(call) : call.arguments[0];
   const reads = readsOfReply(acquire.call);
   // Outside the clean-up, a key from the result may be that of a refusal, whose holder is to be evicted.
@@ -85,7 +87,7 @@ export function isKeyOfBatch(acquire: Site, other: Site): boolean {
   );
 }
 
-function isLoopItem({ node }: Pick<Part, 'node'>): boolean {
+export function isLoopItem({ node }: Pick<Part, 'node'>): boolean {
   if (node.type === 'MemberExpression')
     return isLoopItem({ node: node.computed ? node.property : node.object });
   const callback = asParameter(node)?.fn;
@@ -102,10 +104,23 @@ export function expectsStoredValue(site: Site, acquire: Site): boolean {
   // Without a token, the helper releases whatever is stored.
   const parameter = site.use.tokenCheck && site.inner && !site.inner.inner ? asParameter(expected) : null;
   if (parameter && parameter.index >= site.call.arguments.length) return true;
+  if (usesFallback(site) && usesFallback(acquire))
+    return textOf(fallbackOf(expected)) === textOf(fallbackOf(stored));
   if (identityOf(evaluateAt(site, expected)) === identityOf(evaluateAt(acquire, stored))) return true;
   const spell = (value: Node): string =>
     valuesOf(value)
       .map(({ node }) => node && textOf(node))
       .join();
   return receivesHandle(site, acquire) && spell(expected) === spell(stored);
+}
+
+/** True if the command prefers a token to its own value, and the calls from this site pass none. */
+function usesFallback(site: Site): boolean {
+  const read = site.use.value && findPreferredRead(site.use.value);
+  let input = read && inputOf(read);
+  for (const { call } of chainOf(site).slice(0, -1).reverse()) {
+    if (input && argumentFor(input, call) === 'omitted') return true;
+    input = input && findForwardedInput(input, call);
+  }
+  return false;
 }

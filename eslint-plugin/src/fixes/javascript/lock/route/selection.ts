@@ -1,12 +1,12 @@
 /** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
 import { isForcedName } from 'lockproof-engine/vocabulary';
+import type { LockUse } from '../../../../project/records.js';
 import { targetOf } from '../../../../semantic/definitions.js';
 import { activationOf, asParameter } from '../../../../semantic/functions.js';
 import { placeOf } from '../../../../semantic/place.js';
 import { outcomeAt } from '../../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
-import type { LockUse } from '../../../plan/lock.js';
 import { readsClockOrChance } from '../token.js';
 import type { JavaScriptUse } from '../uses.js';
 import { findHoldingInstance } from './instance.js';

@@ -19,7 +19,7 @@ import {
 } from '../../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { isPublished } from '../../../manifest.js';
+import { isPublished } from '../../../../workspace/manifests.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
 import { statementOf } from '../../text/edits.js';
 import type { TokenPlan } from '../token.js';
@@ -75,7 +75,7 @@ function mayReachUnknown({ callee }: CallExpression, fn: FunctionNode): boolean 
 }
 
 /** True if the project uses another export of the function's module. Its callers would then be in sight too, so it has none. */
-function isInApplication(fn: FunctionNode): boolean {
+export function isInApplication(fn: FunctionNode): boolean {
   const { path: home, project } = fileOf(fn);
   // A framework may call the methods of an object that it is given. One that the project calls itself is a service.
   const owner = ownerOf(fn);
@@ -97,7 +97,7 @@ function isInApplication(fn: FunctionNode): boolean {
   );
 }
 
-const readsArguments = (fn: FunctionNode): boolean =>
+export const readsArguments = (fn: FunctionNode): boolean =>
   !!sourceOf(fn).getScope(fn.body).set.get('arguments')?.references.length;
 
 /**
@@ -209,7 +209,7 @@ const isFrameworkHook = (contract: Node): boolean =>
   valuesOf(contract).every((one) => one.kind === 'package' && /^@(?:nestjs|angular)\//.test(one.name));
 
 /** A call such as `this[action](id)` on the function's own object. */
-function findComputedCall(fn: FunctionNode): Node | undefined {
+export function findComputedCall(fn: FunctionNode): Node | undefined {
   const owner = ownerOf(fn);
   if (!owner) return undefined;
   const objects = [

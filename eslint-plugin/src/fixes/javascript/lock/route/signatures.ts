@@ -139,7 +139,7 @@ function choosePosition(fn: FunctionNode, calls: readonly CallExpression[]): num
   );
 }
 
-function insertParameter(fn: Declaration, position: number, parameter: string): DraftEdit[] {
+export function insertParameter(fn: Declaration, position: number, parameter: string): DraftEdit[] {
   const source = sourceOf(fn);
   const [first] = fn.params;
   if (!first) {
@@ -154,7 +154,12 @@ function insertParameter(fn: Declaration, position: number, parameter: string): 
     : [edit];
 }
 
-function documentParameter(fn: Declaration, name: string, type: string, position: number): DraftEdit[] {
+export function documentParameter(
+  fn: Declaration,
+  name: string,
+  type: string,
+  position: number,
+): DraftEdit[] {
   const comment = docCommentOf(fn);
   const tag = [...(comment?.value ?? '').matchAll(/(\r?\n[ \t]*\* )@param (\{.*?\} )?\S+( -)?[^\r\n]*/g)][
     position - 1

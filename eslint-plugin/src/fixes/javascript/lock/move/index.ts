@@ -1,0 +1,166 @@
+/** Fixes the locks of a shared helper one request at a time: describe, match, write. The planner then verifies each draft. */
+import { TOKEN_DEFECTS } from 'lockproof-engine';
+import { inputOf } from '../../../../semantic/inputs.js';
+import { fileOf, findFile, spanOf } from '../../../../semantic/sources.js';
+import { distinct } from '../../../../support/groups.js';
+import type { Node, Span } from '../../../../support/types.js';
+import {
+  catchObstacle,
+  Obstacle,
+  type Candidate,
+  type Caveat,
+  type Draft,
+  type DraftEdit,
+} from '../../../plan/draft.js';
+import { weighUses } from '../../../plan/other-uses.js';
+import type { FixRequest } from '../../../request.js';
+import { findTestDoubts } from '../../tests/index.js';
+import { withoutUnreadNames } from '../../text/unread.js';
+import { doubtsOf } from '../match/command.js';
+import { TokenPlan } from '../token.js';
+import { matchHandle, writeHandle, type HandleRoute } from './handle.js';
+import { matchMove, type Move } from './match.js';
+import { listOtherUses } from './others.js';
+import { describeRequest, listRacingRuns, type LockRequest } from './request.js';
+import type { Widening } from './widening.js';
+import { writeMove } from './write.js';
+
+/** Lazily, a draft for each request that reaches the finding without a token. */
+export function* listMoves(reported: FixRequest): Generator<Candidate> {
+  const { file, cause, caller } = reported;
+  for (const request of listRequests(reported))
+    yield request instanceof Obstacle
+      ? request
+      : catchObstacle(() => {
+          const move = matchMove(request);
+          const editsFile = move.steps.some(({ site }) => fileOf(site.call).path === file.path);
+          return editsFile || cause || caller || !hasOwnFinding(request) ? draftMove(move) : null;
+        });
+}
+
+export const servesSeveralLocks = (reported: FixRequest): boolean =>
+  new Set(
+    [...listRequests(reported)].flatMap((one) =>
+      one instanceof Obstacle ? [] : one.sighting.keyState.pattern,
+    ),
+  ).size > 1;
+
+/** Null unless the lock's helpers pass a handle from the acquire to the release. */
+export function carryInHandle(reported: FixRequest): Candidate {
+  if (!reported.lock?.releases.some(({ keyNode }) => keyNode && inputOf(keyNode)?.option)) return null;
+  return catchObstacle(() => {
+    const requests = [...listRequests({ ...reported, caller: undefined })].flatMap((one) =>
+      one instanceof Obstacle ? [] : one,
+    );
+    const routes = requests.map(matchHandle);
+    const [first, ...others] = requests.filter((_, index) => routes[index]);
+    const route = routes.find(Boolean);
+    const commands = distinct(
+      routes.flatMap((one) => one?.commands ?? []),
+      ({ site }) => site.call.range.join(),
+    );
+    return first && route ? draftHandle([first, ...others], { ...route, commands }) : null;
+  });
+}
+
+function* listRequests({ file, node, cause, caller }: FixRequest): Generator<LockRequest | Obstacle> {
+  const listed = new Set<Node>();
+  for (const run of listRacingRuns(file, node)) {
+    if (
+      caller &&
+      !run.lock.commands.some(({ command }) => command.callStack.some((call) => isAt(call, caller)))
+    )
+      continue;
+    const request = catchObstacle(() => describeRequest(run));
+    if (request instanceof Obstacle) yield request;
+    else if (request && !listed.has(request.acquire.call) && request.sites.some(({ inner }) => inner)) {
+      listed.add(request.acquire.call);
+      yield request;
+    }
+  }
+  if (cause ?? caller) yield new Obstacle('noRequest');
+}
+
+const isAt = (call: Node, { path, range }: Span): boolean =>
+  findFile(call)?.path === path && call.range[0] === range[0];
+
+const hasOwnFinding = ({ file, lock }: LockRequest): boolean =>
+  file
+    .locks()
+    .findingsOf('blindDelete', 'blindRenew', ...TOKEN_DEFECTS)
+    .some((one) => one.lock === lock && one.cause);
+
+function draftMove(move: Move): Draft {
+  const { request, sites, steps, widenings } = move;
+  const plan = new TokenPlan();
+  const edits = writeMove(plan, move);
+  const others = listOtherUses(request, { ...move, acquire: request.acquire });
+  const moved = steps.flatMap((step) =>
+    step.site.inner && !step.from
+      ? {
+          call: step.site.call,
+          position: step.kind === 'pass' && step.input.option === null ? step.input.index : null,
+        }
+      : [],
+  );
+  // A file can change by itself if its calls go to no other file that has yet to be widened.
+  const waiting = steps.flatMap(({ site: { call, inner } }) =>
+    widenings.some(({ fn }) => fn === inner?.helper?.fn && fileOf(fn) !== fileOf(call))
+      ? fileOf(call).path
+      : [],
+  );
+  const isWhole = ({ fn, signatures, callbacks, options }: Widening): boolean =>
+    [...signatures, ...callbacks, options?.type ?? fn].every((part) => fileOf(part) === fileOf(fn));
+  return {
+    ...finish(plan, edits, [
+      ...weighUses(others, plan.changesValue),
+      ...move.doubts,
+      ...findTestDoubts({
+        uses: [...new Set(sites.map(({ use }) => use))],
+        changesValue: plan.changesValue,
+        moved,
+      }),
+    ]),
+    title: 'passToken',
+    signatures: widenings.map(({ fn }) => spanOf(fn)),
+    moves: [{ ...request, calls: request.sites.map(({ call }) => spanOf(call)) }],
+    independentFiles: (widenings.every(isWhole) ? widenings : [])
+      .map(({ fn }) => fileOf(fn).path)
+      .filter((path) => !waiting.includes(path)),
+  };
+}
+
+function draftHandle(requests: readonly [LockRequest, ...LockRequest[]], route: HandleRoute): Draft {
+  const { acquire, commands, assertion } = route;
+  const plan = new TokenPlan();
+  const edits = writeHandle(plan, route);
+  const sites = [acquire, ...commands.map(({ site }) => site)];
+  const others = listOtherUses(requests[0], { sites, acquire, extendsRecord: plan.extendsRecord });
+  return {
+    ...finish(plan, edits, [
+      ...weighUses(others, plan.changesValue),
+      ...commands.flatMap(({ form }) => doubtsOf(form)),
+      ...(assertion ? [{ change: 'testExpectsValue' as const, at: spanOf(assertion) }] : []),
+      ...findTestDoubts({ uses: sites.map(({ use }) => use), changesValue: plan.changesValue }),
+    ]),
+    title: 'ownToken',
+    moves: requests.map((one) => ({ ...one, calls: one.sites.map(({ call }) => spanOf(call)) })),
+  };
+}
+
+function finish(
+  plan: TokenPlan,
+  written: readonly DraftEdit[],
+  doubts: readonly Caveat[],
+): Omit<Draft, 'title'> {
+  const { edits: imports, importsRuntime } = plan.names.finish();
+  return {
+    edits: withoutUnreadNames([...imports, ...plan.edits, ...written], plan.replaced),
+    caveats: [
+      ...plan.caveats,
+      ...doubts,
+      ...(plan.names.mayImport() ? [] : [{ change: 'addsDependency' as const }]),
+    ],
+    importsRuntime,
+  };
+}

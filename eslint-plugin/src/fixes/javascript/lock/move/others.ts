@@ -1,0 +1,153 @@
+/** Finds what the rest of the project does with the key of one request. The helper's other keys do not count. */
+import { contains } from 'lockproof-engine/syntax';
+import { followKey } from '../../../../project/key-search/flow.js';
+import { recordOf } from '../../../../project/key-search/index.js';
+import { listPatterns } from '../../../../project/key-search/spellings.js';
+import type { OpenFile } from '../../../../project/open-file.js';
+import type { LockUse } from '../../../../project/records.js';
+import { functionOf } from '../../../../semantic/ast.js';
+import { activationOf, asParameter, isInvocation } from '../../../../semantic/functions.js';
+import { isSameKey } from '../../../../semantic/key-patterns.js';
+import { findTokenBranch, listValueReads } from '../../../../semantic/optional-token.js';
+import { PROJECT } from '../../../../semantic/reach.js';
+import { callersOf } from '../../../../semantic/references.js';
+import { outcomeAt } from '../../../../semantic/reply-uses.js';
+import { fileOf, spanOf } from '../../../../semantic/sources.js';
+import { evaluateString, identityOf, keyPatternOf } from '../../../../semantic/strings.js';
+import type { Flow } from '../../../../semantic/trace.js';
+import { matchesGlob } from '../../../../support/regexp.js';
+import { isScript } from '../../../../workspace/languages.js';
+import { isPublished } from '../../../../workspace/manifests.js';
+import { wholeKeyOf } from '../generic-wrappers.js';
+import { describeReader } from '../readers.js';
+import { readsOnlyFields } from '../roles.js';
+import { RouteRecord } from '../route/record.js';
+import { findRequests } from '../route/requests.js';
+import { keyAt } from '../route/same-key.js';
+import { isInApplication } from '../route/signature-users.js';
+import { chainOf, needsToken, type Site } from '../route/sites.js';
+import { asUse, describeFlow, type JavaScriptUse } from '../uses.js';
+import { withoutTokenBranches, type RacingRun } from './request.js';
+
+interface Change {
+  /** Every site that gets the token. */
+  readonly sites: readonly Site[];
+  /** The acquire whose key is meant. A helper's own command stands for the keys of all its callers. */
+  readonly acquire: Site;
+  /** True if the stored record only gains a field. */
+  readonly extendsRecord: boolean;
+}
+
+export function listOtherUses(
+  { file, lock, sighting }: RacingRun,
+  { sites, acquire, extendsRecord }: Change,
+): LockUse[] {
+  const calls = chainOf(acquire)
+    .slice(0, -1)
+    .reverse()
+    .map(({ call }) => call);
+  const [node, wrappers] = wholeKeyOf(acquire.use);
+  const stack = [...wrappers, ...calls];
+  const patterns = listPatterns(node, stack);
+  const mayBeKey = (pattern: string): boolean =>
+    patterns.some((own) => isSameKey(own, pattern) || matchesGlob(pattern, own) || own === '*');
+  const twins = sites.flatMap(({ use }) => findTokenBranch(use.call)?.calls ?? []);
+  const counts = (sink: Flow): boolean =>
+    !twins.some((call) => contains(call, sink.node) || sink.stack.includes(call)) &&
+    !copiesValue(sink, acquire.use) &&
+    listKeysAt(sink, patterns).some(mayBeKey);
+  const flow = followKey(fileOf(acquire.call), [{ node, stack }]);
+  const record = recordOf(file, lock);
+  const { uses, gaps, findReaders } = describeFlow(
+    lock,
+    {
+      ...flow,
+      complete: () => ({ ...flow.complete(), sinks: flow.complete().sinks.filter(counts) }),
+      wider: () => flow.wider().filter(counts),
+    },
+    record.uses.filter(({ path }) => record.keyPattern === sighting.keyState.pattern && !isScript(path)),
+    calls,
+  );
+  const own = [...new Set(sites.map(({ use }) => use))];
+  const others = withoutTokenBranches(uses).filter(
+    ({ call, role }) =>
+      !own.some((use) => use.call === call || (use.guard?.read.call === call && role !== 'readValue')),
+  );
+  const acquiresAgain = flow.complete().sinks.find((sink) => isUnmovedAcquire(sink, sites, acquire));
+  return [
+    ...others.map((use): LockUse => {
+      if (use.role !== 'readValue' || (extendsRecord && readsOnlyFields(use)))
+        return use.role === 'readValue' ? { ...use, fact: 'testExists' } : use;
+      return { ...use, fact: describeReader(use.command, use.wrappers) };
+    }),
+    ...[...own, ...others].flatMap((use) => (use.command.options.get ? asUse('readValue', use) : [])),
+    ...(acquiresAgain ? [asUse('overwrite', spanOf(acquiresAgain.stack.at(-1) ?? acquiresAgain.node))] : []),
+    ...listExpectingSites([...own, ...others], file)
+      .filter((site) => !sites.some(({ call }) => call === site.call) && mayBeKey(keyPatternOf(keyAt(site))))
+      .map(({ use, call }) => asUse(use.command.value ? 'overwrite' : 'expectsOldValue', spanOf(call))),
+    ...findReaders(),
+    ...gaps,
+  ];
+}
+
+/** A method of the helper serves the keys that its callers pass, and none if nothing calls it. */
+function listKeysAt({ node, stack, source }: Flow, own: readonly string[]): readonly string[] {
+  const [key, calls] =
+    keyPatternOf(evaluateString(node, stack)) === '*' ? [source.node, source.stack] : [node, stack];
+  const parts = evaluateString(key, calls);
+  const pattern = keyPatternOf(parts);
+  const fn = parts.map((part) => asParameter(part.node)?.fn).find(Boolean);
+  if (!fn || own.includes(pattern) || !own.some((one) => matchesGlob(pattern, one))) return own;
+  const { calls: callers, escape } = callersOf(fn);
+  return escape || isPublished(fileOf(fn).path) || !isInApplication(fn)
+    ? own
+    : callers.flatMap((call) => listPatterns(key, [...calls, call]));
+}
+
+/** True for a SET with which the acquire's own function writes the very same value again, as to a second server. */
+function copiesValue({ node: { parent }, stack }: Flow, { call, value }: JavaScriptUse): boolean {
+  const written = parent && parent !== call && fileOf(parent).facts().commandOf.get(parent)?.value;
+  const depth = stack.findIndex((outer) => functionOf(outer) === functionOf(call));
+  return (
+    !!written &&
+    !!value &&
+    depth >= 0 &&
+    listValueReads(value).length > 0 &&
+    identityOf(evaluateString(written, stack.slice(0, depth + 1))) === identityOf(evaluateString(value))
+  );
+}
+
+/** True if the request may also take the lock by a call that does not get the token. Its release would then miss. */
+function isUnmovedAcquire({ node: { parent }, stack }: Flow, sites: readonly Site[], acquire: Site): boolean {
+  if (!isInvocation(parent) || !fileOf(parent).facts().commandOf.get(parent)?.options.nx) return false;
+  const call = [parent, ...stack].find((one) => contains(activationOf(acquire.call), one));
+  if (!call || sites.some((site) => site.call === call)) return false;
+  // An earlier section of the function has ended, and a later one starts after the releases.
+  return acquire.partners.some(
+    (release) =>
+      call.range[0] < release.call.range[0] &&
+      (acquire.call.range[0] < call.range[0] || outcomeAt(release.call, acquire.call) !== true),
+  );
+}
+
+/** The outermost calls that compare or write the old value without having acquired the lock themselves. */
+function listExpectingSites(uses: readonly JavaScriptUse[], file: OpenFile): Site[] {
+  const expects = (use: JavaScriptUse): boolean => needsToken(use) && !!use.value && !use.tokenCheck;
+  if (!uses.some(expects)) return [];
+  const listUnserved = (site: Site): Site[] => {
+    if (site.partners.length > 0) return [];
+    const { helper } = site;
+    if (helper?.callers.length) return helper.callers.flatMap(listUnserved);
+    const isUnreachable =
+      helper &&
+      !site.inner &&
+      !helper.escape &&
+      keyAt(site).some(({ node }) => asParameter(node)) &&
+      uses.some((use) => use.role === 'acquire' && use.path === site.use.path) &&
+      isInApplication(helper.fn);
+    return isUnreachable ? [] : [site];
+  };
+  return findRequests(uses, { reach: PROJECT, record: new RouteRecord(file) })
+    .filter(({ use }) => expects(use))
+    .flatMap(listUnserved);
+}

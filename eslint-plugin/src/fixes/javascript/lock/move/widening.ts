@@ -1,0 +1,212 @@
+/** Finds where a helper can take a token without any effect on the callers that pass none. */
+import { propertyName } from 'lockproof-engine/syntax';
+import { calledOn, calleeName, unwrap } from '../../../../semantic/ast.js';
+import { listSignatures, ownerOf, type Signature } from '../../../../semantic/contracts.js';
+import { instantiate, valuesOf } from '../../../../semantic/definitions.js';
+import {
+  chainedCall,
+  invocationOf,
+  isInvocation,
+  isOptional,
+  parametersOf,
+  patternOf,
+  type Invocation,
+} from '../../../../semantic/functions.js';
+import { argumentFor, isSameInput, listProperties, type Input } from '../../../../semantic/inputs.js';
+import { findForwardedInput } from '../../../../semantic/optional-token.js';
+import { PROJECT, WITH_TESTS } from '../../../../semantic/reach.js';
+import { callersOf, findCallers } from '../../../../semantic/references.js';
+import {
+  fileOf,
+  isTypeScript,
+  nodesIn,
+  openProgram,
+  projectOf,
+  spanOf,
+} from '../../../../semantic/sources.js';
+import { annotationOf, namedType } from '../../../../semantic/type-annotations.js';
+import { importOf } from '../../../../semantic/values.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
+import { isPrivate } from '../../text/private-members.js';
+import { familyOf, listMixedOverrides, rivalsOf } from '../route/callers.js';
+import { findComputedCall, findOtherDeclaration, readsArguments } from '../route/signature-users.js';
+
+export interface Widening extends Input {
+  /** True if this request is the only caller, so that no call is left without a token. */
+  readonly isRequired: boolean;
+  /** The declarations that repeat the signature. */
+  readonly signatures: readonly (FunctionNode | Signature)[];
+  /** For an option: the pattern or the parameter that has it, and the type that lists it. */
+  readonly options: { readonly pattern: Node; readonly type: Shape | null } | null;
+  /** The references such as `keys.forEach(unlock)`, which would get an index in place of the token. */
+  readonly callbacks: readonly Node[];
+  readonly doubts: readonly Caveat[];
+}
+
+export type Shape = TSESTree.TSInterfaceBody | TSESTree.TSTypeLiteral;
+
+export const OPTION = 'token';
+
+const PASSES_INDEX = /^(?:every|filter|find|flatMap|forEach|map|some)$/;
+const PASSES_ONE_VALUE = /^(?:catch|finally|then)$/;
+
+/** @param passing the calls that always have a token to pass */
+export function matchWidening(fn: FunctionNode, passing: readonly Node[]): Widening {
+  const parameters = parametersOf(fn);
+  if (fn.generator || readsArguments(fn) || parameters.at(-1)?.type === 'RestElement')
+    decline('fixedSignature', fn);
+  const repeated = findOtherDeclaration(fn);
+  if (repeated && repeated.type !== 'Decorator') decline('declaredAgain', repeated);
+  const { signatures, overridden } = familyOf(fn);
+  const other = [...signatures, ...overridden].find((one) => parametersOf(one).length !== parameters.length);
+  if (other) decline('declaredAgain', other);
+  const { calls, passedOn, escape, isExported } = findCallers(fn, WITH_TESTS, true);
+  const values = passedOn.filter((node) => !projectOf(node).isTest(fileOf(node).path)).map(withBinding);
+  const isRequired =
+    !isExported &&
+    !findComputedCall(fn) &&
+    (fn.parent.type !== 'MethodDefinition' || isPrivate(fn.parent)) &&
+    !escape &&
+    !parameters.some(isOptional) &&
+    calls.every((call) => passing.includes(call) && call.arguments.length === parameters.length);
+  const options =
+    signatures.length + overridden.length + values.length === 0 ? matchOptions(fn, calls) : null;
+  const long =
+    !options &&
+    calls.find((call) => argumentFor({ index: parameters.length, option: null }, call) !== 'omitted');
+  if (long && !long.arguments.some(({ type }) => type === 'SpreadElement')) decline('extraArgument', long);
+  const isGivenTo = (node: Node, methods: RegExp): boolean =>
+    node.parent?.type === 'CallExpression' &&
+    methods.test(calleeName(node.parent) ?? '') &&
+    parameters.length > 0;
+  const callbacks = values.filter((node) => isGivenTo(node, PASSES_INDEX) && parameters.length === 1);
+  const unseen = values.filter(
+    (node) => !callbacks.includes(node) && !isGivenTo(node, PASSES_ONE_VALUE) && isInvocation(node.parent),
+  );
+  return {
+    fn,
+    index: parameters.length - (options ? 1 : 0),
+    option: options && OPTION,
+    isRequired: isRequired && !options,
+    signatures: isTypeScript(fn) ? [...signatures, ...overridden] : [],
+    options,
+    callbacks,
+    doubts: [...unseen, ...(long ? [long] : []), ...(repeated ? [repeated] : [])].map((node) => ({
+      change: 'extraArguments',
+      at: spanOf(node),
+    })),
+  };
+}
+
+/** Widens `gate.unlock` to `gate.unlock.bind(gate)`. */
+function withBinding(reference: Node): Node {
+  const call = chainedCall(reference);
+  return call && calleeName(call) === 'bind' && call.arguments.length === 1 ? call : reference;
+}
+
+/** The last parameter, if every caller writes it as an object literal. Any other object may have a `token` of its own. */
+function matchOptions(fn: FunctionNode, calls: readonly Invocation[]): Widening['options'] {
+  const index = parametersOf(fn).length - 1;
+  const parameter = parametersOf(fn)[index];
+  const pattern = parameter && patternOf(parameter);
+  const isFree = nodesIn(fn).every((node) => propertyName(node) !== OPTION) && !variableNamed(fn, OPTION);
+  if (!pattern || !isFree || calls.some((call) => argumentFor({ index, option: OPTION }, call) !== 'omitted'))
+    return null;
+  if (parameter.type === 'AssignmentPattern' && listProperties(parameter.right)?.length !== 0) return null;
+  if (
+    pattern.type !== 'ObjectPattern' ||
+    pattern.properties.length === 0 ||
+    pattern.properties.some(({ type }) => type === 'RestElement')
+  )
+    return null;
+  const type = findOwnShape(pattern.typeAnnotation?.typeAnnotation);
+  return type || !isTypeScript(fn) ? { pattern, type } : null;
+}
+
+/** The members of a type that is written out in place, or that the project declares. */
+export function findOwnShape(type: Node | undefined): Shape | null {
+  if (type?.type === 'TSTypeLiteral') return type;
+  const [only, another] =
+    type?.type === 'TSTypeReference' ? instantiate(valuesOf(type.typeName), PROJECT) : [];
+  return only?.kind === 'shape' && !another ? only.node : null;
+}
+
+/** Declines if the call may run another function that would drop the token, or has a type that does not take it. */
+export function assertTokenArrives(
+  call: CallExpression,
+  input: Input,
+  route: ReadonlySet<FunctionNode>,
+): void {
+  const { fn, index, option } = input;
+  const owners = [...route].map(ownerOf);
+  const dropsHalf = (other: FunctionNode): boolean =>
+    familyOf(other).types.some((type) => owners.includes(type))
+      ? !forwardsToken(other, input) && mayBeInstanceOf(call, other)
+      : option === null && parametersOf(other).length > index && parametersOf(fn).length <= index;
+  const rival =
+    listMixedOverrides(fn, [call])[0] ??
+    rivalsOf(fn, [call]).find(
+      (other) => !route.has(other) && !familyOf(fn).overridden.includes(other) && dropsHalf(other),
+    );
+  if (rival) decline('otherImplementation', rival);
+  const type = isTypeScript(call) && findNarrowerType(call, input);
+  if (type) decline('declaredAgain', type);
+}
+
+const forwardsToken = (override: FunctionNode, input: Input): boolean =>
+  nodesIn(override).some(
+    (node) =>
+      node.type === 'CallExpression' &&
+      calledOn(node)?.type === 'Super' &&
+      isSameInput({ ...input, fn: override }, findForwardedInput(input, node)),
+  );
+
+/** False only for a constant that is made from another class. */
+function mayBeInstanceOf(call: CallExpression, method: FunctionNode): boolean {
+  const receiver = calledOn(call);
+  const made = receiver && bindingOf(receiver) && findInitialiser(receiver);
+  return made?.type !== 'NewExpression' || valuesOf(call.callee).some(({ node }) => node === method);
+}
+
+/** The expression that a constant gets, also in the module that exports it. */
+function findInitialiser(name: Node): Node | undefined {
+  const imported = importOf(name);
+  const path = imported && projectOf(name).resolve(fileOf(name).path, imported.module);
+  const program = path ? openProgram(name, path) : null;
+  const variable =
+    program?.body[0] && imported ? variableNamed(program.body[0], imported.member) : bindingOf(name);
+  const declarator: Node | undefined =
+    variable && !isReassigned(variable) ? variable.defs[0]?.node : undefined;
+  return declarator?.type === 'VariableDeclarator' ? (declarator.init ?? undefined) : undefined;
+}
+
+/** A declaration of the callee that the helper satisfies by its shape alone, so that widening the helper does not widen it. */
+function findNarrowerType({ callee }: CallExpression, { fn, index, option }: Input): Node | undefined {
+  const member = unwrap(callee);
+  const own = annotationOf(member);
+  const receiver = member.type === 'MemberExpression' ? unwrap(member.object) : null;
+  const declared = receiver && annotationOf(receiver);
+  const shapes = [
+    findOwnShape(namedType(declared)?.parent ?? declared ?? undefined),
+    ...(receiver ? valuesOf(receiver) : []).map(({ node }) => node),
+  ];
+  const signatures = [
+    ...(own?.type === 'TSFunctionType' ? [own] : []),
+    ...shapes.flatMap((shape) => (shape ? listSignatures(shape, propertyName(member)) : [])),
+    ...callersOf(fn).possible.filter(
+      (node) =>
+        !declared &&
+        !invocationOf(node) &&
+        !!receiver &&
+        !bindingOf(receiver)?.defs[0]?.parent?.type.startsWith('Import') &&
+        fileOf(node) === fileOf(callee),
+    ),
+  ];
+  return signatures.find(
+    (one) =>
+      !familyOf(fn).signatures.some((known) => known === one) &&
+      !('params' in one && option === null && one.params.length > index),
+  );
+}

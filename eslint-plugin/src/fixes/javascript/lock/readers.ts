@@ -1,0 +1,71 @@
+/** Follows the value that a reader gets from the lock, to tell whether a token in its place would matter. */
+import { propertyName } from 'lockproof-engine/syntax';
+import type { UseFact } from '../../../project/records.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import type { RedisCommand } from '../../../semantic/commands.js';
+import { isInvocation, resultsOf } from '../../../semantic/functions.js';
+import { callersOf } from '../../../semantic/references.js';
+import { testsPresence } from '../../../semantic/reply-uses.js';
+import type { CallStack } from '../../../semantic/strings.js';
+import { logCallAround, traceValue, type Flow } from '../../../semantic/trace.js';
+import type { Node } from '../../../support/types.js';
+
+type ReaderFact = Extract<UseFact, 'handsValueOn' | 'logsValue' | 'readValue'>;
+
+/** Built-in functions that expect a certain format. */
+const PARSES = /^(?:BigInt|Date(?:\.parse)?|JSON\.parse|Math\.\w+|Number|(?:Number\.)?parse(?:Float|Int))$/;
+
+/**
+ * `readValue` if code in sight compares or parses the value, or takes it apart.
+ * @param stack the calls that lead to the read, as far as they are known
+ */
+export function describeReader(
+  { call, op, callback, queued }: RedisCommand,
+  stack: CallStack = [],
+): ReaderFact {
+  if (callback || queued || (op !== 'get' && op !== 'mget')) return 'readValue';
+  const consumes = (flow: Flow): boolean =>
+    dependsOnValue(flow) || isInError(flow.node) || leavesProject(flow);
+  const ends = traceValue([{ node: call, stack }], () => true, consumes).filter(
+    ({ node }) => !testsPresence(node),
+  );
+  return ends.some(dependsOnValue) ? 'readValue' : ends.length > 0 ? 'handsValueOn' : 'logsValue';
+}
+
+function dependsOnValue({ node, path }: Flow): boolean {
+  const { parent } = node;
+  if (path.length > 0 || testsPresence(node)) return false;
+  switch (parent?.type) {
+    case 'BinaryExpression':
+      return parent.operator !== '+';
+    case 'MemberExpression':
+      return parent.property === node || !(parent.computed || PASSES_ON.test(propertyName(parent) ?? ''));
+    case 'SwitchStatement':
+    case 'UnaryExpression':
+      return true;
+    default:
+      return isInvocation(parent) && PARSES.test(qualifiedNameOf(parent.callee) ?? '');
+  }
+}
+
+/** Methods of promises and arrays that data flow follows. */
+const PASSES_ON = /^(?:catch|filter|finally|flatMap|forEach|join|map|push|then)$/;
+
+/** Data flow takes an error for a log line, but callers see its message. */
+function isInError(node: Node): boolean {
+  const call = logCallAround(node);
+  return !!call && call.parent?.type !== 'ExpressionStatement';
+}
+
+/** A function that returns the value may have callers that are out of sight. */
+const leavesProject = ({ node, stack }: Flow): boolean => {
+  const fn = stack.length === 0 && functionOf(node);
+  return (
+    !!fn && resultsOf(fn).includes(node) && fn.parent.type !== 'CallExpression' && !!callersOf(fn).escape
+  );
+};
+
+/** The fact about the reader that matters most. */
+export const worstOf = (facts: readonly ReaderFact[]): ReaderFact =>
+  (['readValue', 'handsValueOn'] as const).find((fact) => facts.includes(fact)) ?? 'logsValue';

@@ -1,0 +1,89 @@
+/** A helper that takes an optional token is reported for its fallback only while a lock may reach that. */
+import { isDeliberateRelease, isTokenDefect, TOKEN_DEFECTS, type Sighting } from 'lockproof-engine';
+import type { Locks } from '../locks/index.js';
+import { objectProperty } from '../semantic/ast.js';
+import { implementationsOf } from '../semantic/contracts.js';
+import { isEmptyValue, valuesOf } from '../semantic/definitions.js';
+import { invocationOf, type Invocation } from '../semantic/functions.js';
+import { argumentFor, type Input } from '../semantic/inputs.js';
+import { findForwardedInput, findOptionalToken } from '../semantic/optional-token.js';
+import { PROJECT } from '../semantic/reach.js';
+import { findCallers } from '../semantic/references.js';
+import { fileOf } from '../semantic/sources.js';
+import type { FunctionNode, Node } from '../support/types.js';
+import { attempt } from '../workspace/errors.js';
+import { isPublished } from '../workspace/manifests.js';
+import type { OpenFile } from './open-file.js';
+
+export function withoutUnusedFallbacks(file: OpenFile, locks: Locks): Locks {
+  if (file.language || !file.settings.imports) return locks;
+  const unused = new Set<object>(
+    locks
+      .findingsOf('blindDelete', 'blindRenew', ...TOKEN_DEFECTS)
+      .filter(({ finding }) => findOptionalToken(finding.site) && !findFallbackUser(file, finding)),
+  );
+  return unused.size === 0
+    ? locks
+    : {
+        ...locks,
+        findingsOf: (...defects) => locks.findingsOf(...defects).filter((one) => !unused.has(one)),
+      };
+}
+
+/** A place from which a lock may get to the finding without a token. It is the finding itself if callers are out of sight. */
+export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): Node | null {
+  const visited = new Set<Node>();
+  const search = (input: Input, isOwn: boolean): Node | null => {
+    if (visited.has(input.fn)) return null;
+    visited.add(input.fn);
+    const { calls, possible, passedOn, isExported } = findCallers(input.fn, PROJECT, true);
+    const unresolved = possible.flatMap((node) => invocationOf(node) ?? []);
+    if (isOwn && calls.length + unresolved.length === 0) return site;
+    for (const call of new Set([...calls, ...unresolved.filter((one) => mayCall(one, input.fn))])) {
+      const forwarded = findForwardedInput(input, call);
+      const user = forwarded ? search(forwarded, false) : mayHarmLock(call, input) && call;
+      if (user) return user;
+    }
+    return (
+      passedOn[0] ??
+      (isOwn && isExported && !isTokenDefect(defect) && input.option === null && isPublished(file.path)
+        ? site
+        : null)
+    );
+  };
+  const mayHarmLock = (call: Invocation, input: Input): boolean => {
+    if (passesToken(call, input)) return false;
+    const { path } = fileOf(call);
+    const locks = path === file.path ? file.localLocks() : file.open(path)?.localLocks();
+    const traced = locks?.commands.filter(({ command }) => command.callStack.includes(call)) ?? [];
+    if (!locks || traced.length === 0) return true;
+    const { sightings, traces } = locks.analysis;
+    if (isTokenDefect(defect))
+      return sightings.some(
+        (one) => isTokenDefect(one.defect) && one.keyState.acquire.callStack.includes(call),
+      );
+    return traced.some(
+      ({ command, trace }) =>
+        command.callStack.includes(site) && !isDeliberateRelease(command, trace, traces),
+    );
+  };
+  const input = findOptionalToken(site);
+  const found = input && attempt(() => search(input, true));
+  return found instanceof Error ? site : found;
+}
+
+/** A handle has the token unless code in sight builds one without. */
+function passesToken(call: Invocation, input: Input): boolean {
+  const argument = argumentFor(input, call);
+  if (argument !== 'hidden') return argument !== 'omitted' && !isEmptyValue(argument);
+  const handle = call.arguments[input.index];
+  const made = handle && input.option !== null ? valuesOf(handle) : [];
+  const literals = made.flatMap(({ node }) => (node?.type === 'ObjectExpression' ? node : []));
+  return literals.length > 0 && literals.every((literal) => objectProperty(literal, input.option ?? ''));
+}
+
+/** False if the receiver's declared type shows that a namesake is another method. */
+function mayCall(call: Invocation, fn: FunctionNode): boolean {
+  const implementations = implementationsOf(call.callee);
+  return implementations.length === 0 || implementations.includes(fn);
+}

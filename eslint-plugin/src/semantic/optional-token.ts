@@ -1,0 +1,120 @@
+/**
+ * Recognises a lock helper that takes a token, and falls back on a shared value or a blind command without one:
+ *
+ *     await redis.set(key, token ?? '1', …);        if (token) await releaseLease(redis, key, token);
+ *                                                   else await redis.del(key);
+ */
+import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import type { CallExpression, Node } from '../support/types.js';
+import { stringValue, unwrap } from './ast.js';
+import { qualifiedNameOf } from './built-ins.js';
+import type { RedisCommand } from './commands.js';
+import { isEmptyValue } from './definitions.js';
+import type { Invocation } from './functions.js';
+import { argumentFor, defaultOf, inputOf, isSameInput, type Input } from './inputs.js';
+import { isLogCall } from './logging.js';
+import { conditionsOf, isEquality, splitCondition } from './reply-uses.js';
+import { fileOf, nodesIn, textOf } from './sources.js';
+import { resolve } from './values.js';
+
+interface TokenBranch {
+  readonly input: Input;
+  readonly read: Node;
+  /** The calls that get the token, and run in place of the blind command. */
+  readonly calls: readonly CallExpression[];
+}
+
+/** Commands that store their operand or take it for a TTL. They compare no token. */
+const WRITES = new Set<RedisCommand['op'] | undefined>(['expire', 'set', 'setex', 'setnx']);
+
+/** Null unless the blind command runs only without an input that its function otherwise sends with the key. */
+export function findTokenBranch(blind: Node): TokenBranch | null {
+  const [key] = blind.type === 'CallExpression' ? blind.arguments : [];
+  if (!key) return null;
+  const conditions = [blind, ...ancestorsOf(blind)].flatMap(conditionsOf).flatMap(splitCondition);
+  for (const input of conditions.flatMap(([condition, isTrue]) => findAbsentInput(condition, isTrue) ?? [])) {
+    const calls = nodesIn(input.fn.body).filter(
+      (call): call is CallExpression =>
+        call.type === 'CallExpression' &&
+        !contains(call, blind) &&
+        !isLogCall(call) &&
+        !WRITES.has(fileOf(call).facts().commandOf.get(call)?.op) &&
+        call.arguments.flatMap(nodesIn).some((node) => isSameInput(input, inputOf(node))) &&
+        call.arguments.flatMap(nodesIn).some((node) => textOf(node) === textOf(key)),
+    );
+    const read = calls.flatMap(nodesIn).find((node) => isSameInput(input, inputOf(node)));
+    if (read) return { input, read, calls };
+  }
+  return null;
+}
+
+/** The input that a condition shows to be missing, such as the `token` of `!token` and of `token === undefined`. */
+export function findAbsentInput(condition: Node, isTrue: boolean): Input | null {
+  const node = unwrap(condition);
+  if (node.type === 'UnaryExpression' && node.operator === '!')
+    return findAbsentInput(node.argument, !isTrue);
+  if (!isEquality(node)) return isTrue ? null : inputOf(node);
+  const { left, right, operator } = node;
+  const isEqual = operator.startsWith('=') === isTrue;
+  if (left.type === 'UnaryExpression' && left.operator === 'typeof')
+    return stringValue(right) === (isEqual ? 'undefined' : 'string') ? inputOf(left.argument) : null;
+  return isEqual && isEmptyValue(right) ? inputOf(left) : null;
+}
+
+/** The read of the input that a value is whenever a caller passes that input. */
+export function findPreferredRead(value: Node): Node | null {
+  const node = resolve(value);
+  if (inputOf(node)) return node;
+  if (node.type === 'LogicalExpression') return node.operator === '&&' ? null : findPreferredRead(node.left);
+  if (node.type !== 'ConditionalExpression') return null;
+  const isChosen = (side: Node, isTrue: boolean): boolean => {
+    const input = inputOf(side);
+    return !!input && isSameInput(input, findAbsentInput(node.test, !isTrue));
+  };
+  return isChosen(node.consequent, true)
+    ? node.consequent
+    : isChosen(node.alternate, false)
+      ? node.alternate
+      : null;
+}
+
+/** The reads of inputs that may put a token into a value: as all of it, or as a field of its JSON. */
+export function listValueReads(value: Node): Node[] {
+  const node = resolve(value);
+  const [operand] =
+    node.type === 'CallExpression' && qualifiedNameOf(node.callee) === 'JSON.stringify' ? node.arguments : [];
+  const record = operand && resolve(operand);
+  const parts =
+    record?.type === 'ObjectExpression'
+      ? record.properties.flatMap((one) => (one.type === 'Property' ? one.value : []))
+      : [value];
+  return parts.flatMap((part) => findPreferredRead(part) ?? []);
+}
+
+/** What a value is if no caller passes a token. */
+export function fallbackOf(value: Node): Node {
+  const [node, read] = [resolve(value), findPreferredRead(value)];
+  if (!read) return value;
+  if (node.type === 'ConditionalExpression')
+    return node.consequent === read ? node.alternate : node.consequent;
+  return node.type === 'LogicalExpression' ? node.right : (defaultOf(read) ?? value);
+}
+
+/** The input without which a call is blind, or stores the helper's own value. */
+export function findOptionalToken(call: Node): Input | null {
+  const branch = findTokenBranch(call);
+  if (branch) return branch.input;
+  const value = fileOf(call).facts().commandOf.get(call)?.value;
+  const read = value && findPreferredRead(value);
+  return read && (read !== resolve(value) || defaultOf(read)) ? inputOf(read) : null;
+}
+
+/** The caller's own input, if the call only hands that on. */
+export function findForwardedInput(input: Input, call: Invocation): Input | null {
+  const argument = argumentFor(input, call);
+  if (argument === 'omitted') return null;
+  if (argument !== 'hidden') return inputOf(findPreferredRead(argument) ?? argument);
+  const options = call.arguments[input.index];
+  const whole = options && inputOf(options);
+  return whole?.option === null ? { ...whole, option: input.option } : null;
+}
