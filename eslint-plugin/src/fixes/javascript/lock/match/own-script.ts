@@ -6,7 +6,7 @@ import { valuesOf } from '../../../../semantic/definitions.js';
 import { referencesTo } from '../../../../semantic/references.js';
 import { fileOf, spanOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, Node, Range, TSESTree } from '../../../../support/types.js';
-import { isPublished } from '../../../manifest.js';
+import { isPublished } from '../../../../workspace/manifests.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { identifyClient } from '../client.js';
 import { mayBeList } from '../command-operands.js';
