@@ -1,0 +1,21 @@
+import { keyNamesOf } from 'lockproof-engine';
+import { idOfLock } from '../project/fragments.js';
+import { listRacingRuns } from './javascript/lock/move/request.js';
+import type { FixRequest } from './request.js';
+
+export interface AffectedLocks {
+  readonly count: number;
+  /** The files that take them. */
+  readonly paths: readonly string[];
+}
+
+/** The locks that race because of a helper's finding. */
+export function findAffectedLocks({ file, node }: FixRequest): AffectedLocks {
+  const runs = file.language ? [] : [...listRacingRuns(file, node)];
+  // The helper's own run has no caller to name its key.
+  const called = runs.filter((run) => run.sighting.keyState.acquire.callStack.length > 1);
+  const ids = called.map(
+    (run) => keyNamesOf(run.sighting.keyState.acquire).pattern ?? idOfLock(run.file, run.lock),
+  );
+  return { count: new Set(ids).size, paths: [...new Set(called.map((run) => run.file.path))] };
+}
