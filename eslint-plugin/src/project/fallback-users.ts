@@ -39,7 +39,7 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
     const { calls, possible, passedOn, isExported } = findCallers(input.fn, PROJECT, true);
     const unresolved = possible.flatMap((node) => invocationOf(node) ?? []);
     if (isOwn && calls.length + unresolved.length === 0) return site;
-    for (const call of new Set([...calls, ...unresolved.filter((one) => mayCall(one, input.fn))])) {
+    for (const call of new Set([...calls, ...unresolved.filter((one) => mayName(one.callee, input.fn))])) {
       const forwarded = findForwardedInput(input, call);
       const user = forwarded ? search(forwarded, false) : mayHarmLock(call, input) && call;
       if (user) return user;
@@ -80,10 +80,4 @@ function passesToken(call: Invocation, input: Input): boolean {
   const made = handle && input.option !== null ? valuesOf(handle) : [];
   const literals = made.flatMap(({ node }) => (node?.type === 'ObjectExpression' ? node : []));
   return literals.length > 0 && literals.every((literal) => objectProperty(literal, input.option ?? ''));
-}
-
-/** False if the receiver's declared type shows that a namesake is another method. */
-function mayCall(call: Invocation, fn: FunctionNode): boolean {
-  const implementations = implementationsOf(call.callee);
-  return implementations.length === 0 || implementations.includes(fn);
 }

@@ -131,3 +131,24 @@ export function implementationsOf(callee: Node): FunctionNode[] {
   );
   return found.every(({ length }) => length > 0) ? [...new Set(found.flat())] : [];
 }
+
+/** False if the type of a callee's receiver has classes of its own, none of which has this method. */
+export function mayName(callee: Node, method: FunctionNode): boolean {
+  const implementations = implementationsOf(callee);
+  // An object may satisfy a type without naming it, but then it has all of that type's methods.
+  const hasAllMethods = (other: FunctionNode): boolean =>
+    signaturesOf(other).length === 0 ||
+    signaturesOf(other).some((signature) =>
+      nodesIn(signature.parent).every(
+        (node) =>
+          node.type !== 'TSMethodSignature' ||
+          node.optional ||
+          nodesIn(ownerOf(method) ?? sourceOf(method).ast).some(
+            (own) => propertyName(own) === propertyName(node.key),
+          ),
+      ),
+    );
+  return (
+    implementations.length === 0 || implementations.includes(method) || implementations.some(hasAllMethods)
+  );
+}

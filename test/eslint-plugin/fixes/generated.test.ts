@@ -57,7 +57,7 @@ describe('the oracle rejects', () => {
     checkFixes(
       { ...plain, ...before },
       writeProject({ ...plain, ...before }),
-      { files: writeProject({ ...plain, ...before, ...after }), applied: [], left: [] },
+      { files: writeProject({ ...plain, ...before, ...after }), applied: [], left: [], locks: [] },
       { ioredis, nodeRedis },
     );
 

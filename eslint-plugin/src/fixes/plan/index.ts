@@ -7,6 +7,7 @@ import { REASONS, SUGGESTIONS } from '../texts.js';
 import { assessDraft, declineFix } from './assess.js';
 import { catchObstacle, Obstacle, type Candidate, type Draft } from './draft.js';
 import { fixerOf } from '../javascript/fixers.js';
+import { publishStage } from './stages.js';
 import { planTokenFirst } from './token-first.js';
 
 export interface PlanOptions {
@@ -46,7 +47,13 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
   let unsafe: { fix: Rewrite; draft: Draft } | undefined;
   let obstacle: Obstacle | undefined;
   for (const draft of candidatesFor({ ...request, caller: options.caller })) {
+    if (draft)
+      publishStage(draft instanceof Obstacle ? 'match' : 'write', () => ({ ...draft, moves: undefined }));
     const fix = assess(request, draft, options);
+    if (fix && fix !== draft)
+      publishStage('verify', () =>
+        fix instanceof Obstacle ? fix : [fix.kind, ...fix.changes.map(({ en }) => en)],
+      );
     if (fix instanceof Obstacle) obstacle ??= fix;
     else if (!fix || !draft || draft instanceof Obstacle) continue;
     else if (fix.kind === 'safe') return { fix, draft };

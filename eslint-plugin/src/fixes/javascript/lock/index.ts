@@ -8,12 +8,14 @@ import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
 import { planLock, rewriteLock } from '../../plan/lock.js';
+import { publishStage } from '../../plan/stages.js';
 import { identifyClient } from './client.js';
 import { refuseByUses, refuseEarly } from './early-refusal.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { factsOf } from './facts.js';
 import { scriptTextOf } from './roles.js';
 import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lease.js';
+import { outlineSites, withCallers } from './route/sites.js';
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
 export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): Generator<Candidate> {
@@ -26,9 +28,16 @@ export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): G
   }
   const drafts: Draft[] = [];
   function* plan(reach: Reach, alwaysThrows: boolean): Generator<Candidate> {
-    const emitter = catchObstacle(
-      () => new JavaScriptEmitter(factsOf(file, lock, reach), reported, alwaysThrows),
-    );
+    const emitter = catchObstacle(() => {
+      const facts = factsOf(file, lock, reach);
+      publishStage('describe', () => ({
+        sites: outlineSites(facts.all.flatMap((site) => (isPaired(site) ? pairedSitesOf(site) : site))),
+        value: facts.value,
+        readers: facts.findReaders(),
+        gaps: facts.gaps,
+      }));
+      return new JavaScriptEmitter(facts, reported, alwaysThrows);
+    });
     for (const candidate of emitter instanceof Obstacle ? [emitter] : planLock(emitter)) {
       if (candidate && !(candidate instanceof Obstacle)) drafts.push(candidate);
       yield candidate;

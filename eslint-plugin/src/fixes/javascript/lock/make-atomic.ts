@@ -1,5 +1,6 @@
 /** Makes one release or renewal atomic: matches its form, then writes it. */
 import { Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { publishStage } from '../../plan/stages.js';
 import { doubtsOf, matchCommand } from './match/command.js';
 import type { LockContext } from './match/plain.js';
 import type { TokenPlan, TokenRef } from './token.js';
@@ -16,6 +17,7 @@ export function makeAtomic(
   if (use.tokenCheck && plan.removedChecks.has(use.tokenCheck.check)) return [];
   const form = matchCommand(use, token, { ...context, signatures: plan.signatures });
   if (form instanceof Obstacle) throw form;
+  publishStage('match', () => ({ use, form }));
   plan.caveats.push(...doubtsOf(form));
   const guard = use.guard ?? use.optionalCheck?.guard;
   plan.replaced.push(

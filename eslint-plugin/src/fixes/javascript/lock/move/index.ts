@@ -13,10 +13,12 @@ import {
   type DraftEdit,
 } from '../../../plan/draft.js';
 import { weighUses } from '../../../plan/other-uses.js';
+import { publishStage } from '../../../plan/stages.js';
 import type { FixRequest } from '../../../request.js';
 import { findTestDoubts } from '../../tests/index.js';
 import { withoutUnreadNames } from '../../text/unread.js';
 import { doubtsOf } from '../match/command.js';
+import { outlineSites } from '../route/sites.js';
 import { TokenPlan } from '../token.js';
 import { matchHandle, writeHandle, type HandleRoute } from './handle.js';
 import { matchMove, type Move } from './match.js';
@@ -75,6 +77,7 @@ function* listRequests({ file, node, cause, caller }: FixRequest): Generator<Loc
     if (request instanceof Obstacle) yield request;
     else if (request && !listed.has(request.acquire.call) && request.sites.some(({ inner }) => inner)) {
       listed.add(request.acquire.call);
+      publishStage('describe', () => ({ sites: outlineSites(request.sites), isUnique: request.isUnique }));
       yield request;
     }
   }
@@ -92,6 +95,7 @@ const hasOwnFinding = ({ file, lock }: LockRequest): boolean =>
 
 function draftMove(move: Move): Draft {
   const { request, sites, steps, widenings } = move;
+  publishStage('match', () => ({ ...move, request: undefined }));
   const plan = new TokenPlan();
   const edits = writeMove(plan, move);
   const others = listOtherUses(request, { ...move, acquire: request.acquire });

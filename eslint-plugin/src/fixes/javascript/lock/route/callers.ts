@@ -116,7 +116,7 @@ export function listCalls(fn: FunctionNode, search: Search, isExhaustive = false
   );
   const possible = found
     .flatMap((callers) => callers.possible)
-    .filter((node) => !isExportOfDependency(node) && !isOfRedisClient(node));
+    .filter((node) => !isExportOfDependency(node) && !isOfRedisClient(node) && mayName(node, fn));
   const confirmed = possible.filter((node) => standsFor(node, fn, search));
   const calls = [
     ...found.flatMap((callers, index) =>

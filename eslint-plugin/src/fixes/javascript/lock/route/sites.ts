@@ -66,3 +66,12 @@ function evaluateThrough(expression: Node, callers: readonly Site[], wrappers: C
     return argument ? evaluateThrough(argument, callers.slice(level + 1)) : part;
   });
 }
+
+/** Each call path of these sites with its role and its partners, for printing. */
+export const outlineSites = (sites: readonly Site[]): object[] =>
+  sites.map((site) => ({
+    role: site.use.role,
+    calls: chainOf(site).map(({ call }) => call),
+    value: site.use.value,
+    partners: site.partners.map(({ call }) => call),
+  }));
