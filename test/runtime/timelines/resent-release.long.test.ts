@@ -1,0 +1,66 @@
+/** Cluster and Sentinel clients resend a command by themselves when a TCP reset takes its reply. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Redis } from 'ioredis';
+import { createLocks } from 'lockproof';
+import { startFaultProxy, startRedisServer, type FaultProxy } from 'lockproof/testing';
+import { expect, test, type TestContext } from 'vitest';
+import { clientKinds, nameOf } from '../../support/clients.js';
+import { SENTINEL_GROUP } from '../../support/topologies.js';
+import { until } from '../../support/until.js';
+
+/** Makes the server a Cluster of one node, which announces the proxy as its address. */
+async function announceInCluster(admin: Redis, { host, port, url }: FaultProxy): Promise<string> {
+  await admin.config('SET', 'cluster-announce-ip', host, 'cluster-announce-port', port);
+  await admin.call('CLUSTER', 'ADDSLOTSRANGE', 0, 16_383);
+  await until('the Cluster is up', async () => (await admin.cluster('INFO')).includes('state:ok'));
+  return url;
+}
+
+async function announceInSentinel(
+  { host, port }: FaultProxy,
+  onEnd: TestContext['onTestFinished'],
+): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'lockproof-sentinel-'));
+  const file = join(folder, 'sentinel.conf');
+  writeFileSync(file, `sentinel monitor ${SENTINEL_GROUP} ${host} ${port} 1`);
+  const sentinel = await startRedisServer({ args: [file, '--sentinel'] });
+  onEnd(async () => {
+    await sentinel.stop();
+    rmSync(folder, { recursive: true });
+  });
+  return sentinel.url;
+}
+
+const kinds = clientKinds.filter(({ topology }) => topology !== 'one server');
+
+test.concurrent.for(kinds.map((kind) => ({ name: `${kind.topology}, ${nameOf(kind)}`, kind })))(
+  '$name reports no loss',
+  async ({ kind }, { onTestFinished }) => {
+    const isCluster = kind.topology === 'Cluster';
+    const server = await startRedisServer({ args: isCluster ? ['--cluster-enabled', 'yes'] : [] });
+    const proxy = await startFaultProxy(server);
+    const admin = new Redis(server.url);
+    onTestFinished(async () => {
+      admin.disconnect();
+      await proxy.stop();
+      await server.stop();
+    });
+    const { client, close } = await kind.connect(
+      await (isCluster ? announceInCluster(admin, proxy) : announceInSentinel(proxy, onTestFinished)),
+    );
+    onTestFinished(close);
+
+    const lease = await createLocks(client, { ttlMs: 600_000, waitMs: 600_000 }).acquire('payout');
+    proxy.holdReplies();
+    const releasing = lease.release();
+    await until(
+      'the next holder has it',
+      async () => (await admin.set(`${kind.keyPrefix ?? ''}payout`, 'next', 'NX')) !== null,
+    );
+    proxy.cut();
+    proxy.flow();
+    expect(await releasing).toBeOneOf([{ released: true }, { released: false, reason: 'unconfirmed' }]);
+  },
+);
