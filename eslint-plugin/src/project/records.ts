@@ -46,6 +46,8 @@ export interface Finding extends Location {
   /** The lock's commands in this file. */
   readonly outline: LockOutline | null;
   readonly race: LockRace | null;
+  /** For a token that requests share: where it is made or kept. */
+  readonly origin?: Location | null;
   /** For a call that passes no token to a helper: the helper's command that is wrong without one. */
   readonly cause?: Location;
 }
