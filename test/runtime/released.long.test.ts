@@ -69,7 +69,6 @@ describe('examples', () => {
 /** Today's contract covers every topology. A released one runs on one server, with one client of each library. */
 function narrow(source: string): string {
   const edits: [string, string][] = [
-    ['/somebody.js', '/other-client.js'],
     ["'../support/", `'${join(root, 'test/support/')}`],
     ['Object.keys(startTopology)', "['one server']"],
     [
@@ -77,10 +76,13 @@ function narrow(source: string): string {
       'each.topology === name && !each.with && !/ [46]$|iovalkey/.test(each.library)',
     ],
   ];
-  return edits.reduce((text, [from, to]) => {
-    if (!text.includes(from)) throw new Error(`the released contract has no ${from}`);
-    return text.replaceAll(from, to);
-  }, source);
+  return edits.reduce(
+    (text, [from, to]) => {
+      if (!text.includes(from)) throw new Error(`the released contract has no ${from}`);
+      return text.replaceAll(from, to);
+    },
+    source.replace('/somebody.js', '/other-client.js'),
+  );
 }
 
 // Below the workspace, so that packages resolve.
