@@ -98,7 +98,7 @@ export function listRepository(store: FileStore, root: string): Listing {
       if (entry.isDirectory()) {
         const isForeign = isInstalledFolder(entry.name) || (isPackage && OUTPUT.test(entry.name));
         if (!isForeign && !isIgnored(matchers, `${path}/`)) queue.push({ folder: path, inherited: matchers });
-      } else if (entry.isFile() && isSource(store, path) && !isIgnored(matchers, path)) sources.push(path);
+      } else if (entry.isFile() && isSource(store, path, matchers)) sources.push(path);
       else if (entry.isFile() && FOREIGN_SOURCE.test(entry.name) && !isIgnored(matchers, path))
         foreignSources.push(path);
     }
@@ -107,8 +107,9 @@ export function listRepository(store: FileStore, root: string): Listing {
 }
 
 /** A file without an extension is a program if its `#!` line says so. */
-function isSource(store: FileStore, path: string): boolean {
-  if (basename(path).includes('.')) return languageOfFile(path) !== null;
+function isSource(store: FileStore, path: string, matchers: readonly PathMatcher[]): boolean {
+  if (basename(path).includes('.')) return languageOfFile(path) !== null && !isIgnored(matchers, path);
+  if (isIgnored(matchers, path)) return false;
   const content = store.peek(path);
   return 'text' in content && languageOfFile(path, content.text) !== null;
 }
