@@ -9,6 +9,7 @@ import {
   type FixRequest,
   type PlanOptions,
 } from '../fixes/index.js';
+import { findAffectedLocks, type AffectedLocks } from '../fixes/affected-locks.js';
 import type { Declined, Fix } from '../fixes/result.js';
 import { REASONS } from '../fixes/texts.js';
 import { groupBy } from '../support/groups.js';
@@ -209,6 +210,12 @@ export class Project {
         return file && findCallerRace(file.locks(), call.range, messageId);
       }),
     );
+  }
+
+  /** The locks that race because of a helper's finding. */
+  async affectedLocks(finding: FindingId, options: RequestOptions = {}): Promise<AffectedLocks> {
+    const found = await this.plan(finding, options, findAffectedLocks);
+    return !found || found instanceof Error ? { count: 0, paths: [] } : found;
   }
 
   /** Overlays a file with unsaved text; null returns to the text on disk. */

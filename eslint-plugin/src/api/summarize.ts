@@ -199,6 +199,7 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Find
     keyPattern: soleKeyPatternOf(lock),
     lockId: idOfLock(file, lock),
     outline: outlineOf(lock),
+    ...(report.finding?.origin && { origin: locate(report.finding.origin) }),
     ...(cause && { cause }),
     race,
   };
