@@ -50,8 +50,15 @@ const guardsWithFlag = (text: string): boolean =>
     ([, key = '']) => text.includes(`.del(${key})`) || text.includes(`.unlink(${key})`),
   );
 
+/** A key that is read, compared and deleted: the release of a hold, under any name. */
+const COMPARED_THEN_DELETED =
+  /\.(?:del|unlink)\(([^,()\n]{1,80})\)(?<=\.get\(\1\)[^]{0,120}?[=!]==?[^]{0,240})/;
+
 const mayAcquire = (text: string): boolean =>
-  LOCK.test(text) || (CONDITIONAL.test(text) && !isClientAdapter(text)) || guardsWithFlag(text);
+  LOCK.test(text) ||
+  (CONDITIONAL.test(text) && !isClientAdapter(text)) ||
+  guardsWithFlag(text) ||
+  COMPARED_THEN_DELETED.test(text);
 
 const LIBRARY = 'redlock|redsync|redislock|ioredis-lock|ioredfour|redis-semaphore|redisson|lockproof';
 const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent|Missing)[(:<]|\W(?:nx\b|[hm]?setnx|onlyIfDoesNotExist|${LIBRARY})`;
