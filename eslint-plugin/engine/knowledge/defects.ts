@@ -29,7 +29,7 @@ const DEFECTS = {
   endlessRenewal: [],
   errorCountsAsAcquired: ['ofSection', 'followUp'],
   exitsLocked: ['keepsExclusion', 'followUp'],
-  failingRelease: ['ofSection', 'followUp'],
+  failingRelease: ['ofSection', 'keepsExclusion', 'followUp'],
   fixedValue: ['token'],
   floatingRelease: ['keepsExclusion', 'followUp'],
   handWritten: ['followUp'],
