@@ -47,8 +47,8 @@ export default defineConfig(
     extends: [lockproof.configs.strict],
   },
   {
-    // The demo's second stage is the output of the safe fix alone.
-    files: ['examples/order-inventory/src/after/**'],
+    // The demo's second stage is the output of the safe fix alone, and its third leaves the writes unguarded.
+    files: ['examples/order-inventory/src/{after,renewed}/**'],
     rules: { 'lockproof/require-renewal': 'off' },
   },
   {

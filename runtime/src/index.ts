@@ -6,6 +6,7 @@ export * from './deprecated.js';
 export { LeaseLostError, LockBusyError, LockError, LockUnavailableError } from './errors.js';
 export type { LockErrorCode, LossCause } from './errors.js';
 export { acquireLease, tryAcquireLease, withLock } from './functional.js';
+export { keepLease, trackLease } from './keep-lease.js';
 export { LockLease } from './lease.js';
 export { createLocks, Locks, type LockHolder } from './locks.js';
 export { releaseLease, renewLease } from './token-calls.js';

@@ -5,9 +5,16 @@ export { isInErrorHandler } from './ordering/failing-work.js';
 export { callStack } from '../explore/key-context.js';
 export { isBookkeepingName, operationOfMethod, operationOfSql } from '../knowledge/orms.js';
 export { isNamedWrite, isResponseName, mayWrite } from '../knowledge/writes.js';
-export { findRenewingCall, traceWork, type HeldKey, type TracedWork } from './traced-work.js';
+export {
+  findOwnersAcquire,
+  findRenewingCall,
+  traceWork,
+  type HeldKey,
+  type TracedWork,
+} from './traced-work.js';
 export { runRival } from './two-requests/rival.js';
 export { isStartedSideBySide } from './two-requests/references.js';
 export { isTokenAdvice } from './token-sources.js';
 export { replayWithEqualValue } from './unique-token.js';
 export { hasRandomToken, listTokenHolders, type TokenHolder } from './token-holders.js';
+export { needsRenewalToWrite } from './unrenewed-lease.js';

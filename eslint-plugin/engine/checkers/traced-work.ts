@@ -6,7 +6,7 @@ import type { Trace } from '../explore/trace.js';
 import { truth, UNDEFINED } from '../interpreter/values.js';
 import { isBookkeepingName } from '../knowledge/orms.js';
 import { mayWrite } from '../knowledge/writes.js';
-import { methodOf, type Query } from '../models/databases/queries.js';
+import { isWrite, methodOf, type Query } from '../models/databases/queries.js';
 import { keptLeasesOf } from '../models/libraries/kept-lease.js';
 import { optionOf } from '../models/libraries/lease.js';
 import type { FunctionNode, Node } from '../syntax.js';
@@ -27,7 +27,7 @@ export interface TracedWork {
   readonly owner: FunctionNode;
   /** Its call that leads to the acquire. */
   readonly acquire: Node;
-  /** Its calls that lead to a release. */
+  /** The outermost calls that only release the lock. */
   readonly releases: ReadonlySet<Node>;
   /** For each external call, command and assignment that ran under the lock, whether it writes. */
   readonly isWrite: ReadonlyMap<Node, boolean>;
@@ -50,6 +50,12 @@ export const sectionOf = ({ baselineTrace, keyState }: HeldKey, traces: readonly
     clear: ignore,
     restOn: ignore,
   });
+
+/** The call that leads to the acquire, in the function that also releases. Null on a path without a release. */
+export function findOwnersAcquire(key: HeldKey): Node | null {
+  const { owner } = sectionOf(key);
+  return owner && siteIn(owner, key.keyState.acquire);
+}
 
 /** Joins all paths through the same acquire. Null unless one function of the analysed file acquires and releases. */
 export function traceWork(key: HeldKey, { traces, locks }: AnalysisResult): TracedWork | null {
@@ -109,8 +115,20 @@ export const expressionAt = (site: Node): Node => {
   return isPart ? parent : site;
 };
 
-const listReleaseCalls = ({ uses, owner }: Section): Node[] =>
-  uses.flatMap((use) => (hasEffect(use, 'delete', 'miss') ? siteIn(owner, use.command) : []));
+/** A function that writes and then releases is part of the work, so its own release is listed in its place. */
+function listReleaseCalls(section: Section): Node[] {
+  const { uses, owner } = section;
+  const working = queriesUnderLock(section)
+    .filter((query) => isWrite(query) && isWritingQuery(query) && isAwaited(query))
+    .flatMap(({ event }) => callsBelow(owner, locate(event)));
+  return uses
+    .filter((use) => hasEffect(use, 'delete', 'miss'))
+    .map(({ command }) =>
+      siteIn(callsBelow(owner, command).find((call) => working.includes(call)) ?? owner, command),
+    );
+}
+
+const isAwaited = ({ event }: Query): boolean => event.scope.run.settledAt.has(event.result?.id ?? '');
 
 type Write = Located & { readonly eventIndex: number };
 
@@ -118,7 +136,7 @@ type Write = Located & { readonly eventIndex: number };
 export function listWrites(section: Section): Write[] {
   const { baselineTrace, keyState } = section;
   const { run, events, commands } = baselineTrace;
-  const awaited = queriesUnderLock(section).filter(({ event }) => run.settledAt.has(event.result?.id ?? ''));
+  const awaited = queriesUnderLock(section).filter(isAwaited);
   const waits = [...awaited.map(({ index }) => index), ...run.delays.map(({ eventIndex }) => eventIndex)];
   const writes: Write[] = [
     ...awaited.filter(isWritingQuery).map(({ event, index }) => ({ ...locate(event), eventIndex: index })),

@@ -24,10 +24,11 @@ export function mayWrite(method: string, sql: string | null): boolean {
   if (statement) return !HARMLESS.has(statement);
   // Their arguments decide what these do.
   if (method === 'query' || method === 'fetch') return true;
-  const reply = commandSpec(method.toLowerCase())?.reply;
+  const { reply, kind } = commandSpec(method.toLowerCase()) ?? {};
   return (
     !HARMLESS.has(operationOfMethod(method)) &&
     reply !== 'values' &&
+    kind !== 'ttl' &&
     !PASSIVE.test(method) &&
     !isBookkeepingName(method)
   );

@@ -1,6 +1,7 @@
-import { findUncheckedWrite, listRenewedSections } from '../locks/work/index.js';
+import { findUncheckedWrite, listUnreportedSections } from '../locks/work/index.js';
+import { sourceOf } from '../semantic/sources.js';
 import { defineRule } from './define-rule.js';
-import { describeSite } from './messages.js';
+import { describeSite, lineOf } from './messages.js';
 import { orderingProblems } from './ordering.js';
 
 export default defineRule<'uncheckedWrite' | 'unrenewedLease'>({
@@ -25,15 +26,14 @@ export default defineRule<'uncheckedWrite' | 'unrenewedLease'>({
   check({ locks, language, sourceCode, report }) {
     if (language) return;
     orderingProblems(locks, 'unrenewedLease').forEach(report);
-    for (const section of listRenewedSections(locks)) {
+    for (const section of listUnreportedSections(locks)) {
+      const { acquire: node, lock, renewal } = section;
       const write = findUncheckedWrite(section);
-      if (write)
-        report({
-          node: section.acquire,
-          messageId: 'uncheckedWrite',
-          lock: section.lock,
-          data: { place: describeSite(write, sourceCode) },
-        });
+      if (!write) continue;
+      if (renewal)
+        report({ node, lock, messageId: 'uncheckedWrite', data: { place: describeSite(write, sourceCode) } });
+      else if (sourceOf(write) === sourceOf(node))
+        report({ node, lock, messageId: 'unrenewedLease', data: { counterpart: lineOf(write) } });
     }
   },
 });

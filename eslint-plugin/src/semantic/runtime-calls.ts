@@ -85,6 +85,10 @@ function decodeAcquire(call: CallExpression): RuntimeCall | null {
   return op && key && clientOf(callee.object, FILE) === 'lockproof' ? { op, key } : null;
 }
 
+/** `trackLease` is given a lock's key and token, but sends nothing. */
+export const isTrackLeaseCall = (node: Node): boolean =>
+  node.type === 'CallExpression' && exportedName(node.callee) === 'trackLease';
+
 /** The name of our export that a callee means; null for anything else. */
 function exportedName(callee: Node): string | null {
   const imported = importOf(callee);

@@ -107,6 +107,8 @@ test.each<[name: string, body: string, left?: string[]]>([
     'clean-up that may throw before the release',
     section(WORK, 'scanner.close();\n    await releaseLease(redis, key, token);'),
   ],
+  ['work before the try', section(WORK, undefined, '\n  await warmUp();')],
+  ['a token that the work uses', section('await db.setStock(key, token);')],
 ])('renews %s', (_, body, left = []) => {
   const code = service(body);
   const [report, ...others] = lint(code);
@@ -118,8 +120,11 @@ test.each<[name: string, body: string, left?: string[]]>([
 });
 
 test.each([
-  ['work before the try', section(WORK, undefined, '\n  await warmUp();'), 'in a `finally` that always runs'],
-  ['a token that the work uses', section('await db.setStock(key, token);'), 'reads the value'],
+  [
+    'a SET behind a condition',
+    section(WORK, undefined, '\n  await warmUp();').replace('if (!(', 'if (!redis || !('),
+    'statement of its own',
+  ],
   ['a TTL that the runtime rejects', section().replace('1000', '50'), 'how long the work may take'],
 ])('declines %s', (_, body, reason) => {
   const [report] = lint(service(body));

@@ -13,11 +13,16 @@ export function planTokenFirst(
 ): Fix {
   const own = plan(request);
   if (own.kind !== 'declined' || own.reason !== 'needsToken') return own;
+  let reason: Fix | undefined;
   for (const first of listTokenRequests(request)) {
     const isOwnFile = first.file === request.file;
     if (singleFile && !isOwnFile) break;
     const fix = plan(first);
-    if (fix.kind === 'declined') continue;
+    if (fix.kind === 'declined') {
+      // A reason names its line relative to the file of its own finding.
+      if (isOwnFile) reason ??= fix;
+      continue;
+    }
     // A footprint lets a fix join others of the reported file, which this one may not edit.
     const { footprint, ...rest } = fix;
     return {
@@ -27,7 +32,7 @@ export function planTokenFirst(
       changes: [CHANGES.tokenFirst, ...fix.changes],
     };
   }
-  return own;
+  return reason ?? own;
 }
 
 /** The findings whose fix gives this lock a token: those at its own calls first, then those in its helpers. */

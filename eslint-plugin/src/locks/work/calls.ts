@@ -19,7 +19,7 @@ import {
 import { hasLockWord, isAcquireName, isReleaseName } from 'lockproof-engine/vocabulary';
 import { calledOn, calleeName, rootOf, stringValue, unwrap, wrapped } from '../../semantic/ast.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../semantic/built-ins.js';
-import { valuesOf } from '../../semantic/definitions.js';
+import { isEmptyValue, valuesOf } from '../../semantic/definitions.js';
 import { asParameter, chainedCall } from '../../semantic/functions.js';
 import { isLogCall } from '../../semantic/logging.js';
 import { PROJECT } from '../../semantic/reach.js';
@@ -38,6 +38,16 @@ export const calleeOf = (call: Call): Node => unwrap(call.type === 'CallExpressi
 
 const methodOf = (call: Call): string => propertyName(calleeOf(call)) ?? '';
 
+/** The `method` of `method.apply(this, args)`, as a decorator calls it. `redis.call('SET', …)` is no such call. */
+export function appliedBy(call: CallExpression): Node | null {
+  const [self] = call.arguments;
+  const isApplied =
+    ['apply', 'call'].includes(methodOf(call)) &&
+    !!self &&
+    (self.type === 'ThisExpression' || isEmptyValue(self));
+  return isApplied ? calledOn(call) : null;
+}
+
 const LIST_METHODS = new Set(['every', 'filter', 'flatMap', 'map', 'reduce', 'some']);
 
 /** True for a method of arrays, which calls its callback at once. */
@@ -45,7 +55,9 @@ export const isListMethod = (call: Call): boolean => LIST_METHODS.has(methodOf(c
 
 /** True if a call's promise settles only after that of its callback. Any other function may keep a callback for later. */
 export const awaitsCallback = (call: Call): boolean =>
-  isListMethod(call) || isPromiseMethod(methodOf(call)) || operationOfMethod(methodOf(call)) === 'begin';
+  isListMethod(call) ||
+  isPromiseMethod(methodOf(call)) ||
+  listLinks(call).some((link) => operationOfMethod(methodOf(link)) === 'begin');
 
 /** The `await` or `return` that takes over a promise, also through variables, lists and `.then`. Null if nothing waits for it. */
 export function findConsumer(promise: Node, seen = new Set<Node>()): Node | null {

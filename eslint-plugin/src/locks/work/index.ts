@@ -1,9 +1,16 @@
 /** The work under a lock, for the rule that reports its unchecked writes and for the fix that checks them. */
-import { findRenewingCall, traceWork, type HeldKey } from 'lockproof-engine';
+import {
+  findOwnersAcquire,
+  findRenewingCall,
+  needsRenewalToWrite,
+  traceWork,
+  type HeldKey,
+} from 'lockproof-engine';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { sourceOf } from '../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../semantic/variables.js';
 import { groupBy } from '../../support/groups.js';
+import { once } from '../../support/once.js';
 import type { CallExpression, Node, Variable } from '../../support/types.js';
 import type { FileLock, Locks } from '../index.js';
 import { WorkOutliner, type Outline } from './outline.js';
@@ -32,16 +39,29 @@ export function describeSection({ analysis }: Locks, lock: FileLock, key: HeldKe
   return { lock, key, acquire, renewal, releases: [...releases], work: outliner.outline(owner), outliner };
 }
 
-/** The sections whose lease the runtime renews, and whose variable shows every check of it. */
-export function listRenewedSections(locks: Locks): WorkSection[] {
-  return [...groupBy(locks.analysis.locks, findRenewingCall)].flatMap(([renewal, [key]]) => {
-    const variables = renewal ? listResultVariables(renewal) : [];
-    if (variables.length === 0 || variables.flatMap(readsOf).some(escapes)) return [];
-    const lock = locks.locks.find(({ commands }) =>
-      commands.some(({ command }) => command === key.keyState.acquire),
+/** The sections in which a write may need a check, apart from those for which the engine has reported one. */
+export const listUnreportedSections = once((locks: Locks): WorkSection[] => {
+  const { locks: paths, traces } = locks.analysis;
+  const reported = locks.findingsOf('unrenewedLease');
+  const sections = locks.locks.flatMap((lock) => {
+    const own = paths.filter(({ keyState }) =>
+      lock.commands.some(({ command }) => command === keyState.acquire),
     );
-    return (lock && describeSection(locks, lock, key)) ?? [];
+    return [...groupBy(own, findOwnersAcquire)].flatMap(([acquire, keys]) => {
+      if (!acquire || reported.some(({ finding }) => finding.site === acquire)) return [];
+      const key =
+        keys.find(showsItsChecks) ?? (keys.every((one) => needsRenewalToWrite(one, traces)) ? keys[0] : null);
+      return (key && describeSection(locks, lock, key)) ?? [];
+    });
   });
+  return [...groupBy(sections, ({ acquire }) => acquire).values()].map(([first]) => first);
+});
+
+/** True for a lease that the runtime renews, and whose variable shows every check of it. */
+function showsItsChecks(key: HeldKey): boolean {
+  const renewal = findRenewingCall(key);
+  const variables = renewal ? listResultVariables(renewal) : [];
+  return variables.length > 0 && !variables.flatMap(readsOf).some(escapes);
 }
 
 /** True if the lease is stored elsewhere, or its signal is taken. Other code may then stop the work. */

@@ -13,6 +13,7 @@ import { resolve } from '../../semantic/values.js';
 import { bindingOf } from '../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, Variable } from '../../support/types.js';
 import {
+  appliedBy,
   awaitsCallback,
   calleeOf,
   findConsumer,
@@ -56,7 +57,7 @@ export interface Outline {
   readonly unknownWork: Set<CallExpression>;
   /** The positions of the parameters that it calls and waits for. */
   readonly callbacks: Set<number>;
-  /** Where it waits while it holds the lock. */
+  /** Where it waits while it holds the lock, except in clean-up. */
   readonly waits: Set<Node>;
   readonly checks: Set<Node>;
   readonly releases: Set<Node>;
@@ -148,10 +149,12 @@ export class WorkOutliner {
           : null;
     const isAssignment = node.type === 'AssignmentExpression' || node.type === 'UpdateExpression';
     if (!(wait ?? (isCall(node) || isAssignment)) || this.isOutsideWork(node, outline)) return state;
+    // Mostly the paths without a release are those of a refusal, so only what a run did under the lock counts.
+    const { isWrite, callees } = this.traced;
+    if (state.held === 'perhaps' && !isWrite.has(unwrap(node)) && !callees.has(unwrap(node))) return state;
     if (isCall(node)) return this.call(node, state, place);
-    if (!wait)
-      return this.traced.isWrite.get(node) && isSharedState(node) ? this.write(node, state, place) : state;
-    outline.waits.add(wait);
+    if (!wait) return isWrite.get(node) && isSharedState(node) ? this.write(node, state, place) : state;
+    if (!this.isCleanUp(wait, outline)) outline.waits.add(wait);
     return { ...state, since: wait };
   }
 
@@ -236,7 +239,7 @@ export class WorkOutliner {
     // The owner's `finally` does not wait for a promise that it returns.
     const isAwaited = consumer.type === 'AwaitExpression' || functionOf(consumer) !== traced.owner;
     const inner = { ...place, mayCheck: isAwaited && this.mayCheckAt(call, state, place) };
-    const callees = this.enter(calleeOf(call), call, inner);
+    const callees = this.enter(appliedBy(call) ?? calleeOf(call), call, inner);
     const writes =
       callees?.flatMap(({ earlyWrites }) => [...earlyWrites]) ??
       (isExternalWrite(call, traced) && !this.handsOverLease(call, place.outline) ? [call] : []);
@@ -291,7 +294,11 @@ export class WorkOutliner {
           ? listCallees(call, traced)
           : listFunctions(called);
     if (functions.length === 0) {
-      if (parameter && !this.handsOverLease(call, outline) && !this.isCleanUp(call, outline))
+      if (
+        (parameter ?? appliedBy(call)) &&
+        !this.handsOverLease(call, outline) &&
+        !this.isCleanUp(call, outline)
+      )
         outline.unknownWork.add(call);
       return null;
     }

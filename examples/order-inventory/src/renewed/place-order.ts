@@ -1,5 +1,6 @@
 import { Redis } from 'ioredis';
-import { releaseLease, tryAcquireLease } from 'lockproof';
+import { randomUUID } from 'node:crypto';
+import { releaseLease, keepLease, trackLease } from 'lockproof';
 import type { Order, Outcome, Shop } from '../shop.js';
 import { unitsLeft, writeOrder } from './stock.js';
 
@@ -8,15 +9,19 @@ export const LOCK_TTL_MS = 1_500;
 /** Places an order while holding the lock of its stock item. */
 export async function placeOrder(redis: Redis, shop: Shop, order: Order): Promise<Outcome> {
   const key = `inventory:lock:${order.sku}`;
-  const lease = await tryAcquireLease(redis, key, { ttlMs: LOCK_TTL_MS, renew: true });
-  if (!lease) return 'busy';
+  const token = randomUUID();
+  trackLease(redis, key, token, LOCK_TTL_MS);
+  const ok = await redis.set(key, token, 'PX', LOCK_TTL_MS, 'NX');
+  if (!ok) return 'busy';
+  const lease = keepLease(token);
   try {
     if ((await unitsLeft(shop.db, order.sku)) < order.units) return 'sold out';
-    lease.throwIfLost();
+    lease?.throwIfLost();
     if (!(await shop.pay(order))) return 'declined';
-    lease.throwIfLost();
+    lease?.throwIfLost();
     return (await writeOrder(shop.db, order)) ? 'placed' : 'sold out';
   } finally {
-    await releaseLease(lease);
+    lease?.letExpire();
+    await releaseLease(redis, key, token);
   }
 }

@@ -14,8 +14,9 @@ import { refuseByUses, refuseEarly } from './early-refusal.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { factsOf } from './facts.js';
 import { scriptTextOf } from './roles.js';
-import { carryInLease, findSection, isValuePrivate, wrapInWithLock } from './lease.js';
 import { outlineSites, withCallers } from './route/sites.js';
+import { carryInLease, findSection, isValuePrivate, type Section } from './lease.js';
+import type { TokenPlan } from './token.js';
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
 export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): Generator<Candidate> {
@@ -56,13 +57,14 @@ export function swapInRuntime(
   file: OpenFile,
   lock: FileLock,
   form: 'useLease' | 'useWithLock',
+  write: (section: Section) => TokenPlan | null = carryInLease,
 ): Draft | null {
   if (form === 'useWithLock' && !mayImportRuntime(file)) return null;
   const emitter = lock.acquire && new JavaScriptEmitter(factsOf(file, lock, PROJECT), lock.acquire.call);
   const section = emitter && findSection(emitter.sites);
   if (!section || !isValuePrivate(section) || !onlyDeletes(section.release.command)) return null;
   if (identifyClient(section.acquire.command).certainty === 'guessed' && form === 'useWithLock') return null;
-  const plan = form === 'useLease' ? carryInLease(section) : wrapInWithLock(section);
+  const plan = write(section);
   const draft = plan && rewriteLock(emitter, plan);
   return draft && { ...draft, title: form, caveats: [...(draft.caveats ?? []), { change: 'runtimeErrors' }] };
 }

@@ -12,8 +12,8 @@ import { isPure } from '../text/purity.js';
 import {
   block,
   formatCall,
+  ifStatement,
   indent,
-  indentRange,
   insertAt,
   lines,
   removeStatement,
@@ -21,14 +21,16 @@ import {
   statementStartingWith,
   statementsIn,
 } from '../text/edits.js';
-import { suitsRuntime, ttlOf } from './atomic-call.js';
+import { indentWithEdits } from '../text/indent.js';
+import { suitsRuntime, ttlOf } from './command-operands.js';
 import { clientText } from './client.js';
 import type { Site } from './route/sites.js';
 import { bindResult } from './result-binding.js';
 import { findOwnDelete } from './roles.js';
 import { stringRef, TokenPlan } from './token.js';
 import type { JavaScriptUse } from './uses.js';
-import { checkBeforeWrites } from '../renewal/checks.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import type { Names } from '../text/names.js';
 
 export interface Section {
   readonly acquire: JavaScriptUse;
@@ -116,7 +118,11 @@ export function isValuePrivate({ acquire, release }: Section): boolean {
   );
 }
 
-export function carryInLease({ acquire, release, ttlMs, statement }: Section): TokenPlan {
+/** @param options further ones for the acquire, as code */
+export function carryInLease(
+  { acquire, release, ttlMs, statement }: Section,
+  options: readonly string[] = [],
+): TokenPlan {
   const plan = new TokenPlan();
   const { call } = acquire;
   const name = bindResult(plan, call, {
@@ -124,7 +130,7 @@ export function carryInLease({ acquire, release, ttlMs, statement }: Section): T
     readers: [release.call],
     wanted: ['lease', 'lockLease'],
   });
-  const args = [clientText(acquire), textOf(acquire.key), [writeTtlOption(ttlMs)]];
+  const args = [clientText(acquire), textOf(acquire.key), [writeTtlOption(ttlMs), ...options]];
   plan.edits.push(
     replaceRange(
       statement,
@@ -141,14 +147,10 @@ export function carryInLease({ acquire, release, ttlMs, statement }: Section): T
 const writeTtlOption = (ttlMs: string): string => (ttlMs === 'ttlMs' ? ttlMs : `ttlMs: ${ttlMs}`);
 
 /** Moves the work into `withLock`, which also renews the lease. */
-export function wrapInWithLock({
-  acquire,
-  release,
-  ttlMs,
-  statement,
-  test,
-  work,
-}: Section): TokenPlan | null {
+export function wrapInWithLock(
+  { acquire, release, ttlMs, statement, test, work }: Section,
+  writeChecks: (names: Names, lease: string) => DraftEdit[],
+): TokenPlan | null {
   const fn = functionOf(work);
   const cleanup = (release.guard?.removable?.length ?? 0) + 1;
   const guard = release.guard?.branch;
@@ -177,22 +179,18 @@ export function wrapInWithLock({
   const error = names.declare(test, 'error', 'lockError');
   const key = textOf(acquire.key);
   const name = names.declare(work, 'lease', 'lockLease');
-  const checks = checkBeforeWrites(
-    { acquire: acquire.call, name, work: [work.block], isHeldAt: () => true, reachesCallbacks: true },
-    '\t',
-  );
+  const checks = writeChecks(names, name);
   const call = `${names.import(work, 'withLock')}(${clientText(acquire)}, ${key}, { ${writeTtlOption(ttlMs)} }, async (${checks.length > 0 ? name : ''}) => {`;
   const isOther = `!(${error} instanceof ${names.import(work, 'LockBusyError')}) || ${error}.key !== ${/[a-z]/i.test(keyPatternOf(evaluateString(acquire.key))) ? key : `String(${key})`}`;
   const [start, end] = work.block.range;
   plan.edits.push(
     ...[...new Set([statement, test])].map((node) => removeStatement(node)),
     insertAt(work, start + 1, lines('', indent(`return await ${call}`))),
-    ...indentRange(work, [start, end - 1]),
-    ...checks,
+    ...indentWithEdits(work, [start, end - 1], checks),
     replaceRange(
       work,
       [end - 1, work.range[1]],
-      lines('\t});', block(`} catch (${error})`, `if (${isOther}) throw ${error};`, ...busy)),
+      lines('\t});', block(`} catch (${error})`, ifStatement(work, isOther, `throw ${error};`, 1), ...busy)),
     ),
   );
   plan.replaced.push(acquire.call, work.finalizer);

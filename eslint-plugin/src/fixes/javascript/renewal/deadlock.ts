@@ -1,51 +1,59 @@
 /** Work that waits without a limit for a lock that it holds goes on once the TTL has passed. With a renewing lease it never would. */
-import { ancestorsOf, isFunction, isLoop } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../semantic/ast.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { decline } from '../../plan/draft.js';
-import { isAcquiredAt, type Acquire } from './outcome.js';
-import type { RenewingLease } from './section.js';
+import { ancestorsOf, functionName, isJump, isLoop } from 'lockproof-engine/syntax';
+import { findConsumer, listFunctions } from '../../../locks/work/calls.js';
+import { listOutlines, type WorkSection } from '../../../locks/work/index.js';
+import { calleeName, functionOf, unwrap } from '../../../semantic/ast.js';
+import { outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
+import { nodesIn } from '../../../semantic/sources.js';
+import { once } from '../../../support/once.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 
-const MAX_SEARCHED_FUNCTIONS = 300;
+/** How many helpers may lie between the work and the acquire. */
+const MAX_DEPTH = 3;
 
-/** Keys are not compared: two requests that nest two keys in opposite orders wait for each other too. */
-export function assertNoNestedWait(acquires: readonly Acquire[], leases: readonly RenewingLease[]): void {
-  const waiting = new Set<Node>(acquires.filter(waitsForEver).map(({ call }) => call));
-  if (waiting.size === 0) return;
-  const searched = new Set<Node>();
-  const leadsToWait = (call: CallExpression): boolean =>
-    waiting.has(call) ||
-    valuesOf(call.callee).some(({ node }) => {
-      if (!node || !isFunction(node) || searched.has(node)) return false;
-      if (searched.add(node).size > MAX_SEARCHED_FUNCTIONS) decline('tooLarge', call);
-      return callsIn(node).some(leadsToWait);
-    });
-  const nested = leases
-    .flatMap(({ acquire, work }) => work.flatMap(callsIn).filter((call) => call !== acquire))
-    .find(leadsToWait);
-  if (nested) decline('waitsForItself', nested);
+/** The call in the work that may wait so. Keys are not compared: two requests that nest two keys in opposite orders wait too. */
+export function findNestedWait({ key, work }: WorkSection): Node | undefined {
+  const { site } = key.keyState.acquire;
+  const leadsToWait = (call: CallExpression, isWaiting: boolean, depth: number): boolean => {
+    const waits = isWaiting || waitsForEver(call);
+    if (call === site) return waits;
+    return (
+      depth < MAX_DEPTH &&
+      listFunctions(call.callee).some((fn) =>
+        listAwaitedCalls(fn).some((inner) => leadsToWait(inner, waits, depth + 1)),
+      )
+    );
+  };
+  const calls = listOutlines(work).flatMap((outline) =>
+    outline === work ? [...work.waits].map(unwrap) : listAwaitedCalls(outline.fn),
+  );
+  return calls.find((call) => call.type === 'CallExpression' && leadsToWait(call, false, 0));
 }
 
-const callsIn = (code: Node): CallExpression[] =>
-  nodesIn(code).filter((node) => node.type === 'CallExpression');
+const listAwaitedCalls = once((fn: FunctionNode): CallExpression[] =>
+  nodesIn(fn)
+    .filter((node) => node.type === 'CallExpression')
+    .filter((call) => findConsumer(call)),
+);
 
-/** True in a loop that only the lock ends, and in a function that calls itself. */
-function waitsForEver(acquire: Acquire): boolean {
-  const { call, tests } = acquire;
+/** True in a loop that only the call's success ends, and in a function that calls itself. */
+function waitsForEver(call: CallExpression): boolean {
   const fn = functionOf(call);
   const isEndless = (loop: Node): boolean =>
     'test' in loop &&
-    (!loop.test || textOf(loop.test) === 'true' || tests.some(({ node }) => node === loop.test)) &&
+    (!loop.test || loop.test.type === 'Literal' || testsOf(call).some(({ node }) => node === loop.test)) &&
     !nodesIn(loop).some(
       (node) =>
-        /^(?:Break|Return|Throw)Statement$/.test(node.type) &&
+        isJump(node) &&
+        node.type !== 'ContinueStatement' &&
         functionOf(node) === fn &&
-        !isAcquiredAt(node, acquire),
+        outcomeAt(node, call) !== true,
     );
   return (
     ancestorsOf(call).some((node) => isLoop(node) && isEndless(node)) ||
-    (!!fn && nodesIn(fn).some((node) => node.type === 'CallExpression' && targetOf(node.callee) === fn))
+    (!!fn &&
+      listAwaitedCalls(fn).some(
+        (other) => calleeName(other) === functionName(fn) && listFunctions(other.callee).includes(fn),
+      ))
   );
 }

@@ -1,65 +1,124 @@
-/**
- * Gives a lock a renewing lease of the runtime, and checks that lease before each write. The control flow stays as it is.
- *
- *     const ok = await redis.set(key, token, 'PX', ttl, 'NX');   const lease = await tryAcquireLease(redis, key, { ttlMs: ttl, renew: true });
- *     await save();                                              lease.throwIfLost(); await save();
- */
-import { catchObstacle, decline, type Candidate, type Draft } from '../../plan/draft.js';
+/** The renewal fix: a second pass over a lock that has its token. It renews the lease during the work, and checks it before writes. */
+import { describeSection, listUnreportedSections, type WorkSection } from '../../../locks/work/index.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { spanOf } from '../../../semantic/sources.js';
+import { mayImportRuntime } from '../../manifest.js';
+import {
+  catchObstacle,
+  Obstacle,
+  type Candidate,
+  type Caveat,
+  type Draft,
+  type DraftEdit,
+} from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { swapInRuntime } from '../lock/index.js';
-import { TokenPlan } from '../lock/token.js';
-
-import { passLeaseToCallbacks } from './callbacks.js';
-import { checkBeforeWrites } from './checks.js';
-import { swapInLeases, type Swap } from './hand-written.js';
-import { turnOnRenewal } from './runtime-lease.js';
-import { indentWrapped } from './section.js';
-import { withoutUnreadNames } from '../text/unread.js';
+import { Names } from '../text/names.js';
+import { hasEdits, matchChecks, writeChecks, type Checks } from './checks.js';
+import { findNestedWait } from './deadlock.js';
+import { swapInLease, swapInWithLock } from './inline-lock.js';
+import { matchKeptLease, writeKeptLease } from './kept-lease.js';
+import { matchLeaseVariable, matchRuntimeLease, writeRuntimeLease } from './runtime-lease.js';
+import { verifyRenewal } from './verify.js';
 
 /** Lazily, best first. Empty for the message of another rule. */
 export function* listRenewals(request: FixRequest): Generator<Candidate> {
+  const { file, messageId, node } = request;
+  if (messageId !== 'unrenewedLease' && messageId !== 'uncheckedWrite') return;
+  const section = findSection(request);
+  if (!section) {
+    yield new Obstacle('workNotInTry', spanOf(node));
+    return;
+  }
+  const best = catchObstacle(() => draftRenewal(file, section, true));
+  yield best;
   // ESLint cannot edit the callbacks in other files.
-  if (request.messageId === 'unrenewedLease')
-    for (const reachesCallers of [true, false])
-      yield catchObstacle(() => addRenewal(request, reachesCallers));
+  if (!(best instanceof Obstacle) && best.edits.some(({ path = file.path }) => path !== file.path))
+    yield catchObstacle(() => draftRenewal(file, section, false));
 }
 
-export const rewriteAsWithLock = ({ file, lock }: FixRequest): Candidate =>
-  lock ? catchObstacle(() => swapInRuntime(file, lock, 'useWithLock')) : null;
+/** `withLock` ends the finding of a lock that does not renew, so for that finding it has to check every write. */
+export function rewriteAsWithLock(request: FixRequest): Candidate {
+  const { file, lock, messageId } = request;
+  const section = lock?.acquire?.command && mayImportRuntime(file) ? findSection(request) : null;
+  if (!section) return null;
+  return catchObstacle(() => {
+    const checks = matchChecks(section, { editsOtherFiles: false, reportsLoss: true });
+    return messageId === 'unrenewedLease' && checks.unchecked.length > 0
+      ? null
+      : swapInWithLock(file, section, checks);
+  });
+}
 
-/** @param reachesCallers false leaves the callbacks that callers pass as they are */
-export function addRenewal(request: FixRequest, reachesCallers: boolean): Draft {
-  const plan = new TokenPlan();
-  const { names } = plan;
-  const { sections, deliver } = startRenewal(request, plan);
-  const checked = [
-    ...plan.edits,
-    ...sections.flatMap((section) => [
-      ...checkBeforeWrites(section, '', names),
-      ...(reachesCallers ? passLeaseToCallbacks(names, section) : []),
-    ]),
+function findSection({ file, lock, finding, node }: FixRequest): WorkSection | null {
+  if (lock && finding) return describeSection(file.locks(), lock, finding);
+  return listUnreportedSections(file.locks()).find(({ acquire }) => acquire === node) ?? null;
+}
+
+function draftRenewal(file: OpenFile, section: WorkSection, editsOtherFiles: boolean): Draft | Obstacle {
+  const { key, renewal } = section;
+  const obstacle = renewal ? null : findObstacle(section);
+  if (obstacle) return obstacle;
+  const checks = matchChecks(section, { editsOtherFiles });
+  const draft = renewal ? addChecks(section, checks) : startRenewal(file, section, checks);
+  if (draft instanceof Obstacle) return draft;
+  const caveats: Caveat[] = [
+    ...(renewal ? [] : [{ change: 'keepsLease' } as const]),
+    ...checks.caveats,
+    ...(draft.caveats ?? []),
   ];
-  const delivered = [...checked, ...deliver(checked)];
-  const { edits, importsRuntime } = names.finish();
   return {
+    ...draft,
     title: 'renewLease',
-    edits: sections.reduce(indentWrapped, withoutUnreadNames([...edits, ...delivered], plan.replaced)),
-    caveats: [
-      { change: 'renews' },
-      ...plan.caveats,
-      ...(names.mayImport() ? [] : [{ change: 'addsDependency' } as const]),
-    ],
-    importsRuntime,
-    signatures: plan.signatures,
+    caveats,
+    verify: (verifier) => verifyRenewal(verifier, key, checks.checkedWrites),
   };
 }
 
-function startRenewal({ file, node, lock, finding }: FixRequest, plan: TokenPlan): Swap {
-  if (!lock || node.type !== 'CallExpression') decline('acquireTooDeep', node);
-  const command = file.facts().commandOf.get(node);
-  if (command?.op === 'acquireLease')
-    return { sections: [turnOnRenewal(plan, lock, command)], deliver: () => [] };
-  const library = finding?.keyState.acquire.library;
-  if (library) decline(library === 'lockproof' ? 'acquireTooDeep' : 'libraryLock', node);
-  return swapInLeases(file, plan, lock, node);
+/** What rules out a renewal in any form. */
+function findObstacle(section: WorkSection): Obstacle | null {
+  const { key, acquire, releases, work } = section;
+  const { library } = key.keyState.acquire;
+  if (library && library !== 'lockproof') return new Obstacle('libraryLock', spanOf(acquire));
+  const deferred = releases.find((release) => work.fn.generator || functionOf(release) !== work.fn);
+  if (deferred) return new Obstacle('releaseInCallback', spanOf(deferred));
+  const nested = findNestedWait(section);
+  return nested ? new Obstacle('waitsForItself', spanOf(nested)) : null;
+}
+
+function startRenewal(file: OpenFile, section: WorkSection, checks: Checks): Draft | Obstacle {
+  if (section.key.keyState.acquire.library) {
+    const form = matchRuntimeLease(section);
+    return form instanceof Obstacle ? form : writeDraft((names) => writeRuntimeLease(form, checks, names));
+  }
+  const inline = catchObstacle(() => swapInLease(file, section, checks));
+  if (inline && !(inline instanceof Obstacle)) return inline;
+  const form = matchKeptLease(section);
+  return form instanceof Obstacle
+    ? form
+    : writeDraft((names) => writeKeptLease(form, checks, names), form.set.caveats);
+}
+
+/** For a lease that renews already. */
+function addChecks({ renewal, key, acquire }: WorkSection, checks: Checks): Draft | Obstacle {
+  if (!hasEdits(checks.root)) return checks.unchecked[0] ?? new Obstacle('notReported');
+  // A helper may return a handle around the lease.
+  const isLease = renewal !== acquire || key.keyState.acquire.site === acquire;
+  const lease =
+    isLease && renewal?.type === 'CallExpression'
+      ? matchLeaseVariable(renewal)
+      : new Obstacle('outOfScope', spanOf(acquire));
+  return lease instanceof Obstacle ? lease : writeDraft((names) => writeChecks(checks, lease, names));
+}
+
+function writeDraft(write: (names: Names) => DraftEdit[], caveats: readonly Caveat[] = []): Draft {
+  const names = new Names();
+  const code = write(names);
+  const { edits, importsRuntime } = names.finish();
+  return {
+    title: 'renewLease',
+    edits: [...edits, ...code],
+    caveats: names.mayImport() ? caveats : [...caveats, { change: 'addsDependency' }],
+    importsRuntime,
+  };
 }

@@ -1,46 +1,153 @@
-/** Turns on the renewal of a lease that the runtime already acquires. */
-import { contains } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../../locks/index.js';
-import { calleeName, functionOf, objectProperty } from '../../../semantic/ast.js';
-import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
-import { holderOf } from '../../../semantic/reply-uses.js';
+/**
+ * Turns on the renewal of a lease that the runtime already acquires.
+ *
+ *     await tryAcquireLease(redis, key, { ttlMs });       await tryAcquireLease(redis, key, { ttlMs, renew: true });
+ */
+import { ancestorsOf, contains, isJump, isLoop } from 'lockproof-engine/syntax';
+import type { WorkSection } from '../../../locks/work/index.js';
+import { calleeName, functionOf } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { isLogCall } from '../../../semantic/logging.js';
+import { holderOf, outcomeAt, splitCondition, testsOf } from '../../../semantic/reply-uses.js';
+import { fileOf, nodesIn, spanOf } from '../../../semantic/sources.js';
 import { isReassigned } from '../../../semantic/variables.js';
-import type { Node } from '../../../support/types.js';
-import { decline } from '../../plan/draft.js';
-import { append, lines, statementsIn } from '../text/edits.js';
-import { acquireOf, isAcquiredAt } from './outcome.js';
-import { closeSection, type RenewedSection } from './section.js';
-import type { TokenPlan } from '../lock/token.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { Obstacle, type DraftEdit } from '../../plan/draft.js';
+import {
+  append,
+  firstCommonStatement,
+  insertIntoList,
+  lines,
+  statementOf,
+  statementsIn,
+} from '../text/edits.js';
+import type { Names } from '../text/names.js';
+import { writeChecks, type Checks } from './checks.js';
+import type { LeaseName } from './lease-parameter.js';
+import { matchWrap, writeWrap, type Wrap } from './section.js';
 
-export function turnOnRenewal(plan: TokenPlan, lock: FileLock, { call, keys }: RedisCommand): RenewedSection {
-  const reply = replyNode(call);
-  const variable = holderOf(reply) ?? decline('outOfScope', call);
-  const declaration = reply.parent?.parent;
-  const isScoped = declaration?.type === 'VariableDeclaration' && declaration.kind === 'await using';
-  const last = call.arguments.at(-1) ?? call;
-  const property =
-    last.type === 'ObjectExpression' && !objectProperty(last, 'renew') ? last.properties.at(-1) : null;
-  if (!property && last !== keys[0]) decline('outOfScope', last);
-  const separator = property && property.loc.start.line > last.loc.start.line ? lines(',', '') : ', ';
-  const mayBeRefused = calleeName(call)?.startsWith('try') ?? true;
-  plan.edits.push(property ? append(property, `${separator}renew: true`) : append(last, ', { renew: true }'));
-  const releases = lock.releases
-    .map((one) => one.call)
-    .filter((one) => one.range[0] >= call.range[1] && contains(functionOf(call) ?? one, one));
-  const acquire = acquireOf(call, !mayBeRefused);
-  const holder = {
-    acquire,
+export interface RuntimeLease {
+  readonly lease: LeaseName;
+  /** The options of the acquire or, if it has none, its key. */
+  readonly lastArgument: Node;
+  /** Null if every path releases the lease. */
+  readonly wrap: Wrap | null;
+}
+
+/** @param call an acquire of the runtime, or `keepLease` */
+export function matchLeaseVariable(call: CallExpression): LeaseName | Obstacle {
+  const variable = holderOf(replyNode(call));
+  if (!variable) return new Obstacle('outOfScope', spanOf(call));
+  const isConstant = !isReassigned(variable);
+  const isCertain = isConstant && !!calleeName(call)?.startsWith('acquire');
+  return {
     name: variable.name,
-    isHeldAt: (place: Node) => isAcquiredAt(place, acquire),
-    reachesCallbacks: !isReassigned(variable),
+    isPresentAt: (place) =>
+      isCertain ||
+      (outcomeAt(place, call) === true && (isConstant || functionOf(place) === functionOf(call))),
   };
-  if (isScoped)
-    return { ...holder, acquire: call, work: statementsIn(declaration.parent) ?? [], releases, wrapped: [] };
-  const isOwn = (anchor: Node): boolean =>
-    lock.releases.some((one) => one.call === anchor && !one.isSentElsewhere);
-  return closeSection(
-    plan,
-    holder,
-    releases.map((anchor) => ({ anchor, isCertain: isOwn(anchor), isByToken: false })),
+}
+
+export function matchRuntimeLease(section: WorkSection): RuntimeLease | Obstacle {
+  const { acquire, key } = section;
+  const command = fileOf(acquire).facts().commandOf.get(acquire);
+  if (command?.op !== 'acquireLease')
+    return new Obstacle('acquireTooDeep', spanOf(key.keyState.acquire.site));
+  const lease = matchLeaseVariable(acquire);
+  if (lease instanceof Obstacle) return lease;
+  const lastArgument = acquire.arguments.at(-1) ?? acquire;
+  const isOpen =
+    lastArgument.type === 'ObjectExpression'
+      ? lastArgument.properties.length > 0
+      : lastArgument === command.keys[0];
+  if (!isOpen) return new Obstacle('outOfScope', spanOf(lastArgument));
+  const wrap = matchEnd(section);
+  return wrap instanceof Obstacle ? wrap : { lease, lastArgument, wrap };
+}
+
+function matchEnd({ acquire, work }: WorkSection): Wrap | Obstacle | null {
+  const declaration = statementOf(acquire);
+  if (declaration?.type === 'VariableDeclaration' && declaration.kind === 'await using') return null;
+  const releases = [...work.releases];
+  const common = firstCommonStatement([acquire, ...releases]) ?? acquire;
+  const loop = ancestorsOf(acquire).find(
+    (node) => isLoop(node) && contains(common, node) && !endsOnSuccess(node, acquire),
   );
+  if (loop) return new Obstacle('releaseNotInFinally', spanOf(loop));
+  const siblings = statementsIn(common.parent) ?? [];
+  const isOwnStatement = common === declaration && common.type !== 'IfStatement';
+  const first =
+    findFirstHeld(siblings.slice(siblings.indexOf(common) + Number(isOwnStatement)), acquire) ?? common;
+  const cleanUp = first.type === 'TryStatement' && findFirstHeld(first.finalizer?.body ?? [], acquire);
+  const isDirect = (release: Node): boolean => fileOf(release).facts().commandOf.has(release);
+  if (cleanUp && releases.some((release) => isDirect(release) && startsWith(cleanUp, release))) return null;
+  // After `letExpire()`, a lease's own release sends nothing.
+  const floating = releases.find(
+    (release) => !isDirect(release) && release.parent?.type !== 'AwaitExpression',
+  );
+  return floating ? new Obstacle('releaseNotInFinally', spanOf(floating)) : matchWrap(first, releases);
+}
+
+const startsWith = (statement: Node, call: Node): boolean =>
+  (statement.type === 'ExpressionStatement' || statement.type === 'VariableDeclaration') &&
+  !nodesIn(statement).some(({ type }) => type === 'LogicalExpression' || type === 'ConditionalExpression') &&
+  contains(statement, call);
+
+/** The first statement that a holder runs and that may throw or leave. Tests of the lease are followed into their branch. */
+function findFirstHeld(statements: readonly Node[], acquire: CallExpression): Node | undefined {
+  for (const statement of statements) {
+    const test =
+      statement.type === 'IfStatement' && testsOf(acquire).find(({ node }) => node === statement.test);
+    if (!test) {
+      if (!isHarmless(statement)) return statement;
+      continue;
+    }
+    const branch = test.isPositive ? statement.consequent : statement.alternate;
+    const inner = branch && findFirstHeld(statementsIn(branch) ?? [branch], acquire);
+    if (inner) return inner;
+  }
+  return undefined;
+}
+
+/** True for a log line, and for a declaration that calls and reads nothing. */
+function isHarmless(statement: Node): boolean {
+  if (statement.type === 'ExpressionStatement')
+    return (
+      statement.expression.type === 'CallExpression' &&
+      isLogCall(statement.expression) &&
+      !nodesIn(statement).some(({ type }) => type === 'AwaitExpression')
+    );
+  return (
+    statement.type === 'VariableDeclaration' &&
+    statement.declarations.every(({ init }) => !init || init.type === 'Literal')
+  );
+}
+
+/** False for a loop that may acquire again, and so drop a lease that goes on renewing. */
+const endsOnSuccess = (loop: Node, acquire: CallExpression): boolean =>
+  testsOf(acquire).some(
+    ({ node, isPositive }) =>
+      !isPositive &&
+      'test' in loop &&
+      !!loop.test &&
+      splitCondition([loop.test, true]).some(([part]) => part === node),
+  ) ||
+  nodesIn(loop).some(
+    (node) => isJump(node) && node.type !== 'ContinueStatement' && outcomeAt(node, acquire) === true,
+  );
+
+export function writeRuntimeLease(
+  { lease, lastArgument, wrap }: RuntimeLease,
+  checks: Checks,
+  names: Names,
+): DraftEdit[] {
+  const edits = [
+    lastArgument.type === 'ObjectExpression'
+      ? insertIntoList(lastArgument.properties, lastArgument.properties.length, 'renew: true')
+      : append(lastArgument, ', { renew: true }'),
+    ...writeChecks(checks, lease, names),
+  ];
+  if (!wrap) return edits;
+  const stop = `${lease.name}${lease.isPresentAt(wrap.first) ? '.' : '?.'}letExpire();`;
+  return writeWrap(wrap, lines('// Ends the renewal even if the release is skipped.', stop), edits);
 }

@@ -1,18 +1,19 @@
-/** Why a lock cannot be given a renewing lease. Each is read after "because". */
+/** The texts of the renewal fix. */
 import type { Texts } from '../../../support/text.js';
 
+/** Why a lock cannot be given a renewing lease. Each is read after "because". */
 export const RENEWAL_REASONS = {
   acquireTooDeep: {
-    en: 'the work does not call the function that sends the acquire: use `tryAcquireLease` there with `renew: true`, and return the lease to the work',
-    zh: '执行工作的代码没有直接调用发送加锁命令的函数：请在该处改用 `tryAcquireLease` 并设置 `renew: true`，再把租约返回给工作代码',
+    en: 'a helper acquires the lease for all of its callers: pass `renew: true` there, once each of them releases in a `finally`',
+    zh: '租约由辅助函数替所有调用方获取：请先确保每个调用方都在 `finally` 里释放，再在该处传入 `renew: true`',
   },
-  declaredByType: {
-    en: 'a type declares the helper too: let it and each implementation pass a `LockLease`',
-    zh: '这个辅助函数还在类型中声明过：请让该类型及其每个实现都传递 `LockLease`',
+  checksAfterRelease: {
+    en: 'this write may run after the release, where a check would always throw: await it before the release',
+    zh: '这次写入可能在释放锁之后才执行，那时检查一定会抛错：请在释放之前 await 它',
   },
   leaseOutOfReach: {
-    en: 'this result cannot carry a lease to the work: return the lease of `tryAcquireLease` there, or null',
-    zh: '这个返回值无法把租约带给工作代码：请在该处返回 `tryAcquireLease` 的租约或 null',
+    en: 'the work has no variable with the stored value: let this call take or return the token',
+    zh: '工作代码里没有保存锁值的变量：请让这个调用接收或返回令牌',
   },
   libraryLock: {
     en: 'another library holds the lock: use its renewing form, such as `using` in Redlock, or `withLock` of lockproof',
@@ -23,32 +24,64 @@ export const RENEWAL_REASONS = {
     zh: '续期需要一个随机令牌，且释放时要比较它：请先为这把锁修复 `require-unique-token` 和 `no-blind-release`',
   },
   notPlainAcquire: {
-    en: 'only an awaited SET with NX and a TTL can become a lease: acquire the lock with that one command',
-    zh: '只有带 NX 和 TTL 且被 await 的 SET 才能改成租约：请只用这一条命令加锁',
+    en: 'only a SET with NX and a TTL can be renewed: acquire the lock with that one command',
+    zh: '只有带 NX 和 TTL 的 SET 才能续期：请只用这一条命令加锁',
   },
-  notPlainRelease: {
-    en: 'the release is more than a DEL of the key, or a comparison of its whole value: give the lock such a release of its own',
-    zh: '释放命令不只是删除这个键或比较它的完整值：请为这把锁单独写一条这样的释放命令',
-  },
-  releasedByOthers: {
-    en: 'this call releases the lock too, and has no lease: give it a release of its own',
-    zh: '这个调用也会释放这把锁，但它没有租约：请为它单独写一个释放操作',
+  notRenewed: {
+    en: 'a run of the fixed code did not renew this lock: give it a token that no other key uses',
+    zh: '运行修复后的代码时，这把锁没有被续期：请给它一个不与其他键共用的令牌',
   },
   releaseInCallback: {
-    en: 'a callback or a generator releases the lock, and may never run: await the work in a `try`, and release in its `finally`',
-    zh: '锁由回调或生成器释放，而它们可能永远不执行：请在 `try` 里 await 工作，并在它的 `finally` 里释放',
+    en: 'a callback, a generator or the work itself releases the lock: await the work in a `try`, and release in its `finally`',
+    zh: '锁由回调、生成器或工作代码自己释放：请在 `try` 里 await 工作，并在它的 `finally` 里释放',
+  },
+  renewsWhenRefused: {
+    en: 'this work also runs after a refused acquire, when there is no lease to renew: stop the request there',
+    zh: '加锁被拒绝后这段工作仍会执行，而那时没有可续期的租约：请在被拒绝时结束请求',
+  },
+  setInExpression: {
+    en: 'the SET is part of a larger expression: send it in a statement of its own',
+    zh: 'SET 嵌在更大的表达式里：请用单独的语句发送它',
   },
   waitsForItself: {
     en: 'the work may wait for the same lock again, and a lease that renews would never let it in: move this call out of the lock',
     zh: '工作代码可能再次等待同一把锁，而会续期的租约永远不会让它拿到：请把这个调用移到锁外',
+  },
+  writeInCleanUp: {
+    en: 'this write is clean-up, or may run after the release, so a check could throw in the wrong place: make it a guarded write',
+    zh: '这次写入属于清理代码，或可能在释放锁之后执行，在那里检查可能会错误地抛出异常：请改用带条件的写入',
+  },
+  writeInExpression: {
+    en: 'no check fits between this write and the `await` beside it: give the write a statement of its own',
+    zh: '这次写入与它旁边的 `await` 之间放不下检查：请把写入改成单独的语句',
+  },
+  writeOutOfReach: {
+    en: 'the lease cannot get to this write unless a shared signature changes: pass the lease there, or make it a guarded write',
+    zh: '不改动共用的函数签名，租约就传不到这次写入：请把租约传过去，或改用带条件的写入',
+  },
+  writesAfterLoss: {
+    en: 'in a run of the fixed code, this write still followed a lost lease: make it a guarded write',
+    zh: '运行修复后的代码时，租约丢失后这次写入仍然执行了：请改用带条件的写入',
   },
 } satisfies Texts<string>;
 
 /** What behaves differently after the fix. Each is said only if the edits make it so. */
 export const RENEWAL_CHANGES = {
   keepsLease: { en: 'The lease is renewed during the work', zh: '工作期间会自动续期' },
+  stopsWrites: {
+    en: 'Once the lease is lost, the work throws LeaseLostError at its next check',
+    zh: '租约丢失后，工作会在下一次检查处抛出 LeaseLostError',
+  },
+  throwsAfterWork: {
+    en: 'A lost lease does not stop the work that a caller passes in; LeaseLostError is thrown when that has ended',
+    zh: '租约丢失不会中止调用方传入的工作；该工作结束后才抛出 LeaseLostError',
+  },
   tokenFirst: {
     en: 'This step gives the lock a token; the renewal is the next fix',
     zh: '这一步先给锁加上令牌；续期是下一个修复',
+  },
+  uncheckedWrite: {
+    en: 'A lost lease does not stop every write, so a finding stays',
+    zh: '租约丢失并不能阻止所有写入，因此仍会留下一条问题报告',
   },
 } satisfies Texts<string>;

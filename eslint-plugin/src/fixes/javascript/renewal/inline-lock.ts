@@ -1,0 +1,47 @@
+/**
+ * A lock that one function acquires and releases by itself becomes a lease of the runtime, which brings its own token.
+ *
+ *     if (!(await redis.set(key, '1', 'PX', ttlMs, 'NX'))) return;
+ *
+ *     const lease = await tryAcquireLease(redis, key, { ttlMs, renew: true });
+ *     if (!lease) return;
+ */
+import { contains } from 'lockproof-engine/syntax';
+import type { WorkSection } from '../../../locks/work/index.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import type { Draft } from '../../plan/draft.js';
+import { swapInRuntime } from '../lock/index.js';
+import { carryInLease, wrapInWithLock } from '../lock/lease.js';
+import { mayReplaceClient } from '../tests/index.js';
+import { removeNotesOfSet } from '../text/comments.js';
+import { writeChecks, type Checks } from './checks.js';
+
+const isPresentAt = (): boolean => true;
+
+/** Null for any other layout, and where a test may stand in for the SET. */
+export function swapInLease(
+  file: OpenFile,
+  { lock, key, acquire }: WorkSection,
+  checks: Checks,
+): Draft | null {
+  if (key.keyState.acquire.site !== acquire) return null;
+  return swapInRuntime(file, lock, 'useLease', (section) => {
+    const { release, work } = section;
+    // Clean-up that throws before the release would leave the lease renewing.
+    const [cleanUp = work] = work.finalizer?.body ?? [];
+    if (
+      !contains(cleanUp, release.guard?.read.call ?? release.call) ||
+      mayReplaceClient([acquire, release.call])
+    )
+      return null;
+    const plan = carryInLease(section, ['renew: true']);
+    const name = plan.refs.get(release)?.text ?? '';
+    plan.edits.push(...removeNotesOfSet(acquire), ...writeChecks(checks, { name, isPresentAt }, plan.names));
+    return plan;
+  });
+}
+
+export const swapInWithLock = (file: OpenFile, { lock }: WorkSection, checks: Checks): Draft | null =>
+  swapInRuntime(file, lock, 'useWithLock', (section) =>
+    wrapInWithLock(section, (names, name) => writeChecks(checks, { name, isPresentAt }, names)),
+  );

@@ -1,0 +1,167 @@
+/**
+ * Passes the lease to a function of the work, as its last argument. Other callers of that function stay as they are.
+ *
+ *     await takeOne(id);              await takeOne(id, lease);
+ *     exclusively(key, () => …)       exclusively(key, (lease) => …)
+ */
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
+import { unwrap } from '../../../semantic/ast.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import {
+  asParameter,
+  invocationOf,
+  isOptional,
+  parametersOf,
+  patternOf,
+} from '../../../semantic/functions.js';
+import { callersOf } from '../../../semantic/references.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../../support/types.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { familyOf, rivalsOf } from '../lock/route/callers.js';
+import { insertAt, insertIntoList, replace } from '../text/edits.js';
+import type { Names } from '../text/names.js';
+
+export type LeaseParameter =
+  /** The function has one already, for another caller. */
+  | { readonly kind: 'existing'; readonly variable: Variable }
+  | { readonly kind: 'new'; readonly hasOtherCallers: boolean }
+  /** The function is written as an argument. `type` declares it in the function that calls it. */
+  | { readonly kind: 'callback'; readonly type: TSESTree.TSFunctionType | null };
+
+/** Null if some caller, override or framework could mistake the new argument, or other files share the function. */
+export function matchLeaseParameter(call: CallExpression, fn: FunctionNode): LeaseParameter | null {
+  const { length } = call.arguments;
+  const parameters = parametersOf(fn);
+  if (call.arguments.some(({ type }) => type === 'SpreadElement') || takesAnyCount(fn)) return null;
+  const variable = targetOf(call.callee) === fn && findLeaseParameter(fn, length);
+  if (variable) return { kind: 'existing', variable };
+  if (parameters.length !== length) return null;
+  if (asParameter(call.callee)) return matchCallback(call, fn);
+  if (fileOf(fn).path !== fileOf(call).path || targetOf(call.callee) !== fn || hasFixedSignature(fn))
+    return null;
+  const { calls, isExported } = callersOf(fn);
+  const isMethod = fn.parent.parent?.type === 'ClassBody';
+  if (
+    (isExported && !isMethod) ||
+    calls.some(
+      (other) =>
+        other.arguments.length > length || other.arguments.some(({ type }) => type === 'SpreadElement'),
+    )
+  )
+    return null;
+  // Tests call even private methods.
+  return { kind: 'new', hasOtherCallers: isMethod || calls.length > 1 || parameters.some(isOptional) };
+}
+
+const takesAnyCount = (fn: FunctionNode): boolean =>
+  fn.params.some(({ type }) => type === 'RestElement') ||
+  nodesIn(fn.body).some((node) => node.type === 'Identifier' && node.name === 'arguments');
+
+/** The parameter at a position, if the function checks it as a lease or passes it to one that does. */
+function findLeaseParameter(
+  fn: FunctionNode | null,
+  position: number,
+  seen = new Set<Node>(),
+): Variable | null {
+  const parameter = fn && parametersOf(fn)[position];
+  const variable = parameter && !seen.has(parameter) && bindingOf(patternOf(parameter));
+  if (!variable) return null;
+  seen.add(parameter);
+  const isChecked = (read: Node): boolean =>
+    read.parent?.type === 'CallExpression'
+      ? !!findLeaseParameter(
+          targetOf(read.parent.callee),
+          read.parent.arguments.findIndex((one) => one === read),
+          seen,
+        )
+      : !!read.parent && propertyName(read.parent) === 'throwIfLost';
+  return readsOf(variable).some(isChecked) ? variable : null;
+}
+
+/** True if a type, a decorator, another implementation or an unknown caller depends on the parameters. */
+function hasFixedSignature(fn: FunctionNode): boolean {
+  const { parent } = fn;
+  const declared = parent.type === 'VariableDeclarator' ? parent.id : parent;
+  if (
+    ('typeAnnotation' in declared && declared.typeAnnotation) ||
+    nodesIn(fn.type === 'FunctionDeclaration' ? fn : parent).some(({ type }) => type === 'Decorator')
+  )
+    return true;
+  const { calls, escape } = callersOf(fn);
+  return (
+    !!escape ||
+    familyOf(fn).signatures.length > 0 ||
+    rivalsOf(
+      fn,
+      calls.filter((one) => one.type === 'CallExpression'),
+    ).length > 0
+  );
+}
+
+function matchCallback(call: CallExpression, callback: FunctionNode): LeaseParameter | null {
+  const parameter = asParameter(call.callee);
+  if (
+    !parameter ||
+    readsOf(parameter.variable).some((read) => invocationOf(read) !== call) ||
+    hasFixedSignature(parameter.fn)
+  )
+    return null;
+  const passed = callersOf(parameter.fn).calls.flatMap(({ arguments: args }) => args[parameter.index] ?? []);
+  const ignoresLease = (argument: Node): boolean => {
+    const fn = isFunction(unwrap(argument)) || !asParameter(argument) ? targetOf(argument) : null;
+    return !!fn && !takesAnyCount(fn) && parametersOf(fn).length <= call.arguments.length;
+  };
+  if (!passed.some((one) => one === callback) || !passed.every(ignoresLease)) return null;
+  const type = parameter.variable.identifiers[0]?.typeAnnotation?.typeAnnotation;
+  if (!type) return isTypeScript(call) || isTypeScript(callback) ? null : { kind: 'callback', type: null };
+  return type.type === 'TSFunctionType' &&
+    type.params.length === call.arguments.length &&
+    !type.params.some(isOptional)
+    ? { kind: 'callback', type }
+    : null;
+}
+
+/** How a function names the lease. */
+export interface LeaseName {
+  readonly name: string;
+  readonly isPresentAt: (place: Node) => boolean;
+}
+
+/** @param isPresent true if the call surely passes a lease */
+export function writeLeaseParameter(
+  fn: FunctionNode,
+  form: LeaseParameter,
+  isPresent: boolean,
+  names: Names,
+): LeaseName & { edits: DraftEdit[] } {
+  if (form.kind === 'existing') return { name: form.variable.name, isPresentAt: () => false, edits: [] };
+  const name = names.declare(fn, 'lease', 'lockLease');
+  const isRequired = isPresent && (form.kind === 'callback' || !form.hasOtherCallers);
+  const typeAt = (at: Node): string => {
+    const type = isTypeScript(at) && names.import(at, 'LockLease');
+    return !type ? '' : isRequired ? `: ${type}` : `?: ${type} | null`;
+  };
+  const edits =
+    form.kind === 'new'
+      ? [appendParameter(fn, name + typeAt(fn))]
+      : [
+          appendParameter(fn, name),
+          ...(form.type ? [appendParameter(form.type, `lease${typeAt(form.type)}`)] : []),
+        ];
+  return { name, isPresentAt: () => isRequired, edits };
+}
+
+function appendParameter(fn: FunctionNode | TSESTree.TSFunctionType, code: string): DraftEdit {
+  const source = sourceOf(fn);
+  const last = fn.params.at(-1);
+  if (last)
+    return source.getTokenAfter(last)?.value === '=>'
+      ? replace(last, `(${textOf(last)}, ${code})`)
+      : insertIntoList(fn.params, fn.params.length, code);
+  const open = fn.typeParameters
+    ? source.getTokenAfter(fn.typeParameters)
+    : source.getFirstToken(fn, ({ value }) => value === '(');
+  return insertAt(fn, open?.range[1] ?? fn.range[0], code);
+}

@@ -1,0 +1,98 @@
+/** The result of the renewal fix on a real Redis: the lock is renewed, and a holder that has lost it sells no seat. */
+import { createRequire } from 'node:module';
+import { compileFunction } from 'node:vm';
+import * as runtime from 'lockproof';
+import { expect, test } from 'vitest';
+import { hear } from '../../support/hear.js';
+import { ownRedis } from '../../support/redis.js';
+import { until } from '../../support/until.js';
+import { fixProject } from './fix-project.js';
+
+const { redis } = await ownRedis();
+
+const program = (
+  acquire: string,
+  release: string,
+  helpers = '',
+): string => `const { Redis } = require('ioredis');
+const { db } = require('shop');
+
+const redis = new Redis();
+${helpers}
+async function takeSeat() {
+  const free = await db.countSeats();
+  if (free > 0) await db.setSeats(free - 1);
+}
+
+exports.book = async (show) => {
+  const key = \`seat:lock:\${show}\`;
+  if (!(await ${acquire})) return 'busy';
+  try {
+    await takeSeat();
+    return 'done';
+  } finally {
+    await ${release};
+  }
+};
+`;
+
+const SET = "redis.set(key, '1', 'PX', 2400, 'NX')";
+const HELPERS = `
+async function lock(key) {
+  return (await ${SET}) === 'OK';
+}
+
+async function unlock(key) {
+  await redis.del(key);
+}
+`;
+
+type Book = (show: string) => Promise<string>;
+
+/** The program's `new Redis()` gives it the client of this test's server. */
+function load(code: string, db: object): Book {
+  const modules: Record<string, unknown> = {
+    ioredis: {
+      Redis: function () {
+        return redis;
+      },
+    },
+    lockproof: runtime,
+    shop: { db },
+  };
+  const exports = {} as { book: Book };
+  const require = (name: string): unknown => modules[name] ?? createRequire(import.meta.url)(name);
+  Reflect.apply(compileFunction(code, ['require', 'exports']), null, [require, exports]);
+  return exports.book;
+}
+
+test.each([
+  ['inline', program(SET, 'redis.del(key)')],
+  ['helpers', program('lock(key)', 'unlock(key)', HELPERS)],
+])('%s', async (show, code) => {
+  const { files, left } = await fixProject(
+    { 'lockproof.config.json': '{ "preset": "strict" }', 'run.js': code },
+    { apply: 'unsafe', only: ['require-renewal'] },
+  );
+  expect(left).toEqual([]);
+  const [renewals, losses] = [hear('renewed'), hear('lost')];
+  const key = `seat:lock:${show}`;
+  const sales: number[] = [];
+  let resumeA: ((free: number) => void) | undefined;
+  const book = load(files['run.js'] ?? '', {
+    countSeats: () => (resumeA ? 1 : new Promise((resolve) => (resumeA = resolve))),
+    setSeats: (free: number) => sales.push(free),
+  });
+
+  const a = book(show);
+  await until('A has renewed', () => renewals.some((event) => event.key === key));
+  expect(await book(show)).toBe('busy');
+  await redis.del(key);
+  expect(await book(show)).toBe('done');
+  await until('A knows of its loss', () => losses.some((event) => event.key === key));
+  resumeA?.(1);
+
+  await expect(a).rejects.toThrow(runtime.LeaseLostError);
+  expect(sales).toEqual([0]);
+  expect(await redis.exists(key)).toBe(0);
+});

@@ -1,0 +1,53 @@
+/** A lock that the application acquires with its own SET is renewed and checked by its token. */
+import { randomUUID } from 'node:crypto';
+import { keepLease, LeaseLostError, releaseLease, trackLease } from 'lockproof';
+import { expect, test, vi } from 'vitest';
+import { hear } from '../support/hear.js';
+import { ownRedis } from '../support/redis.js';
+import { until } from '../support/until.js';
+
+const { redis } = await ownRedis();
+
+async function lock(key: string, ttlMs: number): Promise<string> {
+  const token = randomUUID();
+  trackLease(redis, key, token, ttlMs);
+  await redis.set(key, token, 'PX', ttlMs, 'NX');
+  return token;
+}
+
+test('a release by token still works after the renewal has ended', async () => {
+  const token = await lock('released', 60_000);
+  const lease = keepLease(token);
+  expect(lease?.held).toBe(true);
+  lease?.letExpire();
+  expect(await releaseLease(redis, 'released', token)).toEqual({ released: true });
+  expect(lease?.held).toBe(false);
+});
+
+test('the lease counts from before the SET, however late that is answered', async () => {
+  hear('lost');
+  const token = await lock('late', 100);
+  await until('the key has expired', async () => (await redis.exists('late')) === 0);
+  expect(() => keepLease(token)?.throwIfLost()).toThrow(LeaseLostError);
+});
+
+test('each tracked SET gives one lease, and any other token none', async () => {
+  const token = await lock('once', 60_000);
+  keepLease(token)?.letExpire();
+  expect([token, 'untracked', null, undefined, false as const].map(keepLease)).toEqual(Array(5).fill(null));
+});
+
+test('tracking sends nothing, and a wrong argument fails only the caller that keeps the lease', () => {
+  const client = { eval: vi.fn() };
+  trackLease(client, 'short', 'mine', 5);
+  expect(() => keepLease('mine')).toThrow(/ttlMs must be/);
+  expect(client.eval).not.toHaveBeenCalled();
+});
+
+test('an attempt that nobody has kept is forgotten', () => {
+  trackLease(redis, 'refused', 'old', 60_000);
+  const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 3_600_000);
+  trackLease(redis, 'refused', null, 60_000);
+  now.mockRestore();
+  expect(keepLease('old')).toBeNull();
+});
