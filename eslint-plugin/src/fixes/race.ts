@@ -13,7 +13,9 @@ export function fixedRace(request: FixRequest): RaceStep[] | null {
   if (!finding || !lock || !raceOf(finding, lock)?.steps.some(({ deed }) => deed === 'outlives')) return null;
   const { fix, draft } = chooseFix(request, {});
   if (!draft || fix.kind === 'declined') return null;
-  const race = verifiersFor(file, draft, fix.files).changed[0]?.replayRace(finding);
+  const race =
+    (draft.moved?.file ?? file) === file &&
+    verifiersFor(file, draft, fix.files).changed[0]?.replayRace(finding);
   const steps = race && stepsOfTrace(race.trace, race.keyState, false);
   if (!steps || steps.some(({ isHarm }) => isHarm)) return null;
   return steps.map((step) => ({

@@ -2,7 +2,7 @@
 import { isDeliberateRelease, isTokenDefect, TOKEN_DEFECTS, type Sighting } from 'lockproof-engine';
 import type { Locks } from '../locks/index.js';
 import { objectProperty } from '../semantic/ast.js';
-import { implementationsOf } from '../semantic/contracts.js';
+import { mayName } from '../semantic/contracts.js';
 import { isEmptyValue, valuesOf } from '../semantic/definitions.js';
 import { invocationOf, type Invocation } from '../semantic/functions.js';
 import { argumentFor, type Input } from '../semantic/inputs.js';
@@ -10,7 +10,7 @@ import { findForwardedInput, findOptionalToken } from '../semantic/optional-toke
 import { PROJECT } from '../semantic/reach.js';
 import { findCallers } from '../semantic/references.js';
 import { fileOf } from '../semantic/sources.js';
-import type { FunctionNode, Node } from '../support/types.js';
+import type { Node } from '../support/types.js';
 import { attempt } from '../workspace/errors.js';
 import { isPublished } from '../workspace/manifests.js';
 import type { OpenFile } from './open-file.js';

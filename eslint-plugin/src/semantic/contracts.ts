@@ -5,7 +5,7 @@ import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax'
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../support/types.js';
 import { instantiate, targetOf, valuesOf } from './definitions.js';
 import { PROJECT } from './reach.js';
-import { nodesIn, searchPrograms } from './sources.js';
+import { nodesIn, searchPrograms, sourceOf } from './sources.js';
 import { memoize } from './memoize.js';
 
 export type Contract = ClassNode | TSESTree.TSInterfaceDeclaration;

@@ -14,13 +14,16 @@ interface Entry<Result> {
 /** The queries in progress. Answers that a cycle has left incomplete are forgotten when the outermost query ends. */
 const progressOf = once((): { depth: number; forget: (() => void)[] | null } => ({ depth: 0, forget: null }));
 
-/** @param whileCyclic the answer to a query that its own computation repeats */
-export function memoize<Key extends Node, Result>(
-  compute: (node: Key) => Result,
+/**
+ * Further arguments have to follow from the node, because they are no part of the key.
+ * @param whileCyclic the answer to a query that its own computation repeats
+ */
+export function memoize<Key extends Node, Result, Rest extends unknown[] = []>(
+  compute: (node: Key, ...rest: Rest) => Result,
   whileCyclic: Result,
-): (node: Key) => Result {
+): (node: Key, ...rest: Rest) => Result {
   const cacheOf = once(() => new WeakMap<Key, Entry<Result>>());
-  return (node) => {
+  return (node, ...rest) => {
     const { inputs, generation } = projectOf(node);
     const [cache, progress] = [cacheOf(generation()), progressOf(generation())];
     const known = cache.get(node);
@@ -33,7 +36,7 @@ export function memoize<Key extends Node, Result>(
     cache.set(node, entry);
     progress.depth++;
     try {
-      entry.result = inputs.track(entry.reads, () => compute(node));
+      entry.result = inputs.track(entry.reads, () => compute(node, ...rest));
       entry.isPending = false;
       return entry.result;
     } finally {

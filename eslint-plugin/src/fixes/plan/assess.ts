@@ -88,12 +88,13 @@ const lastVerifiers = once<object, { id?: string; verifiers?: Verifiers }>(() =>
 
 export function verifiersFor(
   file: OpenFile,
-  { signatures = [] }: Draft,
+  { signatures = [], moved }: Draft,
   files: readonly FileChange[],
 ): Verifiers {
   const last = lastVerifiers(file.locks());
-  const id = files.map(({ after }) => after).join('\0');
-  if (last.id !== id || !last.verifiers) last.verifiers = createVerifiers(file, files, signatures);
+  const id = [!!moved, ...files.map(({ after }) => after)].join('\0');
+  if (last.id !== id || !last.verifiers)
+    last.verifiers = createVerifiers(file, files, moved ? [] : signatures, moved?.calls);
   last.id = id;
   return last.verifiers;
 }
@@ -121,7 +122,7 @@ function verifyCallers(
 }
 
 function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {
-  if (draft.moves) return draft.moves.flatMap((move) => verifyMove(move, draft, files));
+  if (draft.moved) return verifyMove(draft.moved, draft, files);
   const { file, finding } = request;
   const verifiers = verifiersFor(file, draft, files);
   const fault = verifiers.changed[0] && draft.verify?.(verifiers.changed[0]);
@@ -138,7 +139,7 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
 }
 
 function verifyMove(move: MovedRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {
-  const verifiers = createVerifiers(move.file, files, [], move.calls);
+  const verifiers = verifiersFor(move.file, draft, files);
   const result = verifiers.changed[0]?.judgeMove();
   if (!result || result.defect) throw new Obstacle('defectRemains', spanBeforeFix(result?.defect ?? null));
   return [

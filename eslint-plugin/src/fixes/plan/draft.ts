@@ -42,8 +42,8 @@ export interface Draft {
   readonly isCorrection?: boolean;
   /** Functions whose parameters or result change. */
   readonly signatures?: readonly Span[];
-  /** The requests that get a token while others may keep the finding. They are verified instead of it. */
-  readonly moves?: readonly MovedRequest[];
+  /** The request that gets a token while others may keep the finding. It is verified instead of that. */
+  readonly moved?: MovedRequest;
   /** The files whose edits only widen a helper, and so also work without the others. */
   readonly independentFiles?: readonly string[];
   /** Files in which the edits import the runtime. */

@@ -48,7 +48,7 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
   let obstacle: Obstacle | undefined;
   for (const draft of candidatesFor({ ...request, caller: options.caller })) {
     if (draft)
-      publishStage(draft instanceof Obstacle ? 'match' : 'write', () => ({ ...draft, moves: undefined }));
+      publishStage(draft instanceof Obstacle ? 'match' : 'write', () => ({ ...draft, moved: undefined }));
     const fix = assess(request, draft, options);
     if (fix && fix !== draft)
       publishStage('verify', () =>

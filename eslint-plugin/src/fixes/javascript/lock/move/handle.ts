@@ -5,21 +5,22 @@
  *     return { key };                      await redis.set(key, token, …);
  *                                          return { key, token };
  */
-import { propertyName } from 'lockproof-engine/syntax';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import { objectProperty } from '../../../../semantic/ast.js';
 import { signaturesOf } from '../../../../semantic/contracts.js';
 import { valuesOf } from '../../../../semantic/definitions.js';
-import { isInvocation, parametersOf, resultsOf } from '../../../../semantic/functions.js';
+import { activationOf, isInvocation, parametersOf, resultsOf } from '../../../../semantic/functions.js';
 import { findPreferredRead, findTokenBranch } from '../../../../semantic/optional-token.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { callersOf } from '../../../../semantic/references.js';
-import { outcomeAt, readsOfReply } from '../../../../semantic/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, projectOf } from '../../../../semantic/sources.js';
+import { outcomeAt, readsOfReply, testsPresence } from '../../../../semantic/reply-uses.js';
+import { fileOf, isTypeScript, nodesIn, projectOf, spanOf } from '../../../../semantic/sources.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
-import type { DraftEdit } from '../../../plan/draft.js';
+import type { Caveat, DraftEdit } from '../../../plan/draft.js';
 import { insertIntoList, prepend, replace, statementOf, statementsIn } from '../../text/edits.js';
+import { traceValue, type Flow } from '../../../../semantic/trace.js';
 import { inputOf } from '../../../../semantic/inputs.js';
 import { serialisedOperandOf } from '../generic-wrappers.js';
 import type { CommandForm } from '../match/command.js';
@@ -57,8 +58,7 @@ export interface HandleRoute {
     readonly parameter: TSESTree.Identifier;
   }[];
   readonly types: readonly Shape[];
-  /** A test that compares a whole handle. */
-  readonly assertion: Node | undefined;
+  readonly doubts: readonly Caveat[];
 }
 
 /** Null unless each release and renewal of the request takes its key from the object that the acquire returns. */
@@ -141,8 +141,30 @@ export function matchHandle(request: LockRequest): HandleRoute | null {
       return { ...command, isOptional, form: matchBlindCommand(command.site, isOptional) };
     }),
     types: [...new Set(types.flatMap((type) => type ?? []))],
-    assertion: replies.find(isComparedWhole),
+    doubts: listDoubts(handles, replies),
   };
+}
+
+/** Only one request is run to verify the fix, so these are what the others could notice. */
+function listDoubts(handles: readonly Node[], replies: readonly Node[]): Caveat[] {
+  const isCopied = ({ node }: Flow): boolean => node.parent?.type === 'SpreadElement';
+  const exits = traceValue(handles, () => false, isCopied)
+    .map(({ node }) => node)
+    .filter((node) => !testsPresence(node) && node.parent?.type !== 'ReturnStatement');
+  // A request that acquires again and drops that handle would release with the old token.
+  const repeats = replies.filter(
+    (reply) =>
+      reply.type === 'AwaitExpression' &&
+      (reply.parent.type === 'ExpressionStatement' || testsPresence(reply)) &&
+      !projectOf(reply).isTest(fileOf(reply).path) &&
+      replies.some((held) => held.type === 'Identifier' && contains(activationOf(held), reply)),
+  );
+  return [
+    ...[...exits, ...repeats].map((node): Caveat => ({ change: 'behaviour', at: spanOf(node) })),
+    ...replies
+      .filter(isComparedWhole)
+      .map((node): Caveat => ({ change: 'testExpectsValue', at: spanOf(node) })),
+  ];
 }
 
 /** True for `expect(handle).toEqual({ key })` and `assert.deepEqual(handle, { key })`. */

@@ -1,8 +1,8 @@
 /** Fixes the locks of a shared helper one request at a time: describe, match, write. The planner then verifies each draft. */
 import { TOKEN_DEFECTS } from 'lockproof-engine';
 import { inputOf } from '../../../../semantic/inputs.js';
+import { memoize } from '../../../../semantic/memoize.js';
 import { fileOf, findFile, spanOf } from '../../../../semantic/sources.js';
-import { distinct } from '../../../../support/groups.js';
 import type { Node, Span } from '../../../../support/types.js';
 import {
   catchObstacle,
@@ -11,6 +11,7 @@ import {
   type Caveat,
   type Draft,
   type DraftEdit,
+  type MovedRequest,
 } from '../../../plan/draft.js';
 import { weighUses } from '../../../plan/other-uses.js';
 import { publishStage } from '../../../plan/stages.js';
@@ -36,7 +37,9 @@ export function* listMoves(reported: FixRequest): Generator<Candidate> {
       : catchObstacle(() => {
           const move = matchMove(request);
           const editsFile = move.steps.some(({ site }) => fileOf(site.call).path === file.path);
-          return editsFile || cause || caller || !hasOwnFinding(request) ? draftMove(move) : null;
+          return editsFile || cause || caller || !hasOwnFinding(request)
+            ? draftOnce(request.acquire.call, move)
+            : null;
         });
 }
 
@@ -51,17 +54,12 @@ export const servesSeveralLocks = (reported: FixRequest): boolean =>
 export function carryInHandle(reported: FixRequest): Candidate {
   if (!reported.lock?.releases.some(({ keyNode }) => keyNode && inputOf(keyNode)?.option)) return null;
   return catchObstacle(() => {
-    const requests = [...listRequests({ ...reported, caller: undefined })].flatMap((one) =>
-      one instanceof Obstacle ? [] : one,
-    );
-    const routes = requests.map(matchHandle);
-    const [first, ...others] = requests.filter((_, index) => routes[index]);
-    const route = routes.find(Boolean);
-    const commands = distinct(
-      routes.flatMap((one) => one?.commands ?? []),
-      ({ site }) => site.call.range.join(),
-    );
-    return first && route ? draftHandle([first, ...others], { ...route, commands }) : null;
+    for (const request of listRequests({ ...reported, caller: undefined })) {
+      if (request instanceof Obstacle) continue;
+      const route = matchHandle(request);
+      if (route) return draftHandle(request, route);
+    }
+    return null;
   });
 }
 
@@ -92,6 +90,12 @@ const hasOwnFinding = ({ file, lock }: LockRequest): boolean =>
     .locks()
     .findingsOf('blindDelete', 'blindRenew', ...TOKEN_DEFECTS)
     .some((one) => one.lock === lock && one.cause);
+
+/** The acquire and each release of a request have a finding, and share one draft. */
+const draftOnce = memoize(
+  (_acquire: Node, move: Move): Candidate => catchObstacle(() => draftMove(move)),
+  null,
+);
 
 function draftMove(move: Move): Draft {
   const { request, sites, steps, widenings } = move;
@@ -127,30 +131,36 @@ function draftMove(move: Move): Draft {
     ]),
     title: 'passToken',
     signatures: widenings.map(({ fn }) => spanOf(fn)),
-    moves: [{ ...request, calls: request.sites.map(({ call }) => spanOf(call)) }],
+    moved: asMoved(request),
     independentFiles: (widenings.every(isWhole) ? widenings : [])
       .map(({ fn }) => fileOf(fn).path)
       .filter((path) => !waiting.includes(path)),
   };
 }
 
-function draftHandle(requests: readonly [LockRequest, ...LockRequest[]], route: HandleRoute): Draft {
-  const { acquire, commands, assertion } = route;
+function draftHandle(request: LockRequest, route: HandleRoute): Draft {
+  const { acquire, commands, doubts } = route;
   const plan = new TokenPlan();
   const edits = writeHandle(plan, route);
   const sites = [acquire, ...commands.map(({ site }) => site)];
-  const others = listOtherUses(requests[0], { sites, acquire, extendsRecord: plan.extendsRecord });
+  const others = listOtherUses(request, { sites, acquire, extendsRecord: plan.extendsRecord });
   return {
     ...finish(plan, edits, [
       ...weighUses(others, plan.changesValue),
       ...commands.flatMap(({ form }) => doubtsOf(form)),
-      ...(assertion ? [{ change: 'testExpectsValue' as const, at: spanOf(assertion) }] : []),
+      ...doubts,
       ...findTestDoubts({ uses: sites.map(({ use }) => use), changesValue: plan.changesValue }),
     ]),
     title: 'ownToken',
-    moves: requests.map((one) => ({ ...one, calls: one.sites.map(({ call }) => spanOf(call)) })),
+    moved: asMoved(request),
   };
 }
+
+const asMoved = ({ file, lock, sites }: LockRequest): MovedRequest => ({
+  file,
+  lock,
+  calls: sites.map(({ call }) => spanOf(call)),
+});
 
 function finish(
   plan: TokenPlan,

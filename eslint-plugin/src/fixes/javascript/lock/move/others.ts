@@ -147,7 +147,10 @@ function listExpectingSites(uses: readonly JavaScriptUse[], file: OpenFile): Sit
       isInApplication(helper.fn);
     return isUnreachable ? [] : [site];
   };
-  return findRequests(uses, { reach: PROJECT, record: new RouteRecord(file) })
+  return findRequests(
+    uses.filter((use) => use.role === 'acquire' || expects(use)),
+    { reach: PROJECT, record: new RouteRecord(file) },
+  )
     .filter(({ use }) => expects(use))
     .flatMap(listUnserved);
 }

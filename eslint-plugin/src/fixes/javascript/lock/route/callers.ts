@@ -4,6 +4,7 @@ import { calledOn, unwrap } from '../../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import {
   listSignatures,
+  mayName,
   methodsNamed,
   nameOfType,
   ownerOf,
