@@ -7,7 +7,7 @@ import { tokenSourcesOf } from './token-sources.js';
 import { sectionOf, type HeldKey } from './traced-work.js';
 
 export interface TokenHolder {
-  /** An argument of the acquire or of the release, or the acquire itself for its result. */
+  /** An argument or receiver of the acquire or of the release, or the acquire itself for its result. */
   readonly node: Node;
   /** The property of that object which has the token; null if it is the token. */
   readonly property: string | null;
@@ -22,20 +22,21 @@ export function listTokenHolders(key: HeldKey): TokenHolder[] {
   const find = (node: Node, value: Value | undefined): TokenHolder[] => {
     if (value?.kind === 'promise') return find(node, value.value);
     if (value?.id === token.id) return [{ node, property: null }];
-    // The field of a class may be private.
-    const properties = value?.kind === 'object' && !value.proto ? [...value.properties] : [];
+    const properties = value?.kind === 'object' ? [...value.properties] : [];
     return properties.flatMap(([property, { id }]) => (id === token.id ? { node, property } : []));
   };
   const listAt = (command: Command): TokenHolder[] => {
-    const { site, args, result } = callsBelow(owner, command).at(-1) ?? {
+    const { site, args, result, self } = callsBelow(owner, command).at(-1) ?? {
       site: command.site,
       args: command.written,
       result: undefined,
+      self: undefined,
     };
     if (site?.type !== 'CallExpression') return [];
     return [
       ...site.arguments.flatMap((argument, index) => find(argument, args[index])),
       ...(command === acquire ? find(site, result) : []),
+      ...(site.callee.type === 'MemberExpression' ? find(site.callee.object, self) : []),
     ];
   };
   return [...listAt(acquire), ...(release ? listAt(release) : [])];

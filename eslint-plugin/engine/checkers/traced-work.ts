@@ -73,10 +73,10 @@ export function traceWork(key: HeldKey, { traces, locks }: AnalysisResult): Trac
         .map((keyState) => sectionOf({ baselineTrace, keyState })),
     )
     .filter((section) => section.owner?.fn === owner);
-  const writes = sections.flatMap(listWrites);
+  const writes = sections.flatMap(listAllWrites);
   const callees = new Map<Node, Set<FunctionNode>>();
   for (const section of sections)
-    for (const { site, fn } of listWrites(section).flatMap((write) => callsBelow(section.owner, write)))
+    for (const { site, fn } of listAllWrites(section).flatMap((write) => callsBelow(section.owner, write)))
       if (site && fn) callees.set(site, new Set(callees.get(site)).add(fn));
   const reads = sections.flatMap(queriesUnderLock).filter((query) => !isWritingQuery(query));
   const isReached = (call: Node): boolean =>
@@ -129,6 +129,14 @@ function listReleaseCalls(section: Section): Node[] {
 }
 
 const isAwaited = ({ event }: Query): boolean => event.scope.run.settledAt.has(event.result?.id ?? '');
+
+/** Includes the database writes that the work does not await, such as those with a callback. */
+const listAllWrites = (section: Section): Located[] => [
+  ...listWrites(section),
+  ...queriesUnderLock(section)
+    .filter((query) => query.isCertain && isWrite(query) && isWritingQuery(query))
+    .map(({ event }) => locate(event)),
+];
 
 type Write = Located & { readonly eventIndex: number };
 

@@ -19,8 +19,8 @@ import {
 import { hasLockWord, isAcquireName, isReleaseName } from 'lockproof-engine/vocabulary';
 import { calledOn, calleeName, rootOf, stringValue, unwrap, wrapped } from '../../semantic/ast.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../semantic/built-ins.js';
-import { isEmptyValue, valuesOf } from '../../semantic/definitions.js';
-import { asParameter, chainedCall } from '../../semantic/functions.js';
+import { isEmptyValue, targetOf, valuesOf } from '../../semantic/definitions.js';
+import { asParameter, chainedCall, resultsOf } from '../../semantic/functions.js';
 import { isLogCall } from '../../semantic/logging.js';
 import { PROJECT } from '../../semantic/reach.js';
 import { holderOf } from '../../semantic/reply-uses.js';
@@ -48,16 +48,38 @@ export function appliedBy(call: CallExpression): Node | null {
   return isApplied ? calledOn(call) : null;
 }
 
-const LIST_METHODS = new Set(['every', 'filter', 'flatMap', 'map', 'reduce', 'some']);
+/** True for `handlers[kind]`. */
+export const isSelected = (node: Node): node is TSESTree.MemberExpression =>
+  node.type === 'MemberExpression' && propertyName(node) === null;
+
+/** The function in a `new Promise(…)` that something waits for. */
+export function executorOf(node: Node): FunctionNode | null {
+  const [executor] =
+    node.type === 'NewExpression' && qualifiedNameOf(node.callee) === 'Promise' ? node.arguments : [];
+  return executor && isFunction(executor) && findConsumer(node) ? executor : null;
+}
+
+const LIST_METHODS = new Set(['every', 'filter', 'flatMap', 'forEach', 'map', 'reduce', 'some']);
 
 /** True for a method of arrays, which calls its callback at once. */
 export const isListMethod = (call: Call): boolean => LIST_METHODS.has(methodOf(call));
 
 /** True if a call's promise settles only after that of its callback. Any other function may keep a callback for later. */
-export const awaitsCallback = (call: Call): boolean =>
-  isListMethod(call) ||
-  isPromiseMethod(methodOf(call)) ||
-  listLinks(call).some((link) => operationOfMethod(methodOf(link)) === 'begin');
+export function awaitsCallback(call: CallExpression): boolean {
+  const method = methodOf(call);
+  if (!isListMethod(call))
+    return (
+      !!findConsumer(call) &&
+      (isPromiseMethod(method) ||
+        listLinks(call).some((link) => operationOfMethod(methodOf(link)) === 'begin'))
+    );
+  // `await items.forEach(…)` and `await items.map(…)` wait for no promise of the callback.
+  const keepsPromises =
+    method === 'reduce' || (['flatMap', 'map'].includes(method) && call.parent.type !== 'AwaitExpression');
+  return keepsPromises || call.arguments.every((one) => isFunction(one) && !mayReturnPromise(one));
+}
+
+export const mayReturnPromise = (fn: FunctionNode): boolean => fn.async || resultsOf(fn).some(isCall);
 
 /** The `await` or `return` that takes over a promise, also through variables, lists and `.then`. Null if nothing waits for it. */
 export function findConsumer(promise: Node, seen = new Set<Node>()): Node | null {
@@ -125,7 +147,19 @@ export function listCallees(call: Call, { callees }: TracedWork): FunctionNode[]
   if (call.type !== 'CallExpression' || sqlOf(call) || isPassive(call)) return [];
   const passed = call.arguments.flatMap((one) => (one.type === 'Identifier' ? resolve(one) : []));
   const entered = [...(callees.get(call) ?? [])].filter((fn) => !contains(call, fn) && !passed.includes(fn));
-  return [...new Set([...entered, ...listFunctions(call.callee)])];
+  const known = [...new Set([...entered, ...listFunctions(call.callee)])];
+  return known.length > 0
+    ? known
+    : listAlternatives(calleeOf(call)).flatMap((one) => targetOf(one, importsReach(one)) ?? []);
+}
+
+/** What may run for `handlers[kind]`, and for a function that a package has wrapped, as in `const save = throttle(write)`. */
+function listAlternatives(callee: Node): readonly Node[] {
+  const source = resolve(isSelected(callee) ? callee.object : callee);
+  if (source.type === 'CallExpression') return source.arguments;
+  return source.type === 'ObjectExpression'
+    ? source.properties.flatMap((one) => (one.type === 'Property' ? one.value : []))
+    : [];
 }
 
 /** True for a helper of another lock. Its commands change no data. */

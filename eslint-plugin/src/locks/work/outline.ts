@@ -16,6 +16,7 @@ import {
   appliedBy,
   awaitsCallback,
   calleeOf,
+  executorOf,
   findConsumer,
   isCall,
   isCertainWrite,
@@ -23,8 +24,10 @@ import {
   isListMethod,
   isLockHelper,
   isPassive,
+  isSelected,
   listCallees,
   listFunctions,
+  mayReturnPromise,
   type Call,
 } from './calls.js';
 
@@ -141,6 +144,8 @@ export class WorkOutliner {
       outline.checks.add(node);
       return { ...state, since: 'check' };
     }
+    const executor = executorOf(node);
+    if (executor) this.run(executor, state, { ...place, mayCheck: place.mayCheck && !executor.async });
     const wait =
       node.type === 'AwaitExpression'
         ? node
@@ -232,13 +237,18 @@ export class WorkOutliner {
   private call(call: Call, state: State, place: Place): State {
     const { traced } = this;
     const consumer = findConsumer(call);
-    if (!consumer)
-      return traced.isWrite.get(call) && !isPassive(call) ? this.write(call, state, place) : state;
+    // A call that nothing waits for counts if a run saw it write, unless it starts a task of its own.
+    const entered = [...(traced.callees.get(call) ?? [])];
+    if (!consumer && entered.every(({ async }) => async) && !traced.isWrite.get(call)) return state;
     if (call.type !== 'CallExpression')
       return isExternalWrite(call, traced) ? this.write(call, state, place) : state;
     // The owner's `finally` does not wait for a promise that it returns.
-    const isAwaited = consumer.type === 'AwaitExpression' || functionOf(consumer) !== traced.owner;
-    const inner = { ...place, mayCheck: isAwaited && this.mayCheckAt(call, state, place) };
+    const isAwaited = consumer?.type !== 'ReturnStatement' || functionOf(consumer) !== traced.owner;
+    const inner = {
+      ...place,
+      mayCheck:
+        (consumer ? isAwaited : !entered.some(mayReturnPromise)) && this.mayCheckAt(call, state, place),
+    };
     const callees = this.enter(appliedBy(call) ?? calleeOf(call), call, inner);
     const writes =
       callees?.flatMap(({ earlyWrites }) => [...earlyWrites]) ??
@@ -267,7 +277,7 @@ export class WorkOutliner {
   private callBack(callback: Node, call: CallExpression, state: State, place: Place): void {
     if (isFunction(callback)) this.run(callback, state, place);
     else if (callback.type === 'Identifier' || callback.type === 'MemberExpression') {
-      const callees = this.enter(callback, call, { ...place, mayCheck: false }) ?? [];
+      const callees = this.enter(callback, call, place) ?? [];
       this.write(
         call,
         state,
@@ -295,7 +305,7 @@ export class WorkOutliner {
           : listFunctions(called);
     if (functions.length === 0) {
       if (
-        (parameter ?? appliedBy(call)) &&
+        (parameter ?? appliedBy(call) ?? isSelected(called)) &&
         !this.handsOverLease(call, outline) &&
         !this.isCleanUp(call, outline)
       )

@@ -17,5 +17,7 @@ export async function countUnrenewed(
   );
   const summaries = [];
   for (const path of paths) summaries.push(await project.summarize(path));
-  return (await project.locks(summaries)).filter(({ verdict }) => verdict === 'wrong').length;
+  return (await project.locks(summaries)).filter(({ findings }) =>
+    findings.some(({ messageId }) => messageId === 'unrenewedLease'),
+  ).length;
 }

@@ -39,6 +39,7 @@ import { findValueReaders, READS_STORE } from './value-readers.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { isCollection, libraryOf } from '../../../semantic/clients.js';
 import { IMPORTS, PROJECT } from '../../../semantic/reach.js';
+import { isTrackLeaseCall } from '../../../semantic/runtime-calls.js';
 import { callsMissingExport } from '../../../semantic/missing-exports.js';
 
 export interface JavaScriptUse extends LockUse {
@@ -267,6 +268,7 @@ function readSink(
     leavesKeyAlone(sender) ||
     sender.parent.type === 'Decorator' ||
     isLibraryAcquire(sender) ||
+    isTrackLeaseCall(sender) ||
     callsMissingExport(sender)
   )
     return null;

@@ -5,11 +5,11 @@ import type { Outline, WorkCall } from '../../../locks/work/outline.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { Obstacle, type Caveat, type DraftEdit } from '../../plan/draft.js';
-import { insertArgument } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { matchCheckAfter, matchCheckBefore, writeCheck, type CheckSite } from './check-site.js';
 import {
   matchLeaseParameter,
+  writeLeaseArgument,
   writeLeaseParameter,
   type LeaseName,
   type LeaseParameter,
@@ -117,7 +117,7 @@ export function writeChecks({ root }: Checks, lease: LeaseName, names: Names): D
   const leases = new Map([[root, lease]]);
   for (const [{ sites, handovers }, { name, isPresentAt }] of leases) {
     for (const { call, parameter, isPassed, callee } of handovers) {
-      if (!isPassed) edits.push(insertArgument(call, call.arguments.length, name));
+      if (!isPassed) edits.push(writeLeaseArgument(call, callee.fn, parameter, name));
       if (leases.has(callee)) continue;
       const declared = writeLeaseParameter(callee.fn, parameter, isPresentAt(call), names);
       edits.push(...declared.edits);

@@ -20,7 +20,7 @@ import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { familyOf, rivalsOf } from '../lock/route/callers.js';
-import { insertAt, insertIntoList, replace } from '../text/edits.js';
+import { insertArgument, insertAt, insertIntoList, replace } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 
 export type LeaseParameter =
@@ -35,10 +35,12 @@ export function matchLeaseParameter(call: CallExpression, fn: FunctionNode): Lea
   const { length } = call.arguments;
   const parameters = parametersOf(fn);
   if (call.arguments.some(({ type }) => type === 'SpreadElement') || takesAnyCount(fn)) return null;
-  const variable = targetOf(call.callee) === fn && findLeaseParameter(fn, length);
+  const variable =
+    targetOf(call.callee) === fn &&
+    length < parameters.length &&
+    findLeaseParameter(fn, parameters.length - 1);
   if (variable) return { kind: 'existing', variable };
-  if (parameters.length !== length) return null;
-  if (asParameter(call.callee)) return matchCallback(call, fn);
+  if (asParameter(call.callee)) return parameters.length === length ? matchCallback(call, fn) : null;
   if (fileOf(fn).path !== fileOf(call).path || targetOf(call.callee) !== fn || hasFixedSignature(fn))
     return null;
   const { calls, isExported } = callersOf(fn);
@@ -47,7 +49,8 @@ export function matchLeaseParameter(call: CallExpression, fn: FunctionNode): Lea
     (isExported && !isMethod) ||
     calls.some(
       (other) =>
-        other.arguments.length > length || other.arguments.some(({ type }) => type === 'SpreadElement'),
+        other.arguments.length > parameters.length ||
+        other.arguments.some(({ type }) => type === 'SpreadElement'),
     )
   )
     return null;
@@ -121,6 +124,18 @@ function matchCallback(call: CallExpression, callback: FunctionNode): LeaseParam
     !type.params.some(isOptional)
     ? { kind: 'callback', type }
     : null;
+}
+
+/** Optional arguments that the call leaves out become `undefined`. */
+export function writeLeaseArgument(
+  call: CallExpression,
+  fn: FunctionNode,
+  { kind }: LeaseParameter,
+  lease: string,
+): DraftEdit {
+  const { length } = call.arguments;
+  const skipped = parametersOf(fn).slice(length, kind === 'existing' ? -1 : undefined);
+  return insertArgument(call, length, [...skipped.map(() => 'undefined'), lease].join(', '));
 }
 
 /** How a function names the lease. */

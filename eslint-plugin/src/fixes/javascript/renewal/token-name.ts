@@ -4,8 +4,8 @@ import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import { functionOf, objectProperty, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { isEmptyValue, targetOf } from '../../../semantic/definitions.js';
-import { resultsOf } from '../../../semantic/functions.js';
+import { isEmptyValue, targetOf, valuesOf, type Definition } from '../../../semantic/definitions.js';
+import { patternOf, resultsOf } from '../../../semantic/functions.js';
 import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
@@ -45,7 +45,7 @@ export function matchTokenName(
       );
       return entry?.type === 'Property' ? read(entry.value) : null;
     }
-    const owner = read(object);
+    const owner = object && isPublic(object, property) ? read(object) : null;
     return owner && owner + dot + property;
   };
   const code = listTokenHolders(key).map(name).find(Boolean);
@@ -63,6 +63,21 @@ export function matchTokenName(
   return isOpen && result && !result.typeAnnotation && read(result) && stored.type === 'Identifier'
     ? { code: `${result.name}${dot}token`, field: { siblings: handle.properties, value: textOf(stored) } }
     : new Obstacle('leaseOutOfReach', spanOf(acquire));
+}
+
+/** False for a field that a class may hide, as `#token` and `private token` do. */
+function isPublic(object: Node, property: string): boolean {
+  const hides = (member: Node): boolean =>
+    member.type === 'PrivateIdentifier'
+      ? member.name === property
+      : (member.type === 'PropertyDefinition' || member.type === 'TSParameterProperty') &&
+        (member.accessibility ?? 'public') !== 'public' &&
+        propertyName(member.type === 'PropertyDefinition' ? member.key : patternOf(member)) === property;
+  const isOpen = ({ kind, node }: Definition): boolean =>
+    kind === 'instance'
+      ? !node.superClass && !nodesIn(node).some(hides)
+      : kind !== 'shape' || nodesIn(node).some((one) => propertyName(one) === property);
+  return !property.startsWith('#') && valuesOf(object).every(isOpen);
 }
 
 const isReadableAt = (expression: Node, place: Node): boolean =>
