@@ -407,6 +407,10 @@ export const CHANGES = {
     en: 'A call that may also get other keys now changes only a key that holds this token',
     zh: '有一处调用可能还会收到其他键，而它现在只修改保存着这个令牌的键',
   },
+  ownerAssumed: {
+    en: 'The lock is released only if this parameter gets the value that the acquire stored',
+    zh: '只有这个参数收到加锁时写入的值，锁才会被释放',
+  },
   partialSearch: {
     en: 'Not all files could be searched for readers of the value',
     zh: '未能在所有文件中查找读取该值的代码',

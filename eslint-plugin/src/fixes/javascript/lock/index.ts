@@ -14,7 +14,7 @@ import { refuseByUses, refuseEarly } from './early-refusal.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { factsOf } from './facts.js';
 import { scriptTextOf } from './roles.js';
-import { outlineSites, withCallers } from './route/sites.js';
+import { isPaired, outlineSites, pairedSitesOf } from './route/sites.js';
 import { carryInLease, findSection, isValuePrivate, type Section } from './lease.js';
 import type { TokenPlan } from './token.js';
 

@@ -14,7 +14,15 @@ import { activationOf, invocationOf, isInvocation, resultsOf } from '../../../se
 import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
 import { mayHaveType } from '../../../semantic/types.js';
 import { traceValue, type Flow } from '../../../semantic/trace.js';
-import { fileOf, findFile, lazySearch, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import {
+  fileOf,
+  findFile,
+  lazySearch,
+  nodesIn,
+  openProgram,
+  spanOf,
+  textOf,
+} from '../../../semantic/sources.js';
 import {
   findVaryingArgument,
   isBranchForLists,
@@ -181,7 +189,9 @@ export function describeFlow(
     return [
       ...unexplained.filter(({ role }) => role === 'readValue'),
       ...recorded.flatMap((use) =>
-        use.role === 'readValue' || use.role === 'compareOwner' ? asUse('readValue', use) : [],
+        use.role === 'readValue' || use.role === 'compareOwner'
+          ? asUse(describeSeenReader(use, acts), use)
+          : [],
       ),
       ...flow.textReaders().map((read) => asUse('readValue', read)),
       ...[
@@ -199,6 +209,17 @@ export function describeFlow(
       ...recorded.flatMap((use) => (use.role === 'overwrite' ? asUse('unknown', use) : [])),
     ],
   };
+}
+
+/** A reader in another language cannot be followed. */
+function describeSeenReader({ callStack: [sent] }: Use, [from]: readonly LockCall[]): UseFact {
+  const program = sent && from && openProgram(from.call, sent.path);
+  const command =
+    program &&
+    fileOf(program)
+      .facts()
+      .commands.find(({ call }) => call.range[0] === sent.range[0]);
+  return command ? describeReader(command) : 'readValue';
 }
 
 /** A place that receives the key, and is no command on the lock. */

@@ -14,7 +14,7 @@ import { logCallAround, traceValue, type Flow } from '../../../../semantic/trace
 import { acceptsString, hasType, mayHaveType } from '../../../../semantic/types.js';
 import { isTypeScript, nodesIn, sourceOf, spanOf } from '../../../../semantic/sources.js';
 import { replace } from '../../text/edits.js';
-import { isAcquire, type Site } from './sites.js';
+import { isAcquire, isPaired, type Site } from './sites.js';
 import { isSharedState, sharesValue } from '../shared-state.js';
 import {
   existingRef,
@@ -41,11 +41,12 @@ export function carryExisting(
     acquires.map((use) => use.value && findOrigin(use.value, use, owner)),
   );
   if (another !== undefined) return null;
-  for (const { use } of sites.filter((site) => !isAcquire(site))) {
+  for (const site of sites.filter((one) => !isAcquire(one))) {
+    const { use } = site;
     if (use.value && !owner && isSharedState(use.value)) return null;
     const ref = use.value
       ? existingRef(use.value, use.call)
-      : findTokenInScope(plan, use, acquires[0]?.value ?? null, origin, owner);
+      : findTokenInScope(plan, site, acquires[0]?.value ?? null, origin, owner);
     if (!ref) return null;
     plan.refs.set(use, isUnique ? ref : { ...ref, isString: true });
   }
@@ -68,11 +69,12 @@ function findOrigin(value: Node, acquire: JavaScriptUse, owner: Node | null): No
 /** A variable, parameter, handle property or own field that holds the stored value at a blind release. */
 function findTokenInScope(
   plan: TokenPlan,
-  { call }: JavaScriptUse,
+  site: Site,
   stored: Node | null,
   origin: Node | null,
   owner: Node | null,
 ): TokenRef | null {
+  const { call } = site;
   const source = sourceOf(call);
   const own = stored && bindingOf(unwrap(stored));
   if (
@@ -95,9 +97,9 @@ function findTokenInScope(
     .filter((variable) => variableNamed(call, variable.name) === variable);
   for (const name of parameters.flatMap(({ identifiers }) => identifiers)) {
     if (holdsToken(name)) return existingRef(name, call);
-    // Only callers outside the project can show that a namesake gets the stored value.
-    if (name.name === own?.name && isUncalledParameter(name)) {
-      plan.caveats.push({ change: 'newSignature', at: spanOf(name) });
+    // No run connects a later request with the acquire, so only a review can show that a namesake gets the stored value.
+    if (name.name === own?.name && asParameter(name) && !isPaired(site)) {
+      plan.caveats.push({ change: 'ownerAssumed', at: spanOf(name) });
       return existingRef(name, call);
     }
     const [handle, another] = valuesOf(name);

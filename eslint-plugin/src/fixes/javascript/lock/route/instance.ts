@@ -22,7 +22,24 @@ export function findHoldingInstance(sites: readonly Site[]): Node | null {
   const [acquires, others] = [sites.filter(isAcquire), sites.filter((site) => !isAcquire(site))];
   const releases = others.filter(({ use }) => use.role === 'release');
   const [first] = acquires;
-  if (!first || others.every(isPaired) || releases.some(isPaired)) return null;
+  // A caller that starts and stops a leader is no request: one tick acquires, and later ones renew.
+  const renewsLater = others.some(
+    (site) =>
+      site.use.role === 'renew' &&
+      !isPaired(site) &&
+      withCallers(site).some(({ call }) =>
+        acquires
+          .flatMap(withCallers)
+          .some(
+            (one) =>
+              functionOf(one.call) === functionOf(call) &&
+              classOf(call) === classOf(site.call) &&
+              fileOf(call) === fileOf(site.call),
+          ),
+      ),
+  );
+  const isInRequest = (site: Site): boolean => site.partners.length > 0 || (isPaired(site) && !renewsLater);
+  if (!first || others.every(isPaired) || releases.some(isInRequest)) return null;
   const isAroundAll = (node: Node): boolean =>
     sites.every(
       ({ call }) => fileOf(call) === fileOf(node) && contains(node, call) && functionOf(call) !== node,
