@@ -1,4 +1,5 @@
 /** Runs the rules on one file without ESLint, and gives the file its outcome. */
+import { isShutdownName } from 'lockproof-engine/vocabulary';
 import { isTokenAdvice } from 'lockproof-engine';
 import {
   meetsConfidence,
@@ -187,6 +188,15 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
 const isAdvice = ({ finding, lock }: Report): boolean =>
   !!finding && lock?.confidence === 'confirmed' && isTokenAdvice(finding.defect, finding.keyState);
 
+const isSentAtShutdown = (file: OpenFile, { node, messageId }: Report): boolean =>
+  messageId === 'blindDelete' &&
+  file
+    .locks()
+    .commands.some(
+      ({ command: { callStack } }) =>
+        callStack.includes(node) && callStack.some((call) => placeOf(call).names.some(isShutdownName)),
+    );
+
 function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Finding {
   const lock = report.lock ?? file.locks().at(report.node);
   const within = placeOf(report.node).names[0] ?? null;
@@ -201,6 +211,7 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Find
     outline: outlineOf(lock),
     ...(report.finding?.origin && { origin: locate(report.finding.origin) }),
     ...(cause && { cause }),
+    ...(isSentAtShutdown(file, report) && { isAtShutdown: true }),
     race,
   };
 }

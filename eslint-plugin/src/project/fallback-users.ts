@@ -1,12 +1,14 @@
 /** A helper that takes an optional token is reported for its fallback only while a lock may reach that. */
 import { isDeliberateRelease, isTokenDefect, TOKEN_DEFECTS, type Sighting } from 'lockproof-engine';
 import type { Locks } from '../locks/index.js';
-import { objectProperty } from '../semantic/ast.js';
+import { functionOf, objectProperty } from '../semantic/ast.js';
 import { mayName } from '../semantic/contracts.js';
 import { isEmptyValue, valuesOf } from '../semantic/definitions.js';
 import { invocationOf, type Invocation } from '../semantic/functions.js';
+import { isForcedName, isSweepName } from 'lockproof-engine/vocabulary';
 import { argumentFor, type Input } from '../semantic/inputs.js';
 import { findForwardedInput, findOptionalToken } from '../semantic/optional-token.js';
+import { placeOf } from '../semantic/place.js';
 import { PROJECT } from '../semantic/reach.js';
 import { findCallers } from '../semantic/references.js';
 import { fileOf } from '../semantic/sources.js';
@@ -64,12 +66,19 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
       );
     return traced.some(
       ({ command, trace }) =>
-        command.callStack.includes(site) && !isDeliberateRelease(command, trace, traces),
+        command.callStack.includes(site) &&
+        !(isMeantToForce(call) && isDeliberateRelease(command, trace, traces)),
     );
   };
   const input = findOptionalToken(site);
   const found = input && attempt(() => search(input, true));
   return found instanceof Error ? site : found;
+}
+
+/** A helper named `clearLock` makes none of its calls a forced release. The caller's own name, or a script's top level, has to. */
+function isMeantToForce(call: Node): boolean {
+  const { names } = placeOf(call);
+  return !functionOf(call) || names.some((name) => isForcedName(name) || isSweepName(name));
 }
 
 /** A handle has the token unless code in sight builds one without. */

@@ -116,12 +116,14 @@ function inheritFromHelpers(
       suppressed: suppressed.get(lock.id) ?? [],
     }));
   });
+  const ownCalls = uses.flatMap(({ role, callStack }) => (role === 'forceRelease' ? [] : callStack));
   const isReached = ({ path, range }: Location): boolean =>
-    calls.some((call) => call.path === path && call.range[0] < range[1] && range[0] < call.range[1]);
+    ownCalls.some((call) => call.path === path && call.range[0] < range[1] && range[0] < call.range[1]);
   const isAtCommand = (place: Location): boolean =>
     indexOf(summaryOf(place.path)).byUse.has(idOfLocation(place));
   const harms = (finding: Finding): boolean => {
     const { messageId } = finding;
+    if (finding.isAtShutdown) return true;
     if (hasTrait(messageId, 'ofCommand')) return isReached(finding);
     if (defects && isTokenDefect(messageId)) return isReached(finding) && defects.some(isTokenDefect);
     const isFromRun = helpers.some((helper) => helper.defects?.includes(messageId));

@@ -50,6 +50,8 @@ export interface Finding extends Location {
   readonly origin?: Location | null;
   /** For a call that passes no token to a helper: the helper's command that is wrong without one. */
   readonly cause?: Location;
+  /** Set if a shutdown hook of the helper sends this blind command. That harms every lock which the helper holds. */
+  readonly isAtShutdown?: true;
 }
 
 export type Confidence = 'confirmed' | 'likely' | 'undecided';

@@ -4,11 +4,12 @@
  *     await redis.set(key, token ?? '1', …);        if (token) await releaseLease(redis, key, token);
  *                                                   else await redis.del(key);
  */
+import { commandSpec } from 'lockproof-engine/commands';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../support/types.js';
-import { stringValue, unwrap } from './ast.js';
+import { calleeName, stringValue, unwrap } from './ast.js';
 import { qualifiedNameOf } from './built-ins.js';
-import type { RedisCommand } from './commands.js';
+import { commandName, type RedisCommand } from './commands.js';
 import { isEmptyValue } from './definitions.js';
 import type { Invocation } from './functions.js';
 import { argumentFor, defaultOf, inputOf, isSameInput, type Input } from './inputs.js';
@@ -104,7 +105,11 @@ export function fallbackOf(value: Node): Node {
 export function findOptionalToken(call: Node): Input | null {
   const branch = findTokenBranch(call);
   if (branch) return branch.input;
-  const value = fileOf(call).facts().commandOf.get(call)?.value;
+  const command = fileOf(call).facts().commandOf.get(call);
+  // A wrapper takes the value where SET does.
+  const isWrapped =
+    !command && call.type === 'CallExpression' && !!commandSpec(commandName(calleeName(call) ?? ''));
+  const value = isWrapped ? call.arguments[1] : command?.value;
   const read = value && findPreferredRead(value);
   return read && (read !== resolve(value) || defaultOf(read)) ? inputOf(read) : null;
 }

@@ -94,7 +94,7 @@ export function verifiersFor(
   const last = lastVerifiers(file.locks());
   const id = [!!moved, ...files.map(({ after }) => after)].join('\0');
   if (last.id !== id || !last.verifiers)
-    last.verifiers = createVerifiers(file, files, moved ? [] : signatures, moved?.calls);
+    last.verifiers = createVerifiers(file, files, moved ? [] : signatures, moved);
   last.id = id;
   return last.verifiers;
 }

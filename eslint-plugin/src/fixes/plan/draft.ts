@@ -25,6 +25,8 @@ export interface MovedRequest {
   readonly lock: FileLock;
   /** Its calls that acquire, renew and release. */
   readonly calls: readonly Span[];
+  /** The blind commands that it leaves, and the helpers' branches that it takes instead. They count as changed code. */
+  readonly branches: readonly Span[];
 }
 
 export interface Draft {

@@ -9,7 +9,7 @@ import { functionOf } from '../../semantic/ast.js';
 import type { Node, Program, Range, SourceCode, Span } from '../../support/types.js';
 import type { FileChange } from '../result.js';
 import { mapOffsetsBack } from './apply.js';
-import { Obstacle } from './draft.js';
+import { Obstacle, type MovedRequest } from './draft.js';
 import { withoutOtherLocks } from './other-locks.js';
 
 export interface Verifiers {
@@ -19,12 +19,12 @@ export interface Verifiers {
   readonly forCaller: (file: OpenFile) => FixVerifier;
 }
 
-/** @param moved the calls of one request. With them, only the paths of `origin` through that request are run. */
+/** @param moved with it, only the paths of `origin` through that request are run. */
 export function createVerifiers(
   origin: OpenFile,
   changes: readonly FileChange[],
   signatures: readonly Span[],
-  moved?: readonly Span[],
+  moved?: MovedRequest,
 ): Verifiers {
   const files = [
     origin,
@@ -41,10 +41,16 @@ export function createVerifiers(
     changeOf(findFile(node)?.path ?? origin.path)?.edits ?? [];
   const isChanged = (node: Node): boolean =>
     !Number.isInteger(node.range[0]) ||
+    !!moved?.branches.some(
+      ({ path, range }) =>
+        range[0] <= node.range[0] && node.range[0] < range[1] && path === findFile(node)?.path,
+    ) ||
     editsAt(node).some(({ range }) => range[0] <= node.range[0] && node.range[0] < range[1]);
   const isBesideEdit = (node: Node): boolean => {
     if (moved)
-      return moved.some(({ path, range }) => range[0] === node.range[0] && path === findFile(node)?.path);
+      return moved.calls.some(
+        ({ path, range }) => range[0] === node.range[0] && path === findFile(node)?.path,
+      );
     const [start, end] = functionOf(node)?.range ?? [0, Infinity];
     return editsAt(node).some(({ range }) => start <= range[1] && range[0] <= end);
   };

@@ -1,6 +1,6 @@
 /** The JavaScript and TypeScript side of the lock planner. */
 import type { LockUse } from '../../../project/records.js';
-import { findTokenBranch } from '../../../semantic/optional-token.js';
+import { findOptionalToken, findTokenBranch } from '../../../semantic/optional-token.js';
 import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
@@ -25,12 +25,13 @@ import type { Search } from './route/callers.js';
 import { carryExisting } from './route/existing.js';
 import { carryInField, perAcquisitionClass } from './route/field.js';
 import { isValueOfInstance } from './route/instance.js';
+import { findTokenParameter } from './route/operands.js';
 import { ReturningRoute } from './route/returning-route.js';
 import { Route } from './route/route.js';
 import { roleOutsideFix, selectSites } from './route/selection.js';
 import { sharesValue } from './shared-state.js';
 import { mayBeShutdownHook } from './route/shutdown.js';
-import { isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
+import { hasPairedCaller, isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
 import { followsFromKey, isRecord, type TokenPlan, type ValueNeeds } from './token.js';
 import { asUse, type JavaScriptUse } from './uses.js';
@@ -120,6 +121,12 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
     // A blind branch is removed as a whole or stays for the callers without a token.
     const fallback = sites.find(({ use }) => !use.tokenCheck && findTokenBranch(use.call));
     if (fallback) decline('optionalToken', fallback.call);
+    // A further token would leave the helper with two.
+    const optional = sites.find(
+      (site) =>
+        isAcquire(site) && hasPairedCaller(site) && findOptionalToken(site.call) && !findTokenParameter(site),
+    );
+    if (optional && carrier !== 'existing') decline('callersToken', optional.call);
     if (leader) return this.carryInLeader(carrier, leader);
     if (carrier === 'existing') return carryExisting(sites, needs, perAcquisitionClass(sites));
     if (!sites.some(isAcquire))

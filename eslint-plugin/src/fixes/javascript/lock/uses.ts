@@ -1,4 +1,5 @@
 /** Turns the places that a key reaches into commands on the lock. */
+import type { Effect } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import type { FileLock, LockCall, TracedCommand } from '../../../locks/index.js';
 import type { LockUse, Use, UseFact } from '../../../project/records.js';
@@ -128,19 +129,18 @@ export function findTracedUses(
   lock: FileLock,
   traced: readonly Omit<TracedCommand, 'trace'>[],
 ): JavaScriptUse[] {
-  const found = traced.flatMap(({ command: { site, callStack }, effect }) => {
+  const found = traced.flatMap(({ command: { site, callStack, effects }, effect }) => {
     const facts = findFile(site)?.facts();
-    const [key, another] = facts?.commandOf.get(site)?.keys ?? [];
-    if (!facts || !key || another) return [];
+    const keys = facts?.commandOf.get(site)?.keys ?? [];
+    const key = keys[keys.length === effects.length ? effects.indexOf(effect) : 0];
+    if (!facts || !key || !effect.keyState) return [];
     const stack = callStack.slice(1).filter(isInvocation);
-    const fn = functionOf(site) ?? site;
-    return facts.commands.flatMap(({ call, keys: [other] }) => {
-      const isBeside =
-        !!other && contains(fn, call) && textOf(other) === textOf(key) && !isWrapper(functionOf(site), key);
-      const node = other && (call === site || isBeside) && call.arguments.find((one) => contains(one, other));
-      // A wrapper may build its options, so only the run shows that its SET acquires.
-      const acquires = call === site && effect.kind === 'acquire';
-      return node ? [readSink({ node, stack, isDistinctive: true }, lock, [], acquires)] : [];
+    const fn = isWrapper(functionOf(site), key) ? site : (functionOf(site) ?? site);
+    return facts.commands.flatMap(({ call, keys: named }) => {
+      const same = contains(fn, call) && named.find((other) => textOf(other) === textOf(key));
+      const node = same && call.arguments.find((one) => contains(one, same));
+      const sent = call === site ? effect.kind : undefined;
+      return node ? [readSink({ node, stack, isDistinctive: true }, lock, [], sent)] : [];
     });
   });
   const stored = traced.find(({ effect }) => effect.kind === 'acquire')?.command.args[1]?.id;
@@ -272,11 +272,12 @@ function leavesKeyAlone(call: CallExpression): boolean {
 
 const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
 
+/** @param sent what a run saw the command do. A wrapper may build its options, so that only a run shows an acquire. */
 function readSink(
   { node, stack, isDistinctive }: Pick<KeySink, 'isDistinctive' | 'node' | 'stack'>,
   lock: FileLock,
   acts: readonly LockCall[],
-  acquires = false,
+  sent?: Effect['kind'],
 ): JavaScriptUse | Unexplained | null {
   const sender = node.parent;
   if (sender?.type !== 'CallExpression')
@@ -306,7 +307,8 @@ function readSink(
   if (key.type === 'ArrayExpression' && key.elements.length === 1) key = key.elements[0] ?? key;
   let call = sender;
   const wrappers: CallExpression[] = [];
-  while (isWrapper(functionOf(call), key)) {
+  // A rest parameter leaves no place for a token, so such a helper gets a sibling as a wrapper does.
+  while (isWrapper(functionOf(call), key) || (sent === 'delete' && keyParameterOf(key)?.isRest)) {
     const outer = stack[wrappers.length];
     // A `get(id)` that spells the lock's key itself is no wrapper, whatever its name.
     if (!outer && isDistinctive && wrappers.length === 0 && !acquiresInWrapper(lock)) break;
@@ -335,7 +337,7 @@ function readSink(
     role,
     value = null,
     isAtomic = false,
-  } = (acquires || (lockCall && lockCall === lock.acquire)) && command.op !== 'script'
+  } = (sent === 'acquire' || (lockCall && lockCall === lock.acquire)) && command.op !== 'script'
     ? { role: 'acquire' as const, value: command.value }
     : describeCommand(command, call, lockCall && { lockCall, lock });
   return {

@@ -71,7 +71,14 @@ export function matchOtherKeys(
   // A second key of this lock needs a release of its own, and the call counts as one use.
   const patternOf = (one: Node): string => keyPatternOf(evaluateString(one));
   const isOnlyLock = isInRequest && isHeldKey && keys.every((one) => patternOf(one) !== patternOf(key));
-  const mayRepeat = [call.callee, ...list].every((one) => one && one.type !== 'SpreadElement' && isPure(one));
+  const mayRepeat =
+    isPure(call.callee) &&
+    list.every(
+      (one) =>
+        one &&
+        one.type !== 'SpreadElement' &&
+        (isPure(one) || evaluateString(one).every((part) => 'text' in part || isPure(part.node))),
+    );
   const standsAlone =
     replyNode(call) !== call && statement?.type === 'ExpressionStatement' && !!statementsIn(statement.parent);
   return isOnlyLock && mayRepeat && standsAlone && !guard && wrappers.length === 0

@@ -1,7 +1,9 @@
 /** Fixes the locks of a shared helper one request at a time: describe, match, write. The planner then verifies each draft. */
 import { TOKEN_DEFECTS } from 'lockproof-engine';
+import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { inputOf } from '../../../../semantic/inputs.js';
 import { memoize } from '../../../../semantic/memoize.js';
+import { findTokenBranch } from '../../../../semantic/optional-token.js';
 import { fileOf, findFile, spanOf } from '../../../../semantic/sources.js';
 import type { Node, Span } from '../../../../support/types.js';
 import {
@@ -160,6 +162,11 @@ const asMoved = ({ file, lock, sites }: LockRequest): MovedRequest => ({
   file,
   lock,
   calls: sites.map(({ call }) => spanOf(call)),
+  branches: sites.flatMap(({ use: { call } }) =>
+    (findTokenBranch(call)?.calls ?? [])
+      .flatMap((twin) => [call, ancestorsOf(twin).findLast((node) => !contains(node, call)) ?? twin])
+      .map(spanOf),
+  ),
 });
 
 function finish(

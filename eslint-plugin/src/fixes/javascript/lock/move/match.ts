@@ -1,6 +1,7 @@
 /** Decides how the token gets from a request to each of its commands: through inputs that the helpers have, or through new ones. */
-import { storesArgumentOf } from 'lockproof-engine';
+import { localSite, storesArgumentOf } from 'lockproof-engine';
 import { contains, propertyName } from 'lockproof-engine/syntax';
+import { functionOf } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
 import { isEmptyValue } from '../../../../semantic/definitions.js';
 import { activationOf } from '../../../../semantic/functions.js';
@@ -12,10 +13,11 @@ import {
   findTokenBranch,
   listValueReads,
 } from '../../../../semantic/optional-token.js';
-import { holderOf, outcomeAt } from '../../../../semantic/reply-uses.js';
-import { fileOf, isTypeScript, spanOf } from '../../../../semantic/sources.js';
+import { holderOf, isEquality, otherOperand, outcomeAt } from '../../../../semantic/reply-uses.js';
+import { fileOf, isTypeScript, nodesIn, spanOf } from '../../../../semantic/sources.js';
 import { annotationOf } from '../../../../semantic/type-annotations.js';
 import { acceptsString, includesString, mayHaveType } from '../../../../semantic/types.js';
+import { resolve } from '../../../../semantic/values.js';
 import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/variables.js';
 import { distinct } from '../../../../support/groups.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
@@ -26,6 +28,7 @@ import { doubtsOf, matchCommand, type CommandForm } from '../match/command.js';
 import { matchRefusedCallers, type RefusedCaller } from '../match/held.js';
 import { findRepeatedRelease } from '../match/repeated-release.js';
 import { matchDeclaration, type TokenDeclaration } from '../route/declaration.js';
+import { leavesLockHeld } from '../route/requests.js';
 import { returnsStoredValue } from '../route/returning-route.js';
 import { hasSameKey, isKeyOfBatch, isLoopItem, keyAt } from '../route/same-key.js';
 import { chainOf, connect, isAcquire, needsToken, type Site } from '../route/sites.js';
@@ -50,6 +53,8 @@ export interface Move {
   readonly sites: readonly Site[];
   /** True if the token becomes a field of the stored record. */
   readonly extendsRecord: boolean;
+  /** True if a wrapper stores the token in the quotes of JSON. */
+  readonly storesJson: boolean;
   /** The releases that a refused request would send too. */
   readonly refused: readonly RefusedCaller[];
   readonly doubts: readonly Caveat[];
@@ -69,6 +74,7 @@ export function matchMove(request: LockRequest): Move {
     const argument = input ? argumentFor(input, site.call) : site.inner ? null : site.use.value;
     return typeof argument === 'string' || isEmptyValue(argument) ? null : argument;
   };
+  assertReleasesItself(request, sites);
   // A run shows only that such a call may get this key. With a token, it would leave any other key in place.
   const unsure = request.sites.filter(
     (site) =>
@@ -89,7 +95,7 @@ export function matchMove(request: LockRequest): Move {
       from && !from.isRequired
         ? []
         : sites.filter((one) => activationOf(one.call) === activationOf(call)).map((one) => one.call);
-    const widening = existing ? null : (widenings.get(fn) ?? matchWidening(fn, passing));
+    const widening = existing ? null : (widenings.get(fn) ?? matchWidening(fn, passing, route));
     const input = existing ?? widening ?? decline('callersToken', call);
     for (const link of existing ? chainOf(site) : [site]) {
       const linked = link === site ? input : link.inner && inputAt(link.inner);
@@ -117,6 +123,7 @@ export function matchMove(request: LockRequest): Move {
     request,
     declaration,
     widenings: [...widenings.values()],
+    storesJson: !!serialisedOperandOf(acquire.use),
     steps: distinct([...steps.values()], ({ site: { call } }) => `${fileOf(call).path}:${call.range.join()}`),
     sites,
     extendsRecord,
@@ -132,6 +139,18 @@ export function matchMove(request: LockRequest): Move {
         : []),
     ],
   };
+}
+
+/** Declines if the request releases only after an error, and leaves the ordinary release to another one. */
+function assertReleasesItself({ lock, sighting }: LockRequest, sites: readonly Site[]): void {
+  if (!sites.every((site) => site.partners.length === 0 || leavesLockHeld(site))) return;
+  const other = lock.commands.find(
+    ({ command, effect }) =>
+      effect.kind === 'delete' &&
+      effect.keyState?.pattern === sighting.keyState.pattern &&
+      !sites.some((site) => site.partners.length > 0 && command.callStack.includes(site.call)),
+  );
+  if (other) decline('noRequest', localSite(other.command));
 }
 
 function matchToken(
@@ -154,8 +173,7 @@ function matchUse(site: Site, from: Widening | null): Step {
   const isBlind = needsToken(use) && use.role !== 'compareOwner' && !use.isAtomic && !use.guard?.owner;
   if (isBlind)
     return { site, from, kind: 'compare', form: matchBlindCommand(site, !!from && !from.isRequired) };
-  if (!use.value || serialisedOperandOf(use) || mayHaveType(use.value, 'bytes', 'object'))
-    decline('convertedValue', call);
+  if (!use.value || mayHaveType(use.value, 'bytes', 'object')) decline('convertedValue', call);
   assertTakesToken(use);
   // A renewal by SET would write the old value back.
   if (use.role === 'renew' && use.command.value) decline('newValue', call);
@@ -165,6 +183,9 @@ function matchUse(site: Site, from: Widening | null): Step {
 /** @param isOptional true if the blind command stays for callers without a token */
 export function matchBlindCommand(site: Site, isOptional: boolean): CommandForm {
   const { use } = site;
+  // The helper has a token already, and compares it in the client. That check has a fix of its own.
+  const check = nodesIn(functionOf(use.call) ?? use.call).find(comparesInputWithReply);
+  if (isOptional && check) decline('checkApart', check);
   // A renewal that serves other callers too cannot end their work or change its result.
   const all = isOptional && use.role !== 'release' ? [] : [site, ...site.partners];
   const form = matchCommand(isOptional ? { ...use, guard: null } : use, stringRef(OPTION), {
@@ -173,6 +194,14 @@ export function matchBlindCommand(site: Site, isOptional: boolean): CommandForm 
   });
   if (form instanceof Obstacle) throw form;
   return form;
+}
+
+function comparesInputWithReply(node: Node): boolean {
+  const isReply = (side: Node): boolean => fileOf(side).facts().commandOf.get(resolve(side))?.op === 'get';
+  return (
+    isEquality(node) &&
+    [node.left, node.right].some((side) => inputOf(side) && isReply(otherOperand(node, side)))
+  );
 }
 
 /** The input of the function around a site that already carries a token down to the command. */

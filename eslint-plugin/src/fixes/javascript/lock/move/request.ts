@@ -4,6 +4,7 @@
  */
 import {
   commonCall,
+  isAcquiredElsewhere,
   isTokenDefect,
   listFaultyCommands,
   type Command,
@@ -82,6 +83,7 @@ const listRunsIn = (file: OpenFile, call: Node): RacingRun[] =>
     const sightings = lock.sightings.filter(
       (sighting) =>
         sighting.keyState.acquire.library === null &&
+        !isAcquiredElsewhere(sighting.keyState) &&
         listFaultyCommands(sighting).some(({ callStack }) => callStack.includes(call)),
     );
     return distinct(sightings, ({ keyState }) => stackIdOf(keyState)).map((sighting) => ({
@@ -102,7 +104,11 @@ export function describeRequest(run: RacingRun): LockRequest | null {
       ...lock.commands.filter(({ effect }) => isOwn(effect.keyState)),
       ...sightings
         .flatMap(listFaultyCommands)
-        .flatMap((command) => command.effects.map((effect) => ({ command, effect }))),
+        .flatMap((command) =>
+          command.effects
+            .filter((effect) => effect.keyState?.pattern === sighting.keyState.pattern)
+            .map((effect) => ({ command, effect })),
+        ),
     ],
     ({ command }) => command.callStack.map(({ range }) => range[0]).join(),
   );

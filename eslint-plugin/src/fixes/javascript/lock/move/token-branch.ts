@@ -30,13 +30,15 @@ import { stringRef } from '../token.js';
 import type { JavaScriptUse } from '../uses.js';
 import { writeCommand } from '../write/command.js';
 
+/** @param stored the token as Redis holds it */
 export function addTokenBranch(
   names: Names,
   use: JavaScriptUse,
   form: CommandForm,
   token: string,
+  stored = token,
 ): DraftEdit[] {
-  const edits = writeCommand(form, { names, use: { ...use, guard: null }, token: stringRef(token) });
+  const edits = writeCommand(form, { names, use: { ...use, guard: null }, token: stringRef(stored) });
   const [start, end] = (functionOf(use.call) ?? use.call).range;
   const isInside = ({ path, range }: DraftEdit): boolean =>
     path === use.path && start <= range[0] && range[1] <= end;

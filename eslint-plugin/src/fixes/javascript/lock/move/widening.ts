@@ -25,12 +25,14 @@ import {
   spanOf,
 } from '../../../../semantic/sources.js';
 import { annotationOf, namedType } from '../../../../semantic/type-annotations.js';
+import { acceptsString } from '../../../../semantic/types.js';
 import { importOf } from '../../../../semantic/values.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { isPrivate } from '../../text/private-members.js';
 import { familyOf, listMixedOverrides, rivalsOf } from '../route/callers.js';
+import { TOKEN_NAMES } from '../route/declaration.js';
 import { findComputedCall, findOtherDeclaration, readsArguments } from '../route/signature-users.js';
 
 export interface Widening extends Input {
@@ -52,15 +54,26 @@ export const OPTION = 'token';
 const PASSES_INDEX = /^(?:every|filter|find|flatMap|forEach|map|some)$/;
 const PASSES_ONE_VALUE = /^(?:catch|finally|then)$/;
 
-/** @param passing the calls that always have a token to pass */
-export function matchWidening(fn: FunctionNode, passing: readonly Node[]): Widening {
+/**
+ * @param passing the calls that always have a token to pass
+ * @param route the functions that get the token. A base method among them has a widening of its own.
+ */
+export function matchWidening(
+  fn: FunctionNode,
+  passing: readonly Node[],
+  route: ReadonlySet<Node>,
+): Widening {
   const parameters = parametersOf(fn);
   if (fn.generator || readsArguments(fn) || parameters.at(-1)?.type === 'RestElement')
     decline('fixedSignature', fn);
   const repeated = findOtherDeclaration(fn);
   if (repeated && repeated.type !== 'Decorator') decline('declaredAgain', repeated);
   const { signatures, overridden } = familyOf(fn);
-  const other = [...signatures, ...overridden].find((one) => parametersOf(one).length !== parameters.length);
+  // Another implementation may have had its turn already.
+  const narrow = [...signatures, ...overridden].filter(
+    (one) => !route.has(one) && !takesTokenAt(one, parameters.length),
+  );
+  const other = narrow.find((one) => parametersOf(one).length !== parameters.length);
   if (other) decline('declaredAgain', other);
   const { calls, passedOn, escape, isExported } = findCallers(fn, WITH_TESTS, true);
   const values = passedOn.filter((node) => !projectOf(node).isTest(fileOf(node).path)).map(withBinding);
@@ -90,7 +103,7 @@ export function matchWidening(fn: FunctionNode, passing: readonly Node[]): Widen
     index: parameters.length - (options ? 1 : 0),
     option: options && OPTION,
     isRequired: isRequired && !options,
-    signatures: isTypeScript(fn) ? [...signatures, ...overridden] : [],
+    signatures: isTypeScript(fn) ? narrow : [],
     options,
     callbacks,
     doubts: [...unseen, ...(long ? [long] : []), ...(repeated ? [repeated] : [])].map((node) => ({
@@ -98,6 +111,13 @@ export function matchWidening(fn: FunctionNode, passing: readonly Node[]): Widen
       at: spanOf(node),
     })),
   };
+}
+
+function takesTokenAt(fn: FunctionNode | Signature, index: number): boolean {
+  const parameter = parametersOf(fn)[index];
+  return (
+    !!parameter && TOKEN_NAMES.includes(propertyName(patternOf(parameter)) ?? '') && acceptsString(parameter)
+  );
 }
 
 /** Widens `gate.unlock` to `gate.unlock.bind(gate)`. */
@@ -115,12 +135,21 @@ function matchOptions(fn: FunctionNode, calls: readonly Invocation[]): Widening[
   if (!pattern || !isFree || calls.some((call) => argumentFor({ index, option: OPTION }, call) !== 'omitted'))
     return null;
   if (parameter.type === 'AssignmentPattern' && listProperties(parameter.right)?.length !== 0) return null;
-  if (
-    pattern.type !== 'ObjectPattern' ||
-    pattern.properties.length === 0 ||
-    pattern.properties.some(({ type }) => type === 'RestElement')
-  )
-    return null;
+  if (pattern.type !== 'ObjectPattern' && pattern.type !== 'Identifier') return null;
+  // An object that is handed on as a whole would take the token along.
+  const isOnlyRead =
+    pattern.type === 'ObjectPattern'
+      ? pattern.properties.length > 0 && pattern.properties.every(({ type }) => type === 'Property')
+      : parameter !== pattern &&
+        !!bindingOf(pattern)?.references.every(
+          ({ init, identifier: { parent } }) =>
+            init ??
+            (parent.type === 'MemberExpression' ||
+              (parent.type === 'VariableDeclarator' &&
+                parent.id.type === 'ObjectPattern' &&
+                parent.id.properties.every(({ type }) => type === 'Property'))),
+        );
+  if (!isOnlyRead) return null;
   const type = findOwnShape(pattern.typeAnnotation?.typeAnnotation);
   return type || !isTypeScript(fn) ? { pattern, type } : null;
 }

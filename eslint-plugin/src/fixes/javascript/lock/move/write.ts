@@ -29,12 +29,14 @@ import type { Move, Step } from './match.js';
 import { addTokenBranch } from './token-branch.js';
 import { OPTION, type Shape, type Widening } from './widening.js';
 
-export function writeMove(plan: TokenPlan, { refused, declaration, widenings, steps }: Move): DraftEdit[] {
+export function writeMove(
+  plan: TokenPlan,
+  { storesJson, refused, declaration, widenings, steps }: Move,
+): DraftEdit[] {
   const own = writeDeclaration(plan, declaration, false).text;
-  const names = new Map(
-    widenings.map((one) => [one, one.option ?? plan.names.declare(one.fn, ...TOKEN_NAMES)]),
-  );
+  const names = new Map(widenings.map((one) => [one, nameToken(plan, one)]));
   const fallbacks = new Map(widenings.map((one) => [one, findSoleFallback(one, steps)]));
+  const asStored = (token: string): string => (storesJson ? `JSON.stringify(${token})` : token);
   const writeStep = (step: Step): DraftEdit[] => {
     const { site, from } = step;
     const token = (from && names.get(from)) ?? own;
@@ -48,8 +50,8 @@ export function writeMove(plan: TokenPlan, { refused, declaration, widenings, st
         return [replace(step.operand, token)];
       case 'compare':
         return isOptional
-          ? addTokenBranch(plan.names, site.use, step.form, token)
-          : writeCommand(step.form, { names: plan.names, use: site.use, token: stringRef(token) });
+          ? addTokenBranch(plan.names, site.use, step.form, token, asStored(token))
+          : writeCommand(step.form, { names: plan.names, use: site.use, token: stringRef(asStored(token)) });
     }
   };
   return [
@@ -58,6 +60,11 @@ export function writeMove(plan: TokenPlan, { refused, declaration, widenings, st
     ...steps.flatMap(writeStep),
   ];
 }
+
+const nameToken = ({ names }: TokenPlan, { fn, option, options }: Widening): string =>
+  options?.pattern.type === 'Identifier'
+    ? `${options.pattern.name}.${OPTION}`
+    : (option ?? names.declare(fn, ...TOKEN_NAMES));
 
 /** The string literal that the token replaces, if it does nothing else in its function. That reads best as its default. */
 function findSoleFallback(widening: Widening, steps: readonly Step[]): string | undefined {
@@ -68,7 +75,9 @@ function findSoleFallback(widening: Widening, steps: readonly Step[]): string | 
         step.kind === 'replace' && stringValue(step.operand) !== null ? textOf(step.operand) : undefined,
       ),
   );
-  return widening.isRequired || others.length > 0 ? undefined : only;
+  return widening.isRequired || widening.options?.pattern.type === 'Identifier' || others.length > 0
+    ? undefined
+    : only;
 }
 
 function widen(plan: TokenPlan, widening: Widening, name: string, fallback: string | undefined): DraftEdit[] {
@@ -79,6 +88,7 @@ function widen(plan: TokenPlan, widening: Widening, name: string, fallback: stri
       insertIntoList(options.pattern.properties, Infinity, withDefault ?? name),
       ...addTokenMember(options.type),
     ];
+  if (options) return addTokenMember(options.type);
   const typed = isTypeScript(fn) ? `${name}${isRequired ? '' : '?'}: string` : name;
   return [
     ...[fn, ...signatures].flatMap((one) => [

@@ -49,7 +49,7 @@ const isOpen = (site: Site | null): boolean =>
   !site ||
   (site.partners.every((partner) => isAcquire(site) && leavesLockHeld(partner)) && isOpen(site.inner));
 
-const leavesLockHeld = ({ use, call }: Site): boolean =>
+export const leavesLockHeld = ({ use, call }: Site): boolean =>
   use.role !== 'release' || ancestorsOf(call).some(({ type }) => type === 'CatchClause');
 
 const INLINE_PLACES = new Set([
