@@ -7,6 +7,7 @@ import { companionStem, hashedPart, RESERVED_INFIX } from './companion.js';
 const QUEUE_SUFFIX = `${RESERVED_INFIX}v3:queue`;
 const LEGACY_QUEUE_SUFFIX = ':queue';
 const FENCE_SUFFIX = ':fence';
+export const RECEIPT_INFIX = `${RESERVED_INFIX}released:`;
 
 export interface LockTarget {
   redis: RedisAdapter;
@@ -47,6 +48,13 @@ export function resolveTarget(redis: RedisAdapter, locks: readonly string[], fen
   }
   const fences = fence ? stems.map((stem) => stem + FENCE_SUFFIX) : [];
   return { redis, key: locks.join(', '), locks, queues, fences };
+}
+
+/** Returns the key of a release's receipt, or none if it cannot share the lock's slot. */
+export function receiptKeysOf({ redis, locks: [lock = ''] }: LockTarget, id: string): string[] {
+  const isOpaque = ('nodes' in redis ? redis.nodes : [redis]).some((client) => client.isOpaque);
+  const stem = isOpaque ? null : companionStem(lock, redis.keyPrefix);
+  return stem === null ? [] : [stem + RECEIPT_INFIX + id];
 }
 
 const rejectStrayBrace = (key: string): never =>

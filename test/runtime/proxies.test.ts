@@ -10,7 +10,7 @@ const keysOf = (count: number): string[] => Array.from({ length: count }, (_, i)
 
 test.each([1, 2, 16])('scripts for %i keys name each as a literal KEYS[n]', async (count) => {
   const client = connect();
-  const sent = vi.spyOn(client, 'sendCommand');
+  const sent = vi.spyOn(client, 'eval');
   const keys = keysOf(count);
   for (const fence of [true, false]) {
     const locks = createLocks(client, { ttlMs, fence, fair: false });
@@ -20,7 +20,7 @@ test.each([1, 2, 16])('scripts for %i keys name each as a literal KEYS[n]', asyn
     await renewLease(client, keys, token, ttlMs, { exact: true });
     await (await locks.resume(keys, token, { rotate: true }))?.release();
   }
-  const lua = sent.mock.calls.map(([{ args }]) => String(args[0])).join('\n');
+  const lua = sent.mock.calls.map(([text]) => String(text)).join('\n');
   const calls = Array.from(lua.matchAll(/redis\.p?call\((?!'time'|'publish')[^)]*/g), ([call]) => call);
   expect(calls.length).toBeGreaterThan(20);
   expect(calls.filter((call) => !/\('\w+', KEYS\[\d+\](?:,|$)/.test(call))).toEqual([]);
@@ -29,7 +29,7 @@ test.each([1, 2, 16])('scripts for %i keys name each as a literal KEYS[n]', asyn
 test('a wrapper releases without a receipt where the proxy rejects computed keys', async () => {
   const proxy = {
     eval: (text: string, count: number, ...args: string[]) =>
-      /call\('\w+', receipt/.test(text)
+      text.includes('KEYS[1] ..')
         ? Promise.reject(new Error('ERR bad lua script for redis cluster'))
         : redis.eval(text, count, ...args),
   };

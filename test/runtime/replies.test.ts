@@ -121,6 +121,14 @@ describe('a wrapper that sends each command twice', () => {
     expect(await redis.get('a')).toBe('next');
   });
 
+  test.each([false, true])('releases behind a lazy Proxy too (fence: %s)', async (fence) => {
+    for (const client of [connectTwice(), forwardEverything(connectTwice()) as SingleClient]) {
+      const lease = await createLocks(client, { ...TTL, fence }).acquire('a');
+      expect(await lease.release()).toEqual({ released: true });
+      expect(await redis.keys('*:released:*')).toEqual([]);
+    }
+  });
+
   test('still reports a real loss', async () => {
     const work = createLocks(connectTwice(), TTL).withLock('a', () => redis.del('a'));
     await expect(work).rejects.toMatchObject({ code: 'LOCKPROOF_LOST' });

@@ -1,7 +1,7 @@
 import type { RedisAdapter } from '../clients/adapter.js';
 import { isPermanent } from '../clients/error-kinds.js';
 import { LockUnavailableError } from '../errors.js';
-import type { OwnedLock } from '../keys.js';
+import { receiptKeysOf, type OwnedLock } from '../keys.js';
 import {
   DROP_RECEIPT,
   LEAVE,
@@ -78,9 +78,10 @@ function runRelease(owned: OwnedLock, handover: string, sendAs?: SendAs, receipt
   const args = receipt ? [token, handover, receipt] : handover ? [token, handover] : [token];
   const isForeign =
     locks.length === 1 && fences.length === 0 && !token.endsWith(PACKAGE_MARK) && !('nodes' in redis);
-  if (!isForeign) return runWithFallback(owned, receipt ? RELEASE_WITH_RECEIPT : RELEASE, args, sendAs);
+  const keys = receipt ? { ...owned, receipts: receiptKeysOf(owned, receipt) } : owned;
+  if (!isForeign) return runWithFallback(keys, receipt ? RELEASE_WITH_RECEIPT : RELEASE, args, sendAs);
   const script = receipt ? RELEASE_FOREIGN_WITH_RECEIPT : RELEASE_FOREIGN;
-  return runWithFallback({ redis, locks, queues: queues.slice(1) }, script, args, 'text');
+  return runWithFallback({ ...keys, queues: queues.slice(1) }, script, args, 'text');
 }
 
 /** Clients of a proxy that rejects scripts with computed keys, as Alibaba Cloud's does. */
@@ -115,8 +116,10 @@ const DROP_TIMEOUT_MS = 1_000;
  * A receipt would show up in the application's searches for its lock keys. The caller waits for this, because it may close the
  * client next, which some clients do not survive with a command in flight.
  */
-function dropReceipt({ redis, locks }: OwnedLock, receipt: string): Promise<unknown> {
-  const command = runScript({ redis, locks: locks.slice(0, 1) }, DROP_RECEIPT, [receipt], 'text');
+function dropReceipt(owned: OwnedLock, receipt: string): Promise<unknown> {
+  const { redis, locks } = owned;
+  const keys = { redis, locks: locks.slice(0, 1), receipts: receiptKeysOf(owned, receipt) };
+  const command = runWithFallback(keys, DROP_RECEIPT, [receipt], 'text');
   return withTimeout(redis.clock, command, DROP_TIMEOUT_MS).catch(() => undefined);
 }
 

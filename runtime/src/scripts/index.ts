@@ -72,7 +72,9 @@ function release(layout: KeyLayout): string {
 }
 
 export const RELEASE = defineScript('release', release);
-export const RELEASE_WITH_RECEIPT = defineScript('release', (layout) => withReceipt(release(layout)));
+export const RELEASE_WITH_RECEIPT = defineScript('release', (layout) =>
+  withReceipt(release(layout), layout, 2),
+);
 
 /**
  * RELEASE for one lock with the application's own token, short enough to send as text. Current waiters poll behind such a holder,
@@ -86,14 +88,14 @@ const releaseForeign = ({ hasQueues }: KeyLayout): string =>
 export const RELEASE_FOREIGN = defineScript('release', releaseForeign, { echoesId: false });
 export const RELEASE_FOREIGN_WITH_RECEIPT = defineScript(
   'release',
-  (layout) => withReceipt(releaseForeign(layout)),
+  (layout) => withReceipt(releaseForeign(layout), layout, 1),
   { echoesId: false },
 );
 
 /** ARGV[1] identifies the receipt. */
 export const DROP_RECEIPT = defineScript(
   'dropReceipt',
-  () => `redis.pcall('del', ${receiptKey('ARGV[1]')}) return 1`,
+  (layout) => `redis.pcall('del', ${receiptKey('ARGV[1]', layout, 1)}) return 1`,
   { echoesId: false },
 );
 

@@ -14,7 +14,8 @@ export class ClientClosedError extends Error {
   }
 }
 
-type ScriptKeys = Pick<LockTarget, 'redis' | 'locks'> & Partial<Pick<LockTarget, 'queues' | 'fences'>>;
+type ScriptKeys = Pick<LockTarget, 'redis' | 'locks'> &
+  Partial<Record<'queues' | 'fences' | 'receipts', readonly string[]>>;
 
 /** `text` always takes one round trip, so the command runs before whatever the caller sends next, such as QUIT. */
 export type SendAs = 'hash' | 'text';
@@ -23,7 +24,7 @@ const NONE: readonly string[] = [];
 
 /** @param recover handles a failure, without the cost of another promise on success */
 export function runScript(
-  { redis, locks, queues = NONE, fences = NONE }: ScriptKeys,
+  { redis, locks, queues = NONE, fences = NONE, receipts = NONE }: ScriptKeys,
   template: ScriptTemplate,
   args: readonly string[],
   sendAs: SendAs = 'hash',
@@ -35,15 +36,19 @@ export function runScript(
     // The vote does not wait for a slow member, so an acquire resent after NOSCRIPT could land behind its release.
     const how = template === ACQUIRE || template === ROTATE ? 'text' : sendAs;
     return voteOn(redis, { locks, isRelease }, (node) =>
-      runScript({ redis: node, locks, queues, fences }, template, args, how).then(parseInteger),
+      runScript({ redis: node, locks, queues, fences, receipts }, template, args, how).then(parseInteger),
     ).catch(recover);
   }
   const script = template({
     count: locks.length,
     hasQueues: queues.length > 0,
     hasFences: fences.length > 0,
+    hasReceipt: receipts.length > 0,
   });
-  const keys = queues.length + fences.length === 0 ? locks : [...locks, ...queues, ...fences];
+  const keys =
+    queues.length + fences.length + receipts.length === 0
+      ? locks
+      : [...locks, ...queues, ...fences, ...receipts];
   const id = script.echoesId ? newCommandId() : null;
   const argv = id ? [...args, id] : args;
   const verify = id ? (reply: unknown): unknown => verifyReply(redis, id, reply) : null;
@@ -98,15 +103,16 @@ function redactCommand(error: unknown): unknown {
 const MIGRATION_MS = 5_000;
 const migratingUntil = new WeakMap<RedisAdapter, number>();
 
-/** Like {@link runScript}, but the lock keeps working if its queues are refused or its slot is migrating. */
+/** Like {@link runScript}, but the lock keeps working if its queues or receipt are refused or its slot is migrating. */
 export function runWithFallback(
   keys: ScriptKeys,
   template: ScriptTemplate,
   args: readonly string[],
   sendAs?: SendAs,
 ): Promise<unknown> {
-  const { redis, queues = NONE, fences = NONE } = keys;
-  if (queues.length + fences.length === 0) return runScript(keys, template, args, sendAs);
+  const { redis, queues = NONE, fences = NONE, receipts = NONE } = keys;
+  const optionalKeys = queues.length + receipts.length;
+  if (optionalKeys + fences.length === 0) return runScript(keys, template, args, sendAs);
   const until = redis.isCluster ? migratingUntil.get(redis) : undefined;
   if (until !== undefined && redis.clock.now() < until) return runSeparately(keys, template, args);
   return runScript(keys, template, args, sendAs, (error) => {
@@ -115,8 +121,8 @@ export function runWithFallback(
       migratingUntil.set(redis, redis.clock.now() + MIGRATION_MS);
       return runSeparately(keys, template, args);
     }
-    if (queues.length === 0 || kind !== 'keysRefused') throw error;
-    return runWithFallback({ ...keys, queues: NONE }, template, args, sendAs);
+    if (optionalKeys === 0 || kind !== 'keysRefused') throw error;
+    return runWithFallback({ ...keys, queues: NONE, receipts: NONE }, template, args, sendAs);
   });
 }
 

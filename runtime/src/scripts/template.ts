@@ -4,11 +4,12 @@
  */
 import { builtin } from '../node.js';
 
-/** KEYS holds `count` locks, then as many queues and legacy queues (if any), then as many fence hashes (if any). */
+/** KEYS holds `count` locks, then as many queues and legacy queues (if any), then as many fence hashes (if any), then a receipt (if any). */
 export interface KeyLayout {
   readonly count: number;
   readonly hasQueues: boolean;
   readonly hasFences: boolean;
+  readonly hasReceipt?: boolean;
 }
 
 export type ScriptName =
@@ -51,7 +52,11 @@ export function defineScript(
 ): ScriptTemplate {
   const scripts = new Map<number, Script>();
   const template = (layout: KeyLayout): Script => {
-    const id = layout.count * 4 + (layout.hasQueues ? 2 : 0) + (layout.hasFences ? 1 : 0);
+    const id =
+      layout.count * 8 +
+      (layout.hasReceipt ? 4 : 0) +
+      (layout.hasQueues ? 2 : 0) +
+      (layout.hasFences ? 1 : 0);
     let script = scripts.get(id);
     if (!script) {
       const body = emit(layout);
