@@ -2,6 +2,7 @@
 import type { ExternalCall } from '../interpreter/run.js';
 import type { Unknown, Value } from '../interpreter/values.js';
 import { callAsyncStorage } from './async-context.js';
+import { JobQueues } from './job-queues.js';
 import { Libraries } from './libraries/index.js';
 import { callOpaqueWrapper } from './opaque-wrapper.js';
 import { Platform, platformMember } from './platform.js';
@@ -40,6 +41,7 @@ export class Environment {
   private readonly clients: Clients;
   private readonly libraries: Libraries;
   private readonly platform: Platform;
+  private readonly jobQueues = new JobQueues();
 
   private readonly wrappers: readonly Wrapper[];
 
@@ -62,6 +64,7 @@ export class Environment {
       callOpaqueWrapper(this.server, call) ??
       callAsyncStorage(call) ??
       readScriptFile(call) ??
+      this.jobQueues.call(call) ??
       this.platform.call(call)
     );
   }

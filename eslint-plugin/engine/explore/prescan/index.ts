@@ -3,11 +3,13 @@ import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.js';
 import { memoizeByNode } from '../../memoize.js';
+import { isJobEvent } from '../../models/job-queues.js';
 import {
   ancestorsOf,
   isFunction,
   protectedBlockOf,
   receiverName,
+  routeOf,
   type Node,
   type Program,
 } from '../../syntax.js';
@@ -36,6 +38,7 @@ export interface Prescan {
   /** Functions that lead to one of `lockCalls`, to a script or to a lock-like key. The others most likely serve a cache. */
   readonly suspectFunctions: ReadonlySet<Node>;
   readonly mayHaveDeclaredLock: boolean;
+  /** Also true if top-level code joins a job to a listener that may release its lock. */
   readonly acquiresAtTopLevel: boolean;
   /** `acquireCalls` and the calls of functions that contain them. */
   readonly transitiveAcquireCalls: readonly Node[];
@@ -119,7 +122,11 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
       ),
     ),
     mayHaveDeclaredLock: calls.some(({ isDeclared }) => isDeclared),
-    acquiresAtTopLevel: calls.some(({ role, enclosing }) => role === 'acquire' && enclosing.length === 0),
+    acquiresAtTopLevel: calls.some(
+      ({ role, enclosing, node }) =>
+        enclosing.length === 0 &&
+        (role === 'acquire' || (isJobEvent(routeOf(node)) && relevantNodes.some((fn) => fn.parent === node))),
+    ),
     transitiveAcquireCalls: callsWhere(
       (call) => call.role === 'acquire' || (acquirers.has(call.name) && mayCallLocal(call)),
     ),

@@ -147,7 +147,11 @@ function roleOfFetch({ arguments: [url, options] }: TSESTree.CallExpression, pro
   const expression = body?.type === 'Property' && body.value.type === 'CallExpression' ? body.value : null;
   // Redis takes `JSON.stringify(['SET', key, value])`, whereas other APIs take an object.
   const sent = expression && calledName(expression) === 'stringify' ? expression.arguments[0]?.type : null;
-  if (path === '' && (sent === 'ArrayExpression' || sent === 'Identifier')) return 'acquire';
+  if (
+    ['', '/pipeline', '/multi-exec'].includes(path) &&
+    (sent === 'ArrayExpression' || sent === 'Identifier')
+  )
+    return 'acquire';
   return !body && url?.type === 'Identifier' && mentionsRestApi(program) ? 'acquire' : null;
 }
 
@@ -222,9 +226,10 @@ export function sendsDataCommand(call: TSESTree.CallExpression): boolean {
   return /^[A-Z]{3,}$/.test(word) && !COMMAND_ROLES.has(word.toLowerCase());
 }
 
-/** `send('SET', …)`, `send(['SET', …])` */
+/** `send('SET', …)`, `send(['SET', …])`, `sendAll([['SET', …]])` */
 export function firstWord({ arguments: [first] }: TSESTree.CallExpression): string | null {
-  const word = first?.type === 'ArrayExpression' ? first.elements[0] : first;
+  let word: Node | null | undefined = first;
+  while (word?.type === 'ArrayExpression') [word] = word.elements;
   return word?.type === 'Literal' && typeof word.value === 'string' ? word.value : null;
 }
 

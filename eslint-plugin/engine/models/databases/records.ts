@@ -8,10 +8,14 @@ import { propertyIn } from './updates.js';
 /** Members and methods that lead from a result to its record. */
 const UNWRAPS = /^(?:\d*|item|rows|data|length|rowCount|get|orElse\w*|isPresent|isEmpty|toObject|toJSON)$/;
 
+/** Heuristic: functions that return their argument's record in another form. */
+const RECODES = /^(?:(?:de|en)(?:crypt|code)|(?:de)?seriali[sz]e)/;
+
 /** True for the result of a query, or a row of it. */
 function isResultOf(value: Value | null | undefined, query: Query): boolean {
   if (value?.kind !== 'unknown') return false;
   if (query.results.some(({ id }) => id === value.id)) return true;
+  if (RECODES.test(value.name)) return value.from.some((given) => isResultOf(given, query));
   return (
     value.origin !== 'computed' &&
     (UNWRAPS.test(value.name) || value.id.endsWith(']›')) &&
@@ -189,7 +193,12 @@ const countersOf = (call: TraceEvent): string[] =>
     : [];
 
 function assignsTo(event: TraceEvent, read: Query): boolean {
-  if (event.kind === 'write') return read.results.some(({ id }) => event.id.split('=')[0]?.includes(id));
+  if (event.kind === 'write') {
+    const recoded = event.scope.run.events.flatMap(({ result }) =>
+      result && isResultOf(result, read) ? result : [],
+    );
+    return [...read.results, ...recoded].some(({ id }) => event.id.split('=')[0]?.includes(id));
+  }
   if (event.self && /^(?:push|append|splice)$/.test(methodOf(event)))
     return fieldsUsed(event.self, read).length > 0;
   const operation = isResultOf(event.self, read) && operationOfMethod(methodOf(event));

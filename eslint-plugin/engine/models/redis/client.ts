@@ -24,7 +24,7 @@ import { FieldLocks } from './field-lock.js';
 import { matchesGlob } from './keys.js';
 import { isOtherReceiver } from './receivers.js';
 import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
-import { readRest, responseWith, REST_CLIENT } from './rest.js';
+import { readRest, responseWith, REST_CLIENT, splitPipeline } from './rest.js';
 import { streamOf } from './scan-stream.js';
 import { runOnServer, type Scripts } from './scripts.js';
 import type { Command, Server } from './server.js';
@@ -77,10 +77,7 @@ export class Clients {
   call(outer: ExternalCall): Value | undefined {
     const call = withoutSignal(withoutHelper(outer));
     const words = readRest(call);
-    if (words) {
-      const send = this.prepare('call', REST_CLIENT, words, { ...call, self: REST_CLIENT });
-      return send && responseWith(send(), call);
-    }
+    if (words) return this.sendOverHttp(words, call);
     const self = call.self ?? receiverOf(call.callee);
     const { name } = call;
     if (name === 'scanStream' || name === 'scanIterator') return this.scanAll(call);
@@ -113,6 +110,16 @@ export class Clients {
       return reply;
     });
     return self;
+  }
+
+  private sendOverHttp(words: readonly Value[], call: ExternalCall): Value | undefined {
+    const pipeline = splitPipeline(words);
+    const sends = (pipeline ?? [words]).map((each) =>
+      this.prepare('call', REST_CLIENT, each, { ...call, self: REST_CLIENT }),
+    );
+    if (!sends.some(Boolean)) return undefined;
+    const replies = sends.map((send) => (send ?? otherCommand(call))());
+    return responseWith(pipeline ? replies : (replies[0] ?? NULL), call);
   }
 
   /** A client's loop around SCAN. It is left to count as external work unless it would find a key of this run. */

@@ -5,6 +5,7 @@ import {
   concat,
   constant,
   leavesOf,
+  listOf,
   plainObject,
   TRUE,
   unknown,
@@ -19,8 +20,19 @@ export function readRest({ name, args: [url, options] }: ExternalCall): readonly
   if (name !== 'fetch' || !url || !leadsToRedis(url)) return null;
   const body = options?.kind === 'object' ? options.properties.get('body') : undefined;
   if (!body) return url.kind === 'template' ? wordsOf(url.parts.slice(1)) : null;
-  const [command] = body.kind === 'unknown' && body.name === 'JSON.stringify' ? body.from : [];
+  const [command] = body.kind === 'unknown' && body.name === 'JSON.stringify' ? body.from : [parseBody(body)];
   return command?.kind === 'list' ? command.items : null;
+}
+
+/** A body without symbolic parts has already become text. */
+function parseBody(body: Value): Value {
+  const toValue = (parsed: unknown): Value =>
+    Array.isArray(parsed) ? listOf(body.id, parsed.map(toValue)) : constant(String(parsed));
+  try {
+    return body.kind === 'constant' ? toValue(JSON.parse(String(body.value))) : body;
+  } catch {
+    return body;
+  }
 }
 
 const leadsToRedis = (url: Value): boolean =>
@@ -43,10 +55,15 @@ function wordsOf(parts: readonly Value[]): Value[] {
 const decoded = (value: Value): Value =>
   value.kind === 'unknown' && value.name === 'encodeURIComponent' ? (value.from[0] ?? value) : value;
 
-/** A response whose `json()` resolves to `{ result }`. */
-export function responseWith(reply: Value, { scope, site }: ExternalCall): Value {
+/** The commands of a request to `/pipeline` or `/multi-exec`; null for a single command. */
+export const splitPipeline = (words: readonly Value[]): Value[][] | null =>
+  words.length > 0 && words.every((word) => word.kind === 'list') ? words.map(({ items }) => items) : null;
+
+/** A response whose `json()` resolves to `{ result }`, or for a pipeline to a list of those. */
+export function responseWith(reply: Value | Value[], { scope, site }: ExternalCall): Value {
   const id = scope.activation.idAt(site);
-  const body = plainObject(`body:${id}`, [['result', reply]]);
+  const wrap = (result: Value, index = 0): Value => plainObject(`body ${index}:${id}`, [['result', result]]);
+  const body = Array.isArray(reply) ? listOf(`body:${id}`, reply.map(wrap)) : wrap(reply);
   const json: Value = { kind: 'native', id: `json:${id}`, call: () => fulfilled(`json:${id}`, body) };
   const response = plainObject(`response:${id}`, [
     ['ok', TRUE],
