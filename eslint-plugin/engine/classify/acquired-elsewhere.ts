@@ -3,13 +3,13 @@ import { isDeclaredLock } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import { branchesToFlip } from '../explore/flips.js';
-import { creationKind, hasEffect, usesOf } from '../explore/key-context.js';
+import { creationKind, entryOf, hasEffect, usesOf } from '../explore/key-context.js';
 import { callerNames, entryNames, wordsOf } from '../explore/names.js';
 import { lastSegment } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite } from '../explore/sites.js';
 import { execute, flipBranch, type Trace } from '../explore/trace.js';
-import type { Value } from '../interpreter/values.js';
+import { type Value } from '../interpreter/values.js';
 import {
   hasLockWord,
   isLockKeyName,
@@ -21,8 +21,10 @@ import {
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import { isHold, isOwnerCheck } from './holds.js';
 import { mutationsOf, type KeyOnPath } from './key-on-path.js';
 import { isSetByLockFunction } from './names.js';
+import { tracesWithKey } from './trace-index.js';
 
 const MAX_FLIPS = 4;
 
@@ -47,6 +49,8 @@ export function* findPreheldKeys(
 ): Generator<HeldKey> {
   const setHere = new Set(traces.flatMap(({ server }) => server.acquired.map(({ pattern }) => pattern)));
   for (const trace of traces) {
+    const released = findReleasedHold(trace, traces);
+    if (released) yield released;
     const isUnlock = isUnlockFunction(trace, traces);
     if ((trace.plan.branchOverrides && !isUnlock) || trace.plan.steps.length > 1) continue;
     const accesses = foreignAccesses(trace).filter(
@@ -72,6 +76,20 @@ export function* findPreheldKeys(
     if (mutationsOf(found).length > 0) yield found;
     if (!setHere.has(found.keyState.pattern)) yield* findOtherReleases(trace, found);
   }
+}
+
+/** Another branch of the function that takes a hold may read its owner and delete it. No pair of entries shows that. */
+function findReleasedHold(trace: Trace, traces: readonly Trace[]): HeldKey | null {
+  const read = foreignAccesses(trace).find(({ command, key }) => isOwnerCheck(command, key));
+  if (!read || trace.context.hasThreads || trace.server.acquired.some(isHold)) return null;
+  const pattern = patternOf(read.key);
+  const isTakenHere = tracesWithKey(traces, pattern).some(({ server }) =>
+    server.keyStates.some(
+      (held) => held.pattern === pattern && isHold(held) && entryOf(held.acquire) === entryOf(read.command),
+    ),
+  );
+  const held = isTakenHere ? replayAsHolder(trace, read) : null;
+  return held && isMutated(held) ? held : null;
 }
 
 /** A `releaseLock(key)` in a file with an acquiring function: whatever it deletes is that lock. */

@@ -40,7 +40,10 @@ export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activatio
     ({ background, caller, fn, site }) =>
       background &&
       (!caller?.background ||
-        (site?.type === 'CallExpression' && fn?.parent === site && routeOf(site) !== null)),
+        (site?.type === 'CallExpression' &&
+          fn?.parent === site &&
+          routeOf(site) !== null &&
+          site.parent.type !== 'AwaitExpression')),
   ) ?? routeHandlerOf(inside.activation);
 
 /** True if the command compares the owner, or is a GET whose reply keeps the request from changing a competitor's key. */

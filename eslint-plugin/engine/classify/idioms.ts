@@ -1,7 +1,7 @@
 /** The compound conditions of the evidence table, each named after the idiom that it recognises. */
 import { readsReply, storesCallResult } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
-import { comparesToken, hasEffect, initialValue } from '../explore/key-context.js';
+import { comparesToken, entryOf, hasEffect, initialValue } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
 import { unreachedBy } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
@@ -14,6 +14,7 @@ import {
   isRenewName,
   namesLockKey,
 } from '../knowledge/vocabulary.js';
+import { msOfTtl } from '../models/redis/commands.js';
 import { isSpecificPattern, sharedPattern } from '../models/redis/keys.js';
 import { isInFinally } from '../syntax.js';
 import {
@@ -44,6 +45,7 @@ import {
   isKeptAfterWork,
   isReleasedAfterWork,
 } from './success-path.js';
+import { tracesWithKey } from './trace-index.js';
 
 /** One request stores a fresh token with NX and later compares it. */
 export const isOwnedByRequest = (facts: Facts): boolean =>
@@ -125,6 +127,20 @@ export const isBusyFlag = (facts: Facts): boolean =>
   storesFlag(facts.keyState) &&
   (facts.names.busyKey || facts.names.startAndEnd || storesUnreadToken(facts));
 
+/** Only its random value suggests a lock, and it is deleted along with a change of other keys, as when a state is reset. */
+export const isFlagByValueAlone = (facts: Facts): boolean =>
+  isBusyFlag(facts) &&
+  !(facts.names.busyKey || facts.names.startAndEnd || facts.names.release) &&
+  facts.mutations.every(({ command }) =>
+    facts.baselineTrace.commands.some(
+      (other) =>
+        entryOf(other) === entryOf(command) &&
+        other.effects.some(
+          ({ kind, keyState }) => (kind === 'write' || kind === 'extend') && keyState !== facts.keyState,
+        ),
+    ),
+  );
+
 export const resemblesCriticalSection = (facts: Facts): boolean =>
   facts.inOneRequest &&
   (facts.names.lock ||
@@ -185,6 +201,32 @@ export const isOwnedClaim = (facts: Facts): boolean =>
   facts.mutations.some((use) => hasEffect(use, 'delete') && !comparesToken(use.command)) &&
   isReplacedByResult(facts) &&
   facts.comparesOwner;
+
+/** Work may well outlast a TTL up to this. */
+const MAX_CLAIM_MS = 30_000;
+
+/** A claim that a failure deletes, and that a result with a longer TTL replaces. Its short TTL bounds the work, so it is a lease and no deduplication window. */
+export const isShortClaim = (facts: Facts): boolean =>
+  facts.creation === 'acquire' &&
+  !facts.baselineTrace.context.hasThreads &&
+  msOfTtl(facts.keyState.ttl) <= MAX_CLAIM_MS &&
+  facts.inOneRequest &&
+  facts.deletes &&
+  isReplacedByResult(facts) &&
+  isKeptLongerOnSuccess(facts) &&
+  facts.contended.skipsWork;
+
+const isKeptLongerOnSuccess = ({ traces, keyState: { pattern, ttl: claimed } }: Facts): boolean =>
+  tracesWithKey(traces, pattern)
+    .flatMap(({ commands }) => commands.flatMap(({ effects }) => effects))
+    .some(
+      ({ kind, keyState, ttl }) =>
+        kind === 'write' &&
+        keyState?.pattern === pattern &&
+        !!ttl &&
+        ttl.unit !== 'KEEPTTL' &&
+        !(msOfTtl(ttl) <= msOfTtl(claimed)),
+    );
 
 /** The key is named as a lock, and is acquired or deleted like one. */
 export const isPresentedAsLock = ({ names, keyState, creation, deletes }: Facts): boolean =>

@@ -201,3 +201,6 @@ export const isSweepName: NameTest = (name) =>
 
 /** A fix adds it to the name of a wrapper, for the copy that compares the token: `delIfOwner`. */
 export const OWNER_SUFFIX = 'IfOwner';
+
+/** A value that a user presents once. */
+export const isSecretName: NameTest = words('code|pin|secret|token|state|challenge|hash|password');

@@ -1,5 +1,5 @@
 /** A file's locks and unpaired commands as plain data, to be paired with those of other files. */
-import { isDeliberateRelease } from 'lockproof-engine';
+import { isDeliberateRelease, isHold, isOwnerCheck } from 'lockproof-engine';
 import type { CommandGroup, GroupedCommand } from './pairing.js';
 import type { Range } from '../support/types.js';
 import type { LockCall, Locks } from './index.js';
@@ -21,12 +21,16 @@ export function groupCommands(
   const describeUnpaired = (
     role: GroupedCommand['role'],
     lockCall: LockCall,
+    isOfHold: boolean,
     ttlMs?: number,
   ): CommandGroup => ({
     isLock: false,
     pattern: lockCall.pattern,
-    acts: [describe(role, lockCall, ttlMs)],
+    acts: [{ ...describe(role, lockCall, ttlMs), ...(isOfHold && { isOfHold }) }],
   });
+  const holds = analysis.summary.acquiredOnly.filter(
+    ({ keyState, baselineTrace }) => !baselineTrace.context.hasThreads && isHold(keyState),
+  );
   return [
     ...locks.map(({ acquire, releases, renewals, ttl }) => ({
       isLock: true,
@@ -37,9 +41,22 @@ export function groupCommands(
         ...renewals.map((renewal) => describe('renewal', renewal)),
       ],
     })),
-    ...unpaired.acquires.map(({ lockCall, ttl }) => describeUnpaired('acquire', lockCall, ttl?.ms)),
+    ...unpaired.acquires.map(({ lockCall, ttl }) =>
+      describeUnpaired(
+        'acquire',
+        lockCall,
+        holds.some(({ keyState }) => keyState.acquire.callStack.includes(lockCall.call)),
+        ttl?.ms,
+      ),
+    ),
     ...unpaired.deletes
       .filter(({ command, trace }) => !isDeliberateRelease(command, trace, analysis.traces))
-      .map(({ lockCall }) => describeUnpaired('release', lockCall)),
+      .map(({ lockCall, effect, trace }) =>
+        describeUnpaired(
+          'release',
+          lockCall,
+          trace.commands.some((read) => isOwnerCheck(read, effect.key)),
+        ),
+      ),
   ];
 }

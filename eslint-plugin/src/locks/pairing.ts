@@ -22,6 +22,8 @@ export interface GroupedCommand<Range = Offsets> {
   readonly isUnsafe: boolean;
   /** True if it compares the owner atomically. */
   readonly compares: boolean;
+  /** True for an acquire that stores its owner's id, and for a delete that follows a comparison of it in the client. */
+  readonly isOfHold?: boolean;
   /** The enclosing functions, innermost first. */
   readonly names: readonly string[];
   /** The names and strings that the key is made of. */
@@ -73,9 +75,13 @@ export function findPartner(
   return matching.find(({ isLock }) => !isLock) ?? matching[0];
 }
 
-/** Heuristic: no trace connects the two files, so a lock word or a pair of names such as `take…` and `free…` must. */
+/** Heuristic: no trace connects the two files, so a lock word, a compared owner or a pair of names such as `take…` and `free…` must. */
 function namesLock(acquire: GroupedCommand<unknown>, release: GroupedCommand<unknown>): boolean {
   const words = [acquire.words, release.words, ...acquire.names, ...release.names].join(' ');
   if (hasLockWord(words)) return true;
-  return !isMarkerWord(words) && acquire.names.some(isAcquireName) && release.names.some(isReleaseName);
+  const isHold = !!acquire.isOfHold && !!release.isOfHold;
+  return (
+    !isMarkerWord(words) &&
+    (isHold || (acquire.names.some(isAcquireName) && release.names.some(isReleaseName)))
+  );
 }
