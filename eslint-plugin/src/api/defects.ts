@@ -62,6 +62,7 @@ export function groupDefects<Item extends Finding>(
     release?.push(...tokens);
     if (release) groups.delete(tokens);
   }
+  mergeByOrigin(groups);
   const affected = groupBy(
     locks.flatMap((lock) => lock.findings.map((finding) => ({ finding, lock }))),
     ({ finding }) => idOf(finding),
@@ -75,7 +76,10 @@ export function groupDefects<Item extends Finding>(
           rankOf(a) - rankOf(b) ||
           compareLocations(a, b),
       );
-      const wrong = affected.get(idOf(first))?.map(({ lock }) => lock) ?? [];
+      const alike = group.filter((each) => each === first || (!!first.origin && !!each.origin));
+      const wrong = [
+        ...new Set(alike.flatMap((each) => affected.get(idOf(each))?.map(({ lock }) => lock) ?? [])),
+      ];
       const outside = wrong.flatMap((lock) => findCaller(lock, first.path) ?? []);
       const isShared = outside.length === 0 && wrong.length > 1;
       return {
@@ -85,6 +89,18 @@ export function groupDefects<Item extends Finding>(
       };
     })
     .sort((a, b) => compareLocations(a.findings[0], b.findings[0]));
+}
+
+/** A token that one line makes or keeps for many locks is one defect. */
+function mergeByOrigin<Item extends Finding>(groups: Set<[Item, ...Item[]]>): void {
+  const shared = [...groups].filter((group) => group.every(({ origin }) => origin));
+  for (const [kept, ...others] of groupBy(
+    shared,
+    ([{ origin }]) => origin && idOfLocation(origin),
+  ).values()) {
+    kept.push(...others.flat());
+    for (const group of others) groups.delete(group);
+  }
 }
 
 const findCaller = ({ uses }: Lock, helper: string): Location | undefined =>
