@@ -8,6 +8,7 @@ import { FindingCollector } from './collector.js';
 import type { AnalysisResult } from './findings.js';
 import { runCheckers } from './index.js';
 import { checkOrdering } from './ordering/index.js';
+import { checkOtherKeys } from './other-key.js';
 import { describeLocks, describeOtherKeys, summarizeFile } from './summary.js';
 import { checkTwoRequests } from './two-requests/index.js';
 
@@ -29,18 +30,20 @@ export function checkPaths(
       runCheckers(collector.contextFor(key), key.evidence);
     });
   const contextFor = (key: ClassifiedKey): KeyContext => collector.contextFor(key);
+  const traces = paths.single.map(({ trace }) => trace);
+  const allKeys = [...keys, ...checkOtherKeys(traces, contextFor)];
   const locks = describeLocks([
-    ...keys.filter(isLock),
+    ...allKeys.filter(isLock),
     ...checkTwoRequests(keys, contextFor),
     ...checkOrdering(keys, contextFor),
   ]);
-  const traces = paths.single.map(({ trace }) => trace);
+
   return {
     findings: collector.findings(locks),
     sightings: collector.sightings,
     locks,
     bases: collector.bases,
-    ...describeOtherKeys(keys),
+    ...describeOtherKeys(allKeys),
     gaps: [],
     summary: summarizeFile(traces, keys),
     traces,

@@ -12,10 +12,11 @@ import {
   wasRefused,
   type KeyContext,
 } from '../explore/key-context.js';
-import { replySites } from '../explore/reply-flow.js';
+import { callsReturningReply, replySites } from '../explore/reply-flow.js';
 import { localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
+import { Activation } from '../interpreter/scope.js';
 import { leavesOf } from '../interpreter/values.js';
 import { LIBRARIES } from '../knowledge/libraries.js';
 import { outlineScript } from '../lua/standalone/outline.js';
@@ -46,7 +47,11 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     // The result is dropped at the outermost call that still returns it.
     const site = sites.at(-1) ?? command.site;
     // A run records a condition once, so an earlier command with the same reply may hide the test in one of the two.
-    if (hasOpaqueTest(command, baselineTrace) || hasOpaqueTest(refused, lost)) {
+    if (
+      hasOpaqueTest(command, baselineTrace) ||
+      hasOpaqueTest(refused, lost) ||
+      callsReturningReply(command, refused).some(isHookOfUnreadCode)
+    ) {
       lock.restOn('lossHandled', localSite(command));
       continue;
     }
@@ -66,6 +71,13 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     });
   }
 }
+
+/** True for `renew` in `process({ renew: () => lock.extend() })`. Code that was not read gets the reply, and may act on it. */
+const isHookOfUnreadCode = ({ fn, site, repeat, background }: Activation): boolean =>
+  !!repeat &&
+  !background &&
+  site?.type === 'CallExpression' &&
+  (fn?.parent.type === 'Property' || site.arguments.findIndex((given) => given === fn) > 0);
 
 /** After failed work, or none, a loss has no consequence. */
 const needsResult = (release: Command, { baselineTrace, keyState, skips, traces }: KeyContext): boolean =>

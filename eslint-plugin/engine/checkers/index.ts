@@ -14,6 +14,7 @@ import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { checkAbortedRelease } from './aborted-release.js';
 import { checkContendedAcquire } from './contended-acquire.js';
 import { checkEndlessRenewal } from './endless-renewal.js';
+import { checkErrorAsAcquired } from './error-as-acquired.js';
 import { checkExpiredLease } from './expired-lease.js';
 import { checkExpiry } from './expiry.js';
 import { checkIgnoredFailure } from './ignored-failure.js';
@@ -22,6 +23,7 @@ import { checkKeptKey } from './kept-key.js';
 import { checkLoggedToken } from './logged-token.js';
 import { checkLoopIgnoresLoss } from './loop-ignores-loss.js';
 import { checkMissingMethod } from './missing-method.js';
+import { checkMixedDialects } from './mixed-dialects.js';
 import { checkNonAtomicAcquire } from './non-atomic-acquire.js';
 import { checkRejectingRelease } from './rejecting-release.js';
 import { checkReleaseAfterFailure } from './release-after-failure.js';
@@ -37,6 +39,8 @@ const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkReleaseAfterFailure,
   checkContendedAcquire,
   checkIgnoredFailure,
+  checkErrorAsAcquired,
+  checkMixedDialects,
   checkTakeover,
   checkNonAtomicAcquire,
   checkExpiry,
@@ -82,6 +86,7 @@ function checkAcquireOnly(lock: LockContext): void {
   }
   if (!keyState.acquire.library) checkContendedAcquire(lock);
   checkExpiry(lock);
+  checkErrorAsAcquired(lock);
   // A fixed value is harmless in a lock that is left to expire.
   if (fileWithPattern(baselineTrace.context.crossFile?.released, keyState.pattern)) checkUniqueToken(lock);
 }

@@ -1,4 +1,4 @@
-/** Reports the release of a library, such as redlock, that rejects when it finds the lock gone. */
+/** Reports a release whose error replaces the work's result. Libraries such as redlock reject if the lock is gone; any release may fail. */
 import { catchAround } from '../explore/failures.js';
 import { callStack, stepIndexOf, type LockContext } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
@@ -8,8 +8,10 @@ import { LIBRARIES } from '../knowledge/libraries.js';
 import { someInput } from '../models/databases/queries.js';
 import { errorAt } from '../models/libraries/lease.js';
 import type { Command } from '../models/redis/server.js';
-import { ancestorsOf, contains, protectedBlockOf, type Node } from '../syntax.js';
+import { ancestorsOf, contains, isInFinally, protectedBlockOf, type Node } from '../syntax.js';
+import { promiseUseOf } from './ordering/promise-use.js';
 import {
+  callsBelow,
   locate,
   openSection,
   queriesUnderLock,
@@ -22,11 +24,25 @@ export function checkRejectingRelease(lock: LockContext): void {
   const section = openSection(lock);
   const { release, owner, baselineTrace } = section;
   // A wrapper in another file is reported there, not at each of its callers.
-  if (!release || !rejectsWhenLost(release) || !owner?.fn || owner.module.tag !== '') return;
+  if (!release || !owner?.fn || owner.module.tag !== '') return;
+  if (!release.library && !baselineTrace.context.hasThreads && failsOutOfFinally(section, release))
+    reportOrder(section, { defect: 'failingRelease', site: localSite(release) });
+  if (!rejectsWhenLost(release)) return;
   checkSecondRelease(section, release);
   if (baselineTrace.plan.failingCall || isSkippedWhenExpired(section, release)) return;
   if (replacesResult(section, release, owner))
     reportOrder(section, { defect: 'rejectingRelease', site: ownSite(section, release) });
+}
+
+/** True if the holder awaits the release in a `finally`, and no call on the way catches its error. */
+function failsOutOfFinally(section: Section, release: Command): boolean {
+  const calls = [release.site, ...callsBelow(section.owner, release).map(({ here }) => here)];
+  return (
+    calls.some(isInFinally) &&
+    calls.every((call) => !catchAround(call) && ['awaited', 'returned'].includes(promiseUseOf(call))) &&
+    queriesUnderLock(section).length > 0 &&
+    !isPassedToUnreadCode(release, section)
+  );
 }
 
 const rejectsWhenLost = ({ library, name: method }: Command): boolean =>
@@ -89,7 +105,7 @@ const isPassedToUnreadCode = ({ callStack }: Command, { baselineTrace, start }: 
     .some(({ kind, site }) => kind === 'call' && callStack.some((call) => ancestorsOf(call).includes(site)));
 
 /** The value that a call returned, or that its promise settled with; undefined if it threw. */
-function settledResult(call: Activation | undefined): Value | undefined {
+export function settledResult(call: Activation | undefined): Value | undefined {
   let result = call?.result;
   while (result?.kind === 'promise' && result.state !== 'pending') result = result.value;
   return result;

@@ -87,6 +87,16 @@ export const BASES = {
     en: 'The options of this command are not known here, so its NX and TTL were not checked',
     zh: '无法确定这条命令的选项，因此未检查 NX 和 TTL',
   },
+  mixedDialects: {
+    kind: 'gap',
+    en: 'This command and the acquire pass their arguments as two different clients do, so one of them may fail',
+    zh: '这条命令和加锁命令的传参方式分属两种客户端，其中一条可能会失败',
+  },
+  mixinNotFollowed: {
+    kind: 'gap',
+    en: "The work calls a method of the mixin's unknown base class, which may acquire the lock again",
+    zh: '业务逻辑调用了 mixin 的未知基类的方法，该方法可能再次加锁',
+  },
   failureIgnored: {
     kind: 'gap',
     en: 'If Redis fails, the caller ignores the result of this acquire and works without the lock',

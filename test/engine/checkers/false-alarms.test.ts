@@ -259,3 +259,13 @@ test('a spread of unknown length may supply the arguments of a script', () => {
   expect(countErrors('...seats')).toBe(0);
   expect(countErrors('seats[0]')).toBeGreaterThan(0);
 });
+
+expectMarked(['droppedRenewal'], {
+  'unread code receives the reply of a renewal': `${START}
+    export async function run() {
+      const token = randomUUID();
+      if (!(await redis.set('lock:sweep', token, 'EX', 9, 'NX'))) return;
+      try { await sweep({ renew: () => redis.eval(EXTEND, 1, 'lock:sweep', token, 9000) }); }
+      finally { await redis.eval(UNLOCK, 1, 'lock:sweep', token); }
+    }`,
+});

@@ -9,7 +9,7 @@ const section = (key: string, token: string, mark = '', released = token): strin
   try { await print(); } finally { if (!(await redis.eval(UNLOCK, 1, ${key}, ${released}))) console.warn('lost'); }
 `;
 
-const ADVICE = new Set(['handWritten', 'unrenewedLease']);
+const ADVICE = new Set(['failingRelease', 'handWritten', 'unrenewedLease']);
 const FIXED = "'lock:press'";
 const BY_DESK = "'lock:' + desk";
 const REDLOCK = "import Redlock from 'redlock'; const redlock = new Redlock([redis]);";

@@ -1,6 +1,8 @@
 /** Reports the order acquire, acquire of the same key, release: a lock that is not re-entrant refuses its own holder. */
 import { callStack, creationKind, hasEffect, type KeyUse } from '../../explore/key-context.js';
-import { derivesFrom } from '../../interpreter/values.js';
+import { localSite } from '../../explore/sites.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import { derivesFrom, isParameter } from '../../interpreter/values.js';
 import { completionOf } from '../../models/databases/transactions.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
@@ -12,6 +14,7 @@ import {
   commonCall,
   isSideTask,
   isUnderLock,
+  locate,
   reportOrder,
   siteIn,
   type Section,
@@ -20,6 +23,8 @@ import {
 export function checkNestedAcquire(section: Section): void {
   if (section.skips.has('nestedAcquire')) return;
   const { keyState, uses, release, baselineTrace } = section;
+  const inherited = findCallOfMixinBase(section);
+  if (inherited) section.restOn('mixinNotFollowed', localSite(locate(inherited)));
   const inner = uses.find(
     (use) => isRefusal(use, section) && isAcquiredInside(section, use.command),
   )?.command;
@@ -35,6 +40,17 @@ export function checkNestedAcquire(section: Section): void {
   );
   reportOrder(section, { defect: 'nestedAcquire', site: siteIn(callback ?? author, inner) });
 }
+
+/** A `this.method()` under the lock in `(Base) => class extends Base { … }`. The base class may call back into the mixin. */
+const findCallOfMixinBase = ({ baselineTrace, start, end }: Section): TraceEvent | undefined =>
+  baselineTrace.events.slice(start, end).find(({ kind, self }) => {
+    const owner =
+      kind === 'call' &&
+      self?.kind === 'object' &&
+      self.proto?.kind === 'object' &&
+      self.proto.properties.get('constructor');
+    return !!owner && owner.kind === 'class' && isParameter(owner.parent ?? undefined);
+  });
 
 /** A script refuses by only reading the key. */
 const isRefusal = (use: KeyUse, { keyState: { acquire, symbolicKey } }: Section): boolean =>

@@ -2,7 +2,13 @@
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
 import { isSameRequest } from '../../classify/behaviour.js';
 import { withLockBudget } from '../../explore/budget.js';
-import { comparesToken, hasEffect, initialValue, type KeyContext } from '../../explore/key-context.js';
+import {
+  callStack,
+  comparesToken,
+  hasEffect,
+  initialValue,
+  type KeyContext,
+} from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import { assignmentsTo } from '../../interpreter/facts.js';
 import type { Activation } from '../../interpreter/scope.js';
@@ -11,7 +17,7 @@ import type { BasisName } from '../../knowledge/basis.js';
 import { leavesTokenToProgram } from '../../knowledge/libraries.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import type { Node } from '../../syntax.js';
+import type { FunctionNode, Node } from '../../syntax.js';
 import { listFailurePaths } from '../release-after-failure.js';
 import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
 import { checkUniqueToken, findTokenExemption, isInputOfWork, reportToken } from '../unique-token.js';
@@ -156,16 +162,30 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
 
 /** This file's run stands in for callers that it does not know. Where they have been run themselves, their verdict counts. */
 function deferToCallers(
-  { keyState, baselineTrace }: KeyContext,
+  lock: KeyContext,
   { isHandler, call, repeats }: RepeatedCall,
   reason: BasisName | null,
 ): BasisName | null {
+  const { keyState, baselineTrace } = lock;
   const { referencesTo } = baselineTrace.context;
   const isOpen = !isHandler && 'depth' in repeats && (reason === null || reason === 'overlapNotFollowed');
-  if (isOpen && call.fn && referencesTo && isCalledInTurn(call.fn, referencesTo)) return 'singleHolder';
+  if (isOpen && referencesTo && listHolders(lock, call).some((fn) => isCalledInTurn(fn, referencesTo)))
+    return 'singleHolder';
   const isSeparate = baselineTrace.context.separatedByCallers?.has(localSite(keyState.acquire).range[0]);
   if (!isSeparate || isHandler) return reason;
   return reason === 'overlapNotFollowed' ? 'singleHolder' : (reason ?? 'objectPerRequest');
+}
+
+/** The repeated function, and the methods of its object through which it acquires and releases. */
+function listHolders(lock: KeyContext, repeated: Activation): FunctionNode[] {
+  const release = releaseOf(lock);
+  const isOwnMethod = ({ fn, self, module }: Activation): boolean =>
+    self === repeated.self && module === repeated.module && fn?.parent.type === 'MethodDefinition';
+  return callStack(lock.keyState.acquire)
+    .filter(
+      (call) => release && callStack(release).includes(call) && (call === repeated || isOwnMethod(call)),
+    )
+    .flatMap(({ fn }) => fn ?? []);
 }
 
 const WITHOUT_RUN: Readonly<Record<TokenMaker, BasisName>> = {

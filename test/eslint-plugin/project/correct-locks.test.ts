@@ -1,0 +1,123 @@
+/** Correct locks that only the rest of their project shows to be correct, each beside a wrong twin. */
+import { groupDefects } from 'eslint-plugin-lockproof/project';
+import { describe, expect, test } from 'vitest';
+import { CLIENT, setUp } from './support.js';
+
+const SCRIPT = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+const EVAL = `redis.eval("${SCRIPT}", 1, key, token)`;
+
+const section = (token: string, release = EVAL): string => `
+  const key = 'lock:ferry', token = ${token};
+  if (!(await redis.set(key, token, 'PX', 8000, 'NX'))) return;
+  try { await sail(); } finally { if (!(await ${release})) console.warn('lost'); }`;
+
+/** The findings of each lock, or else its verdict. */
+async function judge(files: Record<string, string>): Promise<string> {
+  const locks = await setUp(files).locks();
+  return locks
+    .map(({ verdict, findings }) => findings.map(({ messageId }) => messageId).join() || verdict)
+    .join();
+}
+
+describe('one token for all runs of a task', () => {
+  const task = `${CLIENT} import { Base } from './base.js';
+    export class Ferry extends Base { id = crypto.randomUUID(); async cross() { ${section('this.id')} } }`;
+  const AFTERWARDS = 'async tick() { try { await traced(() => this.cross()); } finally { this.plan(); } }';
+  const PLAN = 'plan() { setTimeout(() => this.tick(), 50); }';
+
+  test.each([
+    ['pass', `${AFTERWARDS} ${PLAN}`],
+    ['pass', `${AFTERWARDS} ${PLAN} forTests() { return this.cross(); }`],
+    ['pass', 'plan() { setTimeout(async () => { await this.cross(); this.plan(); }, 50); }'],
+    ['pass', 'async loop() { while (this.isOn) { await this.cross(); await sleep(50); } }'],
+    ['sharedToken', `async tick() { this.plan(); await this.cross(); } ${PLAN}`],
+    ['sharedToken', `async tick() { this.cross(); this.plan(); } ${PLAN}`],
+    ['sharedToken', 'plan() { setInterval(() => this.cross(), 50); }'],
+    ['sharedToken', `${AFTERWARDS} ${PLAN} serve(app) { app.post('/now', () => this.cross()); }`],
+    ['sharedToken', `${AFTERWARDS} ${PLAN} serve(app) { app.post('/now', () => this.tick()); }`],
+  ])('%s: %s', async (expected, methods) => {
+    expect(await judge({ 'ferry.ts': task, 'base.ts': `export class Base { ${methods} }` })).toBe(expected);
+  });
+});
+
+describe('a script in a file of its own', () => {
+  const READ = "import { readFileSync } from 'node:fs'; import { join } from 'node:path';";
+  const main = (release: string): string =>
+    `${CLIENT} import { FREE } from './texts.js'; export async function cross() { ${section('crypto.randomUUID()', release)} }`;
+
+  test.each([
+    `${READ} function load(name) { const path = join(__dirname, 'lua', name + '.lua'); return readFileSync(path, 'utf8'); }
+      export const FREE = load('free');`,
+    `${READ} export const FREE = readFileSync(new URL('./lua/free.lua', import.meta.url)).toString();`,
+    "import text from './lua/free.lua?raw'; export const FREE = text;",
+  ])('%s', async (texts) => {
+    const files = { 'main.ts': main('redis.eval(FREE, 1, key, token)'), 'texts.ts': texts };
+    expect(await judge({ ...files, 'lua/free.lua': SCRIPT })).toBe('pass');
+    expect(await judge({ ...files, 'lua/free.lua': "return redis.call('del', KEYS[1])" })).not.toBe('pass');
+    expect(await judge(files)).toBe('undecided');
+  });
+
+  test('behind a command that an unrelated file defines', async () => {
+    const setup = `import lua from './free.lua'; export const prepare = (client) => client.defineCommand('dropOwnLock', { numberOfKeys: 1, lua });`;
+    expect(
+      await judge({
+        'main.ts': main('redis.dropOwnLock(key, token)'),
+        'setup.ts': setup,
+        'free.lua': SCRIPT,
+      }),
+    ).toBe('pass');
+  });
+});
+
+test.each([
+  ['pass', 'JSON.stringify({ id: crypto.randomUUID(), at: Date.now() })'],
+  ['pass', 'JSON.stringify({ by: { ...req.user, id: crypto.randomUUID() }, at: new Date().toISOString() })'],
+  ['pass', 'globalThis.crypto?.randomUUID?.() ?? String(Date.now())'],
+  ['pass', "typeof crypto !== 'undefined' && crypto.randomUUID ? crypto.randomUUID() : `${Date.now()}`"],
+  ['pass', '(() => { try { return crypto.randomUUID(); } catch { return String(Date.now()); } })()'],
+  ['pass', 'req.id'],
+  ['pass', 'req.requestId || `at-${Date.now()}`'],
+  ['pass', 'requestId ?? String(Date.now())'],
+  ['undecided', '`${Date.now()}-${Ids.hex(8)}`'],
+  ['businessValue', 'req.params.id'],
+  ['weakToken', 'JSON.stringify({ at: Date.now() })'],
+])('%s: the token %s', async (expected, token) => {
+  const main = `${CLIENT} import { Ids } from 'ids'; export async function cross(req, requestId) { ${section(token)} }`;
+  expect(await judge({ 'main.ts': main })).toBe(expected);
+});
+
+test('a client that its module may turn off still sends commands', async () => {
+  const client = `import { Redis } from 'ioredis'; export * from './keys.js';
+    function connect() { let made; if (process.env.BUILD) made = undefined; else made = new Redis(); return { made }; }
+    export const redis = connect().made;`;
+  const main = `import { redis } from './client.js'; export async function cross() { ${section("'1'").replaceAll('await redis.', 'await redis?.')} }`;
+  expect(await judge({ 'main.ts': main, 'client.ts': client })).toBe('fixedValue');
+});
+
+test.each([
+  ['seat', 'guest', ['2 compareInClient']],
+  ['login', 'code', []],
+])('a %s that another file deletes after comparing its %s', async (name, value, expected) => {
+  const { findings } = setUp({
+    'pick.ts': `${CLIENT} export const pick = (id, ${value}) => redis.set('${name}:' + id, ${value}, 'EX', 90, 'NX');`,
+    'undo.ts': `${CLIENT} export async function undo(id, ${value}) { const key = '${name}:' + id; if ((await redis.get(key)) === ${value}) await redis.del(key); }`,
+  });
+  expect(await findings('undo.ts')).toEqual(expected);
+  expect(await findings('pick.ts')).toEqual([]);
+});
+
+test('a token that one line makes for several locks is one defect', async () => {
+  const user = (name: string): string =>
+    `import { Lock } from './lock.js'; const lock = new Lock('lock:${name}'); setInterval(() => lock.withLock(() => ${name}()), 50);`;
+  const locks = await setUp({
+    'lock.ts': `${CLIENT} export class Lock { id = crypto.randomUUID(); constructor(key) { this.key = key; }
+      async withLock(sail) { ${section('this.id').replace("'lock:ferry'", 'this.key')} } }`,
+    'north.ts': user('north'),
+    'south.ts': user('south'),
+  }).locks();
+  const defects = groupDefects(
+    locks.flatMap(({ findings }) => findings),
+    locks,
+  );
+  expect(defects.map((defect) => defect.locks.map(({ id }) => id))).toEqual([['lock:north', 'lock:south']]);
+});
