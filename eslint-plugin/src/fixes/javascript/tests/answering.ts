@@ -31,8 +31,8 @@ import {
 import { Names } from '../text/names.js';
 import type { ChangedUse } from './change.js';
 import { callsIn, isCallOf } from './frameworks.js';
-import { siblingOf, type Member } from './stubs.js';
-import { isUsedByApplication } from './test-files.js';
+import { listStubUses, siblingOf, type Member } from './stubs.js';
+import { isUsedByApplication, testFilesOf } from './test-files.js';
 
 const [HELPER, SOURCE] = ['answerLockScripts', `${RUNTIME}/testing`];
 
@@ -45,11 +45,21 @@ const METHODS = [
 /** The object literal or class. */
 const doubleOf = ({ parent }: Member): Node => (parent.type === 'ClassBody' ? parent.parent : parent);
 
-/** True if the helper would make the very calls that the application made before the fix. */
+/** True if only the double's own test file has it, and neither configures nor asserts the calls of a method. */
+const isUnobserved = (member: Member, method: string): boolean =>
+  testFilesOf(member).entries.has(fileOf(member).path) &&
+  !testFilesOf(member).setups.some(({ path }) => path === fileOf(member).path) &&
+  listStubUses({ programs: [sourceOf(member).ast] }, method).length === 0;
+
+/** True if the helper would make the calls that the application made before the fix, as far as a test can tell. */
 function isReplayable(member: Member, { guard }: ChangedUse): boolean {
-  const name = propertyName(member);
+  const name = propertyName(member) ?? '';
+  const called = METHODS.find((methods) => methods.includes(name))?.find((method) =>
+    siblingOf(member, method),
+  );
   return (
-    METHODS.some((methods) => methods.find((method) => siblingOf(member, method)) === name) &&
+    (called === name ||
+      (called === 'expire' && [called, name].every((method) => isUnobserved(member, method)))) &&
     (!guard?.removable || (!!guard.owner && calleeName(guard.read.command.call) === 'get'))
   );
 }
@@ -104,9 +114,13 @@ function findOwnName(double: Node): string | null {
   return target?.type === 'Identifier' ? target.name : null;
 }
 
-/** True if `set` keeps its value in a variable or field that `get` reads. A test may count the calls of a mock function. */
+/** True if `set` keeps its value in a variable or field that `get` reads. */
 function hasStore(member: Member): boolean {
-  const [get, set] = ['get', 'set'].map((name) => siblingOf(member, name)?.value);
+  const [get, set] = ['get', 'set'].map((name) => {
+    const value = siblingOf(member, name)?.value;
+    const isMock = value?.type === 'CallExpression' && isCallOf(value, ['fn', 'mockImplementation']);
+    return isMock && isUnobserved(member, name) ? value.arguments[0] : value;
+  });
   if (!get || !set || !isFunction(get) || !isFunction(set)) return false;
   const value = set.params[1] && bindingOf(set.params[1]);
   const objectsIn = (fn: FunctionNode): string[] =>

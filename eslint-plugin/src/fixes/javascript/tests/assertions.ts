@@ -87,7 +87,7 @@ function mayEqual(argument: Node, expected: Node | undefined): boolean {
   return text === null || new RegExp(`^${pattern.join('')}$`, 's').test(text);
 }
 
-function constantOf(node: Node): string | null {
+export function constantOf(node: Node): string | null {
   const parts = evaluateString(node).map((part) => ('text' in part ? part.text : null));
   return parts.includes(null) ? null : parts.join('');
 }

@@ -25,6 +25,8 @@ interface Wanted {
   readonly stubbed: readonly CallExpression[];
   /** Calls whose arguments a test may assert. */
   readonly asserted: readonly CallExpression[];
+  /** Stored values that a test may expect to read. */
+  readonly values?: readonly string[];
   /** A test has to load the file of one of these. */
   readonly targets: readonly Node[];
 }
@@ -34,7 +36,7 @@ const MAX_SUITES = 150;
 
 /** Collects the doubts of each suite that may notice the change. */
 export function examineSuites(
-  { stubbed, asserted, targets }: Wanted,
+  { stubbed, asserted, values = [], targets }: Wanted,
   examine: (suite: Suite) => Caveat[],
 ): Caveat[] {
   const [from] = targets;
@@ -49,6 +51,9 @@ export function examineSuites(
     );
   };
   const files = [
+    ...values
+      .flatMap((value) => project.filesContaining('get', expectsValue(value)))
+      .filter((path) => tests.entries.has(path)),
     ...namesOf(stubbed).flatMap((name) => listStubbingFiles(from, tests, name)),
     ...namesOf(asserted)
       .flatMap((name) => project.filesContaining(name, namesMethod(name)))
@@ -83,9 +88,14 @@ export function namesMethod(name: string): TextFilter {
   return { id: 'names a method', test: (text) => pattern.test(text) };
 }
 
-/** A mock without a factory, another generated double, or an assertion on a stored value. */
+function expectsValue(value: string): TextFilter {
+  const pattern = new RegExp(`(?:toBe|[eE]qual)\\([^;]{0,200}?['"]${escapeRegExp(value)}['"]\\s*[,)]`);
+  return { id: `expects ${value}`, test: (text) => text.includes('.get(') && pattern.test(text) };
+}
+
+/** A mock without a factory, or another generated double. */
 const NAMES_NO_METHOD =
-  /\.(?:mock|doMock)\([^,\n)]+\)|\b(?:createMock|mockDeep|createStubInstance|stubInterface|mockObject|useMocker)\b|\.mock\([^;]{0,300}new Proxy|\bmock<|['"](?:redis-mock|fakeredis|redis-js)|(?:expect|assert).*\.get\(/;
+  /\.(?:mock|doMock)\([^,\n)]+\)|\b(?:createMock|mockDeep|createStubInstance|stubInterface|mockObject|useMocker)\b|new Proxy|\bmock<|['"](?:redis-mock|fakeredis|redis-js)/;
 
 const MAY_NOTICE_UNNAMED: TextFilter = {
   id: 'notices a command without naming it',

@@ -15,7 +15,7 @@ import { foldersAbove } from '../../../workspace/files.js';
 import { statementOf } from '../text/edits.js';
 import { isUse, sharedFactoryOf } from './shared-factories.js';
 import { AUTOMOCKS, callsIn, CLIENT_WORD, isCallOf, moduleNamedBy, type ModuleMock } from './frameworks.js';
-import { isMember, nodesNamed, siblingsOf, type Member } from './stubs.js';
+import { isMember, nodesNamed, siblingOf, siblingsOf, type Member } from './stubs.js';
 import type { Suite } from './suite.js';
 import { followImports, moduleMockedBy, packageFolderOf, testFilesOf } from './test-files.js';
 
@@ -78,6 +78,9 @@ export const listStandIns = (suite: Suite, call: CallExpression, name: string): 
 
 /** False for the `del` of `{ list, create, del }`: its object has further methods, but no other command of Redis. */
 function mayBeOfClient(member: Member): boolean {
+  // The double of a pipeline has the client's commands too.
+  if (siblingOf(member, 'exec') && !siblingOf(member, 'multi') && !siblingOf(member, 'pipeline'))
+    return false;
   const others = siblingsOf(member).filter((each) => each !== member);
   return (
     others.length === 0 ||
@@ -110,10 +113,14 @@ export function findGeneratedDouble(
     isCallOf(made, AUTOMOCKS) &&
     moduleNamedBy(made) === null &&
     (isCallOf(made, ['useMocker']) || CLIENT_WORD.test(textOf(made.parent)));
+  // A test may inject a proxy that it makes anywhere.
+  const injecting = originOf(call).isComplete
+    ? []
+    : suite.programs.filter((program) => suite.tests.entries.has(fileOf(program).path));
   return (
     mocks.find(({ factory, module }) => !factory && !manual.includes(module))?.call ??
-    mocks
-      .flatMap((mock) => nodesIn(mock.call))
+    [...mocks.map((mock) => mock.call), ...injecting]
+      .flatMap(nodesIn)
       .find((node) => node.type === 'Identifier' && node.name === 'Proxy') ??
     suite.programs.flatMap(callsIn).find(isAutomock) ??
     FAKES_WITHOUT_LUA.flatMap((name) => nodesNamed(suite, name)).find((node) => stringValue(node) !== null)

@@ -9,7 +9,7 @@ import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { Obstacle, type Candidate, type Caveat } from '../../plan/draft.js';
 import { statementOf } from '../text/edits.js';
-import { listArgumentDoubts, listValueDoubts } from './assertions.js';
+import { constantOf, listArgumentDoubts, listValueDoubts } from './assertions.js';
 import { examineSuites, namesMethod } from './candidates.js';
 import { becomesScript, type ChangedUse, type LockChange } from './change.js';
 import { listManualMocksOf, listStandIns, mocksCrypto, providesReceiver } from './doubles.js';
@@ -34,6 +34,7 @@ export function findTestDoubts(change: LockChange): Caveat[] {
       ...[...acquires, ...scripts.flatMap(({ guard }) => guard?.read ?? [])].flatMap(callsOf),
       ...callers,
     ],
+    values: acquires.flatMap(({ value }) => (value && constantOf(value)) ?? []),
     targets: callers.length > 0 ? callers : [...scripts, ...acquires].flatMap(callsOf),
   };
   const doubts = examineSuites(wanted, (suite) => {

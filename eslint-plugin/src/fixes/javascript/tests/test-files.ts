@@ -40,6 +40,11 @@ const USES_FRAMEWORK = {
   id: 'test framework',
   test: (text: string) => /\b(?:vi|jest|sinon)\s*\.(?:fn|mock|doMock|spyOn|stub|unstable_)/.test(text),
 };
+/** A fake that a test imports may have any name. Unlike a wrapper, it passes its `del` on to no client. */
+const IMPLEMENTS_DEL = {
+  id: 'implements del',
+  test: (text: string) => /(?<![.\w])del\s*[:(]/.test(text) && !/\.(?:del|unlink)\b|await del\(/.test(text),
+};
 const HAS_CASES = { id: 'test cases', test: (text: string) => /^\s*(?:describe|it|test)[.(]/m.test(text) };
 
 export const testFilesOf = (node: Node): TestFiles => listTestFiles(sourceOf(node).ast);
@@ -51,7 +56,10 @@ const listTestFiles = memoize<Node, TestFiles>(
     const named = project
       .filesContaining('')
       .filter((path) => project.isTest(path) || isSupport(project, path));
-    const all = [...new Set([...named, ...mocking])].filter(isScript);
+    const known = [...named, ...mocking].filter(isScript);
+    const used = new Set(known.flatMap(project.importsOf));
+    const fakes = project.filesContaining('del', IMPLEMENTS_DEL).filter((path) => used.has(path));
+    const all = [...new Set([...known, ...fakes])];
     const withCases = new Set(
       ['describe', 'it', 'test'].flatMap((word) => project.filesContaining(word, HAS_CASES)),
     );
