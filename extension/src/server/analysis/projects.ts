@@ -20,6 +20,8 @@ const REVALIDATE_MS = 2_000;
 
 /** The thread may be killed at any time, so results are stored once it has been idle for this long. */
 const SAVE_AFTER_MS = 10_000;
+/** Keeps storing a large project's results to a small share of the time. */
+const SAVE_INTERVAL_FACTOR = 100;
 
 const ALL_OFF = Object.fromEntries(Object.keys(RULES).map((name) => [`${LOCKPROOF}/${name}`, 'off']));
 
@@ -42,8 +44,9 @@ export class Projects {
   readonly #pending = new Set<string>();
   readonly #options: RequestOptions;
   readonly #saving = setTimeout(() => {
-    for (const { cache } of this.#projects.values()) cache.save();
+    this.#save();
   }, SAVE_AFTER_MS).unref();
+  #nextSaveAt = 0;
   readonly #parser: typeof parseScript;
 
   constructor(isCancelled: () => boolean, parser: typeof parseScript = parseScript) {
@@ -90,6 +93,16 @@ export class Projects {
     const context = this.open(scope);
     context.project.invalidate();
     return context;
+  }
+
+  #save(): void {
+    const start = performance.now();
+    if (start < this.#nextSaveAt) {
+      this.#saving.refresh();
+      return;
+    }
+    for (const { cache } of this.#projects.values()) cache.save();
+    this.#nextSaveAt = start + (performance.now() - start) * SAVE_INTERVAL_FACTOR;
   }
 
   #parse(text: string, path: string): ReturnType<typeof parseScript> {
