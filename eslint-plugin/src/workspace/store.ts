@@ -111,7 +111,10 @@ export class FileStore {
   hasText(path: string, text: string): boolean {
     const digest =
       this.buffers.has(path) || this.contents.has(path) ? undefined : this.seen.get(path)?.digest;
-    return (digest !== undefined && digest === digestOf(text)) || textOf(this.peek(path)) === text;
+    return (
+      (digest !== undefined && digest === digestOf(text)) ||
+      (textOf(this.peek(path)) === text && !this.isUnstable(path))
+    );
   }
 
   isFile(path: string): boolean {
@@ -138,7 +141,7 @@ export class FileStore {
     if (text === null) this.buffers.delete(path);
     else this.buffers.set(path, stripBom(text));
     const after = textOf(this.peek(path));
-    if (before === after) return;
+    if (before === after && !this.isUnstable(path)) return;
     if (before === null || after === null || languageOfFile(path) === null) this.notify(LAYOUT);
     this.notify(path);
   }
@@ -239,6 +242,11 @@ export class FileStore {
     for (const [path, seen] of this.seen)
       if (seen.digest === undefined) this.seen.delete(path);
       else seen.isInLayout = seen.isWalked = false;
+  }
+
+  /** True if the disk has changed unannounced, so that results may stem from another text than the one that is read now. */
+  private isUnstable(path: string): boolean {
+    return this.seen.get(path)?.digest === UNSTABLE;
   }
 
   private stampOf(path: string): Stamp | null {

@@ -96,6 +96,15 @@ test('the results of an unsaved buffer do not count for the file on disk', async
   expect(await run()).toEqual(await runCold());
 });
 
+test('a file that changes on disk just before it is opened loses its stored result', async () => {
+  const { root, at, write, open, run, runCold } = setUpCached();
+  await run();
+  const editor = open();
+  write('dock.js', CORRECT);
+  editor.setText(at('dock.js'), CORRECT);
+  expect(await check(editor, root)).toEqual(await runCold());
+});
+
 test("a host's other settings for one file are noticed", async () => {
   const { at, run, runCold } = setUpCached();
   const ignoring = await run({
