@@ -5,6 +5,7 @@ import { findGaps } from './explore/gaps.js';
 import { explore } from './explore/index.js';
 import { isLockFree } from './explore/prescan/lock-free-files.js';
 import { createContext, type AnalysisContext, type Host } from './explore/trace.js';
+import { defectsWith, type Defect } from './knowledge/defects.js';
 import { NO_NAMES } from './models/index.js';
 import type { Program } from './syntax.js';
 
@@ -31,7 +32,8 @@ export function analyze(program: Program, host: Host = STANDALONE_HOST): Analysi
   if (isLockFree(program, host)) return EMPTY_RESULT;
   const context = createContext(program, host);
   const paths = explore(context);
-  const result = checkPaths(context, paths, { known: new Set(), skips: new Set() });
+  const skips = new Set<Defect>(defectsWith('followUp').filter((defect) => host.isUnreported?.(defect)));
+  const result = checkPaths(context, paths, { known: new Set(), skips });
   const gaps = findGaps(context);
   forgetReplays(context, result);
   return { ...result, gaps };

@@ -3,6 +3,7 @@ import type { Files, Resolve } from '../interpreter/files.js';
 import { Module } from '../interpreter/module.js';
 import { Run, type Branch, type TraceEvent } from '../interpreter/run.js';
 import type { Steering } from '../interpreter/steering.js';
+import type { Defect } from '../knowledge/defects.js';
 import type { ProjectNames } from '../models/index.js';
 import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/server.js';
 import type { FunctionNode, Node, Program } from '../syntax.js';
@@ -93,6 +94,8 @@ export interface Host {
   readonly scripts?: Files['scripts'];
   /** The expressions in the project that call a function or pass it on; null if they are not all known. */
   readonly referencesTo?: (fn: FunctionNode) => readonly Node[] | null;
+  /** True for a defect that no enabled rule reports. Its checker and replays are left out, unless other results rest on them. */
+  readonly isUnreported?: (defect: Defect) => boolean;
   readonly crossFile?: CrossFileFacts;
   /** False for a language that returns errors instead of throwing them. */
   readonly throws?: boolean;

@@ -36,7 +36,7 @@ import { javascriptFrontend, languageFrontend, type Frontend, type Parse } from 
 import { parseJavaScript } from '../frontends/parse/javascript.js';
 import { layerRules } from './rule-layers.js';
 import type { FileSummary, Finding, Lock } from '../project/records.js';
-import { listReports, summarizeFile, type SummaryRequest } from './summarize.js';
+import { listReports, listUnreported, summarizeFile, type SummaryRequest } from './summarize.js';
 import { Workspace } from '../workspace/workspace.js';
 import { buildConfigSchema } from '../rules/config-schema.js';
 
@@ -115,6 +115,8 @@ export class Project {
     this.model = new ProjectModel(this.workspace, {
       frontendFor: (language) => this.frontendFor(language),
       settingsFor: (path) => this.settingsFor(path),
+      ownsProcess: true,
+      listUnreported: (path) => listUnreported(this.requestFor(path)),
       checkCancelled: () => {
         if (this.request.isCancelled?.()) throw new CancelledError('The analysis was cancelled');
       },
@@ -155,7 +157,9 @@ export class Project {
     paths: readonly string[],
     options: RequestOptions & { readonly among?: readonly string[] | undefined } = {},
   ): Promise<string[]> {
-    const { candidates, affects } = describeChange(this.workspace, paths, options.among);
+    const { candidates, affects } = await this.run(undefined, options, () =>
+      describeChange(this.workspace, paths, options.among),
+    );
     const dependents: string[] = [];
     for (const path of candidates) if (affects(await this.summarize(path, options))) dependents.push(path);
     return dependents;

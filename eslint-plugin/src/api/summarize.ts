@@ -63,10 +63,10 @@ const MAX_MEGABYTES = String(MAX_FILE_BYTES / 2 ** 20);
 
 export function summarizeFile(request: SummaryRequest): FileSummary {
   const { model, path, explicit } = request;
-  const kind = explicit ? 'explicitSummary' : 'summary';
+  const kind = explicit && model.isGenerated(path) ? 'explicitSummary' : 'summary';
   return model.view(kind, path, (reads) => {
     const result = model.derive(kind, path, () => {
-      const analysed = attempt(() => analyzeFile(request));
+      const analysed = attempt(() => analyzeFile({ ...request, explicit: kind === 'explicitSummary' }));
       if (!(analysed instanceof Error)) return analysed;
       model.hasFailed = true;
       return fail(request, 'internal', analysed.message);
@@ -235,6 +235,16 @@ export function listReports(request: SummaryRequest, file: OpenFile): Reported<R
     );
   reportsByFile.set(file, reported);
   return reported();
+}
+
+/** The message ids that only disabled rules have. A comment may enable a rule that the file names. */
+export function listUnreported({ model, path, rules }: SummaryRequest): Set<string> {
+  const [layers, text] = [rules(), model.readCode(path)];
+  const isOff = (rule: RuleDefinition): boolean =>
+    (resolveRule(rule, layers).severity ?? 'off') === 'off' && !text.includes(rule.name);
+  const idsOf = ({ messages }: RuleDefinition): string[] => Object.keys(messages);
+  const reported = new Set(RULE_DEFINITIONS.filter((rule) => !isOff(rule)).flatMap(idsOf));
+  return new Set(RULE_DEFINITIONS.flatMap(idsOf).filter((id) => !reported.has(id)));
 }
 
 /** The first clause of a message, and the rest. Punctuation inside backticks belongs to code. */

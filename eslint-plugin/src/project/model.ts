@@ -27,9 +27,9 @@ export const MAX_FILE_BYTES = 4 * 1024 * 1024;
 const MAX_IMPORTED_CHARS = 300_000;
 
 /** In characters of source. A tree takes about 40 bytes per character. */
-const PARSED_CAPACITY = 3_000_000;
+const PARSED_CAPACITY = { own: 3_000_000, guest: 1_200_000 };
 /** In interpreter steps of the traces that are kept. */
-const OPEN_CAPACITY = 700_000;
+const OPEN_CAPACITY = { own: 700_000, guest: 60_000 };
 const OPEN_OVERHEAD = 500;
 /** Each file of a project takes a few, and one that is evicted may cost another analysis. */
 const DERIVED_ENTRIES = 100_000;
@@ -45,6 +45,10 @@ interface ModelOptions {
   /** Null if this view cannot parse the language. */
   readonly frontendFor: (language: LanguageId | null) => Frontend | null;
   readonly settingsFor: (path: string) => LockproofSettings;
+  /** True for a host whose memory is ours alone. It keeps more trees and traces, which joining locks and planning fixes ask for again. */
+readonly ownsProcess?: boolean;
+/** The message ids that only disabled rules have, for a file. */
+  readonly listUnreported?: (path: string) => ReadonlySet<string>;
   /** Throws to abandon the running request. */
   readonly checkCancelled?: () => void;
 }
@@ -58,6 +62,7 @@ export class ProjectModel {
   readonly workspace: Workspace;
   readonly helpers = new HelperGraph(this);
   readonly settingsFor: ModelOptions['settingsFor'];
+  readonly listUnreported: ModelOptions['listUnreported'];
   readonly checkCancelled: () => void;
   private readonly frontendFor: ModelOptions['frontendFor'];
   private readonly parsed: Cache<SourceFile | Error>;
@@ -74,11 +79,13 @@ export class ProjectModel {
     this.workspace = workspace;
     this.frontendFor = options.frontendFor;
     this.settingsFor = options.settingsFor;
+    this.listUnreported = options.listUnreported;
     this.checkCancelled = options.checkCancelled ?? (() => undefined);
-    this.parsed = new Cache<SourceFile | Error>(inputs, PARSED_CAPACITY, (file) =>
+    const share = options.ownsProcess ? 'own' : 'guest';
+this.parsed = new Cache<SourceFile | Error>(inputs, PARSED_CAPACITY[share], (file) =>
       file instanceof Error ? 1 : file.sourceCode.text.length,
     );
-    this.opened = new Cache<OpenFile | null>(inputs, OPEN_CAPACITY, () => OPEN_OVERHEAD);
+    this.opened = new Cache<OpenFile | null>(inputs, OPEN_CAPACITY[share], () => OPEN_OVERHEAD);
     this.derived = new Cache(inputs, DERIVED_ENTRIES);
     this.viewed = new Cache(inputs, DERIVED_ENTRIES);
   }
@@ -260,9 +267,10 @@ export class ProjectModel {
     const language = languageOfFile(path, text ?? '');
     const frontend = language === 'lua' ? null : this.frontendFor(language);
     if (!frontend || text === null || text.length > MAX_FILE_BYTES) return new Error(`Cannot parse ${path}`);
-    countParse(path, purpose);
+
     const parsed = attempt(() => createSourceFile(this, parseFile(frontend, path, text)));
     this.hasUnsavedWork = true;
+    countParse(path, purpose, parsed instanceof Error ? 0 : parsed.calls.length);
     if (parsed instanceof Error && !('lineNumber' in parsed)) this.hasFailed = true;
     return parsed;
   }

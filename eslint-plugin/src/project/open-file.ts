@@ -7,7 +7,6 @@ import { findAnnotation } from '../semantic/annotations.js';
 import { findConfirmedByCallers } from './callers.js';
 import { withoutUnusedFallbacks } from './fallback-users.js';
 import { crossCheck } from './key-search/index.js';
-import { foldersAbove, join } from '../workspace/files.js';
 import { describeLock } from './fragments.js';
 import { majorsFor } from '../workspace/packages.js';
 import type { ProjectModel } from './model.js';
@@ -88,8 +87,7 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
 
 function createHost(model: ProjectModel, { path, project, traits, settings }: SourceFile): Host {
   const { resolver } = model.workspace;
-  // Client versions come from the manifests, so a change to one must invalidate the analysis.
-  for (const folder of foldersAbove(path)) model.workspace.store.exists(join(folder, 'package.json'));
+  const unreported = model.listUnreported?.(path);
   return {
     path,
     resolve: (from, specifier) => (settings.imports ? model.importModule(from, specifier) : null),
@@ -114,5 +112,6 @@ function createHost(model: ProjectModel, { path, project, traits, settings }: So
     annotationAt: findAnnotation,
     checkCancelled: model.checkCancelled,
     onRun: countRun,
+    isUnreported: (defect) => unreported?.has(defect) ?? false,
   };
 }

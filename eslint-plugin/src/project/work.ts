@@ -6,14 +6,16 @@ export interface Work {
   readonly path: string;
   readonly purpose: string;
   readonly parses: number;
+  /** The size of the parsed code, which blank space and comments do not add to. */
+  readonly parsedCalls: number;
   readonly runs: number;
   readonly steps: number;
 }
 
 const WORK = channel('lockproof:work');
 
-export function countParse(path: string, purpose: string): void {
-  WORK.publish({ path, purpose, parses: 1, runs: 0, steps: 0 } satisfies Work);
+export function countParse(path: string, purpose: string, parsedCalls: number): void {
+  WORK.publish({ path, purpose, parses: 1, parsedCalls, runs: 0, steps: 0 } satisfies Work);
 }
 
 /** The fields of a plan that make its run more than an entry's default path, the most specific first. */
@@ -34,6 +36,7 @@ export function countRun({ context, plan, run }: Trace, purpose?: string): void 
     path: context.path,
     purpose: purpose ?? VARIATIONS.find((field) => plan[field] !== undefined) ?? 'default path',
     parses: 0,
+    parsedCalls: 0,
     runs: 1,
     steps: run.steps + run.hiddenSteps,
   } satisfies Work);
