@@ -24,11 +24,13 @@ export interface Timing {
 const PRINT_MEMORY = `data:text/javascript,import { writeSync } from 'node:fs';
 process.on('exit', () => writeSync(2, ' ' + process.resourceUsage().maxRSS + ' '));`;
 
-export function timeNode(args: readonly string[], cwd: string): Timing {
+/** @param cacheFolder by default an empty one */
+export function timeNode(args: readonly string[], cwd: string, cacheFolder?: string): Timing {
+  if (cacheFolder === undefined) return withTemporaryFolder((empty) => timeNode(args, cwd, empty));
   const command = [process.execPath, '--import', PRINT_MEMORY, ...args];
   const { status, stdout, stderr } = spawnSync('bash', ['-c', 'time "$@"', '-', ...command], {
     cwd,
-    env: { ...process.env, LC_ALL: 'C', TIMEFORMAT: '%R %U %S' },
+    env: { ...process.env, LOCKPROOF_CACHE_DIR: cacheFolder, LC_ALL: 'C', TIMEFORMAT: '%R %U %S' },
     encoding: 'utf8',
     maxBuffer: Infinity,
   });

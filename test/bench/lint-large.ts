@@ -29,15 +29,24 @@ const describe = ({ cpu, megabytes }: Timing): string =>
   `CPU ${cpu.toFixed(1)} s, ${megabytes.toFixed(0)} MB`;
 
 const ratios = checkOutProjects(values.checkouts, positionals).map(({ folder, lint }) => {
-  const lintWith = (hasRules: boolean): Timing =>
+  const lintWith = (hasRules: boolean, cache?: string): Timing =>
     withTemporaryFolder((temporary) => {
       const config = join(temporary, 'eslint.config.mjs');
       writeFileSync(config, configWith(hasRules));
       const eslint = join(root, 'node_modules/eslint/bin/eslint.js');
-      return timeNode([eslint, '--config', config, '--no-inline-config', '--format', 'json', lint], folder);
+      return timeNode(
+        [eslint, '--config', config, '--no-inline-config', '--format', 'json', lint],
+        folder,
+        cache,
+      );
     });
-  const [without, withRules] = [lintWith(false), lintWith(true)];
-  console.log(`${describe(without)}\t${describe(withRules)} with the rules\t${basename(folder)}`);
+  const without = lintWith(false);
+  const [withRules, warm] = withTemporaryFolder(
+    (cache) => [lintWith(true, cache), lintWith(true, cache)] as const,
+  );
+  console.log(
+    `${describe(without)}\t${describe(withRules)} with the rules\t${describe(warm)} with their cache\t${basename(folder)}`,
+  );
   return withRules.cpu / without.cpu;
 });
 

@@ -13,3 +13,9 @@ export async function recordWork(action: () => unknown): Promise<Work[]> {
     unsubscribe('lockproof:work', record);
   }
 }
+
+export function sumWork(work: readonly Work[]): Omit<Work, 'path' | 'purpose'> {
+  const sum = (field: keyof ReturnType<typeof sumWork>): number =>
+    work.reduce((total, item) => total + item[field], 0);
+  return { steps: sum('steps'), runs: sum('runs'), parses: sum('parses'), parsedCalls: sum('parsedCalls') };
+}

@@ -1,0 +1,67 @@
+/** The cache as `check` and ESLint use it. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { anyChange, applyChange, INITIAL_FILES } from '../../eslint-plugin/project/changing-project.js';
+import { recordWork } from '../../support/work.js';
+import { check, lockproofHere, root } from './lockproof.js';
+import { LINTER, project, WRONG } from './project.js';
+
+const CACHE = 'node_modules/.cache/lockproof';
+
+const analyses = async (run: () => unknown): Promise<boolean> => (await recordWork(run)).length > 0;
+
+test('check uses the cache in node_modules, but not for an untrusted project or for edits', async () => {
+  const cwd = project(['ioredis'], { 'a.js': WRONG });
+  const cold = await check(cwd, '--no-cache');
+  await check(cwd, '--no-eslint-config');
+  expect(existsSync(join(cwd, CACHE))).toBe(false);
+  await check(cwd);
+  expect(await check(cwd)).toEqual(cold);
+  expect(await analyses(() => check(cwd))).toBe(false);
+  for (const flag of ['--no-cache', '--no-eslint-config', '--fix-dry-run'])
+    expect(await analyses(() => check(cwd, flag)), flag).toBe(true);
+});
+
+test('without node_modules, only LOCKPROOF_CACHE_DIR stores anything', async () => {
+  const cwd = project([], { 'a.js': WRONG });
+  const env = { LOCKPROOF_CACHE_DIR: project([], {}) };
+  const run = () => lockproofHere(['check', '--no-eslint-config'], { cwd, env });
+  await check(cwd);
+  expect([await analyses(run), await analyses(run)]).toEqual([true, false]);
+  expect(readdirSync(cwd)).toEqual(['a.js', 'package.json']);
+});
+
+const CONFIG = `import { subscribe } from 'node:diagnostics_channel';
+import plugin from 'eslint-plugin-lockproof';
+subscribe('lockproof:work', ({ path, runs }) => runs && console.error(path));
+export default [plugin.configs[process.env.PRESET], { settings: { lockproof: { cache: process.env.CACHE === 'true' } } }];`;
+
+test.each(['recommended', 'ci'])(
+  'after any changes, ESLint with %s reports what it does without the cache',
+  (preset) => {
+    const cwd = project(LINTER, { ...INITIAL_FILES, 'eslint.config.mjs': CONFIG });
+    const lint = (cache: boolean) =>
+      spawnSync(process.execPath, [join(root, 'node_modules/eslint/bin/eslint.js'), '--format', 'json'], {
+        cwd,
+        encoding: 'utf8',
+        env: { ...process.env, PRESET: preset, CACHE: String(cache) },
+      });
+    const [cold, warm] = [lint(true), lint(true)];
+    expect(warm.stdout).toBe(cold.stdout);
+    expect(cold.stderr).toContain('end.js');
+    expect(warm.stderr).not.toContain('end.js');
+    // Its report has a fix, and edits are not stored.
+    expect(warm.stderr).toContain('dock.js');
+    const sample = {
+      numRuns: Number(process.env.PROGRAMS ?? 2),
+      seed: Number(process.env.SEED ?? preset.length),
+    };
+    for (const change of fc.sample(anyChange, sample)) {
+      applyChange(cwd, change);
+      expect(JSON.parse(lint(true).stdout), JSON.stringify(change)).toEqual(JSON.parse(lint(false).stdout));
+    }
+  },
+);

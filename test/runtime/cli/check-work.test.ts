@@ -1,0 +1,55 @@
+/** Gates the work of `check` by counts, which are the same on every machine. `npm run bench:work` shows where work goes. */
+import { expect, test } from 'vitest';
+import { INITIAL_FILES } from '../../eslint-plugin/project/changing-project.js';
+import { blindLock, CLIENT } from '../../eslint-plugin/project/support.js';
+import { recordWork, sumWork } from '../../support/work.js';
+import { check } from './lockproof.js';
+import { project, WRONG } from './project.js';
+
+const workOf = (cwd: string, ...args: string[]) => recordWork(() => check(cwd, '--no-cache', ...args));
+
+const withLocks = (count: number): string =>
+  project([], {
+    'jobs.js':
+      CLIENT +
+      Array.from({ length: count }, (_, index) =>
+        blindLock(`'job${index}x:lock:' + id`).replace('load', `job${index}`),
+      ).join(''),
+  });
+
+test('a project with an inline lock and a helper stays within its counts', async () => {
+  const { steps, runs, parses } = sumWork(await workOf(project([], INITIAL_FILES)));
+  expect(runs).toBeGreaterThan(0);
+  expect(steps).toBeLessThan(3_000);
+  expect(runs).toBeLessThan(75);
+  expect(parses).toBeLessThan(14);
+});
+
+test.each([[[]], [['--fix']]])(
+  'four times the locks in a file take about four times the work: check %j',
+  async (args) => {
+    const few = sumWork(await workOf(withLocks(3), ...args));
+    const many = sumWork(await workOf(withLocks(12), ...args));
+    for (const field of ['steps', 'runs', 'parsedCalls'] as const)
+      expect(many[field] / few[field], field).toBeLessThan(4.4);
+  },
+);
+
+test('no fix is planned for a finding that the baseline holds', async () => {
+  const cwd = project([], { 'a.js': WRONG });
+  const verifies = async (...args: string[]) =>
+    (await workOf(cwd, ...args)).some(({ purpose }) => purpose === 'verify');
+  expect(await verifies()).toBe(true);
+  await check(cwd, '--baseline', 'known.json');
+  expect(await verifies('--baseline', 'known.json')).toBe(false);
+});
+
+test('the replays of a disabled rule do not run, unless a comment enables it', async () => {
+  const failsWork = async (comment: string) => {
+    const files = { 'a.js': comment + WRONG, 'lockproof.config.json': '{ "fixes": "none" }' };
+    const work = await workOf(project([], files), '--rule', 'no-blind-release');
+    return work.some(({ purpose }) => purpose === 'failingCall');
+  };
+  expect(await failsWork('')).toBe(false);
+  expect(await failsWork('/* eslint lockproof/require-release: "error" */')).toBe(true);
+});
