@@ -167,7 +167,7 @@ export class FileStore {
     const paths = Array.from(this.seen, ([path, { stamp, digest, isInLayout, isWalked }]) => {
       const buffer = this.buffers.get(path);
       // A failure to read may pass without a change of the file.
-      const since = digest?.includes(' ') ? -Infinity : this.createdAt;
+      const since = isFailure(digest) ? -Infinity : this.createdAt;
       if (buffer === undefined)
         return [path, distrustRecent(stamp, since), digest, isInLayout, isWalked] as const;
       return [
@@ -283,7 +283,10 @@ export class FileStore {
   private loadBytes(path: string): Buffer | ReadFailure {
     const seen = this.see(path);
     const bytes = readFileBytes(path, seen.stamp);
-    const digest = 'failure' in bytes ? `${bytes.failure} ${bytes.detail}` : digestOf(bytes);
+    // Most files are read for several purposes, and a stamp costs less than a digest.
+const isKnown = seen.digest !== undefined && !('failure' in bytes) && !isFailure(seen.digest);
+if (isKnown && isSameStamp(distrustRecent(seen.stamp, this.createdAt), readStamp(path))) return bytes;
+const digest = 'failure' in bytes ? `${bytes.failure} ${bytes.detail}` : digestOf(bytes);
     seen.digest = (seen.digest ?? digest) === digest ? digest : UNSTABLE;
     return bytes;
   }
@@ -304,6 +307,9 @@ export class FileStore {
     this.cachedChars -= text?.length ?? 0;
   }
 }
+
+/** Only the text that stands in for a failed read's digest has a space. */
+const isFailure = (digest = ''): boolean => digest.includes(' ');
 
 const isManifest = (path: string): boolean => path.endsWith('.json') && basename(path) === 'package.json';
 
