@@ -4,7 +4,7 @@ import { diskObserver, namesIn, realPath } from './files.js';
 import { jsonAt, type JsonFile } from './json.js';
 import { once } from '../support/once.js';
 
-/** The fields of a `package.json` that no analysis or fix reads. */
+/** The fields of a `package.json` that nothing reads from the parsed manifest. A reader of its text depends on all of it. */
 const UNREAD_FIELDS = new Set([
   'author',
   'bugs',

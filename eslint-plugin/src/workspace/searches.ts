@@ -119,7 +119,7 @@ export class Searches {
   private matches(path: string, { needles, hashes, filter }: Omit<Search, 'paths'>): boolean | null {
     // A single word needs no look at the text.
     const contains = (needle: string): boolean =>
-      /^[a-z\d]+$/i.test(needle) || containsWords(textOf(this.store.peek(path)) ?? '', needle);
+      /^[a-z\d]*$/i.test(needle) || containsWords(textOf(this.store.peek(path)) ?? '', needle);
     if (!this.hasWords(path, hashes) || !needles.every(contains)) return false;
     return typeof filter === 'string' ? null : !filter || this.passes(path, filter);
   }

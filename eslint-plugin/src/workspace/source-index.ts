@@ -167,6 +167,7 @@ export class SourceIndex {
   }
 
   private testFilter(path: string, filter: TextFact<unknown>): boolean {
+    if (filter.ignoresText) return !!filter.test('', path);
     if (findFact(filter.id) === filter) return !!this.peek(path, filter.id);
     const results = this.passed.get(filter) ?? new WeakMap<Facts, boolean>();
     const facts = this.factsOf(path);

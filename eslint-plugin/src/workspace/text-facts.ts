@@ -6,6 +6,8 @@ export interface TextFact<Value> {
   readonly id: string;
   /** Returns plain data. */
   readonly test: (text: string, path: string) => Value;
+  /** If true, the file is not read for the test. */
+  readonly ignoresText?: boolean;
 }
 
 const facts = new Map<string, TextFact<unknown>>();
@@ -19,6 +21,16 @@ export function defineFact<Test extends TextFact<unknown>['test']>(
   facts.set(id, fact);
   return fact;
 }
+
+/** A filter on the path alone. Unlike a list of all files, its search is not changed by every new file. */
+export const definePathFilter = (
+  id: string,
+  test: (path: string) => boolean,
+): { readonly id: string; readonly test: (text: string) => boolean } =>
+  Object.assign(
+    defineFact(id, (_: string, path?: string) => test(path ?? '')),
+    { ignoresText: true },
+  );
 
 export const findFact = (id: string): TextFact<unknown> | undefined => facts.get(id);
 
