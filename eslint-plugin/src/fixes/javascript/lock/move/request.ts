@@ -69,7 +69,9 @@ export function* listRacingRuns(origin: OpenFile, call: Node): Generator<RacingR
   }
 }
 
+/** A run that starts with the key held has no acquire of its own, so its function is only the release. */
 const holdsLockAround = ({ lock, sighting: { keyState } }: RacingRun, call: Node): boolean =>
+  keyState.acquire.number >= 0 &&
   lock.commands.some(({ command, effect }) => {
     const fn =
       effect.keyState === keyState && effect.kind === 'delete' && commonCall(keyState.acquire, command)?.fn;
