@@ -36,7 +36,7 @@ module.exports = {
       severity: 'error',
       from: {
         path: '^eslint-plugin/src/',
-        pathNot: inFolders(['frontends/(go|java|python)', 'semantic', 'fixes']),
+        pathNot: inFolders(['frontends/(go|java|python)', 'semantic']),
       },
       to: { circular: true, viaOnly: { dependencyTypesNot: ['type-only'] } },
     },

@@ -2,8 +2,6 @@
  * Reports, in the linted file, the findings that it causes in other files. `eslint --cache` and lint-staged lint only what has
  * changed, so they would miss a lock that an edit to its token module, script or helper has broken.
  */
-import { relative, resolve, sep } from 'node:path';
-import { parseArgs } from 'node:util';
 import { listCauses, type Cause } from '../project/causes.js';
 import { listLockImporters } from '../project/lock-importers.js';
 import type { ProjectModel } from '../project/model.js';
@@ -15,12 +13,11 @@ import {
   type RuleOptions,
 } from '../rules/define-rule.js';
 import { readDirectives } from '../rules/directives.js';
-import { resolveRule, RULE_PREFIX } from '../rules/presets.js';
+import { resolveRule } from '../rules/presets.js';
 import { distinct } from '../support/groups.js';
 import type { Text, Texts } from '../support/text.js';
 import { attempt } from '../workspace/errors.js';
-import { readText } from '../workspace/files.js';
-import { parseJsonObject } from '../workspace/json.js';
+import { countSuppressed, nameOfFile } from './bulk-suppressions.js';
 
 /** Every rule has this message under ESLint. */
 export const BREAKS_LOCK: Text = {
@@ -91,7 +88,8 @@ export function examineFile(model: ProjectModel, path: string, rules: EnabledRul
       .map(({ rule, report }) => ({
         rule: rule.name,
         line: file.lines.positionAt(report.range[0]).line,
-        causes: listCauses(file, report),
+        // The helper behind `cause` has a finding of its own.
+        causes: report.cause ? [] : listCauses(file, report),
       }));
     return { isClean: reports.length === 0, findings };
   });
@@ -118,22 +116,9 @@ export function listBrokenLocks(
     return findings.flatMap(({ rule, line, causes }) => {
       const cause = causes.find((each) => each.path === path);
       if (!cause || isSuppressed(rule)) return [];
-      const data = { place: `\`${nameOf(root, importer)}:${line}\``, part: PARTS[cause.part] };
+      const data = { place: `\`${nameOfFile(root, importer)}:${line}\``, part: PARTS[cause.part] };
       return { rule, range: cause.range, messageId: 'breaksLock', data };
     });
   });
   return distinct(messages, ({ rule, range }) => `${rule} ${range[0]}`);
-}
-
-const nameOf = (root: string, path: string): string => relative(root, path).replaceAll(sep, '/');
-
-/** The number of a rule's reports in a file that ESLint's bulk suppressions accept. */
-function countSuppressed(root: string, path: string, rule: string): number {
-  const options = {
-    'suppressions-location': { type: 'string', default: 'eslint-suppressions.json' },
-  } as const;
-  const location = String(parseArgs({ options, strict: false }).values['suppressions-location']);
-  const byRule = parseJsonObject(readText(resolve(root, location)))?.[nameOf(root, path)] as
-    Record<string, { count?: number } | null> | undefined;
-  return byRule?.[RULE_PREFIX + rule]?.count ?? 0;
 }

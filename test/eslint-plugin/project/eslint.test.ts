@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { MUTEX, mutexCaller } from '../../extension/support/samples.js';
 import { lint, root as repository, type LintOptions } from '../lint.js';
 import { plugin } from '../plugin.js';
 import { CLIENT, CORRECT, setUp, WRONG } from './support.js';
@@ -189,4 +190,31 @@ test('a parser that does not load is named as the cause', () => {
   });
   expect((stdout + stderr).replaceAll(/\s+/g, ' ')).toContain('the parser oxc-parser did not load');
   expect(status).toBe(2);
+});
+
+test('--fix, run twice, repairs the callers of a helper in another file', () => {
+  const { root, at, write } = setUpEslint({
+    'eslint.config.cjs': `module.exports = [require(${JSON.stringify(join(repository, 'eslint-plugin'))}).configs.ci];`,
+    'mutex.js': MUTEX,
+    'backup.js': mutexCaller('backup'),
+    'sweep.js': mutexCaller('sweep'),
+  });
+  const eslint = (...flags: string[]) =>
+    spawnSync(join(repository, 'node_modules/.bin/eslint'), flags, { cwd: root, encoding: 'utf8' });
+  expect(eslint('--fix').status).toBe(1);
+
+  const accepted = {
+    'lockproof/no-blind-release': { count: 1 },
+    'lockproof/require-unique-token': { count: 1 },
+  };
+  write('accepted.json', JSON.stringify({ 'mutex.js': accepted }));
+  expect(eslint('--suppressions-location', 'accepted.json', 'sweep.js')).toMatchObject({
+    status: 0,
+    stdout: '',
+  });
+
+  eslint('--fix');
+  for (const name of ['backup', 'sweep'])
+    expect(readFileSync(at(`${name}.js`), 'utf8')).toContain(`unlock('cron:${name}', token)`);
+  expect(eslint()).toMatchObject({ status: 0, stdout: '' });
 });

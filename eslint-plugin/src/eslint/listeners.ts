@@ -1,0 +1,203 @@
+/** Runs a rule on the linted file, and passes its reports to ESLint. */
+import type { Rule } from 'eslint';
+import {
+  meetsConfidence,
+  runLuaRule,
+  runRule,
+  type Message,
+  type Report,
+  type RuleDefinition,
+  type RuleOptions,
+} from '../rules/define-rule.js';
+import { REASONS } from '../fixes/texts.js';
+import { fileOf } from '../semantic/sources.js';
+import { once } from '../support/once.js';
+import type { ProjectModel } from '../project/model.js';
+import type { OpenFile } from '../project/open-file.js';
+import { RULE_DEFINITIONS } from '../rules/index.js';
+import { resolveRule } from '../rules/presets.js';
+import { readDirectives, type Comment } from '../rules/directives.js';
+import { attempt } from '../workspace/errors.js';
+import { OUTCOMES } from '../project/texts.js';
+import { fill, inLanguage, type Text } from '../support/text.js';
+import { openLintedFile, type LintedFile } from './linted-file.js';
+import { adviseByHand } from './advice.js';
+import { countSuppressed, stampOfSuppressions } from './bulk-suppressions.js';
+import { BREAKS_LOCK, examineFile, listBrokenLocks } from './dependent-locks.js';
+import { judgeFile } from './verdicts.js';
+import { deferToFormerRule, runningRulesOf } from './former-rules.js';
+import { offerFix } from './offer.js';
+import { deferReports, rememberReport } from './reports.js';
+import { recallReports } from './stored-reports.js';
+
+/** Ends each message: what to do if `--fix` leaves the finding, or nothing. */
+export const ADVICE = '{{byHand}}';
+
+/** Shared by all rules, so that the JIT optimizes it after a few files. */
+export function createListeners(rule: RuleDefinition, context: Rule.RuleContext): Rule.RuleListener {
+  const linted = openLintedFile(context);
+  if (!linted) return {};
+  runningRulesOf(linted).set(rule.name, context);
+  const { model, listeners, config, settings } = linted;
+  const { severity, options } = resolveRule(rule, [config.rules]);
+  if (severity === 'off') return {};
+  const enabled = enabledRulesOf(linted);
+  const given = (context.options[0] as RuleOptions | undefined) ?? {};
+  enabled.set(rule, given);
+  const position = enabled.size;
+  const check = (): void => {
+    if (linted.hasFailed) return;
+    const error = attempt(() => {
+      reportAll(context, checkFile(rule, context, linted, { ...given, ...options }));
+      if (position === enabled.size) reportBrokenLocks(context.filename, linted);
+    });
+    if (!(error instanceof Error)) return;
+    linted.hasFailed = true;
+    if (model) model.hasFailed = true;
+    const message = fill(OUTCOMES.internal[settings.language], { detail: error.message });
+    context.report({ loc: { line: 1, column: 0 }, message });
+  };
+  linted.listeners = {};
+  return model ? { ...listeners, 'Program:exit': check } : { Chunk: check };
+}
+
+const enabledRulesOf = once<LintedFile, Map<RuleDefinition, RuleOptions>>(() => new Map());
+
+function reportAll(context: Rule.RuleContext, descriptors: readonly object[]): void {
+  for (const descriptor of descriptors) context.report(descriptor as Rule.ReportDescriptor);
+}
+
+function checkFile(
+  rule: RuleDefinition,
+  context: Rule.RuleContext,
+  linted: LintedFile,
+  options: RuleOptions,
+): readonly object[] {
+  const { model, file, settings } = linted;
+  if (!model) return checkLua(rule, context, settings.language);
+  if (!file) return [];
+  if (rule.checkVerdicts)
+    return describeUnfixable(
+      rule,
+      context,
+      rule.checkVerdicts(judgeFile(model, file.path)),
+      settings.language,
+    );
+  if (examineFile(model, file.path, enabledRulesOf(linted)).isClean) return [];
+  const running = RULE_DEFINITIONS.map(({ name }) => Number(runningRulesOf(linted).has(name))).join('');
+  return recallCode(rule, context, { model, file, running }, options);
+}
+
+/** Runs once, after the last rule, and reports for all of them. */
+function reportBrokenLocks(path: string, linted: LintedFile): void {
+  const { model, suppliesLocks, settings } = linted;
+  if (!model || !suppliesLocks) return;
+  const broken = listBrokenLocks(model, path, enabledRulesOf(linted));
+  for (const rule of enabledRulesOf(linted).keys()) {
+    const context = runningRulesOf(linted).get(rule.name);
+    const messages = broken.filter((message) => message.rule === rule.name);
+    if (context)
+      reportAll(
+        context,
+        describeUnfixable(
+          { ...rule, messages: { breaksLock: BREAKS_LOCK } },
+          context,
+          messages,
+          settings.language,
+        ),
+      );
+  }
+}
+
+const describeUnfixable = (
+  rule: RuleDefinition,
+  context: Rule.RuleContext,
+  messages: readonly Message[],
+  language: keyof Text,
+): object[] =>
+  messages
+    .filter((message) => isEnabled(rule, context, message))
+    .map((message) =>
+      describe(rule, context, { ...message, data: { ...message.data, byHand: '' } }, language),
+    );
+
+const directivesOf = once(({ text, ast }: Rule.RuleContext['sourceCode']) =>
+  readDirectives(text, ast.comments as Comment[], true),
+);
+
+const isEnabled = (rule: RuleDefinition, context: Rule.RuleContext, message: Message): boolean =>
+  !directivesOf(context.sourceCode).isDisabled(rule.name, message.range) &&
+  !deferToFormerRule(rule, context, message);
+
+interface Code {
+  readonly model: ProjectModel;
+  readonly file: OpenFile;
+  /** Identifies the rules that run on the file. */
+  readonly running: string;
+}
+
+function recallCode(
+  rule: RuleDefinition,
+  context: Rule.RuleContext,
+  code: Code,
+  options: RuleOptions,
+): readonly object[] {
+  const compute = (): object[] => checkCode(rule, context, code, options);
+  // A former rule's report, which keeps its disable comment in use, is not among the descriptors.
+  if (/eslint-disable[^]*lockproof\//.test(context.sourceCode.text)) return compute();
+  const { descriptors, isStored } = recallReports(
+    code.model,
+    code.file.path,
+    [context.id, options, code.running, stampOfSuppressions(code.file.root)],
+    compute,
+  );
+  if (isStored) deferReports(context.sourceCode, compute);
+  return descriptors;
+}
+
+function checkCode(
+  rule: RuleDefinition,
+  context: Rule.RuleContext,
+  { model, file }: Code,
+  options: RuleOptions,
+): object[] {
+  const reports = runRule(rule, file, options).filter(
+    (report) => meetsConfidence(report, file) && isEnabled(rule, context, report),
+  );
+  const countAccepted = (path: string): number => countSuppressed(file.root, path, rule.name);
+  // The bulk suppression of a helper's finding covers its callers, unless they have their own.
+  const isCovered = ({ cause }: Report): boolean =>
+    !!cause && countAccepted(fileOf(cause).path) > 0 && countAccepted(file.path) < reports.length;
+  return reports
+    .filter((report) => !isCovered(report))
+    .map((report) => {
+      rememberReport(context.id, file, report);
+      const { advice = '', ...offer } = model.trackPlan(() => offerFix({ ...report, file }, rule.name));
+      const data = { ...report.data, byHand: advice };
+      return {
+        node: report.node,
+        ...describe(rule, context, { ...report, data }, file.settings.language),
+        ...offer,
+      };
+    });
+}
+
+const checkLua = (rule: RuleDefinition, context: Rule.RuleContext, language: keyof Text): object[] =>
+  runLuaRule(rule, context.sourceCode.text, context.filename)
+    .filter((message) => isEnabled(rule, context, message))
+    .map((message) => {
+      const data = { ...message.data, byHand: adviseByHand(REASONS.callersToken, rule.name) };
+      return describe(rule, context, { ...message, data }, language);
+    });
+
+/** English messages are reported by id; Chinese ones as literal text. */
+const describe = (
+  { messages }: RuleDefinition,
+  { sourceCode }: Rule.RuleContext,
+  { range, messageId, data }: Message,
+  language: keyof Text,
+): object => ({
+  loc: { start: sourceCode.getLocFromIndex(range[0]), end: sourceCode.getLocFromIndex(range[1]) },
+  ...(language === 'en' ? { messageId } : { message: (messages[messageId]?.[language] ?? '') + ADVICE }),
+  data: inLanguage(data, language),
+});
