@@ -1,8 +1,18 @@
 /** Fix All in File, Fix All in Workspace, and the project's formatter. */
 import { check, format } from 'prettier';
 import { expect, it } from 'vitest';
-import { TextDocumentEdit } from 'vscode-languageserver/node';
-import { FixWorkspaceRequest, ScanRequest } from '../../extension/src/protocol/messages.js';
+import {
+  ApplyWorkspaceEditRequest,
+  ExecuteCommandRequest,
+  TextDocumentEdit,
+  type WorkspaceEdit,
+} from 'vscode-languageserver/node';
+import {
+  FixWorkspaceRequest,
+  ScanRequest,
+  ScanUpdateNotification,
+  type ScanUpdate,
+} from '../../extension/src/protocol/messages.js';
 import { createProject, repairedLock } from './support/project.js';
 import { MUTEX, mutexCaller } from './support/samples.js';
 import { createWorkspace, shareServer } from './support/workspace.js';
@@ -57,4 +67,52 @@ it.each([
   if (fix) await document.apply(fix);
   expect(document.text).toContain('releaseLease');
   expect(await check(document.text, options)).toBe(isFormatted);
+});
+
+/** A lock that another request releases, so that the helper cannot require a token. */
+const HANDED_OVER = {
+  'export.js': "import { lock } from './mutex.js';\nexport const begin = () => lock('export:lock');\n",
+  'webhook.js': "import { unlock } from './mutex.js';\nexport const end = () => unlock('export:lock');\n",
+};
+
+it.each([
+  [{}, ['Fix this lock (2 files)', 'Fix all 2 locks (3 files)']],
+  [HANDED_OVER, ['Fix this lock (2 files)']],
+])('fixes only the lock of a caller: case %#', async (others, titles) => {
+  const workspace = createWorkspace(trusted, { ...JOBS, ...others });
+  const caller = await workspace.open('sweep.js');
+  const fixes = (await caller.codeActions(caller.rangeOf("unlock('"))).filter(({ title }) =>
+    title.startsWith('Fix'),
+  );
+  expect(fixes.map(({ title }) => title)).toEqual(titles);
+  expect(workspace.apply(fixes[0]?.edit).filter((name) => name in JOBS)).toEqual(['mutex.js', 'sweep.js']);
+});
+
+it("fixes a helper's locks one after another, beside one that has no fix", async () => {
+  const workspace = createWorkspace(trusted, { ...JOBS, ...HANDED_OVER });
+  const helper = await workspace.open('mutex.js');
+  const [{ title, command = { command: '' } } = {}] = await helper.codeActions(helper.rangeOf('redis.del'));
+  expect(title).toMatch(/^Fix all \d locks$/);
+  const sent = new Promise<WorkspaceEdit>((resolve) => {
+    trusted.connection.onRequest(ApplyWorkspaceEditRequest.type, ({ edit }) => {
+      resolve(edit);
+      return { applied: true };
+    });
+  });
+  await trusted.connection.sendRequest(ExecuteCommandRequest.type, command);
+  expect(workspace.apply(await sent)).toEqual(['backup.js', 'mutex.js', 'sweep.js']);
+});
+
+it("lists a helper's defect once for all of its locks", async () => {
+  const { uriOf } = createWorkspace(restricted, JOBS);
+  const update = new Promise<ScanUpdate>((resolve) => {
+    restricted.connection.onNotification(ScanUpdateNotification.type, resolve);
+  });
+  await restricted.connection.sendRequest(ScanRequest.type, { uris: Object.keys(JOBS).map(uriOf) });
+  const [backup, sweep] = (await update).locks;
+  expect(backup).toMatchObject({
+    helperDefect: { label: 'unlock', uri: uriOf('mutex.js') },
+    otherFindings: [],
+  });
+  expect(sweep?.helperDefect).toEqual(backup?.helperDefect);
 });

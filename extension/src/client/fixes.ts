@@ -1,9 +1,20 @@
 /** The commands that edit code. */
-import { commands, l10n, ProgressLocation, Range, Uri, ViewColumn, window, workspace } from 'vscode';
+import {
+  commands,
+  l10n,
+  ProgressLocation,
+  Range,
+  Uri,
+  ViewColumn,
+  window,
+  workspace,
+  type CancellationToken,
+} from 'vscode';
 import {
   CodeAction,
   CodeActionRequest,
   CodeActionTriggerKind,
+  ExecuteCommandRequest,
   type LanguageClient,
   type Position,
   type WorkspaceEdit,
@@ -13,8 +24,9 @@ import {
   FixRequest,
   FixWorkspaceRequest,
   type AnnotateParams,
+  type FindingParams,
 } from '../protocol/messages.js';
-import { FIX_ALL } from '../protocol/names.js';
+import { FIX_ALL, FIX_LOCKS } from '../protocol/names.js';
 import type { Row } from './locks/rows.js';
 import type { Server } from './server.js';
 
@@ -36,18 +48,31 @@ export async function fixAll({ client }: Server): Promise<void> {
 
 /** Needs a complete scan. */
 export async function fixWorkspace({ client }: Server): Promise<void> {
+  const edit = await showPlanning((token) => client.sendRequest(FixWorkspaceRequest.type, token));
+  if (edit !== 'cancelled') await applySafeFixes(client, edit);
+}
+
+/** The server sends the edit. */
+export async function fixLocksOfHelper({ client }: Server, finding: FindingParams): Promise<void> {
+  await showPlanning((token) =>
+    client.sendRequest(ExecuteCommandRequest.type, { command: FIX_LOCKS, arguments: [finding] }, token),
+  );
+}
+
+async function showPlanning<Result>(
+  plan: (token: CancellationToken) => Promise<Result>,
+): Promise<Result | 'cancelled'> {
   const options = {
     location: ProgressLocation.Notification,
     title: l10n.t('Planning the safe fixes'),
     cancellable: true,
   };
-  const edit = await window.withProgress(options, (_progress, token) =>
-    client.sendRequest(FixWorkspaceRequest.type, token).catch((error: unknown) => {
+  return window.withProgress(options, (_progress, token) =>
+    plan(token).catch((error: unknown) => {
       if (token.isCancellationRequested) return 'cancelled' as const;
       throw error;
     }),
   );
-  if (edit !== 'cancelled') await applySafeFixes(client, edit);
 }
 
 async function applySafeFixes(client: LanguageClient, edit: WorkspaceEdit | null | undefined): Promise<void> {

@@ -11,6 +11,9 @@ export const FIX_FINDING = 'lockproof.fixFinding';
 /** Installs the runtime, and then fixes a finding. Its argument is the finding's `FindingParams`. */
 export const ADD_RUNTIME = 'lockproof.addRuntime';
 
+/** The server's command that fixes a helper's locks one after another. Its argument is the `FindingParams` of the helper's finding. */
+export const FIX_LOCKS = 'lockproof.fixLocksOfHelper';
+
 /** The server's command for actions that edit nothing. It shows a message and offers to open related files. */
 export const EXPLAIN = 'lockproof.explain';
 

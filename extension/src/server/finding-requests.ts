@@ -4,17 +4,17 @@ import { setTimeout as delay } from 'node:timers/promises';
 import {
   CancellationTokenSource,
   CodeActionTriggerKind,
-  Range,
+  type Range,
   type CancellationToken,
   type CodeAction,
   type Connection,
   type TextDocuments,
 } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import { AddRuntimeRequest, FixRequest, RaceRequest, type FindingParams } from '../protocol/messages.js';
-import { ADD_RUNTIME, EXPLAIN, FIX_ALL } from '../protocol/names.js';
+import { RaceRequest } from '../protocol/messages.js';
+import { FIX_ALL } from '../protocol/names.js';
 import type { AnalysisThread } from './analysis/thread.js';
-import type { Explanation, FindingTarget, Offers } from './analysis/types.js';
+import type { Offers } from './analysis/types.js';
 import {
   asksForFixAll,
   asksForQuickFixes,
@@ -24,7 +24,7 @@ import {
 } from './answers/code-actions.js';
 import { findingAt, findingsIn, selectFinding } from './answers/diagnostics.js';
 import { createHover } from './answers/hover.js';
-import { installRuntime } from './install-runtime.js';
+import { handleFixCommands } from './fix-commands.js';
 import type { Report } from './reports.js';
 import { textsIn } from './texts.js';
 import type { Window } from './window.js';
@@ -33,7 +33,7 @@ const FIX_ON_SAVE_MS = 1_000;
 /** Selecting a whole file also asks for code actions, and must not plan every fix in it. */
 const MAX_PLANNED_FINDINGS = 4;
 
-interface Services {
+export interface Services {
   readonly connection: Connection;
   readonly documents: TextDocuments<TextDocument>;
   readonly window: Window;
@@ -65,9 +65,6 @@ export function handleFindingRequests(services: Services): void {
       : null;
   });
 
-  connection.onRequest(FixRequest.type, (params, token) => planBestAction(services, params, token));
-  connection.onRequest(AddRuntimeRequest.type, (params, token) => addRuntime(services, params, token));
-
   connection.onCodeAction(async ({ textDocument: { uri }, range, context }, token) => {
     const isInvoked = context.triggerKind === CodeActionTriggerKind.Invoked;
     const fixFile = isInvoked ? fixAll : fixOnSave;
@@ -84,68 +81,7 @@ export function handleFindingRequests(services: Services): void {
   // Some clients resolve every action that has no edit.
   connection.onCodeActionResolve((action) => action);
 
-  connection.onExecuteCommand(async ({ command, arguments: args }, token) => {
-    if (command === ADD_RUNTIME && args?.[0])
-      await addRuntimeAndFix(services, args[0] as FindingParams, token);
-    if (command === EXPLAIN && args?.[0]) void explain(connection, args[0] as Explanation);
-  });
-}
-
-async function findTarget(
-  { reportOf }: Services,
-  params: FindingParams,
-  token: CancellationToken,
-): Promise<FindingTarget | undefined> {
-  const { findings, target } = await reportOf(params.textDocument.uri, token);
-  const finding = selectFinding(findings, params);
-  return target && finding && { ...target, findingId: finding.id };
-}
-
-async function planBestAction(
-  services: Services,
-  params: FindingParams,
-  token: CancellationToken,
-): Promise<CodeAction | null> {
-  const target = await findTarget(services, params, token);
-  const offers = target && (await services.thread.run('listOffers', target, { token }));
-  return offers?.fixes[0] ? toAction(params.textDocument.uri, offers.fixes[0], services.window, true) : null;
-}
-
-/** @returns why it failed, or null */
-async function addRuntime(
-  services: Services,
-  params: FindingParams,
-  token: CancellationToken,
-): Promise<string | null> {
-  const { connection, thread, window } = services;
-  const texts = textsIn(window.language);
-  // Other editors have no restricted mode. There the user's choice of the action, which names the command, is the consent.
-  if (window.isExtension && !window.isTrusted) return texts.installFailed(texts.needsTrust);
-  const target = await findTarget(services, params, token);
-  if (!target) return texts.installFailed(texts.findingGone);
-  const manifests = await thread.run('listRuntimeUsers', target, { token });
-  if (manifests.length === 0) return texts.installFailed(texts.runtimeUnusable);
-  try {
-    await installRuntime(manifests, connection.console.info.bind(connection.console));
-    return null;
-  } catch (error) {
-    return texts.installFailed((error as Error).message);
-  } finally {
-    thread.invalidate('settings');
-  }
-}
-
-/** For other editors. The extension shows progress, and applies the fix itself. */
-async function addRuntimeAndFix(
-  services: Services,
-  params: FindingParams,
-  token: CancellationToken,
-): Promise<void> {
-  const { window, workspace } = services.connection;
-  const failure = await addRuntime(services, params, token);
-  const action = failure === null ? await planBestAction(services, params, token) : null;
-  if (action?.edit) await workspace.applyEdit({ label: action.title, edit: action.edit });
-  else window.showErrorMessage(failure ?? action?.title ?? textsIn(services.window.language).findingGone);
+  handleFixCommands(services);
 }
 
 async function planQuickFixes(
@@ -195,12 +131,4 @@ async function fixOnSave(services: Services, uri: string): Promise<CodeAction[]>
   const name = decodeURIComponent(posix.basename(uri));
   if (mayHaveFindings(uri)) window.warnOnce(textsIn(window.language).fixOnSaveTimedOut(name));
   return [];
-}
-
-async function explain({ window }: Connection, { message, links }: Explanation): Promise<void> {
-  const choice = await window.showInformationMessage(message, ...links.map(({ title }) => ({ title })));
-  const link = links.find(({ title }) => title === choice?.title);
-  if (!link) return;
-  const { uri, line = 0 } = link;
-  await window.showDocument({ uri, takeFocus: true, selection: Range.create(line, 0, line, 0) });
 }

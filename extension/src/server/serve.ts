@@ -16,7 +16,7 @@ import {
   ScanUpdateNotification,
   StatusNotification,
 } from '../protocol/messages.js';
-import { ADD_RUNTIME, EXPLAIN, FIX_ALL, LOCKPROOF } from '../protocol/names.js';
+import { ADD_RUNTIME, EXPLAIN, FIX_ALL, FIX_LOCKS, LOCKPROOF } from '../protocol/names.js';
 import { AnalysisThread } from './analysis/thread.js';
 import { withPreview } from './answers/code-actions.js';
 import { collectDebugInfo } from './answers/debug-info.js';
@@ -44,7 +44,7 @@ const listCapabilities = ({ pullsDiagnostics, isExtension }: Window): ServerCapa
     },
   }),
   // The extension registers the commands itself, so that a restarted server cannot register them twice.
-  ...(!isExtension && { executeCommandProvider: { commands: [EXPLAIN, ADD_RUNTIME] } }),
+  ...(!isExtension && { executeCommandProvider: { commands: [EXPLAIN, ADD_RUNTIME, FIX_LOCKS] } }),
 });
 
 /** The caller starts the connection. */

@@ -36,6 +36,17 @@ const catalog = {
     en: (rule: string) => `Disable ${rule} for this file`,
     zh: (rule) => `在这个文件中禁用 ${rule}`,
   }),
+  noSafeFix: { en: 'No safe fix applies here.', zh: '这里没有可应用的安全修复。' },
+  fixThisLock: { en: 'Fix this lock', zh: '修复这把锁' },
+  fixAllLocks: message({
+    en: (count: number) => `Fix all ${count} locks`,
+    zh: (count) => `修复全部 ${count} 把锁`,
+  }),
+  locksLeft: message({
+    en: (count: number) =>
+      `Locks without a safe fix: ${count}. The quick fix at each of their calls says why.`,
+    zh: (count) => `有 ${count} 把锁没有安全的修复，原因见各自调用处的快速修复。`,
+  }),
   fixAll: { en: 'Apply all safe lock fixes', zh: '应用所有安全的锁修复' },
   inFiles: message({
     en: (title: string, files: number) => `${title} (${files} files)`,

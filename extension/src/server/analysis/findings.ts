@@ -23,6 +23,8 @@ export interface Described {
   readonly racing: Finding;
   readonly lock: Lock | undefined;
   readonly finding: EditorFinding;
+  /** The call in the open file, if `record` is in a helper. */
+  readonly call?: Span | undefined;
 }
 
 interface HelperCall extends Use {
@@ -68,7 +70,11 @@ export async function describeFile(
     const parts = { record, lock, racing: findRacing(record, lock) };
     const shown = call?.own ? { ...parts, racing: { ...record, ...call.own, path }, lock: undefined } : parts;
     const finding = describeFinding(context, shown, `${name} ${ordinal}`);
-    return { ...parts, finding: call ? moveToCall(context, finding, record, call) : finding };
+    return {
+      ...parts,
+      call: call && { path, range: call.range },
+      finding: call ? moveToCall(context, finding, record, call) : finding,
+    };
   };
   const described = summary.findings.map((record) => describe(record));
   for (const { record, call } of isOpen ? findHelperCalls(summary, locks) : [])
@@ -167,7 +173,7 @@ const RELATED_ROLES: Partial<Record<Role, EditorFinding['related'][number]['role
 
 function listRelated(
   { sources }: Context,
-  { path, range, outline }: Finding,
+  { path, range, outline, cause }: Finding,
   lock: Lock | undefined,
 ): EditorFinding['related'] {
   const local = (outline?.steps ?? [])
@@ -177,7 +183,8 @@ function listRelated(
     const role = RELATED_ROLES[use.role];
     return role && use.path !== path ? [{ ...use, role }] : [];
   });
-  return [...local, ...remote].map((step) => ({ role: step.role, ...sources.locate(step) }));
+  const helper = cause ? [{ ...cause, role: 'helper' as const }] : [];
+  return [...local, ...remote, ...helper].map((step) => ({ role: step.role, ...sources.locate(step) }));
 }
 
 function findDoubt({ scope }: Context, { outcome }: FileSummary, locks: readonly Lock[]): string | null {

@@ -5,10 +5,13 @@ import type { TextDocumentEdit } from 'vscode-languageserver/node';
 import { fingerprintOf } from './declined-fixes.js';
 import { editsBetween } from './edits.js';
 import { hasLegacyEncoding, toFormattedEdit } from './file-changes.js';
-import { describeFile } from './findings.js';
+import { describeFile, type Described } from './findings.js';
+import { overlaps } from './lock-findings.js';
 import { reportProgress } from './progress.js';
 import type { Context, Projects } from './projects.js';
-import type { Target } from './types.js';
+import { movesOneLock } from './shared-helper.js';
+import type { Span } from './sources.js';
+import type { FindingTarget, Target } from './types.js';
 
 type Choose = Parameters<Project['applyFixes']>[1]['choose'];
 
@@ -36,21 +39,50 @@ export async function fixWithinFile(
   return isSave ? changes.map(({ edits }) => sources.toEdit(path, edits)) : toEdits(context, changes);
 }
 
-/** Fixes what a file shows, including the findings of the helpers that it calls. */
+/** Fixes what a file shows: its own findings, those of the helpers that it calls, and those that it causes as a helper. */
 export async function fixFile(projects: Projects, { scope, path }: Target): Promise<TextDocumentEdit[]> {
   const context = projects.openFresh(scope);
   projects.declined.of(path).clear();
   // A context keeps the lines of the texts that it has seen, so each look at the fixed texts gets its own.
-  const listShown = async (): Promise<Finding[]> =>
-    (await describeFile(projects.open(scope), path)).described.map(({ record }) => record);
-  const paths = new Set([path, ...(await listShown()).map((record) => record.path)]);
+  const listShown = async (): Promise<Described[]> =>
+    (await describeFile(projects.open(scope), path)).described;
+  const paths = new Set([path]);
+  for (const { record, call } of await listShown())
+    for (const other of call
+      ? [record.path]
+      : (await context.project.affectedLocks(record, context.options)).paths)
+      paths.add(other);
   const changes = await collectChanges(context, [...paths], async (finding) => {
-    const isShown =
-      finding.path === path ||
-      (await listShown()).some((shown) => shown.path === finding.path && shown.lockId === finding.lockId);
-    return isShown ? planSafeFix(context, finding) : null;
+    if ([finding.path, finding.cause?.path].includes(path)) return planSafeFix(context, finding);
+    const shown = (await listShown()).find(({ record }) => overlaps(record, finding));
+    const whole = shown ? await planSafeFix(context, finding) : null;
+    return whole && movesOneLock(whole) ? planSafeFix(context, finding, shown?.call) : whole;
   });
   return toEdits(context, changes);
+}
+
+/** Gives each lock of a helper its token. @returns the edits, and how many locks have no safe fix */
+export async function fixLocksOfHelper(
+  projects: Projects,
+  { scope, path, findingId }: FindingTarget,
+): Promise<{ edits: TextDocumentEdit[]; left: number }> {
+  const context = projects.openFresh(scope);
+  const { project, options } = context;
+  const record = (await describeFile(context, path)).described.find(
+    ({ finding }) => finding.id === findingId,
+  )?.record;
+  if (!record) return { edits: [], left: 0 };
+  const { paths } = await project.affectedLocks(record, options);
+  const unfixed = new Set<Finding['lockId']>();
+  const changes = await collectChanges(context, [...new Set([path, ...paths])], async (finding) => {
+    const isOfCaller = finding.cause?.path === path;
+    const isOfHelper =
+      finding.path === path && finding.rule === record.rule && finding.within === record.within;
+    const fix = isOfCaller || isOfHelper ? await planSafeFix(context, finding) : null;
+    if (isOfCaller) unfixed[fix ? 'delete' : 'add'](finding.lockId);
+    return fix;
+  });
+  return { edits: await toEdits(context, changes), left: unfixed.size };
 }
 
 /** Each file is fixed under its own settings, on the result of the fixes before it. */
@@ -67,10 +99,10 @@ export async function fixWorkspace(
   return targets[0] ? toEdits(projects.open(targets[0].scope), changes) : [];
 }
 
-async function planSafeFix(context: Context, finding: Finding): Promise<Rewrite | null> {
+async function planSafeFix(context: Context, finding: Finding, caller?: Span): Promise<Rewrite | null> {
   const { project, options } = context;
   reportProgress();
-  const fix = await project.planFix(finding, options);
+  const fix = await project.planFix(finding, { ...options, caller });
   return fix.kind === 'safe' && fix.files.every(({ path }) => isEditable(context, path)) ? fix : null;
 }
 

@@ -1,8 +1,8 @@
 /** Plans fixes on request, for the findings that the user points at. */
 import { basename, dirname } from 'node:path';
 import type { Declined, Fix } from 'eslint-plugin-lockproof/project';
-import type { FixableRace } from '../../protocol/messages.js';
-import { withoutPrefix } from '../../protocol/names.js';
+import type { FindingParams, FixableRace } from '../../protocol/messages.js';
+import { ADD_RUNTIME, FIX_LOCKS, withoutPrefix } from '../../protocol/names.js';
 import { installingAll, manifestFor } from '../cli.js';
 import { textsIn } from '../texts.js';
 import { addRuntimeTo, planRaceTest, runtimeStateOf } from './additions.js';
@@ -12,19 +12,21 @@ import { describeFile, type Described } from './findings.js';
 import { toPlainText } from './messages.js';
 import type { Context, Projects } from './projects.js';
 import { describeRace } from './race.js';
+import { movesOneLock, planFixesOf, type Planned } from './shared-helper.js';
 import type { EditOffer, Explanation, FindingTarget, Offers, Scope, Target } from './types.js';
 
 /** The fixes of a finding, best first. While the lock's acquire lacks NX, the acquire's fix stands in for them. */
 async function planFinding(
   context: Context,
   { path, findingId }: FindingTarget,
-): Promise<{ described: Described; fixes: readonly Fix[] } | null> {
+): Promise<(Planned & { described: Described }) | null> {
   const { project, options } = context;
   const all = (await describeFile(context, path)).described;
   const described = all.find(({ finding }) => finding.id === findingId);
   if (!described) return null;
-  const fixes = await project.planFixes(described.record, options);
-  if (fixes[0]?.kind !== 'declined' || fixes[0].reason !== 'withoutNx') return { described, fixes };
+  const planned = await planFixesOf(context, described);
+  const { fixes } = planned;
+  if (fixes[0]?.kind !== 'declined' || fixes[0].reason !== 'withoutNx') return { ...planned, described };
   const acquire = all.find(
     ({ record }) =>
       record.lockId === described.record.lockId && withoutPrefix(record.rule) === 'no-unchecked-acquire',
@@ -37,14 +39,24 @@ export async function listOffers(projects: Projects, target: FindingTarget): Pro
   const context = projects.openFresh(target.scope);
   const planned = await planFinding(context, target);
   if (!planned) return null;
-  const { described, fixes } = planned;
+  const { described, fixes, locksToMove } = planned;
+  const title = locksToMove && textsIn(target.scope.language).fixAllLocks(locksToMove);
+  const offers = await Promise.all(fixes.map((fix) => describeFix(context, described, fix)));
+  const moveAll = title ? [{ title, command: FIX_LOCKS, finding: toParams(context, target, described) }] : [];
   const withRuntime = fixes.some(inlinesScript) ? await offerRuntime(projects, target, described) : [];
   return {
     finding: described.finding,
-    fixes: [...(await Promise.all(fixes.map((fix) => describeFix(context, described, fix)))), ...withRuntime],
+    // The planner's safe fix is the first of those moves.
+    fixes: [...moveAll, ...offers.slice(title && fixes[0]?.kind === 'safe' ? 1 : 0), ...withRuntime],
     ...offerDisabling(context, described),
   };
 }
+
+const toParams = ({ sources }: Context, { path }: Target, { finding }: Described): FindingParams => ({
+  textDocument: { uri: sources.uriOf(path) },
+  position: finding.range.start,
+  findingId: finding.id,
+});
 
 function offerDisabling(
   { scope, sources }: Context,
@@ -68,21 +80,21 @@ const inlinesScript = (fix: Fix): boolean =>
 
 async function offerRuntime(
   projects: Projects,
-  { scope, path: open }: Target,
+  target: Target,
   described: Described,
 ): Promise<Offers['fixes']> {
+  const { scope } = target;
   const texts = textsIn(scope.language);
   const { path } = described.record;
   const state = runtimeStateOf(path);
   if (state === 'missing') {
-    const { id: findingId, range } = described.finding;
-    const textDocument = { uri: projects.open(scope).sources.uriOf(open) };
     const title = texts.addRuntime(installingAll(dirname(path)));
-    return [{ title, finding: { textDocument, position: range.start, findingId } }];
+    return [{ title, command: ADD_RUNTIME, finding: toParams(projects.open(scope), target, described) }];
   }
   if (state !== 'declared') return [];
   const context = openWithRuntime(projects, scope);
-  const fix = await context.project.planFix(described.record, context.options);
+  const [fix] = (await planFixesOf(context, described)).fixes;
+  if (!fix) return [];
   const manifests = fix.kind === 'declined' ? [] : addRuntimeTo(fix.needsRuntime, context.sources);
   const offer = await describeFix(context, described, fix);
   if (manifests.length === 0 || !('edits' in offer)) return [];
@@ -158,7 +170,8 @@ export async function replayRace(projects: Projects, target: FindingTarget): Pro
     advice: (await describeFix(context, described, fix)).title,
   };
   if (fix.kind === 'declined') return { ...current, fixed: null };
-  const steps = await project.fixedRace(record, options);
+  // The replay is that of the helper's own best fix, which need not be this caller's.
+  const steps = described.call && movesOneLock(fix) ? null : await project.fixedRace(record, options);
   const files = await Promise.all(
     fix.files.map(async (file) => ({ ...file, formatted: await formatResult(context, file) })),
   );

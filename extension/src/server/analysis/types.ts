@@ -89,8 +89,9 @@ export interface Explanation {
   readonly links: readonly { readonly title: string; readonly uri: string; readonly line?: number }[];
 }
 
-/** Installs the runtime, and then fixes the finding. */
-interface InstallOffer {
+/** A fix that is planned only once the user has chosen it. */
+interface CommandOffer {
+  readonly command: string;
   readonly title: string;
   readonly finding: FindingParams;
 }
@@ -104,7 +105,7 @@ export interface ConfigMistake {
 export interface Offers {
   readonly finding: EditorFinding;
   /** The best one first. */
-  readonly fixes: readonly (EditOffer | Explanation | InstallOffer)[];
+  readonly fixes: readonly (EditOffer | Explanation | CommandOffer)[];
   readonly disableLine: TextDocumentEdit | null;
   readonly disableFile: TextDocumentEdit | null;
 }

@@ -2,7 +2,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { CancelledError, ConfigError } from 'eslint-plugin-lockproof/project';
 import { analyze, warmUp } from './findings.js';
-import { fixFile, fixWithinFile, fixWorkspace } from './fix-all.js';
+import { fixFile, fixLocksOfHelper, fixWithinFile, fixWorkspace } from './fix-all.js';
 import { listOffers, listRuntimeUsers, replayRace } from './fixes.js';
 import { HalfTypedBuffers } from './half-typed.js';
 import { annotateLock, listLocks } from './locks.js';
@@ -13,6 +13,7 @@ const TASKS = {
   analyze,
   annotateLock,
   fixFile,
+  fixLocksOfHelper,
   fixWithinFile,
   fixWorkspace,
   listLocks,

@@ -8,7 +8,7 @@ import {
   type TextDocumentEdit,
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
-import { ADD_RUNTIME, EXPLAIN, FIX_ALL, SHOW_RACE, withoutPrefix } from '../../protocol/names.js';
+import { EXPLAIN, FIX_ALL, SHOW_RACE, withoutPrefix } from '../../protocol/names.js';
 import type { EditOffer, Offers } from '../analysis/types.js';
 import { textsIn } from '../texts.js';
 import type { Window } from '../window.js';
@@ -85,7 +85,7 @@ export function toAction(
   isUnread = false,
 ): CodeAction {
   if (!('edits' in fix)) {
-    const [command, argument] = 'finding' in fix ? [ADD_RUNTIME, fix.finding] : [EXPLAIN, fix];
+    const [command, argument] = 'finding' in fix ? [fix.command, fix.finding] : [EXPLAIN, fix];
     return { title: fix.title, command: { command, title: fix.title, arguments: [argument] } };
   }
   const texts = textsIn(client.language);

@@ -1,0 +1,48 @@
+/** The fixes of a helper that several locks share: one lock at a caller, or all of them at the helper. */
+import type { Fix } from 'eslint-plugin-lockproof/project';
+import { textsIn } from '../texts.js';
+import type { Described } from './findings.js';
+import type { Context } from './projects.js';
+
+export interface Planned {
+  /** Best first. */
+  readonly fixes: readonly Fix[];
+  /** The number of locks that can only be fixed one after another, which takes too long for a menu. */
+  readonly locksToMove?: number;
+}
+
+/** True for a fix that gives one lock its token, and leaves the helper's other locks as they are. */
+export const movesOneLock = (fix: Fix): boolean => fix.kind !== 'declined' && fix.id === 'passToken';
+
+const retitle = (fix: Fix, choose: (texts: ReturnType<typeof textsIn>) => string): Fix =>
+  fix.kind === 'declined' ? fix : { ...fix, title: { en: choose(textsIn('en')), zh: choose(textsIn('zh')) } };
+
+const asThisLock = (fix: Fix): Fix => (movesOneLock(fix) ? retitle(fix, (texts) => texts.fixThisLock) : fix);
+
+export async function planFixesOf(
+  { project, options }: Context,
+  { record, call }: Described,
+): Promise<Planned> {
+  const fixes = await project.planFixes(record, options);
+  const [best, ...others] = fixes;
+  if (!best || record.cause) return { fixes: fixes.map(asThisLock) };
+  const planForCall = async (): Promise<Fix> =>
+    asThisLock(await project.planFix(record, { ...options, caller: call }));
+  const isWhole = best.kind !== 'declined' && !movesOneLock(best);
+  // The planner's own choice may be the lock of another caller.
+  if (call && !isWhole) return { fixes: [await planForCall()] };
+  if (isWhole && best.files.length === 1) return { fixes };
+
+  const { count, paths } = await project.affectedLocks(record, options);
+  if (count < 2) return { fixes };
+  if (isWhole) {
+    const own = call ? [await planForCall()].filter(movesOneLock) : [];
+    return { fixes: [...own, retitle(best, (texts) => texts.fixAllLocks(count)), ...others] };
+  }
+  if (best.kind === 'safe') return { fixes, locksToMove: count };
+  // A helper that already takes a token has no fix of its own, but its callers have.
+  for (const path of paths)
+    if ((await project.summarize(path, options)).findings.some(({ cause }) => cause?.path === record.path))
+      return { fixes, locksToMove: count };
+  return { fixes };
+}
