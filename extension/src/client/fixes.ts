@@ -9,6 +9,7 @@ import {
   window,
   workspace,
   type CancellationToken,
+  type WorkspaceEditMetadata,
 } from 'vscode';
 import {
   CodeAction,
@@ -75,6 +76,7 @@ async function showPlanning<Result>(
   );
 }
 
+/** Leaves the files unsaved, so that each gets a tab and one undo reaches all of them. */
 async function applySafeFixes(client: LanguageClient, edit: WorkspaceEdit | null | undefined): Promise<void> {
   if (edit) await applyFix(client, edit);
   else
@@ -85,9 +87,13 @@ async function applySafeFixes(client: LanguageClient, edit: WorkspaceEdit | null
     );
 }
 
-async function applyFix(client: LanguageClient, edit: WorkspaceEdit | undefined): Promise<void> {
+async function applyFix(
+  client: LanguageClient,
+  edit: WorkspaceEdit | undefined,
+  metadata?: WorkspaceEditMetadata,
+): Promise<void> {
   if (edit && client.validateWorkspaceEdit(edit))
-    await workspace.applyEdit(await client.protocol2CodeConverter.asWorkspaceEdit(edit), LIKE_QUICK_FIX);
+    await workspace.applyEdit(await client.protocol2CodeConverter.asWorkspaceEdit(edit), metadata);
   else void window.showInformationMessage(l10n.t('The code has changed. Choose the fix again.'));
 }
 
@@ -102,7 +108,7 @@ export async function fixFinding(
   await hideHover();
   const action = await client.sendRequest(FixRequest.type, { textDocument: { uri }, position, findingId });
   if (action?.command) await commands.executeCommand(action.command.command, action.command.arguments?.[0]);
-  else await applyFix(client, action?.edit);
+  else await applyFix(client, action?.edit, LIKE_QUICK_FIX);
 }
 
 /** Runs a finding's command from a row of the view. The server answers for open documents only. */
