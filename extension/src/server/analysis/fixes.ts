@@ -130,7 +130,11 @@ async function describeFix(
     isSafe: fix.kind === 'safe',
     caveats: [...fix.changes, ...fix.notes].map((text) => toPlainText(text[language])),
     edits: await Promise.all(fix.files.map((file) => toFormattedEdit(context, file))),
-    raceTest: fix.files.length > 1 && !described.lock ? planRaceTest(described.record.path, language) : null,
+    // A widened helper still races for a caller without a token.
+    raceTest:
+      fix.files.length > 1 && !movesOneLock(fix) && !described.lock
+        ? planRaceTest(described.record.path, language)
+        : null,
   };
 }
 
