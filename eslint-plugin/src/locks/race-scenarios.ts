@@ -118,6 +118,7 @@ const SCENARIOS = {
   neverReleased: staysHeld(
     harm('leaves', 'site', 'works and returns without a release', '执行完毕后直接返回，没有释放锁'),
   ),
+  otherKeyReleased: staysHeld(harm('leaves', 'site', 'releases another key', '释放了另一个键'), 'acquire'),
   throwsLocked: staysHeld(harm('throws', 'counterpart', 'fails and skips the release', '出错，跳过了释放锁')),
   invalidRelease: { steps: [ACQUIRE, SCRIPT_FAILS], ...STAYS_HELD },
   invalidScript: {

@@ -3,10 +3,11 @@ import { defineRule } from './define-rule.js';
 import { lineOf } from './messages.js';
 import type { LockCall } from '../locks/index.js';
 import type { Text } from '../support/text.js';
+import { orderingProblems } from './ordering.js';
 
 const DEFECTS = ['uncheckedAcquire', 'cannotFail', 'checkThenSet', 'invertedReply', 'setWithoutNx'] as const;
 
-type MessageId = (typeof DEFECTS)[number];
+type MessageId = (typeof DEFECTS)[number] | 'errorCountsAsAcquired';
 
 export default defineRule<MessageId>({
   name: 'no-unchecked-acquire',
@@ -16,7 +17,21 @@ export default defineRule<MessageId>({
   },
   preset: 'recommended',
   fix: 'fix',
+  options: {
+    checkRedisError: {
+      schema: {
+        type: 'boolean',
+        description: 'Also report a Redis error that counts as a successful acquire.',
+      },
+      default: false,
+      strict: true,
+    },
+  },
   messages: {
+    errorCountsAsAcquired: {
+      en: 'The handler on line {{counterpart}} takes a Redis error for having acquired {{key}}: while Redis fails, all requests work at once.',
+      zh: '第 {{counterpart}} 行把 Redis 报错当成已拿到 {{key}}：Redis 故障期间，所有请求会同时执行。',
+    },
     uncheckedAcquire: {
       en: 'A refusal of this acquire of {{key}} does not stop the work: if request B holds the lock, A works anyway{{harm}}.',
       zh: '这里对 {{key}} 加锁失败时，任务不会停止：请求 B 持有锁时，A 仍会执行{{harm}}。',
@@ -38,7 +53,8 @@ export default defineRule<MessageId>({
       zh: '这条 SET 没有带 NX，总是会成功：A 还在执行时，请求 B 也能拿到 {{key}}。',
     },
   },
-  check({ language, locks, report }) {
+  check({ language, locks, options, report }) {
+    if (options.checkRedisError) orderingProblems(locks, 'errorCountsAsAcquired').forEach(report);
     for (const { defect, reportedCall, lock, relatedCall, finding } of locks.findingsOf(...DEFECTS)) {
       const isUnchecked = defect === 'uncheckedAcquire';
       const release = isUnchecked ? lock.releases[0] : null;

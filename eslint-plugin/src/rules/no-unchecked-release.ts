@@ -3,7 +3,7 @@ import { describeRelease } from './messages.js';
 import { isReplyTested } from '../semantic/replies.js';
 import { orderingProblems } from './ordering.js';
 
-export default defineRule<'rejectingRelease' | 'uncheckedRelease'>({
+export default defineRule<'failingRelease' | 'rejectingRelease' | 'uncheckedRelease'>({
   name: 'no-unchecked-release',
   description: {
     en: 'require the result of a compare-and-delete to be checked',
@@ -16,13 +16,17 @@ export default defineRule<'rejectingRelease' | 'uncheckedRelease'>({
     checkRejection: {
       schema: {
         type: 'boolean',
-        description: "Also report a library's release whose rejection replaces the result of the work.",
+        description: 'Also report a release whose error replaces the result of the work.',
       },
       default: false,
       strict: true,
     },
   },
   messages: {
+    failingRelease: {
+      en: 'If Redis fails at this release of {{key}}, its error replaces the result of work that succeeded.',
+      zh: '如果释放 {{key}} 时 Redis 报错，已经成功的任务结果会被这个错误取代。',
+    },
     rejectingRelease: {
       en: 'This release rejects if {{key}} has expired during the work, and its error then replaces the result of work that succeeded.',
       zh: '如果 {{key}} 在执行期间过期，这次释放会抛出异常，已经成功的任务结果会被这个错误取代。',
@@ -33,7 +37,8 @@ export default defineRule<'rejectingRelease' | 'uncheckedRelease'>({
     },
   },
   check({ locks, language, options, report }) {
-    if (!language && options.checkRejection) orderingProblems(locks, 'rejectingRelease').forEach(report);
+    if (!language && options.checkRejection)
+      orderingProblems(locks, 'failingRelease', 'rejectingRelease').forEach(report);
     for (const { reportedCall, lock, finding } of locks.findingsOf('uncheckedRelease')) {
       // A test with an empty branch shows that the loss is ignored on purpose.
       if (isReplyTested(reportedCall.call)) continue;

@@ -10,6 +10,7 @@ export default defineRule<
   | 'leavesLocked'
   | 'neverReleased'
   | 'neverSent'
+  | 'otherKeyReleased'
   | 'throwsLocked'
 >({
   name: 'require-release',
@@ -62,6 +63,10 @@ export default defineRule<
       en: 'This release of {{key}} never reaches Redis, because its context has ended by then: {{consequence}}.',
       zh: '执行到这里时 context 已经结束，对 {{key}} 的释放不会发到 Redis：{{consequence}}。',
     },
+    otherKeyReleased: {
+      en: 'This releases another key than {{key}}, which line {{acquire}} acquired: {{consequence}}.',
+      zh: '这里释放的不是第 {{acquire}} 行获取的 {{key}}：{{consequence}}。',
+    },
     throwsLocked: {
       en: 'If line {{counterpart}} throws, the release of {{key}} on line {{line}} is skipped: {{consequence}}. Release in a `finally`.',
       zh: '如果第 {{counterpart}} 行抛出异常，第 {{line}} 行对 {{key}} 的释放就不会执行：{{consequence}}。请在 `finally` 中释放锁。',
@@ -74,6 +79,7 @@ export default defineRule<
       'exitsLocked',
       'leavesLocked',
       'neverSent',
+      'otherKeyReleased',
       'throwsLocked',
       ...(language ? [] : (['neverReleased'] as const)),
     );
