@@ -34,7 +34,7 @@ export function findGaps(context: AnalysisContext): Gap[] {
   const unfinished = [
     ...context.budget.exhausted.filter(isLockCandidate),
     ...findTruncatedLocks(traces),
-  ].filter((keyState) => !isImportedInitialisation(keyState));
+  ].filter((keyState) => !isImportedInitialisation(keyState) && !isCheckedElsewhere(keyState));
   const gaps: Gap[] = [
     ...findUnreachedAcquires(context, traces),
     ...findUnresolvedReceivers(context, traces),
@@ -64,6 +64,12 @@ function isImportedInitialisation({ acquire, expiry, pattern }: KeyState): boole
     !hasLockWord([pattern, ...names].join(' '))
   );
 }
+
+/** True for the lock of another file's closed section, which is the same for every caller. That file's analysis has its verdict. */
+const isCheckedElsewhere = ({ acquire }: KeyState): boolean => {
+const { fn, module } = acquire.activation;
+return module.tag !== '' && !!fn && scanOf(module).closedSections.has(fn);
+};
 
 /** Finds the locks that were still held whenever a run through their acquire hit the step limit. */
 function findTruncatedLocks(traces: readonly Trace[]): KeyState[] {

@@ -25,6 +25,7 @@ import {
 } from './call-graph.js';
 import { findClosedSections } from './closed-sections.js';
 import { findIndirectAcquires } from './indirect-acquires.js';
+import { isInitialisation } from './initialisations.js';
 import { isVisibleAcquire, type CallRole, type CallRoles } from './roles.js';
 import { leavesTokenToCaller } from './token-sources.js';
 
@@ -42,12 +43,14 @@ export function findHelpers(
 ): { helpers: OwnHelper[]; criticalSections: Set<Node>; closedSections: Set<Node> } {
   const indirect = findIndirectAcquires(graph);
   const lockCalls = new Set([...visibleAcquires, ...indirect]);
+  for (const call of graph.calls)
+    if (lockCalls.has(call.node) && isInitialisation(call)) lockCalls.delete(call.node);
   const criticalSections = new Set<Node>();
   const helpers: OwnHelper[] = [];
   if (lockCalls.size === 0) return { helpers, criticalSections, closedSections: new Set() };
   const acquires = graph.calls.filter(({ node }) => lockCalls.has(node));
   const releases = graph.calls.filter((call) => isRelease(call) && !indirect.includes(call.node));
-  const acquiring = regionsReaching(graph, acquires);
+  const acquiring = regionsReaching(graph, acquires, regionsServing);
   const holding = [...acquiring].filter((region) => returnsHolding(region, acquires));
   const releasing = regionsReaching(
     graph,
@@ -116,6 +119,15 @@ function returnsHolding({ node: fn, name, calls }: Region, acquires: readonly Sc
 }
 
 const isCleanUp = ({ node, name }: ScannedCall): boolean => name === 'finally' || isInFinally(node);
+
+/** A function that registers `server.route({ path, handler })` has returned long before a request runs that handler. */
+const regionsServing = ({ enclosing }: ScannedCall): readonly Region[] =>
+  enclosing.slice(Math.max(enclosing.findLastIndex(isRouteHandler), 0));
+
+function isRouteHandler({ node }: Region): boolean {
+  const [property, , call] = ancestorsOf(node);
+  return property?.type === 'Property' && call?.type === 'CallExpression' && calledName(call) === 'route';
+}
 
 /** A function that only starts a timer, as for a renewal, still holds the lock when it returns. */
 const regionsWaitingFor = ({ enclosing }: ScannedCall): readonly Region[] =>

@@ -1,0 +1,61 @@
+/**
+ * Finds the conditional writes that only supply a missing value. Their functions are no lock helpers, so their callers need no run.
+ *
+ *     await redis.hsetnx(account, 'state', 'new');
+ *     if (!(await redis.setnx('secret', secret))) secret = await redis.get('secret');  return secret;
+ */
+import { canonicalName } from '../../knowledge/command-aliases.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import { hasLockWord, isAcquireName } from '../../knowledge/vocabulary.js';
+import { boundNames, calledName, isFunction, listResults, type Node } from '../../syntax.js';
+import type { ScannedCall } from './call-graph.js';
+import { receivesLockKey } from './named-keys.js';
+import { firstWord } from './roles.js';
+
+export function isInitialisation(call: ScannedCall): boolean {
+  const { node, name, enclosing } = call;
+  const isField = canonicalName(name) === 'hsetnx';
+  const mayBeLock =
+    enclosing.some((region) => isAcquireName(region.name) || hasLockWord(region.name)) ||
+    hasLockWord(name) ||
+    receivesLockKey(node, new Set()) ||
+    node.arguments.length > (isField ? 3 : 2) ||
+    enclosing.at(-1)?.calls.some((other) => kindOf(other) === 'expire');
+  return !mayBeLock && (isField ? fillsRecord(node) : returnsStoredValue(call));
+}
+
+const kindOf = ({ name }: ScannedCall): string | undefined => commandSpec(canonicalName(name))?.kind;
+
+const userOf = ({ parent }: Node): Node | undefined =>
+  parent?.type === 'AwaitExpression' ? parent.parent : parent;
+
+/** True for an HSETNX that is chained to another, or awaited for no result. */
+function fillsRecord(call: ScannedCall['node']): boolean {
+  const previous = call.callee.type === 'MemberExpression' ? call.callee.object : undefined;
+  const next = call.parent.type === 'MemberExpression' ? call.parent.parent : undefined;
+  return (
+    (call.parent.type === 'AwaitExpression' && userOf(call)?.type === 'ExpressionStatement') ||
+    [previous, next].some((link) => link?.type === 'CallExpression' && calledName(link) === calledName(call))
+  );
+}
+
+/** True if the function always returns the variable that it stores, and also reads the same fixed key into that variable. */
+function returnsStoredValue({ node, enclosing }: ScannedCall): boolean {
+  const { node: fn, calls = [] } = enclosing.at(-1) ?? {};
+  const [key, value] = [firstWord(node), node.arguments[1]];
+  if (!fn || !isFunction(fn) || key === null || value?.type !== 'Identifier') return false;
+  const readsIntoValue = (read: ScannedCall): boolean => {
+    const user = userOf(read.node);
+    const target =
+      user?.type === 'VariableDeclarator'
+        ? user.id
+        : user?.type === 'AssignmentExpression'
+          ? user.left
+          : null;
+    return kindOf(read) === 'read' && firstWord(read.node) === key && boundNames(target).includes(value.name);
+  };
+  return (
+    calls.some(readsIntoValue) &&
+    listResults(fn).every((result) => result.type === 'Identifier' && result.name === value.name)
+  );
+}
