@@ -91,7 +91,10 @@ export const REASONS = {
     en: 'another caller may rely on the deadline of its context',
     zh: '其他调用方可能依赖它传入的 context 的时限',
   },
-  callersToken: { en: 'the callers have to pass the token', zh: '令牌要由调用它的代码传入' },
+  callersToken: {
+    en: 'the callers have to pass the token: pass one new `randomUUID()` to the acquire and to its release',
+    zh: '令牌要由调用它的代码传入：请把同一个新生成的 `randomUUID()` 传给加锁和对应的释放',
+  },
   cannotAwait: {
     en: '`await` cannot wait for it there: use an async function, and a call that returns its promise',
     zh: '那里无法用 `await` 等待它：请改用 async 函数，并让这次调用返回它的 Promise',
@@ -117,8 +120,8 @@ export const REASONS = {
     zh: '辅助函数另有类型、重载或装饰器声明：请在那里也加上令牌参数',
   },
   defectRemains: {
-    en: 'the rewritten lock still had a defect when it was run: change the code as the message says',
-    zh: '改写后的锁在运行时仍有缺陷：请按提示修改代码',
+    en: 'the rewritten lock still had a defect when it was run',
+    zh: '改写后的锁在运行时仍有缺陷',
   },
   deferredOperand: {
     en: 'an operand of the deferred call changes later: copy it to a variable first',
@@ -138,8 +141,8 @@ export const REASONS = {
     zh: '有一处调用传入的参数多于辅助函数声明的参数：请删掉多余的参数，以免被当作令牌',
   },
   fixedSignature: {
-    en: 'a helper is passed on or declared a second time, so its signature cannot change',
-    zh: '有辅助函数被当作值传递或另有声明，不能修改它的签名',
+    en: 'a helper is passed on or declared a second time, so its signature cannot change: add a second function that takes the token',
+    zh: '有辅助函数被当作值传递或另有声明，不能修改它的签名：请另写一个接收令牌的函数',
   },
   helperAsValue: {
     en: 'a helper is passed on as a value: call it in an arrow function, so that it can be given the token',
@@ -172,14 +175,17 @@ export const REASONS = {
     en: 'the names for the token are in use: rename one of those variables',
     zh: '令牌可用的名称都已被占用：请重命名其中一个变量',
   },
-  newValue: { en: 'the renewal stores a new value', zh: '续期时会写入新的值' },
+  newValue: {
+    en: 'the renewal stores a new value: keep the token as the value, and store that data under another key',
+    zh: '续期时会写入新的值：请让值保持为令牌，把那些数据存到另一个键',
+  },
   noCommonScope: {
-    en: 'the acquire and its release share no block that could hold a token',
-    zh: '加锁和释放锁没有共同的代码块来保存令牌',
+    en: 'the acquire and its release share no block that could hold a token: declare the token where both can read it',
+    zh: '加锁和释放锁没有共同的代码块来保存令牌：请在两者都能读到的地方声明令牌',
   },
   noFixer: {
-    en: 'lockproof has no automatic fix for it: change the code as the message says',
-    zh: 'lockproof 对它没有自动修复：请按提示修改代码',
+    en: 'lockproof has no automatic fix for it',
+    zh: 'lockproof 对它没有自动修复',
   },
   noRequest: {
     en: 'no function that acquires the lock leads to this command: store the token with the job, and pass it here',
@@ -191,8 +197,8 @@ export const REASONS = {
     zh: '这个问题已不再被报告',
   },
   onTimer: {
-    en: 'an error thrown in a timer would not reach the work',
-    zh: '定时器里抛出的错误无法传给业务代码',
+    en: 'an error thrown in a timer would not reach the work: set a flag there, and test it in the work',
+    zh: '定时器里抛出的错误无法传给业务代码：请在那里设置标志，并在工作中检查它',
   },
   optionalToken: {
     en: 'this command runs only if no token is passed: make the token required, and remove this branch',
@@ -216,8 +222,8 @@ export const REASONS = {
     zh: '对辅助函数的调用也可能执行另一个实现：请在那里也加上令牌参数',
   },
   otherReleaser: {
-    en: 'code that does not acquire the lock calls its helper too, and has no token to pass',
-    zh: '没有加锁的代码也调用了它的辅助函数，没有令牌可传',
+    en: 'code that does not acquire the lock calls its helper too, and has no token to pass: hand it the token, or give it a forced release of its own',
+    zh: '没有加锁的代码也调用了它的辅助函数，没有令牌可传：请把令牌交给它，或为它单独写一个强制释放',
   },
   outOfScope: { en: 'a value is not available where the fix needs it', zh: '修复所需的值在该处还不可用' },
   outsideClass: {
@@ -265,8 +271,8 @@ export const REASONS = {
     zh: '其他代码也可能执行同一个脚本：请给这次释放单独写一个比较令牌的脚本',
   },
   sharedState: {
-    en: 'the token is kept where the next acquire of this process overwrites it',
-    zh: '令牌保存在共享状态里，会被本进程的下一次加锁覆盖',
+    en: 'the token is kept where the next acquire of this process overwrites it: return it from the acquire, and pass it to the release',
+    zh: '令牌保存在共享状态里，会被本进程的下一次加锁覆盖：请从加锁函数返回令牌，再传给释放',
   },
   sharesToken: {
     en: 'two requests would still share a token: make a new one for each acquire',
@@ -293,13 +299,13 @@ export const REASONS = {
     zh: '有一条命令经过了 promisify 或 bind：请直接调用客户端返回 Promise 的方法',
   },
   takenUnknown: {
-    en: 'the release has to know whether the lock was acquired',
-    zh: '释放时要先知道有没有拿到锁',
+    en: 'the release has to know whether the lock was acquired: release only where the acquire has succeeded',
+    zh: '释放时要先知道有没有拿到锁：请只在加锁成功的分支里释放',
   },
   tooLarge: { en: 'the lock has too many uses to follow', zh: '这把锁的用法太多，无法全部追踪' },
   twoEncodings: {
-    en: 'two clients write and compare the token, and may encode it differently',
-    zh: '令牌由两个客户端分别写入和比较，它们的编码方式可能不同',
+    en: 'two clients write and compare the token, and may encode it differently: send both commands through one client',
+    zh: '令牌由两个客户端分别写入和比较，它们的编码方式可能不同：请用同一个客户端发送这两条命令',
   },
   unknownDuration: { en: 'only you know how long the work may take', zh: '工作最长要多久，只有你知道' },
   unknownUse: {
@@ -481,6 +487,10 @@ export const CHANGES = {
   tokenUnproven: {
     en: 'The value could not be shown to differ between requests; if two share it, the race remains',
     zh: '无法确认各个请求的值互不相同；如果两个请求共用同一个值，竞态依然存在',
+  },
+  unresolvedCall: {
+    en: 'A call that could not be resolved may reach a helper, and would have to pass the token',
+    zh: '有一处无法解析的调用可能会执行辅助函数，那样它也需要传入令牌',
   },
   valueHandedOn: {
     en: 'Code that reads the value of the lock and hands it on now gets a token',

@@ -68,7 +68,7 @@ export type Role =
   | 'unknown';
 
 /** What a use means for a fix: its role, or something more exact. */
-export type UseFact = Role | 'expectsOldValue' | 'handsValueOn' | 'logsValue' | 'notFollowed' | 'unreachable';
+export type UseFact = Role | 'expectsOldValue' | 'handsValueOn' | 'logsValue' | 'notFollowed' | 'notSearched';
 
 export interface LockUse extends Span {
   readonly role: Role;

@@ -45,6 +45,8 @@ function* listTokenFixes(request: FixRequest & { readonly lock: FileLock }): Gen
   let hasOtherReleaser = false;
   for (const candidate of (cause ?? caller) ? [] : listWholeRewrites(request)) {
     const caveats = candidate instanceof Obstacle ? [] : (candidate?.caveats ?? []);
+    // Once a helper takes an optional token, nothing is gained by breaking a call that may pass none.
+    if (user && caveats.some(({ change }) => change === 'unresolvedCall')) continue;
     hasOtherReleaser ||= caveats.some(({ change }) => OTHER_RELEASERS.has(change));
     yield candidate;
   }

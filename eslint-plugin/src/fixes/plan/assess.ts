@@ -7,6 +7,7 @@ import type { OpenFile } from '../../project/open-file.js';
 import { basename } from '../../workspace/files.js';
 import type { Text } from '../../support/text.js';
 import { isRuntimeInProduction } from '../manifest.js';
+import { withRemedy } from '../remedies.js';
 import type { FixRequest } from '../request.js';
 import type { Declined, FileChange, Rewrite } from '../result.js';
 import { CHANGES, REASONS, SUGGESTIONS, type Reason } from '../texts.js';
@@ -183,13 +184,28 @@ const CHANGES_LOCK_STATE = new Set<Caveat['change']>([
 /** No line is in the way of these: the user has to decide something. */
 const DECISIONS = new Set<Reason>(['disabled', 'unknownDuration', 'whenBusy', 'whichKey', 'yourData']);
 
+/** These may stop the fix of any defect, so what to write depends on that. */
+const GENERAL = new Set<Reason>([
+  'defectRemains',
+  'importClash',
+  'invalidEdit',
+  'noFixer',
+  'outOfScope',
+  'tooLarge',
+  'wholeLock',
+]);
+
 /** An obstacle without a place of its own is at the finding. */
-export function declineFix({ file, node }: FixRequest, { reason, at: own }: Obstacle): Declined {
+export function declineFix({ file, node, messageId }: FixRequest, { reason, at: own }: Obstacle): Declined {
   const at = own ?? (DECISIONS.has(reason) ? null : { path: file.path, range: node.range });
   return {
     kind: 'declined',
     reason,
-    message: withLocation(REASONS[reason], file, at),
+    message: withLocation(
+      GENERAL.has(reason) ? withRemedy(REASONS[reason], messageId) : REASONS[reason],
+      file,
+      at,
+    ),
     blockedAt: at && { path: at.path, line: lineOf(file, at) },
   };
 }

@@ -57,15 +57,15 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     if (fix instanceof Obstacle) obstacle ??= fix;
     else if (!fix || !draft || draft instanceof Obstacle) continue;
     else if (fix.kind === 'safe') return { fix, draft };
-    else if (!unsafe || (breaksTests(unsafe.draft) && !breaksTests(draft))) unsafe = { fix, draft };
+    else if (!unsafe || (mayBreakCallers(unsafe.draft) && !mayBreakCallers(draft))) unsafe = { fix, draft };
   }
   if (unsafe) return unsafe;
   obstacle ??= new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
   return { fix: declineFix(request, obstacle), draft: null };
 }
 
-const breaksTests = ({ caveats = [] }: Draft): boolean =>
-  caveats.some(({ change }) => change === 'testsSignature');
+const mayBreakCallers = ({ caveats = [] }: Draft): boolean =>
+  caveats.some(({ change }) => change === 'testsSignature' || change === 'unresolvedCall');
 
 function candidatesFor(request: FixRequest): Iterable<Candidate> {
   const { file, lock, finding } = request;

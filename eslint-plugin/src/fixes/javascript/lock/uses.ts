@@ -9,6 +9,7 @@ import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { implementationsOf } from '../../../semantic/contracts.js';
 import { fallbackOf } from '../../../semantic/optional-token.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
+import { lazy } from '../../../support/once.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { activationOf, invocationOf, isInvocation, resultsOf } from '../../../semantic/functions.js';
@@ -18,9 +19,9 @@ import { traceValue, type Flow } from '../../../semantic/trace.js';
 import {
   fileOf,
   findFile,
-  lazySearch,
   nodesIn,
   openProgram,
+  SearchTooLarge,
   spanOf,
   textOf,
 } from '../../../semantic/sources.js';
@@ -180,7 +181,7 @@ export function describeFlow(
     );
   // The record also has what execution saw and data flow did not, such as a command in another language.
   const recorded = seen.filter(({ callStack }) => !callStack.some(isExplained));
-  const findReaders = lazySearch(() => {
+  const searchReaders = (): LockUse[] => {
     const byValue = uses.flatMap((use) =>
       use.role === 'acquire' && use.value
         ? findValueReaders(wholeKeyOf(use)[0], calls, fallbackOf(use.value))
@@ -199,6 +200,18 @@ export function describeFlow(
         ...findReadersAmong(flow.wider(), lock),
       ].filter((read) => !isExplained(read)),
     ];
+  };
+  const findReaders = lazy(() => {
+    try {
+      return searchReaders();
+    } catch (error) {
+      const [first] = uses;
+      if (!(error instanceof SearchTooLarge) || !first) throw error;
+      return [
+        ...unexplained.filter(({ role }) => role === 'readValue'),
+        asUse('notSearched', error.at ?? first),
+      ];
+    }
   });
   return {
     uses: attachTokenChecks(attachGuards(uses.map((use) => refineRole(use, uses)))),

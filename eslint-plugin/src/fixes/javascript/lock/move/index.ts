@@ -6,6 +6,7 @@ import { memoize } from '../../../../semantic/memoize.js';
 import { findTokenBranch } from '../../../../semantic/optional-token.js';
 import { fileOf, findFile, spanOf } from '../../../../semantic/sources.js';
 import type { Node, Span } from '../../../../support/types.js';
+import { weighUses } from '../../../plan/concerns.js';
 import {
   catchObstacle,
   Obstacle,
@@ -15,7 +16,6 @@ import {
   type DraftEdit,
   type MovedRequest,
 } from '../../../plan/draft.js';
-import { weighUses } from '../../../plan/other-uses.js';
 import { publishStage } from '../../../plan/stages.js';
 import type { FixRequest } from '../../../request.js';
 import { findTestDoubts } from '../../tests/index.js';

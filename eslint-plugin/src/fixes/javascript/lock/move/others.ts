@@ -86,6 +86,7 @@ export function listOtherUses(
       .filter((site) => !sites.some(({ call }) => call === site.call) && mayBeKey(keyPatternOf(keyAt(site))))
       .map(({ use, call }) => asUse(use.command.value ? 'overwrite' : 'expectsOldValue', spanOf(call))),
     ...findReaders(),
+    ...(file.project.isIndexComplete() ? [] : [asUse('notSearched', spanOf(acquire.call))]),
     ...gaps,
   ];
 }

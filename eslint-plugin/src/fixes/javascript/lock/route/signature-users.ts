@@ -20,7 +20,8 @@ import {
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
-import { decline, Obstacle } from '../../../plan/draft.js';
+import { weighReason } from '../../../plan/concerns.js';
+import { decline } from '../../../plan/draft.js';
 import { statementOf } from '../../text/edits.js';
 import type { TokenPlan } from '../token.js';
 import { familyOf, listCalls, listMixedOverrides, rivalsOf, type Search } from './callers.js';
@@ -42,7 +43,7 @@ export function checkSignature(plan: TokenPlan, search: Search, change: Change):
   const repeated = findOtherDeclaration(fn);
   if (repeated) decline('declaredAgain', repeated);
   const { escape, reason, isExported, calls } = listCalls(fn, search, true);
-  if (escape) throw new Obstacle(reason, escape);
+  if (escape) plan.caveats.push(...weighReason(reason, escape));
   const routed = listCalls(fn, search).calls;
   const missed = calls.find((call) => !routed.includes(call));
   if (missed) decline('fixedSignature', missed);
