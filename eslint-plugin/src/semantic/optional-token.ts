@@ -111,7 +111,8 @@ export function findOptionalToken(call: Node): Input | null {
     !command && call.type === 'CallExpression' && !!commandSpec(commandName(calleeName(call) ?? ''));
   const value = isWrapped ? call.arguments[1] : command?.value;
   const read = value && findPreferredRead(value);
-  return read && (read !== resolve(value) || defaultOf(read)) ? inputOf(read) : null;
+  const input = read && (read !== resolve(value) || defaultOf(read)) ? inputOf(read) : null;
+  return input && contains(input.fn, call) ? input : null;
 }
 
 /** The caller's own input, if the call only hands that on. */

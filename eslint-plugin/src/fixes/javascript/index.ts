@@ -3,7 +3,7 @@ import type { FileLock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
 import { findFallbackUser } from '../../project/fallback-users.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
-import { catchObstacle, Obstacle, type Candidate, type Draft } from '../plan/draft.js';
+import { catchObstacle, mayBreakCallers, Obstacle, type Candidate, type Draft } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
 import type { Change } from '../texts.js';
 import { fixOwnership } from './lock/index.js';
@@ -46,7 +46,7 @@ function* listTokenFixes(request: FixRequest & { readonly lock: FileLock }): Gen
   for (const candidate of (cause ?? caller) ? [] : listWholeRewrites(request)) {
     const caveats = candidate instanceof Obstacle ? [] : (candidate?.caveats ?? []);
     // Once a helper takes an optional token, nothing is gained by breaking a call that may pass none.
-    if (user && caveats.some(({ change }) => change === 'unresolvedCall')) continue;
+    if (user && mayBreakCallers({ caveats })) continue;
     hasOtherReleaser ||= caveats.some(({ change }) => OTHER_RELEASERS.has(change));
     yield candidate;
   }

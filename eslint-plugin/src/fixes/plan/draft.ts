@@ -82,3 +82,7 @@ export function catchObstacle<Result>(write: () => Result): Result | Obstacle {
     throw error;
   }
 }
+
+/** True if a test or an unresolved call may still use a signature that the draft changes. */
+export const mayBreakCallers = ({ caveats = [] }: Pick<Draft, 'caveats'>): boolean =>
+  caveats.some(({ change }) => change === 'testsSignature' || change === 'unresolvedCall');

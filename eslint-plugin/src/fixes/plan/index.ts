@@ -5,7 +5,7 @@ import type { FixingLanguage, FixRequest } from '../request.js';
 import type { Declined, Fix, Rewrite } from '../result.js';
 import { REASONS, SUGGESTIONS } from '../texts.js';
 import { assessDraft, declineFix } from './assess.js';
-import { catchObstacle, Obstacle, type Candidate, type Draft } from './draft.js';
+import { catchObstacle, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.js';
 import { fixerOf } from '../javascript/fixers.js';
 import { publishStage } from './stages.js';
 import { planTokenFirst } from './token-first.js';
@@ -63,9 +63,6 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
   obstacle ??= new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
   return { fix: declineFix(request, obstacle), draft: null };
 }
-
-const mayBreakCallers = ({ caveats = [] }: Draft): boolean =>
-  caveats.some(({ change }) => change === 'testsSignature' || change === 'unresolvedCall');
 
 function candidatesFor(request: FixRequest): Iterable<Candidate> {
   const { file, lock, finding } = request;
