@@ -83,10 +83,10 @@ it('fixes a lock and its callers after a preview, and undoes that in one step', 
   });
   expect(textsOf(shop)).toEqual(before);
 
-  // A function that is passed as a value has unknown callers.
+  // Data in place of the token would make the release fail.
   shop.write(
-    'src/all.ts',
-    "import { lockOrder } from './locks.js';\nexport const all = ['1'].map(lockOrder);\n",
+    'src/finish.ts',
+    "import { redis } from './redis.js';\nexport const finish = (id: string) => redis.set(`order:lock:${id}`, 'done', 'KEEPTTL');\n",
   );
   await workbench.openFile('src/locks.ts');
   // The server hears of the new file some time after it is written.
@@ -97,10 +97,10 @@ it('fixes a lock and its callers after a preview, and undoes that in one step', 
     return false;
   });
   await workbench.pickQuickFix(byHand);
-  await workbench.waitForNotification(/^Fix it by hand.*all.ts:2/);
+  await workbench.waitForNotification(/^Fix it by hand.*finish.ts:2/);
   await workbench.screenshot('repair-refused');
-  await page.getByRole('button', { name: 'Open all.ts:2' }).click();
-  await page.locator('.tab.active[data-resource-name="all.ts"]').waitFor();
+  await page.getByRole('button', { name: 'Open finish.ts:2' }).click();
+  await page.locator('.tab.active[data-resource-name="finish.ts"]').waitFor();
 });
 
 it('shows a lock that Go acquires and Node deletes as one', async () => {
