@@ -161,7 +161,10 @@ export class Workbench {
     const entries = this.page.locator(MENU_ENTRY);
     await poll('the quick-fix menu', async () => {
       await this.page.keyboard.press('Control+.');
-      return succeeds(entries.first().waitFor({ timeout: 5_000 }));
+      if (await succeeds(entries.first().waitFor({ timeout: 20_000 }))) return true;
+      // In a menu that opens late, the next Ctrl+. would accept the first entry.
+      await this.page.keyboard.press('Escape');
+      return false;
     });
     return (await entries.locator('.title').allInnerTexts()).map((title) => title.trim());
   }
