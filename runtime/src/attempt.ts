@@ -17,6 +17,8 @@ const MAX_TRIES = 2;
 export const ATTEMPT_TIMEOUT_MS = 2_000;
 /** The last attempt of a wait still gets time for a round trip. */
 const MIN_TIMEOUT_MS = 250;
+/** Further keys may be read back with a command each. */
+const READ_BACK_MS = 2;
 
 /**
  * @param leftMs how long the caller waits for a reply, from `start`
@@ -38,7 +40,10 @@ export async function attemptAcquire<Busy>(
   for (let tries = 1; ; tries += 1) {
     const owned: OwnedLock = { token: newToken(), redis, key, locks, queues, fences };
     const deadline = deadlineOf(start, ttlMs);
-    const timeoutMs = Math.min(deadline - start, Math.max(end - start, MIN_TIMEOUT_MS));
+    const timeoutMs = Math.min(
+      deadline - start,
+      Math.max(end - start, MIN_TIMEOUT_MS) + (locks.length - 1) * READ_BACK_MS,
+    );
     let reply: number | BusyReply;
     try {
       reply = parseAcquireReply(target, await sendAcquire(owned, ttlMs, timeoutMs, queue));
