@@ -107,6 +107,9 @@ const glide = (client: GlideClient | GlideClusterClient): Connected => ({
   },
 });
 
+/** A pool that is destroyed with commands in flight later throws from its clean-up timer. */
+const NO_CLEANUP = { cleanupDelay: 3_600_000 };
+
 const one = 'one server';
 
 export const clientKinds: readonly ClientKind[] = [
@@ -197,7 +200,7 @@ export const clientKinds: readonly ClientKind[] = [
     library: 'node-redis 5',
     topology: one,
     with: 'a pool',
-    connect: (url) => nodeRedis(redis5.createClientPool({ url })),
+    connect: (url) => nodeRedis(redis5.createClientPool({ url }, NO_CLEANUP)),
   },
   {
     library: 'node-redis 5',
@@ -214,7 +217,7 @@ export const clientKinds: readonly ClientKind[] = [
     library: 'node-redis 6',
     topology: one,
     with: 'a pool',
-    connect: (url) => nodeRedis(redis6.createClientPool({ url })),
+    connect: (url) => nodeRedis(redis6.createClientPool({ url }, NO_CLEANUP)),
   },
   {
     library: 'node-redis 6',

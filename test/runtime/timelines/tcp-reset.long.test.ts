@@ -17,6 +17,8 @@ afterAll(async () => {
 });
 
 const TTL_MS = 600_000;
+/** For the acquires before the reset, which must survive a busy machine. */
+const PATIENT = { waitMs: TTL_MS, fair: false };
 const OTHER = 'another holder';
 
 /** Each is called right before the command. */
@@ -68,20 +70,20 @@ const COMMANDS: Record<string, (scene: Scene) => Promise<void>> = {
     expect(await admin.get(stored)).toBe(OTHER);
   },
   async 'a confirmed renewal has run'({ locks, key, stored, reset }) {
-    const lease = await locks.acquire(key);
+    const lease = await locks.acquire(key, PATIENT);
     reset();
     if (await lease.renew(3 * TTL_MS).catch(nullIfUnavailable))
       expect(await admin.pttl(stored)).toBeGreaterThan(TTL_MS);
     expect(lease.held).toBe(true);
   },
   async 'a lost lock is not renewed'({ locks, key, stored, reset }) {
-    const lease = await locks.acquire(key);
+    const lease = await locks.acquire(key, PATIENT);
     await admin.set(stored, OTHER);
     reset();
     expect(await lease.renew().catch(nullIfUnavailable)).not.toBe(true);
   },
   async 'a release frees the lock, and reports no loss'({ locks, key, stored, reset }) {
-    await expect(locks.withLock(key, reset)).resolves.toBeUndefined();
+    await expect(locks.withLock(key, PATIENT, reset)).resolves.toBeUndefined();
     await untilFree(stored);
   },
 };
@@ -96,7 +98,7 @@ describe.concurrent.each(kinds.map((kind) => [nameOf(kind), kind] as const))('%s
       try {
         const locks = createLocks(client, { ttlMs: TTL_MS });
         const key = crypto.randomUUID();
-        await locks.withLock(key, (lease) => lease.renew());
+        await locks.withLock(key, PATIENT, (lease) => lease.renew().catch(nullIfUnavailable));
         await run({ locks, key, stored: (kind.keyPrefix ?? '') + key, reset: () => void reset(proxy) });
       } finally {
         close();
