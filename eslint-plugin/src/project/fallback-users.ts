@@ -12,6 +12,7 @@ import { placeOf } from '../semantic/place.js';
 import { PROJECT } from '../semantic/reach.js';
 import { findCallers } from '../semantic/references.js';
 import { fileOf } from '../semantic/sources.js';
+import { resolve } from '../semantic/values.js';
 import type { Node } from '../support/types.js';
 import { attempt } from '../workspace/errors.js';
 import { isPublished } from '../workspace/manifests.js';
@@ -81,10 +82,11 @@ function isMeantToForce(call: Node): boolean {
   return !functionOf(call) || names.some((name) => isForcedName(name) || isSweepName(name));
 }
 
-/** A handle has the token unless code in sight builds one without. */
+/** A field of a message may be missing, so only a run can tell. A handle has the token unless code in sight builds one without. */
 function passesToken(call: Invocation, input: Input): boolean {
   const argument = argumentFor(input, call);
-  if (argument !== 'hidden') return argument !== 'omitted' && !isEmptyValue(argument);
+  if (argument !== 'hidden')
+    return argument !== 'omitted' && !isEmptyValue(argument) && resolve(argument).type !== 'MemberExpression';
   const handle = call.arguments[input.index];
   const made = handle && input.option !== null ? valuesOf(handle) : [];
   const literals = made.flatMap(({ node }) => (node?.type === 'ObjectExpression' ? node : []));

@@ -135,8 +135,7 @@ function parseFixed(file: OpenFile, change: FileChange | undefined, isAlone: boo
     const { range } = node;
     node.range = [mapBack(range[0]), mapBack(range[1])];
     rangesInFixedText.set(node.range, range);
-    // A hashbang has no range.
-    for (const child of childrenOf(node)) if (Object.hasOwn(child, 'range')) nodes.add(child);
+    for (const child of childrenOf(node)) nodes.add(child);
   }
   return program;
 }

@@ -1,8 +1,10 @@
 /** Finds requests that work without the lock and still release. They clear another holder's lock, which a token would prevent. */
-import { functionOf, unwrap } from '../../../semantic/ast.js';
-import { alwaysExits, ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
+import { functionOf, functionsAround, unwrap } from '../../../semantic/ast.js';
+import { alwaysExits, ancestorsOf, contains, functionName, isLoop } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
+import { IMPORTS } from '../../../semantic/reach.js';
+import { callersOf } from '../../../semantic/references.js';
 import { bindingOf, isReassigned, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { resultsOf } from '../../../semantic/functions.js';
@@ -25,11 +27,24 @@ type Condition = readonly [node: Node, isTrue: boolean];
 export function findBypass(release: Site): Node | null {
   const skips = release.partners.map(
     (acquire) =>
+      findEarlyCall(acquire, release) ??
       findSkippingBranch(acquire, release) ??
       findForcedSuccess(acquire, release) ??
       findOverriddenRefusal(acquire, release),
   );
   return skips.includes(null) ? null : (skips[0] ?? null);
+}
+
+/** A call of the closure around the release that runs before the acquire, or after its refusal. */
+function findEarlyCall({ call: acquire }: Site, release: Site): Node | undefined {
+  return functionsAround(release.call)
+    .filter((fn) => !contains(fn, acquire) && functionName(fn))
+    .flatMap((fn) => callersOf(fn, IMPORTS).calls)
+    .find(
+      (call) =>
+        functionOf(call) === functionOf(acquire) &&
+        (call.range[1] < acquire.range[0] || outcomeAt(call, acquire) === false),
+    );
 }
 
 const BRANCHES = new Set(['ConditionalExpression', 'IfStatement', 'LogicalExpression']);

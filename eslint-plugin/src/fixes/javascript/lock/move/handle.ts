@@ -6,16 +6,25 @@
  *                                          return { key, token };
  */
 import { contains, propertyName } from 'lockproof-engine/syntax';
+import { listPatterns } from '../../../../project/key-search/spellings.js';
 import { objectProperty } from '../../../../semantic/ast.js';
+import { replyNode } from '../../../../semantic/commands.js';
 import { signaturesOf } from '../../../../semantic/contracts.js';
 import { valuesOf } from '../../../../semantic/definitions.js';
-import { activationOf, isInvocation, parametersOf, resultsOf } from '../../../../semantic/functions.js';
+import {
+  activationOf,
+  isInvocation,
+  parametersOf,
+  resultsOf,
+  type Invocation,
+} from '../../../../semantic/functions.js';
 import { findPreferredRead, findTokenBranch } from '../../../../semantic/optional-token.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { callersOf } from '../../../../semantic/references.js';
-import { outcomeAt, readsOfReply, testsPresence } from '../../../../semantic/reply-uses.js';
+import { holderOf, outcomeAt, readsOfReply, testsPresence } from '../../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, projectOf, spanOf } from '../../../../semantic/sources.js';
 import { bindingOf } from '../../../../semantic/variables.js';
+import { matchesGlob } from '../../../../support/regexp.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import type { Caveat, DraftEdit } from '../../../plan/draft.js';
@@ -103,6 +112,9 @@ export function matchHandle(request: LockRequest): HandleRoute | null {
   // A handle that has the stored value already needs no further field.
   if (handles.flatMap(nodesIn).some((node) => bindingOf(node) && bindingOf(node) === bindingOf(value)))
     return null;
+  // An object that a caller builds may have a field of that name for something else.
+  const given = commands.flatMap(({ parameter }) => valuesOf(parameter, WITH_TESTS));
+  if (given.some(({ node }) => hasTokenField(node))) return null;
   assertTakesToken(acquire.use);
   const { calls } = callersOf(fn, WITH_TESTS);
   const replies = calls.flatMap((call) => (call.type === 'CallExpression' ? readsOfReply(call) : []));
@@ -141,23 +153,48 @@ export function matchHandle(request: LockRequest): HandleRoute | null {
       return { ...command, isOptional, form: matchBlindCommand(command.site, isOptional) };
     }),
     types: [...new Set(types.flatMap((type) => type ?? []))],
-    doubts: listDoubts(handles, replies),
+    doubts: listDoubts(acquire, handles, calls, replies),
   };
 }
 
+function hasTokenField(node: Node | null | undefined): boolean {
+  if (node?.type === 'ObjectExpression') return !!objectProperty(node, OPTION);
+  const members =
+    node?.type === 'TSTypeLiteral'
+      ? node.members
+      : node?.type === 'TSInterfaceBody' || node?.type === 'ClassBody'
+        ? node.body
+        : [];
+  return members.some((member) => 'key' in member && propertyName(member.key) === OPTION);
+}
+
 /** Only one request is run to verify the fix, so these are what the others could notice. */
-function listDoubts(handles: readonly Node[], replies: readonly Node[]): Caveat[] {
+function listDoubts(
+  { use }: Site,
+  handles: readonly Node[],
+  calls: readonly Invocation[],
+  replies: readonly Node[],
+): Caveat[] {
+  const isInHelper = (node: Node): boolean => fileOf(node) === fileOf(use.call);
+  const heldKeys = calls
+    .filter((call) => call.type === 'CallExpression' && holderOf(replyNode(call)))
+    .flatMap((call) => listPatterns(use.key, [call]));
+  const mayBeHeld = (call: Node): boolean =>
+    call.type === 'CallExpression' &&
+    !isInHelper(call) &&
+    listPatterns(use.key, [call]).some((key) => heldKeys.some((held) => matchesGlob(key, held)));
   const isCopied = ({ node }: Flow): boolean => node.parent?.type === 'SpreadElement';
   const exits = traceValue(handles, () => false, isCopied)
     .map(({ node }) => node)
-    .filter((node) => !testsPresence(node) && node.parent?.type !== 'ReturnStatement');
+    .filter((node) => !testsPresence(node) && !(node.parent?.type === 'ReturnStatement' && isInHelper(node)));
   // A request that acquires again and drops that handle would release with the old token.
   const repeats = replies.filter(
     (reply) =>
       reply.type === 'AwaitExpression' &&
       (reply.parent.type === 'ExpressionStatement' || testsPresence(reply)) &&
       !projectOf(reply).isTest(fileOf(reply).path) &&
-      replies.some((held) => held.type === 'Identifier' && contains(activationOf(held), reply)),
+      (mayBeHeld(reply.argument) ||
+        replies.some((held) => held.type === 'Identifier' && contains(activationOf(held), reply))),
   );
   return [
     ...[...exits, ...repeats].map((node): Caveat => ({ change: 'behaviour', at: spanOf(node) })),

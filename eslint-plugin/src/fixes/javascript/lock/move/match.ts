@@ -15,6 +15,7 @@ import {
 } from '../../../../semantic/optional-token.js';
 import { holderOf, isEquality, otherOperand, outcomeAt } from '../../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, spanOf } from '../../../../semantic/sources.js';
+import { logCallAround } from '../../../../semantic/trace.js';
 import { annotationOf } from '../../../../semantic/type-annotations.js';
 import { acceptsString, includesString, mayHaveType } from '../../../../semantic/types.js';
 import { resolve } from '../../../../semantic/values.js';
@@ -116,6 +117,7 @@ export function matchMove(request: LockRequest): Move {
   // An acquire that already returns its token needs none.
   for (const site of request.sites)
     if (!isAcquire(site) || declaration.kind === 'new' || operandAt(site)) carry(site, null);
+  assertReplacesEveryRead([...steps.values()]);
   const releases = request.sites.filter(({ use }) => use.role === 'release');
   const [stored] = chainOf(acquire).slice(-1);
   const extendsRecord = !!stored?.use.value && !!inputAt(stored) && !findPreferredRead(stored.use.value);
@@ -131,6 +133,9 @@ export function matchMove(request: LockRequest): Move {
     doubts: [
       ...[...steps.values()].flatMap((step) => (step.kind === 'compare' ? doubtsOf(step.form) : [])),
       ...releases.filter(({ use }) => !use.value).flatMap(listBypasses),
+      ...releases
+        .flatMap((site) => findOptOut(operandAt(site)) ?? [])
+        .map((test): Caveat => ({ change: 'bypassKeepsLock', at: spanOf(test) })),
       ...unsure.map(({ call }): Caveat => ({ change: 'otherKeyStays', at: spanOf(call) })),
       ...releases.flatMap(findRepeatedRelease),
       ...[...widenings.values()].flatMap(({ doubts }) => doubts),
@@ -151,6 +156,28 @@ function assertReleasesItself({ lock, sighting }: LockRequest, sites: readonly S
       !sites.some((site) => site.partners.length > 0 && command.callStack.includes(site.call)),
   );
   if (other) decline('noRequest', localSite(other.command));
+}
+
+/** Declines if a helper also returns or keeps the value that the token replaces. That copy would differ from what Redis holds. */
+function assertReplacesEveryRead(steps: readonly Step[]): void {
+  const replaced = steps.flatMap((step) => (step.kind === 'replace' && step.from ? step.operand : []));
+  const copy = replaced
+    .filter((operand) => !inputOf(operand))
+    .flatMap((operand) => {
+      const variable = bindingOf(operand);
+      return variable?.scope.variableScope.block === activationOf(operand) ? readsOf(variable) : [];
+    })
+    .find((read) => !replaced.includes(read) && !logCallAround(read));
+  if (copy) decline('ownerRead', copy);
+}
+
+/** The `force` of `unlock(key, force ? undefined : owner)`. */
+function findOptOut(operand: Node | null): Node | null {
+  const node = operand && resolve(operand);
+  if (node?.type === 'LogicalExpression' && node.operator === '&&') return node.left;
+  return node?.type === 'ConditionalExpression' && [node.consequent, node.alternate].some(isEmptyValue)
+    ? node.test
+    : null;
 }
 
 function matchToken(

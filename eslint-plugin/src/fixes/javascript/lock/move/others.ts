@@ -27,6 +27,7 @@ import { keyAt } from '../route/same-key.js';
 import { isInApplication } from '../route/signature-users.js';
 import { chainOf, needsToken, type Site } from '../route/sites.js';
 import { asUse, describeFlow, type JavaScriptUse } from '../uses.js';
+import { listCallsNamingOwner } from './old-owners.js';
 import { withoutTokenBranches, type RacingRun } from './request.js';
 
 interface Change {
@@ -85,6 +86,9 @@ export function listOtherUses(
     ...listExpectingSites([...own, ...others], file)
       .filter((site) => !sites.some(({ call }) => call === site.call) && mayBeKey(keyPatternOf(keyAt(site))))
       .map(({ use, call }) => asUse(use.command.value ? 'overwrite' : 'expectsOldValue', spanOf(call))),
+    ...listCallsNamingOwner([...own, ...others], mayBeKey)
+      .filter((call) => !sites.some((site) => site.call === call))
+      .map((call) => asUse('expectsOldValue', spanOf(call))),
     ...findReaders(),
     ...(file.project.isIndexComplete() ? [] : [asUse('notSearched', spanOf(acquire.call))]),
     ...gaps,

@@ -6,7 +6,6 @@ import { instantiate, valuesOf } from '../../../../semantic/definitions.js';
 import {
   chainedCall,
   invocationOf,
-  isInvocation,
   isOptional,
   parametersOf,
   patternOf,
@@ -16,6 +15,7 @@ import { argumentFor, isSameInput, listProperties, type Input } from '../../../.
 import { findForwardedInput } from '../../../../semantic/optional-token.js';
 import { PROJECT, WITH_TESTS } from '../../../../semantic/reach.js';
 import { callersOf, findCallers } from '../../../../semantic/references.js';
+import { testsPresence } from '../../../../semantic/reply-uses.js';
 import {
   fileOf,
   isTypeScript,
@@ -96,7 +96,11 @@ export function matchWidening(
     parameters.length > 0;
   const callbacks = values.filter((node) => isGivenTo(node, PASSES_INDEX) && parameters.length === 1);
   const unseen = values.filter(
-    (node) => !callbacks.includes(node) && !isGivenTo(node, PASSES_ONE_VALUE) && isInvocation(node.parent),
+    (node) =>
+      !callbacks.includes(node) &&
+      !isGivenTo(node, PASSES_ONE_VALUE) &&
+      !testsPresence(node) &&
+      node.parent?.type !== 'TSTypeQuery',
   );
   return {
     fn,

@@ -1,0 +1,57 @@
+/**
+ * Finds the calls that name a lock's owner to a helper without having acquired the lock. A new token would no longer match.
+ *
+ *     await lock(key, orderId);        // checkout
+ *     await unlock(key, orderId);      // cancel, in another request
+ */
+import { contains } from 'lockproof-engine/syntax';
+import { listPatterns } from '../../../../project/key-search/spellings.js';
+import { functionOf, functionsAround } from '../../../../semantic/ast.js';
+import { isEmptyValue } from '../../../../semantic/definitions.js';
+import { activationOf, type Invocation } from '../../../../semantic/functions.js';
+import { argumentFor, type Input } from '../../../../semantic/inputs.js';
+import { findForwardedInput, findTokenBranch } from '../../../../semantic/optional-token.js';
+import { callersOf } from '../../../../semantic/references.js';
+import { outcomeAt } from '../../../../semantic/reply-uses.js';
+import { fileOf } from '../../../../semantic/sources.js';
+import type { Node } from '../../../../support/types.js';
+import type { JavaScriptUse } from '../uses.js';
+
+/** An acquire may be wrapped this many times, as in `waitForLock` around `lock` around `store.set`. */
+const MAX_WRAPPERS = 3;
+
+/** @param mayBeKey tests a key pattern */
+export function listCallsNamingOwner(
+  uses: readonly JavaScriptUse[],
+  mayBeKey: (pattern: string) => boolean,
+): Node[] {
+  const acquires = uses.filter(({ role }) => role === 'acquire').map(({ call }) => call);
+  const search = (use: JavaScriptUse, input: Input, below: readonly Invocation[]): Node[] =>
+    callersOf(input.fn).calls.flatMap((call) => {
+      const [stack, owner] = [[...below, call], argumentFor(input, call)];
+      if (below.includes(call) || typeof owner === 'string' || isEmptyValue(owner)) return [];
+      const patterns = listPatterns(use.key, stack);
+      if (!patterns.some(mayBeKey) || followsOneOf(call, acquires, MAX_WRAPPERS)) return [];
+      const forwarded = findForwardedInput(input, call);
+      const isWrapper = forwarded && (patterns.includes('*') || callersOf(forwarded.fn).calls.length > 0);
+      return isWrapper ? search(use, forwarded, stack) : [call];
+    });
+  return uses.flatMap((use) => {
+    const input = findTokenBranch(use.call)?.input;
+    return input ? search(use, input, []) : [];
+  });
+}
+
+/** True if the call's own request makes one of these acquires, or calls a function that does. */
+function followsOneOf(call: Node, acquires: readonly Node[], depth: number): boolean {
+  const isOwn = (acquire: Node): boolean =>
+    acquire.type === 'CallExpression' &&
+    fileOf(acquire) === fileOf(call) &&
+    contains(activationOf(acquire), call) &&
+    (acquire.range[0] < call.range[0] || functionOf(acquire) !== functionOf(call)) &&
+    outcomeAt(call, acquire) !== false;
+  if (acquires.some(isOwn)) return true;
+  const wrappers = new Set(depth > 0 ? acquires.flatMap((one) => functionsAround(one).slice(-1)) : []);
+  const calls = [...wrappers].flatMap((fn) => callersOf(fn).calls);
+  return calls.length > 0 && followsOneOf(call, calls, depth - 1);
+}
