@@ -4,6 +4,7 @@ import { once } from '../../../support/once.js';
 import { placeFor } from './place.js';
 import { importEqualsSource, isDirective, programOf, requiredSource, type Syntax } from './syntax.js';
 import { insert, type ImportEdit } from './text.js';
+import { nodesIn } from '../../../semantic/sources.js';
 
 export interface NewDeclaration {
   syntax: Syntax;
@@ -35,15 +36,23 @@ function statementText({ syntax, bound }: NewDeclaration, source: string): strin
   }
 }
 
-/** Quotes and semicolon as the file's first import or require has them, else its first directive. */
+/** Quotes and semicolon as the file's first import or require has them, else its first directive, else most of its code. */
 export const styleOf = once((sourceCode: SourceCode): { quote: string; semicolon: boolean } => {
-  const { body } = programOf(sourceCode);
-  const model = body.find((statement) => sourceOf(statement)) ?? body.find(isDirective);
-  if (!model) return { quote: "'", semicolon: true };
-  const literal = sourceOf(model) ?? model;
+  const program = programOf(sourceCode);
+  const model = program.body.find((statement) => sourceOf(statement)) ?? program.body.find(isDirective);
+  const nodes = nodesIn(model ?? program);
+  const strings = nodes.filter(
+    (node) =>
+      node.type === 'Literal' && typeof node.value === 'string' && node.parent.type !== 'JSXAttribute',
+  );
+  const statements = model
+    ? [model]
+    : nodes.filter(({ type }) => type === 'ExpressionStatement' || type === 'ReturnStatement');
+  const holdsForMost = (items: readonly Node[], test: (node: Node) => boolean): boolean =>
+    items.filter(test).length * 2 > items.length;
   return {
-    quote: sourceCode.getText(literal).charAt(0),
-    semicolon: sourceCode.getLastToken(model)?.value === ';',
+    quote: holdsForMost(strings, ({ range }) => sourceCode.text[range[0]] === '"') ? '"' : "'",
+    semicolon: !holdsForMost(statements, ({ range }) => sourceCode.text[range[1] - 1] !== ';'),
   };
 });
 

@@ -1,115 +1,160 @@
-/** Turns `if (await redis.get(key)) return; await redis.set(key, …);` into one SET with NX. */
-import type { LockCall } from '../../../locks/index.js';
-import { isOptionalChain } from '../../../semantic/ast.js';
-import { alwaysExits } from 'lockproof-engine/syntax';
-import { replyNode } from '../../../semantic/commands.js';
+/**
+ * Turns a check for the key and a plain SET into one SET with NX.
+ *
+ *     if (await redis.get(key)) return;              const acquired = await redis.set(key, '1', 'EX', 30, 'NX');
+ *     await redis.set(key, '1', 'EX', 30);           if (!acquired) return;
+ */
+import { alwaysExits, contains } from 'lockproof-engine/syntax';
+import type { LockCall } from '../../../locks/calls.js';
+import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
+import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import { isInCleanup, resultsOf } from '../../../semantic/functions.js';
+import { isNamedAsLog } from '../../../semantic/logging.js';
+import { readsOfReply, testsOf, testsPresence, widenTest, type Test } from '../../../semantic/reply-uses.js';
+import { fileOf, nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { statementsIn, statementStartingWith } from '../../../semantic/statements.js';
+import { readsOf } from '../../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
-import { readsOfReply, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
-import { spanOf, textOf } from '../../../semantic/sources.js';
+import { isLogStatement } from '../lock/check-branches.js';
 import { hasSpread, identifyClient } from '../lock/client.js';
-import { isPure } from '../text/purity.js';
-import {
-  formatCall,
-  lines,
-  operandText,
-  prepend,
-  removeStatement,
-  replace,
-  statementStartingWith,
-  statementsIn,
-} from '../text/edits.js';
-import { Names } from '../text/names.js';
-import { mayThrowAt, readsSharedState } from './early-reads.js';
-import { writeLockOptions, spellingOf } from './options.js';
 import { mayBeList } from '../lock/command-operands.js';
+import { formatCall, lines, operandText, prepend, removeStatement, replace } from '../text/edits.js';
+import { Names } from '../text/names.js';
+import { isPure } from '../text/purity.js';
+import { mayThrowAt, readsSharedState } from './early-reads.js';
+import { spellingOf, writeLockOptions } from './options.js';
 
-export function mergeCheckIntoSet({ call, command }: LockCall, check: LockCall): Draft | null {
-  const [read, another] = readsOfReply(check.call);
+interface Check {
+  /** The statement that sends it, which may be the branch. */
+  readonly first: Node;
+  readonly branch: TSESTree.IfStatement;
+  /** Positive if it holds while the lock is busy. */
+  readonly test: Test;
+}
+
+export function mergeCheckIntoSet({ call, command }: LockCall, { call: sent }: LockCall): Draft | null {
+  const read = findCallBeside(sent, call);
+  const [check, statement] = [matchCheck(read), replyNode(call).parent];
   if (
-    !command?.receiver ||
-    !command.value ||
-    !read ||
-    another ||
-    check.command?.keys.length !== 1 ||
-    hasSpread(check.call) ||
-    mayBeList(check.command.keys[0] ?? call) ||
-    !(check.command.op === 'exists' || (check.command.op === 'get' && testsPresence(read)))
-  )
-    return null;
-  const { node: test, isPositive: isBusy } = widenTest(read);
-  const [first, branch, statement] = [
-    statementStartingWith(replyNode(check.call)),
-    test.parent,
-    replyNode(call).parent,
-  ];
-  if (
-    !first ||
-    branch?.type !== 'IfStatement' ||
+    !check ||
+    !command ||
     statement?.type !== 'ExpressionStatement' ||
     statement.expression.type !== 'AwaitExpression'
   )
     return null;
-  const siblings = statementsIn(first.parent) ?? [];
-  const isAdjacent =
-    first === branch ||
-    (first.type === 'VariableDeclaration' &&
-      first.declarations.length === 1 &&
-      siblings[siblings.indexOf(first) + 1] === branch);
-  const free = isBusy
-    ? alwaysExits(branch.consequent) && !branch.alternate
-      ? siblings.slice(siblings.indexOf(branch) + 1)
-      : []
-    : (statementsIn(branch.consequent) ?? []);
+  const { first, branch, test } = check;
   // The SET may open a `try`, which it then leaves.
   const opened = statement.parent.parent;
   const isFirstInTry =
     opened?.type === 'TryStatement' && opened.block.body[0] === statement && opened.block.body.length > 1;
-  const position = free.indexOf(isFirstInTry ? opened : statement);
-  const moved = free.slice(0, position);
-  if (
-    !isAdjacent ||
-    position < 0 ||
-    !moved.every((node) => isBusy && node.type === 'VariableDeclaration' && isPure(node))
-  )
-    return null;
-  const { library, certainty } = identifyClient(command);
-  const spelling = library && certainty === 'traced' ? spellingOf(library) : undefined;
-  const { options, keys } = command;
-  const { ttl } = options;
-  if (
-    !spelling ||
-    !ttl ||
-    ttl.unit === 'unix' ||
-    options.hidden ||
-    options.xx ||
-    options.get ||
-    isOptionalChain(call)
-  )
-    return null;
+  const moved = listMovedDeclarations(check, isFirstInTry ? opened : statement, call);
+  const args = moved && writeSetArguments(command);
+  if (!args || !command.receiver) return null;
   const name = new Names().declare(branch.parent, 'acquired');
   const head = `const ${name} = await `;
-  const args = [
-    ...keys.map(textOf),
-    textOf(command.value),
-    ...writeLockOptions(call, spelling, ttl.unit === 's' ? 'EX' : 'PX', ttl.node),
-  ];
   const code = lines(
     ...moved.map(textOf),
     `${head}${formatCall(first, head, `${operandText(command.receiver)}.set`, args)};`,
   );
   // An error of the SET or of its operands no longer reaches the handler, and a refused request now evaluates the operands too.
   const leavesHandler = isFirstInTry && !!opened.handler;
-  const mayThrow = [...moved, ...call.arguments].some((code) => mayThrowAt(code, check.call));
+  const mayThrow = [...moved, ...call.arguments].some((part) => mayThrowAt(part, read));
+  const dropsHelper = !asksForKey(read);
+  const differs = leavesHandler || mayThrow || dropsHelper || moved.some(readsSharedState);
   return {
     title: 'addNx',
-    caveats:
-      leavesHandler || mayThrow || moved.some(readsSharedState)
-        ? [{ change: 'behaviour', at: spanOf(call) }]
-        : [],
+    caveats: [
+      ...(differs ? [{ change: 'behaviour', at: spanOf(call) } as const] : []),
+      ...(identifyClient(command).certainty === 'traced'
+        ? []
+        : [{ change: 'unknownSpelling', at: spanOf(call) } as const]),
+    ],
     edits: [
       first === branch ? prepend(branch, lines(code, '')) : replace(first, code),
-      replace(test, isBusy ? `!${name}` : name),
+      replace(test.node, test.isPositive ? `!${name}` : name),
       ...[...moved, statement].map((node) => removeStatement(node)),
     ],
   };
+}
+
+/** The check itself, or the one call of its helper in the function of the SET. */
+function findCallBeside(check: CallExpression, set: CallExpression): CallExpression {
+  const helper = functionOf(check);
+  if (!helper || helper === functionOf(set)) return check;
+  const calls = nodesIn(functionOf(set) ?? set).filter((node) => node.type === 'CallExpression');
+  const [only = check, another] = calls.filter(({ callee }) => targetOf(callee) === helper);
+  return another ? check : only;
+}
+
+function matchCheck(call: CallExpression): Check | null {
+  const [read, another] = readsOfReply(call);
+  if (!read || another || !(asksForKey(call) || returnsPresence(targetOf(call.callee)))) return null;
+  const [test, first] = [widenTest(read), statementStartingWith(replyNode(call))];
+  const branch = test.node.parent;
+  if (!first || branch?.type !== 'IfStatement') return null;
+  const siblings = statementsIn(first.parent) ?? [];
+  const isAdjacent =
+    first === branch ||
+    (first.type === 'VariableDeclaration' &&
+      first.declarations.length === 1 &&
+      siblings[siblings.indexOf(first) + 1] === branch);
+  return isAdjacent ? { first, branch, test } : null;
+}
+
+/** True for an EXISTS of one key, and for a GET whose reply is only tested. */
+function asksForKey(call: CallExpression): boolean {
+  const { op, keys = [] } = fileOf(call).facts().commandOf.get(call) ?? {};
+  const isOneKey = keys.length === 1 && !hasSpread(call) && !keys.some(mayBeList);
+  return isOneKey && (op === 'exists' || (op === 'get' && readsOfReply(call).every(testsPresence)));
+}
+
+/** True for a helper such as `isLocked()` that sends one such command, and otherwise at most logs its error. */
+function returnsPresence(fn: FunctionNode | null): boolean {
+  const calls = (fn ? nodesIn(fn.body) : []).filter((node) => node.type === 'CallExpression');
+  const command = calls.find(asksForKey);
+  if (!fn || !command) return false;
+  const tests = testsOf(command).flatMap(({ node, isPositive }) => (isPositive ? node : []));
+  return (
+    calls.every((call) => contains(call, command) || isPure(call) || isNamedAsLog(call)) &&
+    resultsOf(fn).every(
+      (result) => tests.includes(result) || (isInCleanup(result) && result.type === 'Literal'),
+    )
+  );
+}
+
+/** The declarations between the check and the SET that the SET needs. Null if more than logs and pure declarations stand there. */
+function listMovedDeclarations({ branch, test }: Check, end: Node, set: CallExpression): Node[] | null {
+  if (test.isPositive && (branch.alternate || !alwaysExits(branch.consequent))) return null;
+  const siblings = statementsIn(test.isPositive ? branch.parent : branch.consequent) ?? [];
+  const between = siblings.slice(siblings.indexOf(branch) + 1, siblings.indexOf(end));
+  const isInert = (node: Node): boolean =>
+    node.type === 'VariableDeclaration' ? isPure(node) : isLogStatement(node);
+  if (!siblings.includes(end) || end.range[0] < branch.range[0] || !between.every(isInert)) return null;
+  const moved = between.reduceRight<Node[]>((later, node) => {
+    const reads = sourceOf(node).getDeclaredVariables(node).flatMap(readsOf);
+    return reads.some((read) => [set, ...later].some((user) => contains(user, read)))
+      ? [node, ...later]
+      : later;
+  }, []);
+  // A declaration that leaves its block may clash with a name outside it.
+  return test.isPositive || moved.length === 0 ? moved : null;
+}
+
+function writeSetArguments(command: RedisCommand): string[] | null {
+  const {
+    call,
+    keys,
+    value,
+    options: { ttl, hidden, xx, get },
+  } = command;
+  const spelling = spellingOf(identifyClient(command).library);
+  if (!spelling || !value || !ttl || ttl.unit === 'unix' || hidden || xx || get || isOptionalChain(call))
+    return null;
+  return [
+    ...keys.map(textOf),
+    textOf(value),
+    ...writeLockOptions(call, spelling, ttl.unit === 's' ? 'EX' : 'PX', ttl.node),
+  ];
 }

@@ -137,7 +137,9 @@ export function checkLeaseInLoop(call: CallExpression, library: string | null): 
   if (!body || functionOf(body) !== work || (parameter && parameter.type !== 'Identifier')) return null;
   const name = parameter?.name ?? new Names().declare(work, library === 'lockproof' ? 'lease' : 'signal');
   const check =
-    library === 'lockproof' ? `${name}.throwIfLost();` : `if (${name}.aborted) throw ${name}.error;`;
+    library === 'lockproof'
+      ? `${name}.throwIfLost();`
+      : ifStatement(body, `${name}.aborted`, `throw ${name}.error;`, 1);
   const first = statementsIn(body)?.[0] ?? body;
   const opening = parameter ? null : sourceOf(work).getFirstToken(work, ({ value }) => value === '(');
   const named = opening ? [insertAt(work, opening.range[1], name)] : [];

@@ -124,7 +124,7 @@ export function editText(node: Node, edits: readonly DraftEdit[]): string | null
 }
 
 /** In code without semicolons, the one in `;[a, b].forEach(…)` ends the previous statement but belongs to the next line. */
-function ownRange(node: Node): Range {
+export function ownRange(node: Node): Range {
   const source = sourceOf(node);
   const last = source.text[node.range[1] - 1] === ';' ? source.getLastToken(node) : null;
   const previous = last && source.getTokenBefore(last);

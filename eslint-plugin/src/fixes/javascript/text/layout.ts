@@ -8,7 +8,7 @@ import { foldersAbove, join } from '../../../workspace/files.js';
 interface Layout {
   readonly indent: string;
   readonly width: number;
-  /** True if every `if` has braces. */
+  /** True unless an `if` without braces shows that the project's linter allows one. */
   readonly needsBraces: boolean;
   /** Whether a list that is broken over lines ends in a comma. */
   readonly commaInCalls: boolean;
@@ -16,9 +16,6 @@ interface Layout {
 }
 
 export const layoutOf = (node: Node): Layout => describeLayout(sourceOf(node).ast);
-
-/** Fewer examples show no habit. */
-const MIN_BRANCHES = 3;
 
 const describeLayout = once((program: Node): Layout => {
   const { text, lines } = sourceOf(program);
@@ -29,9 +26,7 @@ const describeLayout = once((program: Node): Layout => {
   return {
     indent: /^\S.*\{\s*\n(\t| {2,4})\S/m.exec(text)?.[1] ?? '  ',
     width: readConfiguredWidth(fileOf(program)) ?? guessWidth(lines),
-    needsBraces:
-      branches.length >= MIN_BRANCHES &&
-      branches.every(({ consequent }) => consequent.type === 'BlockStatement'),
+    needsBraces: branches.every(({ consequent }) => consequent.type === 'BlockStatement'),
     commaInCalls:
       endInComma(nodes.map((node) => (node.type === 'CallExpression' ? node.arguments : []))) ??
       // Formatters treat parameters as they do arguments.
@@ -71,7 +66,9 @@ function readConfiguredWidth({ path, project: { files } }: SourceFile): number |
       const width = /(?:print|line)Width['"]?\s*[:=]\s*(\d+)/.exec(settings)?.[1];
       return width ? Number(width) : /[qQ]uote|semi|tab|indent/.test(settings) ? DEFAULT_WIDTH : null;
     }
-    if (files.exists(join(folder, '.git'))) break;
+    const shared = /^max_line_length\s*=\s*(\d+)/m.exec(files.readText(join(folder, '.editorconfig')) ?? '');
+if (shared) return Number(shared[1]);
+if (files.exists(join(folder, '.git'))) break;
   }
   return null;
 }

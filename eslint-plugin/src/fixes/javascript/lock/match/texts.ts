@@ -53,4 +53,8 @@ export const COMMAND_CHANGES = {
     en: 'The client may also be this stand-in, which needs an `eval` that answers the script',
     zh: '客户端也可能是这个替代对象，需要为它添加能响应该脚本的 `eval`',
   },
+  unknownSpelling: {
+    en: 'The client could not be traced to its package, and must read NX in this spelling',
+    zh: '无法确定客户端来自哪个包，它必须能识别这种写法的 NX',
+  },
 } satisfies Texts<string>;

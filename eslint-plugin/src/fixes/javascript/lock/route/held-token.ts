@@ -1,7 +1,7 @@
 /** A shutdown hook releases whichever request holds the lock in this process, so it needs that request's token. */
 import { fileOf, isTypeScript, sourceOf, spanOf } from '../../../../semantic/sources.js';
 import { decline } from '../../../plan/draft.js';
-import { insertBefore, lines, statementOf } from '../../text/edits.js';
+import { insertBefore, lines, statementOf, ifStatement } from '../../text/edits.js';
 import { stringRef, type TokenPlan, type TokenRef } from '../token.js';
 import { findDeclarationPlace, isFixedWithin } from './instance.js';
 import { evaluateAt, isAcquire, type Site } from './sites.js';
@@ -27,7 +27,7 @@ export function trackHeldToken(plan: TokenPlan, hook: Site, supplied: ReadonlyMa
     const [edit] = isAcquire(site)
       ? insertAfterSuccess(site.call, `${name} = ${text};`)
       : statement
-        ? [insertBefore(statement, `if (${name} === ${text}) ${name} = null;`)]
+        ? [insertBefore(statement, ifStatement(statement, `${name} === ${text}`, `${name} = null;`))]
         : [];
     plan.edits.push(edit ?? decline('shutdownRelease', hook.call));
   }

@@ -8,7 +8,7 @@ import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js'
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
 import { isPure } from '../../text/purity.js';
-import { docCommentOf, removeDocumentedDefault } from '../../text/comments.js';
+import { docCommentOf, removeDocumentedDefault, redescribeResult } from '../../text/comments.js';
 import {
   append,
   insertArgument,
@@ -176,22 +176,7 @@ export function documentParameter(
 }
 
 function retypeResult(fn: Declaration, isNullable: boolean): DraftEdit[] {
-  const comment = docCommentOf(fn);
-  const start = comment?.value.search(/\breturns?\b/i) ?? -1;
-  const words: Readonly<Record<string, string>> = {
-    true: 'the token',
-    false: 'null',
-    boolean: 'string | null',
-  };
-  const doc =
-    !comment || start < 0
-      ? []
-      : [...comment.value.slice(start).matchAll(/`?\b(true|false|boolean)\b`?/gi)].map(
-          ({ 0: whole, 1: word = '', index }) => {
-            const offset = comment.range[0] + 2 + start + index;
-            return replaceRange(fn, [offset, offset + whole.length], words[word.toLowerCase()] ?? whole);
-          },
-        );
+  const doc = redescribeResult(fn);
   return fn.returnType
     ? [
         ...doc,

@@ -11,7 +11,7 @@
  */
 import type { CallExpression } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
-import { insertAfter, insertBefore, prepend } from '../../text/edits.js';
+import { insertAfter, insertBefore, underCondition } from '../../text/edits.js';
 import type { Declaration, Names } from '../../text/names.js';
 import { findSuccessBranch, type HeldFlag, type RefusedCaller } from '../match/held.js';
 
@@ -30,7 +30,7 @@ export const writeHeldFlag = ({ acquire, region }: HeldFlag, names: Names): Decl
 export const skipRefusedCallers = (callers: readonly RefusedCaller[], names: Names): DraftEdit[] =>
   callers.flatMap(({ statement, flag }) => {
     const { name, edits } = writeHeldFlag(flag, names);
-    return [...edits, prepend(statement, `if (${name}) `)];
+    return [...edits, ...underCondition(statement, name)];
   });
 
 /** Empty if no branch shows that the acquire has succeeded. */

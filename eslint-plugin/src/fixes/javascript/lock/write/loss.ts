@@ -95,7 +95,10 @@ export function writeWorkFailure(failure: WorkFailure, names: Names, renewal: No
   const flag = names.declare(start.parent ?? start, 'isLost');
   return {
     statement: `${flag} = true;`,
-    edits: [insertBefore(start, `let ${flag} = false;`), ...insertAtEnd(end, names, `if (${flag}) ${fail}`)],
+    edits: [
+      insertBefore(start, `let ${flag} = false;`),
+      ...insertAtEnd(end, names, ifStatement(end.statement, flag, fail)),
+    ],
   };
 }
 

@@ -13,12 +13,15 @@ import { statementsIn } from '../../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import {
+  asCode,
   block,
+  editRange,
   fitsLine,
   ifStatement,
   indent,
   insertAfter,
   lines,
+  ownRange,
   prepend,
   replace,
   replaceKeepingComments,
@@ -28,6 +31,7 @@ import {
   underCondition,
   withParentheses,
 } from '../../text/edits.js';
+import { layoutOf } from '../../text/layout.js';
 import type { Names } from '../../text/names.js';
 import { handlesLoss } from '../check-branches.js';
 import type { Claims } from '../match/claims.js';
@@ -49,17 +53,17 @@ export interface Rewriting {
 export type Outcome = Pick<Rewriting, 'atomic' | 'flag' | 'names' | 'onLoss'>;
 
 /** `const released = await …;`, as a statement in front of `at`. */
-export function declareOutcome(
-  { names, atomic, flag }: Outcome,
-  at: Node,
-  isGuarded = true,
-): { name: string; code: string } {
+export function declareOutcome({ names, atomic, flag }: Outcome, at: Node): { name: string; code: string } {
   const name = names.declare(
     statementsIn(at.parent) ? (at.parent ?? at) : at,
     flag,
     `lock${flag.replace('r', 'R')}`,
   );
-  if (atomic.precondition && isGuarded) return { name, code: `const ${name} = ${writeOutcome(atomic, at)};` };
+  if (atomic.precondition) {
+    const value = `${writeOutcome(atomic, at)};`;
+    const line = `const ${name} = ${value}`;
+    return { name, code: fitsLine(at, line) ? line : lines(`const ${name} =`, indent(value)) };
+  }
   const head = `const ${atomic.outcome ? (name === flag ? `{ ${name} }` : `{ ${flag}: ${name} }`) : name} = await `;
   return { name, code: `${head}${atomic.write(at, head)};` };
 }
@@ -79,10 +83,13 @@ export const writeLossCheck = ({ atomic, onLoss }: Outcome, at: Node, name: stri
 /** The call as statements of their own. */
 export function writeStatements(rewriting: Outcome, at: Node): string {
   const { atomic, onLoss } = rewriting;
-  let code = `await ${atomic.write(at, 'await ')};`;
+  // Under a precondition, the statements are one level deeper.
+  const margin = atomic.precondition ? layoutOf(at).indent : '';
+  const write: AtomicCall['write'] = (place, before) => atomic.write(place, margin + before);
+  let code = `await ${write(at, 'await ')};`;
   if (onLoss) {
-    const outcome = declareOutcome(rewriting, at, false);
-    code = lines(outcome.code, ifStatement(at, `!${outcome.name}`, onLoss));
+    const outcome = declareOutcome({ ...rewriting, atomic: { ...atomic, write, precondition: null } }, at);
+    code = lines(outcome.code, ifStatement(at, `!${outcome.name}`, onLoss, margin ? 1 : 0));
   }
   return atomic.precondition ? ifStatement(at, atomic.precondition, code) : code;
 }
@@ -195,9 +202,9 @@ function rewritePromise(
   const dot = next?.value === '.' ? next : null;
   const code = breaksChain ? lines(written, indent(then), ...(dot ? [indent('')] : [])) : written + then;
   const edit = replaceRange(call, [call.range[0], dot?.range[0] ?? last.range[1]], code);
-  return conditional && atomic.precondition
-    ? [prepend(conditional, `if (${atomic.precondition}) `), edit]
-    : [edit];
+  if (!conditional || !atomic.precondition) return [edit];
+  const statement = asCode(editRange(call, ownRange(conditional), [edit]), conditional);
+  return [replace(conditional, ifStatement(conditional, atomic.precondition, statement))];
 }
 
 /**
