@@ -2,8 +2,8 @@
 import type { FileLock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
 import { findFallbackUser } from '../../project/fallback-users.js';
-import { fileOf, spanOf } from '../../semantic/sources.js';
-import { catchObstacle, mayBreakCallers, Obstacle, type Candidate, type Draft } from '../plan/draft.js';
+import { fileOf, spanOf, isTypeScript } from '../../semantic/sources.js';
+import { catchObstacle, Obstacle, type Candidate, type Draft, type Caveat } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
 import type { Change } from '../texts.js';
 import { fixOwnership } from './lock/index.js';
@@ -18,6 +18,7 @@ import { groupBy } from '../../support/groups.js';
 import type { SourceCode } from '../../support/types.js';
 import { fixerOf, locate } from './fixers.js';
 import { listRenewals, rewriteAsWithLock } from './renewal/index.js';
+import { cleanUp } from './clean-up/index.js';
 
 /** Lazily, best first. */
 export function* listCandidates(request: FixRequest): Generator<Candidate> {
@@ -74,13 +75,30 @@ export const listAlternatives = (request: FixRequest): Candidate[] =>
     ? [finishDraft(request, noteBrokenTests(request.file, rewriteAsWithLock(request)))]
     : [];
 
+/** Removes what the edits leave unused, and lays out the blocks that they break. */
 function finishDraft({ file }: FixRequest, candidate: Candidate): Candidate {
   if (!candidate || candidate instanceof Obstacle) return candidate;
-  const edits = [...groupBy(candidate.edits, ({ path = file.path }) => path)].flatMap(([path, own]) => {
-    const program = sourceAt(file, path)?.ast;
-    return program ? spreadBlocks(program, own) : own;
+  const files = [...groupBy(candidate.edits, ({ path = file.path }) => path)].map(([path, own]) => {
+    const edited = path === file.path ? file : file.open(path);
+    if (!edited) return { edits: own, leftOver: [] };
+    const { edits, leftOver } = cleanUp(edited, own);
+    return { edits: spreadBlocks(edited.facts().sourceCode.ast, edits), leftOver };
   });
-  return findDroppedComment(file, candidate) ?? { ...candidate, edits };
+  const unused = files.flatMap(({ leftOver }) => leftOver);
+  // With `noUnusedLocals`, the result would not compile.
+  const typed = unused.find(isTypeScript);
+  if (typed) return new Obstacle('valueLeftOver', spanOf(typed));
+  const caveats = [
+    ...(candidate.caveats ?? []),
+    ...unused.map((node): Caveat => ({ change: 'leavesUnused', at: spanOf(node) })),
+  ];
+  return (
+    findDroppedComment(file, candidate) ?? {
+      ...candidate,
+      caveats,
+      edits: files.flatMap(({ edits }) => edits),
+    }
+  );
 }
 
 const sourceAt = (file: OpenFile, path: string): SourceCode | undefined =>

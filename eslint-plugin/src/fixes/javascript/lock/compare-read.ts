@@ -20,7 +20,6 @@ import { nodesIn, spanOf, textOf, isTypeScript } from '../../../semantic/sources
 import { variableNamed, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { catchObstacle, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
-import { withoutDeadCode } from '../text/dead-code.js';
 import { isPure } from '../text/purity.js';
 import { insertBefore, replaceRange, statementOf, withParentheses } from '../text/edits.js';
 import { listCaveats } from './caveats.js';
@@ -133,7 +132,7 @@ function writeCheckFix(use: JavaScriptUse, read: JavaScriptUse, uses: readonly J
   const { edits: imports, importsRuntime } = plan.names.finish();
   return {
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
-    edits: withoutDeadCode([...imports, ...plan.edits, ...edits], plan.replaced),
+    edits: [...imports, ...plan.edits, ...edits],
     caveats: listCaveats(plan, [], [{ ...use, role, guard: owner ? use.guard : null }]),
     importsRuntime,
   };

@@ -11,7 +11,6 @@ import { functionOf } from '../../../semantic/ast.js';
 import { isErrorHandled } from '../../../semantic/functions.js';
 import { outcomeAt } from '../../../semantic/reply-uses.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';
-import { withoutUnreadNames } from '../text/unread.js';
 import { assertRaceRemoved, listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
 import type { LockFacts } from './facts.js';
@@ -213,7 +212,6 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
     // The file of a lone release may not look like a lock, so no finding there would add the check later.
     const isApart =
       use.role === 'release' && this.sites.every((site) => !isAcquire(site) || site.use.path !== use.path);
-    if (use.value) plan.replaced.push(use.value);
     return [...writeTokenAsValue(use, token), ...(isApart ? checkScriptReply(plan, use, token) : [])];
   }
 
@@ -229,7 +227,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
     );
     const adapters = isKept ? this.readers.map((use) => removeTokenFromReply(plan.names, use)) : [];
     const { edits: imports, importsRuntime } = plan.names.finish();
-    const edits = withoutUnreadNames([...imports, ...plan.edits, ...rewritten], plan.replaced);
+    const edits = [...imports, ...plan.edits, ...rewritten];
     const sendsScript = [...plan.refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
     return {
       title:

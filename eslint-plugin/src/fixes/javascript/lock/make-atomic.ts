@@ -19,11 +19,5 @@ export function makeAtomic(
   if (form instanceof Obstacle) throw form;
   publishStage('match', () => ({ use, form }));
   plan.caveats.push(...doubtsOf(form));
-  const guard = use.guard ?? use.optionalCheck?.guard;
-  plan.replaced.push(
-    use.call,
-    ...(use.value ? [use.value] : []),
-    ...(guard ? [guard.test.node, ...(guard.removable ?? [])] : []),
-  );
   return writeCommand(form, { names: plan.names, use, token });
 }

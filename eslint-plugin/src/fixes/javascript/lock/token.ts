@@ -45,8 +45,7 @@ export class TokenPlan {
   readonly refs = new Map<JavaScriptUse, TokenRef>();
   readonly edits: DraftEdit[] = [];
   readonly caveats: Caveat[] = [];
-  /** Expressions that the edits drop, whose declarations may become dead code. */
-  readonly replaced: Node[] = [];
+
   /** Functions whose parameters or result change. */
   readonly signatures: Span[] = [];
   changesValue = false;

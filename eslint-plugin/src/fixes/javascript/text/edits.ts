@@ -114,15 +114,6 @@ export const insertAt = (at: Node, offset: number, code: string): DraftEdit =>
 export const prepend = (node: Node, code: string): DraftEdit => insertAt(node, node.range[0], code);
 export const append = (node: Node, code: string): DraftEdit => insertAt(node, node.range[1], code);
 
-/** The text of a node after edits within it; null if they overlap. */
-export function editText(node: Node, edits: readonly DraftEdit[]): string | null {
-  const [start] = node.range;
-  const relative = normalizeEdits(
-    edits.map(({ range, text }) => ({ range: [range[0] - start, range[1] - start], text })),
-  );
-  return relative && applyEdits(textOf(node), relative);
-}
-
 /** In code without semicolons, the one in `;[a, b].forEach(…)` ends the previous statement but belongs to the next line. */
 export function ownRange(node: Node): Range {
   const source = sourceOf(node);

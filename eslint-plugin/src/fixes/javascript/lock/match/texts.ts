@@ -49,6 +49,10 @@ export const COMMAND_CHANGES = {
     en: 'Another client has a setting that changes replies, which this one must not share',
     zh: '另一个客户端有会改变返回值的设置，这个客户端不能使用该设置',
   },
+  leavesUnused: {
+    en: 'This value is no longer used, and stays because computing it may have side effects',
+    zh: '这个值不再被使用；因为计算它可能有副作用，所以予以保留',
+  },
   stubClient: {
     en: 'The client may also be this stand-in, which needs an `eval` that answers the script',
     zh: '客户端也可能是这个替代对象，需要为它添加能响应该脚本的 `eval`',

@@ -8,7 +8,7 @@ import { fileOf, isTypeScript, projectOf, sourceOf, textOf } from '../../../../s
 import { annotationOf, namedType } from '../../../../semantic/type-annotations.js';
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
 import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
-import { isPrivate } from '../../text/private-members.js';
+import { isPrivate } from '../../clean-up/private-members.js';
 
 export interface WrapperDeclaration {
   /** The statement or member to copy. */

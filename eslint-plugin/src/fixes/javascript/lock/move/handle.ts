@@ -218,7 +218,6 @@ export function writeHandle(
 ): DraftEdit[] {
   const asField = (name: string): string => (name === OPTION ? name : `${OPTION}: ${name}`);
   const token = writeDeclaration(plan, declaration).text;
-  plan.replaced.push(value);
   return [
     replace(value, token),
     ...handles.map(({ properties }) => insertIntoList(properties, Infinity, asField(token))),

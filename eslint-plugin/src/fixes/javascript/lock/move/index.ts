@@ -19,7 +19,6 @@ import {
 import { publishStage } from '../../../plan/stages.js';
 import type { FixRequest } from '../../../request.js';
 import { findTestDoubts } from '../../tests/index.js';
-import { withoutUnreadNames } from '../../text/unread.js';
 import { doubtsOf } from '../match/command.js';
 import { outlineSites } from '../route/sites.js';
 import { TokenPlan } from '../token.js';
@@ -176,7 +175,7 @@ function finish(
 ): Omit<Draft, 'title'> {
   const { edits: imports, importsRuntime } = plan.names.finish();
   return {
-    edits: withoutUnreadNames([...imports, ...plan.edits, ...written], plan.replaced),
+    edits: [...imports, ...plan.edits, ...written],
     caveats: [
       ...plan.caveats,
       ...doubts,

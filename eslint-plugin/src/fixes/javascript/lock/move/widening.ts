@@ -30,10 +30,10 @@ import { importOf } from '../../../../semantic/values.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
-import { isPrivate } from '../../text/private-members.js';
 import { familyOf, listMixedOverrides, rivalsOf } from '../route/callers.js';
 import { TOKEN_NAMES } from '../route/declaration.js';
 import { findComputedCall, findOtherDeclaration, readsArguments } from '../route/signature-users.js';
+import { isPrivate } from '../../clean-up/private-members.js';
 
 export interface Widening extends Input {
   /** True if this request is the only caller, so that no call is left without a token. */

@@ -46,7 +46,6 @@ export function writeMove(
         return [passInput(site.call, step.input, token)];
       case 'replace':
         if (isOptional) return [replaceOperand(step.operand, `${token} ?? ${operandText(step.operand)}`)];
-        if (!from || from.isRequired) plan.replaced.push(step.operand);
         return [replace(step.operand, token)];
       case 'compare':
         return isOptional

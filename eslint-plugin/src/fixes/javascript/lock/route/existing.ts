@@ -53,7 +53,6 @@ export function carryExisting(
   if (isUnique) return plan;
   if (!origin || !acquires[0] || !mayReplace(origin, sites)) return null;
   plan.changesValue = true;
-  plan.replaced.push(origin);
   plan.edits.push(replace(origin, writeToken(plan, origin, acquires[0].key)));
   return plan;
 }

@@ -192,7 +192,6 @@ export class Route {
     for (const caller of callers.filter(isPaired)) {
       const [argument, { text }] = [operandAt(caller), this.tokenAt(caller)];
       this.plan.edits.push(argument ? replace(argument, text) : passForDefault(caller, text));
-      if (argument) this.plan.replaced.push(argument);
     }
     const optional = findOptionalSlot(site);
     if (optional) this.signatures.requireParameter(fn, optional);

@@ -107,7 +107,6 @@ export class SignatureChanges {
     this.changed.push({ fn, position });
     this.plan.edits.push(replaceRange(parameter, [name.range[0], parameter.range[1]], name.name + type));
     if (!fallback) return;
-    this.plan.replaced.push(fallback);
     this.plan.edits.push(...removeDocumentedDefault(fn, name.name, fallback));
   }
 

@@ -11,9 +11,14 @@ import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables
 import type { Node } from '../../../../support/types.js';
 import { isEmptyMap, isPure } from '../../text/purity.js';
 import { removeStatement, replace, statementsIn } from '../../text/edits.js';
-import { isKeptToClass, isPrivate, usesOfMember, withBareConstructor } from '../../text/private-members.js';
 import type { TokenPlan } from '../token.js';
 import type { JavaScriptUse } from '../uses.js';
+import {
+  isPrivate,
+  isKeptToClass,
+  usesOfMember,
+  withBareConstructor,
+} from '../../clean-up/private-members.js';
 
 interface Slot {
   /** Empty for a field that only assignments make; null if other files may use the slot. */
@@ -40,7 +45,6 @@ export function replaceSlots(plan: TokenPlan): void {
   const writes = [...remaining].flatMap((access) => asWrite(access) ?? []);
   if (!slot.declarations || writes.length < remaining.size || mayBeSharedTable(slot)) return;
   plan.edits.push(...[...slot.declarations, ...writes].map((node) => removeStatement(node)));
-  plan.replaced.push(...writes);
 }
 
 /**

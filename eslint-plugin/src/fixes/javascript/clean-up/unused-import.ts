@@ -1,4 +1,4 @@
-/** Removes an import or `require` whose names are no longer read. A module of the project that acts when it is loaded is still loaded. */
+/** Removes a declaration whose names are no longer read. A module of the project that acts when it is loaded is still loaded. */
 import { isFunction } from 'lockproof-engine/syntax';
 import { isBuiltin } from 'node:module';
 import { isClass } from '../../../semantic/ast.js';
@@ -7,11 +7,11 @@ import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { requiredSource } from '../import/syntax.js';
-import { removeWithComments } from './comments.js';
-import { replace } from './edits.js';
-import { isPure } from './purity.js';
+import { removeWithComments } from '../text/comments.js';
+import { replace } from '../text/edits.js';
+import { isPure } from '../text/purity.js';
 
-export function removeImport(declaration: Node): DraftEdit {
+export function removeKeepingLoad(declaration: Node): DraftEdit {
   const source = loadedBy(declaration);
   if (!source || !mayActOnLoad(source, new Set())) return removeWithComments(declaration);
   const isImport = declaration.type === 'ImportDeclaration';

@@ -1,0 +1,56 @@
+/** Asks the parsed result of a draft which of the file's old names its new code reads. */
+import { childrenOf, isFunction } from 'lockproof-engine/syntax';
+import type { OpenFile } from '../../../project/open-file.js';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import type { Node } from '../../../support/types.js';
+import { applyEdits, normalizeEdits } from '../../plan/apply.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import type { Edit } from '../../result.js';
+
+interface NewReads {
+  /** The offsets, in the old text, of the names that declare these variables. */
+  readonly variables: ReadonlySet<number | null>;
+  /** Such as `this.owner`. */
+  readonly members: ReadonlySet<string>;
+}
+
+/** Null if the edits overlap or their result does not parse, which the verifier reports. */
+export function findNewReads(file: OpenFile, unsorted: readonly DraftEdit[]): NewReads | null {
+  const { ast, text } = file.facts().sourceCode;
+  const edits = normalizeEdits([...unsorted, ...emptyOtherFunctions(ast, unsorted)]);
+  const program = edits && file.parse(applyEdits(text, edits));
+  if (!program) return null;
+  const oldOffsetOf = ({ range: [start] }: Node): number | null => findOldOffset(start, edits);
+  const references = sourceOf(program).scopeManager?.scopes.flatMap((scope) => scope.references) ?? [];
+  const added = references.filter(({ identifier }) => oldOffsetOf(identifier) === null);
+  const accesses = nodesIn(program).filter(
+    (node) => node.type === 'MemberExpression' && oldOffsetOf(node.property) === null,
+  );
+  return {
+    variables: new Set(added.flatMap(({ resolved }) => resolved?.identifiers.map(oldOffsetOf) ?? [])),
+    members: new Set(accesses.map(textOf)),
+  };
+}
+
+/** New code cannot read what a function without edits declares, so the parser is spared those bodies. */
+function emptyOtherFunctions(node: Node, edits: readonly Edit[]): Edit[] {
+  const [start, end] =
+    isFunction(node) && node.body.type === 'BlockStatement' ? node.body.range : [0, Infinity];
+  return edits.some(({ range }) => range[0] <= end && start <= range[1])
+    ? childrenOf(node).flatMap((child) => emptyOtherFunctions(child, edits))
+    : [{ range: [start, end], text: '{}' }];
+}
+
+/** Null within new text. */
+function findOldOffset(offset: number, edits: readonly Edit[]): number | null {
+  let old = offset;
+  for (const {
+    range: [start, end],
+    text,
+  } of edits) {
+    if (old < start) break;
+    if (old < start + text.length) return null;
+    old += end - start - text.length;
+  }
+  return old;
+}

@@ -1,1 +1,0 @@
-export { suitsRuntime, ttlOf } from './command-operands.js';

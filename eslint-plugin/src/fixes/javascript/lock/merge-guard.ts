@@ -1,2 +1,0 @@
-export { findPlainCheck } from './check-branches.js';
-export { removeRead } from './write/check.js';

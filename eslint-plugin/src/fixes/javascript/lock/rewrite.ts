@@ -1,1 +1,0 @@
-export { replaceKeepingComments } from '../text/edits.js';

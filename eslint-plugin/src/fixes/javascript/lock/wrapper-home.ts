@@ -1,1 +1,0 @@
-export { findWrapperDeclaration as findHome, mayBeRemoved } from './match/wrapper-declaration.js';
