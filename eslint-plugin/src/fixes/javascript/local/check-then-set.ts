@@ -49,9 +49,11 @@ export function mergeCheckIntoSet({ call, command }: LockCall, { call: sent }: L
   const opened = statement.parent.parent;
   const isFirstInTry =
     opened?.type === 'TryStatement' && opened.block.body[0] === statement && opened.block.body.length > 1;
-  const moved = listMovedDeclarations(check, isFirstInTry ? opened : statement, call);
-  const args = moved && writeSetArguments(command);
-  if (!args || !command.receiver) return null;
+  const between = listStatementsBetween(check, isFirstInTry ? opened : statement);
+const moved = (between ?? []).reduceRight<Node[]>((later, node) => (isReadBy([call, ...later], node) ? [node, ...later] : later), []);
+// A declaration that leaves its block may clash with a name outside it.
+const args = between && (test.isPositive || moved.length === 0) && writeSetArguments(command);
+if (!args || !command.receiver) return null;
   const name = new Names().declare(branch.parent, 'acquired');
   const head = `const ${name} = await `;
   const code = lines(
@@ -60,9 +62,10 @@ export function mergeCheckIntoSet({ call, command }: LockCall, { call: sent }: L
   );
   // An error of the SET or of its operands no longer reaches the handler, and a refused request now evaluates the operands too.
   const leavesHandler = isFirstInTry && !!opened.handler;
-  const mayThrow = [...moved, ...call.arguments].some((part) => mayThrowAt(part, read));
+  // An error of a statement that now follows the SET would leave the lock held.
+const mayThrow = [...between, ...call.arguments].some((part) => mayThrowAt(part, read));
   const dropsHelper = !asksForKey(read);
-  const differs = leavesHandler || mayThrow || dropsHelper || moved.some(readsSharedState);
+  const differs = leavesHandler || mayThrow || dropsHelper || between.some(readsSharedState);
   return {
     title: 'addNx',
     caveats: [
@@ -124,23 +127,18 @@ function returnsPresence(fn: FunctionNode | null): boolean {
   );
 }
 
-/** The declarations between the check and the SET that the SET needs. Null if more than logs and pure declarations stand there. */
-function listMovedDeclarations({ branch, test }: Check, end: Node, set: CallExpression): Node[] | null {
+/** Null if more than logs and pure declarations stand between the check and the SET. */
+function listStatementsBetween({ branch, test }: Check, end: Node): Node[] | null {
   if (test.isPositive && (branch.alternate || !alwaysExits(branch.consequent))) return null;
   const siblings = statementsIn(test.isPositive ? branch.parent : branch.consequent) ?? [];
   const between = siblings.slice(siblings.indexOf(branch) + 1, siblings.indexOf(end));
   const isInert = (node: Node): boolean =>
     node.type === 'VariableDeclaration' ? isPure(node) : isLogStatement(node);
-  if (!siblings.includes(end) || end.range[0] < branch.range[0] || !between.every(isInert)) return null;
-  const moved = between.reduceRight<Node[]>((later, node) => {
-    const reads = sourceOf(node).getDeclaredVariables(node).flatMap(readsOf);
-    return reads.some((read) => [set, ...later].some((user) => contains(user, read)))
-      ? [node, ...later]
-      : later;
-  }, []);
-  // A declaration that leaves its block may clash with a name outside it.
-  return test.isPositive || moved.length === 0 ? moved : null;
+  return siblings.includes(end) && end.range[0] > branch.range[0] && between.every(isInert) ? between : null;
 }
+
+const isReadBy = (users: readonly Node[], declaration: Node): boolean =>
+sourceOf(declaration).getDeclaredVariables(declaration).flatMap(readsOf).some((read) => users.some((user) => contains(user, read)));
 
 function writeSetArguments(command: RedisCommand): string[] | null {
   const {

@@ -145,18 +145,27 @@ export function removeDocumentedDefault(fn: Node, name: string, fallback: Node):
 const ADMITS_RACE =
   /\b(?:not|non|isn't)[ -](?:\w+ )?atomic|\b(?:TODO|FIXME|ideally|should)\b.*\b(?:lua|atomic)|非原子|不是原子/i;
 
-const removeNotes = (commands: readonly Node[], subject: RegExp): DraftEdit[] =>
+/** Heuristic: a comment of any length that opens as an excuse for the missing owner check. */
+const EXCUSES_RACE =
+  /^\W*(?:in (?:a )?(?:real|production)|for simplicity|ideally)\b.*\b(?:lua|atomic|owner|token|identifier)/is;
+
+/** One line of a longer comment cannot go alone. */
+const isOnlyNote = (notes: readonly string[], subject: RegExp): boolean =>
+  notes.length === 1 && subject.test(notes.join());
+
+const removeNotes = (commands: readonly Node[], isStale: (notes: string[]) => boolean): DraftEdit[] =>
   [...new Set(commands.flatMap((command) => statementOf(command) ?? []))].flatMap((statement) => {
-    // One line of a longer comment cannot go alone.
-    const [note, another] = commentsAbove(statement);
-    return note && !another && !isDirective(note) && subject.test(note.value)
-      ? mark(removeLines(statement, ...note.range))
+    const notes = commentsAbove(statement);
+    const [first, last] = [notes[0], notes.at(-1)];
+    return first && last && !notes.some(isDirective) && isStale(notes.map(({ value }) => value))
+      ? mark(removeLines(statement, first.range[0], last.range[1]))
       : [];
   });
 
 /** Removes the notes above these commands that say that they are not atomic. */
 export const removeNotesOfRace = (commands: readonly Node[]): DraftEdit[] =>
-  removeNotes(commands, ADMITS_RACE);
+  removeNotes(commands, (notes) => isOnlyNote(notes, ADMITS_RACE) || EXCUSES_RACE.test(notes.join()));
 
 /** Removes a note on the options of a SET that the fix replaces. */
-export const removeNotesOfSet = (set: Node): DraftEdit[] => removeNotes([set], /\b(?:SETNX|NX|PX|EX)\b/);
+export const removeNotesOfSet = (set: Node): DraftEdit[] =>
+  removeNotes([set], (notes) => isOnlyNote(notes, /\b(?:SETNX|NX|PX|EX)\b/));

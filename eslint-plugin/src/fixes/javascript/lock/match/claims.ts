@@ -10,6 +10,7 @@ import { bindingOf } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isLogStatement } from '../check-branches.js';
 import type { JavaScriptUse } from '../uses.js';
+import type { CallFacts } from './placement.js';
 
 /** The claims that stand in the command's block, and so can read its outcome. */
 export interface Claims {
@@ -33,21 +34,23 @@ interface KeptClaim {
   readonly result: Node;
 }
 
-/** @param isConditional true if the new call has a precondition, and so a block of its own */
 export function matchClaims(
   { call }: JavaScriptUse,
-  isConditional: boolean,
+  { isConditional, reply: yields }: CallFacts,
 ): Claims | Denial | KeptClaim | null {
   const [fn, reply] = [functionOf(call), replyNode(call)];
   const statement = reply.type === 'AwaitExpression' ? reply.parent : null;
-  if (!fn || statement?.type !== 'ExpressionStatement' || isInCleanup(call) || !onlySends(fn, call))
-    return null;
+  if (!fn || statement?.type !== 'ExpressionStatement') return null;
+  const isHelper = !isInCleanup(call) && onlySends(fn, call);
+  // Within a request, a log changes only where the fix's own warning would contradict it.
+  if (!isHelper && yields !== 'unlogged') return null;
   const following = upToExit(statementsAfter(statement));
   const exit = following.find((one) => one.type === 'ReturnStatement');
   const between = following.filter((one) => one !== exit);
+  // A call with a precondition gets a block of its own.
   const seesOutcome = (one: Node | undefined): boolean => !isConditional && one?.parent === statement.parent;
   const logs = between.filter((one) => seesOutcome(one) && isLogStatement(one) && announcesSuccess(one));
-  const result = exit?.argument;
+  const result = isHelper ? exit?.argument : null;
   const success = result && findSuccess(result);
   if (!success) return logs.length > 0 ? { kind: 'claimed', statement, logs, success: null } : null;
   if (!mayBeFalse(fn, result)) return { kind: 'kept', result };

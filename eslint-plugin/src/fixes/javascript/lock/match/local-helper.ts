@@ -1,12 +1,12 @@
 /** Decides whether a script and its warning go into one function of the file, rather than to each release. */
 import { functionName, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { functionOf, functionsAround, isOptionalChain, unwrap } from '../../../../semantic/ast.js';
+import { functionsAround, isOptionalChain, unwrap } from '../../../../semantic/ast.js';
 import { ownerOf } from '../../../../semantic/contracts.js';
 import { asParameter } from '../../../../semantic/functions.js';
-import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { hasType } from '../../../../semantic/types.js';
-import { bindingOf } from '../../../../semantic/variables.js';
+import { bindingOf, readsOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { isAlwaysSet, writeOwnWarning } from '../../text/logger.js';
 import type { Site } from '../route/sites.js';
@@ -37,13 +37,10 @@ export function matchLocalHelper(
   const { call, command, key } = use;
   const client = command.receiver;
   if (!client || !isPlainRelease(use) || nodesIn(client).some(({ type }) => type === 'Super')) return null;
-  const names = nodesIn(client).filter(
-    (node) => node.parent?.type !== 'MemberExpression' || node.parent.computed || node.parent.object === node,
-  );
-  const takesClient = names.some((node) => bindingOf(node)?.identifiers.some(functionOf));
+  const takesClient = isLocal(client);
   if (isTypeScript(call) && (takesClient || !hasType(key, 'string') || !isAlwaysSet(unwrap(client))))
     return null;
-  const host = findHost(call, !takesClient && names.some(({ type }) => type === 'ThisExpression'));
+  const host = findHost(call, !takesClient && nodesIn(client).some(({ type }) => type === 'ThisExpression'));
   if (!host) return null;
   const exists =
     !takesClient &&
@@ -57,13 +54,27 @@ export function matchLocalHelper(
   const isWanted = releases.length > 1 || needsCallback(call);
   const isNameFree = (): boolean =>
     nodesIn(sourceOf(call).ast).every((node) => propertyName(node) !== LOCAL_HELPER);
-  const hasOneClient = releases.every(
-    (site) => textOf(site.use.command.receiver ?? site.call) === textOf(client),
-  );
+  // Any DEL of the file may get to share the helper.
+  const hasOneClient = fileOf(call)
+    .facts()
+    .commands.every(
+      ({ op, queued, receiver }) =>
+        op !== 'del' ||
+        queued ||
+        !receiver ||
+        (textOf(receiver) === textOf(client) && isLocal(receiver) === takesClient),
+    );
   return exists || (isWanted && hasOneClient && isNameFree())
     ? { script, client, takesClient, host, exists }
     : null;
 }
+
+/** True if the expression reads a variable of a function. */
+const isLocal = (expression: Node): boolean =>
+  nodesIn(expression).some((node) => {
+    const variable = bindingOf(node);
+    return !!variable && readsOf(variable).includes(node) && variable.scope.block.type !== 'Program';
+  });
 
 const isPlainRelease = ({ role, call, command, wrappers }: JavaScriptUse): boolean =>
   role === 'release' &&

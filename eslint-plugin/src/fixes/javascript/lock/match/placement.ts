@@ -43,8 +43,7 @@ export function matchPlacement(use: JavaScriptUse, facts: CallFacts): Placement 
   const merged = guard && (showsOutcome || onlyGuardsCommand(use)) && matchMergedCheck(guard, call);
   if (merged) return { place: merged, loss: failure, doubts: [] };
   const reaction =
-    failure ??
-    (showsOutcome ? ((read && matchKeptCheck(use, read)) ?? matchClaims(use, isConditional)) : null);
+    failure ?? (showsOutcome ? ((read && matchKeptCheck(use, read)) ?? matchClaims(use, facts)) : null);
   switch (reaction?.kind) {
     case 'claimed':
     case 'joinsCheck':

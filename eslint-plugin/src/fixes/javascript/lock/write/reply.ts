@@ -216,9 +216,17 @@ function rewritePromise(
  */
 export function writeClaims({ statement, logs, success }: Claims, rewriting: Rewriting): DraftEdit[] {
   const { name, code } = declareOutcome(rewriting, statement);
+  const [log, ...others] = logs;
+  const { onLoss } = rewriting;
+  const choice =
+    log && onLoss && replace(log, block(`${block(`if (${name})`, asCode(textOf(log), log))} else`, onLoss));
   return [
-    ...replaceKeepingComments([statement], lines(code, ...writeLossCheck(rewriting, statement, name))),
-    ...logs.flatMap((log) => underCondition(log, name)),
+    ...replaceKeepingComments(
+      [statement],
+      lines(code, ...(choice ? [] : writeLossCheck(rewriting, statement, name))),
+    ),
+    ...(choice ? [choice] : []),
+    ...(choice ? others : logs).flatMap((one) => underCondition(one, name)),
     ...(success ? [replace(success, rewriting.atomic.isBoolean ? name : `Boolean(${name})`)] : []),
   ];
 }
