@@ -1,8 +1,8 @@
 /** Writes a new import or require in the style of the existing ones. */
-import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
+import type { Node, SourceCode } from '../../../support/types.js';
 import { once } from '../../../support/once.js';
 import { placeFor } from './place.js';
-import { importEqualsSource, isDirective, programOf, requiredSource, type Syntax } from './syntax.js';
+import { isDirective, programOf, type Syntax, specifierOf } from './syntax.js';
 import { insert, type ImportEdit } from './text.js';
 import { nodesIn } from '../../../semantic/sources.js';
 
@@ -19,7 +19,7 @@ export function newDeclaration(
   usedAt: readonly Node[],
 ): ImportEdit {
   const style = styleOf(sourceCode);
-  const place = placeFor(sourceCode, wanted.syntax, usedAt);
+  const place = placeFor(sourceCode, wanted, usedAt);
   const semicolon = style.semicolon || place.needsSemicolon ? ';' : '';
   const statement = statementText(wanted, style.quote + wanted.source + style.quote) + semicolon;
   return insert(place.at, place.before + statement + place.after);
@@ -39,7 +39,7 @@ function statementText({ syntax, bound }: NewDeclaration, source: string): strin
 /** Quotes and semicolon as the file's first import or require has them, else its first directive, else most of its code. */
 export const styleOf = once((sourceCode: SourceCode): { quote: string; semicolon: boolean } => {
   const program = programOf(sourceCode);
-  const model = program.body.find((statement) => sourceOf(statement)) ?? program.body.find(isDirective);
+  const model = program.body.find((statement) => specifierOf(statement)) ?? program.body.find(isDirective);
   const nodes = nodesIn(model ?? program);
   const strings = nodes.filter(
     (node) =>
@@ -57,18 +57,4 @@ export const styleOf = once((sourceCode: SourceCode): { quote: string; semicolon
 });
 
 export const listImportSources = (sourceCode: SourceCode): string[] =>
-  programOf(sourceCode).body.flatMap((statement) => sourceOf(statement)?.value ?? []);
-
-/** The module specifier of an import or require statement. */
-function sourceOf(statement: Node): TSESTree.StringLiteral | null {
-  switch (statement.type) {
-    case 'ImportDeclaration':
-    case 'ExportAllDeclaration':
-    case 'ExportNamedDeclaration':
-      return statement.source;
-    case 'VariableDeclaration':
-      return requiredSource(statement.declarations[0].init);
-    default:
-      return importEqualsSource(statement);
-  }
-}
+  programOf(sourceCode).body.flatMap((statement) => specifierOf(statement)?.value ?? []);

@@ -1,8 +1,16 @@
 /** Where a new import or require goes. */
+import { isBuiltin } from 'node:module';
 import type { Node, Program, SourceCode, TSESTree } from '../../../support/types.js';
 import { once } from '../../../support/once.js';
 import { startWithOwnComments } from './header.js';
-import { importEqualsSource, isDirective, programOf, requiredSource, type Syntax } from './syntax.js';
+import {
+  importEqualsSource,
+  isDirective,
+  programOf,
+  requiredSource,
+  type Syntax,
+  specifierOf,
+} from './syntax.js';
 import { endOfLine, indentAt, newlineOf } from './text.js';
 
 export interface ImportPlace {
@@ -14,13 +22,16 @@ export interface ImportPlace {
   needsSemicolon: boolean;
 }
 
-/** Below the last import or leading require, else below the directives, else above the first statement. */
-export function placeFor(sourceCode: SourceCode, syntax: Syntax, usedAt: readonly Node[]): ImportPlace {
+/** Below the last import or leading require of its group, else below the directives, else above the first statement. */
+export function placeFor(
+  sourceCode: SourceCode,
+  { syntax, source }: { syntax: Syntax; source: string },
+  usedAt: readonly Node[],
+): ImportPlace {
   const program = programOf(sourceCode);
   const newline = newlineOf(sourceCode);
-  const neighbour =
-    (syntax === 'require' ? lastLeadingRequire(program, usedAt) : lastImport(program)) ??
-    lastDirective(program);
+  const loads = syntax === 'require' ? listLeadingRequires(program, usedAt) : program.body.filter(isImport);
+  const neighbour = findNeighbour(program, loads, source) ?? lastDirective(program);
   if (neighbour) {
     const lineEnd = endOfLine(sourceCode, neighbour.range[1]);
     return {
@@ -47,23 +58,29 @@ const continuesStatement = (token: TSESTree.Token | null): boolean =>
 const isImport = (statement: Node): boolean =>
   statement.type === 'ImportDeclaration' || importEqualsSource(statement) !== null;
 
-/** Prefers the last import of a package, because most code lists packages before its own files. */
-const lastImport = once(({ body }: Program) => {
-  const imports = body.filter(isImport);
-  return imports.findLast(isOfPackage) ?? imports.at(-1);
-});
-
-const isOfPackage = (statement: Node): boolean =>
-  namesPackage(statement.type === 'ImportDeclaration' ? statement.source : importEqualsSource(statement));
+/** Most code lists Node's modules, then packages, then its own files. Undefined if the new line goes above them all. */
+function findNeighbour({ body }: Program, loads: readonly Node[], source: string): Node | undefined {
+  const lastOf = (isInGroup: (name: string) => boolean): Node | undefined =>
+    loads.findLast((one) => isInGroup(specifierOf(one)?.value ?? '.'));
+  if (!namesPackage(source)) return loads.at(-1);
+  // A module that is loaded only for its effect, such as a polyfill, has to stay ahead.
+  const [first] = loads;
+  const mayLead =
+    first === body[0] && !(first?.type === 'ImportDeclaration' && first.specifiers.length === 0);
+  return (
+    (isBuiltin(source) ? lastOf(isBuiltin) : undefined) ??
+    lastOf(namesPackage) ??
+    (mayLead ? undefined : loads.at(-1))
+  );
+}
 
 /** Not `./redis`, `@/lib/redis`, `~/redis`, `#redis` or `src/redis`. */
-const namesPackage = (source: TSESTree.StringLiteral | null): boolean =>
-  source !== null && !/^(?:[.#~/]|@\/|src\/)/.test(source.value);
+const namesPackage = (source: string): boolean => !/^(?:[.#~/]|@\/|src\/)/.test(source);
 
 const lastDirective = once(({ body }: Program) => body.findLast(isDirective));
 
-/** The last declaration in the leading block of requires that precedes every use. As with imports, that of a package comes first. */
-function lastLeadingRequire({ body }: Program, usedAt: readonly Node[]): Node | null {
+/** The declarations in the leading block of requires that precede every use. */
+function listLeadingRequires({ body }: Program, usedAt: readonly Node[]): Node[] {
   const leading: TSESTree.VariableDeclaration[] = [];
   for (const statement of body) {
     if (isDirective(statement)) continue;
@@ -73,8 +90,5 @@ function lastLeadingRequire({ body }: Program, usedAt: readonly Node[]): Node | 
       leading.push(statement);
     } else if (statement.type !== 'ExpressionStatement' || !requiredSource(statement.expression)) break;
   }
-  const ofPackage = leading.findLast(({ declarations }) =>
-    namesPackage(requiredSource(declarations[0].init)),
-  );
-  return ofPackage ?? leading.at(-1) ?? null;
+  return leading;
 }

@@ -84,3 +84,17 @@ function globalUses(sourceCode: SourceCode, name: string): Node[] {
   const unknown = globalScope?.through.filter(({ identifier }) => identifier.name === name) ?? [];
   return [...known, ...unknown].map(({ identifier }) => identifier);
 }
+
+/** The module specifier of an import or require statement. */
+export function specifierOf(statement: Node): TSESTree.StringLiteral | null {
+  switch (statement.type) {
+    case 'ImportDeclaration':
+    case 'ExportAllDeclaration':
+    case 'ExportNamedDeclaration':
+      return statement.source;
+    case 'VariableDeclaration':
+      return requiredSource(statement.declarations[0].init);
+    default:
+      return importEqualsSource(statement);
+  }
+}
