@@ -37,12 +37,15 @@ import { asUse, type JavaScriptUse } from './uses.js';
 import type { LockContext } from './match/plain.js';
 import { writeTokenAsValue } from './write/plain.js';
 import { checkScriptReply } from './write/loss.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import { cleanUp } from '../clean-up/index.js';
 
 export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, TokenPlan>, LockContext {
   /** The commands that have to change together. Other requests on the same key keep their own value, and get their own fix. */
   readonly sites: readonly Site[];
   readonly all: readonly Site[];
   readonly alwaysThrows: boolean;
+  private readonly file: OpenFile;
   private readonly reported: Node;
   private readonly search: Search;
   private readonly value: LockFacts['value'];
@@ -54,11 +57,12 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
   private readonly listUses: () => readonly (LockUse | JavaScriptUse)[];
 
   constructor(
-    { uses, findReaders, gaps, all, search, value }: LockFacts,
+    { file, uses, findReaders, gaps, all, search, value }: LockFacts,
     reported: Node,
     alwaysThrows = false,
   ) {
     const { sites, leader } = selectSites(all, reported);
+    this.file = file;
     this.all = all;
     this.sites = sites;
     this.leader = leader;
@@ -228,6 +232,14 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
     const adapters = isKept ? this.readers.map((use) => removeTokenFromReply(plan.names, use)) : [];
     const { edits: imports, importsRuntime } = plan.names.finish();
     const edits = [...imports, ...plan.edits, ...rewritten];
+    // A lease replaces the whole value, so a form that keeps the user's SET is better than one that leaves that value unused.
+    const [unused] = [...plan.refs.values()].some(({ isLease }) => isLease)
+      ? cleanUp(
+          this.file,
+          edits.filter(({ path }) => path === this.file.path),
+        ).leftOver
+      : [];
+    if (unused) decline('valueLeftOver', unused);
     const sendsScript = [...plan.refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
     return {
       title:

@@ -16,6 +16,7 @@ import { findUses, type KeyUses, type JavaScriptUse } from './uses.js';
 
 /** What is known about a lock before any finding is looked at. */
 export interface LockFacts extends KeyUses {
+  readonly file: OpenFile;
   /** Every acquire, release and renewal of the key. */
   readonly all: readonly Site[];
   readonly search: Search;
@@ -42,7 +43,7 @@ export function factsOf(file: OpenFile, lock: FileLock, reach: Reach): LockFacts
   if (known) return known;
   const search = { reach, record: new RouteRecord(file) };
   const all = findRequests(found.uses, search);
-  const facts = { ...found, all, search, value: describeValue(file, lock, all) };
+  const facts = { ...found, file, all, search, value: describeValue(file, lock, all) };
   factsByUses(found).set(reach, facts);
   return facts;
 }

@@ -10,8 +10,9 @@ import { findComparison, standDirectlyBefore, type Guard } from './guard.js';
 import type { JavaScriptUse } from './uses.js';
 
 export interface OptionalCheck {
-  /** The `if` that tests for a token. */
+  /** The `if` that tests for a token. In `if (token && value !== token)`, it is the check itself. */
   readonly outer: TSESTree.IfStatement;
+  readonly tokenTest: Node;
   readonly guard: Guard;
   /** The statement of the DEL. */
   readonly deletion: Node;
@@ -33,8 +34,10 @@ function findOptionalCheck(read: JavaScriptUse, { call }: JavaScriptUse): Option
   if (!comparison || !comparison.isReplaceable || comparison.isLenient || comparison.swallowsErrors)
     return null;
   const { owner, test, declarations } = comparison;
-  const [parameter, branch] = [owner && asParameter(owner), test.node.parent];
-  const outer = branch?.parent?.parent;
+  const [parameter, { parent }] = [owner && asParameter(owner), test.node];
+  const conjunction = parent?.type === 'LogicalExpression' && parent.operator === '&&' ? parent : null;
+  const branch = conjunction?.parent ?? parent;
+  const outer = conjunction ? branch : branch?.parent?.parent;
   if (
     !parameter ||
     isReassigned(parameter.variable) ||
@@ -45,12 +48,13 @@ function findOptionalCheck(read: JavaScriptUse, { call }: JavaScriptUse): Option
     !standDirectlyBefore(declarations, branch) ||
     outer?.type !== 'IfStatement' ||
     outer.alternate ||
-    statementsIn(outer.consequent)?.at(-1) !== branch
+    (!conjunction && statementsIn(outer.consequent)?.at(-1) !== branch)
   )
     return null;
+  const tokenTest = conjunction?.left ?? outer.test;
   const testsToken = readsOf(parameter.variable)
     .map((one) => widenTest(one))
-    .some(({ node, isPositive }) => node === outer.test && isPositive);
+    .some(({ node, isPositive }) => node === tokenTest && isPositive);
   const siblings = statementsIn(outer.parent) ?? [];
   const deletion = siblings[siblings.indexOf(outer) + 1];
   const reply = replyNode(call);
@@ -61,5 +65,5 @@ function findOptionalCheck(read: JavaScriptUse, { call }: JavaScriptUse): Option
       : deletion?.type === 'ReturnStatement' && isPositive && node.parent === deletion;
   if (!testsToken || !deletion || !isWhole) return null;
   const guard = { read, owner, test, branch, removable: declarations, beforeCatch: null };
-  return { outer, guard, deletion, isCounted: node === reply };
+  return { outer, tokenTest, guard, deletion, isCounted: node === reply };
 }

@@ -8,27 +8,31 @@
  *     await redis.del(key);                                   await redis.del(key);
  *                                                           }
  */
-import { sourceOf } from '../../../../semantic/sources.js';
-import { onlyStatementOf } from '../../../../semantic/statements.js';
+import { sourceOf, textOf } from '../../../../semantic/sources.js';
+import { onlyStatementOf, statementsIn } from '../../../../semantic/statements.js';
+import type { TSESTree } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { startWithComments } from '../../import/header.js';
 import { endOfLine } from '../../import/text.js';
 import {
   asCode,
   block,
+  ifStatement,
   insertAfter,
+  lines,
   removeStatement,
   replaceKeepingComments,
   replaceRange,
 } from '../../text/edits.js';
-import { findNeedlessReturn } from '../check-branches.js';
+import { findNeedlessReturn, handlesLoss } from '../check-branches.js';
 import type { OptionalCheck } from '../optional-check.js';
 import { removeRead, testOutcomeInstead } from './check.js';
-import { writeStatements, type Outcome } from './reply.js';
+import { declareOutcome, writeStatements, type Outcome } from './reply.js';
 
 export function mergeOptionalCheck(outcome: Outcome, check: OptionalCheck): DraftEdit[] {
   const { outer, guard, deletion } = check;
   const { branch, removable } = guard;
+  if (outer === branch) return splitConjunction(outcome, check);
   if (deletion.type === 'ReturnStatement')
     return [
       ...testOutcomeInstead(outcome, guard),
@@ -43,6 +47,29 @@ export function mergeOptionalCheck(outcome: Outcome, check: OptionalCheck): Draf
       ]
     : [...testOutcomeInstead(outcome, guard), ...(exit ? [removeStatement(exit)] : [])];
   return [...merged, moveIntoElse(check)];
+}
+
+/** Turns `if (token && value !== token) exit` into a test for the token around the atomic call. */
+function splitConjunction(outcome: Outcome, check: OptionalCheck): DraftEdit[] {
+  const { outer, tokenTest, guard, deletion, isCounted } = check;
+  const result = deletion.type === 'ReturnStatement' ? [`return ${isCounted ? '1' : 'true'};`] : [];
+  const onlyExits =
+    result.length === 0 && onlyStatementOf(outer.consequent) === findNeedlessReturn(outer, deletion);
+  const body = onlyExits ? writeStatements(outcome, outer) : writeRefusal(outcome, outer);
+  return [
+    ...(guard.removable ?? []).map(removeRead),
+    ...replaceKeepingComments([outer], block(`if (${textOf(tokenTest)})`, body, ...result)),
+    ...(result.length > 0 ? [] : [moveIntoElse(check)]),
+  ];
+}
+
+function writeRefusal(outcome: Outcome, branch: TSESTree.IfStatement): string {
+  const { name, code } = declareOutcome(outcome, branch);
+  const warning = outcome.onLoss && !handlesLoss(branch, false) ? [outcome.onLoss] : [];
+  const exit = (statementsIn(branch.consequent) ?? [branch.consequent]).map((one) =>
+    asCode(textOf(one), one),
+  );
+  return lines(code, ifStatement(branch, `!${name}`, lines(...warning, ...exit), 1));
 }
 
 function moveIntoElse({ outer, deletion }: OptionalCheck): DraftEdit {
