@@ -4,7 +4,7 @@ import { once } from '../../../support/once.js';
 import { placeFor } from './place.js';
 import { isDirective, programOf, type Syntax, specifierOf } from './syntax.js';
 import { insert, type ImportEdit } from './text.js';
-import { nodesIn } from '../../../semantic/sources.js';
+import { childrenOf } from 'lockproof-engine/syntax';
 
 export interface NewDeclaration {
   syntax: Syntax;
@@ -40,7 +40,8 @@ function statementText({ syntax, bound }: NewDeclaration, source: string): strin
 export const styleOf = once((sourceCode: SourceCode): { quote: string; semicolon: boolean } => {
   const program = programOf(sourceCode);
   const model = program.body.find((statement) => specifierOf(statement)) ?? program.body.find(isDirective);
-  const nodes = nodesIn(model ?? program);
+  const nodes: Node[] = [model ?? program];
+  for (const node of nodes) for (const child of childrenOf(node)) nodes.push(child);
   const strings = nodes.filter(
     (node) =>
       node.type === 'Literal' && typeof node.value === 'string' && node.parent.type !== 'JSXAttribute',
