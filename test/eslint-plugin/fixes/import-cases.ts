@@ -338,7 +338,7 @@ const named = cases('name', 'esm/a.js', {
   'taken in the module': {
     before: "import { releaseLease } from './mine';\nRELEASE(releaseLease);\n",
     after:
-      "import { releaseLease } from './mine';\nimport { releaseLease as releaseLease_ } from 'lockproof';\nreleaseLease_(releaseLease);\n",
+      "import { releaseLease as releaseLease_ } from 'lockproof';\nimport { releaseLease } from './mine';\nreleaseLease_(releaseLease);\n",
   },
   'taken in the module, by a function of CommonJS': {
     before: "const a = require('a');\nfunction releaseLease() { return RELEASE(a); }\n",
@@ -349,7 +349,7 @@ const named = cases('name', 'esm/a.js', {
     before:
       "import { releaseLease } from './mine';\nexport function f(releaseLease_) { RELEASE(releaseLease_); }\nreleaseLease();\n",
     after:
-      "import { releaseLease } from './mine';\nimport { releaseLease as releaseLease__ } from 'lockproof';\nexport function f(releaseLease_) { releaseLease__(releaseLease_); }\nreleaseLease();\n",
+      "import { releaseLease as releaseLease__ } from 'lockproof';\nimport { releaseLease } from './mine';\nexport function f(releaseLease_) { releaseLease__(releaseLease_); }\nreleaseLease();\n",
   },
   'used as a global elsewhere': {
     before: "import a from 'a';\nRELEASE(a);\nreleaseLease();\n",
