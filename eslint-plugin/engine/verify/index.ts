@@ -69,7 +69,10 @@ export class FixVerifier {
       findings.filter(isLike(one)).length - this.analysis.findings.filter(isLike(one)).length;
     // The fixed paths may show more of another lock, which the fix does not touch.
     const added = findings.find(
-      (one) => growth(one) > 0 && (one.keyState.pattern === finding.keyState.pattern || this.touchesKey(one)),
+      (one) =>
+        growth(one) > 0 &&
+        (one.keyState.pattern === finding.keyState.pattern ||
+          (!hasTrait(one.defect, 'followUp') && this.touchesKey(one))),
     );
     if (added) return added.site;
     const alike = findings.filter(isLike(finding));

@@ -3,7 +3,14 @@ import type { FileLock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
 import { findFallbackUser } from '../../project/fallback-users.js';
 import { fileOf, spanOf, isTypeScript } from '../../semantic/sources.js';
-import { catchObstacle, Obstacle, type Candidate, type Draft, type Caveat } from '../plan/draft.js';
+import {
+  catchObstacle,
+  mayBreakCallers,
+  Obstacle,
+  type Candidate,
+  type Draft,
+  type Caveat,
+} from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
 import type { Change } from '../texts.js';
 import { fixOwnership } from './lock/index.js';

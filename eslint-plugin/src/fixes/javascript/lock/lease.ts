@@ -2,7 +2,6 @@
 import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Node, TSESTree } from '../../../support/types.js';
-
 import { isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
@@ -138,7 +137,6 @@ export function carryInLease(
       formatCall(statement, `const ${name} = await `, plan.names.import(call, 'tryAcquireLease'), args),
     ),
   );
-  plan.replaced.push(call);
   plan.refs.set(release, { ...stringRef(name), isLease: true });
   plan.changesValue = true;
   return plan;
@@ -193,7 +191,6 @@ export function wrapInWithLock(
       lines('\t});', block(`} catch (${error})`, ifStatement(work, isOther, `throw ${error};`, 1), ...busy)),
     ),
   );
-  plan.replaced.push(acquire.call, work.finalizer);
   plan.caveats.push({ change: 'renews' });
   plan.changesValue = true;
   return plan;

@@ -45,7 +45,6 @@ export class TokenPlan {
   readonly refs = new Map<JavaScriptUse, TokenRef>();
   readonly edits: DraftEdit[] = [];
   readonly caveats: Caveat[] = [];
-  readonly replaced: Node[] = [];
 
   /** Functions whose parameters or result change. */
   readonly signatures: Span[] = [];

@@ -15,7 +15,7 @@ import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 
 /** Follows the rejection of a call through promise chains and callers, up to a handler. */
-export function mayRejectUnhandled(call: Node, seen: Set<Node> = new Set()): boolean {
+export function mayRejectUnhandled(call: Node, seen = new Set<object>()): boolean {
   const next = chainedCall(call);
   if (!next) return isFloating(call) || mayThrowUnhandled(call, seen);
   const handler = next.arguments[calleeName(next) === 'catch' ? 0 : 1];
@@ -23,7 +23,7 @@ export function mayRejectUnhandled(call: Node, seen: Set<Node> = new Set()): boo
 }
 
 /** True if an error that is thrown at this place may reach a promise that a caller drops. */
-export function mayThrowUnhandled(place: Node, seen: Set<Node> = new Set()): boolean {
+export function mayThrowUnhandled(place: Node, seen = new Set<object>()): boolean {
   const fn = functionOf(place);
   if (!fn || seen.has(fn) || isCaught(place, fn)) return false;
   seen.add(fn);
@@ -36,7 +36,7 @@ export function mayThrowUnhandled(place: Node, seen: Set<Node> = new Set()): boo
 }
 
 /** @param reference a function, or its name, where it is called or passed on */
-function mayDropPromiseOf(reference: Node, seen: Set<Node>): boolean {
+function mayDropPromiseOf(reference: Node, seen: Set<object>): boolean {
   const bound = chainedCall(reference);
   const value = wrapped(bound && calleeName(bound) === 'bind' ? bound : reference);
   const user = parentOf(value);
