@@ -1,5 +1,11 @@
 /** A helper that takes an optional token is reported for its fallback only while a lock may reach that. */
-import { isDeliberateRelease, isTokenDefect, TOKEN_DEFECTS, type Sighting } from 'lockproof-engine';
+import {
+  isDeliberateRelease,
+  isTokenDefect,
+  TOKEN_DEFECTS,
+  type Command,
+  type Sighting,
+} from 'lockproof-engine';
 import type { Locks } from '../locks/index.js';
 import { functionOf, objectProperty } from '../semantic/ast.js';
 import { mayName } from '../semantic/contracts.js';
@@ -12,6 +18,7 @@ import { placeOf } from '../semantic/place.js';
 import { PROJECT } from '../semantic/reach.js';
 import { findCallers } from '../semantic/references.js';
 import { fileOf } from '../semantic/sources.js';
+import { hasType } from '../semantic/types.js';
 import { resolve } from '../semantic/values.js';
 import type { Node } from '../support/types.js';
 import { attempt } from '../workspace/errors.js';
@@ -65,6 +72,7 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
       return sightings.some(
         (one) => isTokenDefect(one.defect) && one.keyState.acquire.callStack.includes(call),
       );
+    if (traced.some(({ command }) => isUnknownField(command.activation, call, input))) return true;
     return traced.some(
       ({ command, trace }) =>
         command.callStack.includes(site) &&
@@ -82,13 +90,23 @@ function isMeantToForce(call: Node): boolean {
   return !functionOf(call) || names.some((name) => isForcedName(name) || isSweepName(name));
 }
 
-/** A field of a message may be missing, so only a run can tell. A handle has the token unless code in sight builds one without. */
+/** A handle has the token unless code in sight builds one without. */
 function passesToken(call: Invocation, input: Input): boolean {
   const argument = argumentFor(input, call);
   if (argument !== 'hidden')
-    return argument !== 'omitted' && !isEmptyValue(argument) && resolve(argument).type !== 'MemberExpression';
+    return argument !== 'omitted' && !isEmptyValue(argument) && !mayBeMissing(argument);
   const handle = call.arguments[input.index];
   const made = handle && input.option !== null ? valuesOf(handle) : [];
   const literals = made.flatMap(({ node }) => (node?.type === 'ObjectExpression' ? node : []));
   return literals.length > 0 && literals.every((literal) => objectProperty(literal, input.option ?? ''));
+}
+
+/** True for a field without a type, such as that of a job. Only a run can show that it is set. */
+const mayBeMissing = (argument: Node): boolean =>
+  resolve(argument).type === 'MemberExpression' && !hasType(argument, 'string');
+
+function isUnknownField(activation: Command['activation'] | null, call: Node, input: Input): boolean {
+  if (activation?.site !== call) return !!activation && isUnknownField(activation.caller, call, input);
+  const value = activation.args[input.index];
+  return input.option === null && value?.kind === 'unknown' && value.origin === 'member';
 }

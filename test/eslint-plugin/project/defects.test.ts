@@ -107,13 +107,22 @@ export const visit = (id) => redis.set('seen:' + id, 1, 'EX', 9, 'NX');
 );
 
 test('a lock that only `strict` would report names the rule', async () => {
+  const text = `${CLIENT}export async function build(id, work) {
+  if (!(await redis.set('report:lock:' + id, 'cron', 'EX', 60, 'NX'))) return;
+  try { await work(); } catch (error) { await redis.del('report:lock:' + id); throw error; }
+}`;
+  const { locks } = await analyze({ 'a.js': text });
+  expect(locks.flatMap(({ gaps }) => gaps.map(({ message }) => message))).toContainEqual(
+    expect.stringContaining('`require-unique-token`'),
+  );
+});
+
+test("`strict`'s advice on a token leaves a confirmed lock decided", async () => {
   const release = `if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, OWNER))) console.warn('lost')`;
   const text = section('build')
     .replace("'cron'", 'Math.random().toString(36)')
     .replace('await redis.del(key)', release);
-  expect((await analyze({ 'a.js': CLIENT + text })).locks).toMatchObject([
-    { gaps: [{ message: expect.stringContaining('`require-unique-token`') as string }] },
-  ]);
+  expect((await analyze({ 'a.js': CLIENT + text })).locks).toMatchObject([{ verdict: 'pass', gaps: [] }]);
 });
 
 test('a renewal and a release that both ignore the loss of one lock are one defect', async () => {
