@@ -1,6 +1,6 @@
 import { keyNamesOf } from 'lockproof-engine';
 import { idOfLock } from '../project/fragments.js';
-import { listRacingRuns } from './javascript/lock/move/request.js';
+import { listRacingRuns } from '../project/description/request.js';
 import type { FixRequest } from './request.js';
 
 export interface AffectedLocks {

@@ -54,9 +54,9 @@ test("a helper's disable comment covers the callers that pass no token", async (
 
 test("a helper's baseline entries cover them too", async () => {
   const folder = project(LINTER, { 'locks.js': widened() });
-  await check(folder, '--update-baseline');
+  await check(folder, '--baseline', 'known.json');
   writeFileSync(join(folder, 'ship.js'), caller('ship'));
-  expect(await check(folder)).toMatchObject({ code: 0 });
+  expect(await check(folder, '--baseline', 'known.json')).toMatchObject({ code: 0 });
 });
 
 test('a token that a job may lack keeps the finding of the blind branch', async () => {

@@ -51,15 +51,19 @@ function* listTokenFixes(request: FixRequest & { readonly lock: FileLock }): Gen
   if (user && fileOf(user).path !== file.path) yield new Obstacle('callersToken', spanOf(user));
   yield carryInHandle(request);
   let hasOtherReleaser = false;
+  // A move knows better why a caller cannot pass a token.
+  const vague: Obstacle[] = [];
   for (const candidate of (cause ?? caller) ? [] : listWholeRewrites(request)) {
     const caveats = candidate instanceof Obstacle ? [] : (candidate?.caveats ?? []);
     // Once a helper takes an optional token, nothing is gained by breaking a call that may pass none.
     if (user && mayBreakCallers({ caveats })) continue;
     hasOtherReleaser ||= caveats.some(({ change }) => OTHER_RELEASERS.has(change));
-    yield candidate;
+    if (candidate instanceof Obstacle && candidate.reason === 'callersToken') vague.push(candidate);
+    else yield candidate;
   }
   // Moving the only lock would leave its race with that other release.
   if (!hasOtherReleaser || servesSeveralLocks(request)) yield* listMoves(request);
+  yield* vague;
 }
 
 function* listWholeRewrites(request: FixRequest & { readonly lock: FileLock }): Generator<Candidate> {

@@ -8,7 +8,7 @@ import { nodesIn } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { bindingOf, readsOf, writesOf } from '../../../semantic/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
-import { isPure } from '../text/purity.js';
+import { isPure } from '../../../semantic/purity.js';
 import {
   isKeptToClass,
   isPrivate,

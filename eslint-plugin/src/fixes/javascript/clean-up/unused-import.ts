@@ -9,7 +9,7 @@ import type { DraftEdit } from '../../plan/draft.js';
 import { requiredSource } from '../import/syntax.js';
 import { removeWithComments } from '../text/comments.js';
 import { replace } from '../text/edits.js';
-import { isPure } from '../text/purity.js';
+import { isPure } from '../../../semantic/purity.js';
 
 export function removeKeepingLoad(declaration: Node): DraftEdit {
   const source = loadedBy(declaration);

@@ -10,7 +10,7 @@ import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { identifyClient } from '../lock/client.js';
-import { isPure } from '../text/purity.js';
+import { isPure } from '../../../semantic/purity.js';
 import {
   formatCall,
   operandText,

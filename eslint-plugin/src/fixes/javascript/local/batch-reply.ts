@@ -4,10 +4,10 @@ import { batchOf, replyNode, type RedisCommand } from '../../../semantic/command
 import { chainedCall } from '../../../semantic/functions.js';
 import { holderOf } from '../../../semantic/reply-uses.js';
 import { isTypeScript } from '../../../semantic/sources.js';
+import { statementOf } from '../../../semantic/statements.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
-import { statementOf } from '../text/edits.js';
 import { identifyClient } from '../lock/client.js';
 import { dialectOf } from 'lockproof-engine/clients';
 

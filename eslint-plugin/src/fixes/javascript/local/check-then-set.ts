@@ -17,12 +17,12 @@ import { statementsIn, statementStartingWith } from '../../../semantic/statement
 import { readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
-import { isLogStatement } from '../lock/check-branches.js';
+import { isLogStatement } from '../../../project/description/uses/check-branches.js';
 import { hasSpread, identifyClient } from '../lock/client.js';
 import { mayBeList } from '../lock/command-operands.js';
 import { formatCall, lines, operandText, prepend, removeStatement, replace } from '../text/edits.js';
 import { Names } from '../text/names.js';
-import { isPure } from '../text/purity.js';
+import { isPure } from '../../../semantic/purity.js';
 import { mayThrowAt, readsSharedState } from './early-reads.js';
 import { spellingOf, writeLockOptions } from './options.js';
 
@@ -50,10 +50,13 @@ export function mergeCheckIntoSet({ call, command }: LockCall, { call: sent }: L
   const isFirstInTry =
     opened?.type === 'TryStatement' && opened.block.body[0] === statement && opened.block.body.length > 1;
   const between = listStatementsBetween(check, isFirstInTry ? opened : statement);
-const moved = (between ?? []).reduceRight<Node[]>((later, node) => (isReadBy([call, ...later], node) ? [node, ...later] : later), []);
-// A declaration that leaves its block may clash with a name outside it.
-const args = between && (test.isPositive || moved.length === 0) && writeSetArguments(command);
-if (!args || !command.receiver) return null;
+  const moved = (between ?? []).reduceRight<Node[]>(
+    (later, node) => (isReadBy([call, ...later], node) ? [node, ...later] : later),
+    [],
+  );
+  // A declaration that leaves its block may clash with a name outside it.
+  const args = between && (test.isPositive || moved.length === 0) && writeSetArguments(command);
+  if (!args || !command.receiver) return null;
   const name = new Names().declare(branch.parent, 'acquired');
   const head = `const ${name} = await `;
   const code = lines(
@@ -63,7 +66,7 @@ if (!args || !command.receiver) return null;
   // An error of the SET or of its operands no longer reaches the handler, and a refused request now evaluates the operands too.
   const leavesHandler = isFirstInTry && !!opened.handler;
   // An error of a statement that now follows the SET would leave the lock held.
-const mayThrow = [...between, ...call.arguments].some((part) => mayThrowAt(part, read));
+  const mayThrow = [...between, ...call.arguments].some((part) => mayThrowAt(part, read));
   const dropsHelper = !asksForKey(read);
   const differs = leavesHandler || mayThrow || dropsHelper || between.some(readsSharedState);
   return {
@@ -138,7 +141,10 @@ function listStatementsBetween({ branch, test }: Check, end: Node): Node[] | nul
 }
 
 const isReadBy = (users: readonly Node[], declaration: Node): boolean =>
-sourceOf(declaration).getDeclaredVariables(declaration).flatMap(readsOf).some((read) => users.some((user) => contains(user, read)));
+  sourceOf(declaration)
+    .getDeclaredVariables(declaration)
+    .flatMap(readsOf)
+    .some((read) => users.some((user) => contains(user, read)));
 
 function writeSetArguments(command: RedisCommand): string[] | null {
   const {

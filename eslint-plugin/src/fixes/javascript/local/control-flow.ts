@@ -1,6 +1,7 @@
 /** Fixes for when the work and the release run. */
 import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/ast.js';
+import { statementsIn } from '../../../semantic/statements.js';
 import { variableNamed } from '../../../semantic/variables.js';
 import { replyNode } from '../../../semantic/commands.js';
 import type { Node } from '../../../support/types.js';
@@ -17,7 +18,6 @@ import {
   replace,
   replaceRange,
   replaceStatement,
-  statementsIn,
   stringLiteral,
 } from '../text/edits.js';
 

@@ -11,8 +11,8 @@ import { logCallAround } from '../../../semantic/trace.js';
 import { hasType } from '../../../semantic/types.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { isSharedState } from '../lock/shared-state.js';
-import { isPure } from '../text/purity.js';
+import { isSharedState } from '../../../project/description/sites/shared-state.js';
+import { isPure } from '../../../semantic/purity.js';
 
 const nodesAround = (node: Node): readonly Node[] => nodesIn(functionOf(node) ?? sourceOf(node).ast);
 

@@ -2,6 +2,7 @@
 import type { LockCall } from '../../../locks/index.js';
 import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
+import { statementsIn } from '../../../semantic/statements.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { targetOf } from '../../../semantic/definitions.js';
@@ -25,9 +26,9 @@ import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
-import { liftOperand } from '../lock/generic-wrappers.js';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import { removeExpiryStatement } from '../text/comments.js';
-import { isPure } from '../text/purity.js';
+import { isPure } from '../../../semantic/purity.js';
 import {
   formatCall,
   operandText,
@@ -35,7 +36,6 @@ import {
   replace,
   replaceOperand,
   replaceRange,
-  statementsIn,
   stringLiteral,
   textBefore,
   withParentheses,

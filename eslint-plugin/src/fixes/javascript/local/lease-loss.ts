@@ -3,6 +3,7 @@ import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
+import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { valuesOf } from '../../../semantic/definitions.js';
@@ -17,8 +18,6 @@ import {
   operandText,
   prepend,
   replaceStatement,
-  statementOf,
-  statementsIn,
   append,
   declareBefore,
   ifStatement,

@@ -3,14 +3,14 @@ import { decline, type Caveat } from '../../plan/draft.js';
 import { findTestsOfValue } from '../../../project/key-search/value-tests.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
-import { findBypass } from './bypass.js';
-import { wholeKeyOf } from './generic-wrappers.js';
+import { findBypass } from '../../../project/description/sites/bypass.js';
+import { wholeKeyOf } from '../../../project/description/uses/generic-wrappers.js';
 import { findTestDoubts } from '../tests/index.js';
-import { needsToken, pairedSitesOf, type Site } from './route/sites.js';
-import { isKeptPerProcess } from './shared-state.js';
+import { needsToken, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
+import { isKeptPerProcess } from '../../../project/description/sites/shared-state.js';
 import type { TokenPlan } from './token.js';
-import type { JavaScriptUse } from './uses.js';
-import { constantValueOf } from './value-readers.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { constantValueOf } from '../../../project/description/uses/value-readers.js';
 
 /** Declines a plan that would silence the findings and keep a race. */
 export function assertRaceRemoved({ changesValue, refs }: TokenPlan, sites: readonly Site[]): void {

@@ -26,8 +26,8 @@ import { fileOf, nodesIn, textOf, spanOf, isTypeScript } from '../../../semantic
 import { decline, type Caveat } from '../../plan/draft.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { operandText } from '../text/edits.js';
-import type { JavaScriptUse } from './uses.js';
-import { liftKey, liftOperand } from './generic-wrappers.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { liftKey, liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import {
   packagesOf,
   type ClientLibrary,

@@ -7,9 +7,9 @@ import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { operandText } from '../text/edits.js';
-import { liftOperand } from './generic-wrappers.js';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import { convertedBy } from './token.js';
-import type { JavaScriptUse } from './uses.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 
 export const mayBeList = (key: Node): boolean =>
   valuesOf(key).some(

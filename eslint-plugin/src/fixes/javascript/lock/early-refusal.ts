@@ -9,9 +9,14 @@ import type { Node } from '../../../support/types.js';
 import { decline, Obstacle } from '../../plan/draft.js';
 import { identifyClient } from './client.js';
 import { readsRawText } from './kept-value.js';
-import { describeReader } from './readers.js';
-import { onlyShowsValue, readsOnlyFields } from './roles.js';
-import { findEvidentUses, findOwnUses, findUses, type JavaScriptUse } from './uses.js';
+import { describeReader } from '../../../project/description/uses/readers.js';
+import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.js';
+import {
+  findEvidentUses,
+  findOwnUses,
+  findUses,
+  type JavaScriptUse,
+} from '../../../project/description/uses/index.js';
 
 export function refuseEarly(file: OpenFile, lock: FileLock, reported: Node): Obstacle | null {
   const isConstant =

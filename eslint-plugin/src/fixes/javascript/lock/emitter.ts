@@ -1,4 +1,5 @@
 /** The JavaScript and TypeScript side of the lock planner. */
+import { perAcquisitionClass } from '../../../project/description/sites/own-object.js';
 import type { LockUse } from '../../../project/records.js';
 import { findOptionalToken, findTokenBranch } from '../../../semantic/optional-token.js';
 import { lazy } from '../../../support/once.js';
@@ -13,27 +14,33 @@ import { outcomeAt } from '../../../semantic/reply-uses.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';
 import { assertRaceRemoved, listCaveats } from './caveats.js';
 import { identifyClient } from './client.js';
-import type { LockFacts } from './facts.js';
+import type { LockDescription } from '../../../project/description/lock.js';
 import { hasKeptValue, mayKeepValue, removeTokenFromReply, restoreOldValues } from './kept-value.js';
 import { carryInLease, findSection } from './lease.js';
 import { makeAtomic } from './make-atomic.js';
 import { mayReplaceClient } from '../tests/index.js';
-import { describeReader } from './readers.js';
-import { onlyShowsValue, readsOnlyFields } from './roles.js';
-import type { Search } from './route/callers.js';
+import { describeReader } from '../../../project/description/uses/readers.js';
+import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.js';
+import type { Search } from '../../../project/description/sites/callers.js';
 import { carryExisting } from './route/existing.js';
-import { carryInField, perAcquisitionClass } from './route/field.js';
-import { isValueOfInstance } from './route/instance.js';
+import { carryInField } from './route/field.js';
+import { isValueOfInstance } from '../../../project/description/sites/instance.js';
 import { findTokenParameter } from './route/operands.js';
 import { ReturningRoute } from './route/returning-route.js';
 import { Route } from './route/route.js';
 import { roleOutsideFix, selectSites } from './route/selection.js';
-import { sharesValue } from './shared-state.js';
-import { mayBeShutdownHook } from './route/shutdown.js';
-import { hasPairedCaller, isAcquire, isPaired, needsToken, type Site } from './route/sites.js';
+import { sharesValue } from '../../../project/description/sites/shared-state.js';
+import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
+import {
+  hasPairedCaller,
+  isAcquire,
+  isPaired,
+  needsToken,
+  type Site,
+} from '../../../project/description/sites/index.js';
 import { assertValueFits, asStored, hasTextValue } from './stored-value.js';
 import { followsFromKey, isRecord, type TokenPlan, type ValueNeeds } from './token.js';
-import { asUse, type JavaScriptUse } from './uses.js';
+import { asUse, type JavaScriptUse } from '../../../project/description/uses/index.js';
 import type { LockContext } from './match/plain.js';
 import { writeTokenAsValue } from './write/plain.js';
 import { checkScriptReply } from './write/loss.js';
@@ -48,7 +55,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
   private readonly file: OpenFile;
   private readonly reported: Node;
   private readonly search: Search;
-  private readonly value: LockFacts['value'];
+  private readonly value: LockDescription['value'];
   private readonly leader: Node | null;
   private readonly needs: ValueNeeds;
   /** The other commands that read the value. */
@@ -57,7 +64,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
   private readonly listUses: () => readonly (LockUse | JavaScriptUse)[];
 
   constructor(
-    { file, uses, findReaders, gaps, all, search, value }: LockFacts,
+    { file, uses, findReaders, gaps, all, search, value }: LockDescription,
     reported: Node,
     alwaysThrows = false,
   ) {

@@ -12,9 +12,9 @@ import { publishStage } from '../../plan/stages.js';
 import { identifyClient } from './client.js';
 import { refuseByUses, refuseEarly } from './early-refusal.js';
 import { JavaScriptEmitter } from './emitter.js';
-import { factsOf } from './facts.js';
-import { scriptTextOf } from './roles.js';
-import { isPaired, outlineSites, pairedSitesOf } from './route/sites.js';
+import { descriptionOf } from '../../../project/description/lock.js';
+import { scriptTextOf } from '../../../project/description/uses/roles.js';
+import { isPaired, outlineSites, pairedSitesOf } from '../../../project/description/sites/index.js';
 import { carryInLease, findSection, isValuePrivate, type Section } from './lease.js';
 import type { TokenPlan } from './token.js';
 
@@ -30,7 +30,7 @@ export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): G
   const drafts: Draft[] = [];
   function* plan(reach: Reach, alwaysThrows: boolean): Generator<Candidate> {
     const emitter = catchObstacle(() => {
-      const facts = factsOf(file, lock, reach);
+      const facts = descriptionOf(file, lock, reach);
       publishStage('describe', () => ({
         sites: outlineSites(facts.all.flatMap((site) => (isPaired(site) ? pairedSitesOf(site) : site))),
         value: facts.value,
@@ -60,7 +60,8 @@ export function swapInRuntime(
   write: (section: Section) => TokenPlan | null = carryInLease,
 ): Draft | null {
   if (form === 'useWithLock' && !mayImportRuntime(file)) return null;
-  const emitter = lock.acquire && new JavaScriptEmitter(factsOf(file, lock, PROJECT), lock.acquire.call);
+  const emitter =
+    lock.acquire && new JavaScriptEmitter(descriptionOf(file, lock, PROJECT), lock.acquire.call);
   const section = emitter && findSection(emitter.sites);
   if (!section || !isValuePrivate(section) || !onlyDeletes(section.release.command)) return null;
   if (identifyClient(section.acquire.command).certainty === 'guessed' && form === 'useWithLock') return null;

@@ -17,10 +17,10 @@ import { append, replaceRange, stringLiteral, withParentheses } from '../text/ed
 import type { Names } from '../text/names.js';
 import { identifyClient } from './client.js';
 import { repliesWithText } from './custom-client.js';
-import { mayConvertValue, serialisedOperandOf } from './generic-wrappers.js';
-import { chainOf, isAcquire, pairedSitesOf, type Site } from './route/sites.js';
+import { mayConvertValue, serialisedOperandOf } from '../../../project/description/uses/generic-wrappers.js';
+import { chainOf, isAcquire, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
 import { isRecord, type TokenPlan } from './token.js';
-import type { JavaScriptUse } from './uses.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 
 const PASSES_PROMISE = new Set(['ArrowFunctionExpression', 'AwaitExpression', 'ReturnStatement']);
 

@@ -1,13 +1,14 @@
 /** Swaps the runtime in for a lock of the form acquire, test, `try { … } finally { release }`. */
 import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
+import { statementsIn, statementStartingWith } from '../../../semantic/statements.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import { isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import { contains } from 'lockproof-engine/syntax';
-import { isPure } from '../text/purity.js';
+import { isPure } from '../../../semantic/purity.js';
 import {
   block,
   formatCall,
@@ -17,17 +18,15 @@ import {
   lines,
   removeStatement,
   replaceRange,
-  statementStartingWith,
-  statementsIn,
 } from '../text/edits.js';
 import { indentWithEdits } from '../text/indent.js';
 import { suitsRuntime, ttlOf } from './command-operands.js';
 import { clientText } from './client.js';
-import type { Site } from './route/sites.js';
+import type { Site } from '../../../project/description/sites/index.js';
 import { bindResult } from './result-binding.js';
-import { findOwnDelete } from './roles.js';
+import { findOwnDelete } from '../../../project/description/uses/roles.js';
 import { stringRef, TokenPlan } from './token.js';
-import type { JavaScriptUse } from './uses.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import type { Names } from '../text/names.js';
 

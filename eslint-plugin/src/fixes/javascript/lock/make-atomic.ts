@@ -4,7 +4,7 @@ import { publishStage } from '../../plan/stages.js';
 import { doubtsOf, matchCommand } from './match/command.js';
 import type { LockContext } from './match/plain.js';
 import type { TokenPlan, TokenRef } from './token.js';
-import type { JavaScriptUse } from './uses.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { writeCommand } from './write/command.js';
 
 /** Adds the form's doubts to the plan. @throws {Obstacle} if the command has no form */

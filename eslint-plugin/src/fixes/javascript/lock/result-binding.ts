@@ -1,5 +1,6 @@
 /** Rewrites the code around an acquire whose result changes from a yes or no to a token or lease. */
 import { replyNode } from '../../../semantic/commands.js';
+import { firstCommonStatement, statementOf, statementStartingWith } from '../../../semantic/statements.js';
 import type { CallExpression, Node, Variable } from '../../../support/types.js';
 import { decline, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
@@ -10,14 +11,11 @@ import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import { contains } from 'lockproof-engine/syntax';
 import {
   append,
-  firstCommonStatement,
   insertBefore,
   lines,
   prepend,
   replace,
   replaceRange,
-  statementOf,
-  statementStartingWith,
   withParentheses,
 } from '../text/edits.js';
 import type { TokenPlan } from './token.js';

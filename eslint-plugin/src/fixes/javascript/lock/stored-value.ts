@@ -17,9 +17,9 @@ import {
   returnsRawValue,
   serialisedOperandOf,
   valueParameterOf,
-} from './generic-wrappers.js';
+} from '../../../project/description/uses/generic-wrappers.js';
 import { isRecord, stringRef, type TokenPlan, type TokenRef } from './token.js';
-import type { JavaScriptUse } from './uses.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 
 /** True if the uses store and expect only values that a generated comparison can take as they are. */
 export function hasTextValue(uses: readonly JavaScriptUse[]): boolean {

@@ -20,9 +20,9 @@ import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { isConcatenation } from '../../../semantic/trace.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
-import { isPure } from '../text/purity.js';
+import { isPure } from '../../../semantic/purity.js';
 import { Names } from '../text/names.js';
-import type { JavaScriptUse } from './uses.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 
 /** How one place names the token. */
 export interface TokenRef {

@@ -7,7 +7,7 @@ import { spanOf } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { Node, Span } from '../../../support/types.js';
 import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
-import { findUses, type JavaScriptUse } from './uses.js';
+import { findUses, type JavaScriptUse } from '../../../project/description/uses/index.js';
 
 export function noteUncheckedChanges(file: OpenFile, lock: FileLock, candidate: Candidate): Candidate {
   if (!candidate || candidate instanceof Obstacle) return candidate;

@@ -1,10 +1,10 @@
 /** Swaps a release with the commit that directly follows it, or a transaction with the lock call that is its whole body. */
+import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { contains } from 'lockproof-engine/syntax';
-import { statementOf, statementsIn } from '../text/edits.js';
 
 export function releaseAfterCommit({ node, finding }: FixRequest): Draft | null {
   const commit = finding?.details?.counterpart;

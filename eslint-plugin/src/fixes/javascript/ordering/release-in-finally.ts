@@ -1,10 +1,11 @@
 /** Wraps the work between an acquire and its only release in `try`, and the release in `finally`. */
 import { alwaysExits, contains, isJump } from 'lockproof-engine/syntax';
+import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { indentRange, lines, prepend, replaceRange, statementOf, statementsIn } from '../text/edits.js';
+import { indentRange, lines, prepend, replaceRange } from '../text/edits.js';
 
 export function releaseInFinally({ finding, lock }: FixRequest): Draft | null {
   const release = finding?.details?.release && statementOf(finding.details.release);

@@ -10,6 +10,7 @@ import type { LateWrite } from '../../../locks/work/outline.js';
 import { functionOf, wrapped } from '../../../semantic/ast.js';
 import { conditionsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { Obstacle, type DraftEdit } from '../../plan/draft.js';
@@ -21,12 +22,10 @@ import {
   insertBefore,
   lines,
   replaceRange,
-  statementOf,
-  statementsIn,
   withParentheses,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
-import { isPure } from '../text/purity.js';
+import { isPure } from '../../../semantic/purity.js';
 
 export type CheckSite =
   /** `place` is a statement, or the body of an arrow function. */

@@ -13,10 +13,11 @@ import { listResultVariables, type WorkSection } from '../../../locks/work/index
 import { functionOf } from '../../../semantic/ast.js';
 import { conditionsOf, testsOf } from '../../../semantic/reply-uses.js';
 import { isTypeScript, spanOf } from '../../../semantic/sources.js';
+import { firstCommonStatement, statementsIn } from '../../../semantic/statements.js';
 import { readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle, type DraftEdit } from '../../plan/draft.js';
-import { firstCommonStatement, insertBefore, statementsIn } from '../text/edits.js';
+import { insertBefore } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { findInsertionPlace, insertStatement } from './check-site.js';
 import { writeChecks, type Checks } from './checks.js';

@@ -19,7 +19,7 @@ import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semant
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { familyOf, rivalsOf } from '../lock/route/callers.js';
+import { familyOf, rivalsOf } from '../../../project/description/sites/callers.js';
 import { insertArgument, insertAt, insertIntoList, replace } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 

@@ -10,17 +10,11 @@ import { replyNode } from '../../../semantic/commands.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { holderOf, outcomeAt, splitCondition, testsOf } from '../../../semantic/reply-uses.js';
 import { fileOf, nodesIn, spanOf } from '../../../semantic/sources.js';
+import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/statements.js';
 import { isReassigned } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { Obstacle, type DraftEdit } from '../../plan/draft.js';
-import {
-  append,
-  firstCommonStatement,
-  insertIntoList,
-  lines,
-  statementOf,
-  statementsIn,
-} from '../text/edits.js';
+import { append, insertIntoList, lines } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { writeChecks, type Checks } from './checks.js';
 import type { LeaseName } from './lease-parameter.js';

@@ -1,10 +1,11 @@
 /** Ends a renewal in a `finally`, since a lease that renews for ever would block its key. The TTL then ends the lock as it did before. */
 import { contains } from 'lockproof-engine/syntax';
 import { sourceOf, spanOf } from '../../../semantic/sources.js';
+import { statementsIn } from '../../../semantic/statements.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';
-import { append, block, insertAfter, insertAt, lines, statementsIn } from '../text/edits.js';
+import { append, block, insertAfter, insertAt, lines } from '../text/edits.js';
 import { indentWithEdits } from '../text/indent.js';
 
 /** Consecutive statements that get a new `finally`. */

@@ -12,7 +12,7 @@ import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { insertIntoList, operandText } from '../text/edits.js';
-import { isPure } from '../text/purity.js';
+import { isPure } from '../../../semantic/purity.js';
 
 export interface TokenName {
   readonly code: string;

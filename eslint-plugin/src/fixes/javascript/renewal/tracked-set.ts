@@ -12,20 +12,14 @@ import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import { conditionsOf } from '../../../semantic/reply-uses.js';
 import { isTrackLeaseCall } from '../../../semantic/runtime-calls.js';
 import { findFile, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { statementsIn } from '../../../semantic/statements.js';
 import type { Node } from '../../../support/types.js';
 import { catchObstacle, Obstacle, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { ttlOf } from '../lock/command-operands.js';
 import { identifyClient } from '../lock/client.js';
-import {
-  formatCall,
-  insertAfter,
-  lines,
-  replaceRange,
-  statementsIn,
-  withParentheses,
-} from '../text/edits.js';
+import { formatCall, insertAfter, lines, replaceRange, withParentheses } from '../text/edits.js';
 import type { Names } from '../text/names.js';
-import { isPure } from '../text/purity.js';
+import { isPure } from '../../../semantic/purity.js';
 import { addBraces, findInsertionPlace, insertStatement } from './check-site.js';
 
 export interface TrackedSet {

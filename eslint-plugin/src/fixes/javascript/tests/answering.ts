@@ -10,6 +10,7 @@ import { valuesOf } from '../../../semantic/definitions.js';
 import { resultsOf } from '../../../semantic/functions.js';
 import { FILE } from '../../../semantic/reach.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { statementOf } from '../../../semantic/statements.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, readsOf, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
@@ -25,7 +26,6 @@ import {
   lines,
   prepend,
   replaceRange,
-  statementOf,
   stringLiteral,
 } from '../text/edits.js';
 import { Names } from '../text/names.js';

@@ -5,10 +5,10 @@
 import { calleeName } from '../../../semantic/ast.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
 import { openProgram, projectOf, spanOf, textOf, type SourceFile } from '../../../semantic/sources.js';
+import { statementOf } from '../../../semantic/statements.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { Obstacle, type Candidate, type Caveat } from '../../plan/draft.js';
-import { statementOf } from '../text/edits.js';
 import { constantOf, listArgumentDoubts, listValueDoubts } from './assertions.js';
 import { examineSuites, namesMethod } from './candidates.js';
 import { becomesScript, type ChangedUse, type LockChange } from './change.js';

@@ -1,11 +1,12 @@
 /** Removes the comments that a fix makes untrue, or leaves without a subject. All others stay. */
 import { stringValue, functionOf } from '../../../semantic/ast.js';
 import { sourceOf, nodesIn } from '../../../semantic/sources.js';
+import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine } from '../import/text.js';
-import { removeLines, replaceRange, statementOf, statementsIn } from './edits.js';
+import { removeLines, replaceRange } from './edits.js';
 import { ancestorsOf } from 'lockproof-engine/syntax';
 
 const deliberate = new WeakSet<DraftEdit>();

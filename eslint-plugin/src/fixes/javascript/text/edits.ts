@@ -10,13 +10,6 @@ import { endOfLine, newlineOf } from '../import/text.js';
 import { layoutOf } from './layout.js';
 import { statementsIn } from '../../../semantic/statements.js';
 
-export {
-  firstCommonStatement,
-  statementOf,
-  statementsIn,
-  statementStartingWith,
-} from '../../../semantic/statements.js';
-
 /** Marks a line break of generated code, so that line breaks in the user's own expressions stay as they are. */
 const BREAK = '\0';
 

@@ -5,8 +5,8 @@ import { nodesIn, sourceOf } from '../../../../semantic/sources.js';
 import { onlyStatementOf, statementStartingWith } from '../../../../semantic/statements.js';
 import { readsOf, writesOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
-import { findPlainCheck } from '../check-branches.js';
-import type { Guard } from '../guard.js';
+import { findPlainCheck } from '../../../../project/description/uses/check-branches.js';
+import type { Guard } from '../../../../project/description/uses/guard.js';
 
 export type MergedCheck = { readonly guard: Guard } &
   /** The check only sends the command, so the call replaces it. `condition` is what else it tests. */

@@ -8,8 +8,8 @@ import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { statementsAfter, upToExit } from '../../../../semantic/statements.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { isLogStatement } from '../check-branches.js';
-import type { JavaScriptUse } from '../uses.js';
+import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import type { CallFacts } from './placement.js';
 
 /** The claims that stand in the command's block, and so can read its outcome. */

@@ -9,11 +9,11 @@ import { catchObstacle, decline, type Caveat, type Obstacle } from '../../../pla
 import { startWithComments } from '../../import/header.js';
 import { identifyClient } from '../client.js';
 import { mayBeList } from '../command-operands.js';
-import type { OptionalCheck } from '../optional-check.js';
-import { findOwnDelete } from '../roles.js';
-import { isPaired } from '../route/sites.js';
+import type { OptionalCheck } from '../../../../project/description/uses/optional-check.js';
+import { findOwnDelete } from '../../../../project/description/uses/roles.js';
+import { isPaired } from '../../../../project/description/sites/index.js';
 import type { TokenRef } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { matchOwnScript, type OwnScript } from './own-script.js';
 import { dependsOnError, matchPlainCommand, type LockContext, type PlainCommand } from './plain.js';
 import { matchScript, matchSender, type DirectSender, type Script } from './sender.js';

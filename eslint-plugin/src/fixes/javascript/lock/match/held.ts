@@ -7,8 +7,8 @@ import { statementOf, statementsIn } from '../../../../semantic/statements.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
-import { hasSameKey } from '../route/same-key.js';
-import { pairedSitesOf, type Site } from '../route/sites.js';
+import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 
 /** A flag that says whether the lock was acquired, to be declared above the `try`. */
 export interface HeldFlag {

@@ -9,8 +9,8 @@ import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../.
 import { bindingOf, writesOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
-import { isLogStatement } from '../check-branches.js';
-import type { JavaScriptUse } from '../uses.js';
+import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 /** The `return` or `throw` of that path, which is repeated behind the command. */
 export interface Refusal {

@@ -13,10 +13,10 @@ import { fileOf, nodesIn, textOf } from '../../../../semantic/sources.js';
 import { resolve } from '../../../../semantic/values.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { editRange, replace } from '../../text/edits.js';
-import { isPure } from '../../text/purity.js';
-import { keyParameterOf } from '../generic-wrappers.js';
-import { describeCommand, scriptTextOf } from '../roles.js';
-import type { JavaScriptUse } from '../uses.js';
+import { isPure } from '../../../../semantic/purity.js';
+import { keyParameterOf } from '../../../../project/description/uses/generic-wrappers.js';
+import { describeCommand, scriptTextOf } from '../../../../project/description/uses/roles.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
 
 export interface OwnRelease {

@@ -10,9 +10,9 @@ import { isPublished } from '../../../../workspace/manifests.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { identifyClient } from '../client.js';
 import { mayBeList } from '../command-operands.js';
-import { scriptTextOf } from '../roles.js';
+import { scriptTextOf } from '../../../../project/description/uses/roles.js';
 import type { TokenRef } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 export interface OwnScript {
   readonly kind: 'ownScript';

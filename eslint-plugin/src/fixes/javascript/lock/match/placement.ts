@@ -4,9 +4,9 @@ import { isDropped, withEmptyFallback } from '../../../../semantic/reply-uses.js
 import { sourceOf, spanOf } from '../../../../semantic/sources.js';
 import type { CallExpression } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
-import { findPlainCheck } from '../check-branches.js';
-import type { Site } from '../route/sites.js';
-import type { JavaScriptUse } from '../uses.js';
+import { findPlainCheck } from '../../../../project/description/uses/check-branches.js';
+import type { Site } from '../../../../project/description/sites/index.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { matchMergedCheck, type MergedCheck } from './check.js';
 import { matchClaims, type Claims, type Denial } from './claims.js';
 import { matchKeptCheck, type JoinedCheck, type Refusal } from './kept-check.js';

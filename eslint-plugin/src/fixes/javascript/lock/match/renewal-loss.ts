@@ -10,9 +10,9 @@ import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/statements.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
-import { findBypass } from '../bypass.js';
-import { familyOf } from '../route/callers.js';
-import { isPaired, pairedSitesOf, type Site } from '../route/sites.js';
+import { findBypass } from '../../../../project/description/sites/bypass.js';
+import { familyOf } from '../../../../project/description/sites/callers.js';
+import { isPaired, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import { mayRejectUnhandled, mayThrowUnhandled } from '../unhandled.js';
 import { isOnTimer, matchWorkFailure, type WorkFailure } from './work-failure.js';
 

@@ -10,8 +10,8 @@ import { resolve } from '../../../../semantic/values.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
 import type { Caveat } from '../../../plan/draft.js';
-import { hasSameKey } from '../route/same-key.js';
-import { pairedSitesOf, type Site } from '../route/sites.js';
+import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import { isAssignedAfter } from './held.js';
 
 export function findRepeatedRelease(site: Site): Caveat[] {

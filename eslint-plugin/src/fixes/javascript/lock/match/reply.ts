@@ -18,7 +18,7 @@ import { statementOf, statementsIn, statementStartingWith } from '../../../../se
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { decline } from '../../../plan/draft.js';
-import { onlyReadOf } from '../check-branches.js';
+import { onlyReadOf } from '../../../../project/description/uses/check-branches.js';
 
 /** A read of the reply, with the largest expression that only tests it. */
 export interface ReplyRead {

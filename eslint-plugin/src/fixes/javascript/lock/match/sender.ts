@@ -13,7 +13,7 @@ import { clientText, identifyClient } from '../client.js';
 import { mayBeList, suitsRuntime, ttlOf, type Ttl } from '../command-operands.js';
 import type { TokenRef } from '../token.js';
 import { mayRejectUnhandled } from '../unhandled.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 export interface Script {
   readonly library: ClientLibrary;

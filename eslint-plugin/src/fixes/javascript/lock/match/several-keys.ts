@@ -13,11 +13,11 @@ import { soleValueOf } from '../../../../semantic/values.js';
 import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
-import { isPure } from '../../text/purity.js';
+import { isPure } from '../../../../semantic/purity.js';
 import { suitsRuntime } from '../command-operands.js';
-import type { Site } from '../route/sites.js';
+import type { Site } from '../../../../project/description/sites/index.js';
 import type { TokenRef } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { matchSender, type DirectSender } from './sender.js';
 
 export interface KeyList {

@@ -9,8 +9,8 @@ import { callersOf } from '../../../../semantic/references.js';
 import { nodesIn } from '../../../../semantic/sources.js';
 import { resolve } from '../../../../semantic/values.js';
 import type { Node } from '../../../../support/types.js';
-import { scriptTextOf } from '../roles.js';
-import type { JavaScriptUse } from '../uses.js';
+import { scriptTextOf } from '../../../../project/description/uses/roles.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 /** An update that may be in flight beside the command. The command itself counts, since it may run twice at once. */
 export function findConcurrentUpdate(

@@ -9,10 +9,10 @@ import { hasType, mayHaveType } from '../../../../semantic/types.js';
 import type { FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { mayBeList, suitsRuntime } from '../command-operands.js';
-import { keyParameterOf } from '../generic-wrappers.js';
-import { hasSameKey } from '../route/same-key.js';
-import { pairedSitesOf, type Site } from '../route/sites.js';
-import type { JavaScriptUse } from '../uses.js';
+import { keyParameterOf } from '../../../../project/description/uses/generic-wrappers.js';
+import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { matchOneKey, type Reduction } from './one-key.js';
 import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
 

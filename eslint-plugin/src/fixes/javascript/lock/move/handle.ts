@@ -23,15 +23,16 @@ import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { callersOf } from '../../../../semantic/references.js';
 import { holderOf, outcomeAt, readsOfReply, testsPresence } from '../../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, projectOf, spanOf } from '../../../../semantic/sources.js';
+import { statementOf, statementsIn } from '../../../../semantic/statements.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import { matchesGlob } from '../../../../support/regexp.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import type { Caveat, DraftEdit } from '../../../plan/draft.js';
-import { insertIntoList, prepend, replace, statementOf, statementsIn } from '../../text/edits.js';
+import { insertIntoList, prepend, replace } from '../../text/edits.js';
 import { traceValue, type Flow } from '../../../../semantic/trace.js';
 import { inputOf } from '../../../../semantic/inputs.js';
-import { serialisedOperandOf } from '../generic-wrappers.js';
+import { serialisedOperandOf } from '../../../../project/description/uses/generic-wrappers.js';
 import type { CommandForm } from '../match/command.js';
 import {
   matchDeclaration,
@@ -39,13 +40,13 @@ import {
   writeDeclaration,
   type TokenDeclaration,
 } from '../route/declaration.js';
-import { receivesHandle } from '../route/same-key.js';
-import { chainOf, isAcquire, type Site } from '../route/sites.js';
+import { receivesHandle } from '../../../../project/description/sites/same-key.js';
+import { chainOf, isAcquire, type Site } from '../../../../project/description/sites/index.js';
 import { assertTakesToken } from '../stored-value.js';
 import { stringRef, type TokenPlan } from '../token.js';
 import { writeCommand } from '../write/command.js';
 import { matchBlindCommand } from './match.js';
-import type { LockRequest } from './request.js';
+import type { LockRequest } from '../../../../project/description/request.js';
 import { addTokenBranch } from './token-branch.js';
 import { findOwnShape, OPTION, type Shape } from './widening.js';
 import { addTokenMember } from './write.js';

@@ -20,12 +20,16 @@ import { publishStage } from '../../../plan/stages.js';
 import type { FixRequest } from '../../../request.js';
 import { findTestDoubts } from '../../tests/index.js';
 import { doubtsOf } from '../match/command.js';
-import { outlineSites } from '../route/sites.js';
+import { outlineSites } from '../../../../project/description/sites/index.js';
 import { TokenPlan } from '../token.js';
 import { matchHandle, writeHandle, type HandleRoute } from './handle.js';
 import { matchMove, type Move } from './match.js';
-import { listOtherUses } from './others.js';
-import { describeRequest, listRacingRuns, type LockRequest } from './request.js';
+import { listOtherUses } from '../../../../project/description/other-uses.js';
+import {
+  describeRequest,
+  listRacingRuns,
+  type LockRequest,
+} from '../../../../project/description/request.js';
 import type { Widening } from './widening.js';
 import { writeMove } from './write.js';
 

@@ -24,18 +24,29 @@ import { distinct } from '../../../../support/groups.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle, type Caveat } from '../../../plan/draft.js';
 import { listBypasses } from '../caveats.js';
-import { serialisedOperandOf } from '../generic-wrappers.js';
+import { serialisedOperandOf } from '../../../../project/description/uses/generic-wrappers.js';
 import { doubtsOf, matchCommand, type CommandForm } from '../match/command.js';
 import { matchRefusedCallers, type RefusedCaller } from '../match/held.js';
 import { findRepeatedRelease } from '../match/repeated-release.js';
 import { matchDeclaration, type TokenDeclaration } from '../route/declaration.js';
-import { leavesLockHeld } from '../route/requests.js';
+import { leavesLockHeld } from '../../../../project/description/sites/requests.js';
 import { returnsStoredValue } from '../route/returning-route.js';
-import { hasSameKey, isKeyOfBatch, isLoopItem, keyAt } from '../route/same-key.js';
-import { chainOf, connect, isAcquire, needsToken, type Site } from '../route/sites.js';
+import {
+  hasSameKey,
+  isKeyOfBatch,
+  isLoopItem,
+  keyAt,
+} from '../../../../project/description/sites/same-key.js';
+import {
+  chainOf,
+  connect,
+  isAcquire,
+  needsToken,
+  type Site,
+} from '../../../../project/description/sites/index.js';
 import { assertTakesToken } from '../stored-value.js';
 import { isRecord, stringRef } from '../token.js';
-import type { LockRequest } from './request.js';
+import type { LockRequest } from '../../../../project/description/request.js';
 import { assertTokenArrives, matchWidening, OPTION, type Widening } from './widening.js';
 
 /** What happens at one site. `from` is the widened function whose token it reads, or null for the request's own. */

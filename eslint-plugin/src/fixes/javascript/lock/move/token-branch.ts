@@ -10,6 +10,7 @@
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../../semantic/ast.js';
 import { sourceOf } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
 import type { Node, Range } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { dropsStaleComment } from '../../text/comments.js';
@@ -22,12 +23,11 @@ import {
   replace,
   replaceRange,
   replaceStatement,
-  statementsIn,
 } from '../../text/edits.js';
 import type { Names } from '../../text/names.js';
 import type { CommandForm } from '../match/command.js';
 import { stringRef } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { writeCommand } from '../write/command.js';
 
 /** @param stored the token as Redis holds it */

@@ -30,7 +30,7 @@ import { importOf } from '../../../../semantic/values.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
-import { familyOf, listMixedOverrides, rivalsOf } from '../route/callers.js';
+import { familyOf, listMixedOverrides, rivalsOf } from '../../../../project/description/sites/callers.js';
 import { TOKEN_NAMES } from '../route/declaration.js';
 import { findComputedCall, findOtherDeclaration, readsArguments } from '../route/signature-users.js';
 import { isPrivate } from '../../clean-up/private-members.js';

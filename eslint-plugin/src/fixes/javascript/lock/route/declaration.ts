@@ -4,15 +4,16 @@ import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import { activationOf, invocationOf, isInvocation } from '../../../../semantic/functions.js';
 import { conditionsOf } from '../../../../semantic/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
+import { firstCommonStatement } from '../../../../semantic/statements.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
 import { Obstacle } from '../../../plan/draft.js';
-import { declareBefore, firstCommonStatement } from '../../text/edits.js';
-import { isPure } from '../../text/purity.js';
-import { isSharedByIterations, isSharedState } from '../shared-state.js';
+import { declareBefore } from '../../text/edits.js';
+import { isPure } from '../../../../semantic/purity.js';
+import { isSharedByIterations, isSharedState } from '../../../../project/description/sites/shared-state.js';
 import { existingRef, isRandomId, stringRef, writeToken, type TokenPlan, type TokenRef } from '../token.js';
-import { helperAround } from './requests.js';
-import { isAcquire, type Site } from './sites.js';
+import { helperAround } from '../../../../project/description/sites/requests.js';
+import { isAcquire, type Site } from '../../../../project/description/sites/index.js';
 
 export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 

@@ -14,8 +14,8 @@ import { logCallAround, traceValue, type Flow } from '../../../../semantic/trace
 import { acceptsString, hasType, mayHaveType } from '../../../../semantic/types.js';
 import { isTypeScript, nodesIn, sourceOf, spanOf } from '../../../../semantic/sources.js';
 import { replace } from '../../text/edits.js';
-import { isAcquire, isPaired, type Site } from './sites.js';
-import { isSharedState, sharesValue } from '../shared-state.js';
+import { isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
+import { isSharedState, sharesValue } from '../../../../project/description/sites/shared-state.js';
 import {
   existingRef,
   isNeverEmpty,
@@ -24,7 +24,7 @@ import {
   type TokenRef,
   type ValueNeeds,
 } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 /**
  * @param owner the class, function or module whose instance serves one holder

@@ -1,56 +1,18 @@
 /** Keeps the token in an object that serves one holder: a lock object made for one acquisition, or a leader. */
 import { propertyName } from 'lockproof-engine/syntax';
-import { calledOn, classOf, functionsAround, isClass, unwrap } from '../../../../semantic/ast.js';
+import { isInInstanceMethod } from '../../../../project/description/sites/own-object.js';
+import { classOf, isClass } from '../../../../semantic/ast.js';
 import { subtypesOf, supertypesOf } from '../../../../semantic/contracts.js';
-import { targetOf } from '../../../../semantic/definitions.js';
-import { activationOf, resultsOf } from '../../../../semantic/functions.js';
 import { storedIn } from '../../../../semantic/members.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
+import { bindingOf } from '../../../../semantic/variables.js';
 import type { ClassNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
-import { isPure } from '../../text/purity.js';
+import { isPure } from '../../../../semantic/purity.js';
 import { insertAfter, insertBefore, lines } from '../../text/edits.js';
 import { isRecord, labelToken, stringRef, TokenPlan } from '../token.js';
-import { findDeclarationPlace, isValueOfInstance } from './instance.js';
-import { isSharedByIterations } from '../shared-state.js';
-import { hasPairedCaller, isAcquire, isPaired, withCallers, type Site } from './sites.js';
-
-/** The class of the lock, if every request makes its own object and releases through that object. */
-export function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
-  const [owner = null, another] = new Set(sites.map(({ call }) => classOf(call)));
-  if (!owner || another !== undefined) return null;
-  const usesOwnObject = (site: Site): boolean => {
-    const receiver = site.inner && calledOn(site.call);
-    if (site.inner && (receiver?.type !== 'ThisExpression' || classOf(site.call) !== owner))
-      return (
-        !!receiver &&
-        (isAcquire(site)
-          ? isFreshObject(receiver, site.call) && !isSharedByIterations(receiver, site)
-          : site.partners.length > 0)
-      );
-    return (
-      isInInstanceMethod(site.call) &&
-      (site.partners.length > 0 && !isAcquire(site)
-        ? site.partners.every(hasPairedCaller)
-        : !!site.helper && !site.helper.escape && site.helper.callers.every(usesOwnObject))
-    );
-  };
-  return sites.some(isPaired) && sites.every(usesOwnObject) ? owner : null;
-}
-
-function isFreshObject(expression: Node, use: Node, depth = 0): boolean {
-  const node = unwrap(expression);
-  if (node.type === 'NewExpression') return true;
-  if (depth > 3) return false;
-  const factory = node.type === 'CallExpression' ? targetOf(node.callee) : null;
-  if (factory) return resultsOf(factory).every((result) => isFreshObject(result, result, depth + 1));
-  const variable = bindingOf(node);
-  const declarator: Node | undefined = variable?.defs[0]?.node;
-  if (!variable || isReassigned(variable) || declarator?.type !== 'VariableDeclarator' || !declarator.init)
-    return false;
-  return activationOf(declarator) === activationOf(use) && isFreshObject(declarator.init, use, depth + 1);
-}
+import { findDeclarationPlace, isValueOfInstance } from '../../../../project/description/sites/instance.js';
+import { isAcquire, withCallers, type Site } from '../../../../project/description/sites/index.js';
 
 /** @param owner a class, or the function or module that stands for one */
 export function carryInField(sites: readonly Site[], owner: Node, isLeader: boolean): TokenPlan | null {
@@ -127,12 +89,4 @@ function isInitialisedBefore(node: Node, place: Node): boolean {
     return stored?.parent?.type === 'PropertyDefinition' && !another;
   }
   return (bindingOf(node)?.identifiers[0]?.range[0] ?? 0) < place.range[0];
-}
-
-/** True if `this` is the object there. */
-function isInInstanceMethod(node: Node): boolean {
-  const functions = functionsAround(node).filter((fn) => classOf(fn) === classOf(node));
-  const member = (functions.find(({ type }) => type !== 'ArrowFunctionExpression') ?? functions.at(-1))
-    ?.parent;
-  return (member?.type === 'MethodDefinition' || member?.type === 'PropertyDefinition') && !member.static;
 }

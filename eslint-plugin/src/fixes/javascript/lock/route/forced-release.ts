@@ -10,15 +10,16 @@ import { PROJECT } from '../../../../semantic/reach.js';
 import { isInCleanup, resultsOf } from '../../../../semantic/functions.js';
 import { conditionsOf, testsOf } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn, projectOf, sourceOf, spanOf, textOf } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
 import { bindingOf, readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
-import { append, insertAfter, lines, replace, statementsIn, insertIntoList } from '../../text/edits.js';
+import { append, insertAfter, lines, replace, insertIntoList } from '../../text/edits.js';
 import type { TokenPlan } from '../token.js';
-import { familyOf } from './callers.js';
-import { leadsBack } from './requests.js';
-import { mayBeShutdownHook } from './shutdown.js';
-import { isAcquire, isPaired, withCallers, type Site } from './sites.js';
+import { familyOf } from '../../../../project/description/sites/callers.js';
+import { leadsBack } from '../../../../project/description/sites/requests.js';
+import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
+import { isAcquire, isPaired, withCallers, type Site } from '../../../../project/description/sites/index.js';
 
 /** Returns the callers that still need the token; null if no caller can be given the copy. */
 export function keepForcedRelease(plan: TokenPlan, site: Site, roots: readonly Site[]): Site[] | null {

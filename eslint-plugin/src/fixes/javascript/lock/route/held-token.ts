@@ -1,10 +1,11 @@
 /** A shutdown hook releases whichever request holds the lock in this process, so it needs that request's token. */
 import { fileOf, isTypeScript, sourceOf, spanOf } from '../../../../semantic/sources.js';
+import { statementOf } from '../../../../semantic/statements.js';
 import { decline } from '../../../plan/draft.js';
-import { insertBefore, lines, statementOf, ifStatement } from '../../text/edits.js';
+import { insertBefore, lines, ifStatement } from '../../text/edits.js';
 import { stringRef, type TokenPlan, type TokenRef } from '../token.js';
-import { findDeclarationPlace, isFixedWithin } from './instance.js';
-import { evaluateAt, isAcquire, type Site } from './sites.js';
+import { findDeclarationPlace, isFixedWithin } from '../../../../project/description/sites/instance.js';
+import { evaluateAt, isAcquire, type Site } from '../../../../project/description/sites/index.js';
 import { insertAfterSuccess } from '../write/held.js';
 
 /**

@@ -11,8 +11,8 @@ import type { CallExpression, FunctionNode, Node } from '../../../../support/typ
 import { decline, type DraftEdit } from '../../../plan/draft.js';
 import { insertArgument, insertIntoList, replace } from '../../text/edits.js';
 import type { TokenRef } from '../token.js';
-import { familyOf } from './callers.js';
-import { isAcquire, isPaired, type Site } from './sites.js';
+import { familyOf } from '../../../../project/description/sites/callers.js';
+import { isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
 
 /** The expression at a site that becomes the stored or expected value. */
 export function operandAt(site: Site): Node | null {

@@ -20,25 +20,19 @@ import {
   widenTest,
 } from '../../../../semantic/reply-uses.js';
 import { isTypeScript, nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
+import { statementStartingWith } from '../../../../semantic/statements.js';
 import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle, type DraftEdit } from '../../../plan/draft.js';
-import {
-  append,
-  insertAfter,
-  prepend,
-  replace,
-  replaceRange,
-  statementStartingWith,
-} from '../../text/edits.js';
+import { append, insertAfter, prepend, replace, replaceRange } from '../../text/edits.js';
 import { bindResult } from '../result-binding.js';
 import { isRecord, stringRef, type TokenRef } from '../token.js';
 import { TOKEN_NAMES } from './declaration.js';
 import { findTokenParameter } from './operands.js';
-import { leadsBack } from './requests.js';
+import { leadsBack } from '../../../../project/description/sites/requests.js';
 import { findNestedAcquire, Route } from './route.js';
-import { hasSameKey } from './same-key.js';
-import { isAcquire, isPaired, withCallers, type Site } from './sites.js';
+import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { isAcquire, isPaired, withCallers, type Site } from '../../../../project/description/sites/index.js';
 
 export class ReturningRoute extends Route {
   private readonly returning = new Set<FunctionNode>();

@@ -14,8 +14,8 @@ import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
 import { replace } from '../../text/edits.js';
 import { existingRef, isReturned, stringRef, TokenPlan, type TokenRef, type ValueNeeds } from '../token.js';
-import { removeTokenCheck } from '../optional-token.js';
-import { listCalls, type Search } from './callers.js';
+import { removeTokenCheck } from '../write/token-check.js';
+import { listCalls, type Search } from '../../../../project/description/sites/callers.js';
 import { matchDeclaration, TOKEN_NAMES, writeDeclaration } from './declaration.js';
 import { keepForcedRelease } from './forced-release.js';
 import {
@@ -26,10 +26,10 @@ import {
   passForDefault,
   findTokenParameter,
 } from './operands.js';
-import { helperAround, isRecursive, leadsBack } from './requests.js';
-import { isKeptPerProcess } from '../shared-state.js';
+import { helperAround, isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
+import { isKeptPerProcess } from '../../../../project/description/sites/shared-state.js';
 import { trackHeldToken } from './held-token.js';
-import { mayBeShutdownHook } from './shutdown.js';
+import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
 import { SignatureChanges } from './signatures.js';
 import { replaceSlots } from './slots.js';
 import {
@@ -40,7 +40,7 @@ import {
   pairedSitesOf,
   withCallers,
   type Site,
-} from './sites.js';
+} from '../../../../project/description/sites/index.js';
 
 export class Route {
   protected readonly plan: TokenPlan;

@@ -8,10 +8,10 @@ import { outcomeAt } from '../../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import { readsClockOrChance } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
-import { findHoldingInstance } from './instance.js';
-import { expectsStoredValue } from './same-key.js';
-import { mayBeShutdownHook } from './shutdown.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { findHoldingInstance } from '../../../../project/description/sites/instance.js';
+import { expectsStoredValue } from '../../../../project/description/sites/same-key.js';
+import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
 import {
   chainOf,
   connect,
@@ -21,7 +21,7 @@ import {
   pairedSitesOf,
   withCallers,
   type Site,
-} from './sites.js';
+} from '../../../../project/description/sites/index.js';
 
 interface Selection {
   readonly sites: readonly Site[];

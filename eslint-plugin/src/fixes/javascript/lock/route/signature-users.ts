@@ -6,7 +6,7 @@ import { listInterfaces, ownerOf } from '../../../../semantic/contracts.js';
 import { valuesOf } from '../../../../semantic/definitions.js';
 import { invocationOf, parametersOf } from '../../../../semantic/functions.js';
 import { isLogCall } from '../../../../semantic/logging.js';
-import { callersOf, isForeignCall, moduleNameOf, referencesTo } from '../../../../semantic/references.js';
+import { isForeignCall, moduleNameOf, referencesTo } from '../../../../semantic/references.js';
 import {
   fileOf,
   nodesIn,
@@ -17,14 +17,21 @@ import {
   spanOf,
   textOf,
 } from '../../../../semantic/sources.js';
+import { statementOf } from '../../../../semantic/statements.js';
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { weighReason } from '../../../plan/concerns.js';
 import { decline } from '../../../plan/draft.js';
-import { statementOf } from '../../text/edits.js';
 import type { TokenPlan } from '../token.js';
-import { familyOf, listCalls, listMixedOverrides, rivalsOf, type Search } from './callers.js';
+import {
+  familyOf,
+  isInApplication,
+  listCalls,
+  listMixedOverrides,
+  rivalsOf,
+  type Search,
+} from '../../../../project/description/sites/callers.js';
 
 interface Change {
   readonly fn: FunctionNode;
@@ -73,29 +80,6 @@ export function checkSignature(plan: TokenPlan, search: Search, change: Change):
 function mayReachUnknown({ callee }: CallExpression, fn: FunctionNode): boolean {
   const targets = valuesOf(callee);
   return targets.some(({ node }) => node === fn) && targets.some(({ kind }) => kind === 'unknown');
-}
-
-/** True if the project uses another export of the function's module. Its callers would then be in sight too, so it has none. */
-export function isInApplication(fn: FunctionNode): boolean {
-  const { path: home, project } = fileOf(fn);
-  // A framework may call the methods of an object that it is given. One that the project calls itself is a service.
-  const owner = ownerOf(fn);
-  if (owner)
-    return nodesIn(owner).some(
-      (other) =>
-        isFunction(other) &&
-        ownerOf(other) === owner &&
-        functionName(other) !== 'constructor' &&
-        callersOf(other).calls.some((call) => fileOf(call).path !== home),
-    );
-  return searchPrograms(fn, moduleNameOf(home)).some(
-    (program) =>
-      program.type === 'Program' &&
-      program.body.some(
-        (node) =>
-          node.type === 'ImportDeclaration' && project.resolve(fileOf(node).path, node.source.value) === home,
-      ),
-  );
 }
 
 export const readsArguments = (fn: FunctionNode): boolean =>

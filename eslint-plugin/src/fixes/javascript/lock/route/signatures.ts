@@ -7,7 +7,7 @@ import { callersOf } from '../../../../semantic/references.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
-import { isPure } from '../../text/purity.js';
+import { isPure } from '../../../../semantic/purity.js';
 import { docCommentOf, removeDocumentedDefault, redescribeResult } from '../../text/comments.js';
 import {
   append,
@@ -19,7 +19,7 @@ import {
   replaceRange,
 } from '../../text/edits.js';
 import type { TokenPlan, TokenRef } from '../token.js';
-import { familyOf, type Search } from './callers.js';
+import { familyOf, type Search } from '../../../../project/description/sites/callers.js';
 import { checkSignature } from './signature-users.js';
 
 type Declaration = FunctionNode | Signature;

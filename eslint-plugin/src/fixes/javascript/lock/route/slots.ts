@@ -7,12 +7,13 @@ import { calleeName, classOf, functionOf, isWriteTarget, unwrap, wrapped } from 
 import { activationOf, chainedCall } from '../../../../semantic/functions.js';
 import { holderOf, isCondition } from '../../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
 import { bindingOf, isReassigned, readsOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
-import { isEmptyMap, isPure } from '../../text/purity.js';
-import { removeStatement, replace, statementsIn } from '../../text/edits.js';
+import { isEmptyMap, isPure } from '../../../../semantic/purity.js';
+import { removeStatement, replace } from '../../text/edits.js';
 import type { TokenPlan } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import {
   isPrivate,
   isKeptToClass,

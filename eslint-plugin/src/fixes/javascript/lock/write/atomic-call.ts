@@ -12,7 +12,7 @@ import { formatCall, insertBefore, operandText, stringLiteral } from '../../text
 import type { Names } from '../../text/names.js';
 import type { DirectSender, Script } from '../match/sender.js';
 import type { TokenRef } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 /** The command to rewrite, and how generated code names its operands there. */
 export interface Target {

@@ -28,8 +28,12 @@ import {
   replaceStatement,
   withParentheses,
 } from '../../text/edits.js';
-import { findNeedlessReturn, handlesLoss, onlyReadOf } from '../check-branches.js';
-import type { Guard } from '../guard.js';
+import {
+  findNeedlessReturn,
+  handlesLoss,
+  onlyReadOf,
+} from '../../../../project/description/uses/check-branches.js';
+import type { Guard } from '../../../../project/description/uses/guard.js';
 import type { MergedCheck } from '../match/check.js';
 import type { JoinedCheck } from '../match/kept-check.js';
 import {

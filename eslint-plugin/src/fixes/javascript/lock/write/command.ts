@@ -21,7 +21,7 @@ import type { OwnScript } from '../match/own-script.js';
 import type { DirectSender } from '../match/sender.js';
 import type { KeyList, OtherKeys } from '../match/several-keys.js';
 import type { TokenRef } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { writeAtomicCall, writeScriptCall, type Target } from './atomic-call.js';
 import { writeLossWarning } from './loss.js';
 import { mergeOptionalCheck } from './optional-check.js';

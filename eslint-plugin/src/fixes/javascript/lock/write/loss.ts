@@ -22,7 +22,7 @@ import { writeWarning } from '../../text/logger.js';
 import type { Names } from '../../text/names.js';
 import type { WorkEnd, WorkFailure } from '../match/work-failure.js';
 import type { TokenPlan, TokenRef } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 /** @param key an expression, or the name of a variable that the fix declares */
 export function writeLossWarning(

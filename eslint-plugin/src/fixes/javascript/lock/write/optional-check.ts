@@ -24,8 +24,8 @@ import {
   replaceKeepingComments,
   replaceRange,
 } from '../../text/edits.js';
-import { findNeedlessReturn, handlesLoss } from '../check-branches.js';
-import type { OptionalCheck } from '../optional-check.js';
+import { findNeedlessReturn, handlesLoss } from '../../../../project/description/uses/check-branches.js';
+import type { OptionalCheck } from '../../../../project/description/uses/optional-check.js';
 import { removeRead, testOutcomeInstead } from './check.js';
 import { declareOutcome, writeStatements, type Outcome } from './reply.js';
 

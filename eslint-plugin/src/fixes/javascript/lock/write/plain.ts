@@ -7,7 +7,7 @@ import { asCode, editRange, lines, replace, replaceOperand, stringLiteral } from
 import type { Names } from '../../text/names.js';
 import type { PlainCommand } from '../match/plain.js';
 import type { TokenRef } from '../token.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { writeAtomicCall, type AtomicCall, type Target } from './atomic-call.js';
 import { joinCheck, mergeCheck, recordLossInGuard, removeCheckAround } from './check.js';
 import { skipRefusedCallers, writeHeldFlag } from './held.js';

@@ -33,7 +33,7 @@ import {
 } from '../../text/edits.js';
 import { layoutOf } from '../../text/layout.js';
 import type { Names } from '../../text/names.js';
-import { handlesLoss } from '../check-branches.js';
+import { handlesLoss } from '../../../../project/description/uses/check-branches.js';
 import type { Claims } from '../match/claims.js';
 import type { ReplyRead, ReplyUse } from '../match/reply.js';
 import type { AtomicCall } from './atomic-call.js';

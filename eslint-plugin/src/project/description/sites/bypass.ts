@@ -19,7 +19,7 @@ import {
   type Test,
 } from '../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
-import { chainOf, type Site } from './route/sites.js';
+import { chainOf, type Site } from './index.js';
 
 type Condition = readonly [node: Node, isTrue: boolean];
 

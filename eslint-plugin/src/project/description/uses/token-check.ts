@@ -1,21 +1,15 @@
-/**
- * A release helper may compare a token only if it is given one. Once each caller passes it, the blind branch goes:
- *
- *     if (token) await redis.eval(RELEASE, 1, key, token);        await redis.eval(RELEASE, 1, key, token);
- *     else await redis.del(key);
- */
+/** Recognises a release helper that compares a token if it is given one, and otherwise only deletes the key. */
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/ast.js';
 import { asParameter, isInvocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { findAbsentInput } from '../../../semantic/optional-token.js';
 import { isEquality, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
-import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, textOf } from '../../../semantic/sources.js';
+import { statementsIn } from '../../../semantic/statements.js';
 import { readsOf } from '../../../semantic/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
-import { decline, type DraftEdit } from '../../plan/draft.js';
-import { removeStatement, replaceRange, statementsIn, unindentRange } from '../text/edits.js';
-import type { JavaScriptUse } from './uses.js';
+import type { JavaScriptUse } from './index.js';
 
 export interface TokenCheck {
   readonly check: TSESTree.IfStatement;
@@ -67,26 +61,4 @@ function isWholeFallback(use: JavaScriptUse, atomic: JavaScriptUse, { fallback }
     calls.includes(use.call) &&
     calls.every((call) => contains(use.call, call) || isLogCall(call))
   );
-}
-
-export function removeTokenCheck({ check, fallback, kept }: TokenCheck): DraftEdit[] {
-  if (!kept) return [removeStatement(check)];
-  const source = sourceOf(check);
-  const isBlock = kept.type === 'BlockStatement';
-  const options = { includeComments: true };
-  const first = isBlock ? source.getFirstToken(kept, { ...options, skip: 1 }) : kept;
-  const last = isBlock ? source.getLastToken(kept, { ...options, skip: 1 }) : kept;
-  // A name that leaves its block may meet another one.
-  const { upper, variables } = source.getScope(kept);
-  const outer = [...(upper?.variables ?? []), ...(upper?.through.map(({ identifier }) => identifier) ?? [])];
-  const clashes = isBlock && variables.some(({ name }) => outer.some((other) => other.name === name));
-  if (!first || !last || clashes) decline('optionalToken', check);
-  const end = Math.max(check.range[1], fallback.at(-1)?.range[1] ?? 0);
-  return [
-    replaceRange(check, [check.range[0], first.range[0]], ''),
-    ...(first.loc.start.line > check.loc.start.line
-      ? unindentRange(check, [first.range[0], last.range[1]])
-      : []),
-    replaceRange(check, [last.range[1], end], ''),
-  ];
 }

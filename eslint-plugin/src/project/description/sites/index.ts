@@ -1,8 +1,8 @@
 /** The call paths that lead to a lock's commands. Each path is a chain of sites, from a caller down to the command. */
-import type { CallExpression, FunctionNode, Node, Span } from '../../../../support/types.js';
-import { asParameter } from '../../../../semantic/functions.js';
-import { evaluateString, type CallStack, type Part } from '../../../../semantic/strings.js';
-import type { JavaScriptUse } from '../uses.js';
+import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
+import { asParameter } from '../../../semantic/functions.js';
+import { evaluateString, type CallStack, type Part } from '../../../semantic/strings.js';
+import type { JavaScriptUse } from '../uses/index.js';
 
 /** A use, or a call that leads to it. */
 export interface Site {

@@ -12,20 +12,20 @@ import {
   type Sighting,
 } from 'lockproof-engine';
 import { contains, functionName } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../../../locks/index.js';
-import type { OpenFile } from '../../../../project/open-file.js';
-import { functionsAround } from '../../../../semantic/ast.js';
-import { targetOf } from '../../../../semantic/definitions.js';
-import { findTokenBranch } from '../../../../semantic/optional-token.js';
-import { IMPORTS, PROJECT } from '../../../../semantic/reach.js';
-import { callersOf } from '../../../../semantic/references.js';
-import { fileOf, findFile, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { distinct, groupBy } from '../../../../support/groups.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { RouteRecord } from '../route/record.js';
-import { findRequests } from '../route/requests.js';
-import { chainOf, connect, isAcquire, pairedSitesOf, type Site } from '../route/sites.js';
-import { findTracedUses, type JavaScriptUse } from '../uses.js';
+import type { FileLock } from '../../locks/index.js';
+import type { OpenFile } from '../open-file.js';
+import { functionsAround } from '../../semantic/ast.js';
+import { targetOf } from '../../semantic/definitions.js';
+import { findTokenBranch } from '../../semantic/optional-token.js';
+import { IMPORTS, PROJECT } from '../../semantic/reach.js';
+import { callersOf } from '../../semantic/references.js';
+import { fileOf, findFile, nodesIn, projectOf, sourceOf, textOf } from '../../semantic/sources.js';
+import { distinct, groupBy } from '../../support/groups.js';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
+import { RouteRecord } from './sites/record.js';
+import { findRequests } from './sites/requests.js';
+import { chainOf, connect, isAcquire, pairedSitesOf, type Site } from './sites/index.js';
+import { findTracedUses, type JavaScriptUse } from './uses/index.js';
 
 /** A run in which a lock lacks a token of its own, with the file that was analysed. */
 export interface RacingRun {

@@ -1,6 +1,6 @@
 /** Follows the value that a reader gets from the lock, to tell whether a token in its place would matter. */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { UseFact } from '../../../project/records.js';
+import type { UseFact } from '../../records.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import type { RedisCommand } from '../../../semantic/commands.js';

@@ -5,17 +5,17 @@
  *     await unlock(key, orderId);      // cancel, in another request
  */
 import { contains } from 'lockproof-engine/syntax';
-import { listPatterns } from '../../../../project/key-search/spellings.js';
-import { functionOf, functionsAround } from '../../../../semantic/ast.js';
-import { isEmptyValue } from '../../../../semantic/definitions.js';
-import { activationOf, type Invocation } from '../../../../semantic/functions.js';
-import { argumentFor, type Input } from '../../../../semantic/inputs.js';
-import { findForwardedInput, findTokenBranch } from '../../../../semantic/optional-token.js';
-import { callersOf } from '../../../../semantic/references.js';
-import { outcomeAt } from '../../../../semantic/reply-uses.js';
-import { fileOf } from '../../../../semantic/sources.js';
-import type { Node } from '../../../../support/types.js';
-import type { JavaScriptUse } from '../uses.js';
+import { listPatterns } from '../key-search/spellings.js';
+import { functionOf, functionsAround } from '../../semantic/ast.js';
+import { isEmptyValue } from '../../semantic/definitions.js';
+import { activationOf, type Invocation } from '../../semantic/functions.js';
+import { argumentFor, type Input } from '../../semantic/inputs.js';
+import { findForwardedInput, findTokenBranch } from '../../semantic/optional-token.js';
+import { callersOf } from '../../semantic/references.js';
+import { outcomeAt } from '../../semantic/reply-uses.js';
+import { fileOf } from '../../semantic/sources.js';
+import type { Node } from '../../support/types.js';
+import type { JavaScriptUse } from './uses/index.js';
 
 /** An acquire may be wrapped this many times, as in `waitForLock` around `lock` around `store.set`. */
 const MAX_WRAPPERS = 3;

@@ -1,7 +1,7 @@
 /** The calls of a function on the route, and the other functions and declarations that those calls depend on. */
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, unwrap } from '../../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
+import { calledOn, unwrap } from '../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import {
   listSignatures,
   mayName,
@@ -12,17 +12,16 @@ import {
   subtypesOf,
   supertypesOf,
   type Signature,
-} from '../../../../semantic/contracts.js';
-import { valuesOf } from '../../../../semantic/definitions.js';
-import { invocationOf } from '../../../../semantic/functions.js';
-import { libraryOf } from '../../../../semantic/clients.js';
-import { PROJECT, type Reach } from '../../../../semantic/reach.js';
-import { callersOf, findCallers } from '../../../../semantic/references.js';
-import { fileOf, nodesIn, searchPrograms, spanOf } from '../../../../semantic/sources.js';
-import { memoize } from '../../../../semantic/memoize.js';
-import type { CallExpression, FunctionNode, Node, Span } from '../../../../support/types.js';
-import { installedMajor } from '../../../../workspace/packages.js';
-import type { Reason } from '../../../texts.js';
+} from '../../../semantic/contracts.js';
+import { valuesOf } from '../../../semantic/definitions.js';
+import { invocationOf } from '../../../semantic/functions.js';
+import { libraryOf } from '../../../semantic/clients.js';
+import { PROJECT, type Reach } from '../../../semantic/reach.js';
+import { callersOf, findCallers, moduleNameOf } from '../../../semantic/references.js';
+import { fileOf, nodesIn, searchPrograms, spanOf } from '../../../semantic/sources.js';
+import { memoize } from '../../../semantic/memoize.js';
+import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
+import { installedMajor } from '../../../workspace/packages.js';
 import type { RouteRecord } from './record.js';
 
 export interface Search {
@@ -105,7 +104,7 @@ interface Calls {
   readonly calls: readonly CallExpression[];
   /** A place from which other calls may come, with its kind in `reason`. */
   readonly escape: Span | null;
-  readonly reason: Reason;
+  readonly reason: 'declaredAgain' | 'helperAsValue' | 'unresolvedCall';
   readonly isExported: boolean;
 }
 
@@ -171,4 +170,27 @@ function standsFor(node: Node, fn: FunctionNode, { record }: Search): boolean {
   const isOfFamily = (type: Node | null): boolean => !!type && types.includes(type);
   if (receivers.length > 0 && receivers.every((receiver) => isOfFamily(receiver.node))) return true;
   return record.hasCalled(call, fn);
+}
+
+/** True if the project uses another export of the function's module. Its callers would then be in sight too, so it has none. */
+export function isInApplication(fn: FunctionNode): boolean {
+  const { path: home, project } = fileOf(fn);
+  // A framework may call the methods of an object that it is given. One that the project calls itself is a service.
+  const owner = ownerOf(fn);
+  if (owner)
+    return nodesIn(owner).some(
+      (other) =>
+        isFunction(other) &&
+        ownerOf(other) === owner &&
+        functionName(other) !== 'constructor' &&
+        callersOf(other).calls.some((call) => fileOf(call).path !== home),
+    );
+  return searchPrograms(fn, moduleNameOf(home)).some(
+    (program) =>
+      program.type === 'Program' &&
+      program.body.some(
+        (node) =>
+          node.type === 'ImportDeclaration' && project.resolve(fileOf(node).path, node.source.value) === home,
+      ),
+  );
 }

@@ -3,19 +3,19 @@
  * so the token belongs to the object or module that has these functions.
  */
 import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, classOf, functionOf, functionsAround, isClass } from '../../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
-import { targetOf } from '../../../../semantic/definitions.js';
-import { conditionsOf, outcomeAt } from '../../../../semantic/reply-uses.js';
-import { fileOf, nodesIn } from '../../../../semantic/sources.js';
-import { evaluateString, type Part } from '../../../../semantic/strings.js';
-import { bindingOf } from '../../../../semantic/variables.js';
-import type { Node } from '../../../../support/types.js';
-import { statementsIn } from '../../text/edits.js';
+import { calleeName, classOf, functionOf, functionsAround, isClass } from '../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import { conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
+import { fileOf, nodesIn } from '../../../semantic/sources.js';
+import { evaluateString, type Part } from '../../../semantic/strings.js';
+import { bindingOf } from '../../../semantic/variables.js';
+import type { Node } from '../../../support/types.js';
+import { statementsIn } from '../../../semantic/statements.js';
 import { expectsStoredValue } from './same-key.js';
-import { isSharedState } from '../shared-state.js';
+import { isSharedState } from './shared-state.js';
 import { isShutdownHook } from './shutdown.js';
-import { isAcquire, isPaired, withCallers, type Site } from './sites.js';
+import { isAcquire, isPaired, withCallers, type Site } from './index.js';
 
 /** The class, factory function or module whose instance holds the lock; null if requests hold it, or may pass it between processes. */
 export function findHoldingInstance(sites: readonly Site[]): Node | null {

@@ -13,7 +13,7 @@ import { evaluateString, identityOf, type CallStack } from '../../../semantic/st
 import { traceValue } from '../../../semantic/trace.js';
 import { fileOf, nodesIn, searchPrograms } from '../../../semantic/sources.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { listPatterns } from '../../../project/key-search/spellings.js';
+import { listPatterns } from '../../key-search/spellings.js';
 
 /** The text that an acquire stores; null unless it is a constant. */
 export function constantValueOf(value: Node): string | null {

@@ -1,21 +1,21 @@
 /** Collects what a fix needs to know about a lock: its uses, its requests, and whether its value can stay. */
 import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
-import type { FileLock } from '../../../locks/index.js';
-import type { OpenFile } from '../../../project/open-file.js';
-import { isTokenJudgedAtCallers } from '../../../project/token-callers.js';
-import { PROJECT, type Reach } from '../../../semantic/reach.js';
-import { once } from '../../../support/once.js';
-import type { Node } from '../../../support/types.js';
-import type { Search } from './route/callers.js';
-import { perAcquisitionClass } from './route/field.js';
-import { RouteRecord } from './route/record.js';
-import { findRequests } from './route/requests.js';
-import { isPaired, type Site } from './route/sites.js';
-import { outlivesRequest } from './shared-state.js';
-import { findUses, type KeyUses, type JavaScriptUse } from './uses.js';
+import type { FileLock } from '../../locks/index.js';
+import type { OpenFile } from '../open-file.js';
+import { isTokenJudgedAtCallers } from '../token-callers.js';
+import { PROJECT, type Reach } from '../../semantic/reach.js';
+import { once } from '../../support/once.js';
+import type { Node } from '../../support/types.js';
+import type { Search } from './sites/callers.js';
+import { perAcquisitionClass } from './sites/own-object.js';
+import { RouteRecord } from './sites/record.js';
+import { findRequests } from './sites/requests.js';
+import { isPaired, type Site } from './sites/index.js';
+import { outlivesRequest } from './sites/shared-state.js';
+import { findUses, type KeyUses, type JavaScriptUse } from './uses/index.js';
 
 /** What is known about a lock before any finding is looked at. */
-export interface LockFacts extends KeyUses {
+export interface LockDescription extends KeyUses {
   readonly file: OpenFile;
   /** Every acquire, release and renewal of the key. */
   readonly all: readonly Site[];
@@ -35,9 +35,9 @@ export interface LockFacts extends KeyUses {
 }
 
 /** The findings of one lock share its uses, and so the search for its requests. */
-const factsByUses = once<KeyUses, Map<Reach, LockFacts>>(() => new Map());
+const factsByUses = once<KeyUses, Map<Reach, LockDescription>>(() => new Map());
 
-export function factsOf(file: OpenFile, lock: FileLock, reach: Reach): LockFacts {
+export function descriptionOf(file: OpenFile, lock: FileLock, reach: Reach): LockDescription {
   const found = findUses(file, lock);
   const known = factsByUses(found).get(reach);
   if (known) return known;
@@ -58,7 +58,7 @@ export const isValueShared = (file: OpenFile, lock: FileLock, uses: readonly Jav
 
 const SLOT_DEFECTS: ReadonlySet<Defect> = new Set(['lostRelease', 'sharedSlot']);
 
-function describeValue(file: OpenFile, lock: FileLock, sites: readonly Site[]): LockFacts['value'] {
+function describeValue(file: OpenFile, lock: FileLock, sites: readonly Site[]): LockDescription['value'] {
   const { acquire, token, bases } = lock;
   const defectsAmong = (...defects: readonly Defect[]): Defect[] =>
     file

@@ -1,11 +1,11 @@
 /** Which expressions a fix may move or drop. */
-import { calledOn, calleeName } from '../../../semantic/ast.js';
-import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { memoize } from '../../../semantic/memoize.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { hasType } from '../../../semantic/types.js';
-import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import { calledOn, calleeName } from './ast.js';
+import { qualifiedNameOf, resultOfBuiltIn } from './built-ins.js';
+import { targetOf } from './definitions.js';
+import { memoize } from './memoize.js';
+import { nodesIn } from './sources.js';
+import { hasType } from './types.js';
+import type { CallExpression, Node, TSESTree } from '../support/types.js';
 
 /** True if evaluating the expression has no side effect, so that it may be moved or dropped. */
 export const isPure = (expression: Node): boolean =>

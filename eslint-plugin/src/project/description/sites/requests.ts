@@ -4,18 +4,18 @@
  * both on one acquisition or, where no trace leads, if they spell the same key in one function.
  */
 import { ancestorsOf, contains, isFunction, isLoop, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../../semantic/ast.js';
-import { replyNode } from '../../../../semantic/commands.js';
-import { activationOf, chainedCall, isInCleanup, isInvocation } from '../../../../semantic/functions.js';
-import { conditionsOf, outcomeAt } from '../../../../semantic/reply-uses.js';
-import { fileOf, nodesIn } from '../../../../semantic/sources.js';
-import { readsOf, variableNamed } from '../../../../semantic/variables.js';
-import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import type { JavaScriptUse } from '../uses.js';
+import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { activationOf, chainedCall, isInCleanup, isInvocation } from '../../../semantic/functions.js';
+import { conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
+import { fileOf, nodesIn } from '../../../semantic/sources.js';
+import { readsOf, variableNamed } from '../../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import type { JavaScriptUse } from '../uses/index.js';
 import { listCalls, type Search } from './callers.js';
 import { expectsStoredValue, hasSameKey, isKeyOfBatch } from './same-key.js';
-import { isSharedState } from '../shared-state.js';
-import { chainOf, isAcquire, isPaired, needsToken, withCallers, type Site } from './sites.js';
+import { isSharedState } from './shared-state.js';
+import { chainOf, isAcquire, isPaired, needsToken, withCallers, type Site } from './index.js';
 
 /** Each function costs a search of the project. A release that no request reaches would climb through the whole program. */
 const MAX_SEARCHED_FUNCTIONS = 32;

@@ -10,8 +10,8 @@ import { readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
 
 import { fileOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings.js';
-import type { JavaScriptUse } from './uses.js';
-import { listKeyParameters } from '../../../project/key-search/keys.js';
+import type { JavaScriptUse } from './index.js';
+import { listKeyParameters } from '../../key-search/keys.js';
 import { findStringArgument, isSkipped, type StringArgument } from '../../../semantic/string-argument.js';
 import { hasType } from '../../../semantic/types.js';
 import { bindingOf } from '../../../semantic/variables.js';

@@ -1,14 +1,14 @@
 /** What the engine's traces show about a route: which function a call ran, and where a request's commands meet. */
 import { callsBelow, commonCall, type Command } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import type { Locks, TracedCommand } from '../../../../locks/index.js';
-import type { OpenFile } from '../../../../project/open-file.js';
-import { replyNode } from '../../../../semantic/commands.js';
-import { fileOf } from '../../../../semantic/sources.js';
-import { groupBy } from '../../../../support/groups.js';
-import { once } from '../../../../support/once.js';
-import type { FunctionNode, Node } from '../../../../support/types.js';
-import { chainOf, type Site } from './sites.js';
+import type { Locks, TracedCommand } from '../../../locks/index.js';
+import type { OpenFile } from '../../open-file.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { fileOf } from '../../../semantic/sources.js';
+import { groupBy } from '../../../support/groups.js';
+import { once } from '../../../support/once.js';
+import type { FunctionNode, Node } from '../../../support/types.js';
+import { chainOf, type Site } from './index.js';
 
 interface Meeting {
   /** The function of the deepest activation that both commands share. */

@@ -7,7 +7,7 @@ import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { findComparison, standDirectlyBefore, type Guard } from './guard.js';
-import type { JavaScriptUse } from './uses.js';
+import type { JavaScriptUse } from './index.js';
 
 export interface OptionalCheck {
   /** The `if` that tests for a token. In `if (token && value !== token)`, it is the check itself. */

@@ -2,7 +2,7 @@
 import type { Effect } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import type { FileLock, LockCall, TracedCommand } from '../../../locks/index.js';
-import type { LockUse, Use, UseFact } from '../../../project/records.js';
+import type { LockUse, Use, UseFact } from '../../records.js';
 import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
@@ -37,16 +37,16 @@ import {
   valueParameterOf,
 } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
-import type { KeyFlow, KeySink } from '../../../project/key-search/flow.js';
-import { recordOf, type LockRecord } from '../../../project/key-search/index.js';
-import { isWrapper, listKeys } from '../../../project/key-search/keys.js';
+import type { KeyFlow, KeySink } from '../../key-search/flow.js';
+import { recordOf, type LockRecord } from '../../key-search/index.js';
+import { isWrapper, listKeys } from '../../key-search/keys.js';
 import { callersOf } from '../../../semantic/references.js';
 import { describeReader, worstOf } from './readers.js';
 import { describeCommand, refineRole } from './roles.js';
 import { attachOptionalCheck, type OptionalCheck } from './optional-check.js';
-import { attachTokenChecks, type TokenCheck } from './optional-token.js';
+import { attachTokenChecks, type TokenCheck } from './token-check.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../open-file.js';
 import { isCollection, libraryOf } from '../../../semantic/clients.js';
 import { IMPORTS, PROJECT } from '../../../semantic/reach.js';
 import { isTrackLeaseCall } from '../../../semantic/runtime-calls.js';

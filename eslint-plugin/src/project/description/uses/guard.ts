@@ -20,8 +20,8 @@ import { invocationOf, isInvocation } from '../../../semantic/functions.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../../../semantic/statements.js';
-import type { JavaScriptUse } from './uses.js';
-import { isPure } from '../text/purity.js';
+import type { JavaScriptUse } from './index.js';
+import { isPure } from '../../../semantic/purity.js';
 import { findPlainCheck } from './check-branches.js';
 
 export interface Guard {

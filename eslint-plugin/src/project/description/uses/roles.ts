@@ -19,7 +19,7 @@ import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { isConcatenation, logCallAround } from '../../../semantic/trace.js';
 import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
-import type { JavaScriptUse } from './uses.js';
+import type { JavaScriptUse } from './index.js';
 import { findBlindDelete, holeName, outlineScript, type BlindDelete } from 'lockproof-engine/lua';
 import { propertyName } from 'lockproof-engine/syntax';
 import { roleOfCommand } from '../../../semantic/roles.js';

@@ -1,17 +1,17 @@
 /** Compares the operands of two sites symbolically. Traces cover only some paths, and often miss a release in a `catch` block. */
 import { isLoop } from 'lockproof-engine/syntax';
-import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../../semantic/ast.js';
-import { isEmptyValue, valuesOf } from '../../../../semantic/definitions.js';
-import { activationOf, asParameter, isInCleanup } from '../../../../semantic/functions.js';
-import { argumentFor, inputOf } from '../../../../semantic/inputs.js';
-import { fallbackOf, findForwardedInput, findPreferredRead } from '../../../../semantic/optional-token.js';
-import { readsOfReply } from '../../../../semantic/reply-uses.js';
-import { textOf } from '../../../../semantic/sources.js';
-import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../../semantic/strings.js';
-import { bindingOf } from '../../../../semantic/variables.js';
-import type { Node } from '../../../../support/types.js';
-import { wholeKeyOf } from '../generic-wrappers.js';
-import { chainOf, evaluateAt, type Site } from './sites.js';
+import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../semantic/ast.js';
+import { isEmptyValue, valuesOf } from '../../../semantic/definitions.js';
+import { activationOf, asParameter, isInCleanup } from '../../../semantic/functions.js';
+import { argumentFor, inputOf } from '../../../semantic/inputs.js';
+import { fallbackOf, findForwardedInput, findPreferredRead } from '../../../semantic/optional-token.js';
+import { readsOfReply } from '../../../semantic/reply-uses.js';
+import { textOf } from '../../../semantic/sources.js';
+import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../semantic/strings.js';
+import { bindingOf } from '../../../semantic/variables.js';
+import type { Node } from '../../../support/types.js';
+import { wholeKeyOf } from '../uses/generic-wrappers.js';
+import { chainOf, evaluateAt, type Site } from './index.js';
 
 export const keyAt = (site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use));
 const identify = (node: Node): string => identityOf(evaluateString(node));

@@ -13,7 +13,7 @@ import { activationOf, asParameter } from '../../../semantic/functions.js';
 import { storedIn } from '../../../semantic/members.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
-import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './route/sites.js';
+import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './index.js';
 
 /** True for a field or outer variable that each acquire overwrites: a late request would find its successor's token there. */
 export function isSharedState(expression: Node): boolean {

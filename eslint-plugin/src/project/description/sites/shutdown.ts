@@ -1,11 +1,11 @@
 /** Recognises the releases that run when the process stops. */
 import { functionName } from 'lockproof-engine/syntax';
 import { words } from 'lockproof-engine/vocabulary';
-import { functionsAround, stringValue } from '../../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
-import { referencesTo } from '../../../../semantic/references.js';
-import type { FunctionNode, Node } from '../../../../support/types.js';
-import { withCallers, type Site } from './sites.js';
+import { functionsAround, stringValue } from '../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { referencesTo } from '../../../semantic/references.js';
+import type { FunctionNode, Node } from '../../../support/types.js';
+import { withCallers, type Site } from './index.js';
 
 /** The methods that NestJS calls when the application stops. */
 const SHUTDOWN_METHODS = new Set(['beforeApplicationShutdown', 'onApplicationShutdown', 'onModuleDestroy']);

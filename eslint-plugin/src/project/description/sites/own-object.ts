@@ -1,0 +1,52 @@
+/** Recognises a lock class of which each request makes its own object. */
+import { calledOn, classOf, functionsAround, unwrap } from '../../../semantic/ast.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import { activationOf, resultsOf } from '../../../semantic/functions.js';
+import { bindingOf, isReassigned } from '../../../semantic/variables.js';
+import type { ClassNode, Node } from '../../../support/types.js';
+import { hasPairedCaller, isAcquire, isPaired, type Site } from './index.js';
+import { isSharedByIterations } from './shared-state.js';
+
+/** The class of the lock, if every request makes its own object and releases through that object. */
+export function perAcquisitionClass(sites: readonly Site[]): ClassNode | null {
+  const [owner = null, another] = new Set(sites.map(({ call }) => classOf(call)));
+  if (!owner || another !== undefined) return null;
+  const usesOwnObject = (site: Site): boolean => {
+    const receiver = site.inner && calledOn(site.call);
+    if (site.inner && (receiver?.type !== 'ThisExpression' || classOf(site.call) !== owner))
+      return (
+        !!receiver &&
+        (isAcquire(site)
+          ? isFreshObject(receiver, site.call) && !isSharedByIterations(receiver, site)
+          : site.partners.length > 0)
+      );
+    return (
+      isInInstanceMethod(site.call) &&
+      (site.partners.length > 0 && !isAcquire(site)
+        ? site.partners.every(hasPairedCaller)
+        : !!site.helper && !site.helper.escape && site.helper.callers.every(usesOwnObject))
+    );
+  };
+  return sites.some(isPaired) && sites.every(usesOwnObject) ? owner : null;
+}
+
+function isFreshObject(expression: Node, use: Node, depth = 0): boolean {
+  const node = unwrap(expression);
+  if (node.type === 'NewExpression') return true;
+  if (depth > 3) return false;
+  const factory = node.type === 'CallExpression' ? targetOf(node.callee) : null;
+  if (factory) return resultsOf(factory).every((result) => isFreshObject(result, result, depth + 1));
+  const variable = bindingOf(node);
+  const declarator: Node | undefined = variable?.defs[0]?.node;
+  if (!variable || isReassigned(variable) || declarator?.type !== 'VariableDeclarator' || !declarator.init)
+    return false;
+  return activationOf(declarator) === activationOf(use) && isFreshObject(declarator.init, use, depth + 1);
+}
+
+/** True if `this` is the object there. */
+export function isInInstanceMethod(node: Node): boolean {
+  const functions = functionsAround(node).filter((fn) => classOf(fn) === classOf(node));
+  const member = (functions.find(({ type }) => type !== 'ArrowFunctionExpression') ?? functions.at(-1))
+    ?.parent;
+  return (member?.type === 'MethodDefinition' || member?.type === 'PropertyDefinition') && !member.static;
+}
