@@ -12,7 +12,13 @@ import { Obstacle, type Candidate, type Caveat } from '../../plan/draft.js';
 import { constantOf, listArgumentDoubts, listValueDoubts } from './assertions.js';
 import { examineSuites, namesMethod } from './candidates.js';
 import { becomesScript, type ChangedUse, type LockChange } from './change.js';
-import { listManualMocksOf, listStandIns, mocksCrypto, providesReceiver } from './doubles.js';
+import {
+  findGeneratedDouble,
+  listManualMocksOf,
+  listStandIns,
+  mocksCrypto,
+  providesReceiver,
+} from './doubles.js';
 import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
 import { mayRun } from './runs.js';
 import { listScriptDoubts, listUnusedMockDoubts } from './scripts.js';
@@ -90,25 +96,26 @@ export function noteBrokenTests(file: SourceFile, candidate: Candidate): Candida
 /** True if any test code may replace the client of these commands, or one of their methods. */
 export const mayReplaceClient = (calls: readonly CallExpression[]): boolean =>
   calls.some((call) => {
-    const [project, { all }, name] = [projectOf(call), testFilesOf(call), calleeName(call) ?? ''];
+    const [project, tests, name] = [projectOf(call), testFilesOf(call), calleeName(call) ?? ''];
     const replaces = (path: string): boolean => {
       const programs = [openProgram(call, path) ?? []].flat();
       return (
         nodesNamed({ programs }, name).some(isMember) ||
         listSpies({ programs }, name).length + listStubUses({ programs }, name).length > 0 ||
+        !!findGeneratedDouble({ tests, programs, mocks: [] }, call) ||
         programs.flatMap(listModuleMocks).some(({ module }) => providesReceiver(module, call))
       );
     };
     const files =
-      all.size > 0
+      tests.all.size > 0
         ? [...project.filesContaining(name, namesMethod(name)), ...project.filesContaining('', MOCKS_CLIENT)]
         : [];
-    return listManualMocksOf(call).length > 0 || files.some((path) => all.has(path) && replaces(path));
+    return listManualMocksOf(call).length > 0 || files.some((path) => tests.all.has(path) && replaces(path));
   });
 
 const MOCKS_CLIENT = {
   id: 'mocks a client',
-  test: (text: string) => /mock/i.test(text) && CLIENT_WORD.test(text),
+  test: (text: string) => /mock|stub|Proxy/i.test(text) && CLIENT_WORD.test(text),
 };
 
 const listCryptoDoubts = (suite: Suite, makers: readonly Node[]): Caveat[] =>

@@ -1,14 +1,16 @@
 /** Decides whether a suite may run a piece of the application, by climbing from that code to its callers. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { classOf, functionsAround, isWriteTarget, parentOf, wrapped } from '../../../semantic/ast.js';
+import { select, valuesOf } from '../../../semantic/definitions.js';
 import { chainedCall, invocationOf } from '../../../semantic/functions.js';
-import { WITH_TESTS } from '../../../semantic/reach.js';
+import { IMPORTS, WITH_TESTS } from '../../../semantic/reach.js';
 import { callersOf, referencesTo } from '../../../semantic/references.js';
 import { fileOf, nodesIn, projectOf, SearchTooLarge, sourceOf } from '../../../semantic/sources.js';
 import type { ClassNode, FunctionNode, Node } from '../../../support/types.js';
 import { isCallOf, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.js';
 import { isMember, listSpies, nodesNamed } from './stubs.js';
 import type { Suite } from './suite.js';
+import { listLoadedByCall } from './test-files.js';
 
 /** Code with more callers than this counts as run. */
 const MAX_FUNCTIONS = 60;
@@ -36,7 +38,12 @@ export function mayRun(suite: Suite, target: Node, beside?: Node): boolean {
       if (!fn || functions.size > MAX_FUNCTIONS) return true;
       if (functions.has(fn)) continue;
       functions.add(fn);
-      if (listAccesses(suite, fn).some(isInScope) || isImportedForEffect(suite, fn)) return true;
+      if (
+        listAccesses(suite, fn).some(isInScope) ||
+        isImportedForEffect(suite, fn) ||
+        isImportedWhole(suite, fn)
+      )
+        return true;
       const { calls, passedOn, possible, unreadable } = callersOf(fn, WITH_TESTS);
       if (unreadable || mayBeCalledByFramework(suite, fn, calls.length > 0)) return true;
       for (const caller of [...calls, ...passedOn, ...possible]) if (!isInType(caller)) nodes.add(caller);
@@ -81,6 +88,17 @@ const isImportedForEffect = ({ programs }: Suite, fn: FunctionNode): boolean =>
     ),
   );
 
+/** A test may give any name to a default export, also by an assignment or through a loader such as `proxyquire`. */
+function isImportedWhole({ programs }: Suite, fn: FunctionNode): boolean {
+  const { path, project, sourceCode } = fileOf(fn);
+  return (
+    select([{ kind: 'module', node: sourceCode.ast }], 'default', IMPORTS).some(({ node }) => node === fn) &&
+    programs
+      .map((program) => fileOf(program).path)
+      .some((test) => [...project.importsOf(test), ...listLoadedByCall(project, test)].includes(path))
+  );
+}
+
 /** Calls that start an application, which then calls its decorated methods and hooks. */
 const STARTS_APPLICATION = [
   'createNestApplication',
@@ -116,7 +134,10 @@ function isReplaced(suite: Suite, fn: FunctionNode): boolean {
       precedesAllCases(call) &&
       members.some((member) => ancestorsOf(member).includes(call) && !mentionsOriginal(member, name)),
   );
-  if (!isInFactory && !listSpies(suite, name).some((spy) => replacesMethod(spy) && precedesAllCases(spy)))
+  if (
+    !isInFactory &&
+    !listSpies(suite, name).some((spy) => replacesMethod(spy) && isSpyOn(spy, fn) && precedesAllCases(spy))
+  )
     return false;
   // A module's own calls of a function bypass the stub of its export.
   return !callersOf(fn).calls.some(
@@ -127,6 +148,15 @@ function isReplaced(suite: Suite, fn: FunctionNode): boolean {
 /** True for `unlock: vi.fn(actual.unlock)`. */
 const mentionsOriginal = (member: Node, name: string): boolean =>
   nodesIn(member).some((node) => node.type === 'MemberExpression' && propertyName(node) === name);
+
+/** Another object may have a method of the same name. */
+function isSpyOn(spy: Node, fn: FunctionNode): boolean {
+  const object =
+    spy.type === 'CallExpression' ? spy.arguments[0] : spy.type === 'MemberExpression' && spy.object;
+  return (
+    !!object && select(valuesOf(object, IMPORTS), functionName(fn), IMPORTS).some(({ node }) => node === fn)
+  );
+}
 
 /** A bare `spyOn` still calls the method. */
 const replacesMethod = (spy: Node): boolean =>

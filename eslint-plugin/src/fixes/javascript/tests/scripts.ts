@@ -1,5 +1,5 @@
 /** Finds the doubles that would not answer the script which takes the place of a DEL or EXPIRE. */
-import { calleeName } from '../../../semantic/ast.js';
+import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { moduleNameOf } from '../../../semantic/references.js';
 import { openProgram, projectOf, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
@@ -28,8 +28,17 @@ export function listScriptDoubts(suite: Suite, use: ChangedUse, runs: (call: Nod
   const failing = standIns.filter((member) => !isAnswering(member, use) && !repliesAlike(suite, member, use));
   const other = standIns.length === 0 ? findOtherDouble(suite, use) : undefined;
   if ((failing.length === 0 && !other) || !runs(call) || !runs(command.call)) return [];
-  return other ? [other] : failing.map((member) => describeStandIn(member, use));
+  return other
+    ? [other]
+    : [...failing.map((member) => describeStandIn(member, use)), ...listExpectedErrors(suite, use)];
 }
+
+/** The runtime's release reports an error of Redis as a warning, unless the application depends on that error. */
+const listExpectedErrors = (suite: Suite, use: ChangedUse): Caveat[] =>
+  listStubUses(suite, methodOf(use))
+    .filter(({ members }) => members.some((member) => member.startsWith('mockRejected')))
+    .filter(({ node }) => nodesNamed(suite, 'rejects').some((each) => functionOf(each) === functionOf(node)))
+    .map(({ node }) => ({ change: 'testExpectsError', at: spanOf(node) }));
 
 const methodOf = ({ command }: ChangedUse): string => calleeName(command.call) ?? '';
 

@@ -22,6 +22,10 @@ export const TEST_CHANGES = {
     en: 'A test stubs or expects a call that the fix replaces',
     zh: '有测试模拟或断言了被修复替换掉的调用',
   },
+  testExpectsError: {
+    en: 'A test expects a failed release to reject, which `releaseLease` does only with `{ throws: true }`',
+    zh: '有测试期望释放失败时抛出错误，而 `releaseLease` 只在传入 `{ throws: true }` 时才会抛出',
+  },
   testMocksCrypto: {
     en: 'A test replaces `crypto`, which now makes the token',
     zh: '有测试替换了 `crypto`，而令牌现在由它生成',
