@@ -5,6 +5,7 @@ import { escapeRegExp } from '../../../support/regexp.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { foldersAbove } from '../../../workspace/files.js';
 import type { TextFilter } from '../../../workspace/source-index.js';
+import { defineFact } from '../../../workspace/text-facts.js';
 import type { Caveat } from '../../plan/draft.js';
 import { findGeneratedDouble, mocksCrypto } from './doubles.js';
 import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
@@ -97,11 +98,11 @@ function expectsValue(value: string): TextFilter {
 const NAMES_NO_METHOD =
   /\.(?:mock|doMock)\([^,\n)]+\)|\b(?:createMock|mockDeep|createStubInstance|stubInterface|mockObject|useMocker)\b|new Proxy|\bmock<|['"](?:redis-mock|fakeredis|redis-js)/;
 
-const MAY_NOTICE_UNNAMED: TextFilter = {
-  id: 'notices a command without naming it',
-  test: (text) =>
+const MAY_NOTICE_UNNAMED = defineFact(
+  'notices a command without naming it',
+  (text: string) =>
     (CLIENT_WORD.test(text) && NAMES_NO_METHOD.test(text)) || /[mM]ock\w*\(['"](?:node:)?crypto/.test(text),
-};
+);
 
 /** A stub in a shared factory such as `createMockRedis` belongs to the files that name that factory. */
 function listStubbingFiles(from: Node, tests: TestFiles, method: string): string[] {

@@ -8,6 +8,7 @@ import { openProgram, projectOf, spanOf, textOf, type SourceFile } from '../../.
 import { statementOf } from '../../../semantic/statements.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
+import { defineFact } from '../../../workspace/text-facts.js';
 import { Obstacle, type Candidate, type Caveat } from '../../plan/draft.js';
 import { constantOf, listArgumentDoubts, listValueDoubts } from './assertions.js';
 import { examineSuites, namesMethod } from './candidates.js';
@@ -113,10 +114,10 @@ export const mayReplaceClient = (calls: readonly CallExpression[]): boolean =>
     return listManualMocksOf(call).length > 0 || files.some((path) => tests.all.has(path) && replaces(path));
   });
 
-const MOCKS_CLIENT = {
-  id: 'mocks a client',
-  test: (text: string) => /mock|stub|Proxy/i.test(text) && CLIENT_WORD.test(text),
-};
+const MOCKS_CLIENT = defineFact(
+  'mocks a client',
+  (text: string) => /mock|stub|Proxy/i.test(text) && CLIENT_WORD.test(text),
+);
 
 const listCryptoDoubts = (suite: Suite, makers: readonly Node[]): Caveat[] =>
   suite.mocks

@@ -3,6 +3,7 @@ import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { moduleNameOf } from '../../../semantic/references.js';
 import { openProgram, projectOf, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
+import { defineFact } from '../../../workspace/text-facts.js';
 import type { Caveat } from '../../plan/draft.js';
 import { isAnswering, writeAnswering } from './answering.js';
 import type { ChangedUse } from './change.js';
@@ -120,4 +121,4 @@ export function listUnusedMockDoubts(use: ChangedUse): Caveat[] {
     .map((member) => describeStandIn(member, use));
 }
 
-const MOCKS_MODULE = { id: 'mocks a module', test: (text: string) => /\.(?:mock|doMock)\(/.test(text) };
+const MOCKS_MODULE = defineFact('mocks a module', (text: string) => /\.(?:mock|doMock)\(/.test(text));

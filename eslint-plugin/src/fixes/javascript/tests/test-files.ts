@@ -7,6 +7,8 @@ import type { Node } from '../../../support/types.js';
 import { foldersAbove, join } from '../../../workspace/files.js';
 import { isScript } from '../../../workspace/languages.js';
 import { listSpecifiers } from '../../../workspace/module-facts.js';
+import { isTestFile } from '../../../workspace/settings.js';
+import { defineFact, definePathFilter } from '../../../workspace/text-facts.js';
 
 export interface TestFiles {
   /** Tests, their helpers, setup files and the files in `__mocks__`. */
@@ -36,16 +38,19 @@ const RUNNER_CONFIG =
 /** The parts of a manifest that name files for a runner to load first. Its other scripts and its exports do not. */
 const RUNNER_SETTINGS =
   /"(?:setupFiles\w*|require|file)":\s*\[[^\]]*|"moduleNameMapper":[^}]*|\s-(?:r|-require|-import|-preload|-file|-setupFiles\w*)[ =][^\s"]+/g;
-const USES_FRAMEWORK = {
-  id: 'test framework',
-  test: (text: string) => /\b(?:vi|jest|sinon)\s*\.(?:fn|mock|doMock|spyOn|stub|unstable_)/.test(text),
-};
+const USES_FRAMEWORK = defineFact('test framework', (text: string) =>
+  /\b(?:vi|jest|sinon)\s*\.(?:fn|mock|doMock|spyOn|stub|unstable_)/.test(text),
+);
 /** A fake that a test imports may have any name. Unlike a wrapper, it passes its `del` on to no client. */
-const IMPLEMENTS_DEL = {
-  id: 'implements del',
-  test: (text: string) => /(?<![.\w])del\s*[:(]/.test(text) && !/\.(?:del|unlink)\b|await del\(/.test(text),
-};
-const HAS_CASES = { id: 'test cases', test: (text: string) => /^\s*(?:describe|it|test)[.(]/m.test(text) };
+const IMPLEMENTS_DEL = defineFact(
+  'implements del',
+  (text: string) => /(?<![.\w])del\s*[:(]/.test(text) && !/\.(?:del|unlink)\b|await del\(/.test(text),
+);
+const MAY_BE_TEST = definePathFilter(
+  'may be a test',
+  (path) => isTestFile(path, '') || TEST_SUPPORT.test(path),
+);
+const HAS_CASES = defineFact('test cases', (text: string) => /^\s*(?:describe|it|test)[.(]/m.test(text));
 
 export const testFilesOf = (node: Node): TestFiles => listTestFiles(sourceOf(node).ast);
 
@@ -54,7 +59,7 @@ const listTestFiles = memoize<Node, TestFiles>(
     const project = projectOf(program);
     const mocking = ['vi', 'jest', 'sinon'].flatMap((word) => project.filesContaining(word, USES_FRAMEWORK));
     const named = project
-      .filesContaining('')
+      .filesContaining('', MAY_BE_TEST)
       .filter((path) => project.isTest(path) || isSupport(project, path));
     const known = [...named, ...mocking].filter(isScript);
     const used = new Set(known.flatMap(project.importsOf));
