@@ -163,7 +163,7 @@ export async function pay(redlock: Redlock, id: string) {
             {
               messageId: 'stopWhenLost',
               output:
-                "import Redlock from 'redlock';\nawait redlock.using(['k'], 1000, async (signal) => {\n  while (await next()) {\n    if (signal.aborted) throw signal.error;\n    await save();\n  }\n});",
+                "import Redlock from 'redlock';\nawait redlock.using(['k'], 1000, async (signal) => {\n  while (await next()) {\n    if (signal.aborted) {\n      throw signal.error;\n    }\n    await save();\n  }\n});",
             },
           ],
         },

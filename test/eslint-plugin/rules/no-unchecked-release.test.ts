@@ -126,7 +126,9 @@ redis.defineCommand('unlockIt', { numberOfKeys: 1, lua: ${COMPARE_AND_DELETE} })
 export async function releaseLock(id: string, token: string) {
   const key = \`order:lock:\${id}\`;
   const released = await redis.unlockIt(key, token);
-  if (!released) console.warn(\`Lock \${key} expired before release\`);
+  if (!released) {
+    console.warn(\`Lock \${key} expired before release\`);
+  }
 }`,
             },
           ],
@@ -143,7 +145,7 @@ export async function releaseLock(id: string, token: string) {
             {
               messageId: 'warnWhenLost',
               output: release(
-                "const released = await redis.call('DELEX', key, 'IFEQ', token);\n  if (!released) console.warn(`Lock ${key} expired before release`);",
+                "const released = await redis.call('DELEX', key, 'IFEQ', token);\n  if (!released) {\n    console.warn(`Lock ${key} expired before release`);\n  }",
               ),
             },
           ],

@@ -45,8 +45,9 @@ export async function run(id: string, work: () => Promise<void>) {
           suggestions: [
             {
               messageId: 'installRuntime',
-              output: `import { redis } from './redis';
-import { releaseLease } from 'lockproof';
+              output: `import { releaseLease } from 'lockproof';
+
+import { redis } from './redis';
 export async function run(id: string, work: () => Promise<void>) {
   const lockKey = \`lock:\${id}\`;
   const token = crypto.randomUUID();

@@ -270,7 +270,7 @@ tester.run('require-unique-token', ruleNamed('require-unique-token'), {
       code: "import { take, give } from './locks';\nexport async function run(ctx: object, work: () => Promise<void>) { await take(ctx, 'lock:a', 'x'); try { await work(); } finally { await give(ctx, 'lock:a', 'x'); } }",
       errors: [{ messageId: 'fixedValue', line: 2 }],
       output:
-        "import { take, give } from './locks';\nimport { randomUUID } from 'node:crypto';\nexport async function run(ctx: object, work: () => Promise<void>) {\n  const token = randomUUID();\n  await take(ctx, 'lock:a', token);\n  try { await work(); } finally { await give(ctx, 'lock:a', token); }\n}",
+        "import { randomUUID } from 'node:crypto';\n\nimport { take, give } from './locks';\nexport async function run(ctx: object, work: () => Promise<void>) {\n  const token = randomUUID();\n  await take(ctx, 'lock:a', token);\n  try { await work(); } finally { await give(ctx, 'lock:a', token); }\n}",
     },
     {
       name: 'a business value handed to a function of the file',
