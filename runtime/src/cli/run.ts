@@ -13,6 +13,7 @@ import {
 } from './command.js';
 import { version } from './installation.js';
 import { commandHelp, generalHelp, type CommandName } from './help.js';
+import { formatCommand } from './invocation.js';
 import type { Terminal } from './terminal.js';
 import { LANGUAGES, textsFor, type Texts } from './texts/index.js';
 
@@ -50,7 +51,7 @@ export async function run(args: readonly string[], terminal: Terminal, life: Lif
       terminal.say(version);
       return EXIT.fine;
     }
-    if (!isCommand(name)) throw new Problem(texts.unknownCommand(name));
+    if (!isCommand(name)) throw new Problem(texts.unknownCommand(name, formatCommand('--help')));
     const { command } = await COMMANDS[name]();
     const options: Options = { ...command.options, ...COMMON };
     const { paths, values } = readArguments(rest, options, texts);

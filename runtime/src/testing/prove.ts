@@ -169,7 +169,7 @@ async function prove<Handle>(
     early = false,
   }: ProofOptions,
 ): Promise<TimelineProof> {
-  const name = `${prefix}${timeline.name}:${randomUUID().slice(0, 8)}`;
+  const name = `${prefix}${randomUUID().slice(0, 8)}`;
   const key = redisKey?.(name) ?? name;
   const errors: unknown[] = [];
   const { underTest, end } = bindToKey(lock, name, errors);

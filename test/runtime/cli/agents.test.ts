@@ -11,9 +11,10 @@ test('--format agent prints a line for each finding, with its fix', async () => 
   const folder = project([...LINTER, 'lockproof'], { 'a.js': wrong });
   const { code, stdout } = await lockproofHere(['check', '--format', 'agent'], { cwd: folder });
   expect(stdout.split('\n')).toEqual([
-    expect.stringMatching(/^a\.js:4:\d+ require-unique-token: Every .* in `a: b` → lockproof check --fix/),
+    expect.stringMatching(/^a\.js:4:\d+ require-unique-token: Every .* in `a: b` → --fix/),
     expect.stringMatching(/^a\.js:6:\d+ no-blind-release: This deletes `a: b` without .* owns it → /),
-    '--fix fixes 1 problem. Checked 1 file: 1 problem (2 findings); 1 lock: 0 pass, 1 wrong, 0 undecided.',
+    'To apply the safe fixes, run: npx --no lockproof check --fix',
+    'Checked 1 file: 2 problems; 1 lock: 0 pass, 1 wrong, 0 undecided.',
     '',
   ]);
   expect(code).toBe(1);

@@ -28,7 +28,7 @@ test('findings are printed with their places and the command that shows the righ
   expect(english.stdout).toMatch(/^ +5 \| .*SetNX[^]*\(require-unique-token\)$/m);
   expect(english.stdout).toMatch(/^order\/order\.go:8:8 {2}error {2}lockproof\/no-blind-release$/m);
   expect(english.stdout).toContain('no-blind-release go');
-  expect(english.stdout).toContain('Checked 1 file: 1 problem (2 findings)');
+  expect(english.stdout).toContain('Checked 1 file: 2 problems');
   const chinese = await check(folder, '--lang', 'zh-CN');
   expect(chinese.stdout).toContain('no-blind-release go');
 });

@@ -42,8 +42,8 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock is on
     undecided.js:4:9  undecided  \`export:lock:*\`: may be a lock. A key named as a lock is deleted, but no acquire was found.
       --locks gives the details, and how to settle an undecided lock.
 
-    --fix fixes 1 problem.
-    Checked 3 files: 1 problem (2 findings); 3 locks: 1 pass, 1 wrong, 1 undecided.
+    To apply the safe fixes, run: npx --no lockproof check --fix
+    Checked 3 files: 2 problems; 3 locks: 1 pass, 1 wrong, 1 undecided.
     "
   `);
 });

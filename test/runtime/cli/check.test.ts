@@ -37,7 +37,7 @@ test('findings are printed with their place, and --fix fixes them', async () => 
   const before = await lockproof(['check'], { cwd: folder, env: { CI: '' } });
   expect(before).toMatchObject({ code: 1, stderr: '' });
   expect(before.stdout).toMatch(/^src\/a\.js:6:\d+ {2}error {2}lockproof\/no-blind-release\n/);
-  expect(before.stdout).toContain('--fix fixes 1 problem.\nChecked 2 files: 1 problem (2 findings); ');
+  expect(before.stdout).toContain(' check --fix\nChecked 2 files: 2 problems; ');
   const fixed = await check(folder, 'src', '--fix');
   expect(fixed.stdout).toMatch(
     /^Fixed 1 file\.\n1 lock still does not renew, .* --rule require-renewal --fix --unsafe-fixes\nChecked 2 files: no problems; 1 lock: 1 pass, 0 wrong, 0 undecided\.\n$/,
@@ -93,13 +93,13 @@ test('a baseline leaves old findings out, also when their lines move, and no new
   const folder = project(LINTER, { 'a.js': WRONG });
   const baseline = ['--baseline', 'old.json'];
   const first = await check(folder, ...baseline);
-  expect(first.stdout).toContain('2 findings written to old.json');
+  expect(first.stdout).toContain('2 problems written to old.json');
   expect(first.code).toBe(0);
 
   writeFileSync(join(folder, 'a.js'), `// moved\n\n${WRONG}`);
   const second = await check(folder, ...baseline);
   expect(second).toMatchObject({ code: 0 });
-  expect(second.stdout).toContain('2 known findings in old.json are not shown.');
+  expect(second.stdout).toContain('2 known problems in old.json are not shown.');
 
   writeFileSync(join(folder, 'b.js'), WRONG);
   const third = await check(folder, ...baseline, '--json');
@@ -107,7 +107,7 @@ test('a baseline leaves old findings out, also when their lines move, and no new
   expect(third.code).toBe(1);
 
   writeFileSync(join(folder, 'a.js'), '');
-  expect((await check(folder, 'a.js', ...baseline)).stdout).toContain('2 known findings no longer occur');
+  expect((await check(folder, 'a.js', ...baseline)).stdout).toContain('2 known problems no longer occur');
 });
 
 test('a new baseline is no failure, in CI as anywhere', async () => {

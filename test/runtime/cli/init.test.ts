@@ -93,7 +93,7 @@ test('without an interactive terminal, nothing is written', async () => {
   const folder = project(PACKAGES, { 'src/a.js': WRONG });
   const asked = await lockproofHere(['init'], { cwd: folder });
   expect(asked).toMatchObject({ code: 2 });
-  expect(asked.stderr).toContain('Run lockproof init --yes');
+  expect(asked.stderr).toContain('Run npx --no lockproof init --yes');
   expect(existsSync(join(folder, 'lockproof.config.json'))).toBe(false);
 });
 
@@ -116,12 +116,12 @@ test('a project without a configuration gets one, and its first check', async ()
   const folder = project(PACKAGES, { 'package.json': manifest, 'src/a.js': WRONG });
   const { code, stdout } = await lockproof(['init', '--yes'], { cwd: folder });
   expect(stdout).toContain('  +   lockproof.configs.recommended,');
-  expect(stdout).toContain('Checked 2 files: 1 problem (2 findings)');
+  expect(stdout).toContain('Checked 2 files: 2 problems');
   expect(code).toBe(1);
   const again = await lockproofHere(['init', '--json'], { cwd: folder });
   expect(JSON.parse(again.stdout)).toMatchObject({ config: 'eslint.config.mjs', changed: false });
 
-  expect(stdout).toContain('run lockproof init --ci');
+  expect(stdout).toMatch(/run: node \S+lockproof\.js init --ci$/m);
   await lockproofHere(['init', '--ci', '--yes'], { cwd: folder });
   const presets = readFileSync(join(folder, 'eslint.config.mjs'), 'utf8').match(/configs\.\w+/g);
   expect(presets).toEqual(['configs.ci']);
@@ -143,6 +143,6 @@ test.each([
   const { code, stdout, stderr } = await lockproofHere(['init', '--yes'], { cwd: folder });
   expect(code).toBe(2);
   expect(stderr).toMatch(message);
-  expect(stdout).toContain('Checked 2 files: 1 problem (2 findings)');
+  expect(stdout).toContain('Checked 2 files: 2 problems');
   expect(readFileSync(join(folder, 'eslint.config.js'), 'utf8')).toBe(config['eslint.config.js']);
 });

@@ -65,7 +65,7 @@ test('the general help lists the commands', async () => {
 });
 
 test.each([
-  [['prov'], /unknown command prov; lockproof --help/],
+  [['prov'], /unknown command prov; npx --no -- lockproof --help/],
   [['prove', '--redsi', 'x'], /unknown option --redsi/],
   [['prove', '--redis'], /--redis needs a value: --redis URL/],
   [['prove', '--redis', '--json'], /--redis needs a value/],

@@ -63,7 +63,10 @@ export const catalog = {
       zh: '同时生成供代码扫描使用的 SARIF 2.1.0 报告',
     },
     gitlab: { en: 'also write a GitLab Code Quality report', zh: '同时生成 GitLab Code Quality 报告' },
-    'no-cache': { en: 'neither read nor store the results of earlier runs', zh: '不读取也不保存以往运行的结果' },
+    'no-cache': {
+      en: 'neither read nor store the results of earlier runs',
+      zh: '不读取也不保存以往运行的结果',
+    },
     threads: {
       en: 'the number of threads; by default only long runs use several',
       zh: '线程数；默认只在耗时较长时启用多线程',
@@ -173,7 +176,7 @@ export const catalog = {
     unknown: { en: 'other use', zh: '其他用法' },
   },
   next: {
-    fix: { en: 'lockproof check --fix fixes it', zh: 'lockproof check --fix 可以自动修复' },
+    fix: { en: '--fix fixes it', zh: '--fix 可以自动修复' },
     offer: message({
       en: (title: string) => `Fix with --fix: ${title}`,
       zh: (title) => `用 --fix 修复：${title}`,
@@ -285,18 +288,18 @@ export const catalog = {
   }),
   baselineWritten: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'finding')} written to ${file}: later runs report only new ones. Commit the file, and add --require-baseline in CI.`,
+      `${plural(count, 'problem')} written to ${file}: later runs report only new ones. Commit the file, and add --require-baseline in CI.`,
     zh: (file, count) =>
       `${count} 个问题已写入 ${file}，之后只报告新问题。请提交该文件，并在 CI 中加上 --require-baseline。`,
   }),
   baselineKnows: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'known finding')} in ${file} ${count === 1 ? 'is' : 'are'} not shown.`,
+      `${plural(count, 'known problem')} in ${file} ${count === 1 ? 'is' : 'are'} not shown.`,
     zh: (file, count) => `已隐藏 ${file} 中记录的 ${count} 个问题。`,
   }),
   baselineFixed: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'known finding')} no longer ${count === 1 ? 'occurs' : 'occur'}: delete ${file} and run again to update it.`,
+      `${plural(count, 'known problem')} no longer ${count === 1 ? 'occurs' : 'occur'}: delete ${file} and run again to update it.`,
     zh: (file, count) => `基线中的 ${count} 个问题已不再出现：删除 ${file} 后重新运行，即可更新基线。`,
   }),
 
@@ -344,8 +347,8 @@ export const catalog = {
     zh: (locks, command) => `仍有 ${locks} 把锁不会续期，任务可能超过 TTL。请运行：${command}`,
   }),
   fixable: message({
-    en: (count: number) => `--fix fixes ${plural(count, 'problem')}.`,
-    zh: (count) => `--fix 可以修复 ${count} 个问题。`,
+    en: (command: string) => `To apply the safe fixes, run: ${command}`,
+    zh: (command) => `要应用安全修复，请运行：${command}`,
   }),
   noFiles: { en: 'No file to check.', zh: '没有可检查的文件。' },
   checked: message({
@@ -354,13 +357,14 @@ export const catalog = {
     zh: (files, counts) => `检查了 ${files} 个文件：${counts.join('；')}。`,
   }),
   noLocks: { en: 'no Redis lock found', zh: '没有找到 Redis 锁' },
-  defectCount: message({
-    en: (defects: number, findings: number) =>
-      (defects === 0 ? 'no problems' : plural(defects, 'problem')) +
-      (findings > defects ? ` (${findings} findings)` : ''),
-    zh: (defects, findings) =>
-      (defects === 0 ? '没有发现问题' : `发现 ${defects} 个问题`) +
-      (findings > defects ? `（${findings} 处报告）` : ''),
+  problemCount: message({
+    en: (count: number) => (count === 0 ? 'no problems' : plural(count, 'problem')),
+    zh: (count) => (count === 0 ? '没有发现问题' : `发现 ${count} 个问题`),
+  }),
+  newProblemCount: message({
+    en: (count: number, known: number) =>
+      `${count === 0 ? 'no new problems' : plural(count, 'new problem')}, ${known} in the baseline`,
+    zh: (count, known) => `${count === 0 ? '没有新问题' : `发现 ${count} 个新问题`}，基线中有 ${known} 个`,
   }),
   lockCount: message({
     en: (pass: number, wrong: number, undecided: number, suppressed: number) =>

@@ -10,6 +10,7 @@ import { exitCodeOf } from '../check/result.js';
 import { runCheck } from '../check/run.js';
 import { defineCommand, EXIT, limitArguments, Problem } from '../command.js';
 import { createEslint, describeConfigError, type ConfigKind } from '../eslint.js';
+import { formatCommand } from '../invocation.js';
 import { manifestFor } from '../manifest.js';
 import { relativePath } from '../paths.js';
 import { loadModel } from '../plugin.js';
@@ -42,7 +43,8 @@ export const command = defineCommand(FLAGS, async (call) => {
   const changed = editsConfig && problem === null;
   const { unconfigured, written, configured } = texts.init;
   if (problem !== null) terminal.aside(`lockproof: ${problem}\n`);
-  if (changed && plan.eslint?.preset === 'recommended') terminal.say(texts.init.offerCi);
+  if (changed && plan.eslint?.preset === 'recommended')
+    terminal.say(texts.init.offerCi(formatCommand('init', '--ci')));
   terminal.say(`${problem === null ? (changed ? written : configured)(config) : unconfigured}\n`);
   const run = await runCheck(model, readOptions([], { 'no-eslint-config': problem !== null }, texts), call);
   if (terminal.json) terminal.result({ config, changed, problem, install, check: toJson(run) });
@@ -67,7 +69,7 @@ async function confirm(
     terminal.say();
   }
   const answer = changes.length === 0 || (yes ?? (await terminal.ask(texts.init.question(files))));
-  if (answer === null) throw new Problem(texts.init.notInteractive);
+  if (answer === null) throw new Problem(texts.init.notInteractive(formatCommand('init', '--yes')));
   return answer;
 }
 

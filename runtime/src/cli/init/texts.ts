@@ -21,14 +21,17 @@ export const catalog = {
     en: (files: string) => `Write this to ${files}?`,
     zh: (files) => `写入 ${files} 吗？`,
   }),
-  notInteractive: {
-    en: 'nothing was written, because this is not an interactive terminal. Run lockproof init --yes to skip the confirmation',
-    zh: '当前不是交互式终端，没有写入任何内容；lockproof init --yes 可跳过确认',
-  },
-  offerCi: {
-    en: 'ESLint only warns of some findings that fail check. To fail on them too, run lockproof init --ci.',
-    zh: '有些会让 check 失败的问题，在 ESLint 中只是警告。要让 ESLint 同样失败，请运行 lockproof init --ci。',
-  },
+  notInteractive: message({
+    en: (command: string) =>
+      `nothing was written, because this is not an interactive terminal. Run ${command} to skip the confirmation`,
+    zh: (command) => `当前不是交互式终端，没有写入任何内容；${command} 可跳过确认`,
+  }),
+  offerCi: message({
+    en: (command: string) =>
+      `ESLint only warns of some findings that fail check. To fail on them too, run: ${command}`,
+    zh: (command) =>
+      `有些会让 check 失败的问题，在 ESLint 中只是警告。要让 ESLint 同样失败，请运行：${command}`,
+  }),
   cancelled: { en: 'Nothing was written.', zh: '没有写入任何内容。' },
   written: message({
     en: (file: string) => `Wrote ${file}. The first check:`,
@@ -48,9 +51,8 @@ export const catalog = {
   }),
   broken: message({
     en: (file: string, reason: string) =>
-      `${file} was not changed, because ESLint cannot load it (${reason}). Fix that first, then run lockproof init again.`,
-    zh: (file, reason) =>
-      `ESLint 无法加载 ${file}（${reason}），因此未作修改。请先修复，再运行 lockproof init。`,
+      `${file} was not changed, because ESLint cannot load it (${reason}). Fix that first, then run this command again.`,
+    zh: (file, reason) => `ESLint 无法加载 ${file}（${reason}），因此未作修改。请先修复，再重新运行。`,
   }),
   unconfigured: { en: 'The first check, which needs no configuration:', zh: '首次检查（无需配置）：' },
   byHand: {

@@ -2,6 +2,7 @@
 import { drawTimeline } from '../../testing/draw.js';
 import type { TimelineProof } from '../../testing/prove.js';
 import type { Call } from '../command.js';
+import { formatCommand } from '../invocation.js';
 import type { Texts } from '../texts/index.js';
 import { findCause } from './cause.js';
 import { formatSignatures, type Found } from './functions.js';
@@ -102,7 +103,9 @@ export function printSummary(
   if (unproven.length > 0) terminal.say(terminal.styled('yellow', prove.incomplete(unproven)));
   else if (broken === 0) terminal.say(terminal.styled('green', prove.held(held)));
   if (broken > 0)
-    terminal.say(`${terminal.styled('red', prove.broken(broken, held + broken))} ${prove.nextStep}`);
+    terminal.say(
+      `${terminal.styled('red', prove.broken(broken, held + broken))} ${prove.nextStep(formatCommand('check'))}`,
+    );
 }
 
 /** Omits the stored values, which may be tokens. */

@@ -16,6 +16,7 @@ const WRAPPER_HINT = {
   en: 'For values that are not text or JSON, write a module that exports acquire(key) and release(key, handle) and calls your functions.',
   zh: '无法用文本或 JSON 表示的值，请另写一个模块，导出 acquire(key) 和 release(key, handle)，在其中调用你的函数。',
 };
+const ADAPTER_EXAMPLE = 'export const withLock = (key, work) => placeOrder({ sku: key, pay: work })';
 const SETUP_EXAMPLE = "import { connect } from './redis.js'; await connect(); export * from './lock.js'";
 
 export const catalog = {
@@ -54,9 +55,9 @@ export const catalog = {
   }),
   noFunctions: message({
     en: (names: string) =>
-      `no lock function was found among the exports (${names || 'there are none'}). Export acquire(key) and release(key, handle), or withLock(key, work), for example from a module with "export { myLock as acquire, myUnlock as release } from './your-module.js'"`,
+      `no lock function was found among the exports (${names || 'there are none'}). Export acquire(key) and release(key, handle), or withLock(key, work), for example from a module with "export { myLock as acquire, myUnlock as release } from './your-module.js'". For a lock inside a business function, export an adapter: "${ADAPTER_EXAMPLE}"`,
     zh: (names) =>
-      `导出项（${names || '无'}）中没有锁函数。请导出 acquire(key) 和 release(key, handle)，或 withLock(key, work)，例如另写一个模块："export { myLock as acquire, myUnlock as release } from './your-module.js'"`,
+      `导出项（${names || '无'}）中没有锁函数。请导出 acquire(key) 和 release(key, handle)，或 withLock(key, work)，例如另写一个模块："export { myLock as acquire, myUnlock as release } from './your-module.js'"。锁写在业务函数内部时，请导出一个适配函数："${ADAPTER_EXAMPLE}"`,
   }),
   severalFunctions: message({
     en: (role: string, names: string) =>
@@ -248,5 +249,8 @@ export const catalog = {
     en: (names: readonly string[]) => `Not proven: could not run ${names.join(', ')}.`,
     zh: (names) => `验证不完整：未能运行 ${names.join('、')}。`,
   }),
-  nextStep: { en: 'lockproof check finds the lines.', zh: '可运行 lockproof check 定位代码。' },
+  nextStep: message({
+    en: (command: string) => `${command} finds the lines.`,
+    zh: (command) => `可运行 ${command} 定位代码。`,
+  }),
 };

@@ -32,8 +32,8 @@ export const catalog = {
   keys: { en: 'keys', zh: '键' },
 
   unknownCommand: message({
-    en: (name: string) => `unknown command ${name}; lockproof --help lists them`,
-    zh: (name) => `未知命令 ${name}；用 lockproof --help 查看全部命令`,
+    en: (name: string, command: string) => `unknown command ${name}; ${command} lists them`,
+    zh: (name, command) => `未知命令 ${name}；用 ${command} 查看全部命令`,
   }),
   endedEarly: {
     en: 'the process ended before the command had finished. Project code that it loaded may have exited, crashed or never resolved',

@@ -30,5 +30,5 @@ export function printForAgent(run: Run): void {
         : `\`${nameLock(lock)}\``;
     printLine(`${formatPosition(location)} ${verdictOf(lock, options)}: ${text}`);
   }
-  printSummary(run, ' ');
+  printSummary(run);
 }

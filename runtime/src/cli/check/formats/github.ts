@@ -54,5 +54,5 @@ export function printForGithub(run: Run): void {
       outcome.message,
     );
   }
-  printSummary(run, '\n');
+  printSummary(run);
 }

@@ -37,7 +37,7 @@ export async function printText(run: Run): Promise<void> {
       terminal.say([...(await formatDefect(defect, previewed.includes(defect), run)), ''].join('\n'));
     if (!options.listsLocks) printUndecided(run);
   }
-  printSummary(run, '\n');
+  printSummary(run);
 }
 
 function printUndecided(run: Run): void {

@@ -1,5 +1,6 @@
 /** Phrases that several output formats share. */
 import type { Location, Lock } from 'eslint-plugin-lockproof/project';
+import { formatCommand } from '../../invocation.js';
 import { relativePath } from '../../paths.js';
 import { singleLine, wrapped } from '../../terminal.js';
 import { ruleName, type ReportedFinding } from '../result.js';
@@ -30,7 +31,7 @@ function describeFix({ fix }: ReportedFinding, { texts, options }: Run): string 
 
 export function formatExplainCommand(finding: ReportedFinding, { model }: Run): string {
   const language = model.languageOfFile(finding.path);
-  return `lockproof explain ${ruleName(finding)}${model.needsFrontend(language) ? ` ${language}` : ''}`;
+  return formatCommand('explain', ruleName(finding), ...(model.needsFrontend(language) ? [language] : []));
 }
 
 /** The fix and, unless it is automatic, where to read more, on one line. */

@@ -1,0 +1,35 @@
+/** Spells the commands that hints show, so that they can be pasted: `lockproof` is on the PATH only after a global install. */
+import { existsSync, realpathSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { delimiter, join } from 'node:path';
+import { packageFolder } from './installation.js';
+
+const SCRIPT = join(packageFolder, 'bin/lockproof.js');
+
+/** Quotes a word for a POSIX shell. */
+const quote = (word: string): string =>
+  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+
+const isOurs = (path: string): boolean => existsSync(path) && realpathSync(path) === realpathSync(SCRIPT);
+
+/** pnpm puts a shell script into `.bin`, so the package is compared instead. An install from git has it in `runtime/`. */
+const isInstalledIn = (modules: string): boolean =>
+  existsSync(join(modules, '.bin/lockproof')) &&
+  ['lockproof', 'lockproof/runtime'].some((folder) => isOurs(join(modules, folder, 'bin/lockproof.js')));
+
+function findProgram(): string {
+  if (process.versions.pnp) return 'yarn lockproof';
+  const moduleFolders = createRequire(join(process.cwd(), 'here.js')).resolve.paths('lockproof') ?? [];
+  if (moduleFolders.some(isInstalledIn)) return 'npx --no lockproof';
+  // A package manager adds its `.bin` folders to the PATH of this process only.
+  const path = (process.env.PATH ?? '').split(delimiter).filter((folder) => !folder.includes('node_modules'));
+  return path.some((folder) => isOurs(join(folder, 'lockproof'))) ? 'lockproof' : `node ${quote(SCRIPT)}`;
+}
+
+const PROGRAM = findProgram();
+
+export function formatCommand(...args: string[]): string {
+  // npx takes a flag that directly follows the program's name for its own.
+  const program = args[0]?.startsWith('-') ? PROGRAM.replace(/^npx --no/, '$& --') : PROGRAM;
+  return [program, ...args.map(quote)].join(' ');
+}
