@@ -26,12 +26,14 @@ function ruleOptions(name, language) {
   const { meta } = plugin.rules[name];
   const words = WORDS[language];
   const [defaults] = meta.defaultOptions;
-  const entry = plugin.configs.strict.rules[`lockproof/${name}`];
-  const strict = { ...defaults, ...(Array.isArray(entry) ? entry[1] : {}) };
+  const [recommended, strict] = ['recommended', 'strict'].map((preset) => {
+    const entry = plugin.configs[preset].rules[`lockproof/${name}`];
+    return { ...defaults, ...(Array.isArray(entry) ? entry[1] : {}) };
+  });
   const rows = Object.entries(propertiesOf(meta)).map(([option, { description }]) => [
     `\`${option}\``,
     language === 'zh' ? inChinese(option) : description,
-    `\`${defaults[option]}\``,
+    `\`${recommended[option]}\``,
     `\`${strict[option]}\``,
   ]);
   return table(words.options, rows);

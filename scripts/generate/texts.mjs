@@ -6,7 +6,7 @@ export const WORDS = {
   en: {
     overview: ['rule', 'what it does', 'preset', 'ESLint fix'],
     facts: (preset, fix) => `Preset: ${preset}. ESLint fix: ${fix}.`,
-    options: ['option', 'what it does', 'default', 'in `strict` and `all`'],
+    options: ['option', 'what it does', '`recommended`', '`strict`, `all`'],
     settings: ['setting', 'what it does', 'default'],
     warning: ' (warning)',
     fix: 'automatic',
@@ -18,7 +18,7 @@ export const WORDS = {
   zh: {
     overview: ['规则', '作用', '预设', 'ESLint 修复'],
     facts: (preset, fix) => `预设：${preset}。ESLint 修复：${fix}。`,
-    options: ['选项', '作用', '默认值', '`strict` 和 `all` 中的值'],
+    options: ['选项', '作用', '`recommended`', '`strict`、`all`'],
     settings: ['设置', '作用', '默认值'],
     warning: '（警告）',
     fix: '自动',
@@ -31,10 +31,10 @@ export const WORDS = {
 
 /** The Chinese of the descriptions in the options' schemas, which are English. */
 export const OPTIONS_ZH = {
-  checkBackOff: '同时报告带 TTL、且只在任务成功时才释放的手写锁。`recommended` 会关闭此项。',
+  checkBackOff: '同时报告带 TTL、且只在任务成功时才释放的手写锁。不通过预设、单独启用本规则时默认开启。',
   checkDetachedWork: '同时报告在锁内启动、释放前却没有等待的任务。',
   checkFloatingRelease: '同时报告既没有 await 也没有捕获错误的释放。',
-  checkLongTtl: '报告超过 `maxTtlMs` 的 TTL。`recommended` 会关闭此项。',
+  checkLongTtl: '报告超过 `maxTtlMs` 的 TTL。不通过预设、单独启用本规则时默认开启。',
   checkRedisError: '同时报告把 Redis 报错当成加锁成功的情况。',
   checkRejection: '同时报告释放时抛出异常、取代任务结果的情况。',
   checkSecondRelease: '同时报告锁库的释放执行两次的情况。',

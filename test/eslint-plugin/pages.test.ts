@@ -28,7 +28,8 @@ const reportsOf = (rule: string): string[] =>
     .filter((id) => !OF_OTHER_LANGUAGES.includes(id))
     .map((id) => reportNamed(id, rule));
 
-const codeOf = ({ blocks }: Page): string[] => blocks.map(({ info, code }) => `${info}\n${code}`);
+const codeOf = ({ blocks }: Page): string[] =>
+  blocks.map(({ info, code, markedLines }) => `${info} ${markedLines.join()}\n${code}`);
 
 describe.each(RULES)('%s', (rule) => {
   const page = readPage(rule, 'en');
@@ -37,7 +38,7 @@ describe.each(RULES)('%s', (rule) => {
   const options = Object.keys((meta?.defaultOptions?.[0] ?? {}) as Record<string, unknown>);
 
   test('has the sections that apply to it', () => {
-    expect(headings.filter((heading) => heading !== '## When not to use it')).toEqual([
+    expect(headings).toEqual([
       `# \`lockproof/${rule}\``,
       '## Why',
       '## Wrong',
@@ -45,6 +46,7 @@ describe.each(RULES)('%s', (rule) => {
       ...(meta?.hasSuggestions ? ['## Fix'] : []),
       ...(options.length > 0 ? ['## Options'] : []),
       '## What is not reported',
+      '## When not to use it',
     ]);
   });
 

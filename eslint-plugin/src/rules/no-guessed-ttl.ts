@@ -21,7 +21,7 @@ export default defineRule<'wrongUnit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl
     checkLongTtl: {
       schema: {
         type: 'boolean',
-        description: 'Report a TTL above `maxTtlMs`. `recommended` turns this off.',
+        description: 'Report a TTL above `maxTtlMs`. On if you enable the rule without a preset.',
       },
       default: true,
       recommended: false,

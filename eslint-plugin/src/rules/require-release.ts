@@ -27,7 +27,7 @@ export default defineRule<
       schema: {
         type: 'boolean',
         description:
-          'Also report a hand-written lock with a TTL that is released only if its work succeeds. `recommended` turns this off.',
+          'Also report a hand-written lock with a TTL that is released only if its work succeeds. On if you enable the rule without a preset.',
       },
       default: true,
       recommended: false,

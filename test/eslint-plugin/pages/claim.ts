@@ -15,12 +15,15 @@ const originOf = (block: Block): Block => {
 
 const CLAIMS: Record<Block['kind'], (block: Block, rule: string) => void> = {
   wrong(block, rule) {
+    const messages = messagesOf(block, rule);
     // The line is compared only where the fence names it.
-    const found = messagesOf(block, rule).map((message, index) =>
+    const found = messages.map((message, index) =>
       block.claims[index]?.includes('@') ? `${nameOf(message)}@${message.line}` : nameOf(message),
     );
     expect(found).toEqual(block.claims.map((claim) => reportNamed(claim, rule)));
     expect(found).not.toEqual([]);
+    const lines = messages.filter(({ ruleId }) => ruleId === `lockproof/${rule}`).map(({ line }) => line);
+    expect(block.markedLines).toEqual([...new Set(lines)]);
   },
   right(block, rule) {
     expect(messagesOf(block, rule).map(nameOf)).toEqual([]);

@@ -8,12 +8,16 @@ const FOLDER = join(root, 'eslint-plugin/docs/rules');
 
 const KINDS = ['wrong', 'right', 'silent', 'fixed', 'suggested'] as const;
 
+const MARK = / (?:\/\/|--) (?:reported|在此报告)$/;
+
 export interface Block extends Fence {
   /** `no-blind-release.md:40 ts wrong blindDelete`. */
   name: string;
   kind: (typeof KINDS)[number];
   /** The reports that a `wrong` block expects. */
   claims: string[];
+  /** The lines that the page marks as reported by its rule. `code` is without the marks. */
+  markedLines: number[];
   /** Only the page's rule looks at it. */
   only: boolean;
   /** Of the page's rule. */
@@ -52,8 +56,11 @@ function blockOf(code: Fence, place: string, before: Block[]): Block {
     words.find((word) => word.startsWith(`${key}=`))?.slice(key.length + 1) ?? null;
   const valueOf = (key: string): Record<string, unknown> | null =>
     JSON.parse(textOf(key) ?? 'null') as Record<string, unknown> | null;
+  const lines = code.code.split('\n');
   return {
     ...code,
+    code: lines.map((line) => line.replace(MARK, '')).join('\n'),
+    markedLines: lines.flatMap((line, index) => (MARK.test(line) ? index + 1 : [])),
     name,
     kind,
     claims: words.filter((word) => word !== 'only' && !/^\w+=/.test(word)),
