@@ -36,7 +36,7 @@ const servers: Promise<unknown>[] = [];
 test.each(commands.filter((command) => !isForEditor(command)))(
   '%s',
   async (command) => {
-    const [program = '', ...args] = command.split(' ');
+    const [program = '', ...args] = command.replace('../your-project', 'test/full/fixtures/shop').split(' ');
     const child = spawn(program, args, { cwd: root, env: { ...process.env, VITEST: undefined } });
     const said = { stdout: '', stderr: '' };
     const ended = once(child, 'close').then(([code]: unknown[]) => code);
