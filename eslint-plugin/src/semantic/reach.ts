@@ -27,8 +27,10 @@ export const RECEIVERS: Reach = { ...IMPORTS, approximates: true };
 
 const searching = (callers: Reach | null): Reach => ({ ...IMPORTS, searches: true, callers });
 
+export const WITHOUT_CALLERS = searching(null);
+
 /** Each level of callers searches the project again, so two are followed. */
-export const PROJECT = searching(searching(searching(null)));
+export const PROJECT = searching(searching(WITHOUT_CALLERS));
 
 /** For fixes that change a function together with the tests that call it. */
 export const WITH_TESTS: Reach = { ...PROJECT, tests: true };

@@ -232,8 +232,8 @@ function isConfined(node: Node | null): boolean {
   return sourceOf(node).getDeclaredVariables(declaration).flatMap(readsOf).every(isConfined);
 }
 
-export const referencesTo = (value: Node): Node[] =>
-  [...new ReferenceSearch(value, PROJECT).references].filter((node) => node !== wrapped(value));
+export const referencesTo = (value: Node, reach = PROJECT): Node[] =>
+  [...new ReferenceSearch(value, reach).references].filter((node) => node !== wrapped(value));
 
 export interface Callers {
   readonly calls: readonly Invocation[];

@@ -1,14 +1,16 @@
 /** Forward data flow: follows a value through variables, fields, containers, returns and parameters to the places that consume it. */
-import { calledOn, calleeName, classOf, functionOf, parentOf, unwrap } from './ast.js';
+import { calledOn, calleeName, classOf, functionOf, parentOf, stringValue, unwrap } from './ast.js';
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../support/types.js';
 import { implementationsOf } from './contracts.js';
 import { targetOf, valuesOf } from './definitions.js';
 import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } from './functions.js';
+import { isDistinctive } from './key-patterns.js';
 import { isLogCall } from './logging.js';
+import { PROJECT, WITHOUT_CALLERS } from './reach.js';
 import { referencesTo } from './references.js';
 import type { CallStack } from './strings.js';
-import { fileOf, nodesIn, SearchTooLarge, spanOf } from './sources.js';
+import { fileOf, nodesIn, projectOf, SearchTooLarge, spanOf } from './sources.js';
 import { bindingOf, isAppendedTo, readsOf } from './variables.js';
 import { qualifiedNameOf, TYPE_TESTS } from './built-ins.js';
 
@@ -134,7 +136,25 @@ function step(flow: Flow): Flow[] | null {
   }
 }
 
-const followName = (flow: Flow): Flow[] => referencesTo(flow.node).map((node) => ({ ...flow, node }));
+const followName = (flow: Flow): Flow[] =>
+  referencesTo(flow.node, isEverydayProperty(flow) ? WITHOUT_CALLERS : PROJECT).map((node) => ({
+    ...flow,
+    node,
+  }));
+
+/** A name in more files than this has namesakes all over the project. */
+const MAX_FILES_OF_RARE_NAME = 100;
+
+/** True for `{ value: 'job' }`. To rule out each `x.value` by the callers that pass `x` would search the whole project. */
+function isEverydayProperty({ node }: Flow): boolean {
+  const [word, name] = [stringValue(node), node.parent?.type === 'Property' && propertyName(node.parent)];
+  return (
+    !!word &&
+    !!name &&
+    !isDistinctive(word) &&
+    projectOf(node).codeContaining(name).length > MAX_FILES_OF_RARE_NAME
+  );
+}
 
 function bind(target: Node, flow: Flow): Flow[] | null {
   const pattern = patternOf(target);

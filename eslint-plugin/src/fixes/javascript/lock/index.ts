@@ -71,7 +71,7 @@ export function swapInRuntime(
 }
 
 /** A DEL of further keys has to stay, as has a script that does more than GET and DEL. */
-export const onlyDeletes = (command: RedisCommand): boolean =>
+const onlyDeletes = (command: RedisCommand): boolean =>
   command.op === 'script'
     ? outlineScript(scriptTextOf(command))?.commands.length === 2
     : command.keys.length === 1;

@@ -66,7 +66,7 @@ function awaitedReply(call: CallExpression): Node {
 }
 
 /** The same truth value as `test` had, as a boolean unless only its truthiness matters. */
-export function writeTest({ node, isPositive }: Test, name: string): string {
+function writeTest({ node, isPositive }: Test, name: string): string {
   if (!isPositive) return `!${name}`;
   const chain = widenToLogical(node);
   if (isCondition(node) || chain.parent?.type === 'ExpressionStatement') return name;
