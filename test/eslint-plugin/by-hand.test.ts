@@ -88,7 +88,7 @@ test.each(CASES)('%s', async (reason, rule, code) => {
   const english = await byHand(code, rule, 'en');
   expect(english.byHand?.reason).toBe(reason);
   expect(english.full).toBe(
-    `${english.message} Fix it by hand, because ${reason}. See \`lockproof explain ${rule}\`.`,
+    `${english.message} Fix it by hand, because ${reason}. See \`npx --no lockproof explain ${rule}\`.`,
   );
   const chinese = await byHand(code, rule, 'zh-CN');
   expect(chinese.byHand?.advice).toMatch(/^请手动修复，因为\P{ASCII}/u);

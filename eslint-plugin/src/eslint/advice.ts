@@ -8,17 +8,19 @@ import { REASONS } from '../fixes/texts.js';
 
 const LANGUAGES = ['en', 'zh'] as const;
 
+/** Plug'n'Play has no `node_modules/.bin` for npx to look in. `--no` keeps npx from downloading a package of that name. */
+const PROGRAM = `${process.versions.pnp ? 'yarn' : 'npx --no'} lockproof`;
+
 const BY_HAND: Text = { en: 'Fix it by hand, because {{reason}}', zh: '请手动修复，因为{{reason}}' };
 const BY_HAND_ENDING: Text = {
-  en: ' {{advice}}. See `lockproof explain {{rule}}`.',
-  zh: '{{advice}}。详见 `lockproof explain {{rule}}`。',
+  en: ` {{advice}}. See \`${PROGRAM} explain {{rule}}\`.`,
+  zh: `{{advice}}。详见 \`${PROGRAM} explain {{rule}}\`。`,
 };
 const RUN: Text = { en: 'Run `{{command}}`', zh: '请运行 `{{command}}`' };
 const RUN_ENDING: Text = { en: ' {{advice}}.', zh: '{{advice}}。' };
 const NEEDS_REVIEW: Text = { en: 'the fix needs a review', zh: '这项修复需要人工确认' };
 
-/** Plug'n'Play has no `node_modules/.bin` for npx to look in. `--no` keeps npx from downloading a package of that name. */
-const FIX = `${process.versions.pnp ? 'yarn' : 'npx --no'} lockproof check --fix`;
+const FIX = `${PROGRAM} check --fix`;
 const COMMANDS = { safe: FIX, unsafe: `${FIX} --unsafe-fixes` };
 
 const inBoth = (write: (language: keyof Text) => string): Text => ({ en: write('en'), zh: write('zh') });
