@@ -43,7 +43,11 @@ const CASES: readonly [reason: string, rule: string, code: string][] = [
       "redis.eval(\"return redis.call('set', KEYS[1], ARGV[1], 'NX')\", 1, key, token)",
     ),
   ],
-  ['an error thrown in a timer would not reach the work (line 7)', 'no-ignored-lease-loss', locked(RENEWED)],
+  [
+    'an error thrown in a timer would not reach the work: set a flag there, and test it in the work (line 7)',
+    'no-ignored-lease-loss',
+    locked(RENEWED),
+  ],
   [
     'the right condition depends on your data',
     'require-write-guard',
@@ -56,7 +60,7 @@ const CASES: readonly [reason: string, rule: string, code: string][] = [
 export async function lock(id: string, userId: string) {
   return (await redis.set(\`desk:lock:\${id}\`, userId, 'PX', 8000, 'NX')) === 'OK';
 }
-export const holderOf = (id: string) => redis.get(\`desk:lock:\${id}\`);
+export const isGuest = async (id: string) => (await redis.get(\`desk:lock:\${id}\`)) === 'guest';
 export async function unlock(id: string) {
   await redis.del(\`desk:lock:\${id}\`);
 }`,

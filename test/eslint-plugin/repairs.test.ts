@@ -22,8 +22,16 @@ writeFileSync(join(cwd, 'list-keys.js'), "export const listKeys = (redis) => red
 const copyOf = (repair: Repair, side: 'before' | 'after'): string =>
   join(cwd, relative(FOLDER, pathOf(repair, side)));
 
-/** `require-write-guard` and its like have nothing to say of these files. Their fixes add no renewal. */
-const CONFIG = { cwd, config: 'strict', rules: { 'lockproof/require-renewal': 'off' } } as const;
+/** `require-write-guard` and its like have nothing to say of these files. Their fixes add no renewal, and keep how a Redis error is handled. */
+const CONFIG = {
+  cwd,
+  config: 'strict',
+  rules: {
+    'lockproof/require-renewal': 'off',
+    'lockproof/no-unchecked-acquire': ['error', { checkRedisError: false }],
+    'lockproof/no-unchecked-release': ['warn', { checkRejection: true, checkFailure: false }],
+  },
+} satisfies Parameters<typeof lint>[2];
 
 const comments = (text: string): string[] =>
   (text.match(/\/\*[\s\S]*?\*\/|\/\/.*$/gm) ?? []).map((comment) => comment.trim());

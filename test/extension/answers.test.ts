@@ -82,7 +82,9 @@ describe('Lua', () => {
     expect(finding.code).toBe('lockproof/no-unguarded-script');
     expect(document.textAt(finding.range)).toBe("redis.call('DEL', KEYS[1])");
     const [byHand, disable] = await document.codeActions(finding.range);
-    expect(byHand?.title).toBe('Fix it by hand, because the callers have to pass the token');
+    expect(byHand?.title).toBe(
+      'Fix it by hand, because the callers have to pass the token: pass one new “randomUUID()” to the acquire and to its release',
+    );
     if (!disable) throw new Error('there is no action');
     await document.apply(disable);
     expect(document.text.split('\n')[1]).toBe('-- lockproof-disable-next-line no-unguarded-script');

@@ -14,7 +14,7 @@ const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
   blindRenew: ['compareThenRenew'],
   businessValue: ['sharedToken'],
   compareThenRenew: ['checkThenSet'],
-  failingRelease: ['uncheckedRelease'],
+  failingRelease: ['blindDelete', 'compareInClient', 'deleteAfterLost', 'uncheckedRelease'],
   missingExpiry: ['nonAtomicExpiry'],
   releaseWithoutAcquire: ['compareInClient'],
   setWithoutNx: ['blindRenew', 'checkThenSet'],

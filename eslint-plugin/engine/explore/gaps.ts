@@ -67,8 +67,8 @@ function isImportedInitialisation({ acquire, expiry, pattern }: KeyState): boole
 
 /** True for the lock of another file's closed section, which is the same for every caller. That file's analysis has its verdict. */
 const isCheckedElsewhere = ({ acquire }: KeyState): boolean => {
-const { fn, module } = acquire.activation;
-return module.tag !== '' && !!fn && scanOf(module).closedSections.has(fn);
+  const { fn, module } = acquire.activation;
+  return module.tag !== '' && !!fn && scanOf(module).closedSections.has(fn);
 };
 
 /** Finds the locks that were still held whenever a run through their acquire hit the step limit. */

@@ -1,6 +1,6 @@
 /** Groups findings by the change that removes them, so that every view shows one entry per defect. */
+import { RULE_PREFIX } from '../rules/prefix.js';
 import { groupBy } from '../support/groups.js';
-import { RULE_PREFIX } from '../rules/presets.js';
 import { compareLocations, idOfLocation } from '../project/fragments.js';
 import type { Finding, Location, Lock } from '../project/records.js';
 

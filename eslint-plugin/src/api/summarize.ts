@@ -10,6 +10,7 @@ import {
   type RuleDefinition,
   type RuleOptions,
 } from '../rules/define-rule.js';
+import { RULE_PREFIX } from '../rules/prefix.js';
 import { locate } from '../semantic/sources.js';
 import { groupBy } from '../support/groups.js';
 import { outlineOf } from '../locks/outline.js';
@@ -17,7 +18,7 @@ import { raceOf } from '../locks/race.js';
 import { luaLanguage } from '../frontends/lua/language.js';
 import { soleKeyPatternOf } from '../rules/messages.js';
 import type { OpenFile } from '../project/open-file.js';
-import { resolveRule, RULE_PREFIX } from '../rules/presets.js';
+import { resolveRule } from '../rules/presets.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { placeOf } from '../semantic/place.js';
 import { fill, inLanguage, type Text } from '../support/text.js';

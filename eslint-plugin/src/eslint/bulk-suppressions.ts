@@ -1,7 +1,7 @@
 /** ESLint's baseline, `eslint-suppressions.json`. It counts by file, so a report that follows from another file's has to look itself. */
 import { relative, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
-import { RULE_PREFIX } from '../rules/presets.js';
+import { RULE_PREFIX } from '../rules/prefix.js';
 import { changedAt, readText } from '../workspace/files.js';
 import { isObject, parseJsonObject } from '../workspace/json.js';
 

@@ -21,7 +21,9 @@ export function findCallerRace({ locks }: Locks, call: Range, defect: string): C
     for (const sighting of lock.sightings.filter((each) => each.defect === defect)) {
       const race = raceOf({ ...sighting, site }, lock);
       // The offsets of a statement in the helper's script mean nothing in this file.
-      const steps = race?.steps.map((step) => (step.isHarm && sighting.range ? { ...step, range: site.range } : step));
+      const steps = race?.steps.map((step) =>
+        step.isHarm && sighting.range ? { ...step, range: site.range } : step,
+      );
       if (race && steps) return { race: { ...race, steps }, outline: outlineOf(lock) };
     }
   }

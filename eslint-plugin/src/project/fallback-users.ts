@@ -16,7 +16,7 @@ import { argumentFor, type Input } from '../semantic/inputs.js';
 import { findForwardedInput, findOptionalToken } from '../semantic/optional-token.js';
 import { placeOf } from '../semantic/place.js';
 import { PROJECT } from '../semantic/reach.js';
-import { findCallers } from '../semantic/references.js';
+import { callersOf, findCallers } from '../semantic/references.js';
 import { fileOf } from '../semantic/sources.js';
 import { hasType } from '../semantic/types.js';
 import { resolve } from '../semantic/values.js';
@@ -51,7 +51,10 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
     if (isOwn && calls.length + unresolved.length === 0) return site;
     for (const call of new Set([...calls, ...unresolved.filter((one) => mayName(one.callee, input.fn))])) {
       const forwarded = findForwardedInput(input, call);
-      const user = forwarded ? search(forwarded, false) : mayHarmLock(call, input) && call;
+      // The job of a handler that only a library calls may lack the field.
+      const isOfMessage =
+        input.option === null && !!forwarded?.option && callersOf(forwarded.fn).calls.length === 0;
+      const user = forwarded && !isOfMessage ? search(forwarded, false) : mayHarmLock(call, input) && call;
       if (user) return user;
     }
     return (

@@ -46,8 +46,8 @@ interface ModelOptions {
   readonly frontendFor: (language: LanguageId | null) => Frontend | null;
   readonly settingsFor: (path: string) => LockproofSettings;
   /** True for a host whose memory is ours alone. It keeps more trees and traces, which joining locks and planning fixes ask for again. */
-readonly ownsProcess?: boolean;
-/** The message ids that only disabled rules have, for a file. */
+  readonly ownsProcess?: boolean;
+  /** The message ids that only disabled rules have, for a file. */
   readonly listUnreported?: (path: string) => ReadonlySet<string>;
   /** Throws to abandon the running request. */
   readonly checkCancelled?: () => void;
@@ -82,7 +82,7 @@ export class ProjectModel {
     this.listUnreported = options.listUnreported;
     this.checkCancelled = options.checkCancelled ?? (() => undefined);
     const share = options.ownsProcess ? 'own' : 'guest';
-this.parsed = new Cache<SourceFile | Error>(inputs, PARSED_CAPACITY[share], (file) =>
+    this.parsed = new Cache<SourceFile | Error>(inputs, PARSED_CAPACITY[share], (file) =>
       file instanceof Error ? 1 : file.sourceCode.text.length,
     );
     this.opened = new Cache<OpenFile | null>(inputs, OPEN_CAPACITY[share], () => OPEN_OVERHEAD);

@@ -2,10 +2,10 @@
 import pluginKit from '../frontends/lua/plugin-kit.cjs';
 import type { Message } from './define-rule.js';
 import { formerRulesOf, movedFrom } from './former-rules.js';
-import { RULE_PREFIX } from './presets.js';
 import type { Range } from '../support/types.js';
 import type { RuleEntries } from '../workspace/config.js';
 import { LineMap } from '../frontends/parse/lines.js';
+import { RULE_PREFIX } from './prefix.js';
 
 export interface Comment {
   readonly type: string;

@@ -13,10 +13,18 @@ export default defineRule<'failingRelease' | 'rejectingRelease' | 'uncheckedRele
   level: 'warn',
   fix: 'fix',
   options: {
+    checkFailure: {
+      schema: {
+        type: 'boolean',
+        description: 'Also report a hand-written release whose Redis error replaces the result of the work.',
+      },
+      default: false,
+      strict: true,
+    },
     checkRejection: {
       schema: {
         type: 'boolean',
-        description: 'Also report a release whose error replaces the result of the work.',
+        description: "Also report a library's release whose rejection replaces the result of the work.",
       },
       default: false,
       strict: true,
@@ -37,8 +45,8 @@ export default defineRule<'failingRelease' | 'rejectingRelease' | 'uncheckedRele
     },
   },
   check({ locks, language, options, report }) {
-    if (!language && options.checkRejection)
-      orderingProblems(locks, 'failingRelease', 'rejectingRelease').forEach(report);
+    if (!language && options.checkRejection) orderingProblems(locks, 'rejectingRelease').forEach(report);
+    if (!language && options.checkFailure) orderingProblems(locks, 'failingRelease').forEach(report);
     for (const { reportedCall, lock, finding } of locks.findingsOf('uncheckedRelease')) {
       // A test with an empty branch shows that the loss is ignored on purpose.
       if (isReplyTested(reportedCall.call)) continue;

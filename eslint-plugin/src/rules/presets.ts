@@ -4,10 +4,9 @@ import { PRESETS, type Preset } from '../workspace/settings.js';
 import { RULE_DEFINITIONS } from './index.js';
 import type { RuleEntries } from '../workspace/config.js';
 import { isObject } from '../workspace/json.js';
+import { RULE_PREFIX } from './prefix.js';
 
 type Level = 'error' | 'warn';
-
-export const RULE_PREFIX = 'lockproof/';
 
 /** Returns entries in ESLint's format. */
 export const presetRules = (preset: Preset): Record<string, Level | [Level, RuleOptions]> =>

@@ -284,9 +284,9 @@ export class FileStore {
     const seen = this.see(path);
     const bytes = readFileBytes(path, seen.stamp);
     // Most files are read for several purposes, and a stamp costs less than a digest.
-const isKnown = seen.digest !== undefined && !('failure' in bytes) && !isFailure(seen.digest);
-if (isKnown && isSameStamp(distrustRecent(seen.stamp, this.createdAt), readStamp(path))) return bytes;
-const digest = 'failure' in bytes ? `${bytes.failure} ${bytes.detail}` : digestOf(bytes);
+    const isKnown = seen.digest !== undefined && !('failure' in bytes) && !isFailure(seen.digest);
+    if (isKnown && isSameStamp(distrustRecent(seen.stamp, this.createdAt), readStamp(path))) return bytes;
+    const digest = 'failure' in bytes ? `${bytes.failure} ${bytes.detail}` : digestOf(bytes);
     seen.digest = (seen.digest ?? digest) === digest ? digest : UNSTABLE;
     return bytes;
   }

@@ -103,7 +103,10 @@ test("the nearest file applies, with comments, and the host's settings override 
     { configFor: () => ({ settings: { ignoreKeys: [] } }) },
   );
   const { findings } = await summarize('api/a.js');
-  expect(findings).toMatchObject([{ messageId: 'tooLong', severity: 'warning' }]);
+  expect(findings).toMatchObject([
+    { messageId: 'tooLong', severity: 'warning' },
+    { messageId: 'failingRelease' },
+  ]);
   expect(findings[0]?.message).toContain('500 毫秒');
 });
 

@@ -109,7 +109,7 @@ export const visit = (id) => redis.set('seen:' + id, 1, 'EX', 9, 'NX');
 test('a lock that only `strict` would report names the rule', async () => {
   const text = `${CLIENT}export async function build(id, work) {
   if (!(await redis.set('report:lock:' + id, 'cron', 'EX', 60, 'NX'))) return;
-  try { await work(); } catch (error) { await redis.del('report:lock:' + id); throw error; }
+  if (!(await work())) await redis.del('report:lock:' + id);
 }`;
   const { locks } = await analyze({ 'a.js': text });
   expect(locks.flatMap(({ gaps }) => gaps.map(({ message }) => message))).toContainEqual(

@@ -192,7 +192,14 @@ test('a wrong helper is counted once, with the lock of its caller', async () => 
 });
 
 test('a lock whose defect only `strict` reports does not pass', async () => {
-  const files = { 'a.js': CORRECT.replace('crypto.randomUUID()', 'Math.random().toString(36).slice(2, 6)') };
+  const files = {
+    'a.js': `import { Redis } from 'ioredis';
+const redis = new Redis();
+export async function moor(id, work) {
+  if (!(await redis.set('dock:lock:' + id, crypto.randomUUID(), 'EX', 60, 'NX'))) return;
+  if (!(await work())) await redis.del('dock:lock:' + id);
+}`,
+  };
   expect(await setUp(files).locks()).toMatchObject([
     { verdict: 'undecided', gaps: [{ kind: 'unconfirmed' }] },
   ]);

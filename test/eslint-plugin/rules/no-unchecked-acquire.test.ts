@@ -107,10 +107,10 @@ tester.run('no-unchecked-acquire', ruleNamed('no-unchecked-acquire'), {
     {
       name: 'looked first, then set without NX: two can see the key free',
       code: ioredis(
-        "export async function run(work: () => Promise<void>) {\n  if (await redis.get('lock:run')) return;\n  const token = crypto.randomUUID();\n  await redis.set('lock:run', token, 'EX', 30);\n  try { await work(); } finally { await redis.eval(UNLOCK, 1, 'lock:run', token); } }",
+        "export async function run(work: () => Promise<void>) {\n  if (await redis.get('lock:run')) return;\n  const token = crypto.randomUUID();\n  await redis.set('lock:run', token, 'EX', 30);\n  try { await work(); } finally { await redis.delifeq('lock:run', token); } }",
       ),
       output: ioredis(
-        "export async function run(work: () => Promise<void>) {\n  const token = crypto.randomUUID();\n  const acquired = await redis.set('lock:run', token, 'EX', 30, 'NX');\n  if (!acquired) return;\n  try { await work(); } finally { await redis.eval(UNLOCK, 1, 'lock:run', token); } }",
+        "export async function run(work: () => Promise<void>) {\n  const token = crypto.randomUUID();\n  const acquired = await redis.set('lock:run', token, 'EX', 30, 'NX');\n  if (!acquired) return;\n  try { await work(); } finally { await redis.delifeq('lock:run', token); } }",
       ),
       errors: [{ messageId: 'checkThenSet', line: 6 }],
     },

@@ -67,8 +67,8 @@ function readConfiguredWidth({ path, project: { files } }: SourceFile): number |
       return width ? Number(width) : /[qQ]uote|semi|tab|indent/.test(settings) ? DEFAULT_WIDTH : null;
     }
     const shared = /^max_line_length\s*=\s*(\d+)/m.exec(files.readText(join(folder, '.editorconfig')) ?? '');
-if (shared) return Number(shared[1]);
-if (files.exists(join(folder, '.git'))) break;
+    if (shared) return Number(shared[1]);
+    if (files.exists(join(folder, '.git'))) break;
   }
   return null;
 }
