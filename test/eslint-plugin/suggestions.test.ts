@@ -1,12 +1,14 @@
 /** Code before and after a fix, on a real Redis: a lock that one method takes and another gives back, and one that a timer renews. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import type { Redis } from 'ioredis';
 import { describe, expect, test } from 'vitest';
+import { copyOutside } from '../support/copy-outside.js';
 import { ownRedis } from '../support/redis.js';
 import { until } from '../support/until.js';
+import { manifest } from './fixes/fix-project.js';
 import { lint } from './lint.js';
 
 interface Locks {
@@ -40,7 +42,10 @@ async function afterLateRelease(side: Side): Promise<string | null> {
 /** The text after the fix of one report. */
 async function fixedAt(index: number, path: string): Promise<string> {
   const text = readFileSync(path, 'utf8');
-  const { messages } = await lint(text, path);
+  // A project of its own, because the doubles of this repository's tests would make the fix unsafe.
+  const cwd = copyOutside(dirname(path));
+  writeFileSync(join(cwd, 'package.json'), manifest(true, { type: 'module' }));
+  const { messages } = await lint(text, join(cwd, basename(path)), { cwd });
   const { range, text: added } = messages[index]?.fix ?? { range: [0, 0], text: '' };
   return text.slice(0, range[0]) + added + text.slice(range[1]);
 }

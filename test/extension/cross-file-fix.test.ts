@@ -56,7 +56,7 @@ it('fixes CommonJS helpers that several files destructure, with a preview and ne
   });
   const mutex = await open('mutex.js');
   const [fix, ...others] = await actionsAtRelease(mutex);
-  expect(await mutex.fixAll()).toEqual([]);
+  expect(await mutex.codeActions(mutex.rangeOf(''), ['source.fixAll.lockproof'])).toEqual([]);
   expect(asksForPreview(fix)).toBe(true);
   expect(others.filter(({ title, edit }) => edit && !title.startsWith('Disable'))).toEqual([]);
   expect(apply(fix?.edit)).toEqual(['backup.js', 'digest.js', 'mutex.js']);
@@ -133,9 +133,9 @@ describe('without the runtime in production, the first fix needs no package', ()
     expect(read('stock.ts')).toContain("from 'lockproof'");
   });
 
-  it('and another explains the install if no source is declared', async () => {
+  it('and another installs the runtime if no source is declared', async () => {
     const { offer } = await plan({});
     expect(offer?.edit).toBeUndefined();
-    expect(JSON.stringify(offer?.command)).toContain('npm install ./vendor/lockproof-');
+    expect(offer?.command?.command).toBe('lockproof.addRuntime');
   });
 });

@@ -367,17 +367,16 @@ it('has no command that the extension would register twice', async () => {
 });
 
 // https://github.com/denoland/vscode_deno/issues/689
-it('keeps its findings while a text does not parse, at their places, but not for long', async () => {
+it('keeps its findings while a text does not parse, at their places', async () => {
   const server = await start();
   const document = await openLock(server);
   await document.diagnostics();
-  const { refreshes } = server;
   await document.change(`const half = (\n${wrongLock}`);
   const kept = await document.diagnostics();
   expect(kept.map(({ range }) => document.textAt(range))).toEqual([ACQUIRE, 'redis.del(key)']);
   expect(server.statusOf(document)?.state).toBe('skipped');
-  await until('the server asks for a new pull', () => server.refreshes > refreshes);
-  await until('the findings expire', async () => (await document.diagnostics()).length === 0);
+  await document.change(`const half = (1 +\n${wrongLock}`);
+  expect(codes(await document.diagnostics())).toEqual([TOKEN, RELEASE]);
   await document.change(wrongLock);
   expect(codes(await document.diagnostics())).toEqual([TOKEN, RELEASE]);
 });

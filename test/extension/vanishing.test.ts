@@ -44,7 +44,9 @@ it('searches the package around an open subfolder, outside git too', async () =>
   );
   const folder = join(project.folder, 'jobs');
   const own = await LanguageServer.start(folder, { isExtension: true });
-  onTestFinished(async () => void (await own.stop()));
+  onTestFinished(async () => {
+    await own.stop();
+  });
   const document = await own.open(folder, 'stock.ts', 'typescript', wrongLock);
   expect(await document.diagnostics()).toHaveLength(2);
   expect(await document.fixAll()).toEqual([]);

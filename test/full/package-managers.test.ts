@@ -63,7 +63,9 @@ test.each([
   const shell = (command: string) => run('sh', ['-c', command], { cwd: api, env });
 
   const server = await LanguageServer.start(root, { isExtension: true, trusted: true, env });
-  onTestFinished(async () => void (await server.stop()));
+  onTestFinished(async () => {
+    await server.stop();
+  });
   const document = await server.open(api, 'ship.js', 'javascript', LOCK);
   const finding = { textDocument: { uri: document.uri }, position: document.rangeOf('redis.del').start };
   expect(await server.connection.sendRequest(AddRuntimeRequest.type, finding)).toBeNull();

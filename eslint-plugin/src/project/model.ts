@@ -92,6 +92,7 @@ export class ProjectModel {
 
   /** Uses a tree that the linter has already parsed, until the next `trim`. */
   adopt(parsed: ParsedFile): OpenFile {
+    this.forgetRunsThrough(parsed.path);
     this.current = null;
     this.adopted = createOpenFile(this, createSourceFile(this, parsed), new Set([parsed.path, LAYOUT]));
     return this.adopted;
@@ -250,7 +251,10 @@ export class ProjectModel {
 
   trim(): void {
     const { opened, parsed } = this;
-    if (this.adopted) this.adopted = this.current = null;
+    if (this.adopted) {
+      this.forgetRunsThrough(this.adopted.path);
+      this.adopted = this.current = null;
+    }
     opened.trim();
     // Traces hold nodes of imported files, which must not be parsed a second time while they live.
     if (parsed.trim((path) => opened.hasRead(path))) this.current = null;
@@ -260,6 +264,11 @@ export class ProjectModel {
     }
     this.derived.trim();
     this.viewed.trim();
+  }
+
+  /** A fix finds a helper's calls in its callers' traces by identity, so those may not hold another tree of the helper. */
+  private forgetRunsThrough(path: string): void {
+    if (this.opened.hasRead(path) && this.helpers.exportedBy(path).length > 0) this.opened.clear();
   }
 
   private parseText(path: string, text: string | null, purpose: string): SourceFile | Error {

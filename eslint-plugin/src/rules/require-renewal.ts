@@ -1,4 +1,4 @@
-import { findUncheckedWrite, listUnreportedSections } from '../locks/work/index.js';
+import { findUncheckedWrite, listUnreportedSections, listUnreportedWork } from '../locks/work/index.js';
 import { sourceOf } from '../semantic/sources.js';
 import { defineRule } from './define-rule.js';
 import { describeSite, lineOf } from './messages.js';
@@ -32,7 +32,11 @@ export default defineRule<'uncheckedWrite' | 'unrenewedLease'>({
       if (!write) continue;
       if (renewal)
         report({ node, lock, messageId: 'uncheckedWrite', data: { place: describeSite(write, sourceCode) } });
-      else if (sourceOf(write) === sourceOf(node))
+      // The engine has judged unknown work, such as a callback, by its run.
+      else if (
+        sourceOf(write) === sourceOf(node) &&
+        !listUnreportedWork(section.work).some((call) => call === write)
+      )
         report({ node, lock, messageId: 'unrenewedLease', data: { counterpart: lineOf(write) } });
     }
   },

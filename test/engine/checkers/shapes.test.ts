@@ -198,6 +198,9 @@ const SHAPES: Readonly<Record<string, (parts: Parts) => string>> = {
     });`,
 };
 
+/** Advice that applies to a correct hand-written lock too. */
+const ADVICE = ['failingRelease', 'handWritten'];
+
 /** Their renewal reacts to a lost lock, so their release need not. */
 const NOTICE_LOSS = ['a middleware', 'a watchdog that aborts the work'];
 
@@ -209,7 +212,7 @@ describe.each(Object.entries(SHAPES))('%s', (shape, write) => {
     const { findings } = judged(`${START} const ONCE = randomUUID(); ${write({ ...RIGHT, ...parts })}`);
     // Requests that cannot overlap may share a token.
     const expected = defect === 'sharedToken' && shape.includes('one request') ? null : defect;
-    const found = findings.map((finding) => finding.defect).filter((one) => one !== 'handWritten');
+    const found = findings.map((finding) => finding.defect).filter((one) => !ADVICE.includes(one));
     const isNoticed = defect === 'uncheckedRelease' && NOTICE_LOSS.includes(shape);
     expect(found).toEqual(expected && !isNoticed ? [expected] : []);
   });

@@ -140,7 +140,7 @@ describe('the file that breaks the lock of another', () => {
 
   test('is found behind a re-export, and names the lock', async () => {
     const files = { 'dock.js': TOKEN, 'part.js': "export * from './ids.js';", 'ids.js': PID };
-    const [{ message = '' } = {}] = await setUpEslint(files, { config: 'ci' }).messages('ids.js');
+    const message = (await setUpEslint(files, { config: 'ci' }).messages('ids.js'))[0]?.message ?? '';
     expect(message).toMatch(/^This breaks the lock in `dock\.js:5`: two requests can get the same token/);
   });
 

@@ -32,20 +32,24 @@ it('repairs a lock that one file takes and another releases', async () => {
   expect(shop.read('src/orders.ts')).toMatch(/unlockOrder\(\w+, token\)/);
 });
 
-it.each([
-  [
-    'a caller that cannot take the token',
+it('keeps the index of `map` out of the new parameter', async () => {
+  shop.write(
     'src/batch.ts',
     "import { lockOrder } from './locks.js';\nexport const all = ['1', '2'].map(lockOrder);\n",
-  ],
-  [
-    'a package that others may import',
-    'package.json',
-    '{ "name": "shop", "type": "module", "exports": "./a.js" }',
-  ],
-])('leaves the lock as it is for %s', async (_, file, text) => {
-  shop.write(file, text);
-  const before = shop.read('src/locks.ts');
+  );
+  await fix();
+  expect(shop.read('src/locks.ts')).toContain(
+    "lockOrder(orderId: string, token = 'locked'): Promise<boolean>",
+  );
+  expect(shop.read('src/batch.ts')).toContain('.map((key) => lockOrder(key))');
+});
+
+it('keeps the old calls, and their finding, in a package that others may import', async () => {
+  shop.write('package.json', '{ "name": "shop", "type": "module", "exports": "./a.js" }');
   expect((await fix()).code).toBe(1);
-  expect(shop.read('src/locks.ts')).toBe(before);
+  expect(shop.read('src/locks.ts')).toContain(
+    "lockOrder(orderId: string, token = 'locked'): Promise<boolean>",
+  );
+  expect(shop.read('src/locks.ts')).toContain('if (token === undefined) {\n    await redis.del(');
+  expect(shop.read('src/orders.ts')).toMatch(/unlockOrder\(\w+, token\)/);
 });

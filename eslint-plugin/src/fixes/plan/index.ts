@@ -47,8 +47,8 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
   let unsafe: { fix: Rewrite; draft: Draft } | undefined;
   let obstacle: Obstacle | undefined;
   for (const draft of candidatesFor({ ...request, caller: options.caller })) {
-    if (draft)
-      publishStage(draft instanceof Obstacle ? 'match' : 'write', () => ({ ...draft, moved: undefined }));
+    if (draft instanceof Obstacle) publishStage('match', () => draft);
+    else if (draft) publishStage('write', () => ({ ...draft, moved: undefined }));
     const fix = assess(request, draft, options);
     if (fix && fix !== draft)
       publishStage('verify', () =>

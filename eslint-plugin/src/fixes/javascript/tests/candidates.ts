@@ -16,6 +16,7 @@ import {
   followImports,
   importsUnknownFile,
   listLoadedByCall,
+  mayNameFile,
   packageFolderOf,
   testFilesOf,
   type TestFiles,
@@ -143,7 +144,11 @@ function listEntriesWith(project: Sources, tests: TestFiles, files: readonly str
 function mayImport(project: Sources, targets: readonly Node[]): (entry: string) => boolean {
   const unrelated = new Set<string>();
   return (entry) => {
-    if (importsUnknownFile(project, entry)) return true;
+    if (
+      importsUnknownFile(project, entry) &&
+      targets.some((node) => mayNameFile(project, entry, fileOf(node).path))
+    )
+      return true;
     const imported = followImports(
       project,
       [entry, ...listLoadedByCall(project, entry)],

@@ -5,10 +5,12 @@ import { fileOf, projectOf, sourceOf, type Sources } from '../../../semantic/sou
 import { addTo } from '../../../support/groups.js';
 import type { Node } from '../../../support/types.js';
 import { foldersAbove, join } from '../../../workspace/files.js';
+import { jsonAt } from '../../../workspace/json.js';
 import { isScript } from '../../../workspace/languages.js';
 import { listSpecifiers } from '../../../workspace/module-facts.js';
 import { isTestFile } from '../../../workspace/settings.js';
 import { defineFact, definePathFilter } from '../../../workspace/text-facts.js';
+import { RUNTIME } from '../../manifest.js';
 
 export interface TestFiles {
   /** Tests, their helpers, setup files and the files in `__mocks__`. */
@@ -92,6 +94,8 @@ const listTestFiles = memoize<Node, TestFiles>(
 function isSupport(project: Sources, path: string): boolean {
   if (!TEST_SUPPORT.test(path)) return false;
   const folder = packageFolderOf(project, path);
+  // A linked `lockproof/testing` is a dependency, and runs scripts.
+  if (jsonAt(join(folder, 'package.json'))?.json.name === RUNTIME) return false;
   return TEST_SUPPORT.test(path.slice(folder.length)) || TEST_PACKAGE.test(folder);
 }
 
@@ -167,6 +171,15 @@ export function importsUnknownFile(project: Sources, path: string): boolean {
         !specifier.endsWith('.json') &&
         project.resolve(path, specifier) === null,
     )
+  );
+}
+
+/** An import that cannot be resolved leads into another package only if the test names that package's folder or the file. */
+export function mayNameFile(project: Sources, test: string, path: string): boolean {
+  const folder = packageFolderOf(project, path);
+  const text = project.textOf(test) ?? '';
+  return (
+    foldersAbove(test).includes(folder) || [folder, path].some((one) => text.includes(moduleNameOf(one)))
   );
 }
 

@@ -235,6 +235,6 @@ export function writeHandle(
         ? addTokenBranch(plan.names, use, form, field)
         : writeCommand(form, { names: plan.names, use, token: stringRef(field) });
     }),
-    ...types.flatMap(addTokenMember),
+    ...types.flatMap((type) => addTokenMember(type, copies.length > 0)),
   ];
 }

@@ -37,6 +37,8 @@ export function writeMove(
   const names = new Map(widenings.map((one) => [one, nameToken(plan, one)]));
   const fallbacks = new Map(widenings.map((one) => [one, findSoleFallback(one, steps)]));
   const asStored = (token: string): string => (storesJson ? `JSON.stringify(${token})` : token);
+  const isCopied = ({ fn }: Widening): boolean =>
+    steps.some(({ site, from }) => site.inner?.helper?.fn === fn && from?.isRequired === false);
   const writeStep = (step: Step): DraftEdit[] => {
     const { site, from } = step;
     const token = (from && names.get(from)) ?? own;
@@ -54,7 +56,9 @@ export function writeMove(
     }
   };
   return [
-    ...[...names].flatMap(([widening, name]) => widen(plan, widening, name, fallbacks.get(widening))),
+    ...[...names].flatMap(([widening, name]) =>
+      widen(plan, widening, name, fallbacks.get(widening), isCopied(widening)),
+    ),
     ...skipRefusedCallers(refused, plan.names),
     ...steps.flatMap(writeStep),
   ];
@@ -79,15 +83,21 @@ function findSoleFallback(widening: Widening, steps: readonly Step[]): string | 
     : only;
 }
 
-function widen(plan: TokenPlan, widening: Widening, name: string, fallback: string | undefined): DraftEdit[] {
+function widen(
+  plan: TokenPlan,
+  widening: Widening,
+  name: string,
+  fallback: string | undefined,
+  isCopied: boolean,
+): DraftEdit[] {
   const { fn, options, signatures, callbacks, isRequired } = widening;
   const withDefault = fallback && `${name} = ${fallback}`;
   if (options?.pattern.type === 'ObjectPattern')
     return [
       insertIntoList(options.pattern.properties, Infinity, withDefault ?? name),
-      ...addTokenMember(options.type),
+      ...addTokenMember(options.type, isCopied),
     ];
-  if (options) return addTokenMember(options.type);
+  if (options) return addTokenMember(options.type, isCopied);
   const typed = isTypeScript(fn) ? `${name}${isRequired ? '' : '?'}: string` : name;
   return [
     ...[fn, ...signatures].flatMap((one) => [
@@ -107,14 +117,17 @@ function widen(plan: TokenPlan, widening: Widening, name: string, fallback: stri
   ];
 }
 
-/** Adds `token?: string` to a type, in the style of its last member. */
-export function addTokenMember(type: Shape | null): DraftEdit[] {
+/**
+ * Adds `token?: string` to a type, in the style of its last member.
+ * @param isCopied true if another optional token is assigned to it, which `exactOptionalPropertyTypes` would reject
+ */
+export function addTokenMember(type: Shape | null, isCopied: boolean): DraftEdit[] {
   const members = type?.type === 'TSInterfaceBody' ? type.body : (type?.members ?? []);
   const last = members.at(-1);
   if (!type || !last || members.some((member) => 'key' in member && propertyName(member.key) === OPTION))
     return [];
   const separator = /[,;]?$/.exec(textOf(last))?.[0] ?? '';
-  const member = `${'readonly' in last && last.readonly ? 'readonly ' : ''}${OPTION}?: string${separator}`;
+  const member = `${'readonly' in last && last.readonly ? 'readonly ' : ''}${OPTION}?: string${isCopied ? ' | undefined' : ''}${separator}`;
   return [
     last.loc.start.line > type.loc.start.line
       ? insertAfter(last, member)
