@@ -24,9 +24,16 @@ expectMarked(['otherKeyReleased'], {
 });
 
 expectMarked(['failingRelease'], {
-  'nothing catches the error': around('await redis.del(key); // ! failingRelease'),
-  'a handler catches it': around('await redis.eval(UNLOCK, 1, key, token).catch(console.warn);'),
-  'a try catches it': around('try { await redis.del(key); } catch (error) { console.warn(error); }'),
+  'nothing catches the error': around(
+    'console.info(await redis.eval(UNLOCK, 1, key, token)); // ! failingRelease',
+  ),
+  'a worse defect of the call is reported instead': around('await redis.del(key);'),
+  'a handler catches it': around(
+    'console.info(await redis.eval(UNLOCK, 1, key, token).catch(console.warn));',
+  ),
+  'a try catches it': around(
+    'try { console.info(await redis.eval(UNLOCK, 1, key, token)); } catch (error) { console.warn(error); }',
+  ),
 });
 
 const onError = (handler: string, mark = ''): string => `${START}

@@ -173,7 +173,6 @@ test('Math.random() is a likely finding on a confirmed lock', () => {
     { defect: 'weakToken', confidence: 'likely' },
     { defect: 'unrenewedLease', confidence: 'confirmed' },
     { defect: 'blindDelete', confidence: 'confirmed' },
-    { defect: 'failingRelease', confidence: 'confirmed' },
   ]);
 });
 
