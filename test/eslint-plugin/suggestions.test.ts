@@ -1,4 +1,4 @@
-/** Code before and after a fix, on a real Redis: a lock that one method takes and another gives back, and one that a timer renews. */
+/** Code before and after a fix, on a real Redis: a lock that one method acquires and another releases, and one that a timer renews. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setImmediate as turn } from 'node:timers/promises';

@@ -4,7 +4,7 @@ import type { Node } from '../syntax.js';
 type Trait =
   /** A release cannot tell A's lock from B's, or is not sent. */
   | 'token'
-  /** The command has the defect whoever calls it. */
+  /** The defect lies in the command itself, so it does not depend on the caller. */
   | 'ofCommand'
   /** It is about the code around the commands, and most correct locks have it. */
   | 'ofSection'

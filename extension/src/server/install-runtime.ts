@@ -53,7 +53,7 @@ async function runInstall(cwd: string, log: (output: string) => void): Promise<v
   // Under CI, pnpm and Yarn refuse to change the lock file. In production, an install removes the development dependencies.
   const env = { ...process.env, CI: 'false', NODE_ENV: 'development' };
   const running = promisify(exec)(command, { cwd, env, timeout: TIMEOUT_MS, maxBuffer: Infinity });
-  // Nobody could answer a question.
+  // Close stdin, so that a prompt of the package manager cannot block the install.
   running.child.stdin?.end();
   try {
     log((await running).stdout);

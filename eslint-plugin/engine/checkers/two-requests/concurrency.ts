@@ -100,7 +100,7 @@ export function findReasonNotToOverlap(
   return findSingleCall(call);
 }
 
-/** True for a loop, outside the request, in a function that is given no key: it gives back every lock of the process. */
+/** True if the release runs in a loop over all locks of the process: outside the request, in a function that takes no key. */
 function releasesWholeTable(release: Command, acquire: Command): boolean {
   const calls = callStack(release).filter(({ fn }) => fn);
   const entry = calls.at(-1)?.fn;
