@@ -1,4 +1,5 @@
-/** Keeps a fixed file as the project's own Prettier formats it. That runs the project's code, so the caller must trust it. */
+/** Keeps a fixed file as the project's own Prettier or Biome formats it. That runs the project's code, so the caller must trust it. */
+import { execFileSync } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { attempt } from '../workspace/errors.js';
 import { foldersAbove, join, namesIn, realPath } from '../workspace/files.js';
@@ -23,22 +24,59 @@ interface Prettier {
   ) => Promise<{ ignored: boolean }>;
 }
 
+type Format = (text: string) => string | Promise<string>;
+
 /** Returns the change as it is unless the file was formatted before, so that no line changes which the fix has not touched. */
 export async function formatChange(change: FileChange): Promise<FileChange> {
   const { path, before } = change;
-  try {
-    const format = await loadFormatter(path);
-    if (!format) return change;
-    const after = await format(change.after);
-    if (after === change.after || (await format(before)) !== before) return change;
-    return { path, before, after, edits: [editBetween(before, after)] };
-  } catch {
-    // Prettier or one of its plugins is not installed, or has no parser for the file. The fix is right without it.
-    return change;
+  for (const load of FORMATTERS) {
+    try {
+      const format = await load(path);
+      if (!format) continue;
+      const after = await format(change.after);
+      if (after === change.after) break;
+      if ((await format(before)) === before)
+        return { path, before, after, edits: [editBetween(before, after)] };
+    } catch {
+      // The formatter or one of its plugins is not installed, or has no parser for the file. The fix is right without it.
+    }
   }
+  return change;
 }
 
-async function loadFormatter(path: string): Promise<((text: string) => Promise<string>) | null> {
+const FORMATTERS: readonly ((path: string) => Format | null | Promise<Format | null>)[] = [
+  loadPrettier,
+  // `biome check` also wants imports sorted, if they were before.
+  (path) => loadBiome(path, ['check', '--write', '--linter-enabled=false']),
+  (path) => loadBiome(path, ['format']),
+];
+
+const BIOME_TIMEOUT_MS = 20_000;
+
+function loadBiome(path: string, command: readonly string[]): Format | null {
+  const cwd = foldersAbove(path).find((folder) =>
+    namesIn(folder).some((name) => /^biome\.jsonc?$/.test(name)),
+  );
+  if (!cwd) return null;
+  const args = [
+    createRequire(path).resolve('@biomejs/biome/bin/biome'),
+    ...command,
+    `--stdin-file-path=${path}`,
+  ];
+  // Biome is a native program without an API of its own. In VS Code, `execPath` is Electron.
+  const env = { ...process.env, ELECTRON_RUN_AS_NODE: '1' };
+  return (input) =>
+    execFileSync(process.execPath, args, {
+      cwd,
+      env,
+      input,
+      encoding: 'utf8',
+      stdio: 'pipe',
+      timeout: BIOME_TIMEOUT_MS,
+    }) || input;
+}
+
+async function loadPrettier(path: string): Promise<Format | null> {
   const folders = foldersAbove(path);
   if (!folders.some(usesPrettier)) return null;
   const load = createRequire(path);
