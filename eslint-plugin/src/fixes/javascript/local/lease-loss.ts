@@ -76,17 +76,20 @@ const stopWhenLost = (edits: readonly DraftEdit[]): Draft => ({
 
 export function throwWhenLost(renewal: CallExpression): Draft | null {
   const names = new Names();
-  const failure = matchWorkFailure(renewal) ?? decline('onTimer', renewal);
+  const failure =
+    matchWorkFailure(renewal) ?? decline(isOnTimer(renewal) ? 'onTimer' : 'lossSwallowed', renewal);
   const { statement, edits } = writeWorkFailure(failure, names, renewal);
-  const throws = failure.kind === 'throw';
-  if (throws && replyNode(renewal).type !== 'AwaitExpression') return null;
+  const leaves = failure.kind !== 'flag';
+  if (leaves && replyNode(renewal).type !== 'AwaitExpression') return null;
   if (isDropped(renewal))
     return stopWhenLost([...edits, ...checkReply(names, renewal, 'renewed', statement)]);
   const branch = testsOf(renewal).find(({ isPositive }) => !isPositive)?.node.parent;
   const body = branch?.type === 'IfStatement' ? statementsIn(branch.consequent) : null;
   const [first, last] = [body?.[0], body?.at(-1)];
+  // The branch has its own warning.
+  const exit = failure.kind === 'return' ? 'return;' : statement;
   return first && last
-    ? stopWhenLost([...edits, throws ? insertAfter(last, statement) : insertBefore(first, statement)])
+    ? stopWhenLost([...edits, leaves ? insertAfter(last, exit) : insertBefore(first, statement)])
     : null;
 }
 

@@ -19,6 +19,10 @@ export const RENEWAL_REASONS = {
     en: 'another library holds the lock: use its renewing form, such as `using` in Redlock, or `withLock` of lockproof',
     zh: '这把锁由其他库持有：请改用它会自动续期的形式（如 Redlock 的 `using`），或 lockproof 的 `withLock`',
   },
+  lossSwallowed: {
+    en: 'a `catch` would swallow the error, and the work would go on: pass the result of this renewal to the work, and stop there',
+    zh: '错误会被 `catch` 吞掉，工作仍会继续：请把这次续期的结果传给工作代码，并在那里中止',
+  },
   needsToken: {
     en: 'a renewal needs a random token that the release compares: fix `require-unique-token` and `no-blind-release` for this lock first',
     zh: '续期需要一个随机令牌，且释放时要比较它：请先为这把锁修复 `require-unique-token` 和 `no-blind-release`',
@@ -67,6 +71,10 @@ export const RENEWAL_REASONS = {
 
 /** What behaves differently after the fix. Each is said only if the edits make it so. */
 export const RENEWAL_CHANGES = {
+  expiryFirst: {
+    en: 'This step sets the key and its TTL in one command; the renewal is a later fix',
+    zh: '这一步先用一条命令同时设置键和 TTL；续期是后续的修复',
+  },
   keepsLease: { en: 'The lease is renewed during the work', zh: '工作期间会自动续期' },
   stopsWrites: {
     en: 'Once the lease is lost, the work throws LeaseLostError at its next check',

@@ -1,14 +1,27 @@
 /** Decides where a renewal that finds its lock lost can make the work fail. */
-import { alwaysExits, ancestorsOf, contains, functionName, propertyName } from 'lockproof-engine/syntax';
+import {
+  alwaysExits,
+  ancestorsOf,
+  contains,
+  functionName,
+  isLoop,
+  propertyName,
+} from 'lockproof-engine/syntax';
 import { calleeName, functionOf, functionsAround } from '../../../../semantic/ast.js';
+import { isInCleanup, resultsOf } from '../../../../semantic/functions.js';
 import { isLogCall } from '../../../../semantic/logging.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { firstCommonStatement } from '../../../../semantic/statements.js';
+import { firstCommonStatement, statementsIn } from '../../../../semantic/statements.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
+import { mayThrowUnhandled } from '../unhandled.js';
 
-/** `throw` fails at the renewal. `flag` is for one whose error would not reach the work, which then fails at its end. */
+/**
+ * `throw` fails at the renewal. `return` leaves there, so that the work's own handler does not write without the lock. `flag` is for
+ * a renewal whose error would not reach the work, which then fails later.
+ */
 export type WorkFailure =
-  { readonly kind: 'throw' } | { readonly kind: 'flag'; readonly start: Node; readonly end: WorkEnd };
+  | { readonly kind: 'return' | 'throw' }
+  | { readonly kind: 'flag'; readonly start: Node; readonly end: WorkEnd };
 
 /** The place of the flag's test. `withinReturn` is between computing a result and returning it. */
 export interface WorkEnd {
@@ -16,18 +29,38 @@ export interface WorkEnd {
   readonly statement: Node;
 }
 
-/** Null if the throw has to be deferred and no suitable `try` block encloses the work. */
+/** Null if no error or flag would stop the work. */
 export function matchWorkFailure(renewal: Node): WorkFailure | null {
-  const isTimed = isOnTimer(renewal);
-  const swallowing = isTimed ? null : findSwallowingTry(renewal);
-  if (!isTimed && !swallowing) return { kind: 'throw' };
-  const work = swallowing ?? findWorkBesideTimer(renewal);
+  if (isOnTimer(renewal)) return matchFailureAfterWork(renewal);
+  const swallowing = findSwallowingTry(renewal);
+  if (!swallowing) return { kind: 'throw' };
+  const fn = functionOf(swallowing);
+  const isOwn = fn === functionOf(renewal);
+  const goesOn = !!fn && waitsAfter(swallowing, fn);
+  if (!waitsAfter(renewal, swallowing.block))
+    return isOwn && (goesOn || !mayThrowUnhandled(swallowing))
+      ? { kind: 'flag', start: swallowing, end: { position: 'after', statement: swallowing } }
+      : null;
+  if (!isOwn) return { kind: 'throw' };
+  if (goesOn) return null;
+  const mayWrite = !!swallowing.handler && nodesIn(swallowing.handler).some(isWait);
+  const mayReturn = !!fn && resultsOf(fn).length === 0 && statementsIn(fn.body)?.at(-1) === swallowing;
+  return { kind: mayWrite && mayReturn ? 'return' : 'throw' };
+}
+
+const isWait = ({ type }: Node): boolean => type === 'AwaitExpression';
+
+/** True if more work than clean-up may follow a node within a block or function. */
+const waitsAfter = (node: Node, scope: Node): boolean =>
+  ancestorsOf(node).some((one) => isLoop(one) && contains(scope, one)) ||
+  nodesIn(scope).some((one) => isWait(one) && one.range[0] >= node.range[1] && !isInCleanup(one));
+
+function matchFailureAfterWork(renewal: Node): WorkFailure | null {
+  const work = findWorkBesideTimer(renewal);
   const start = work && firstCommonStatement([work, renewal]);
   // A handler that undoes or repeats the work would take the error for its failure, although it has succeeded by then.
-  if (!work || !start || (!swallowing && work.handler && !logsAndRethrows(work.handler))) return null;
-  const end: WorkEnd | null = swallowing
-    ? { position: 'after', statement: swallowing }
-    : findWorkEnd(work.block);
+  if (!work || !start || (work.handler && !logsAndRethrows(work.handler))) return null;
+  const end = findWorkEnd(work.block);
   return end && { kind: 'flag', start, end };
 }
 
@@ -37,8 +70,7 @@ function findWorkEnd(work: TSESTree.BlockStatement): WorkEnd | null {
   if (!statement || statement.type === 'ThrowStatement') return null;
   if (statement.type !== 'ReturnStatement') return { position: 'after', statement };
   if (statement.argument?.type === 'CallExpression') return null;
-  if (!nodesIn(statement).some(({ type }) => type === 'AwaitExpression'))
-    return { position: 'before', statement };
+  if (!nodesIn(statement).some(isWait)) return { position: 'before', statement };
   return statement.argument?.type === 'AwaitExpression' || mayBeStored(statement)
     ? { position: 'withinReturn', statement }
     : null;
@@ -66,16 +98,11 @@ export function isOnTimer(node: Node): boolean {
   );
 }
 
+/** The innermost one, also around a callback. */
 const findSwallowingTry = (node: Node): TSESTree.TryStatement | undefined =>
   ancestorsOf(node)
     .filter((one) => one.type === 'TryStatement')
-    .findLast(
-      (one) =>
-        functionOf(one) === functionOf(node) &&
-        contains(one.block, node) &&
-        one.handler &&
-        !alwaysExits(one.handler.body),
-    );
+    .find((one) => contains(one.block, node) && one.handler && !alwaysExits(one.handler.body));
 
 const findWorkBesideTimer = (renewal: Node): TSESTree.TryStatement | undefined =>
   functionsAround(renewal)

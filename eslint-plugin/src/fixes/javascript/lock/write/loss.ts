@@ -90,7 +90,9 @@ interface LossHandler {
 
 export function writeWorkFailure(failure: WorkFailure, names: Names, renewal: Node): LossHandler {
   const fail = `throw new Error(${stringLiteral(renewal, 'the lock was lost')});`;
-  if (failure.kind === 'throw') return { statement: fail, edits: [] };
+  if (failure.kind === 'return')
+    return { statement: lines(writeLossWarning(renewal, null, 'renewal'), 'return;'), edits: [] };
+  if (failure.kind !== 'flag') return { statement: fail, edits: [] };
   const { start, end } = failure;
   const flag = names.declare(start.parent ?? start, 'isLost');
   return {

@@ -78,6 +78,7 @@ function writeLoss(
     case 'refused':
       return { statement: textOf(loss.exit).replace(/;?$/, ';') };
     case 'flag':
+    case 'return':
     case 'throw':
       return writeWorkFailure(loss, names, use.call);
     case 'inCaller': {
