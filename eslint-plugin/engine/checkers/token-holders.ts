@@ -1,4 +1,5 @@
 /** Where the function that acquires and releases a lock has the stored value, by the values of one run. */
+import { callStack } from '../explore/key-context.js';
 import type { Value } from '../interpreter/values.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -22,7 +23,7 @@ export function listTokenHolders(key: HeldKey): TokenHolder[] {
   const find = (node: Node, value: Value | undefined): TokenHolder[] => {
     if (value?.kind === 'promise') return find(node, value.value);
     if (value?.id === token.id) return [{ node, property: null }];
-    const properties = value?.kind === 'object' ? [...value.properties] : [];
+    const properties = value?.kind === 'object' || value?.kind === 'function' ? [...value.properties] : [];
     return properties.flatMap(([property, { id }]) => (id === token.id ? { node, property } : []));
   };
   const listAt = (command: Command): TokenHolder[] => {
@@ -41,6 +42,12 @@ export function listTokenHolders(key: HeldKey): TokenHolder[] {
   };
   return [...listAt(acquire), ...(release ? listAt(release) : [])];
 }
+
+/** The arguments in which the token travels to its SET, innermost first. */
+export const listTokenArguments = ({ keyState: { acquire, value: token } }: HeldKey): Node[] =>
+  [{ site: acquire.site, args: acquire.written }, ...callStack(acquire)].flatMap(({ site, args }) =>
+    site?.type === 'CallExpression' ? site.arguments.filter((_, index) => args[index]?.id === token.id) : [],
+  );
 
 /** The runtime finds a lock by its token alone, so the token has to differ between keys too, as a user's id does not. */
 export const hasRandomToken = (keyState: KeyState): boolean =>

@@ -1,9 +1,16 @@
-/** Renewal needs a token. For a lock without one, its fix is the token fix; the finding stays, and its next fix adds the renewal. */
-import { TOKEN_DEFECTS } from 'lockproof-engine';
+/** Renewal needs a token, stored by one SET. For another lock its fix is the fix of that; the finding stays, and its next fix renews. */
+import { TOKEN_DEFECTS, type Defect } from 'lockproof-engine';
 import { findFile } from '../../semantic/sources.js';
 import type { FixRequest } from '../request.js';
 import type { Fix } from '../result.js';
-import { CHANGES } from '../texts.js';
+import { CHANGES, type Change, type Reason } from '../texts.js';
+
+/** By the reason for which the renewal is declined. */
+const FIRST_STEPS: Partial<Record<Reason, { readonly defects: readonly Defect[]; readonly change: Change }>> =
+  {
+    needsToken: { defects: ['blindDelete', ...TOKEN_DEFECTS], change: 'tokenFirst' },
+    notPlainAcquire: { defects: ['nonAtomicExpiry'], change: 'expiryFirst' },
+  };
 
 /** @param singleFile true if only the reported file may be edited */
 export function planTokenFirst(
@@ -12,9 +19,10 @@ export function planTokenFirst(
   singleFile = false,
 ): Fix {
   const own = plan(request);
-  if (own.kind !== 'declined' || own.reason !== 'needsToken') return own;
+  const step = own.kind === 'declined' && FIRST_STEPS[own.reason];
+  if (!step) return own;
   let reason: Fix | undefined;
-  for (const first of listTokenRequests(request)) {
+  for (const first of listRequests(request, step.defects)) {
     const isOwnFile = first.file === request.file;
     if (singleFile && !isOwnFile) break;
     const fix = plan(first);
@@ -29,19 +37,19 @@ export function planTokenFirst(
       ...rest,
       ...(isOwnFile && footprint && { footprint }),
       kind: 'unsafe',
-      changes: [CHANGES.tokenFirst, ...fix.changes],
+      changes: [CHANGES[step.change], ...fix.changes],
     };
   }
   return reason ?? own;
 }
 
-/** The findings whose fix gives this lock a token: those at its own calls first, then those in its helpers. */
-function* listTokenRequests({ file, lock }: FixRequest): Generator<FixRequest> {
+/** This lock's findings with these defects: those at its own calls first, then those in its helpers. */
+function* listRequests({ file, lock }: FixRequest, defects: readonly Defect[]): Generator<FixRequest> {
   const calls = new Set(lock?.commands.flatMap(({ command }) => command.callStack));
   for (const path of new Set([file.path, ...[...calls].flatMap((call) => findFile(call)?.path ?? [])])) {
     const home = path === file.path ? file : file.open(path);
     if (!home) continue;
-    for (const found of home.locks().findingsOf('blindDelete', ...TOKEN_DEFECTS)) {
+    for (const found of home.locks().findingsOf(...defects)) {
       const { call } = found.reportedCall;
       if (calls.has(call))
         yield { file: home, messageId: found.defect, node: call, lock: found.lock, finding: found.finding };

@@ -22,7 +22,7 @@ import type { Names } from '../text/names.js';
 import { findInsertionPlace, insertStatement } from './check-site.js';
 import { writeChecks, type Checks } from './checks.js';
 import { matchWrap, writeWrap, type Wrap } from './section.js';
-import { matchTokenName, writeTokenField, type TokenName } from './token-name.js';
+import { matchTokenName, writeTokenName, type TokenName } from './token-name.js';
 import { matchSet, writeSet, type TrackedSet } from './tracked-set.js';
 
 /** Where the renewal runs. */
@@ -45,7 +45,7 @@ export function matchKeptLease(section: WorkSection): KeptLease | Obstacle {
   const extent = matchExtent(section);
   if (extent instanceof Obstacle) return extent;
   if (!hasToken(section)) return new Obstacle('needsToken', spanOf(section.acquire));
-  const token = matchTokenName(section, set.operands.value, extent.start);
+  const token = matchTokenName(section, extent.start);
   return token instanceof Obstacle ? token : { ...extent, set, token };
 }
 
@@ -104,9 +104,10 @@ export function writeKeptLease(
   names: Names,
 ): DraftEdit[] {
   const name = names.declare(functionOf(start) ?? start, 'lease', 'lockLease');
-  const keep = `${name} = ${names.import(start, 'keepLease')}(${token.code});`;
+  const { code, edits } = writeTokenName(token, names);
+  const keep = `${name} = ${names.import(start, 'keepLease')}(${code});`;
   const stop = `${name}?.letExpire();`;
-  const before = [...writeSet(set, names), ...writeTokenField(token)];
+  const before = [...writeSet(set, names), ...edits];
   const inside = [
     ...writeChecks(checks, { name, isPresentAt: () => false }, names),
     ...releases.flatMap((release) => insertStatement(findInsertionPlace(release), stop)),

@@ -1,87 +1,102 @@
-/** How the work names the value that its lock stores. A handle that hides it gets a field: `{ release }` becomes `{ release, token }`. */
-import { listTokenHolders, type TokenHolder } from 'lockproof-engine';
+/** How the work names the value that its lock stores: by a variable, or by a property of its lock object or handle. */
+import { listTokenArguments, listTokenHolders, type TokenHolder } from 'lockproof-engine';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
-import { functionOf, objectProperty, unwrap } from '../../../semantic/ast.js';
+import { calledOn, functionOf, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { isEmptyValue, targetOf, valuesOf, type Definition } from '../../../semantic/definitions.js';
-import { patternOf, resultsOf } from '../../../semantic/functions.js';
-import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
-import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
-import { bindingOf, variableNamed } from '../../../semantic/variables.js';
-import type { Node } from '../../../support/types.js';
-import { Obstacle, type DraftEdit } from '../../plan/draft.js';
-import { insertIntoList, operandText } from '../text/edits.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { isPure } from '../../../semantic/purity.js';
+import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
+import { nodesIn, spanOf } from '../../../semantic/sources.js';
+import { resolve } from '../../../semantic/values.js';
+import { bindingOf, variableNamed } from '../../../semantic/variables.js';
+import type { FunctionNode, Node } from '../../../support/types.js';
+import { Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { findOwnShape, type Shape } from '../lock/move/widening.js';
+import { insertIntoList, operandText } from '../text/edits.js';
+import type { Names } from '../text/names.js';
+import { findHiddenField, listResultTypes, matchGetter, matchHandleField, writeExposure, type Exposure } from './hidden-token.js';
 
 export interface TokenName {
-  readonly code: string;
-  /** The field to add to the helper's result. */
-  readonly field: { readonly siblings: readonly Node[]; readonly value: string } | null;
+  /** The token itself, the object that has it, or the pattern that takes that object apart. */
+  readonly node: Node;
+  readonly property: string | null;
+  /** True if the object may be missing where the work starts. */
+  readonly isOptional?: boolean;
+  readonly exposure?: Exposure;
 }
 
-/** @param stored the value in the SET */
-export function matchTokenName(
-  { key, acquire }: WorkSection,
-  stored: Node,
-  place: Node,
-): TokenName | Obstacle {
+/** An expression or pattern of the work's function, and the function whose result it holds. */
+interface Holder {
+  readonly node: Node;
+  readonly maker: FunctionNode | null;
+}
+
+/** @param place the start of the work */
+export function matchTokenName(section: WorkSection, place: Node): TokenName | Obstacle {
+  for (const name of listTokenNames(section))
+    if (name && isReadableAt(name.node, place)) return { ...name, isOptional: !outcomeAt(place, section.acquire) };
+  return new Obstacle('leaseOutOfReach', spanOf(section.acquire));
+}
+
+/** Lazily; first those that need no edit of the lock's helper. */
+function* listTokenNames({ key, acquire }: WorkSection): Generator<TokenName | null> {
   const reply = replyNode(acquire);
-  const [result] = holderOf(reply)?.identifiers ?? [];
-  const dot = outcomeAt(place, acquire) ? '.' : '?.';
-  const read = (node: Node | undefined): string | null =>
-    !node || !isReadableAt(node, place) ? null : node.type === 'Identifier' ? node.name : operandText(node);
-  const name = ({ node, property }: TokenHolder): string | null => {
-    const object =
-      node !== acquire
-        ? unwrap(node)
-        : reply.parent?.type === 'VariableDeclarator'
-          ? reply.parent.id
-          : result;
-    if (property === null) return read(object);
-    if (object?.type === 'ObjectExpression' || object?.type === 'ObjectPattern') {
-      const entry = object.properties.find(
-        (one) => one.type === 'Property' && propertyName(one.key) === property,
-      );
-      return entry?.type === 'Property' ? read(entry.value) : null;
-    }
-    const owner = object && isPublic(object, property) ? read(object) : null;
-    return owner && owner + dot + property;
+  const result = reply.parent?.type === 'VariableDeclarator' ? reply.parent.id : holderOf(reply)?.identifiers[0];
+  const describe = (node: Node): Holder => {
+    const made = unwrap(resolve(node));
+    return {
+      node: node === acquire ? (result ?? node) : unwrap(node),
+      maker: made.type === 'CallExpression' ? targetOf(made.callee) : null,
+    };
   };
-  const code = listTokenHolders(key).map(name).find(Boolean);
-  if (code) return { code, field: null };
-  const helper = targetOf(acquire.callee);
-  const [handle, another] =
-    helper && helper === functionOf(stored) && !helper.returnType
-      ? resultsOf(helper).filter((one) => !isEmptyValue(one))
-      : [];
-  const isOpen =
-    handle?.type === 'ObjectExpression' &&
-    handle.properties.length > 0 &&
-    !another &&
-    !objectProperty(handle, 'token');
-  return isOpen && result && !result.typeAnnotation && read(result) && stored.type === 'Identifier'
-    ? { code: `${result.name}${dot}token`, field: { siblings: handle.properties, value: textOf(stored) } }
-    : new Obstacle('leaseOutOfReach', spanOf(acquire));
+  const holders = listTokenHolders(key).map(({ node, property }) => ({ ...describe(node), property }));
+  for (const holder of holders) yield matchVisible(holder);
+  for (const holder of holders) {
+    const exposure = holder.property && listShapes(holder).length === 0 && matchGetter(holder.node, holder.property);
+    if (exposure) yield { node: holder.node, property: exposure.property, exposure };
+  }
+  for (const { node, maker } of [acquire, calledOn(acquire) ?? []].flat().map(describe)) {
+    const token = maker && listTokenArguments(key).find((one) => contains(maker, one));
+    const exposure = maker && token?.type === 'Identifier' && token.parent.type === 'CallExpression' && matchHandleField(maker, token, token.parent);
+    if (exposure && isTypedBy(exposure, node)) yield { node, property: exposure.property, exposure };
+  }
 }
 
-/** False for a field that a class may hide, as `#token` and `private token` do. */
-function isPublic(object: Node, property: string): boolean {
-  const hides = (member: Node): boolean =>
-    member.type === 'PrivateIdentifier'
-      ? member.name === property
-      : (member.type === 'PropertyDefinition' || member.type === 'TSParameterProperty') &&
-        (member.accessibility ?? 'public') !== 'public' &&
-        propertyName(member.type === 'PropertyDefinition' ? member.key : patternOf(member)) === property;
-  const isOpen = ({ kind, node }: Definition): boolean =>
-    kind === 'instance'
-      ? !node.superClass && !nodesIn(node).some(hides)
-      : kind !== 'shape' || nodesIn(node).some((one) => propertyName(one) === property);
-  return !property.startsWith('#') && valuesOf(object).every(isOpen);
+function matchVisible(holder: Holder & TokenHolder): TokenName | null {
+  const { node, property } = holder;
+  if (property === null) return { node, property };
+  if (node.type === 'ObjectExpression' || node.type === 'ObjectPattern') {
+    const entry = node.properties.find((one) => propertyName(one) === property);
+    if (entry?.type === 'Property') return { node: entry.value, property: null };
+    if (node.type === 'ObjectExpression') return null;
+  }
+  const values = valuesOf(node);
+  const shapes = [...listShapes(holder), ...values.flatMap((one) => (one.kind === 'shape' ? one.node : []))];
+  const isHidden =
+    property.startsWith('#') ||
+    values.some((one) => one.kind === 'instance' && findHiddenField(one.node, property)) ||
+    (shapes.length > 0 && !shapes.flatMap(nodesIn).some((one) => propertyName(one) === property));
+  return isHidden ? null : { node, property };
 }
+
+function listDeclaredTypes(node: Node): Node[] {
+  const annotation = (node.type === 'ObjectPattern' ? node : bindingOf(node)?.identifiers[0])?.typeAnnotation;
+  return annotation ? listResultTypes(annotation.typeAnnotation) : [];
+}
+
+/** The interfaces and type literals that limit what TypeScript lets the work read. */
+const listShapes = ({ node, maker }: Holder): Shape[] =>
+  [...listDeclaredTypes(node), ...(maker?.returnType ? listResultTypes(maker.returnType.typeAnnotation) : [])].flatMap((type) => findOwnShape(type) ?? []);
+
+/** False if the holder declares a type of its own, which would not get the property. */
+const isTypedBy = (exposure: Exposure, holder: Node): boolean =>
+  listDeclaredTypes(holder).every((type) => exposure.kind === 'objects' && exposure.types.some((one) => one === findOwnShape(type)));
 
 const isReadableAt = (expression: Node, place: Node): boolean =>
-  isPure(expression) &&
+  (expression.type === 'ObjectPattern'
+    ? expression.properties.at(-1)?.type === 'Property'
+    : isPure(expression)) &&
   nodesIn(expression).every((node) => {
     const variable = bindingOf(node);
     return (
@@ -91,13 +106,15 @@ const isReadableAt = (expression: Node, place: Node): boolean =>
     );
   });
 
-export const writeTokenField = ({ field }: TokenName): DraftEdit[] =>
-  field
-    ? [
-        insertIntoList(
-          field.siblings,
-          field.siblings.length,
-          field.value === 'token' ? 'token' : `token: ${field.value}`,
-        ),
-      ]
-    : [];
+export function writeTokenName(
+  { node, property, isOptional, exposure }: TokenName,
+  names: Names,
+): { code: string; edits: DraftEdit[] } {
+  const edits = exposure ? writeExposure(exposure, names) : [];
+  if (node.type === 'ObjectPattern' && property) {
+    const code = names.declare(functionOf(node) ?? node, property, 'lockToken');
+    return { code, edits: [...edits, insertIntoList(node.properties, Infinity, code === property ? code : `${property}: ${code}`)] };
+  }
+  const object = node.type === 'Identifier' ? node.name : operandText(node);
+  return { code: property ? `${object}${isOptional ? '?.' : '.'}${property}` : object, edits };
+}
