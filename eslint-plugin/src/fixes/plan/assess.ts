@@ -15,6 +15,7 @@ import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft, type MovedRequest } from './draft.js';
 import { footprintOf } from './footprint.js';
 import { withRepairs } from './repairs.js';
+import { reflow } from '../javascript/text/reflow.js';
 import { TEST_CHANGES } from '../javascript/tests/texts.js';
 import type { Span } from '../../support/types.js';
 import { findUndecidedRest } from './undecided.js';
@@ -36,7 +37,8 @@ export function assessDraft(
 ): Rewrite {
   const { file } = request;
   const whole = updatesTests ? withRepairs(draft) : draft;
-  const files = applyDraft(file, whole);
+  // A prediction is never applied, so it needs no layout.
+  const files = applyDraft(file, whole).map((change) => (verify ? layOut(file, change) : change));
   const caveats = [
     ...(whole.caveats ?? []),
     ...(verify ? verifyDraft(request, draft, applyDraft(file, draft)) : []),
@@ -82,6 +84,11 @@ function applyDraft(file: OpenFile, draft: Draft): FileChange[] {
   });
   if (changes.length === 0) throw new Obstacle('wholeLock');
   return changes;
+}
+
+function layOut(file: OpenFile, change: FileChange): FileChange {
+  const edited = change.path === file.path ? file : file.open(change.path);
+  return edited && !edited.language ? reflow(edited, change) : change;
 }
 
 /** The findings of one lock come in a row and share their edits, so each analysis keeps its last verifiers. */

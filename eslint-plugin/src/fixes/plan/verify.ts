@@ -153,6 +153,7 @@ const GLOBALS = [
   'String',
   'clearInterval',
   'console',
+  'process',
   'crypto',
   'require',
   'undefined',

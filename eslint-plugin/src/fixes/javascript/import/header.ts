@@ -2,7 +2,7 @@
 import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
 
 /** Directives that apply to the next line, and so must stay directly above it. */
-const OF_NEXT_LINE =
+export const OF_NEXT_LINE =
   /-disable-next-line|@ts-(?:ignore|expect-error)|\b(?:prettier|biome|v8|c8|istanbul)[\s-]ignore/;
 
 /** Licences and file-wide directives. */

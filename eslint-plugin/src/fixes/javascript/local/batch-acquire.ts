@@ -11,14 +11,7 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { identifyClient } from '../lock/client.js';
 import { isPure } from '../../../semantic/purity.js';
-import {
-  formatCall,
-  operandText,
-  replace,
-  replaceRange,
-  textBefore,
-  withParentheses,
-} from '../text/edits.js';
+import { writeCall, operandText, replace, replaceRange, withParentheses } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import { adaptTest } from './expiry.js';
 import { writeLockOptions, spellingOf } from './options.js';
@@ -49,7 +42,7 @@ export function mergeBatchIntoSet(expire: RedisCommand, { releases }: FileLock):
   if (!first || !tests?.every((edits) => edits !== null)) return null;
   const name = first.name ?? new Names().declare(declarator.parent.parent, 'acquired');
   const head = `${name} = await `;
-  const set = formatCall(declarator, textBefore(declarator) + head, `${operandText(client)}.set`, [
+  const set = writeCall(`${operandText(client)}.set`, [
     textOf(key),
     textOf(acquire.value),
     ...writeLockOptions(exec, spelling, unit[method], ttl),

@@ -20,7 +20,7 @@ import type { Draft } from '../../plan/draft.js';
 import { isLogStatement } from '../../../project/description/uses/check-branches.js';
 import { hasSpread, identifyClient } from '../lock/client.js';
 import { mayBeList } from '../lock/command-operands.js';
-import { formatCall, lines, operandText, prepend, removeStatement, replace } from '../text/edits.js';
+import { writeCall, lines, operandText, prepend, removeStatement, replace } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import { isPure } from '../../../semantic/purity.js';
 import { mayThrowAt, readsSharedState } from './early-reads.js';
@@ -58,10 +58,9 @@ export function mergeCheckIntoSet({ call, command }: LockCall, { call: sent }: L
   const args = between && (test.isPositive || moved.length === 0) && writeSetArguments(command);
   if (!args || !command.receiver) return null;
   const name = new Names().declare(branch.parent, 'acquired');
-  const head = `const ${name} = await `;
   const code = lines(
     ...moved.map(textOf),
-    `${head}${formatCall(first, head, `${operandText(command.receiver)}.set`, args)};`,
+    `const ${name} = await ${writeCall(`${operandText(command.receiver)}.set`, args)};`,
   );
   // An error of the SET or of its operands no longer reaches the handler, and a refused request now evaluates the operands too.
   const leavesHandler = isFirstInTry && !!opened.handler;

@@ -30,14 +30,13 @@ import { liftOperand } from '../../../project/description/uses/generic-wrappers.
 import { removeExpiryStatement } from '../text/comments.js';
 import { isPure } from '../../../semantic/purity.js';
 import {
-  formatCall,
+  writeCall,
   operandText,
   prepend,
   replace,
   replaceOperand,
   replaceRange,
   stringLiteral,
-  textBefore,
   withParentheses,
 } from '../text/edits.js';
 import { mayChangeBefore, mayThrowAt } from './early-reads.js';
@@ -198,11 +197,7 @@ function setWithTtl(
       : null;
   const reply = replyNode(call);
   if (op !== 'setnx' || reply.type !== 'AwaitExpression') return null;
-  const set = formatCall(call, textBefore(call), `${operandText(receiver)}.set`, [
-    textOf(key),
-    textOf(value),
-    ...written,
-  ]);
+  const set = writeCall(`${operandText(receiver)}.set`, [textOf(key), textOf(value), ...written]);
   const variable = holderOf(reply);
   const tests =
     variable && (isReassigned(variable) || variable.identifiers[0]?.typeAnnotation)

@@ -11,7 +11,7 @@ import { contains } from 'lockproof-engine/syntax';
 import { isPure } from '../../../semantic/purity.js';
 import {
   block,
-  formatCall,
+  writeCall,
   ifStatement,
   indent,
   insertAt,
@@ -130,11 +130,7 @@ export function carryInLease(
   });
   const args = [clientText(acquire), textOf(acquire.key), [writeTtlOption(ttlMs), ...options]];
   plan.edits.push(
-    replaceRange(
-      statement,
-      call.range,
-      formatCall(statement, `const ${name} = await `, plan.names.import(call, 'tryAcquireLease'), args),
-    ),
+    replaceRange(statement, call.range, writeCall(plan.names.import(call, 'tryAcquireLease'), args)),
   );
   plan.refs.set(release, { ...stringRef(name), isLease: true });
   plan.changesValue = true;

@@ -17,7 +17,7 @@ import type { Node } from '../../../support/types.js';
 import { catchObstacle, Obstacle, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { ttlOf } from '../lock/command-operands.js';
 import { identifyClient } from '../lock/client.js';
-import { formatCall, insertAfter, lines, replaceRange, withParentheses } from '../text/edits.js';
+import { writeCall, insertAfter, lines, replaceRange, withParentheses } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { isPure } from '../../../semantic/purity.js';
 import { addBraces, findInsertionPlace, insertStatement } from './check-site.js';
@@ -87,7 +87,7 @@ export function writeSet({ operands, ttlMs, place, beforeRetry }: TrackedSet, na
     edits.push(replaceRange(node, withParentheses(node), name));
     return name;
   });
-  const call = `${formatCall(place, '', names.import(place, 'trackLease'), [...args, ttlMs])};`;
+  const call = `${writeCall(names.import(place, 'trackLease'), [...args, ttlMs])};`;
   if (beforeRetry)
     edits.push(
       ...(statementsIn(beforeRetry.parent)

@@ -7,7 +7,7 @@ import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js'
 import { styleOf } from '../import/declaration.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine, newlineOf } from '../import/text.js';
-import { layoutOf } from './layout.js';
+import { columnsOf, layoutOf } from './layout.js';
 import { statementsIn } from '../../../semantic/statements.js';
 
 /** Marks a line break of generated code, so that line breaks in the user's own expressions stay as they are. */
@@ -49,7 +49,7 @@ export const stringLiteral = (at: Node, text: string): string =>
   styleOf(sourceOf(at)).quote + text + styleOf(sourceOf(at)).quote;
 
 export const fitsLine = (at: Node, code: string): boolean =>
-  !code.includes(BREAK) && indentOf(at).length + code.length <= layoutOf(at).width;
+  !code.includes(BREAK) && columnsOf(indentOf(at) + code) <= layoutOf(at).width;
 
 /** @param depth the levels by which the new statement is indented beyond `at` */
 export function ifStatement(at: Node, test: string, then: string, depth = 0): string {
@@ -70,25 +70,9 @@ export function underCondition(statement: Node, test: string): DraftEdit[] {
   ];
 }
 
-const separate = (items: readonly string[], hasTrailingComma: boolean): string[] =>
-  items.map((item, index) => (hasTrailingComma || index < items.length - 1 ? `${item},` : item));
-
-/** A call, broken over lines as formatters do if it is too long. @param before the code in front of it on its line */
-export function formatCall(
-  at: Node,
-  before: string,
-  callee: string,
-  args: readonly (string | readonly string[])[],
-): string {
-  const flat = args.map((one) => (typeof one === 'string' ? one : `{ ${one.join(', ')} }`));
-  const call = `${callee}(${flat.join(', ')})`;
-  if (fitsLine(at, `${before}${call};`)) return call;
-  const options = args.at(-1) ?? '';
-  const head = `${callee}(${flat.slice(0, -1).join(', ')},`;
-  if (typeof options !== 'string' && fitsLine(at, `${before}${head} {`))
-    return `${block(head, ...separate(options, layoutOf(at).commaInObjects))})`;
-  return lines(`${callee}(`, ...separate(flat, layoutOf(at).commaInCalls).map(indent), ')');
-}
+/** @param args a list among them holds the properties of an object */
+export const writeCall = (callee: string, args: readonly (string | readonly string[])[]): string =>
+  `${callee}(${args.map((one) => (typeof one === 'string' ? one : `{ ${one.join(', ')} }`)).join(', ')})`;
 
 /** The node's text, in parentheses unless it can stand before a dot or beside any operator. */
 export const operandText = (node: Node): string =>

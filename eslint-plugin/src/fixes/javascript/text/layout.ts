@@ -1,14 +1,16 @@
 /** How a file is laid out: by its formatter's settings where it has them, else by its own code. */
 import { isFunction } from 'lockproof-engine/syntax';
-import { fileOf, nodesIn, sourceOf, type SourceFile } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
-import { foldersAbove, join } from '../../../workspace/files.js';
+import { DEFAULT_WIDTH, readConfiguredWidth, requiresBraces } from './project-style.js';
 
-interface Layout {
+export interface Layout {
   readonly indent: string;
   readonly width: number;
-  /** True unless an `if` without braces shows that the project's linter allows one. */
+  /** False if the width is only a default for new code. */
+  readonly isWidthKnown: boolean;
+  /** False if the file has an `if` without braces, and the linter has no rule against that. */
   readonly needsBraces: boolean;
   /** Whether a list that is broken over lines ends in a comma. */
   readonly commaInCalls: boolean;
@@ -17,16 +19,23 @@ interface Layout {
 
 export const layoutOf = (node: Node): Layout => describeLayout(sourceOf(node).ast);
 
+/** Formatters count a tab as two columns by default. */
+export const columnsOf = (line: string): number => line.replaceAll('\t', '  ').length;
+
 const describeLayout = once((program: Node): Layout => {
   const { text, lines } = sourceOf(program);
   const nodes = nodesIn(program);
   const branches = nodes.filter((node) => node.type === 'IfStatement');
   const commaInObjects =
     endInComma(nodes.map((node) => (node.type === 'ObjectExpression' ? node.properties : []))) ?? true;
+  const width = readConfiguredWidth(fileOf(program)) ?? measureWidth(lines);
   return {
     indent: /^\S.*\{\s*\n(\t| {2,4})\S/m.exec(text)?.[1] ?? '  ',
-    width: readConfiguredWidth(fileOf(program)) ?? guessWidth(lines),
-    needsBraces: branches.every(({ consequent }) => consequent.type === 'BlockStatement'),
+    width: width ?? (keepsTo(lines, 100) ? 100 : 120),
+    isWidthKnown: width !== undefined,
+    needsBraces:
+      branches.every(({ consequent }) => consequent.type === 'BlockStatement') ||
+      requiresBraces(fileOf(program)),
     commaInCalls:
       endInComma(nodes.map((node) => (node.type === 'CallExpression' ? node.arguments : []))) ??
       // Formatters treat parameters as they do arguments.
@@ -53,31 +62,15 @@ function endInComma(lists: readonly (readonly Node[])[]): boolean | null {
   return broken.length > 0 ? withComma.length * 2 >= broken.length : null;
 }
 
-const FORMATTER_FILE = /^(?:\.prettierrc(?:\.\w+)?|prettier\.config\.\w+|biome\.jsonc?|\.oxfmtrc\.jsonc?)$/;
-/** The default of Prettier and of Biome. */
-const DEFAULT_WIDTH = 80;
+/** Formatters leave long comments, strings and imports as they are. */
+const listCode = (lines: readonly string[]): string[] =>
+  lines.filter((line) => !/^\s*(?:[/*'"`]|import )/.test(line));
 
-/** The settings may be JSON, YAML, TOML or code, which must not be run. Those that only name a shared preset say nothing. */
-function readConfiguredWidth({ path, project: { files } }: SourceFile): number | null {
-  for (const folder of foldersAbove(path)) {
-    const [name] = files.listFolder(folder, FORMATTER_FILE);
-    const settings = name && files.readText(join(folder, name));
-    if (settings) {
-      const width = /(?:print|line)Width['"]?\s*[:=]\s*(\d+)/.exec(settings)?.[1];
-      return width ? Number(width) : /[qQ]uote|semi|tab|indent/.test(settings) ? DEFAULT_WIDTH : null;
-    }
-    const shared = /^max_line_length\s*=\s*(\d+)/m.exec(files.readText(join(folder, '.editorconfig')) ?? '');
-    if (shared) return Number(shared[1]);
-    if (files.exists(join(folder, '.git'))) break;
-  }
-  return null;
+function keepsTo(lines: readonly string[], width: number): boolean {
+  const code = listCode(lines);
+  return code.filter(({ length }) => length > width).length <= code.length / 100;
 }
 
 /** Heuristic: the usual formatter width that nearly all lines of a longer file fit. */
-function guessWidth(lines: readonly string[]): number {
-  const code = lines.filter((line) => !/^\s*(?:[/*'"`]|import )/.test(line));
-  const widths = code.length > 40 ? [DEFAULT_WIDTH, 100] : [100];
-  return (
-    widths.find((width) => code.filter(({ length }) => length > width).length <= code.length / 100) ?? 120
-  );
-}
+const measureWidth = (lines: readonly string[]): number | undefined =>
+  listCode(lines).length > 40 ? [DEFAULT_WIDTH, 100, 120].find((width) => keepsTo(lines, width)) : undefined;

@@ -14,9 +14,10 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { patternOf } from '../../../semantic/functions.js';
 import { mayHaveType } from '../../../semantic/types.js';
-import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { formatCall } from './edits.js';
-import { layoutOf } from './layout.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { writeCall } from './edits.js';
+import { forbidsConsoleWarn } from './project-style.js';
+import { installedMajor } from '../../../workspace/packages.js';
 import { findMethod, isPlainLogger, listArguments, PLAIN_LOGGERS, requiresMore } from './log-call.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { isLogCall } from '../../../semantic/logging.js';
@@ -34,7 +35,16 @@ const MAX_MODELS = 20;
 
 /** @param message an expression */
 export const writeWarning = (at: Node, message: string): string =>
-  `${writeOwnWarning(at, message) ?? formatWarning(at, 'console.warn', [message])};`;
+  `${writeOwnWarning(at, message) ?? writeCall(chooseBuiltInLog(at), [message])};`;
+
+/** Where the linter forbids the console, Node.js has its own warnings. A client that opens sockets shows that this is no edge runtime. */
+function chooseBuiltInLog(at: Node): string {
+  const file = fileOf(at);
+  const hasProcess = (): boolean =>
+    !variableNamed(at, 'process')?.defs.length &&
+    ['ioredis', 'redis'].some((client) => installedMajor(file.path, client) !== null);
+  return forbidsConsoleWarn(file) && hasProcess() ? 'process.emitWarning' : 'console.warn';
+}
 
 /** Null if no logger of the file is known to take a message. */
 export function writeOwnWarning(at: Node, message: string): string | null {
@@ -63,9 +73,9 @@ export function writeOwnWarning(at: Node, message: string): string | null {
     .flatMap((call) => findMethod(call) ?? [])
     .find((name) => logger && args && !requiresMore(logger, name, args.length));
   const [dot, guard] = [optional ? '?.' : '.', all.some((call) => call.optional) ? '?.' : ''];
-  if (logger && method && args) return formatWarning(at, textOf(logger) + dot + method + guard, args);
+  if (logger && method && args) return writeCall(textOf(logger) + dot + method + guard, args);
   const callee = findLogFunction(at) ?? findUnusedLogger(at);
-  return callee && formatWarning(at, callee, [message]);
+  return callee && writeCall(callee, [message]);
 }
 
 /** True for `this.logger?.warn(…)`, if what holds the logger is always there or optional too. */
@@ -79,10 +89,6 @@ function allowsMissingLogger({ callee }: CallExpression): boolean {
     isAlwaysSet(logger.object)
   );
 }
-
-/** A warning stands in a branch, one level deeper than the code that it is about. */
-const formatWarning = (at: Node, callee: string, args: readonly string[]): string =>
-  formatCall(at, layoutOf(at).indent, callee, args);
 
 /** The calls of a base class on a logger in one of its fields, unless that is private. */
 function listInheritedLogCalls(at: Node): CallExpression[] {

@@ -8,7 +8,7 @@ import { dialectOf, type ScriptForm } from 'lockproof-engine/clients';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
-import { formatCall, insertBefore, operandText, stringLiteral } from '../../text/edits.js';
+import { writeCall, insertBefore, operandText, stringLiteral } from '../../text/edits.js';
 import type { Names } from '../../text/names.js';
 import type { DirectSender, Script } from '../match/sender.js';
 import type { TokenRef } from '../token.js';
@@ -24,8 +24,7 @@ export interface Target {
 }
 
 export interface AtomicCall {
-  /** @param before the code in front of the call on its line */
-  readonly write: (at: Node, before: string) => string;
+  readonly code: string;
   /** The property of the result that says whether it succeeded; empty if the result itself does. */
   readonly outcome: '.released' | '';
   /** The runtime records a lost lease by itself. */
@@ -46,7 +45,7 @@ export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCal
     ? writeRuntimeCall(sender, client, target)
     : writeScriptCall(sender.script, target);
   return {
-    write: (at, before) => formatCall(at, before, isRuntime ? callee : `${client}.${callee}`, args),
+    code: writeCall(isRuntime ? callee : `${client}.${callee}`, args),
     outcome: isRuntime && !sender.ttl ? '.released' : '',
     recordsLoss: isRuntime,
     isBoolean: isRuntime,
@@ -59,7 +58,7 @@ export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCal
 export function callWithToken(callee: string, args: readonly Node[], { use, token }: Target): AtomicCall {
   const last = token.isString || !isTypeScript(use.call) ? token.text : `String(${token.text})`;
   return {
-    write: (at, before) => formatCall(at, before, callee, [...args.map(textOf), last]),
+    code: writeCall(callee, [...args.map(textOf), last]),
     outcome: '',
     recordsLoss: true,
     isBoolean: false,

@@ -104,7 +104,7 @@ export function joinCheck(
   { atomic }: Rewriting,
 ): DraftEdit[] {
   const { test } = branch;
-  const outcome = writeOutcome(atomic, branch, `if (${textOf(test)} && (await )) `);
+  const outcome = writeOutcome(atomic);
   const emptied = removeOwnBranch(branch, isPositive, statement);
   const isLooser =
     test.type === 'LogicalExpression'

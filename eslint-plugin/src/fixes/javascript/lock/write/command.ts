@@ -6,7 +6,7 @@ import { newlineOf } from '../../import/text.js';
 import { removeNotesOfRace } from '../../text/comments.js';
 import {
   block,
-  formatCall,
+  writeCall,
   insertArgument,
   insertIntoList,
   lines,
@@ -14,7 +14,6 @@ import {
   replace,
   replaceKeepingComments,
   replaceRange,
-  textBefore,
 } from '../../text/edits.js';
 import type { CommandForm } from '../match/command.js';
 import type { OwnScript } from '../match/own-script.js';
@@ -55,11 +54,7 @@ export function writeCommand(form: CommandForm, target: Target): DraftEdit[] {
       // A check in front of a batch may decide about its other commands too, so it stays.
       return [
         ...(use.guard?.owner ? writeTokenAsValue(use, token) : []),
-        replaceRange(
-          method,
-          [method.range[0], use.call.range[1]],
-          formatCall(method, textBefore(method), name, args),
-        ),
+        replaceRange(method, [method.range[0], use.call.range[1]], writeCall(name, args)),
       ];
     }
   }

@@ -10,8 +10,7 @@
  */
 import { isTypeScript } from '../../../../semantic/sources.js';
 import type { DraftEdit } from '../../../plan/draft.js';
-import { block, formatCall, ifStatement, insertAfter, lines, operandText } from '../../text/edits.js';
-import { layoutOf } from '../../text/layout.js';
+import { block, writeCall, ifStatement, insertAfter, lines, operandText } from '../../text/edits.js';
 import { LOCAL_HELPER, type LocalHelper } from '../match/local-helper.js';
 import { stringRef } from '../token.js';
 import { callWithToken, writeScriptCall, type AtomicCall, type Target } from './atomic-call.js';
@@ -39,19 +38,13 @@ function declareHelper(
     token: stringRef('token'),
     element: 'key',
   });
-  const head = 'const released = await ';
-  const call = formatCall(
-    host,
-    layoutOf(host).indent + head,
-    `${takesClient ? 'client' : operandText(client)}.${method}`,
-    args,
-  );
+  const call = writeCall(`${takesClient ? 'client' : operandText(client)}.${method}`, args);
   const code = block(
     LOCAL_HELPER +
       (isTyped
         ? '(key: string, token: string): Promise<number>'
         : `(${takesClient ? 'client, ' : ''}key, token)`),
-    `${head}${call};`,
+    `const released = await ${call};`,
     ifStatement(host, '!released', writeLossWarning(host, 'key'), 1),
     `return ${isTyped ? 'Number(released)' : 'released'};`,
   );

@@ -31,7 +31,6 @@ import {
   underCondition,
   withParentheses,
 } from '../../text/edits.js';
-import { layoutOf } from '../../text/layout.js';
 import type { Names } from '../../text/names.js';
 import { handlesLoss } from '../../../../project/description/uses/check-branches.js';
 import type { Claims } from '../match/claims.js';
@@ -60,19 +59,16 @@ export function declareOutcome({ names, atomic, flag }: Outcome, at: Node): { na
     `lock${flag.replace('r', 'R')}`,
   );
   if (atomic.precondition) {
-    const value = `${writeOutcome(atomic, at)};`;
+    const value = `${writeOutcome(atomic)};`;
     const line = `const ${name} = ${value}`;
     return { name, code: fitsLine(at, line) ? line : lines(`const ${name} =`, indent(value)) };
   }
   const head = `const ${atomic.outcome ? (name === flag ? `{ ${name} }` : `{ ${flag}: ${name} }`) : name} = await `;
-  return { name, code: `${head}${atomic.write(at, head)};` };
+  return { name, code: `${head}${atomic.code};` };
 }
 
-export const writeOutcome = (
-  { precondition, write, outcome }: AtomicCall,
-  at: Node,
-  before = 'const released = (await ',
-): string => `${precondition ? `${precondition} && ` : ''}(await ${write(at, before)})${outcome}`;
+export const writeOutcome = ({ precondition, code, outcome }: AtomicCall): string =>
+  `${precondition ? `${precondition} && ` : ''}(await ${code})${outcome}`;
 
 /** A request without a token or a client has lost nothing. */
 export const writeLossCheck = ({ atomic, onLoss }: Outcome, at: Node, name: string): string[] =>
@@ -83,13 +79,10 @@ export const writeLossCheck = ({ atomic, onLoss }: Outcome, at: Node, name: stri
 /** The call as statements of their own. */
 export function writeStatements(rewriting: Outcome, at: Node): string {
   const { atomic, onLoss } = rewriting;
-  // Under a precondition, the statements are one level deeper.
-  const margin = atomic.precondition ? layoutOf(at).indent : '';
-  const write: AtomicCall['write'] = (place, before) => atomic.write(place, margin + before);
-  let code = `await ${write(at, 'await ')};`;
+  let code = `await ${atomic.code};`;
   if (onLoss) {
-    const outcome = declareOutcome({ ...rewriting, atomic: { ...atomic, write, precondition: null } }, at);
-    code = lines(outcome.code, ifStatement(at, `!${outcome.name}`, onLoss, margin ? 1 : 0));
+    const outcome = declareOutcome({ ...rewriting, atomic: { ...atomic, precondition: null } }, at);
+    code = lines(outcome.code, ifStatement(at, `!${outcome.name}`, onLoss, atomic.precondition ? 1 : 0));
   }
   return atomic.precondition ? ifStatement(at, atomic.precondition, code) : code;
 }
@@ -105,7 +98,7 @@ export function writeReply(form: ReplyUse, rewriting: Rewriting): DraftEdit[] {
     case 'declared':
       return rewriteWithDeclaration(rewriting, form.statement, form.read);
     case 'same':
-      return [replace(rewriting.call, rewriting.atomic.write(rewriting.call, textBefore(rewriting.call)))];
+      return [replace(rewriting.call, rewriting.atomic.code)];
     case 'returned':
       return returnOutcome(rewriting);
   }
@@ -123,12 +116,11 @@ export function replaceRead(rewriting: Rewriting, { node, test }: ReplyRead, out
 }
 
 function rewriteInline(rewriting: Rewriting, read: ReplyRead): DraftEdit {
-  const { call, atomic } = rewriting;
+  const { atomic } = rewriting;
   const { node, isPositive } = read.test;
   const isOutcome = yieldsBoolean(atomic) && !atomic.outcome && isPositive && node !== read.node;
-  if (isOutcome && node.parent?.type === 'AssignmentExpression')
-    return replace(node, `await ${atomic.write(call, `${textOf(node.parent.left)} = await `)}`);
-  const outcome = writeOutcome(atomic, call);
+  if (isOutcome && node.parent?.type === 'AssignmentExpression') return replace(node, `await ${atomic.code}`);
+  const outcome = writeOutcome(atomic);
   return replaceRead(rewriting, read, atomic.precondition ? `(${outcome})` : outcome);
 }
 
@@ -151,7 +143,7 @@ function returnOutcome({ call, atomic }: Rewriting): DraftEdit[] {
   const type = functionOf(call)?.returnType?.typeAnnotation;
   const reply = replyNode(call);
   const head = reply.parent?.type === 'ExpressionStatement' ? 'return ' : '';
-  const code = atomic.write(call, `${textBefore(reply)}${head}(await `);
+  const { code } = atomic;
   return [
     ...(type ? [replace(type, 'Promise<boolean>')] : []),
     replace(reply, head + (atomic.recordsLoss ? code : `(await ${code}) === 1`)),
@@ -182,7 +174,7 @@ function rewritePromise(
   const type = isTypeScript(call) && !atomic.recordsLoss ? ': unknown' : '';
   const parameter = atomic.outcome ? `({ ${flag} }) =>` : `(${flag}${type}) =>`;
   const head = onLoss ? `${parameter} {` : result && `${parameter} (${result}));`;
-  const written = atomic.write(call, textBefore(call));
+  const written = atomic.code;
   // A call that is itself broken ends in a short line.
   const breaksChain =
     !!head &&
