@@ -49,7 +49,9 @@ function chooseBuiltInLog(at: Node): string {
 /** Null if no logger of the file is known to take a message. */
 export function writeOwnWarning(at: Node, message: string): string | null {
   const program = sourceOf(at).ast;
-  const own = listLogCalls(program).filter((call) => isInScope(calledOn(call), at));
+  const own = groupLogCalls(program)
+    .filter(([call]) => isInScope(calledOn(call), at))
+    .flat();
   const inScope = own.length > 0 ? own : listInheritedLogCalls(at);
   const loggers = [...groupBy(inScope, (call) => textOf(calledOn(call) ?? call)).values()];
   const present = loggers.find(
@@ -112,19 +114,18 @@ function listInheritedLogCalls(at: Node): CallExpression[] {
 
 /** A function such as `logWarning(text)` or `logError(text, error?)` that the file calls. */
 function findLogFunction(at: Node): string | null {
-  const calls = nodesIn(sourceOf(at).ast).filter((node) => node.type === 'CallExpression');
-  const [model] = [/^(?:logWarn(?:ing)?|warn)$/, /^logError$/].flatMap((name) =>
-    calls.filter(
-      (call) =>
-        call.callee.type === 'Identifier' &&
-        name.test(call.callee.name) &&
-        isInScope(call.callee, at) &&
-        isAlwaysSet(call.callee) &&
-        listArguments(call, '')?.length === 1,
-    ),
+  const model = listLogFunctionCalls(sourceOf(at).ast).find(
+    (call) => isInScope(call.callee, at) && isAlwaysSet(call.callee) && listArguments(call, '')?.length === 1,
   );
   return model ? textOf(model.callee) : null;
 }
+
+const listLogFunctionCalls = once((program: Node) => {
+  const calls = nodesIn(program).filter((node) => node.type === 'CallExpression');
+  return [/^(?:logWarn(?:ing)?|warn)$/, /^logError$/].flatMap((name) =>
+    calls.filter(({ callee }) => callee.type === 'Identifier' && name.test(callee.name)),
+  );
+});
 
 /** A logger of a known package that the class or the module declares, and does not call. */
 function findUnusedLogger(at: Node): string | null {
@@ -151,6 +152,15 @@ const listLogCalls = once((program: Node) => {
     .filter((call) => LEVELS.includes(calleeName(call) ?? '') && isLogger(call));
   return LEVELS.flatMap((level) => calls.filter((call) => calleeName(call) === level));
 });
+
+/** By logger: the same text, read from the same variable or `this`. */
+const groupLogCalls = once((program: Node) => [
+  ...groupBy(listLogCalls(program), (call) => {
+    const root = rootOf(call.callee);
+    const home = root.type === 'ThisExpression' ? holderOfThis(root) : bindingOf(root)?.identifiers[0];
+    return `${textOf(calledOn(call) ?? call)} ${home?.range[0] ?? ''}`;
+  }).values(),
+]);
 
 /** By its name or by what it does. The console is only the last resort. */
 function isLogger(call: CallExpression): boolean {

@@ -34,6 +34,8 @@ const namesUsedIn = once(
     ),
 );
 
+const usesGlobalCrypto = once((program: Node) => nodesIn(program).some(needsGlobalCrypto));
+
 /** A name with the edits that declare it. */
 export interface Declaration {
   readonly name: string;
@@ -86,11 +88,9 @@ export class Names {
     const known = UUID_FUNCTIONS.map(([module, name]) => nameAt(source, module, name, at)).find(Boolean);
     const isOld = mayLackRandomUuid(fileOf(at));
     // The name of a whole module does not show that its version has the function.
-    const isCalled = nodesIn(source.ast).some(
-      (node) => node.type === 'CallExpression' && textOf(node.callee) === known,
-    );
-    if (known && (isCalled || !isOld)) return `${known}()`;
-    const usesGlobal = nodesIn(source.ast).some(needsGlobalCrypto) || targetsEdge(fileOf(at).path);
+    const isCalled = (node: Node): boolean => node.type === 'CallExpression' && textOf(node.callee) === known;
+    if (known && (!isOld || nodesIn(source.ast).some(isCalled))) return `${known}()`;
+    const usesGlobal = usesGlobalCrypto(source.ast) || targetsEdge(fileOf(at).path);
     if (usesGlobal && !variableNamed(at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
     if (isOld) return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${stringLiteral(at, 'hex')})`;
     if (qualifiesCrypto(at)) return 'crypto.randomUUID()';

@@ -80,15 +80,24 @@ function compose(edits: readonly PlacedEdit[], breaks: readonly Edit[]): Edit[] 
   ]);
 }
 
+function listChangedLines(text: string, edits: readonly PlacedEdit[]): { line: string; index: number }[] {
+  const lines = new Map<number, string>();
+  for (const { placed } of edits) {
+    const pattern = /.+/g;
+    pattern.lastIndex = text.lastIndexOf('\n', placed[0] - 1) + 1;
+    for (const { 0: line, index } of text.matchAll(pattern)) {
+      if (index >= placed[1]) break;
+      lines.set(index, line);
+    }
+  }
+  return [...lines].map(([index, line]) => ({ line, index }));
+}
+
 /** Returns sorted edits of the result. */
 function breakLongLines(file: OpenFile, text: string, edits: readonly PlacedEdit[]): Edit[] {
   const old = file.facts().sourceCode;
   const layout = layoutOf(old.ast);
-  const long = [...text.matchAll(/^([ \t]*).+/gm)].filter(
-    ({ 0: line, index }) =>
-      edits.some(({ placed }) => placed[0] <= index + line.length && index < placed[1]) &&
-      columnsOf(line) > layout.width,
-  );
+  const long = listChangedLines(text, edits).filter(({ line }) => columnsOf(line) > layout.width);
   const program = long.length > 0 && file.parse(text);
   if (!program) return [];
   const isNew = ({ breaks: [{ at }] }: Group): boolean => !!findEditAround([at - 1, at + 1], edits);
@@ -100,7 +109,8 @@ function breakLongLines(file: OpenFile, text: string, edits: readonly PlacedEdit
     );
   };
   const comments = sourceOf(program).getAllComments();
-  return long.flatMap(({ 0: line, 1: margin = '', index }) => {
+  return long.flatMap(({ line, index }) => {
+    const margin = line.slice(0, line.length - line.trimStart().length);
     const above = text.slice(text.lastIndexOf('\n', index - 2) + 1, index);
     // A directive would no longer cover the code that moves to another line.
     if (OF_NEXT_LINE.test(above) || line.includes('-disable-line')) return [];

@@ -8,6 +8,7 @@
  */
 import { contains } from 'lockproof-engine/syntax';
 import { nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { once } from '../../../support/once.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { indent, lines, replaceRange } from './edits.js';
@@ -16,12 +17,8 @@ import { layoutOf } from './layout.js';
 /** @param edits those of the program's file */
 export function spreadBlocks(program: Node, edits: readonly DraftEdit[]): DraftEdit[] {
   const breaking = edits.filter(({ text }) => text.includes('\n'));
-  const blocks = (breaking.length > 0 ? nodesIn(program) : [])
-    .filter((node) => node.type === 'BlockStatement')
-    .filter(
-      (node) =>
-        node.loc.start.line === node.loc.end.line && breaking.some(({ range }) => isInside(range, node)),
-    )
+  const blocks = (breaking.length > 0 ? listOneLineBlocks(program) : [])
+    .filter((node) => breaking.some(({ range }) => isInside(range, node)))
     .filter((node) => listGaps(node).every((gap) => isFree(gap, node, edits)));
   const depthOf = (range: Range): number => blocks.filter((node) => isInside(range, node)).length;
   const level = layoutOf(program).indent;
@@ -37,6 +34,12 @@ export function spreadBlocks(program: Node, edits: readonly DraftEdit[]): DraftE
   });
   return [...indented, ...breaks];
 }
+
+const listOneLineBlocks = once((program: Node) =>
+  nodesIn(program)
+    .filter((node) => node.type === 'BlockStatement')
+    .filter(({ loc }) => loc.start.line === loc.end.line),
+);
 
 const isInside = ([start, end]: Range, { range }: Node): boolean => range[0] < start && end < range[1];
 
