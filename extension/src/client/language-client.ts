@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import {
   CodeAction,
+  Uri,
   workspace,
   type Command,
   type Diagnostic,
@@ -15,6 +16,7 @@ import {
   ErrorAction,
   LanguageClient,
   TransportKind,
+  vsdiag,
   type ErrorHandler,
   type LanguageClientOptions,
 } from 'vscode-languageclient/node';
@@ -71,6 +73,11 @@ export function createClient(
           return { success: true };
         },
       },
+      // If a document closes during a pull while its tab stays, the client pulls again. That empty answer would hide the scan's findings.
+      provideDiagnostics: (document, previousResultId, token, next) =>
+        isOpen(document instanceof Uri ? document : document.uri)
+          ? next(document, previousResultId, token)
+          : { kind: vsdiag.DocumentDiagnosticReportKind.unChanged, resultId: '' },
       async provideCodeActions(document, range, context, token, next) {
         const actions = (await next(document, range, context, token)) ?? [];
         const isShown = (finding: Diagnostic) => findings.shows(document.uri, finding);
@@ -87,6 +94,9 @@ export function createClient(
   };
   return new LanguageClient(LOCKPROOF, 'Lockproof', { module, transport: TransportKind.ipc }, options);
 }
+
+const isOpen = (uri: Uri): boolean =>
+  workspace.textDocuments.some((document) => document.uri.toString() === uri.toString());
 
 function createErrorHandler(onGiveUp: () => void): ErrorHandler {
   const restarts = new Restarts();
