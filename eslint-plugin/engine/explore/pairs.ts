@@ -7,8 +7,8 @@ import {
   isRenewName,
   isStartAndEnd,
 } from '../knowledge/vocabulary.js';
-import { isSpecificPattern, mayAlias, patternOf } from '../models/redis/keys.js';
-import type { Effect, KeyState } from '../models/redis/server.js';
+import { isSpecificPattern, mayAlias, patternOf, symbolicKeyOf } from '../models/redis/keys.js';
+import type { Command, Effect, KeyState } from '../models/redis/server.js';
 import { nodesWithin, type Node } from '../syntax.js';
 import { withLockBudget } from './budget.js';
 import { isDeclaredLock, isToken, mayBeLock } from './candidates.js';
@@ -99,7 +99,10 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
       if (
         !usesState &&
         !heldKeys.some(
-          (keyState) => mayActOn(keyState, name, partner) && !isForOtherKeys(keyState, effects, single),
+          (keyState) =>
+            mayActOn(keyState, name, partner) &&
+            !isForOtherKeys(keyState, effects, single) &&
+            !repeatsOtherDelete(keyState, trace, partner),
         )
       )
         continue;
@@ -203,6 +206,23 @@ function isForOtherKeys(
   return (
     knownKeys.length > 0 &&
     !knownKeys.some((keyState) => partnerPatterns.some((other) => mayAlias(keyState.pattern, other)))
+  );
+}
+
+/** True if the partner only repeats the acquirer's own delete of another, unknown key. In a pair, that wildcard would match the held key. */
+function repeatsOtherDelete({ symbolicKey }: KeyState, acquirer: Trace, partner: Partner): boolean {
+  const listMissed = ({ effects }: Command): Value[] =>
+    effects.flatMap(({ kind, key }) => (kind === 'miss' ? key : []));
+  const own = acquirer.commands.filter((command) =>
+    listMissed(command).every((key) => symbolicKeyOf(key) !== symbolicKey),
+  );
+  const deletes = partner.trace.commands.filter((command) => listMissed(command).length > 0);
+  return (
+    own.flatMap(listMissed).some((key) => patternOf(key) === '*') &&
+    deletes.length > 0 &&
+    deletes.every(({ callStack }) =>
+      own.some((command) => callStack.every((call) => command.callStack.includes(call))),
+    )
   );
 }
 
