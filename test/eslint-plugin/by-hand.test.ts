@@ -24,12 +24,12 @@ const RENEWED = `const beat = setInterval(async () => {
 
 const CASES: readonly [reason: string, rule: string, code: string][] = [
   [
-    'one of its commands is queued in a pipeline: send that command by itself (line 8)',
+    'one of its commands is queued in a pipeline (line 8)',
     'no-blind-release',
     releasing('await redis.multi().del(key, `${key}:state`).exec();'),
   ],
   [
-    'one of its replies goes to a callback: await the command instead (line 8)',
+    'one of its replies goes to a callback (line 8)',
     'no-blind-release',
     releasing('redis.del(key, (error) => { if (error) console.error(error); });')
       .replace("{ Redis } from 'ioredis'", "{ createClient } from 'redis'")
@@ -43,18 +43,14 @@ const CASES: readonly [reason: string, rule: string, code: string][] = [
       "redis.eval(\"return redis.call('set', KEYS[1], ARGV[1], 'NX')\", 1, key, token)",
     ),
   ],
-  [
-    'an error thrown in a timer would not reach the work: set a flag there, and test it in the work (line 7)',
-    'no-ignored-lease-loss',
-    locked(RENEWED),
-  ],
+  ['an error thrown in a timer would not reach the work (line 7)', 'no-ignored-lease-loss', locked(RENEWED)],
   [
     'the right condition depends on your data',
     'require-write-guard',
     locked('await db.stock.update({ where: { id: key }, data: { units: 1 } });'),
   ],
   [
-    'other code reads the value of the lock: make that code accept a token, or give it a key of its own (line 8)',
+    'other code reads the value of the lock (line 8)',
     'no-blind-release',
     `${IOREDIS}
 export async function lock(id: string, userId: string) {
@@ -66,7 +62,7 @@ export async function unlock(id: string) {
 }`,
   ],
   [
-    'other code reads the value of the lock: make that code accept a token, or give it a key of its own (line 6)',
+    'other code reads the value of the lock (line 6)',
     'no-blind-release',
     `${IOREDIS}
 export async function payOut(work: () => Promise<void>) {
@@ -91,14 +87,13 @@ async function byHand(code: string, rule: string, language: 'en' | 'zh-CN') {
 test.each(CASES)('%s', async (reason, rule, code) => {
   const english = await byHand(code, rule, 'en');
   expect(english.byHand?.reason).toBe(reason);
-  expect(english.full).toBe(
-    `${english.message} Fix it by hand, because ${reason}. See \`npx --no lockproof explain ${rule}\`.`,
-  );
+  expect(english.full).toBe(`${english.message} Fix it by hand, because ${reason}.`);
   const chinese = await byHand(code, rule, 'zh-CN');
-  expect(chinese.byHand?.advice).toMatch(/^请手动修复，因为\P{ASCII}/u);
+  expect(chinese.byHand?.advice).toMatch(/^请手动修复，因为\P{ASCII}[^：]*$/u);
   for (const { byHand: found, message } of [english, chinese]) {
     expect(message).not.toContain('https:');
     const [, page = ''] = /\/(eslint-plugin\/docs\/rules\/.*\.md)#by-hand$/.exec(found?.page ?? '') ?? [];
+    expect(page).toContain(`/${rule}.`);
     expect(readFileSync(join(root, page), 'utf8')).toMatch(/^## By hand$|<a id="by-hand">/m);
   }
 });

@@ -14,6 +14,8 @@ export type Resolve = (from: string, source: string) => SourceFile | null;
 export interface ScriptFiles {
   /** The text of a `.lua` file, by an import specifier or a relative path; null if there is none. */
   readonly read: (from: string, path: string) => string | null;
+  /** The file from which `read` has returned a text. */
+  readonly pathOf: (text: string) => string | undefined;
   /** The specifiers of the files that may define a custom command of this name. */
   readonly findDefiners: (from: string, command: string) => readonly string[];
 }

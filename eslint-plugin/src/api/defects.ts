@@ -39,12 +39,15 @@ export function groupDefects<Item extends Finding>(
   locks: readonly Lock[],
 ): Defect<Item>[] {
   const inHelpers = groupBy(
-    findings.filter((finding) => rankOf(finding) >= 0 && !finding.cause),
+    findings.filter((finding) => !finding.cause),
     ({ path }) => path,
   );
   // A helper may be reported for its release alone, which then also stands for its callers' tokens.
-  const findCause = ({ cause }: Finding): Finding | undefined => {
-    const reported = (cause && inHelpers.get(cause.path)) ?? [];
+  const findCause = (finding: Finding): Finding | undefined => {
+    const { cause, rule } = finding;
+    const reported = ((cause && inHelpers.get(cause.path)) ?? []).filter((other) =>
+      rankOf(finding) >= 0 ? rankOf(other) >= 0 : other.rule === rule,
+    );
     return reported.find(({ range }) => range[0] === cause?.range[0]) ?? reported[0];
   };
   const groups = new Set(groupBy(findings, (finding) => groupOf(findCause(finding) ?? finding)).values());
@@ -76,7 +79,10 @@ export function groupDefects<Item extends Finding>(
           rankOf(a) - rankOf(b) ||
           compareLocations(a, b),
       );
-      const alike = group.filter((each) => each === first || (!!first.origin && !!each.origin));
+      // A finding in a `.lua` file has no lock, but those at its calls have.
+      const alike = group.filter(
+        (each) => each === first || first.lockId === null || (!!first.origin && !!each.origin),
+      );
       const wrong = [
         ...new Set(alike.flatMap((each) => affected.get(idOf(each))?.map(({ lock }) => lock) ?? [])),
       ];

@@ -2,6 +2,7 @@
 import { isShutdownName } from 'lockproof-engine/vocabulary';
 import { isTokenAdvice } from 'lockproof-engine';
 import {
+  locateCause,
   meetsConfidence,
   runLuaRule,
   runRule,
@@ -201,8 +202,8 @@ const isSentAtShutdown = (file: OpenFile, { node, messageId }: Report): boolean 
 function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Finding {
   const lock = report.lock ?? file.locks().at(report.node);
   const within = placeOf(report.node).names[0] ?? null;
-  if (!lock) return { ...finding, within, race: report.race ?? null };
-  const cause = report.cause && locate(report.cause);
+  const cause = locateCause(report);
+  if (!lock) return { ...finding, within, ...(cause && { cause }), race: report.race ?? null };
   const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
   return {
     ...finding,

@@ -12,12 +12,8 @@ const LANGUAGES = ['en', 'zh'] as const;
 const PROGRAM = `${process.versions.pnp ? 'yarn' : 'npx --no'} lockproof`;
 
 const BY_HAND: Text = { en: 'Fix it by hand, because {{reason}}', zh: '请手动修复，因为{{reason}}' };
-const BY_HAND_ENDING: Text = {
-  en: ` {{advice}}. See \`${PROGRAM} explain {{rule}}\`.`,
-  zh: `{{advice}}。详见 \`${PROGRAM} explain {{rule}}\`。`,
-};
 const RUN: Text = { en: 'Run `{{command}}`', zh: '请运行 `{{command}}`' };
-const RUN_ENDING: Text = { en: ' {{advice}}.', zh: '{{advice}}。' };
+const ENDING: Text = { en: ' {{advice}}.', zh: '{{advice}}。' };
 const NEEDS_REVIEW: Text = { en: 'the fix needs a review', zh: '这项修复需要人工确认' };
 
 const FIX = `${PROGRAM} check --fix`;
@@ -25,18 +21,24 @@ const COMMANDS = { safe: FIX, unsafe: `${FIX} --unsafe-fixes` };
 
 const inBoth = (write: (language: keyof Text) => string): Text => ({ en: write('en'), zh: write('zh') });
 
-/** @param rule its name without the prefix */
-export const adviseByHand = (reason: Text, rule: string): Text =>
+/** In "reason: remedy (place)", the remedy with its colon. */
+const REMEDY = { en: /: .*?(?=(?: \([^()]*\))?$)/s, zh: /：.*?(?=(?:（[^（）]*）)?$)/s };
+
+/** ESLint prints a message on one line, so what to write is left to `lockproof check`, the editor and the rule's page. */
+export const omitRemedy = (reason: Text): Text =>
+  inBoth((language) => reason[language].replace(REMEDY[language], ''));
+
+export const adviseByHand = (reason: Text): Text =>
   inBoth((language) =>
-    fill(BY_HAND_ENDING[language], { advice: fill(BY_HAND[language], { reason: reason[language] }), rule }),
+    fill(ENDING[language], { advice: fill(BY_HAND[language], { reason: reason[language] }) }),
   );
 
 /** @param fix what `lockproof check` would do about the finding */
-export const adviseOn = (fix: Fix, rule: string): Text =>
+export const adviseOn = (fix: Fix): Text =>
   fix.kind === 'declined'
-    ? adviseByHand(fix.message, rule)
+    ? adviseByHand(omitRemedy(fix.message))
     : inBoth((language) =>
-        fill(RUN_ENDING[language], { advice: fill(RUN[language], { command: COMMANDS[fix.kind] }) }),
+        fill(ENDING[language], { advice: fill(RUN[language], { command: COMMANDS[fix.kind] }) }),
       );
 
 interface SplitMessage {
@@ -52,30 +54,21 @@ interface SplitMessage {
 
 /** Separates the advice from a message, for hosts that show it elsewhere. */
 export function splitMessage(text: string): SplitMessage {
+  const whyCommand = text.includes(COMMANDS.unsafe) ? NEEDS_REVIEW : REASONS.otherFiles;
   for (const language of LANGUAGES) {
-    const { message, advice, reason, rule } =
-      splitReason(text, language) ?? splitCommand(text, language) ?? {};
-    if (message && advice && reason && rule)
+    const byHand = fill(BY_HAND[language], { reason: '(?<reason>.*)' });
+    const run = fill(RUN[language], { command: `${FIX}[^\`]*` });
+    const ending = fill(ENDING[language], { advice: `(?<advice>${byHand}|${run})` });
+    const {
+      message,
+      advice,
+      reason = whyCommand[language],
+    } = new RegExp(`^(?<message>.*)${ending}$`, 's').exec(text)?.groups ?? {};
+    const rule = message && findRuleOf(message, language);
+    if (message && advice && rule)
       return { message, byHand: { advice, reason, page: `${pageOf(rule, language)}#by-hand` } };
   }
   return { message: text, byHand: null };
-}
-
-type Parts = Partial<Record<'advice' | 'message' | 'reason' | 'rule', string | undefined>>;
-
-function splitReason(text: string, language: keyof Text): Parts | undefined {
-  const advice = `(?<advice>${fill(BY_HAND[language], { reason: '(?<reason>.*)' })})`;
-  const ending = fill(BY_HAND_ENDING[language], { advice, rule: '(?<rule>[a-z-]+)' });
-  return new RegExp(`^(?<message>.*)${ending}$`, 's').exec(text)?.groups;
-}
-
-function splitCommand(text: string, language: keyof Text): Parts | undefined {
-  const advice = `(?<advice>${fill(RUN[language], { command: `${FIX}[^\`]*` })})`;
-  const parts = new RegExp(`^(?<message>.*)${fill(RUN_ENDING[language], { advice })}$`, 's').exec(
-    text,
-  )?.groups;
-  const reason = text.includes(COMMANDS.unsafe) ? NEEDS_REVIEW : REASONS.otherFiles;
-  return parts && { ...parts, reason: reason[language], rule: findRuleOf(parts.message ?? '', language) };
 }
 
 function findRuleOf(message: string, language: keyof Text): string | undefined {

@@ -1,6 +1,7 @@
 /** Runs a rule on the linted file, and passes its reports to ESLint. */
 import type { Rule } from 'eslint';
 import {
+  locateCause,
   meetsConfidence,
   runLuaRule,
   runRule,
@@ -10,7 +11,6 @@ import {
   type RuleOptions,
 } from '../rules/define-rule.js';
 import { REASONS } from '../fixes/texts.js';
-import { fileOf } from '../semantic/sources.js';
 import { once } from '../support/once.js';
 import type { ProjectModel } from '../project/model.js';
 import type { OpenFile } from '../project/open-file.js';
@@ -21,7 +21,7 @@ import { attempt } from '../workspace/errors.js';
 import { OUTCOMES } from '../project/texts.js';
 import { fill, inLanguage, type Text } from '../support/text.js';
 import { openLintedFile, type LintedFile } from './linted-file.js';
-import { adviseByHand } from './advice.js';
+import { adviseByHand, omitRemedy } from './advice.js';
 import { countSuppressed, stampOfSuppressions } from './bulk-suppressions.js';
 import { BREAKS_LOCK, examineFile, listBrokenLocks } from './dependent-locks.js';
 import { judgeFile } from './verdicts.js';
@@ -166,13 +166,15 @@ function checkCode(
   );
   const countAccepted = (path: string): number => countSuppressed(file.root, path, rule.name);
   // The bulk suppression of a helper's finding covers its callers, unless they have their own.
-  const isCovered = ({ cause }: Report): boolean =>
-    !!cause && countAccepted(fileOf(cause).path) > 0 && countAccepted(file.path) < reports.length;
+  const isCovered = (report: Report): boolean => {
+    const cause = locateCause(report);
+    return !!cause && countAccepted(cause.path) > 0 && countAccepted(file.path) < reports.length;
+  };
   return reports
     .filter((report) => !isCovered(report))
     .map((report) => {
       rememberReport(context.id, file, report);
-      const { advice = '', ...offer } = model.trackPlan(() => offerFix({ ...report, file }, rule.name));
+      const { advice = '', ...offer } = model.trackPlan(() => offerFix({ ...report, file }));
       const data = { ...report.data, byHand: advice };
       return {
         node: report.node,
@@ -186,7 +188,7 @@ const checkLua = (rule: RuleDefinition, context: Rule.RuleContext, language: key
   runLuaRule(rule, context.sourceCode.text, context.filename)
     .filter((message) => isEnabled(rule, context, message))
     .map((message) => {
-      const data = { ...message.data, byHand: adviseByHand(REASONS.callersToken, rule.name) };
+      const data = { ...message.data, byHand: adviseByHand(omitRemedy(REASONS.callersToken)) };
       return describe(rule, context, { ...message, data }, language);
     });
 

@@ -14,29 +14,26 @@ interface Offer {
   readonly advice?: Text;
 }
 
-/** @param rule its name without the prefix */
-export function offerFix(request: FixRequest, rule: string): Offer {
+export function offerFix(request: FixRequest): Offer {
   const { file } = request;
   const { fixes, language } = file.settings;
   if (fixes === 'none') return {};
   const planned = planFixes(request, { singleFile: true }).map((fix) => respectDisableComments(file, fix));
   const [best] = planned;
-  if (!best || best.kind === 'declined') return { advice: adviseBeyondFile(request, rule) };
+  if (!best || best.kind === 'declined') return { advice: adviseBeyondFile(request) };
   const suggest = planned
     .slice(best.kind === 'safe' ? 1 : 0)
     .flatMap((fix) => (fix.kind === 'declined' ? [] : toSuggestion(fix, language)));
   return {
-    ...(best.kind === 'safe' ? { fix: toFixer(best) } : { advice: adviseOn(best, rule) }),
+    ...(best.kind === 'safe' ? { fix: toFixer(best) } : { advice: adviseOn(best) }),
     ...(suggest.length > 0 && { suggest }),
   };
 }
 
 /** `lockproof check` may edit other files too, so it can have a fix where ESLint has none. */
-function adviseBeyondFile(request: FixRequest, rule: string): Text {
+function adviseBeyondFile(request: FixRequest): Text {
   const error = request.file.language ? null : findParserError();
-  return error
-    ? adviseByHand(error.text, rule)
-    : adviseOn(respectDisableComments(request.file, planFix(request)), rule);
+  return error ? adviseByHand(error.text) : adviseOn(respectDisableComments(request.file, planFix(request)));
 }
 
 const toFixer =

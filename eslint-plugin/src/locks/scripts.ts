@@ -1,7 +1,8 @@
 /** Lock scripts of this file that act on a key without comparing its owner. */
-import { localSite } from 'lockproof-engine';
+import { localSite, type Command } from 'lockproof-engine';
 import { isForcedName, hasLockWord } from 'lockproof-engine/vocabulary';
 import { analyzeScript, findUnguardedLockEffects, type ScriptEffect } from 'lockproof-engine/lua';
+import { LineMap, type Location } from '../frontends/parse/lines.js';
 import { distinct } from '../support/groups.js';
 import type { RedisCommand } from '../semantic/commands.js';
 import type { FileFacts } from '../semantic/file.js';
@@ -13,6 +14,8 @@ import type { FileLock, Locks } from './index.js';
 
 interface ScriptUse extends Pick<RedisCommand, 'call' | 'keys'> {
   readonly script: Pick<ScriptSource, 'node' | 'text'>;
+  /** The command of the run, if another file defines the script. */
+  readonly sent?: Command;
 }
 
 export interface ScriptFinding {
@@ -41,7 +44,7 @@ function listImportedScripts({ commandOf }: FileFacts, locks: Locks): ScriptUse[
       (call !== site && !isPassed)
     )
       return [];
-    return { call, keys: written?.keys ?? [], script: { node: call, text } };
+    return { call, keys: written?.keys ?? [], script: { node: call, text }, sent };
   });
 }
 
@@ -79,6 +82,15 @@ export function unguardedEffects(file: FileFacts, locks: Locks): ScriptFinding[]
       return [{ effect, command, lock, isAlone, ...placeInText(sourceCode, script, effect.range) }];
     });
   });
+}
+
+/** Null unless the command's script was read from a `.lua` file. */
+export function locateInLuaFile(
+  { script = '', activation }: Command,
+  range: readonly [number, number],
+): Location | null {
+  const path = activation.module.files.scripts?.pathOf(script);
+  return path === undefined ? null : new LineMap(script).locate(path, range);
 }
 
 /** Maps a range of the script to the file. If escapes or interpolations shift it, returns the whole string. */

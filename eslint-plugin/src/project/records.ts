@@ -48,7 +48,7 @@ export interface Finding extends Location {
   readonly race: LockRace | null;
   /** For a token that requests share: where it is made or kept. */
   readonly origin?: Location | null;
-  /** For a call that passes no token to a helper: the helper's command that is wrong without one. */
+  /** The command of another file that makes this call wrong: that of a helper which gets no token, or of a `.lua` script. */
   readonly cause?: Location;
   /** Set if a shutdown hook of the helper sends this blind command. That harms every lock which the helper holds. */
   readonly isAtShutdown?: true;

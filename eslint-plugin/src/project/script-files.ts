@@ -8,23 +8,29 @@ const DEFINES_COMMAND = {
   test: (text: string) => /define(?:Command|Script)\(/.test(text),
 };
 
-export const createScriptFiles = (model: ProjectModel) => ({
-  read(from: string, specifier: string): string | null {
-    // A bundler may need a suffix such as `?raw`.
-    const name = /^(.*\.lua)(?:\?\w+)?$/.exec(specifier)?.[1];
-    if (name === undefined) return null;
-    const { resolver, store } = model.workspace;
-    // A path may also start from the working directory, which is taken to be the package's folder.
-    const home = foldersAbove(from).find((folder) => store.exists(join(folder, 'package.json')));
-    const path =
-      resolver.resolve(from, name) ?? resolver.resolve(join(home ?? dirname(from), 'package.json'), name);
-    return path && store.readText(path);
-  },
-  findDefiners: (from: string, command: string): string[] =>
-    model.derive('definers', `${command} ${from}`, () =>
-      model
-        .search(from, [command], DEFINES_COMMAND)
-        .filter((path) => model.isApplicationCode(path))
-        .map((path) => `./${relative(dirname(from), path)}`),
-    ),
-});
+export function createScriptFiles(model: ProjectModel) {
+  const paths = new Map<string, string>();
+  return {
+    read(from: string, specifier: string): string | null {
+      // A bundler may need a suffix such as `?raw`.
+      const name = /^(.*\.lua)(?:\?\w+)?$/.exec(specifier)?.[1];
+      if (name === undefined) return null;
+      const { resolver, store } = model.workspace;
+      // A path may also start from the working directory, which is taken to be the package's folder.
+      const home = foldersAbove(from).find((folder) => store.exists(join(folder, 'package.json')));
+      const path =
+        resolver.resolve(from, name) ?? resolver.resolve(join(home ?? dirname(from), 'package.json'), name);
+      const text = path && store.readText(path);
+      if (path && text) paths.set(text, path);
+      return text;
+    },
+    pathOf: (text: string) => paths.get(text),
+    findDefiners: (from: string, command: string): string[] =>
+      model.derive('definers', `${command} ${from}`, () =>
+        model
+          .search(from, [command], DEFINES_COMMAND)
+          .filter((path) => model.isApplicationCode(path))
+          .map((path) => `./${relative(dirname(from), path)}`),
+      ),
+  };
+}

@@ -1,12 +1,13 @@
 /** A rule selects findings and words their messages. It does not depend on ESLint, so every view runs the same code. */
 import type { Finding } from 'lockproof-engine';
+import { luaLanguage } from '../frontends/lua/language.js';
 import type { FileLock, Locks } from '../locks/index.js';
-import { sourceOf } from '../semantic/sources.js';
+import { locate, sourceOf } from '../semantic/sources.js';
 import { once } from '../support/once.js';
 import { readDirectives } from './directives.js';
 import { describeKey, describeUnnamedKey } from './messages.js';
 import type { OpenFile } from '../project/open-file.js';
-import type { FileSummary, Lock } from '../project/records.js';
+import type { FileSummary, Location, Lock } from '../project/records.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import type { FileFacts } from '../semantic/file.js';
 import type { Text, TextData, Texts } from '../support/text.js';
@@ -66,6 +67,8 @@ interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'ra
   finding?: Finding;
   /** The command of another file that this report follows from. What silences that one silences this one too. */
   cause?: Node | undefined;
+  /** A cause in a `.lua` file, which has no nodes. */
+  luaCause?: Location | null;
   /** For a report without a finding of the engine. */
   race?: LockRace;
 }
@@ -127,9 +130,22 @@ export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptio
     report: (problem) =>
       reports.push({ range: problem.node.range, ...problem, data: withKey(problem, rule, file.locks()) }),
   });
-  return reports.filter(
-    ({ cause }) => !cause || !directivesOf(sourceOf(cause)).isDisabled(rule.name, cause.range),
-  );
+  return reports.filter((report) => !isCauseDisabled(rule, report, file));
+}
+
+export const locateCause = ({ cause, luaCause = null }: Report): Location | null =>
+  cause ? locate(cause) : luaCause;
+
+function isCauseDisabled(
+  { name }: RuleDefinition,
+  { cause, luaCause }: Report,
+  { project }: OpenFile,
+): boolean {
+  if (cause) return directivesOf(sourceOf(cause)).isDisabled(name, cause.range);
+  if (!luaCause) return false;
+  const body = project.files.readText(luaCause.path) ?? '';
+  const parsed = luaLanguage.parse({ body });
+  return parsed.ok && readDirectives(body, parsed.ast.comments).isDisabled(name, luaCause.range);
 }
 
 const directivesOf = once(({ text, ast }: SourceCode) => readDirectives(text, ast.comments));

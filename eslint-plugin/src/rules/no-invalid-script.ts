@@ -6,7 +6,7 @@ import { distinct } from '../support/groups.js';
 import type { Locks } from '../locks/index.js';
 import { outlineOf } from '../locks/outline.js';
 import { scenarioRace } from '../locks/race-scenarios.js';
-import { placeInText } from '../locks/scripts.js';
+import { locateInLuaFile, placeInText } from '../locks/scripts.js';
 import { quote } from './messages.js';
 import { placeOf } from '../semantic/place.js';
 
@@ -45,6 +45,7 @@ export default defineRule<'undefinedVariable' | 'missingArgument' | 'syntax'>({
           ? placeInText(sourceCode, script, error.range)
           : { node: call }),
         lock,
+        luaCause: error.kind === 'missingArgument' ? null : locateInLuaFile(command, error.range),
         messageId: error.kind,
         data: { name: quote(error.detail) },
         race: scenarioRace(

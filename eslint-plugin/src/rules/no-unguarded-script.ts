@@ -2,7 +2,7 @@ import { defineRule } from './define-rule.js';
 import { findingsInFile } from '../locks/lua-findings.js';
 import { effectName, isBuilt, keyName, type ScriptEffect } from 'lockproof-engine/lua';
 import { quote } from './messages.js';
-import { unguardedEffects } from '../locks/scripts.js';
+import { locateInLuaFile, unguardedEffects } from '../locks/scripts.js';
 import type { TextData, Texts } from '../support/text.js';
 
 type MessageId = 'unguardedScript' | 'builtKey';
@@ -40,11 +40,12 @@ export default defineRule<MessageId>({
     },
   },
   check({ file, locks, report }) {
-    for (const { node, range, effect, lock } of unguardedEffects(file, locks)) {
+    for (const { node, range, effect, lock, command } of unguardedEffects(file, locks)) {
       report({
         node,
         range,
         lock: lock ?? undefined,
+        luaCause: command.sent ? locateInLuaFile(command.sent, effect.range) : null,
         messageId: messageOf(effect),
         data: describe(effect),
       });

@@ -160,7 +160,7 @@ test('Python', () => {
   `);
 });
 
-test.each(['en', 'zh-CN'] as const)('a finding without a fix leads to the explanation, in %s', (language) => {
+test.each(['en', 'zh-CN'] as const)('a finding without a fix says why, in %s', (language) => {
   const text = `public class OrderService {
   private RedisUtil redisUtil;
 
@@ -172,5 +172,5 @@ test.each(['en', 'zh-CN'] as const)('a finding without a fix leads to the explan
 }`;
   const [found] = lintJava(text, { language });
   expect(found?.suggestions).toBeUndefined();
-  expect(found?.message).toContain('lockproof explain');
+  expect(found?.message).toContain(language === 'en' ? 'Fix it by hand, because' : '请手动修复，因为');
 });

@@ -123,7 +123,7 @@ test.each([
   [
     'a SET behind a condition',
     section(WORK, undefined, '\n  await warmUp();').replace('if (!(', 'if (!redis || !('),
-    'statement of its own',
+    'part of a larger expression',
   ],
   ['a TTL that the runtime rejects', section().replace('1000', '50'), 'how long the work may take'],
 ])('declines %s', (_, body, reason) => {
