@@ -1,8 +1,8 @@
 /** What a lock's value is made of, and whether that can be equal for two requests. */
 import { initialValue } from '../explore/key-context.js';
-import { isGuessedFallback } from '../interpreter/approximations.js';
 import {
   derivesFrom,
+  hasUnknownSpread,
   leavesOf,
   somePart,
   type FreshSource,
@@ -22,11 +22,11 @@ export type TokenSources = ReadonlySet<FreshSource | 'shared' | 'external' | 'id
 /** Generated once per process, these distinguish processes but not requests. */
 const RANDOM_SOURCES: ReadonlySet<FreshSource> = new Set<FreshSource>(['unique', 'random']);
 
-export function tokenSourcesOf({ key, value: token, acquire }: KeyState): TokenSources {
+export function tokenSourcesOf({ key, value: token }: KeyState): TokenSources {
   const isPerRequest = dependsOnInput(key);
   return new Set(
     leavesOf(token).map((leaf) => {
-      if (isGuessedFallback(leaf, acquire.activation.run)) return 'external';
+      if (leaf.kind === 'fresh' && leaf.approximation === 'fallback') return 'external';
       if (leaf.kind === 'fresh')
         return isPerRequest && leaf.created === 'once' && RANDOM_SOURCES.has(leaf.source)
           ? 'shared'
@@ -50,8 +50,8 @@ export function tokenSourcesOf({ key, value: token, acquire }: KeyState): TokenS
 }
 
 /** A value from a module or function that was not run may be anything. */
-const isUnread = ({ origin, isGuessed, name }: Unknown): boolean =>
-  !!isGuessed || (origin === 'import' && !isBusinessName(name));
+const isUnread = ({ origin, approximation, name }: Unknown): boolean =>
+  approximation === 'name' || (origin === 'import' && !isBusinessName(name));
 
 /** A framework or a middleware sets `req.id`. The request's data is further down, as in `req.params.id`. */
 const isRequestId = ({ name, from: [owner] }: Unknown): boolean =>
@@ -111,7 +111,7 @@ const isOwnPromise = (promise: Value): boolean => leavesOf(promise).some(({ kind
 export function valueDefectOf(keyState: KeyState): Defect | null {
   if (isStoredAsObjectTag(keyState)) return 'fixedValue';
   const sources = tokenSourcesOf(keyState);
-  if (isUnique(sources)) return null;
+  if (isUnique(sources) || hasUnknownSpread(keyState.value)) return null;
   if (sources.has('shared')) return 'sharedToken';
   const made = [...sources].filter((source) => source !== 'same' && source !== 'id');
   if (made.length > 0) return 'weakToken';
@@ -146,12 +146,13 @@ export function makerOf(keyState: KeyState): TokenMaker {
       return leaf.origin === 'field' && leaf.from.length === 0 ? 'caller' : makerOfUnknown(leaf);
     }
     if (leaf.kind !== 'fresh') return 'key';
-    if (isGuessedFallback(leaf, keyState.acquire.activation.run)) return 'caller';
+    if (leaf.approximation === 'fallback') return 'caller';
     if (leaf.created === 'once' || leaf.source === 'host') return 'process';
-    if (leaf.isGuessed) return 'unknown';
+    if (leaf.approximation) return 'unknown';
     if (RANDOM_SOURCES.has(leaf.source)) return 'request';
     return leaf.source !== 'clock' || hasExactTime(initialValue(keyState)) ? 'clock' : 'unknown';
   });
+  if (hasUnknownSpread(initialValue(keyState))) makers.push('unknown');
   // A clock separates the requests of one process, if another part identifies the process.
   if (makers.includes('clock') && makers.includes('process')) return 'request';
   return (
@@ -186,7 +187,7 @@ const isJoined = (value: Value | undefined): boolean =>
   value?.kind === 'template' ? value.parts.length > 1 : value?.kind === 'unknown' && value.name === '+';
 
 function makerOfUnknown(value: Value): TokenMaker {
-  if (value.kind === 'fresh') return value.isGuessed ? 'unknown' : 'request';
+  if (value.kind === 'fresh') return value.approximation ? 'unknown' : 'request';
   if (value.kind !== 'unknown') return 'process';
   const [parent] = value.from;
   switch (value.origin) {
@@ -219,7 +220,7 @@ const isRandomPerRequest = (value: Value): boolean =>
     ? isElement(value) && value.from.some(isRandomPerRequest)
     : value.kind === 'fresh' &&
       value.created === 'perRequest' &&
-      !value.isGuessed &&
+      !value.approximation &&
       RANDOM_SOURCES.has(value.source);
 
 export interface Token {

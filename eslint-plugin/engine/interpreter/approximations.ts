@@ -1,34 +1,102 @@
 /** Keeps a guess of the interpreter from becoming a fact for the checkers. */
 import { uniquenessOf } from '../knowledge/generators.js';
-import { ancestorsOf, contains, isFunction, type Node } from '../syntax.js';
+import { isOwnerName } from '../knowledge/vocabulary.js';
+import { memoizeByNode } from '../memoize.js';
+import {
+  ancestorsOf,
+  childrenOf,
+  contains,
+  isFunction,
+  lastName,
+  type Node,
+  type TSESTree,
+} from '../syntax.js';
 import { identifiersIn } from './facts.js';
-import { Run } from './run.js';
-import { Scope } from './scope.js';
-import { isParameter, unknown, type Value } from './values.js';
+import type { Branch, Run } from './run.js';
+import type { Scope } from './scope.js';
+import { isNullish, isParameter, leavesOf, unknown, type Value } from './values.js';
+
+type Choice = TSESTree.ConditionalExpression | TSESTree.IfStatement;
 
 /**
- * Makes a number unknown if a comparison of unknown numbers has selected it, as in `if (ttl < 1000) ttl = 1000`. Nothing shows that
- * this branch is ever taken. 0 and 1 stay, since they serve as flags.
+ * Marks a value that only an unknown condition has selected. Nothing shows that such a branch is ever taken.
  * @param site the assignment, `return` or arm that yields the value
  */
-export function approximateBound(value: Value, site: Node, { run, activation }: Scope): Value {
-  if (value.kind !== 'constant' || typeof value.value !== 'number' || value.value <= 1) return value;
-  const choice = ancestorsOf(site).find(
-    (node) => isFunction(node) || node.type === 'IfStatement' || node.type === 'ConditionalExpression',
-  );
-  const isGuessed = run.branches.some(
-    (branch) =>
-      choice &&
-      'test' in choice &&
-      (branch.site === choice || branch.site === choice.test) &&
-      comparesNumbers(branch.condition),
-  );
-  return isGuessed ? unknown(`bound:${activation.idAt(site)}`, 'computed', { from: [value] }) : value;
+export function approximate(value: Value, site: Node, { run, activation }: Scope): Value {
+  if (isGuessedBound(value, site, run))
+    return {
+      ...unknown(`bound:${activation.idAt(site)}`, 'computed', { from: [value] }),
+      approximation: 'bound',
+    };
+  const choices = listChoicesBefore(site);
+  const isFallback =
+    choices.length > 0 && hasTime(value) && choices.some((choice) => assumesNoId(choice, run));
+  return isFallback ? markAsFallback(value) : value;
 }
 
-const comparesNumbers = (condition: Value): boolean =>
-  condition.kind === 'unknown' &&
-  (condition.predicate?.kind === 'not' ? comparesNumbers(condition.predicate.of) : condition.name === '<');
+/** Marks the time in `id || Date.now()`, if `id` is unknown. */
+export const approximateFallback = (first: Value, second: Value): Value =>
+  first.kind === 'unknown' ? markAsFallback(second) : second;
+
+const findChoiceAround = memoizeByNode((site: Node): Choice | null => {
+  const choice = ancestorsOf(site).find((node) => isFunction(node) || isChoice(node));
+  return choice && isChoice(choice) ? choice : null;
+});
+
+const isChoice = (node: Node): node is Choice =>
+  node.type === 'IfStatement' || node.type === 'ConditionalExpression';
+
+/** The choice around a site and, for a `return`, the `if` statements of its block, which may have returned earlier. */
+const listChoicesBefore = memoizeByNode((site: Node): Choice[] => {
+  const siblings = site.type === 'ReturnStatement' ? childrenOf(site.parent) : [];
+  return [findChoiceAround(site) ?? [], siblings.filter(isChoice)].flat();
+});
+
+const listGuesses = (choice: Choice, { branches }: Run): Branch[] =>
+  branches.filter(({ site }) => site && (site === choice || contains(choice.test, site)));
+
+/** True for the number in `if (ttl < 1000) ttl = 1000`. A 1 serves as a flag, unless it replaces the tested variable. */
+function isGuessedBound(value: Value, site: Node, run: Run): boolean {
+  if (value.kind !== 'constant' || typeof value.value !== 'number' || value.value < 1) return false;
+  const choice = findChoiceAround(site);
+  if (!choice || !comparesNumbers(choice.test)) return false;
+  const isClamp = site.type === 'AssignmentExpression' && identifiersIn(choice.test).has(lastName(site.left));
+  return (value.value > 1 || isClamp) && listGuesses(choice, run).length > 0;
+}
+
+const comparesNumbers = (node: Node): boolean =>
+  node.type === 'BinaryExpression'
+    ? ['<', '<=', '>', '>='].includes(node.operator)
+    : childrenOf(node).some(comparesNumbers);
+
+/** True if the run has guessed at a test for a generator such as `crypto.randomUUID`, or that the caller passed no id. */
+const assumesNoId = (choice: Choice, run: Run): boolean =>
+  listGuesses(choice, run).some(
+    ({ condition, value }) =>
+      lacksId(condition, value) ||
+      [...identifiersIn(choice.test)].some((name) => uniquenessOf(name) === 'known'),
+  );
+
+function lacksId(condition: Value, holds: boolean): boolean {
+  if (condition.kind !== 'unknown') return false;
+  const { predicate, name } = condition;
+  if (predicate?.kind === 'not') return lacksId(predicate.of, !holds);
+  if (predicate) return holds && isNullish(predicate.right) === true && lacksId(predicate.left, false);
+  return !holds && isArgument(condition) && (name === 'id' || isOwnerName(name));
+}
+
+const hasTime = (value: Value): boolean =>
+  leavesOf(value).some((leaf) => leaf.kind === 'fresh' && leaf.source === 'clock');
+
+/** Marks each reading of the clock in a text or number. The ids stay, so the result equals the value. */
+function markAsFallback(value: Value, depth = 4): Value {
+  const markAll = (parts: readonly Value[]): Value[] => parts.map((part) => markAsFallback(part, depth - 1));
+  if (value.kind === 'fresh') return hasTime(value) ? { ...value, approximation: 'fallback' } : value;
+  if (depth === 0 || (value.kind !== 'template' && value.kind !== 'unknown') || !hasTime(value)) return value;
+  return value.kind === 'template'
+    ? { ...value, parts: markAll(value.parts) }
+    : { ...value, from: markAll(value.from) };
+}
 
 /** An argument stays symbolic in a text, even where the path assumes that it equals a word. A key is then the same on all paths. */
 export function refineInText(value: Value, { run }: Scope): Value {
@@ -40,22 +108,3 @@ export function refineInText(value: Value, { run }: Scope): Value {
 
 export const isArgument = (value: Value | undefined): boolean =>
   isParameter(value) || (value?.kind === 'unknown' && value.origin === 'member' && isArgument(value.from[0]));
-
-/** True for the time in `id || Date.now()`, or behind a test for `crypto.randomUUID`, if the run only assumed that the first choice is missing. */
-export function isGuessedFallback(value: Value, { branches }: Run): boolean {
-  if (value.kind !== 'fresh' || value.source !== 'clock' || !value.site) return false;
-  const { site } = value;
-  const fn = ancestorsOf(site).find(isFunction);
-  const isFirstChoice = (node: Node): boolean => {
-    const { parent } = node;
-    if (parent?.type === 'LogicalExpression' && parent.operator !== '&&')
-      return parent.left === node && ancestorsOf(site).includes(parent) && !contains(node, site);
-    const test =
-      node.type === 'IfStatement' ? node.test : parent?.type === 'ConditionalExpression' && parent.test;
-    return !!test && [...identifiersIn(test)].some((name) => uniquenessOf(name) === 'known');
-  };
-  return branches.some(({ site: test }) => {
-    const around = test ? [test, ...ancestorsOf(test)] : [];
-    return around.find(isFunction) === fn && around.some(isFirstChoice);
-  });
-}

@@ -1,7 +1,7 @@
 /** Expressions: one function for each kind of node. */
 import { memoizeByNode } from '../memoize.js';
 import { unwrapExpression, type Node, type TSESTree } from '../syntax.js';
-import { approximateBound } from './approximations.js';
+import { approximate, approximateFallback, isArgument } from './approximations.js';
 import { REGEXP_PROTOTYPE } from './built-in/host.js';
 import { callMethod, callValue, construct } from './calls.js';
 import { defineClass, defineMember, keyName, PARENT, PARENT_CONSTRUCTOR } from './classes.js';
@@ -231,11 +231,15 @@ const EVALUATORS: Evaluators = {
     const value = yield* evaluate(left, scope);
     // `token ?? 'locked'` and `token ?? OWNER` are branches, because some callers omit the argument.
     if (operator === '??' && hasTokenFallback(value, right, scope))
-      return scope.run.decide(value, true, left) ? value : yield* evaluate(right, scope);
+      return scope.run.decide(value, true, left)
+        ? value
+        : approximateFallback(value, yield* evaluate(right, scope));
     if (operator !== '&&' && initialisesGlobal(value, right)) return yield* evaluate(right, scope);
     // In `body.id || ''`, the value is present by default.
     const byDefault = operator === '&&' || isEmptyFallback(right);
-    return needsRight(operator, value, left, scope, byDefault) ? yield* evaluate(right, scope) : value;
+    if (!needsRight(operator, value, left, scope, byDefault)) return value;
+    const second = yield* evaluate(right, scope);
+    return operator === '&&' ? second : approximateFallback(value, second);
   },
 
   *ConditionalExpression(node, scope) {
@@ -243,7 +247,7 @@ const EVALUATORS: Evaluators = {
     const value = yield* evaluate(test, scope);
     const holds = scope.run.truthOf(value) ?? scope.run.decide(value, defaultArm(node, value, scope), test);
     const arm = holds ? consequent : alternate;
-    return approximateBound(yield* evaluate(arm, scope), arm, scope);
+    return approximate(yield* evaluate(arm, scope), arm, scope);
   },
 
   *AssignmentExpression(node, scope) {
@@ -251,15 +255,18 @@ const EVALUATORS: Evaluators = {
     if (left.type === 'ObjectPattern' || left.type === 'ArrayPattern')
       return yield* bind(left, yield* evaluate(right, scope), scope, 'assign');
     const target = yield* referTo(left, scope);
-    if (operator === '=') return target.write(approximateBound(yield* evaluate(right, scope), node, scope));
+    if (operator === '=') return target.write(approximate(yield* evaluate(right, scope), node, scope));
     const before = target.read();
     const plain = operator.slice(0, -1);
     if (plain === '&&' || plain === '||' || plain === '??') {
       // Lazy initialisation: `this.client ??= createClient()`.
       const isField = plain === '??' && before.kind === 'unknown' && before.origin === 'field';
       const isNew = isField || (plain !== '&&' && initialisesGlobal(before, right));
-      if (isNew || needsRight(plain, before, left, scope)) return target.write(yield* evaluate(right, scope));
-      return before;
+      if (!isNew && !needsRight(plain, before, left, scope)) return before;
+      const second = yield* evaluate(right, scope);
+      return target.write(
+        plain !== '&&' && isArgument(before) ? approximateFallback(before, second) : second,
+      );
     }
     return target.write(binary(plain, before, yield* evaluate(right, scope), node, scope));
   },

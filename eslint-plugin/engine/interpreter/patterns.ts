@@ -31,16 +31,9 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
     case 'MemberExpression':
       (yield* referTo(target, scope)).write(value);
       break;
-    case 'AssignmentPattern': {
-      const fallback = isUndefined(value) || isOption(value) ? yield* evaluate(target.right, scope) : value;
-      yield* bind(
-        target.left,
-        isUndefined(value) || isInformativeDefault(fallback, scope) ? fallback : value,
-        scope,
-        how,
-      );
+    case 'AssignmentPattern':
+      yield* bind(target.left, isUndefined(value) ? yield* evaluate(target.right, scope) : value, scope, how);
       break;
-    }
     case 'ObjectPattern': {
       const taken = new Set<string>();
       for (const property of target.properties) {
@@ -52,7 +45,9 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
           ? nameOfKey(yield* evaluate(property.key, scope))
           : keyName(property.key);
         taken.add(name);
-        yield* bind(property.value, propertyOf(value, name, scope), scope, how);
+        const item = propertyOf(value, name, scope);
+        const isOption = isParameter(value) && item.kind === 'unknown';
+        yield* (isOption ? bindOption : bind)(property.value, item, scope, how);
       }
       break;
     }
@@ -74,10 +69,11 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
   return value;
 }
 
-/** True for a property of an unknown argument, which the caller may omit. */
-function isOption(value: Value): boolean {
-  const [of] = value.kind === 'unknown' && value.origin === 'member' ? value.from : [];
-  return isParameter(of);
+/** An unknown caller may omit a property of its argument, so a typical default stands for it. A value that known code passes never gets one. */
+function* bindOption(pattern: Node, value: Value, scope: Scope, how: 'declare' | 'assign'): Flow {
+  if (pattern.type !== 'AssignmentPattern') return yield* bind(pattern, value, scope, how);
+  const fallback = yield* evaluate(pattern.right, scope);
+  return yield* bind(pattern.left, isInformativeDefault(fallback, scope) ? fallback : value, scope, how);
 }
 
 /**

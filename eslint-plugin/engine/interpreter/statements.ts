@@ -1,6 +1,6 @@
 /** Statements: one function for each kind of node. */
 import { boundNames, type FunctionNode, type Node, type TSESTree } from '../syntax.js';
-import { approximateBound } from './approximations.js';
+import { approximate } from './approximations.js';
 import { typeError } from './built-in/errors.js';
 import { callMethod } from './calls.js';
 import { define, type Definition } from './definitions.js';
@@ -83,7 +83,7 @@ const RUNNERS: Runners = {
   *ReturnStatement(node, scope) {
     const value = node.argument ? yield* evaluate(node.argument, scope) : UNDEFINED;
     scope.activation.exit = node;
-    return { kind: 'return', value: approximateBound(value, node, scope) };
+    return { kind: 'return', value: approximate(value, node, scope) };
   },
 
   *ThrowStatement(node, scope) {

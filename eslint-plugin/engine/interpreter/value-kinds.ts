@@ -16,6 +16,15 @@ export interface Constant {
   readonly value: Primitive;
 }
 
+/**
+ * Marks a value that rests on a guess of the run, so that no checker takes it for a fact:
+ * - `name`: the function that made it was not read, and only its name suggests what it returns
+ * - `buffer`: it is a shared buffer, which the next call may fill again
+ * - `bound`: a comparison of unknown numbers selected it
+ * - `fallback`: it replaces a value that the run assumed to be missing
+ */
+type Approximation = 'name' | 'buffer' | 'bound' | 'fallback';
+
 /** A symbol for a parameter, an import or the result of an external call. */
 export interface Unknown {
   readonly kind: 'unknown';
@@ -31,8 +40,7 @@ export interface Unknown {
   readonly from: readonly Value[];
   /** For a comparison, the fact that holds when it is true. */
   readonly predicate?: Predicate | undefined;
-  /** True if only the name of a function that was not read suggests that it depends on nothing but `from`. */
-  readonly isGuessed?: boolean;
+  readonly approximation?: Approximation;
 }
 
 /** `left` and `right` are the same, or `of` is falsy. */
@@ -52,8 +60,7 @@ export interface Fresh {
   readonly by: Request;
   /** The call that generated it. */
   readonly site?: Node;
-  /** True if only the name of a function that was not read suggests that it generates a value. */
-  readonly isGuessed?: boolean;
+  readonly approximation?: Approximation;
   /** True if it does not read as a number. */
   readonly isText?: boolean;
 }

@@ -49,7 +49,7 @@ const NONE: readonly never[] = [];
 export const unknown = (
   id: string,
   origin: Unknown['origin'],
-  more: Partial<Omit<Unknown, 'kind' | 'id' | 'origin'>> = {},
+  more: Partial<Omit<Unknown, 'kind' | 'id' | 'origin' | 'approximation'>> = {},
 ): Unknown => ({
   kind: 'unknown',
   id: boundedId(`‹${id}›`),
@@ -173,6 +173,10 @@ export function leavesOf(value: Value): Value[] {
   return leaves;
 }
 
+/** True if the value holds an object into which an unknown one was spread. Those properties are not among its leaves. */
+export const hasUnknownSpread = (value: Value): boolean =>
+  somePart(value, (part) => part.kind === 'object' && !!part.spread, partsOf);
+
 /** True for an argument that an entry received from its unknown caller. */
 export const isParameter = (value: Value | undefined): boolean =>
   value?.kind === 'unknown' && value.origin === 'parameter';
@@ -188,7 +192,7 @@ function partsOf(value: Value): Iterable<Value> | null {
     case 'promise':
       return [value.value];
     case 'unknown':
-      return value.origin === 'computed' && !value.isGuessed && value.from.length > 0 ? value.from : null;
+      return value.origin === 'computed' && !value.approximation && value.from.length > 0 ? value.from : null;
     default:
       return null;
   }

@@ -162,11 +162,11 @@ export class Platform {
     const derives = isDerived && args.length > 0;
     if (source && !derives && functionsIn(args).length === 0) {
       const created = run.loading ? 'once' : 'perRequest';
-      const generated = {
+      const generated: Value = {
         ...fresh(source, activation.idAt(site), created, activation.request),
         site,
-        isGuessed,
         isText,
+        ...(isGuessed && { approximation: 'name' }),
       };
       // `crypto.getRandomValues(bytes)`
       const buffer = fillsArgument(name) && site.type === 'CallExpression' ? site.arguments[0] : undefined;
@@ -176,7 +176,7 @@ export class Platform {
       const isOwn = scope.declaringScope(buffer.name)?.activation === activation;
       return isOwn || site.parent?.type === 'MemberExpression'
         ? generated
-        : { ...generated, isGuessed: true };
+        : { ...generated, approximation: 'buffer' };
     }
     if (receive && name === 'randomBytes')
       return callValue(
@@ -195,7 +195,7 @@ export class Platform {
         'computed',
         { name, from },
       );
-      return isPure && mayGenerate(call, path) ? { ...result, isGuessed: true } : result;
+      return isPure && mayGenerate(call, path) ? { ...result, approximation: 'name' } : result;
     }
     return undefined;
   }

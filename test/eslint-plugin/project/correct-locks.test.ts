@@ -1,4 +1,5 @@
 /** Correct locks that only the rest of their project shows to be correct, each beside a wrong twin. */
+import { basename } from 'node:path';
 import { groupDefects } from 'eslint-plugin-lockproof/project';
 import { describe, expect, test } from 'vitest';
 import { CLIENT, setUp } from './support.js';
@@ -57,6 +58,25 @@ describe('a script in a file of its own', () => {
     expect(await judge(files)).toBe('undecided');
   });
 
+  test.each([
+    ['no-unguarded-script', "return redis.call('del', KEYS[1])"],
+    ['no-invalid-script', SCRIPT.replace('ARGV[1]', 'owner')],
+  ])('is one defect with its call, and its comment disables both: %s', async (rule, script) => {
+    const listDefects = async (text: string): Promise<string[][]> => {
+      const { summarize } = setUp({
+        'main.ts': main('redis.eval(FREE, 1, key, token)'),
+        'texts.ts': "import text from './unlock.lua'; export const FREE = text;",
+        'unlock.lua': text,
+      });
+      const found = [await summarize('main.ts'), await summarize('unlock.lua')].flatMap(({ findings }) =>
+        findings.filter((finding) => finding.rule === `lockproof/${rule}`),
+      );
+      return groupDefects(found, []).map(({ findings }) => findings.map(({ path }) => basename(path)));
+    };
+    expect(await listDefects(script)).toEqual([['unlock.lua', 'main.ts']]);
+    expect(await listDefects(`-- lockproof-disable-next-line ${rule}\n${script}`)).toEqual([]);
+  });
+
   test('behind a command that an unrelated file defines', async () => {
     const setup = `import lua from './free.lua'; export const prepare = (client) => client.defineCommand('dropOwnLock', { numberOfKeys: 1, lua });`;
     expect(
@@ -79,11 +99,48 @@ test.each([
   ['pass', 'req.requestId || `at-${Date.now()}`'],
   ['pass', 'requestId ?? String(Date.now())'],
   ['undecided', '`${Date.now()}-${Ids.hex(8)}`'],
+  ['pass', 'requestId ? requestId : String(Date.now())'],
+  ['pass', '(requestId ||= String(Date.now()))'],
+  ['pass', 'requestId || (() => `at-${Date.now()}`)()'],
+  ['pass', '(() => { if (requestId === undefined) requestId = `${Date.now()}`; return requestId; })()'],
+  ['pass', '(() => { if (req.id) return req.id; return `at-${Date.now()}`; })()'],
+  ['undecided', 'JSON.stringify({ ...Ids.describe(), at: Date.now() })'],
+  ['weakToken', 'req.isUrgent ? `a${Date.now()}` : `b${Date.now()}`'],
+  ['weakToken', '(() => { if (!requestId) throw new Error(); return `${Date.now()}`; })()'],
   ['businessValue', 'req.params.id'],
   ['weakToken', 'JSON.stringify({ at: Date.now() })'],
 ])('%s: the token %s', async (expected, token) => {
   const main = `${CLIENT} import { Ids } from 'ids'; export async function cross(req, requestId) { ${section(token)} }`;
   expect(await judge({ 'main.ts': main })).toBe(expected);
+});
+
+test.each([
+  ['pass', "{ mark = 'busy' }", '{ mark: job.token }'],
+  ['pass', "mark = 'busy'", 'job.token'],
+  ['businessValue', 'mark = crypto.randomUUID()', 'job.userId'],
+  ['fixedValue', "{ mark = 'busy' }", '{ id: job.id }'],
+])('%s: (%s) is given %s', async (expected, parameter, argument) => {
+  const main = `${CLIENT} async function guard(${parameter}) { ${section('mark')} }
+    export const cross = (job) => guard(${argument});`;
+  expect(await judge({ 'main.ts': main })).toBe(expected);
+});
+
+test.each([
+  ['pass', 'if (ttl < 1) ttl = 1;'],
+  ['pass', 'if (!Number.isFinite(ttl) || ttl < 5) ttl = 5;'],
+  ['wrongUnit', 'ttl = 5;'],
+])('%s: the TTL after %s', async (expected, statement) => {
+  const main = `${CLIENT} export async function cross(ttl) { ${statement} ${section('crypto.randomUUID()').replace('8000', 'ttl')} }`;
+  expect(await judge({ 'main.ts': main })).toBe(expected);
+});
+
+test('an unknown key that a function deletes is not the marker that it sets', async () => {
+  const main = `${CLIENT} export async function finalizeLock(trip, ticket) {
+      await deleteLockTicket(ticket);
+      if (await redis.set('signal:' + trip, '1', 'EX', 30, 'NX')) await notify(trip);
+    }
+    const deleteLockTicket = (ticket) => redis.del(ticket);`;
+  expect(await setUp({ 'main.ts': main }).findings('main.ts')).toEqual([]);
 });
 
 test('a client that its module may turn off still sends commands', async () => {

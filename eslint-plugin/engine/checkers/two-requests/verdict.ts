@@ -219,7 +219,7 @@ function findCallbackAfterToken(
 /** The result of a call is one value for all requests if they do not repeat the call. A global may be a getter. */
 const isMadeBeforeRequest = ({ keyState }: KeyContext): boolean =>
   leavesOf(initialValue(keyState)).some((leaf) =>
-    leaf.kind === 'fresh' ? leaf.isGuessed : leaf.kind === 'unknown' && leaf.origin === 'result',
+    leaf.kind === 'fresh' ? leaf.approximation : leaf.kind === 'unknown' && leaf.origin === 'result',
   );
 
 /** The call that generates the token, or the assignment of the state that holds it. */
