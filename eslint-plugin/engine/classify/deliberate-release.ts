@@ -45,7 +45,7 @@ export function isDeliberateRelease(command: Command, trace: Trace, traces: read
   return (
     names.some((name) => isSweepName(name) && !isShutdown(name, command)) ||
     (command.effects.length > 1 && names.some((name) => isRemovalName(name) && !isGenericName(name))) ||
-    (isBreakName(names.at(-1)) && hasGuardedRelease(command, traces))
+    (isBreakName(names.at(-1)) && hasOtherGuardedRelease(command, traces))
   );
 }
 
@@ -110,14 +110,17 @@ const isSentByHolder = (command: Command, trace: Trace): boolean =>
 const isShutdown = (name: string, { effects }: Command): boolean =>
   isShutdownName(name) && effects.every(({ key }) => !patternOf(key).includes('*'));
 
-function hasGuardedRelease(command: Command, traces: readonly Trace[]): boolean {
+/** False for a `clearLock(key, token?)` that compares the token itself, because that is the ordinary release. */
+function hasOtherGuardedRelease(command: Command, traces: readonly Trace[]): boolean {
   const patterns = command.effects.map(({ key }) => patternOf(key));
-  return traces
+  const guarded = traces
     .flatMap(({ commands }) => commands)
-    .some(
+    .filter(
       (other) =>
         other.site !== command.site &&
         comparesToken(other) &&
         other.effects.some(({ key, kind }) => kind !== 'acquire' && patterns.includes(patternOf(key))),
     );
+  const releaser = callerNames(command).at(-1);
+  return guarded.length > 0 && !guarded.flatMap(callerNames).some((name) => name === releaser);
 }
