@@ -31,18 +31,23 @@ export async function* applyFixes(
   choose: ChooseFix,
 ): AsyncGenerator<AppliedRewrite> {
   const budgets = new Map<FileToFix, number>();
-  const findNext = async (file: FileToFix): Promise<AppliedRewrite[]> => {
+  const findNext = async (file: FileToFix, stuck: Set<string>): Promise<AppliedRewrite[]> => {
     const summary = await project.summarize(file);
     const budget = budgets.get(file) ?? summary.findings.length * MAX_FIXES_PER_FINDING;
     const batch: AppliedRewrite[] = [];
+    const left: string[] = [];
     for (const finding of budget > 0 ? inFixOrder(summary.findings) : []) {
       if (batch.some((earlier) => earlier.finding.lockId === finding.lockId)) continue;
+      const request = finding.cause && [finding.lockId, finding.within, finding.messageId].join();
+      if (request && stuck.has(request)) continue;
       const fix = await choose(finding, summary);
+      if (!fix && request) left.push(request);
       if (!fix) continue;
       if (!batch.every((earlier) => areIndependent(earlier.fix, fix))) break;
       batch.push({ finding, fix });
       if (!fix.footprint) break;
     }
+    for (const request of left) stuck.add(request);
     // One finding of a helper may stand for any number of requests, and each of them moves only once.
     if (batch.length > 0)
       budgets.set(file, budget - batch.filter(({ fix }) => fix.id !== 'passToken').length);
@@ -50,15 +55,24 @@ export async function* applyFixes(
   };
   // The files that have had nothing to fix since the last change.
   const settled = new Set<FileToFix>();
-  while (settled.size < files.length)
-    for (const file of files) {
-      if (settled.has(file)) continue;
-      for (let batch = await findNext(file); batch.length > 0; batch = await findNext(file)) {
-        // The last fix of a batch has the text with all of them.
-        for (const { path, after } of batch.at(-1)?.fix.files ?? []) project.setText(path, after);
-        settled.clear();
-        yield* batch;
-      }
-      settled.add(file);
+  const widened = new Set<FileToFix>();
+  async function* fixFile(file: FileToFix): AsyncGenerator<AppliedRewrite> {
+    // A caller that cannot move is tried again in the next round, not after each fix beside it.
+    const stuck = new Set<string>();
+    let hasSkipped = false;
+    for (let batch = await findNext(file, stuck); batch.length > 0; batch = await findNext(file, stuck)) {
+      hasSkipped = stuck.size > 0;
+      // The last fix of a batch has the text with all of them.
+      for (const { path, after } of batch.at(-1)?.fix.files ?? []) project.setText(path, after);
+      settled.clear();
+      yield* batch;
+      // A widened helper waits for one round. Its callers now have findings of their own, which are fixed a file at a time.
+      if (!widened.has(file) && batch.some(movesCaller)) return void widened.add(file);
     }
+    if (!hasSkipped) settled.add(file);
+  }
+  while (settled.size < files.length) for (const file of files) if (!settled.has(file)) yield* fixFile(file);
 }
+
+const movesCaller = ({ finding, fix }: AppliedRewrite): boolean =>
+  fix.id === 'passToken' && !finding.cause && fix.files.some(({ path }) => path !== finding.path);
