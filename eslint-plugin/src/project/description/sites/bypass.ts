@@ -102,13 +102,24 @@ function findForcedSuccess(acquire: Site, release: Site): Node | null {
       const fn = functionOf(call);
       return (fn && !reportsRefusal(fn) ? resultsOf(fn) : [])
         .filter((result) => result.type === 'Literal' && result.value === true)
-        .filter((result) => result.range[1] < call.range[0] || outcomeAt(result, call) === false);
+        .filter((result) => result.range[1] < call.range[0] || outcomeAt(result, call) === false)
+        .filter((result) => !failsOpen(result, call, acquire));
     });
-  const conditions = successes
-    .flatMap((result) => ancestorsOf(result).filter(({ parent }) => parent?.type === 'IfStatement'))
-    .flatMap(conditionsOf);
+  const conditions = successes.flatMap(branchesAround).flatMap(conditionsOf);
   return conditions.find(([node, isTrue]) => mayBeForced([node, !isTrue], acquire, release))?.[0] ?? null;
 }
+
+const branchesAround = (node: Node): Node[] =>
+  ancestorsOf(node).filter(({ parent }) => parent?.type === 'IfStatement');
+
+/** True for `if (!redis.isReady) { if (failOpen) return true; }`. A request that finds Redis down does not mean to clear a lock. */
+const failsOpen = (success: Node, call: Node, acquire: Site): boolean =>
+  branchesAround(success)
+    .filter((branch) => !contains(branch, call))
+    .flatMap(conditionsOf)
+    .some(
+      ([condition]) => contains(functionOf(call) ?? call, condition) && readsOnlyClient(condition, acquire),
+    );
 
 /** As in `if (!locked && !force) return`, `if (!locked) { if (!force) return; }` and `return locked || force`. */
 function findOverriddenRefusal(acquire: Site, release: Site): Node | null {
