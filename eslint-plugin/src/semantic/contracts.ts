@@ -1,7 +1,7 @@
 /** The project's own type hierarchy: classes, the interfaces that they implement, and the declared types of object literals. */
 import { escapeRegExp } from '../support/regexp.js';
 import { classOf, functionOf, isClass, unwrap, wrapped } from './ast.js';
-import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, childrenOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../support/types.js';
 import { instantiate, targetOf, valuesOf } from './definitions.js';
 import { PROJECT } from './reach.js';
@@ -135,20 +135,26 @@ export function implementationsOf(callee: Node): FunctionNode[] {
 /** False if the type of a callee's receiver has classes of its own, none of which has this method. */
 export function mayName(callee: Node, method: FunctionNode): boolean {
   const implementations = implementationsOf(callee);
-  // An object may satisfy a type without naming it, but then it has all of that type's methods.
-  const hasAllMethods = (other: FunctionNode): boolean =>
+  const mayStandFor = (other: FunctionNode): boolean =>
     signaturesOf(other).length === 0 ||
-    signaturesOf(other).some((signature) =>
-      nodesIn(signature.parent).every(
-        (node) =>
-          node.type !== 'TSMethodSignature' ||
-          node.optional ||
-          nodesIn(ownerOf(method) ?? sourceOf(method).ast).some(
-            (own) => propertyName(own) === propertyName(node.key),
-          ),
-      ),
-    );
+    signaturesOf(other).some((signature) => maySatisfy(method, signature));
   return (
-    implementations.length === 0 || implementations.includes(method) || implementations.some(hasAllMethods)
+    implementations.length === 0 || implementations.includes(method) || implementations.some(mayStandFor)
+  );
+}
+
+/** An object may satisfy a type without naming it, but then it has all of that type's methods. */
+export function maySatisfy(method: FunctionNode, declaration: Node): boolean {
+  const owner = ownerOf(method);
+  const type = ancestorsOf(declaration).find(
+    (node) => node.type === 'ClassBody' || node.type === 'TSInterfaceBody' || node.type === 'TSTypeLiteral',
+  );
+  const own = owner ? [owner, ...supertypesOf(owner)] : [sourceOf(method).ast];
+  const names = new Set(own.flatMap(nodesIn).map(propertyName));
+  return (type ? childrenOf(type) : []).every(
+    (member) =>
+      (member.type !== 'TSMethodSignature' && member.type !== 'TSAbstractMethodDefinition') ||
+      member.optional ||
+      names.has(propertyName(member.key)),
   );
 }

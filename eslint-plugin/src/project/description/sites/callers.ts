@@ -5,6 +5,7 @@ import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import {
   listSignatures,
   mayName,
+  maySatisfy,
   methodsNamed,
   nameOfType,
   ownerOf,
@@ -20,6 +21,7 @@ import { PROJECT, type Reach } from '../../../semantic/reach.js';
 import { callersOf, findCallers, moduleNameOf } from '../../../semantic/references.js';
 import { fileOf, nodesIn, searchPrograms, spanOf } from '../../../semantic/sources.js';
 import { memoize } from '../../../semantic/memoize.js';
+import { escapeRegExp } from '../../../support/regexp.js';
 import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
 import { installedMajor } from '../../../workspace/packages.js';
 import type { RouteRecord } from './record.js';
@@ -93,12 +95,15 @@ const extendsAnother = (literal: Node): boolean =>
   (literal.parent?.type === 'CallExpression' && qualifiedNameOf(literal.parent.callee) === 'Object.assign');
 
 /** The methods of a name in the object literals of the files that contain a word. */
-const findLiteralMethods = (from: Node, word: string, name: string): FunctionNode[] =>
-  searchPrograms(from, word, { id: `names ${name}`, test: (text) => text.includes(name) })
+function findLiteralMethods(from: Node, word: string, name: string): FunctionNode[] {
+  // Most files that have the name only call the method.
+  const declares = new RegExp(`(?<![.\\w])${escapeRegExp(name)}['"\`]?\\]?\\s*[:(</]`);
+  return searchPrograms(from, word, { id: `declares ${name}`, test: (text) => declares.test(text) })
     .flatMap(nodesIn)
     .flatMap((node) =>
       node.type === 'Property' && isFunction(node.value) && propertyName(node) === name ? node.value : [],
     );
+}
 
 interface Calls {
   readonly calls: readonly CallExpression[];
@@ -116,7 +121,8 @@ export function listCalls(fn: FunctionNode, search: Search, isExhaustive = false
   );
   const possible = found
     .flatMap((callers) => callers.possible)
-    .filter((node) => !isExportOfDependency(node) && !isOfRedisClient(node) && mayName(node, fn));
+    .filter((node) => !isExportOfDependency(node) && !isOfRedisClient(node) && mayName(node, fn))
+    .filter((node) => !isOfUnrelatedType(node, fn));
   const confirmed = possible.filter((node) => standsFor(node, fn, search));
   const calls = [
     ...found.flatMap((callers, index) =>
@@ -136,6 +142,12 @@ export function listCalls(fn: FunctionNode, search: Search, isExhaustive = false
     isExported: found.some(({ isExported }) => isExported),
   };
 }
+
+/** True for the declaration of a namesake in a type that the method's class cannot satisfy. */
+const isOfUnrelatedType = (node: Node, fn: FunctionNode): boolean =>
+  (node.type === 'TSMethodSignature' || node.type === 'TSAbstractMethodDefinition') &&
+  fn.parent.type === 'MethodDefinition' &&
+  !maySatisfy(fn, node);
 
 /** What an installed package exports is not the project's. What its functions return may be, as with a container. */
 const isExportOfDependency = (node: Node): boolean =>
