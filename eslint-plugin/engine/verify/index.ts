@@ -157,6 +157,9 @@ export class FixVerifier {
   /** A changed call that releases the lock and also deletes a key that is no lock, if the fixed code would keep that key. */
   findSharedDelete(): Node | null {
     const { findings, locks, traces } = this.analysis;
+    const shared: { call: Node; pattern: string }[] = [];
+    // A run that starts at the release misses a DEL that the fix puts above it, so any run may show that one.
+    const stillDeleted: string[] = [];
     for (const trace of new Set([
       ...[...findings, ...locks].map(({ baselineTrace }) => baselineTrace),
       ...traces,
@@ -172,11 +175,11 @@ export class FixVerifier {
           deletes.some((other) => other.call === call && acquired.has(other.pattern)),
       );
       const after = (others.length > 0 ? this.replay(trace)?.commands : null) ?? [];
-      const stillDeleted = after.filter((command) => !comparesToken(command)).flatMap(listDeletedKeys);
-      const shared = others.find(({ pattern }) => !stillDeleted.includes(pattern));
-      if (shared) return shared.call;
+      const blind = after.filter((one) => !comparesToken(one) && one.callStack.some(this.fixed.isBesideEdit));
+      stillDeleted.push(...blind.flatMap(listDeletedKeys));
+      shared.push(...others);
     }
-    return null;
+    return shared.find(({ pattern }) => !stillDeleted.includes(pattern))?.call ?? null;
   }
 
   /** @param storesSameValue true if the fix only moves the expression that the lock stores */

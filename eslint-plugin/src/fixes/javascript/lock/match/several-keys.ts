@@ -71,20 +71,22 @@ export function matchOtherKeys(
   // A second key of this lock needs a release of its own, and the call counts as one use.
   const patternOf = (one: Node): string => keyPatternOf(evaluateString(one));
   const isOnlyLock = isInRequest && isHeldKey && keys.every((one) => patternOf(one) !== patternOf(key));
-  const mayRepeat =
-    isPure(call.callee) &&
-    list.every(
-      (one) =>
-        one &&
-        one.type !== 'SpreadElement' &&
-        (isPure(one) || evaluateString(one).every((part) => 'text' in part || isPure(part.node))),
-    );
+  const maySplit = isPure(call.callee) && list.every((one) => one && mayReorder(one));
   const standsAlone =
     replyNode(call) !== call && statement?.type === 'ExpressionStatement' && !!statementsIn(statement.parent);
-  return isOnlyLock && mayRepeat && standsAlone && !guard && wrappers.length === 0
+  return isOnlyLock && maySplit && standsAlone && !guard && wrappers.length === 0
     ? { statement, keys, isArray: list !== call.arguments }
     : decline('severalKeys', call);
 }
+
+/** Each key is still evaluated once, so a function of the project may build it with calls that are unknown, such as a hash. */
+const mayReorder = (key: Node): boolean =>
+  key.type !== 'SpreadElement' &&
+  (isPure(key) ||
+    evaluateString(key).every((part) => 'text' in part || isPure(part.node)) ||
+    (key.type === 'CallExpression' &&
+      keyPatternOf(evaluateString(key)) !== '*' &&
+      key.arguments.every(isPure)));
 
 /** True for `del(from, to)` after both acquires have succeeded. */
 export const namesOnlyAcquiredKeys = (site: Site): boolean =>
