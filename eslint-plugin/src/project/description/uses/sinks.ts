@@ -1,0 +1,210 @@
+/** Reads one place that a key reaches: as a command on the lock, as harmless, or as unexplained. */
+import type { Effect } from 'lockproof-engine';
+import { commandSpec } from 'lockproof-engine/commands';
+import type { FileLock, LockCall } from '../../../locks/index.js';
+import type { UseFact } from '../../records.js';
+import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/ast.js';
+import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { replyNode } from '../../../semantic/commands.js';
+import { implementationsOf } from '../../../semantic/contracts.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { activationOf, invocationOf, resultsOf } from '../../../semantic/functions.js';
+import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
+import { mayHaveType } from '../../../semantic/types.js';
+import { traceValue, type Flow } from '../../../semantic/trace.js';
+import { fileOf, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import {
+  findVaryingArgument,
+  isBranchForLists,
+  keyParameterOf,
+  liftKey,
+  liftOperand,
+  serialisedOperandOf,
+  valueParameterOf,
+} from './generic-wrappers.js';
+import type { KeySink } from '../../key-search/flow.js';
+import { isWrapper } from '../../key-search/keys.js';
+import { callersOf } from '../../../semantic/references.js';
+import { describeReader, worstOf } from './readers.js';
+import { describeCommand } from './roles.js';
+import { isCollection, libraryOf } from '../../../semantic/clients.js';
+import { IMPORTS, PROJECT } from '../../../semantic/reach.js';
+import { isTrackLeaseCall } from '../../../semantic/runtime-calls.js';
+import { callsMissingExport } from '../../../semantic/missing-exports.js';
+import type { JavaScriptUse } from './index.js';
+
+/** A place that receives the key, and is no command on the lock. */
+export type Unexplained = Extract<
+  UseFact,
+  'handsValueOn' | 'logsValue' | 'notFollowed' | 'readValue' | 'unknown'
+>;
+
+const IGNORES_VALUE = /^(?:p?ttl|type|watch|publish|(?:un)?subscribe)$/i;
+const STRING_TESTS = /^(?:startsWith|endsWith|includes)$/;
+
+/** True for a command of a Redis client that neither reads nor writes the value, and for a method of strings. */
+function leavesKeyAlone(call: CallExpression): boolean {
+  const [name, receiver] = [calleeName(call) ?? '', calledOn(call)];
+  if (!receiver) return false;
+  const sendsCommands = (): boolean =>
+    fileOf(call)
+      .facts()
+      .commands.some((other) => other.receiver && textOf(other.receiver) === textOf(receiver));
+  if (IGNORES_VALUE.test(name)) return libraryOf(receiver, PROJECT) !== null || sendsCommands();
+  // A store's `replace` is awaited or called for its effect. That of a string is called for its result.
+  const isComputed = replyNode(call) === wrapped(call) && !isDropped(call);
+  const isForeign = valuesOf(receiver).some((one) => one.kind === 'package' && one.member !== null);
+  return STRING_TESTS.test(name) || (name === 'replace' && isComputed && !isForeign);
+}
+
+const LISTS_KEYS = /^(?:keys|scan\w*)$/i;
+
+/** @param sent what a run saw the command do. A wrapper may build its options, so that only a run shows an acquire. */
+export function readSink(
+  { node, stack, isDistinctive }: Pick<KeySink, 'isDistinctive' | 'node' | 'stack'>,
+  lock: FileLock,
+  acts: readonly LockCall[],
+  sent?: Effect['kind'],
+): JavaScriptUse | Unexplained | null {
+  const sender = node.parent;
+  if (sender?.type !== 'CallExpression')
+    return isDistinctive && sender && passesKeyOn(sender) ? 'notFollowed' : null;
+  // A key that is stored as a map's value can be fetched again.
+  const receiver = calledOn(sender);
+  if (receiver && isCollection(receiver, PROJECT))
+    return isDistinctive && sender.arguments[1] === node ? 'notFollowed' : null;
+  if (
+    leavesKeyAlone(sender) ||
+    sender.parent.type === 'Decorator' ||
+    isLibraryAcquire(sender) ||
+    isTrackLeaseCall(sender) ||
+    callsMissingExport(sender)
+  )
+    return null;
+  if (LISTS_KEYS.test(calleeName(sender) ?? '')) return describeListing(sender, stack);
+  const command = fileOf(sender).facts().commandOf.get(sender);
+  const listed = command?.keys.filter((one) => contains(node, one)) ?? [];
+  // Data flow does not say which element of an array is the key.
+  const held = acts.find(({ call }) => call === sender)?.keyNode;
+  let key = listed.find((one) => one === held) ?? listed[0] ?? null;
+  if (!command || !key) {
+    if (isKeyOfCommand(node, sender)) return 'unknown';
+    return isDistinctive && command?.value !== node ? 'notFollowed' : null;
+  }
+  if (key.type === 'ArrayExpression' && key.elements.length === 1) key = key.elements[0] ?? key;
+  let call = sender;
+  const wrappers: CallExpression[] = [];
+  // A rest parameter leaves no place for a token, so such a helper gets a sibling as a wrapper does.
+  while (isWrapper(functionOf(call), key) || (sent === 'delete' && keyParameterOf(key)?.isRest)) {
+    const outer = stack[wrappers.length];
+    // A `get(id)` that spells the lock's key itself is no wrapper, whatever its name.
+    if (!outer && isDistinctive && wrappers.length === 0 && !acquiresInWrapper(lock)) break;
+    if (
+      outer?.type !== 'CallExpression' ||
+      !implementationsOf(outer.callee).some((fn) => fn === functionOf(call))
+    )
+      return null;
+    const parameter = keyParameterOf(key);
+    const passed = liftKey(key, [outer]);
+    if (
+      command.op === 'del' &&
+      parameter &&
+      passed &&
+      !mayHaveType(passed, 'object') &&
+      isBranchForLists(call, parameter)
+    )
+      return null;
+    wrappers.push((call = outer));
+    const varying: Node | null = passed ?? findVaryingArgument(key, outer);
+    if (!varying) return 'notFollowed';
+    key = varying;
+  }
+  const lockCall = acts.find((one) => one.call === call);
+  const {
+    role,
+    value = null,
+    isAtomic = false,
+  } = (sent === 'acquire' || (lockCall && lockCall === lock.acquire)) && command.op !== 'script'
+    ? { role: 'acquire' as const, value: command.value }
+    : describeCommand(command, call, lockCall && { lockCall, lock });
+  return {
+    ...spanOf(call),
+    role,
+    call,
+    command,
+    wrappers,
+    key,
+    isAtomic,
+    isHeldKey: key === held || (isDistinctive && key === node),
+    guard: null,
+    value:
+      command.op === 'get'
+        ? value
+        : role === 'acquire'
+          ? liftOperand(serialisedOperandOf({ command, wrappers }) ?? value, wrappers, valueParameterOf)
+          : liftOperand(value, wrappers),
+  };
+}
+
+/** What a function that lists keys, or one that it hands them to, does with their values. Null if it reads none. */
+function describeListing(listing: CallExpression, stack: CallStack): Unexplained | null {
+  if (traceValue([listing], () => true).every(ignoresValue)) return null;
+  const fn = activationOf(listing);
+  const callers =
+    stack.length === 0 && isFunction(fn) && resultsOf(fn).length > 0 ? callersOf(fn).calls : stack;
+  const callees = (code: Node): Node[] =>
+    nodesIn(code).flatMap((call) =>
+      call.type === 'CallExpression' ? (targetOf(call.callee, IMPORTS) ?? []) : [],
+    );
+  const reads = [listing, ...callers]
+    .map(activationOf)
+    .flatMap((code) => [code, ...callees(code)])
+    .flatMap((code) =>
+      fileOf(code)
+        .facts()
+        .commands.filter(({ op, call }) => op.endsWith('get') && contains(code, call)),
+    );
+  const fact = worstOf(reads.map((read) => describeReader(read)));
+  return fact === 'logsValue' ? null : fact;
+}
+
+/** True if a key ends in a command or a method of strings that does not return its value. */
+function ignoresValue({ node: { parent } }: Flow): boolean {
+  const call = parent?.type === 'MemberExpression' ? invocationOf(parent) : parent;
+  if (call?.type !== 'CallExpression') return false;
+  const op = fileOf(call).facts().commandOf.get(call)?.op;
+  return op === 'del' || op === 'exists' || op === 'expire' || leavesKeyAlone(call);
+}
+
+/** A function that also releases the lock is its request, even if it has a name such as `purge`. */
+function acquiresInWrapper({ acquire, releases }: FileLock): boolean {
+  const fn = acquire && functionOf(acquire.call);
+  return (
+    !!fn &&
+    !!acquire.keyNode &&
+    isWrapper(fn, acquire.keyNode) &&
+    !releases.some(({ call }) => contains(fn, call))
+  );
+}
+
+/** A lock library stores a token of its own, and depends only on whether the key exists. */
+function isLibraryAcquire(call: CallExpression): boolean {
+  const definitions = /^(?:acquire|lock|using)$/.test(calleeName(call) ?? '') ? valuesOf(call.callee) : [];
+  return (
+    definitions.length > 0 &&
+    definitions.every((one) => one.kind === 'package' && /(?:^|\/)redlock$/.test(one.name))
+  );
+}
+
+/** True where data flow loses sight of a key that may still reach Redis. */
+const passesKeyOn = (consumer: Node): boolean =>
+  consumer.type === 'MemberExpression'
+    ? /^(?:concat|replace(?:All)?|pop|shift|at|find|reduce|entries|keys)$/.test(propertyName(consumer) ?? '')
+    : /^(?:(?:Assignment|New|Yield)Expression|VariableDeclarator|ForOfStatement)$/.test(consumer.type);
+
+const isKeyOfCommand = (node: Node, call: CallExpression): boolean =>
+  call.arguments[0] === node &&
+  keyPatternOf(evaluateString(node)) !== '*' &&
+  !!commandSpec(calleeName(call)?.toLowerCase() ?? '');
