@@ -1,6 +1,6 @@
 /** Runs the rules on one file without ESLint, and gives the file its outcome. */
-import { isShutdownName } from 'lockproof-engine/vocabulary';
 import { isTokenAdvice } from 'lockproof-engine';
+import { isSentAtShutdown } from '../project/description/sites/shutdown.js';
 import {
   locateCause,
   meetsConfidence,
@@ -190,15 +190,6 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
 const isAdvice = ({ finding, lock }: Report): boolean =>
   !!finding && lock?.confidence === 'confirmed' && isTokenAdvice(finding.defect, finding.keyState);
 
-const isSentAtShutdown = (file: OpenFile, { node, messageId }: Report): boolean =>
-  messageId === 'blindDelete' &&
-  file
-    .locks()
-    .commands.some(
-      ({ command: { callStack } }) =>
-        callStack.includes(node) && callStack.some((call) => placeOf(call).names.some(isShutdownName)),
-    );
-
 function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Finding {
   const lock = report.lock ?? file.locks().at(report.node);
   const within = placeOf(report.node).names[0] ?? null;
@@ -213,7 +204,7 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Find
     outline: outlineOf(lock),
     ...(report.finding?.origin && { origin: locate(report.finding.origin) }),
     ...(cause && { cause }),
-    ...(isSentAtShutdown(file, report) && { isAtShutdown: true }),
+    ...(report.messageId === 'blindDelete' && isSentAtShutdown(file, report.node) && { isAtShutdown: true }),
     race,
   };
 }

@@ -48,7 +48,8 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
     visited.add(input.fn);
     const { calls, possible, passedOn, isExported } = findCallers(input.fn, PROJECT, true);
     const unresolved = possible.flatMap((node) => invocationOf(node) ?? []);
-    if (isOwn && calls.length + unresolved.length === 0) return site;
+    const isEntry = isOwn || (isExported && isTokenDefect(defect));
+    if (isEntry && calls.length + unresolved.length === 0) return site;
     for (const call of new Set([...calls, ...unresolved.filter((one) => mayName(one.callee, input.fn))])) {
       const forwarded = findForwardedInput(input, call);
       // The job of a handler that only a library calls may lack the field.

@@ -242,3 +242,41 @@ test('`lockKeys` applies to an imported key, and accepts the pattern that `check
   });
   expect(await locks()).toMatchObject([{ confidence: 'confirmed', verdict: 'wrong' }]);
 });
+
+test('a shutdown hook that releases every held key without its token harms the callers that pass one', async () => {
+  const { locks } = setUp({
+    'gate.js': `import { releaseLease } from 'lockproof';${CLIENT}export class Gate {
+      held = new Set();
+      async acquire(key, token) {
+        const reply = await redis.set(key, token, 'EX', 8, 'NX');
+        if (reply) this.held.add(key);
+        return reply === 'OK';
+      }
+      async release(key, token) {
+        this.held.delete(key);
+        if (token === undefined) await redis.del(key);
+        else await releaseLease(redis, key, token);
+      }
+      async onModuleDestroy() { for (const key of this.held) await this.release(key); }
+    }`,
+    'a.js': `import { Gate } from './gate.js'; const gate = new Gate();
+    export async function load(work) {
+      const token = crypto.randomUUID();
+      if (!(await gate.acquire('dock:lock', token))) return;
+      try { await work(); } finally { await gate.release('dock:lock', token); }
+    }`,
+  });
+  expect(await locks()).toMatchObject([{ keyPattern: 'dock:lock', verdict: 'wrong' }]);
+});
+
+test('a fixed default is reported if an export hands on the options of callers that are out of sight', async () => {
+  const { summarize } = setUp({
+    'a.js': `import { releaseLease } from 'lockproof'; import { work } from 'cargo';${CLIENT}
+    async function load({ mark = 'busy' }) {
+      if (!(await redis.set('dock:lock', mark, 'EX', 8, 'NX'))) return;
+      try { await work(); } finally { await releaseLease(redis, 'dock:lock', mark); }
+    }
+    export const onJob = (job) => load(job);`,
+  });
+  expect((await summarize('a.js')).findings).toMatchObject([{ messageId: 'fixedValue' }]);
+});

@@ -1,11 +1,17 @@
 /** Recognises the releases that run when the process stops. */
 import { functionName } from 'lockproof-engine/syntax';
-import { words } from 'lockproof-engine/vocabulary';
+import { isShutdownName, words } from 'lockproof-engine/vocabulary';
 import { functionsAround, stringValue } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { referencesTo } from '../../../semantic/references.js';
+import type { Invocation } from '../../../semantic/functions.js';
+import { placeOf } from '../../../semantic/place.js';
+import { FILE } from '../../../semantic/reach.js';
+import { callersOf, referencesTo } from '../../../semantic/references.js';
+import { evaluateString } from '../../../semantic/strings.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
+import type { OpenFile } from '../../open-file.js';
 import { withCallers, type Site } from './index.js';
+import { isLoopItem } from './same-key.js';
 
 /** The methods that NestJS calls when the application stops. */
 const SHUTDOWN_METHODS = new Set(['beforeApplicationShutdown', 'onApplicationShutdown', 'onModuleDestroy']);
@@ -39,3 +45,19 @@ const isStopName = words(
 
 export const mayBeShutdownHook = (site: Site): boolean =>
   listReleasers(site).some((fn) => isStopName(functionName(fn))) || isShutdownHook(site);
+
+/** True if a shutdown hook of the command's own file sends it: in a run, or for each key of a list, which a run may find empty. */
+export function isSentAtShutdown(file: OpenFile, command: Node): boolean {
+  const stacks = file.locks().commands.map(({ command: { callStack } }) => callStack);
+  const [fn] = file.language ? [] : functionsAround(command);
+  const isForEachKey = (call: Invocation): boolean =>
+    call.arguments.length === 1 && call.arguments.every((key) => evaluateString(key).some(isLoopItem));
+  return [
+    ...stacks.filter((stack) => stack.includes(command)).flat(),
+    ...(fn ? callersOf(fn, FILE).calls.filter(isForEachKey) : []),
+  ].some(
+    (call) =>
+      placeOf(call).names.some((name) => isShutdownName(name) || SHUTDOWN_METHODS.has(name)) ||
+      functionsAround(call).some(isRegisteredForShutdown),
+  );
+}
