@@ -1,8 +1,8 @@
 /** Follows the stored or expected value from a command up through the parameters that already carry it. */
 import { propertyName } from 'lockproof-engine/syntax';
-import { objectProperty, unwrap } from '../../../../semantic/ast.js';
-import { asParameter, isOptional, parametersOf, patternOf } from '../../../../semantic/functions.js';
-import { listProperties } from '../../../../semantic/inputs.js';
+import { unwrap } from '../../../../semantic/ast.js';
+import { isOptional, parametersOf, patternOf } from '../../../../semantic/functions.js';
+import { argumentFor, defaultOf, inputOf, listProperties, type Input } from '../../../../semantic/inputs.js';
 import { isTypeScript } from '../../../../semantic/sources.js';
 import { annotationOf } from '../../../../semantic/type-annotations.js';
 import { acceptsString, includesString } from '../../../../semantic/types.js';
@@ -17,25 +17,25 @@ import { isAcquire, isPaired, type Site } from '../../../../project/description/
 /** The expression at a site that becomes the stored or expected value. */
 export function operandAt(site: Site): Node | null {
   if (!site.inner) return site.use.value;
-  const input = findTokenParameter(site.inner) && inputOf(site.inner);
-  return input ? argumentFor(input, site.call) : null;
+  const input = findTokenParameter(site.inner) && slotOf(site.inner);
+  return input ? passedFor(input, site.call) : null;
 }
 
 /** The operand of a site, if it is a parameter of the helper, or one of its options, and serves no other purpose. */
 export function findTokenParameter(site: Site): Node | null {
   const { helper } = site;
-  const input = inputOf(site);
+  const input = slotOf(site);
   // Without a caller, nothing shows that the acquire is given a token.
   if (!input?.takesToken || !helper || (isAcquire(site) && helper.callers.length === 0)) return null;
   const canPass = (caller: Site): boolean =>
-    !!argumentFor(input, caller.call) ||
+    !!passedFor(input, caller.call) ||
     (reliesOnDefault(input, caller.call) && (!isAcquire(caller) || isPaired(caller)));
   return helper.callers.every(canPass) ? operandAt(site) : null;
 }
 
 /** The operand of a site, if it is the only read of a parameter. A token in a further parameter would leave that one unused. */
 export const findOwnerParameter = (site: Site): Node | null =>
-  inputOf(site)?.option === null ? operandAt(site) : null;
+  slotOf(site)?.option === null ? operandAt(site) : null;
 
 /**
  * Passes the token from a caller that leaves the slot to its default.
@@ -43,9 +43,9 @@ export const findOwnerParameter = (site: Site): Node | null =>
  *     lock(key);        lock(key, undefined, token);
  */
 export const passForDefault = ({ call, inner }: Site, token: string): DraftEdit =>
-  passInput(call, (inner && inputOf(inner)) ?? decline('callersToken', call), token);
+  passInput(call, (inner && slotOf(inner)) ?? decline('callersToken', call), token);
 
-export function passInput(call: CallExpression, { index, option }: Place, token: string): DraftEdit {
+export function passInput(call: CallExpression, { index, option }: Input, token: string): DraftEdit {
   const property = option === token ? token : `${option ?? ''}: ${token}`;
   const options = call.arguments[index];
   if (options?.type === 'ObjectExpression')
@@ -58,25 +58,23 @@ export function passInput(call: CallExpression, { index, option }: Place, token:
 
 /** The declaration of a slot that a caller omits, or whose absence the helper tests for. */
 export function findOptionalSlot(site: Site): Node | null {
-  const input = inputOf(site);
-  const isOmitted = input && site.helper?.callers.some(({ call }) => !argumentFor(input, call));
+  const input = slotOf(site);
+  const isOmitted = input && site.helper?.callers.some(({ call }) => !passedFor(input, call));
   return input && (isOmitted || (!site.inner && site.use.tokenCheck)) ? input.optional : null;
 }
 
-interface Input {
-  readonly index: number;
-  /** Null for the whole argument. */
-  readonly option: string | null;
+/** An input that carries the stored or expected value, and nothing else. */
+interface Slot extends Input {
   /** True if its type allows any string. */
   readonly takesToken: boolean;
   /** Its declaration, if callers may omit it and a fix can make it required. */
   readonly optional: Node | null;
 }
 
-function inputOf(site: Site): Input | null {
+function slotOf(site: Site): Slot | null {
   const operand = site.helper && operandAt(site);
   return (
-    operand && site.helper && describeInput(operand, site.helper.fn, !site.inner && !!site.use.tokenCheck)
+    operand && site.helper && describeSlot(operand, site.helper.fn, !site.inner && !!site.use.tokenCheck)
   );
 }
 
@@ -84,71 +82,45 @@ function inputOf(site: Site): Input | null {
  * Null unless the operand is the only read of an input of the function.
  * @param isTested true if a further read is a test for the input, which goes once it is required
  */
-function describeInput(operand: Node, fn: FunctionNode, isTested: boolean): Input | null {
+function describeSlot(operand: Node, fn: FunctionNode, isTested: boolean): Slot | null {
   const node = unwrap(operand);
-  const [declared = node] = bindingOf(node)?.identifiers ?? [];
-  const { parent } = declared;
-  const withDefault = parent?.type === 'AssignmentPattern' && parent.left === declared ? parent : null;
-  const whole = asParameter(node);
-  if (whole) {
+  const [input, variable] = [inputOf(node), bindingOf(node)];
+  if (input?.fn !== fn) return null;
+  const withDefault = defaultOf(node)?.parent ?? null;
+  if (input.option === null) {
+    const [declared = node] = variable?.identifiers ?? [];
     const takesToken = !isTypeScript(node) || acceptsString(declared);
-    return whole.fn === fn && readsOf(whole.variable).length === (isTested ? 2 : 1)
-      ? {
-          index: whole.index,
-          option: null,
-          takesToken,
-          optional: withDefault ?? (isTested ? declared : null),
-        }
+    return variable && readsOf(variable).length === (isTested ? 2 : 1)
+      ? { ...input, takesToken, optional: withDefault ?? (isTested ? declared : null) }
       : null;
   }
-  const place =
-    node.type === 'MemberExpression'
-      ? findMember(node.object, propertyName(node), fn)
-      : findDestructured(node, fn);
-  const type = place && annotationOf(node);
-  if (!place || !isTypeScript(node)) return place && { ...place, takesToken: true, optional: withDefault };
-  return { ...place, takesToken: !!type && includesString(type), optional: null };
+  if (!isSoleReadOfOption(node, input)) return null;
+  if (!isTypeScript(node)) return { ...input, takesToken: true, optional: withDefault };
+  const type = annotationOf(node);
+  return { ...input, takesToken: !!type && includesString(type), optional: null };
 }
 
-type Place = Pick<Input, 'index' | 'option'>;
-
-/** `options.owner` */
-function findMember(object: Node, option: string | null, fn: FunctionNode): Place | null {
-  const parameter = asParameter(object);
-  if (option === null || parameter?.fn !== fn) return null;
-  const names = readsOf(parameter.variable).map(({ parent }) =>
-    parent?.type === 'MemberExpression' ? propertyName(parent) : null,
-  );
-  return names.filter((name) => name === option || name === null).length === 1
-    ? { index: parameter.index, option }
-    : null;
-}
-
-/** The `owner` of `({ owner })` and of `({ owner = HOST } = {})` */
-function findDestructured(name: Node, fn: FunctionNode): Place | null {
-  const variable = bindingOf(name);
-  const parent: Node | undefined = variable?.identifiers[0]?.parent;
-  const field = parent?.type === 'AssignmentPattern' ? parent.parent : parent;
-  if (!variable || field?.type !== 'Property' || isReassigned(variable) || readsOf(variable).length > 1)
-    return null;
-  const index = parametersOf(fn).findIndex((parameter) => patternOf(parameter) === field.parent);
-  const option = propertyName(field);
+/** For `options.owner`, and for the `owner` of `({ owner = HOST } = {})`. */
+function isSoleReadOfOption(read: Node, { fn, index, option }: Input): boolean {
+  const variable = bindingOf(read.type === 'MemberExpression' ? unwrap(read.object) : read);
+  const parameter = parametersOf(fn)[index];
+  if (!variable || !parameter) return false;
+  const readsOtherOption = ({ parent }: Node): boolean =>
+    parent?.type === 'MemberExpression' && ![null, option].includes(propertyName(parent));
+  if (read.type === 'MemberExpression')
+    return readsOf(variable).filter((one) => !readsOtherOption(one)).length === 1;
   // A caller that passed the option alone would lose the other properties of the parameter's own default.
-  const { parent: parameter } = field.parent;
   const hasOtherDefaults =
     parameter.type === 'AssignmentPattern' && listProperties(parameter.right)?.length !== 0;
-  return index >= 0 && option !== null && !hasOtherDefaults ? { index, option } : null;
+  return patternOf(parameter).type === 'ObjectPattern' && readsOf(variable).length === 1 && !hasOtherDefaults;
 }
 
-function argumentFor({ index, option }: Input, call: CallExpression): Node | null {
-  const argument = call.arguments[index];
-  if (option === null) return argument ?? null;
-  return argument?.type === 'ObjectExpression' && listProperties(argument)
-    ? (objectProperty(argument, option)?.value ?? null)
-    : null;
+function passedFor(input: Input, call: CallExpression): Node | null {
+  const argument = argumentFor(input, call);
+  return typeof argument === 'string' ? null : argument;
 }
 
-const reliesOnDefault = ({ index, optional }: Input, { arguments: args }: CallExpression): boolean =>
+const reliesOnDefault = ({ index, optional }: Slot, { arguments: args }: CallExpression): boolean =>
   !!optional &&
   args.every(({ type }) => type !== 'SpreadElement') &&
   (index >= args.length || !!listProperties(args[index]));
