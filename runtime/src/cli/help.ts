@@ -1,4 +1,5 @@
 /** Generates the help from a command's options and its message catalog. */
+import { formatCommand } from './invocation.js';
 import type { Options } from './command.js';
 import { rowsOf, type Terminal } from './terminal.js';
 import type { Texts } from './texts/index.js';
@@ -33,7 +34,7 @@ export function generalHelp(texts: Texts, terminal: Terminal): string {
     terminal.styled('bold', texts.commands),
     ...rowsOf(COMMAND_NAMES.map((name) => [name, texts[name].summary])),
     '',
-    texts.more('COMMAND'),
+    texts.more(formatCommand('COMMAND', '--help')),
     texts.exits,
   ].join('\n');
 }

@@ -45,9 +45,8 @@ export const catalog = {
 
   notAModule: message({
     en: (path: string) =>
-      `${path} is not a JavaScript or TypeScript file. For other languages, use lockproof check or lockproof watch`,
-    zh: (path) =>
-      `${path} 不是 JavaScript 或 TypeScript 文件。其他语言请使用 lockproof check 或 lockproof watch`,
+      `${path} is not a JavaScript or TypeScript file. For other languages, use the check or watch command`,
+    zh: (path) => `${path} 不是 JavaScript 或 TypeScript 文件。其他语言请使用 check 或 watch 命令`,
   }),
   loadFailed: message({
     en: (path: string, error: string) => `could not load ${path}: ${error}`,

@@ -8,8 +8,8 @@ export const catalog = {
   examples: { en: 'Examples', zh: '示例' },
   commands: { en: 'Commands', zh: '命令' },
   more: message({
-    en: (command: string) => `lockproof ${command} --help shows its options.`,
-    zh: (command) => `lockproof ${command} --help 显示每个命令的详细说明。`,
+    en: (command: string) => `${command} shows its options.`,
+    zh: (command) => `${command} 显示每个命令的详细说明。`,
   }),
   exits: {
     en: 'Exit codes: 0 no problem found; 1 problems found; 2 incomplete (wrong argument, unreadable file, missing package); 130 stopped by Ctrl-C.',

@@ -1,4 +1,5 @@
 /** The result of a watch, for the terminal and as JSON. */
+import { formatCommand } from '../invocation.js';
 import type { Distribution } from '../../metrics.js';
 import { drawTimeline } from '../../testing/draw.js';
 import type { Call } from '../command.js';
@@ -58,7 +59,7 @@ export function summarize(
   { findings, gaps, undecided, commands }: WatchResult,
   { watch }: Texts,
 ): { color: 'red' | 'yellow' | 'green'; text: string } {
-  if (findings.total > 0) return { color: 'red', text: watch.found(findings.total) };
+  if (findings.total > 0) return { color: 'red', text: watch.found(findings.total, formatCommand('check')) };
   if (gaps.length > 0) return { color: 'yellow', text: watch.incomplete(commands) };
   if (undecided.length > 0) return { color: 'yellow', text: watch.unconfirmed(commands) };
   return { color: 'green', text: watch.clean(commands) };

@@ -144,8 +144,8 @@ export const catalog = {
     },
     extended: { en: 'Compare the token and renew in one script.', zh: '在同一个脚本中先比较 token 再续期。' },
     late: {
-      en: 'Renew the lease while the work runs, or use a longer TTL: lockproof ttl advises one.',
-      zh: '在业务执行期间续期，或调大 TTL（可参考 lockproof ttl 的建议）。',
+      en: 'Renew the lease while the work runs, or use a longer TTL: the ttl command advises one.',
+      zh: '在业务执行期间续期，或调大 TTL（可参考 ttl 命令的建议）。',
     },
     endless: {
       en: 'Set the TTL in the acquire: SET key token NX PX 30000.',
@@ -209,8 +209,8 @@ export const catalog = {
     zh: (commands) => `检查不完整：已读取 ${commands} 条命令，可能遗漏事故。`,
   }),
   found: message({
-    en: (count: number) =>
-      `${count} ${count === 1 ? 'accident' : 'accidents'}. Run lockproof check to find the code.`,
-    zh: (count) => `发现 ${count} 起事故。可运行 lockproof check 定位代码。`,
+    en: (count: number, command: string) =>
+      `${count} ${count === 1 ? 'accident' : 'accidents'}. Run ${command} to find the code.`,
+    zh: (count, command) => `发现 ${count} 起事故。可运行 ${command} 定位代码。`,
   }),
 };
