@@ -12,6 +12,7 @@ interface ExportTable {
   /** The specifiers of `export * from`. */
   readonly stars: readonly string[];
   readonly isEsModule: boolean;
+  readonly hasOnlyDefault: boolean;
 }
 
 const tableOf = memoizeByNode(({ body }: Program): ExportTable => ({
@@ -22,6 +23,8 @@ const tableOf = memoizeByNode(({ body }: Program): ExportTable => ({
     each.type === 'ExportAllDeclaration' && !each.exported ? each.source.value : [],
   ),
   isEsModule: body.some(({ type }) => type.startsWith('Export')),
+  hasOnlyDefault:
+    body.flatMap(({ type }) => (type.startsWith('Export') ? type : [])).join() === 'ExportDefaultDeclaration',
 }));
 
 function namesExportedBy(statement: Node): string[] {
@@ -56,10 +59,7 @@ export function exportOf(module: Module, name: string): Value | null {
 }
 
 /** With some build tools, `require` returns the default export if it is the only one. */
-export const hasOnlyDefault = ({ body }: Program): boolean => {
-  const [first, ...others] = body.filter(({ type }) => type.startsWith('Export'));
-  return first?.type === 'ExportDefaultDeclaration' && others.length === 0;
-};
+export const hasOnlyDefault = (program: Program): boolean => tableOf(program).hasOnlyDefault;
 
 function exportIn(module: Module, statement: Node, name: string): Value | null {
   switch (statement.type) {

@@ -1,6 +1,7 @@
 /** A file in one run. Its top-level bindings are evaluated on first read. */
-import { boundNames, isFunction, type Node, type Program, type TSESTree } from '../syntax.js';
+import { boundNames, type Node, type Program, type TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
+import { exportLazily } from './common-exports.js';
 import { define } from './definitions.js';
 import { exportOf, hasOnlyDefault } from './exports.js';
 import { evaluate } from './expressions.js';
@@ -12,9 +13,9 @@ import { bind } from './patterns.js';
 import { finish } from './promises.js';
 import type { Run } from './run.js';
 import { Activation, Scope } from './scope.js';
-import { addAssignedProperties, defineLazily, widenFields } from './services.js';
+import { addAssignedProperties, widenFields } from './services.js';
 import { functionValue, runStatement } from './statements.js';
-import { bindingsOf, listedExportsIn, type Declaration } from './top-level.js';
+import { bindingsOf, type Declaration } from './top-level.js';
 import { constant, hasFresh, isNullish, plainObject, UNDEFINED, unknown, type Value } from './values.js';
 
 export class Module {
@@ -114,12 +115,17 @@ export class Module {
     });
     const file = files.find(this.path, source);
     if (!file || !run.externals.shouldLoad(file.program, name)) return outside;
-    const load = (): Value | null => this.open(source)?.exported(name) ?? null;
-    const isExtended = ({ id }: Value): boolean =>
-      [...run.expandos.keys()].some((key) => key.startsWith(`${id}.`));
-    const value = files.onceForAllRuns(`${file.path}#${name}`, () => run.untraced(load), isExtended);
+    const value = this.loadOnce(`${file.path}#${name}`, () => this.open(source)?.exported(name) ?? null);
     // An export that is null or undefined comes from a guess about its module's configuration, such as a client that is turned off.
     return value && !isNullish(value) ? value : outside;
+  }
+
+  /** Evaluates an export outside the trace. Later runs reuse an immutable one. */
+  loadOnce(id: string, load: () => Value | null): Value | null {
+    const { run, files } = this;
+    const isExtended = (value: Value): boolean =>
+      [...run.expandos.keys()].some((key) => key.startsWith(`${value.id}.`));
+    return files.onceForAllRuns(id, () => run.untraced(load), isExtended);
   }
 
   /** The call's parent distinguishes `require(…)` from `require(…).default`. */
@@ -146,22 +152,9 @@ export class Module {
     for (const statement of updates) {
       if (this.evaluated.has(statement)) continue;
       this.evaluated.set(statement, UNDEFINED);
-      const listed = this.tag === '' ? null : listedExportsIn(statement);
-      if (listed) this.exportLazily(listed);
-      else finish(this.run, runStatement(statement, this.scope));
+      if (this.tag === '' || !exportLazily(this, statement))
+        finish(this.run, runStatement(statement, this.scope));
     }
-  }
-
-  /** An importer reads few of a CommonJS module's exports, so each is evaluated on first read, as those of an ES module are. */
-  private exportLazily(listed: readonly TSESTree.Property[]): void {
-    const exports = plainObject(`${this.tag}module.exports`);
-    for (const { key, value } of listed) {
-      const load = (): Value => this.run.untraced(() => this.evaluate(value));
-      if (isFunction(value)) exports.properties.set(keyName(key), load());
-      else defineLazily(exports, keyName(key), load);
-    }
-    const module = this.scope.names.get('module');
-    if (module?.kind === 'object') module.properties.set('exports', exports);
   }
 
   private runDeclaration(name: string, declaration: Declaration): void {

@@ -89,13 +89,26 @@ export function listedExportsIn(statement: Node): TSESTree.Property[] | null {
   if (assignment?.type !== 'AssignmentExpression' || assignment.right.type !== 'ObjectExpression')
     return null;
   const { left, right } = assignment;
-  const isExports =
-    left.type === 'MemberExpression' && lastName(left.object) === 'module' && lastName(left) === 'exports';
-  const plain = right.properties.flatMap((each) =>
-    each.type === 'Property' && each.kind === 'init' && !each.computed ? each : [],
-  );
-  return isExports && plain.length === right.properties.length ? plain : null;
+
+  const plain = right.properties.flatMap((each) => (each.type === 'Property' && !each.computed ? each : []));
+  return isModuleExports(left) && plain.length === right.properties.length ? plain : null;
 }
+
+/** The parts of `module.exports.a = b` and `exports.a = { … }`; null for any other statement. */
+export function addedExportIn(statement: Node): { target: Node; name: string; value: Node } | null {
+  const assignment = statement.type === 'ExpressionStatement' ? statement.expression : null;
+  if (assignment?.type !== 'AssignmentExpression' || assignment.operator !== '=') return null;
+  const { left, right: value } = assignment;
+  if (left.type !== 'MemberExpression' || left.computed) return null;
+  const { object: target, property } = left;
+  const isExport = target.type === 'Identifier' ? target.name === 'exports' : isModuleExports(target);
+  return isExport && (value.type === 'Identifier' || value.type === 'ObjectExpression')
+    ? { target, name: keyName(property), value }
+    : null;
+}
+
+const isModuleExports = (node: Node): boolean =>
+  node.type === 'MemberExpression' && lastName(node.object) === 'module' && lastName(node) === 'exports';
 
 export function importedName(specifier: TSESTree.ImportClause): string {
   if (specifier.type === 'ImportSpecifier') return keyName(specifier.imported);
