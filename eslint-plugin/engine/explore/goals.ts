@@ -98,6 +98,14 @@ function steerTo(goal: Node, basePlan: Plan, context: AnalysisContext): Trace | 
 function* attemptsFor(goal: Node, basePlan: Plan, context: AnalysisContext): Generator<Trace> {
   const straight = execute(context, { ...basePlan, goal, until: statementAfter(goal) });
   yield straight;
+  // The goal has turned out to be no command.
+  if (straight.events.some(({ kind, site }) => kind === 'call' && site === goal)) return;
+  // The last branches of a run that was cut short lie where its steps ran out, not in front of the goal.
+  if (
+    straight.run.isTruncated &&
+    !straight.run.branches.some(({ site }) => site && isInSameFunction(site, goal))
+  )
+    return;
   const failing = failTo(goal, straight, context);
   if (failing) yield failing;
   const branches = straight.run.branches.filter(({ loading }) => !loading);
@@ -105,6 +113,9 @@ function* attemptsFor(goal: Node, basePlan: Plan, context: AnalysisContext): Gen
   for (const branch of branches.slice(-detours).reverse())
     yield execute(context, flipBranch(straight.plan, branch));
 }
+
+const isInSameFunction = (a: Node, b: Node): boolean =>
+  ancestorsOf(a).find(isFunction) === ancestorsOf(b).find(isFunction);
 
 /** The statement after the outermost `if` around a call. A run that gets there has either made or missed the call. */
 function statementAfter(call: Node): Node | undefined {

@@ -14,6 +14,7 @@ import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, isLoop, type Node } from '../../syntax.js';
 import { takesRefusedSide } from '../opaque-guards.js';
 import { makerOf } from '../token-sources.js';
+import { isAlwaysReleasedAfter } from './certain-release.js';
 import { isInErrorHandler, listFallibleCalls, replayWithFailure } from './failing-work.js';
 import { isOwnershipPassedOn } from './handover.js';
 import { isAcquiredInside } from './nested-acquire.js';
@@ -40,6 +41,7 @@ export function checkLockLeaks(sections: readonly Section[]): void {
           (inner) =>
             inner.baselineTrace === baselineTrace && isAcquiredInside(section, inner.keyState.acquire),
         )
+        .filter((inner) => !isAlwaysReleasedAfter(siteIn(owner, inner.keyState.acquire), section))
         .map((inner) => runContended(inner).trace);
       const paths = [...tracesWithKey(section.traces, keyState.pattern), ...refusals];
       if (!checkEarlyExits(section, owner, paths)) checkFailingWork(section, owner);
@@ -173,6 +175,7 @@ function checkFailingWork(section: Section, owner: Activation): void {
   const regions = calls.map((call) => catchAround(call.site) ?? tryAround(siteIn(owner, locate(call))));
   const chosen = calls.filter((_, index) => regions.indexOf(regions[index]) === index);
   for (const call of chosen.slice(0, MAX_FAILING_CALLS)) {
+    if (isAlwaysReleasedAfter(siteIn(owner, locate(call)), section)) continue;
     const failed = replayWithFailure(section, call);
     if (!failed || failed.baselineTrace.stopped) continue;
     const { baselineTrace: faultTrace, keyState: held, uses } = failed;
