@@ -175,6 +175,7 @@ export class GuidedEnvironment extends Environment implements Externals {
   /** Loads lock code, clients, re-exports, and constants such as keys and scripts. */
   shouldLoad(program: Program, name: string): boolean {
     if (isClientStub(program, name)) return false;
+    if (!this.isolated && (isConstant(program, name) || exportsClient(program, name))) return true;
     const { lockFunctions, holders, scripts } = scanOf({ files: this.files, program });
     const hasLockCode = lockFunctions.size > 0;
     if (this.isolated) return !hasLockCode && !importsClient(program) && isConstant(program, name);
@@ -182,8 +183,6 @@ export class GuidedEnvironment extends Environment implements Externals {
       hasLockCode ||
       scripts.size > 0 ||
       holders.some((holder) => constructedIn(program).has(holder)) ||
-      isConstant(program, name) ||
-      exportsClient(program, name) ||
       mayReadScriptFile(program, program) ||
       mayGenerateToken(program)
     );

@@ -7,26 +7,38 @@ import { linkFile } from './imported-helpers.js';
 import type { Prescan } from './index.js';
 
 export class ScannedFiles extends Files {
-  readonly scans: ReadonlyMap<Program, Prescan>;
+  private readonly scans = new Map<Program, Prescan>();
+  private readonly paths: ReadonlyMap<Program, string>;
+  private readonly host: Host;
 
   constructor(program: Program, host: Host) {
-    const scans = new Map([[program, linkFile({ path: host.path, program }, host)]]);
+    const paths = new Map([[program, host.path]]);
     super(
       (from, source) => {
         const file = isLibrary(source) ? null : host.resolve(from, source);
-        if (file && !scans.has(file.program)) scans.set(file.program, linkFile(file, host));
+        if (file && !paths.has(file.program)) paths.set(file.program, file.path);
         return file;
       },
       host.mayExport,
       host.scripts,
     );
-    this.scans = scans;
+    this.paths = paths;
+    this.host = host;
+  }
+
+  /** A file that only supplies constants is never scanned. */
+  scan(program: Program): Prescan | undefined {
+    let scan = this.scans.get(program);
+    if (scan) return scan;
+    const path = this.paths.get(program);
+    if (path !== undefined) this.scans.set(program, (scan = linkFile({ path, program }, this.host)));
+    return scan;
   }
 }
 
 /** The prescan of an analysis context's own file, or of a module in one of its runs. */
 export function scanOf({ files, program }: { readonly files: Files; readonly program: Program }): Prescan {
-  const scan = files instanceof ScannedFiles ? files.scans.get(program) : undefined;
+  const scan = files instanceof ScannedFiles ? files.scan(program) : undefined;
   if (!scan) throw new Error('The file is not part of this analysis');
   return scan;
 }
