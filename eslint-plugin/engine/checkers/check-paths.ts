@@ -4,9 +4,10 @@ import { withLockBudget } from '../explore/budget.js';
 import type { Paths } from '../explore/index.js';
 import type { KeyContext } from '../explore/key-context.js';
 import type { AnalysisContext } from '../explore/trace.js';
+import { findOwnRuns } from './closed-functions.js';
 import { FindingCollector } from './collector.js';
 import type { AnalysisResult } from './findings.js';
-import { runCheckers } from './index.js';
+import { checkCallerOfClosed, runCheckers } from './index.js';
 import { checkOrdering } from './ordering/index.js';
 import { checkOtherKeys } from './other-key.js';
 import { describeLocks, describeOtherKeys, summarizeFile } from './summary.js';
@@ -25,9 +26,11 @@ export function checkPaths(
 ): AnalysisResult {
   const keys = classifyKeys(context, paths, known);
   const collector = new FindingCollector(context.program, skips);
+  const ownRuns = findOwnRuns(keys.filter(isLock));
   for (const key of keys.filter(isLock))
     withLockBudget(context, key.keyState, () => {
-      runCheckers(collector.contextFor(key), key.evidence);
+      if (ownRuns.get(key)?.verdict === 'confirmed') checkCallerOfClosed(collector.contextFor(key));
+      else runCheckers(collector.contextFor(key), key.evidence);
     });
   const contextFor = (key: ClassifiedKey): KeyContext => collector.contextFor(key);
   const traces = paths.single.map(({ trace }) => trace);

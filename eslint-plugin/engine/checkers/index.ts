@@ -68,6 +68,11 @@ export function runCheckers(key: KeyContext, [reason]: readonly Evidence[]): voi
   else checkWholeLock(lock);
 }
 
+/** The caller of a closed function only chooses its TTL and its work, and receives its result. */
+export function checkCallerOfClosed(key: KeyContext): void {
+  for (const check of [checkExpiry, checkIgnoredLoss, checkLoggedToken, checkUnguardedWrite]) check(key);
+}
+
 function checkWholeLock(lock: LockContext): void {
   const { keyState, uses } = lock;
   // The value of a lock that is only renewed is never compared.

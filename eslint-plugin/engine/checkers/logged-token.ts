@@ -1,6 +1,6 @@
 /** Reports a lock token in a log, whose readers could release the lock with it. */
 import { expressionOf } from '../explore/expressions.js';
-import type { LockContext } from '../explore/key-context.js';
+import type { KeyContext } from '../explore/key-context.js';
 import { leavesOf, type Value } from '../interpreter/values.js';
 
 export function checkLoggedToken({
@@ -9,7 +9,7 @@ export function checkLoggedToken({
   keyState: { value: token },
   traces,
   report,
-}: LockContext): void {
+}: KeyContext): void {
   if (skips.has('loggedToken')) return;
   if (!isSecret(token)) return;
   for (const trace of [baselineTrace, ...traces])

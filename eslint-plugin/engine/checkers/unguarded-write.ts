@@ -1,8 +1,8 @@
 /** Reports a database update under a lock that would also succeed after the lease has expired. */
-import { hasEffect, stepIndexOf, type LockContext } from '../explore/key-context.js';
+import { hasEffect, stepIndexOf, type KeyContext } from '../explore/key-context.js';
 import { isUnconditionalUpdate } from '../models/databases/updates.js';
 
-export function checkUnguardedWrite({ baselineTrace, keyState, uses, skips, report }: LockContext): void {
+export function checkUnguardedWrite({ baselineTrace, keyState, uses, skips, report }: KeyContext): void {
   if (skips.has('unguardedWrite')) return;
   const release = uses.find((use) => hasEffect(use, 'delete'))?.command;
   if (!release || stepIndexOf(baselineTrace, release) !== stepIndexOf(baselineTrace, keyState.acquire))

@@ -1,6 +1,7 @@
 /** Explores the other side of single branches, where that can change what happens to a lock. */
 import type { Branch } from '../interpreter/run.js';
 import { derivesFrom } from '../interpreter/values.js';
+import type { KeyState } from '../models/redis/server.js';
 import {
   ancestorsOf,
   childrenOf,
@@ -10,6 +11,7 @@ import {
   nodesWithin,
   type Node,
 } from '../syntax.js';
+import { findSectionCall } from './called-sections.js';
 import { mayBeLock } from './candidates.js';
 import type { Entry } from './entries.js';
 import { comparesToken, creationKind } from './key-context.js';
@@ -26,8 +28,13 @@ const SHORT_RUN_STEPS = 200;
 
 /** The default paths with one branch flipped. Every entry gets its first flip before any gets its second. */
 export function* flippedPaths(defaults: readonly Path[], context: AnalysisContext): Generator<Path> {
+  const sections = new Set(
+    defaults.flatMap(({ entry, trace }) =>
+      listHeldLocks(trace).some((lock) => findSectionCall(trace, lock)?.fn === entry.node) ? entry.node : [],
+    ),
+  );
   const flips = defaults
-    .filter(isWorthFlipping)
+    .filter((path) => isWorthFlipping(path, sections))
     .map((path) => ({ path, branches: branchesToFlip(path.trace, context) }));
   for (let index = 0; index < MAX_FLIPS; index++)
     for (const { path, branches } of flips) {
@@ -40,18 +47,23 @@ export function* flippedPaths(defaults: readonly Path[], context: AnalysisContex
     }
 }
 
-function isWorthFlipping(path: Path): boolean {
+/** @param sections the critical sections that are entries. Their branches are flipped there, and not again for each caller. */
+function isWorthFlipping(path: Path, sections: ReadonlySet<Node | null>): boolean {
   const { entry, trace } = path;
   if (trace.plan.steps.length > 1 || trace.stopped) return false;
   const { acquireCalls, keyedCalls } = scanOf(trace.context);
   const calls = nodesWithin(entry.node, acquireCalls, trace.commands.length > 0 ? keyedCalls : []);
-  if (calls.length === 0) return holdsLock(trace);
+  const isOfCallee = (lock: KeyState): boolean => {
+    const call = findSectionCall(trace, lock);
+    return !!call && call.fn !== entry.node && (call.module.tag !== '' || sections.has(call.fn));
+  };
+  if (calls.length === 0) return !listHeldLocks(trace).every(isOfCallee);
   return !forwardsCommand(path, acquireCalls) && !onlyCaches(path, calls);
 }
 
-/** True if the run acquires and releases a key, whatever its helpers are called. */
-const holdsLock = ({ server }: Trace): boolean =>
-  server.acquired.some(
+/** The keys that the run acquires and releases, whatever its helpers are called. */
+const listHeldLocks = ({ server }: Trace): KeyState[] =>
+  server.acquired.filter(
     (keyState) => creationKind(keyState) === 'acquire' && !server.keyStates.includes(keyState),
   );
 

@@ -9,8 +9,9 @@ import { callStack, type KeyContext } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Node } from '../../syntax.js';
+import { entryFunctionOf, findOwnRuns } from '../closed-functions.js';
 import { findOtherPaths } from '../ordering/index.js';
-import { runTwoRequests } from './outcome.js';
+import { runTwoRequests, type Outcome } from './outcome.js';
 import { findRepeatedCall } from './repeated-call.js';
 import { judge, judgeHalf, releaseOf } from './verdict.js';
 
@@ -22,15 +23,21 @@ export function checkTwoRequests(
   const locks = keys.filter((key) => isLock(key) && !isAcquiredElsewhere(key.keyState));
   for (const key of keys.filter(isLock)) if (isAcquiredElsewhere(key.keyState)) judgeHalf(contextFor(key));
   const others = findOtherPaths(locks, new Set(keys.map(({ keyState }) => keyState))).filter(releaseOf);
-  const reported = selectCallers([...locks, ...others]).filter((key) => judge(contextFor(key)));
+  const reported = selectCallers(withoutCallersOfClosed([...locks, ...others])).filter((key) =>
+    judge(contextFor(key)),
+  );
   return others.filter((key) => reported.includes(key));
 }
 
 /** The run of two requests on a lock's path, whatever it shows; null if they cannot be made to overlap. */
 export function replayTwoRequests(key: KeyOnPath): Trace | null {
-  const repeated = findRepeatedCall(key, releaseOf(key));
-  const outcome = repeated && runTwoRequests(key, repeated.repeats);
+  const outcome = overlapOn(key);
   return outcome && outcome.kind !== 'noOverlap' ? outcome.trace : null;
+}
+
+function overlapOn(key: KeyOnPath): Outcome | null {
+  const repeated = findRepeatedCall(key, releaseOf(key));
+  return repeated && runTwoRequests(key, repeated.repeats);
 }
 
 /** A handler that a singleton's constructor registers runs while the file loads, and request B cannot repeat that. */
@@ -40,23 +47,30 @@ const startsInConstructor = ({ keyState }: ClassifiedKey): boolean =>
       repeat && caller?.fn?.parent.type === 'MethodDefinition' && caller.fn.parent.kind === 'constructor',
   );
 
+/** A closed function that keeps two requests apart by itself does so for every caller. */
+function withoutCallersOfClosed(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
+  const ownRuns = findOwnRuns(keys);
+  const separate = new Set<ClassifiedKey | undefined>(
+    [...new Set(ownRuns.values())].filter((key) => overlapOn(key)?.kind === 'separate'),
+  );
+  return keys.filter((key) => !separate.has(ownRuns.get(key)));
+}
+
 /** One path for each caller. A helper that this file calls is judged through its callers, which decide how long its token lives. */
 function selectCallers(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
-  const entryOf = ({ keyState }: ClassifiedKey): Node | null | undefined =>
-    callStack(keyState.acquire).findLast(({ fn }) => fn)?.fn;
   const released = keys.filter(releaseOf);
   const releasedSites = new Set(released.map(({ keyState }) => localSite(keyState.acquire)));
   const helpers = new Set<Node | null | undefined>(
     released
       .filter((key) => key.baselineTrace.plan.steps.length === 1 && !startsInConstructor(key))
       .flatMap((key) =>
-        callStack(key.keyState.acquire).flatMap(({ fn }) => (fn && fn !== entryOf(key) ? fn : [])),
+        callStack(key.keyState.acquire).flatMap(({ fn }) => (fn && fn !== entryFunctionOf(key) ? fn : [])),
       ),
   );
   const callers = new Map<string, ClassifiedKey>();
   for (const key of keys) {
     const { acquire, value, pattern } = key.keyState;
-    if (releaseOf(key) ? helpers.has(entryOf(key)) : releasedSites.has(localSite(acquire))) continue;
+    if (releaseOf(key) ? helpers.has(entryFunctionOf(key)) : releasedSites.has(localSite(acquire))) continue;
     const id = [...acquire.callStack, ...(releaseOf(key)?.callStack ?? [])].map(({ range }) => range[0]);
     const signature = [...id, pattern, value.id].join();
     if (!callers.has(signature)) callers.set(signature, key);

@@ -1,0 +1,45 @@
+/**
+ * A function that makes its own token, acquires and releases is closed: what it does to its lock is the same for every caller. Faults
+ * are injected where it runs as an entry, and not again below each caller.
+ */
+import type { KeyOnPath } from '../classify/key-on-path.js';
+import { findSectionCall } from '../explore/called-sections.js';
+import { callStack, initialValue } from '../explore/key-context.js';
+import { leavesOf } from '../interpreter/values.js';
+import type { Node } from '../syntax.js';
+
+/** Maps each key that a caller takes through a closed function to the key of that function's own run with the same commands. */
+export function findOwnRuns<Key extends KeyOnPath>(keys: readonly Key[]): Map<Key, Key> {
+  const closed = keys.flatMap((key) => describeClosed(key) ?? []);
+  const own = new Map(closed.toReversed().flatMap(({ key, id, isEntry }) => (isEntry ? [[id, key]] : [])));
+  return new Map(
+    closed.flatMap(({ key, id, isEntry }) => {
+      const run = !isEntry && own.get(id);
+      return run ? [[key, run]] : [];
+    }),
+  );
+}
+
+export const entryFunctionOf = ({ keyState }: KeyOnPath): Node | null | undefined =>
+  callStack(keyState.acquire).findLast(({ fn }) => fn)?.fn;
+
+/** `id` names the commands by their calls inside the closed function. */
+function describeClosed<Key extends KeyOnPath>(key: Key): { key: Key; id: string; isEntry: boolean } | null {
+  const { baselineTrace, keyState, uses } = key;
+  const call = findSectionCall(baselineTrace, keyState);
+  const makesToken =
+    call?.module.tag === '' &&
+    leavesOf(initialValue(keyState)).some(
+      (leaf) => leaf.kind === 'fresh' && leaf.source === 'unique' && leaf.id.includes(call.callPath),
+    );
+  if (!makesToken) return null;
+  const sites = [keyState.acquire, ...uses.map(({ command }) => command)].flatMap((command) => [
+    command.site,
+    ...callStack(command).flatMap(({ site, depth }) => (site && depth > call.depth ? site : [])),
+  ]);
+  return {
+    key,
+    id: [...new Set(sites)].map(({ range }) => range[0]).join(),
+    isEntry: call.fn === entryFunctionOf(key),
+  };
+}
