@@ -30,6 +30,7 @@ function createSources(model: ProjectModel, from: string): Sources {
     mayUse: (path, module) => model.mayUse(path, module),
     filesContaining: (text, filter) => workspace.search(from, [text], filter),
     codeContaining: (text, filter) => model.search(from, [text], filter),
+    passes: (path, filter) => workspace.index.passes(path, filter),
     listForeignSources: () => workspace.list(from).foreignSources,
     isIndexComplete: () => workspace.list(from).isComplete,
     isTest: (path) => workspace.isTest(path),

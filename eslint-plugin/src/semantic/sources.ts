@@ -35,6 +35,8 @@ export interface Sources {
   readonly filesContaining: (text: string, filter?: TextFilter) => string[];
   /** The same without the tests that are not analysed, which then need not be read. */
   readonly codeContaining: (text: string, filter?: TextFilter) => string[];
+  /** Tests the text of one file. */
+  readonly passes: (path: string, filter: TextFilter) => boolean;
   /** Code in languages that are not analysed, such as PHP or shell. */
   readonly listForeignSources: () => readonly string[];
   readonly isIndexComplete: () => boolean;

@@ -1,14 +1,14 @@
 /** Selects the tests that are worth parsing for a change: a large project has thousands, and few of them have a double. */
 import { calleeName } from '../../../semantic/ast.js';
 import { fileOf, openProgram, projectOf, type Sources } from '../../../semantic/sources.js';
+import { addTo } from '../../../support/groups.js';
 import { escapeRegExp } from '../../../support/regexp.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { foldersAbove } from '../../../workspace/files.js';
 import type { TextFilter } from '../../../workspace/source-index.js';
-import { defineFact } from '../../../workspace/text-facts.js';
 import type { Caveat } from '../../plan/draft.js';
 import { findGeneratedDouble, mocksCrypto } from './doubles.js';
-import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
+import { listModuleMocks } from './frameworks.js';
 import { isUse, sharedFactoryOf } from './shared-factories.js';
 import { nodesNamed } from './stubs.js';
 import { openSuite, type Suite } from './suite.js';
@@ -60,9 +60,7 @@ export function examineSuites(
     ...namesOf(asserted)
       .flatMap((name) => project.filesContaining(name, namesMethod(name)))
       .filter((path) => tests.entries.has(path)),
-    ...project
-      .filesContaining('', MAY_NOTICE_UNNAMED)
-      .filter((path) => tests.entries.has(path) || (tests.all.has(path) && generatesDouble(path))),
+    ...tests.withUnnamedDoubles.filter((path) => tests.entries.has(path) || generatesDouble(path)),
   ];
   const isRelated = mayImport(project, targets);
   const doubts: Caveat[] = [];
@@ -94,16 +92,6 @@ function expectsValue(value: string): TextFilter {
   const pattern = new RegExp(`(?:toBe|[eE]qual)\\([^;]{0,200}?['"]${escapeRegExp(value)}['"]\\s*[,)]`);
   return { id: `expects ${value}`, test: (text) => text.includes('.get(') && pattern.test(text) };
 }
-
-/** A mock without a factory, or another generated double. */
-const NAMES_NO_METHOD =
-  /\.(?:mock|doMock)\([^,\n)]+\)|\b(?:createMock|mockDeep|createStubInstance|stubInterface|mockObject|useMocker)\b|new Proxy|\bmock<|['"](?:redis-mock|fakeredis|redis-js)/;
-
-const MAY_NOTICE_UNNAMED = defineFact(
-  'notices a command without naming it',
-  (text: string) =>
-    (CLIENT_WORD.test(text) && NAMES_NO_METHOD.test(text)) || /[mM]ock\w*\(['"](?:node:)?crypto/.test(text),
-);
 
 /** A stub in a shared factory such as `createMockRedis` belongs to the files that name that factory. */
 function listStubbingFiles(from: Node, tests: TestFiles, method: string): string[] {
@@ -142,20 +130,28 @@ function listEntriesWith(project: Sources, tests: TestFiles, files: readonly str
 
 /** Returns a test for whether a test file imports the file of a target, directly or not. */
 function mayImport(project: Sources, targets: readonly Node[]): (entry: string) => boolean {
-  const unrelated = new Set<string>();
+  const related = new Set(targets.map((node) => fileOf(node).path));
+  const followed = new Set<string>();
+  const importers = new Map<string, string[]>();
   return (entry) => {
     if (
       importsUnknownFile(project, entry) &&
       targets.some((node) => mayNameFile(project, entry, fileOf(node).path))
     )
       return true;
-    const imported = followImports(
-      project,
-      [entry, ...listLoadedByCall(project, entry)],
-      (path) => !unrelated.has(path),
-    );
-    if (targets.some((node) => imported.has(fileOf(node).path))) return true;
-    for (const path of imported) unrelated.add(path);
-    return false;
+    const starts = [entry, ...listLoadedByCall(project, entry)];
+    const added = followImports(project, starts, (path) => !followed.has(path));
+    const found = new Set<string>();
+    for (const path of added) {
+      followed.add(path);
+      for (const imported of project.importsOf(path))
+        if (related.has(imported)) found.add(path);
+        else addTo(importers, imported, path);
+    }
+    for (const path of found) {
+      related.add(path);
+      for (const importer of importers.get(path) ?? []) found.add(importer);
+    }
+    return starts.some((path) => related.has(path));
   };
 }

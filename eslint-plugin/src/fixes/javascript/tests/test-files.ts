@@ -11,6 +11,7 @@ import { listSpecifiers } from '../../../workspace/module-facts.js';
 import { isTestFile } from '../../../workspace/settings.js';
 import { defineFact, definePathFilter } from '../../../workspace/text-facts.js';
 import { RUNTIME } from '../../manifest.js';
+import { CLIENT_WORD } from './frameworks.js';
 
 export interface TestFiles {
   /** Tests, their helpers, setup files and the files in `__mocks__`. */
@@ -21,6 +22,8 @@ export interface TestFiles {
   readonly importers: ReadonlyMap<string, readonly string[]>;
   readonly setups: readonly Setup[];
   readonly manualMocks: readonly string[];
+  /** The files with a double that may notice a command without naming it. */
+  readonly withUnnamedDoubles: readonly string[];
 }
 
 interface Setup {
@@ -52,42 +55,76 @@ const MAY_BE_TEST = definePathFilter(
   'may be a test',
   (path) => isTestFile(path, '') || TEST_SUPPORT.test(path),
 );
-const HAS_CASES = defineFact('test cases', (text: string) => /^\s*(?:describe|it|test)[.(]/m.test(text));
+const HAS_CASES = defineFact('test cases', (text: string) =>
+  /(?:describe|it|test)[.(](?<=^\s*(?:describe|it|test).)/m.test(text),
+);
+
+/** A mock without a factory, or another generated double. */
+const NAMES_NO_METHOD =
+  /\.(?:mock|doMock)\([^,\n)]+\)|\b(?:createMock|mockDeep|createStubInstance|stubInterface|mockObject|useMocker)\b|new Proxy|\bmock<|['"](?:redis-mock|fakeredis|redis-js)/;
+
+const MAY_NOTICE_UNNAMED = defineFact(
+  'notices a command without naming it',
+  (text: string) =>
+    (CLIENT_WORD.test(text) && NAMES_NO_METHOD.test(text)) || /[mM]ock\w*\(['"](?:node:)?crypto/.test(text),
+);
 
 export const testFilesOf = (node: Node): TestFiles => listTestFiles(sourceOf(node).ast);
 
 const listTestFiles = memoize<Node, TestFiles>(
   (program: Node): TestFiles => {
     const project = projectOf(program);
-    const mocking = ['vi', 'jest', 'sinon'].flatMap((word) => project.filesContaining(word, USES_FRAMEWORK));
+    const mocking = ['vi', 'jest', 'sinon'].flatMap((word) => project.codeContaining(word, USES_FRAMEWORK));
     const named = project
       .filesContaining('', MAY_BE_TEST)
       .filter((path) => project.isTest(path) || isSupport(project, path));
-    const known = [...named, ...mocking].filter(isScript);
-    const used = new Set(known.flatMap(project.importsOf));
-    const fakes = project.filesContaining('del', IMPLEMENTS_DEL).filter((path) => used.has(path));
-    const all = [...new Set([...known, ...fakes])];
-    const withCases = new Set(
-      ['describe', 'it', 'test'].flatMap((word) => project.filesContaining(word, HAS_CASES)),
-    );
+    const withCases = new Set<string>();
+    const withUnnamedDoubles = new Set<string>();
     const importers = new Map<string, string[]>();
-    for (const path of all) for (const imported of project.importsOf(path)) addTo(importers, imported, path);
+    // All facts of a file are read in one go, because the texts of a large project's tests do not stay in memory.
+    const read = (path: string): void => {
+      if (project.passes(path, HAS_CASES)) withCases.add(path);
+      if (project.passes(path, MAY_NOTICE_UNNAMED)) withUnnamedDoubles.add(path);
+      for (const imported of project.importsOf(path)) addTo(importers, imported, path);
+    };
+    const known = new Set([...named, ...mocking].filter(isScript));
+    known.forEach(read);
+    const fakes = project
+      .codeContaining('del', IMPLEMENTS_DEL)
+      .filter((path) => importers.has(path) && !known.has(path));
+    fakes.forEach(read);
+    const all = [...known, ...fakes];
     const manualMocks = all.filter((path) => /[\\/]__mocks__[\\/]/.test(path));
     const setups = all
       .filter((path) => !withCases.has(path) && !/\.(?:test|spec)\.\w+$/.test(path))
       .flatMap((path): Setup | [] => {
         const configured = findConfiguredFolder(project, path);
         if (configured) return { path, folder: configured, isConfigured: true };
-        const mayBeSetup = mocking.includes(path) && !importers.has(path) && !manualMocks.includes(path);
+        const mayBeSetup =
+          !importers.has(path) && !manualMocks.includes(path) && project.passes(path, USES_FRAMEWORK);
         return mayBeSetup ? { path, folder: packageFolderOf(project, path), isConfigured: false } : [];
       });
     const entries = all.filter(
       (path) =>
         withCases.has(path) || (project.isTest(path) && !importers.has(path) && !manualMocks.includes(path)),
     );
-    return { all: new Set(all), entries: new Set(entries), importers, setups, manualMocks };
+    return {
+      all: new Set(all),
+      entries: new Set(entries),
+      importers,
+      setups,
+      manualMocks,
+      withUnnamedDoubles: [...withUnnamedDoubles].sort(),
+    };
   },
-  { all: new Set(), entries: new Set(), importers: new Map(), setups: [], manualMocks: [] },
+  {
+    all: new Set(),
+    entries: new Set(),
+    importers: new Map(),
+    setups: [],
+    manualMocks: [],
+    withUnnamedDoubles: [],
+  },
 );
 
 /** The name of the folder that a package is checked out in says nothing about its files. */
