@@ -20,7 +20,7 @@ import { replyNode } from './commands.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
 import { isInvocation, resultsOf, type Invocation } from './functions.js';
 import { memoize } from './memoize.js';
-import { IMPORTS } from './reach.js';
+import { IMPORTS, PROJECT, WITHOUT_CALLERS } from './reach.js';
 import { nodesIn } from './sources.js';
 import { resolve } from './values.js';
 import { bindingOf } from './variables.js';
@@ -88,7 +88,13 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
   if (PLATFORM_VALUE.test(name ?? '') || READS_VALUE.test(method ?? '') || (receiver && isScratch(receiver)))
     return strongest(call.arguments.flatMap((one) => targetOf(one, IMPORTS) ?? []).map(effectOfCode));
   // In `logger[level](…)`, only the receiver can be resolved.
-  const sources = valuesOf(receiver && !method ? receiver : callee);
+  const logger = receiver && !method ? receiver : callee;
+  // A logger with a declared type is often part of a context that the whole project passes around, so its callers are not searched.
+  const isDeclared =
+    !!receiver &&
+    writesLogLine(call, method ?? '') &&
+    valuesOf(receiver, IMPORTS).some(({ kind }) => kind === 'shape');
+  const sources = valuesOf(logger, isDeclared ? WITHOUT_CALLERS : PROJECT);
   if (
     sources.length > 0 &&
     sources.every(

@@ -1,6 +1,7 @@
 /** Evaluates keys and values symbolically, so that two spellings of one string compare equal. */
 import { calledOn, calleeName, classOf, functionOf, objectProperty, stringValue, unwrap } from './ast.js';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { builderOf } from './string-builders.js';
 import { resolve, soleValueOf } from './values.js';
 import type { CallExpression, FunctionNode, Node } from '../support/types.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
@@ -121,7 +122,7 @@ interface Source {
 /** The one expression that a name, member or call gets its value from. */
 function stepBack(node: Node, stack: CallStack, depth: number, reach: Reach): Source | null {
   if (node.type === 'CallExpression') {
-    const fn = targetOf(node.callee, reach);
+    const fn = builderOf(node, reach);
     return onlyValue(fn ? resultsOf(fn) : [], [node, ...stack]);
   }
   if (node.type === 'ConditionalExpression') return onlyValue([node.consequent, node.alternate], stack);

@@ -1,7 +1,8 @@
 /** The strings that a key expression may evaluate to. */
 import { unwrap } from '../../semantic/ast.js';
+import { builderOf } from '../../semantic/string-builders.js';
 import type { Node } from '../../support/types.js';
-import { targetOf, valuesOf } from '../../semantic/definitions.js';
+import { valuesOf } from '../../semantic/definitions.js';
 import { asParameter, resultsOf } from '../../semantic/functions.js';
 import { callersOf } from '../../semantic/references.js';
 import { evaluateString, keyPatternOf, type CallStack, type Part } from '../../semantic/strings.js';
@@ -59,7 +60,7 @@ function listChoices(node: Node): readonly Node[] {
     case 'MemberExpression':
       return node.computed ? valuesOf(node.object).flatMap((table) => listEntries(table.node)) : [];
     case 'CallExpression': {
-      const fn = targetOf(node.callee);
+      const fn = builderOf(node);
       return fn ? resultsOf(fn) : [];
     }
     default:

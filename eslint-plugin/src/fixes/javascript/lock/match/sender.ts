@@ -63,11 +63,11 @@ export function matchSender(
   const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('unreadTtl', call));
   const requires: DirectSender['requires'][number][] = isOptionalChain(call) ? ['client'] : [];
   // The runtime rejects when Redis stalls, where the client would have waited.
-  const mayCrash = (!!ttl || throws) && mayRejectUnhandled(call);
+  const mayCrash = (): boolean => (!!ttl || throws) && mayRejectUnhandled(call);
   // The runtime would refuse a stub, which can be given an `eval`.
   const mayBeStub = doubts.some(({ change }) => change === 'stubClient');
   const prefersRuntime =
-    !mayCrash && !mayBeStub && mayImportRuntime(fileOf(call)) && (isPerKey || suitsRuntime(key));
+    !mayBeStub && mayImportRuntime(fileOf(call)) && (isPerKey || suitsRuntime(key)) && !mayCrash();
   // The runtime stores no new value, but only it can tell how an unidentified client spells `eval`.
   if (newValue || (library && !token.isLease && !prefersRuntime)) {
     if (token.isNullable && !newValue) requires.push('token');
@@ -79,7 +79,7 @@ export function matchSender(
       doubts,
     };
   }
-  if (mayCrash) doubts.push({ change: 'runtimeErrors', at: use });
+  if (mayCrash()) doubts.push({ change: 'runtimeErrors', at: use });
   if (narrowsToken(use, token)) requires.push('token');
   const needsOption = ttl ? !keepsTtl || !ttl.suitsLease : throws;
   const option = ttl ? 'exact' : 'throws';
