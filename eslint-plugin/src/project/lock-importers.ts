@@ -13,7 +13,7 @@ export function listLockImporters(model: ProjectModel, path: string): readonly s
   const importsOf = (file: string): string[] =>
     workspace.index.importsOf(file).flatMap((module) => [...workspace.index.modulesBehind(module)]);
   const repository = workspace.list(path).sources[0] ?? '';
-  const importers = model.view('lockImporters', repository, () => {
+  const importers = model.derive('lockImporters', repository, () => {
     const byModule = new Map<string, string[]>();
     for (const file of model.derive('lockFiles', repository, () => listLockFiles(model, path))) {
       const direct = [...new Set(importsOf(file))];

@@ -20,10 +20,14 @@ export function findCacheFolder(homes: readonly string[]): string | undefined {
   return installed && join(installed, '.cache', 'lockproof');
 }
 
+const LOADED_AT = Date.now();
+
 /** Two builds may have one version number, so the bundles themselves are hashed. */
 const identifyBuild = lazy(() => {
   const { path } = installFolder;
   const bundles = namesIn(path).filter((name) => name.endsWith('.js'));
+  if (bundles.some((name) => (changedAt(join(path, name)) ?? 0) > LOADED_AT))
+    throw new Error('An upgrade has replaced the running code');
   const digests = bundles.map((name) => digestOf(readFileSync(join(path, name))));
   return [process.version, path, ...digests].join();
 });
@@ -31,8 +35,6 @@ const identifyBuild = lazy(() => {
 export class CacheFile {
   private readonly folder: string;
   private readonly name: string;
-  /** Read at once, because an upgrade may replace the bundles while this process runs. */
-  private readonly build = attempt(identifyBuild);
 
   /** @param key the project and the options that all results depend on */
   constructor(folder: string, key: unknown) {
@@ -71,8 +73,7 @@ export class CacheFile {
   }
 
   private headerOf(body: Uint8Array): Buffer {
-    if (this.build instanceof Error) throw this.build;
-    return Buffer.from(`${digestOf([this.build, this.name, digestOf(body)].join())}\n`);
+    return Buffer.from(`${digestOf([identifyBuild(), this.name, digestOf(body)].join())}\n`);
   }
 
   private removeOldest(): void {

@@ -1,5 +1,5 @@
 /** Decodes source files so that encoding the text again restores every byte. */
-import { isUtf8 } from 'node:buffer';
+import { isAscii, isUtf8, transcode } from 'node:buffer';
 
 export interface FileEncoding {
   /** `latin1` stands for any legacy encoding, such as GBK: its ASCII code is readable and its other bytes are preserved. */
@@ -20,9 +20,18 @@ export const stripBom = (text: string): string => (text.startsWith(BOM) ? text.s
 export function decode(bytes: Buffer): FileContent | null {
   const encoding = detectEncoding(bytes);
   if (encoding === null || (encoding.startsWith('utf16') && bytes.length % 2 === 1)) return null;
-  const text =
-    encoding === 'utf16be' ? Buffer.from(bytes).swap16().toString('utf16le') : bytes.toString(encoding);
+  const text = toText(bytes, encoding);
   return { text: stripBom(text), encoding, hasBom: text.startsWith(BOM) };
+}
+
+function toText(bytes: Buffer, encoding: FileEncoding['encoding']): string {
+  if (encoding === 'utf16be') return Buffer.from(bytes).swap16().toString('utf16le');
+  // V8 decodes UTF-8 byte by byte, which takes several times as long as either of these.
+  if (encoding === 'utf8')
+    return isAscii(bytes)
+      ? bytes.toString('latin1')
+      : transcode(bytes, 'utf8', 'utf16le').toString('utf16le');
+  return bytes.toString(encoding);
 }
 
 export function encode(text: string, { encoding, hasBom }: FileEncoding): Uint8Array {

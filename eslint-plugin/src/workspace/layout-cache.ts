@@ -14,7 +14,7 @@ export class LayoutCache<T> {
   /** Nothing is cached if `compute` throws. */
   get(key: string, compute: () => T): T {
     const { inputs, values } = this;
-    if (inputs.hasChanged([LAYOUT], this.revision)) values.clear();
+    if (this.revision !== inputs.revision && inputs.hasChanged([LAYOUT], this.revision)) values.clear();
     this.revision = inputs.revision;
     inputs.markRead(LAYOUT);
     let value = values.get(key);

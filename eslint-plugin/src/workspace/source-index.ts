@@ -38,7 +38,7 @@ export class SourceIndex {
   private readonly resolver: ModuleResolver;
   private readonly facts = new Map<string, Facts>();
   /** Resolved, so they also depend on which files exist. */
-  private readonly imports = new Map<string, readonly string[]>();
+  private readonly imports = new Map<string, { readonly input: string; readonly paths: readonly string[] }>();
   private readonly passed = new WeakMap<TextFact<unknown>, WeakMap<Facts, boolean>>();
   private readonly exportedNames: Cache<ReadonlySet<string> | null>;
   private readonly passedOn: Cache<ReadonlySet<string>>;
@@ -54,11 +54,14 @@ export class SourceIndex {
 
   /** The project's files that a JavaScript or TypeScript file imports. Other languages import by their frontend's rules. */
   importsOf(path: string): readonly string[] {
-    const specifiers = this.read(path, SPECIFIERS);
-    this.inputs.markRead(LAYOUT);
     let imports = this.imports.get(path);
-    if (!imports) this.imports.set(path, (imports = this.resolveAll(path, specifiers)));
-    return imports;
+    if (!imports) {
+      const paths = this.resolveAll(path, this.peek(path, SPECIFIERS.id) as string[]);
+      this.imports.set(path, (imports = { input: inputOfFact(path, SPECIFIERS.id), paths }));
+    }
+    this.inputs.markRead(imports.input);
+    this.inputs.markRead(LAYOUT);
+    return imports.paths;
   }
 
   /** The same for a text that the store may not have. */

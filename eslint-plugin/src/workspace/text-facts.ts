@@ -38,5 +38,8 @@ export const findFact = (id: string): TextFact<unknown> | undefined => facts.get
 export const inputOfFact = (path: string, id: string): string => `${path}\0${id}`;
 
 /** The file that an input stands for, whole or by one of its facts; null for a search and the like. */
-export const pathOfInput = (input: string): string | null =>
-  input.startsWith('<') ? null : (input.split('\0', 1)[0] ?? null);
+export const pathOfInput = (input: string): string | null => {
+  if (input.startsWith('<')) return null;
+  const end = input.indexOf('\0');
+  return end < 0 ? input : input.slice(0, end);
+};

@@ -110,10 +110,8 @@ export class Workspace {
     diskObserver.current = this.store.probe;
     this.index.searches.trim();
     const now = performance.now();
-    if (now - this.polledAt < Math.max(intervalMs, this.pollDuration * POLL_INTERVAL_FACTOR)) return;
-    this.invalidate();
-    this.polledAt = performance.now();
-    this.pollDuration = this.polledAt - now;
+    if (now - this.polledAt >= Math.max(intervalMs, this.pollDuration * POLL_INTERVAL_FACTOR))
+      this.compareWithDisk();
   }
 
   exportState(): WorkspaceState {
@@ -135,9 +133,15 @@ export class Workspace {
     this.index.importState(index);
     this.index.searches.importState(searches);
     for (const [folder, listing] of listings) this.listings.set(folder, listing);
+    this.compareWithDisk();
+    return true;
+  }
+
+  private compareWithDisk(): void {
+    const start = performance.now();
     this.invalidate();
     this.polledAt = performance.now();
-    return true;
+    this.pollDuration = this.polledAt - start;
   }
 
   private handleChange(input: string): void {
