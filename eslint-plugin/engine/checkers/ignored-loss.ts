@@ -27,12 +27,16 @@ import { hasOpaqueTest } from './opaque-guards.js';
 
 export function checkIgnoredLoss(lock: KeyContext): void {
   const { baselineTrace, keyState, uses, traces, replay, report, clear } = lock;
+  const noticed = new Set<string>();
   for (const use of uses) {
     const { command } = use;
     if (!comparesToken(command) || !hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState))
       continue;
     const renews = hasEffect(use, 'extend') && !isCountedRelease(command, traces);
     if (!renews && !needsResult(command, lock)) continue;
+    // A loop or a timer repeats a renewal, and reacts to a loss in the same way each time.
+    const place = command.callStack.map(({ range }) => range[0]).join();
+    if (renews && noticed.has(place)) continue;
     const lost = replay({ interleaving: { at: command.number, when: 'reportedLost' } });
     const refused = lost.commands[command.number];
     if (!refused || !wasRefused(refused)) continue;
@@ -41,6 +45,7 @@ export function checkIgnoredLoss(lock: KeyContext): void {
       : haveSameEvents(baselineTrace, lost);
     const sites = replySites(command, refused);
     if (!isIgnored) {
+      noticed.add(place);
       for (const site of sites) clear({ defect: 'droppedRenewal', site });
       continue;
     }

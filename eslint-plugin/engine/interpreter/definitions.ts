@@ -1,4 +1,5 @@
 /** Evaluates class, enum and namespace declarations. */
+import { memoizeByNode } from '../memoize.js';
 import { boundNames, type Node, type TSESTree } from '../syntax.js';
 import { defineClass, keyName } from './classes.js';
 import { evaluate } from './expressions.js';
@@ -22,9 +23,21 @@ export function* define(node: Definition, scope: Scope): Flow {
   return definition;
 }
 
+/** The members of an enum of strings, which need no evaluation; undefined for any other enum. */
+const stringMembersOf = memoizeByNode(({ body: { members } }: TSESTree.TSEnumDeclaration) => {
+  const strings = members.flatMap(({ id, initializer }) =>
+    initializer?.type === 'Literal' && typeof initializer.value === 'string'
+      ? [[keyName(id), constant(initializer.value)] as const]
+      : [],
+  );
+  return strings.length === members.length ? strings : undefined;
+});
+
 /** As in TypeScript, numeric members get a reverse mapping, and initialisers can use earlier members. */
 function* defineEnum(node: TSESTree.TSEnumDeclaration, outer: Scope): Flow {
-  const definition = plainObject(`enum:${outer.activation.idAt(node)}`);
+  const constants = stringMembersOf(node);
+  const definition = plainObject(`enum:${outer.activation.idAt(node)}`, constants);
+  if (constants) return definition;
   const scope = outer.inner();
   let next: Value = constant(0);
   for (const { id, initializer } of node.body.members) {

@@ -44,9 +44,18 @@ test('no fix is planned for a finding that the baseline holds', async () => {
   expect(await verifies('--baseline', 'known.json')).toBe(false);
 });
 
+const WITHOUT_FINALLY = `export async function load(id) {
+  if (!(await redis.set('dock:lock:' + id, '1', 'EX', 9, 'NX'))) return;
+  await lift(id);
+  await redis.del('dock:lock:' + id);
+}`;
+
 test('the replays of a disabled rule do not run, unless a comment enables it', async () => {
   const failsWork = async (comment: string) => {
-    const files = { 'a.js': comment + WRONG, 'lockproof.config.json': '{ "fixes": "none" }' };
+    const files = {
+      'a.js': comment + CLIENT + WITHOUT_FINALLY,
+      'lockproof.config.json': '{ "fixes": "none" }',
+    };
     const work = await workOf(project([], files), '--rule', 'no-blind-release');
     return work.some(({ purpose }) => purpose === 'failingCall');
   };
