@@ -5,12 +5,10 @@ import { readDirectives, type Comment } from '../rules/directives.js';
 import { formerRulesOf, movedFrom } from '../rules/former-rules.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { resolveRule } from '../rules/presets.js';
-import { once } from '../support/once.js';
 import { fill, inLanguage } from '../support/text.js';
-import { openLintedFile } from './linted-file.js';
+import { openLintedFile, runningRulesOf } from './linted-file.js';
 
-/** The rules that ESLint runs on a linted file, by name. */
-export const runningRulesOf = once<object, Map<string, Rule.RuleContext>>(() => new Map());
+export { runningRulesOf };
 
 /** ESLint does not show a rule the levels of others. A rule that is missing among most of `recommended` was turned off. */
 function isOffInEslint(name: string, running: ReadonlyMap<string, unknown>): boolean {

@@ -1,6 +1,8 @@
 /** ESLint's view of the project model: the linted text is an open buffer, and ESLint's tree is reused. */
 import type { Rule } from 'eslint';
 import { JAVASCRIPT, type Traits } from '../frontends/traits.js';
+import { RULE_DEFINITIONS } from '../rules/index.js';
+import { listUnreportedIds } from '../rules/unreported.js';
 import { once } from '../support/once.js';
 import type { OpenFile } from '../project/open-file.js';
 import { presetSettings } from '../rules/presets.js';
@@ -59,6 +61,16 @@ export function openLintedFile(context: Rule.RuleContext): LintedFile | null {
 export const findLintedFile = (sourceCode: object): OpenFile | null =>
   last?.sourceCode === sourceCode && !last.linted?.hasFailed ? (last.linted?.file ?? null) : null;
 
+/** The rules that ESLint runs on a linted file, by name. */
+export const runningRulesOf = once<object, Map<string, Rule.RuleContext>>(() => new Map());
+
+/** A rule that judges whole locks takes the findings of the configuration file's rules, whatever ESLint runs. */
+function listUnreported(linted: LintedFile): Set<string> {
+  const running = RULE_DEFINITIONS.filter(({ name }) => runningRulesOf(linted).has(name));
+  const needsAll = running.some(({ checkVerdicts }) => checkVerdicts);
+  return listUnreportedIds((rule) => needsAll || running.includes(rule));
+}
+
 const NO_SETTINGS = {};
 
 const settingsByConfig = once(({ preset, settings }: ProjectConfig) =>
@@ -102,10 +114,11 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const calls: Calls = [];
   const collect = (node: unknown): void => void calls.push(node as Calls[number]);
   const parsed = { path, sourceCode, calls, traits, lines: new LineMap(text) };
-  const file = model.adopt(parsed);
+  const file = model.adopt(parsed, () => listUnreported(opened));
   model.helpers.refresh();
   const listeners = { CallExpression: collect, NewExpression: collect };
-  return { ...linted, file, listeners };
+  const opened: LintedFile = { ...linted, file, listeners };
+  return opened;
 }
 
 /** Heuristic: a Lua script, or an export with a name that suggests a lock's token or TTL. */

@@ -27,7 +27,9 @@ export const MAX_FILE_BYTES = 4 * 1024 * 1024;
 const MAX_IMPORTED_CHARS = 300_000;
 
 /** In characters of source. A tree takes about 40 bytes per character. */
-const PARSED_CAPACITY = { own: 3_000_000, guest: 1_200_000 };
+const PARSED_CAPACITY = { own: 3_000_000, guest: 800_000 };
+/** In characters. A guest leaves the store at its default, since V8 grows a heap to four times its live size. */
+const OWN_TEXT_CAPACITY = 24_000_000;
 /** In interpreter steps of the traces that are kept. */
 const OPEN_CAPACITY = { own: 700_000, guest: 60_000 };
 const OPEN_OVERHEAD = 500;
@@ -81,6 +83,7 @@ export class ProjectModel {
     this.settingsFor = options.settingsFor;
     this.listUnreported = options.listUnreported;
     this.checkCancelled = options.checkCancelled ?? (() => undefined);
+    if (options.ownsProcess) workspace.store.capacity = OWN_TEXT_CAPACITY;
     const share = options.ownsProcess ? 'own' : 'guest';
     this.parsed = new Cache<SourceFile | Error>(inputs, PARSED_CAPACITY[share], (file) =>
       file instanceof Error ? 1 : file.sourceCode.text.length,
@@ -91,10 +94,15 @@ export class ProjectModel {
   }
 
   /** Uses a tree that the linter has already parsed, until the next `trim`. */
-  adopt(parsed: ParsedFile): OpenFile {
+  adopt(parsed: ParsedFile, listUnreported: ModelOptions['listUnreported']): OpenFile {
     this.forgetRunsThrough(parsed.path);
     this.current = null;
-    this.adopted = createOpenFile(this, createSourceFile(this, parsed), new Set([parsed.path, LAYOUT]));
+    this.adopted = createOpenFile(
+      this,
+      createSourceFile(this, parsed),
+      new Set([parsed.path, LAYOUT]),
+      listUnreported,
+    );
     return this.adopted;
   }
 

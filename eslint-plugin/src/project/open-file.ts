@@ -39,13 +39,18 @@ export interface OpenFile extends SourceFile {
 }
 
 /** @param reads collects the inputs that the analysis depends on */
-export function createOpenFile(model: ProjectModel, source: SourceFile, reads: Set<string>): OpenFile {
+export function createOpenFile(
+  model: ProjectModel,
+  source: SourceFile,
+  reads: Set<string>,
+  listUnreported = model.listUnreported,
+): OpenFile {
   const { path, facts, traits } = source;
   const tracked = <T>(compute: () => T): (() => T) => {
     const memoized = lazy(compute);
     return () => model.workspace.inputs.track(reads, memoized);
   };
-  const localHost = lazy(() => createHost(model, source));
+  const localHost = lazy(() => createHost(model, source, listUnreported?.(path)));
   const analyze = (given: Host): Locks => {
     const found = findLocks(facts(), given);
     model.retain(
@@ -85,9 +90,13 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
   return file;
 }
 
-function createHost(model: ProjectModel, { path, project, traits, settings }: SourceFile): Host {
+function createHost(
+  model: ProjectModel,
+  { path, project, traits, settings }: SourceFile,
+  unreported?: ReadonlySet<string>,
+): Host {
   const { resolver } = model.workspace;
-  const unreported = model.listUnreported?.(path);
+
   return {
     path,
     resolve: (from, specifier) => (settings.imports ? model.importModule(from, specifier) : null),

@@ -16,8 +16,6 @@ import { decode, isWide, stripBom, type FileContent } from './encoding.js';
 import { languageOfFile } from './languages.js';
 import { runProbe, type Probe } from './probes.js';
 
-const MAX_CACHED_CHARS = 12_000_000;
-
 /** The input that stands for the existence of every path that was asked about, and for manifests and configuration. */
 export const LAYOUT = '<layout>';
 /** Tells listeners that a folder may have gained or lost files. No result reads it. */
@@ -53,6 +51,8 @@ type Answer = readonly [probe: Probe, path: string, answer: string];
 export class FileStore {
   /** The number of files that were read again because their stamps changed, since the last export. */
   touchedFiles = 0;
+  /** The characters of text that are kept in memory. */
+  capacity = 3_000_000;
   private readonly createdAt = Date.now();
   private readonly inputs: Inputs;
   private readonly buffers = new Map<string, string>();
@@ -292,9 +292,9 @@ export class FileStore {
   }
 
   private remember(path: string, content: FileContent): void {
-    if (this.cachedChars > MAX_CACHED_CHARS)
+    if (this.cachedChars > this.capacity)
       for (const oldest of this.contents.keys()) {
-        if (this.cachedChars < MAX_CACHED_CHARS / 2) break;
+        if (this.cachedChars < this.capacity / 2) break;
         this.evict(oldest);
       }
     this.contents.set(path, content);
