@@ -1,4 +1,5 @@
 /** Keeps the reports of unchanged files between ESLint processes. Unlike `eslint --cache`, it notices changes in other files. */
+import { isAbsolute } from 'node:path';
 import type { ProjectModel } from '../project/model.js';
 import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/snapshot.js';
 import { lazy } from '../support/once.js';
@@ -51,7 +52,7 @@ const isConnected = (model: ProjectModel): boolean => storage?.models.get(model.
 /** The prefilter's answer for a linted text, which may differ from the file on disk. */
 export function isRelevantText(model: ProjectModel, path: string, text: string): boolean {
   const { index, inputs, store } = model.workspace;
-  if (!isConnected(model) || !store.hasText(path, text))
+  if (!isConnected(model) || !isAbsolute(path) || !store.hasText(path, text))
     return model.isRelevant(path, text, () => index.importsIn(path, text));
   return model.derive('relevantText', path, () => {
     inputs.markRead(path);

@@ -19,6 +19,8 @@ export interface CallText {
   readonly inFinally: readonly TextCall[];
 }
 
+const NO_CALLS: CallText = { awaited: [], inFinally: [] };
+
 const KEY = String.raw`(?:([\w$.]*|\x60[^\x60\n]{1,80}\x60)(?=\s*[,)]))?`;
 const RECEIVER = String.raw`(?:([\w$]+)[!?]?\s*\.#?)?`;
 const CALLEE = String.raw`([\w$]+)(?:\?\.)?${OPEN_CALL}\s*`;
@@ -54,6 +56,7 @@ function findBlockEnd(text: string, start: number): number {
 }
 
 export function readCallText(text: string): CallText {
+  if (text.search(FINALLY) < 0) return NO_CALLS;
   const inFinally = listFinallyBlocks(text).flatMap((block) =>
     Array.from(block.matchAll(CALL), ([, receiver = '', name = '', key = null]) => ({ receiver, name, key })),
   );

@@ -63,6 +63,7 @@ export class HelperGraph {
 
   /** The helpers that a text calls by name: functions of the modules that it imports, and methods of any module that these lead to. */
   calledIn(text: string, imports: readonly string[]): Helper[] {
+    if (imports.length === 0) return [];
     const imported = imports.flatMap((path) => this.exportedBy(path));
     const functions = imported.filter(({ name, holder }) => name === holder && text.includes(`${name}(`));
     this.methodCall ??= this.buildMethodPattern();

@@ -6,7 +6,6 @@ import type { Helper } from 'lockproof-engine';
 import { isLockFunctionName, isWrapperAcquireName } from 'lockproof-engine/vocabulary';
 import { memoize } from '../semantic/memoize.js';
 import { fileOf, type SourceFile } from '../semantic/sources.js';
-import { distinct } from '../support/groups.js';
 import { once } from '../support/once.js';
 import { escapeRegExp } from '../support/regexp.js';
 import type { Node } from '../support/types.js';
@@ -35,9 +34,9 @@ interface Caller {
 
 /** True if a file may call a helper or a library that it imports or receives. */
 export function mayCallHelper(model: ProjectModel, caller: Caller): boolean {
-  if (model.helpers.isUsedIn(caller.text, caller.imports) || listReceivedHelpers(model, caller).length > 0)
-    return true;
+  if (model.helpers.isUsedIn(caller.text, caller.imports)) return true;
   const methods = listLockMethods(caller.text);
+  if (listReceivedHelpers(model, caller, methods).length > 0) return true;
   return (
     methods.length > 0 &&
     (model.helpers.leadsToAcquire(caller.imports) ||
@@ -64,12 +63,17 @@ export const helpersReceivedBy = (model: ProjectModel, file: SourceFile | null):
   file?.settings.imports ? queryOf(model)(file.sourceCode.ast) : [];
 
 /** Empty unless one of them acquires. */
-function listReceivedHelpers(model: ProjectModel, { path, text, imports }: Caller): Helper[] {
+function listReceivedHelpers(
+  model: ProjectModel,
+  { path, text, imports }: Caller,
+  lockMethods = listLockMethods(text),
+): Helper[] {
   const calls = readCallText(text);
+  const methods = new Set([...lockMethods, ...listPairedCalls(text, calls)]);
   const helpers = [
     ...listFlagHelpers(model, calls, imports),
     ...model.helpers.calledIn(text, imports),
-    ...listTakingMethods(text, calls).flatMap((method) => listHelpersBeside(model, path, method)),
+    ...[...methods].flatMap((method) => listHelpersBeside(model, path, method)),
   ];
   return helpers.some(({ role }) => role === 'acquire') ? helpers : [];
 }
@@ -89,19 +93,19 @@ const ownerOf = ({ name, holder }: Helper): string | null => (name === holder ? 
 const LOCK_METHOD_CALL = new RegExp(String.raw`(?:ock|acquire)(?=${OPEN_CALL}(?!\)))(?<=\.(\w+))`, 'g');
 
 const listLockMethods = (text: string): string[] =>
-  Array.from(text.matchAll(LOCK_METHOD_CALL), ([, name = '']) => name).filter(
-    (name) => isWrapperAcquireName(name) || isLockFunctionName(name),
-  );
+  Array.from(
+    text.search(LOCK_METHOD_CALL) < 0 ? [] : text.matchAll(LOCK_METHOD_CALL),
+    ([, name = '']) => name,
+  ).filter((name) => isWrapperAcquireName(name) || isLockFunctionName(name));
 
-/** Methods with a lock's name, and calls whose result is used and whose receiver or first argument appears again in a `finally`. */
-function listTakingMethods(text: string, { awaited, inFinally }: CallText): string[] {
+/** The calls whose result is used and whose receiver or first argument appears again in a `finally`. */
+function listPairedCalls(text: string, { awaited, inFinally }: CallText): string[] {
   const isPaired = ({ receiver, name, key }: TextCall): boolean =>
     NAMES_NO_OBJECT.has(receiver)
       ? // A name that the file declares or imports needs no search.
         !!key && inFinally.some((call) => call.key === key) && !declares(text, name, receiver !== '')
       : key !== '' && inFinally.some((call) => call.receiver === receiver && call.key !== '');
-  const paired = awaited.filter((call) => call.isResultUsed && isPaired(call)).map(({ name }) => name);
-  return distinct([...listLockMethods(text), ...paired], (name) => name);
+  return awaited.filter((call) => call.isResultUsed && isPaired(call)).map(({ name }) => name);
 }
 
 const NAMES_NO_OBJECT = new Set(['', 'this', '()']);

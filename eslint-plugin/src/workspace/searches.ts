@@ -54,7 +54,12 @@ export class Searches {
   }
 
   /** The files that contain every needle, and not merely as part of a longer word. The first search reads all files. */
-  find(scope: SearchScope, needles: readonly string[], filter?: TextFact<boolean>): string[] {
+  find(
+    scope: SearchScope,
+    given: readonly string[],
+    filter?: TextFact<boolean> & { readonly words?: string },
+  ): string[] {
+    const needles = [...given, ...(filter?.words?.split(' ') ?? [])];
     const id = `<search> ${scope.id}\n${filter?.id ?? ''}\n${needles.join('\n')}`;
     this.inputs.markRead(id);
     let search = this.searches.get(id);

@@ -18,6 +18,8 @@ import { hashWords } from './words.js';
 /** A further condition of a search. Equal ids must mean equal tests. One object is tested once per file, whatever the search. */
 export interface TextFilter {
   readonly id: string;
+  /** Words that each passing file has. The index rules out the others, which are then not read. */
+  readonly words?: string;
   readonly test: (text: string) => boolean;
 }
 

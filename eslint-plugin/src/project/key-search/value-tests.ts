@@ -28,10 +28,12 @@ export function findTestsOfValue({ project, path: own }: SourceFile, pattern: st
     .filter(project.isTest)
     .flatMap((path) => {
       const text = project.textOf(path) ?? '';
+      const offset = text.search(expectation);
+      if (offset < 0) return [];
       const imported = listSpecifiers(text).flatMap((specifier) => project.resolve(path, specifier) ?? []);
       const texts = [text, ...imported.map((module) => project.textOf(module) ?? '')];
       return importsModule.test(text) || parts.some((part) => texts.some((one) => one.includes(part)))
-        ? pointAt(path, text.search(expectation))
+        ? pointAt(path, offset)
         : [];
     });
 }

@@ -90,7 +90,8 @@ export function namesMethod(name: string): TextFilter {
 
 function expectsValue(value: string): TextFilter {
   const pattern = new RegExp(`(?:toBe|[eE]qual)\\([^;]{0,200}?['"]${escapeRegExp(value)}['"]\\s*[,)]`);
-  return { id: `expects ${value}`, test: (text) => text.includes('.get(') && pattern.test(text) };
+  const words = value.match(/[a-z\d]+/gi)?.join(' ') ?? '';
+  return { id: `expects ${value}`, words, test: (text) => text.includes('.get(') && pattern.test(text) };
 }
 
 /** A stub in a shared factory such as `createMockRedis` belongs to the files that name that factory. */

@@ -45,7 +45,7 @@ function findComparedLiterals(from: Node, text: string): Node[] {
     ['"', "'", '`'].some((quote) => code.includes(quote + text + quote)) &&
     code.includes('await') &&
     comparison.test(code);
-  return searchPrograms(from, text, { id: `compares ${text}`, test }).flatMap(
+  return searchPrograms(from, text, { id: `compares ${text}`, words: 'await', test }).flatMap(
     (program) => literalsIn(program).get(text) ?? [],
   );
 }
