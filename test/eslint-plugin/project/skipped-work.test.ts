@@ -1,7 +1,9 @@
 /** Work that cannot change a result is left out, and no other. */
 import { basename } from 'node:path';
+import { Linter } from 'eslint';
+import plugin from 'eslint-plugin-lockproof';
 import { expect, test } from 'vitest';
-import { recordWork } from '../../support/work.js';
+import { recordWork, sumWork } from '../../support/work.js';
 import { blindLock, CLIENT, setUp, WRONG } from './support.js';
 
 test.each([
@@ -66,4 +68,85 @@ test.each([
   expect(fixed).toBeDefined();
   // The fix adds fewer calls than the other lock has.
   expect(Number(fixed?.parsedCalls) >= Number(original?.parsedCalls)).toBe(isRead);
+});
+
+const CLOSED = `${CLIENT}export async function load(id, ttl = 9) {
+  const token = crypto.randomUUID();
+  if (!(await redis.set('dock:lock:' + id, token, 'EX', ttl, 'NX'))) return;
+  try {
+    if (await isHeavy(id)) await lift(id);
+  } finally {
+    await redis.del('dock:lock:' + id);
+  }
+}`;
+
+async function analyze(text: string, others: Record<string, string> = {}) {
+  const { summarize } = setUp({ 'load.js': text, ...others });
+  const work = await recordWork(() => summarize('load.js'));
+  const { findings } = await summarize('load.js');
+  const runsOf = (kind: string): number => work.filter(({ purpose }) => purpose === kind).length;
+  return { ids: findings.map(({ messageId }) => messageId), runsOf, steps: sumWork(work).steps };
+}
+
+test('the callers of a closed function repeat neither its branches nor its overlap', async () => {
+  const callers = ['north', 'south', 'east'].map(
+    (name) => `export async function ${name}(id) { await load(id); }`,
+  );
+  const [alone, called] = [await analyze(CLOSED), await analyze([CLOSED, ...callers].join('\n'))];
+  expect(called.ids).toEqual(['blindDelete']);
+  for (const kind of ['branchOverrides', 'overlap']) {
+    expect(alone.runsOf(kind), kind).toBeGreaterThan(0);
+    expect(called.runsOf(kind), kind).toBe(alone.runsOf(kind));
+  }
+});
+
+test('a caller of a closed function is still reported for the key that it passes', async () => {
+  const { ids } = await analyze(
+    `${CLOSED} export async function anew() { await load(crypto.randomUUID()); }`,
+  );
+  expect(ids).toContain('privateKey');
+});
+
+test.each([
+  [false, 'await redis.del(key);'],
+  [true, 'if (isDone) await redis.del(key);'],
+  [true, 'await release();'],
+])('the work is made to fail (%s) before `finally { %s }`', async (isReplayed, release) => {
+  const { runsOf } = await analyze(`${CLIENT}export async function load(id) {
+    const key = 'dock:lock:' + id;
+    let isDone = false;
+    const release = async () => { if (isDone) await redis.del(key); };
+    if (!(await redis.set(key, '1', 'EX', 9, 'NX'))) return;
+    try { await lift(id); isDone = true; } finally { ${release} }
+  }`);
+  expect(runsOf('failingCall') > 0).toBe(isReplayed);
+});
+
+test.each([
+  ['added one by one', 'exports.prefix = prefix; module.exports.table = table;'],
+  ['listed beside a getter', 'module.exports = { get prefix() { return prefix; }, table };'],
+])('CommonJS exports that are %s are evaluated only if they are read', async (_, exported) => {
+  const run = (size: number) =>
+    analyze(`const { prefix, redis } = require('./keys.js'); ${blindLock('prefix + id')}`, {
+      'keys.js': `const Redis = require('ioredis'); const redis = new Redis();
+        const prefix = 'dock:lock:'; const table = [${'1,'.repeat(size)}]; ${exported} module.exports.redis = redis;`,
+    });
+  const [small, large] = [await run(1), await run(200)];
+  expect(large.ids).toContain('blindDelete');
+  expect(large.steps).toBe(small.steps);
+});
+
+test('ESLint runs the replays of the enabled rules only', async () => {
+  const text = CLOSED.replace(/try \{(.*)\} finally/s, '$1');
+  const failsWork = async (rule: string): Promise<boolean> => {
+    const config: Linter.Config = {
+      plugins: { lockproof: plugin },
+      rules: { [`lockproof/${rule}`]: 'error' },
+      settings: { lockproof: { fixes: 'none', cache: false } },
+    };
+    const work = await recordWork(() => Promise.resolve(new Linter().verify(text, config, `${rule}.js`)));
+    return work.some(({ purpose }) => purpose === 'failingCall');
+  };
+  expect(await failsWork('no-blind-release')).toBe(false);
+  expect(await failsWork('require-release')).toBe(true);
 });
