@@ -93,6 +93,8 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       await page.keyboard.press('Control+Z');
       await poll('the old text', async () => (await workbench.editorText()).includes('isHeld'));
       await saveUntilFixed(0);
+      // VS Code has closed the helper's document behind its tab, so these findings are the scan's.
+      await page.locator('.tab[data-resource-name="mutex.ts"] .monaco-decoration-badge').waitFor();
 
       await workbench.waitForSquiggle('error');
       const titles = await workbench.openQuickFixes(9, 20);

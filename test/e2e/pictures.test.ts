@@ -1,5 +1,5 @@
 /** The pictures of the READMEs, in both languages. Each is taken once the window says what it should. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createProject } from '../extension/support/project.js';
@@ -49,6 +49,9 @@ describe.each(LANGUAGES)('in $locale', async ({ locale, end, drawing, title, vie
   it('speaks the language of VS Code', async () => {
     const project = createProject();
     onTestFinished(project.remove);
+    // A new user has no runtime.
+    rmSync(resolve(project.folder, 'node_modules/lockproof'));
+    project.write('package.json', '{ "type": "module", "dependencies": { "ioredis": "^5.11.1" } }');
     const workbench = await vscode.open(project.folder);
     const { page } = workbench;
     const tabs = page.locator('.editor-group-container.active > .title');
@@ -94,6 +97,10 @@ describe.each(LANGUAGES)('in $locale', async ({ locale, end, drawing, title, vie
     await page.locator('.view-overlays [class*="TextEditorDecorationType"]').waitFor();
     await workbench.lockRows.filter({ hasText: 'order:lock:*' }).locator('.codicon-pass').waitFor();
     await workbench.screenshot(`fixed${end}`, ...parts);
+    await workbench.save('stock.ts');
+    const readme = readFileSync(resolve(import.meta.dirname, `../../extension/README${end}.md`), 'utf8');
+    const added = readme.split('\n').flatMap((line) => (line.startsWith('+') ? line.slice(1).trim() : []));
+    expect(added.filter((line) => !project.read('stock.ts').includes(line))).toEqual([]);
 
     for (const [name, file, style] of [
       [`race${end}`, drawing, 'width: 900px; background: #fff'],
