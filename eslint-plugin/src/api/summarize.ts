@@ -21,6 +21,7 @@ import { soleKeyPatternOf } from '../rules/messages.js';
 import type { OpenFile } from '../project/open-file.js';
 import { resolveRule } from '../rules/presets.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
+import { listUnreportedIds } from '../rules/unreported.js';
 import { placeOf } from '../semantic/place.js';
 import { fill, inLanguage, type Text } from '../support/text.js';
 import { listAssumptions } from '../project/assumptions.js';
@@ -235,9 +236,7 @@ export function listUnreported({ model, path, rules }: SummaryRequest): Set<stri
   const [layers, text] = [rules(), model.readCode(path)];
   const isOff = (rule: RuleDefinition): boolean =>
     (resolveRule(rule, layers).severity ?? 'off') === 'off' && !text.includes(rule.name);
-  const idsOf = ({ messages }: RuleDefinition): string[] => Object.keys(messages);
-  const reported = new Set(RULE_DEFINITIONS.filter((rule) => !isOff(rule)).flatMap(idsOf));
-  return new Set(RULE_DEFINITIONS.flatMap(idsOf).filter((id) => !reported.has(id)));
+  return listUnreportedIds((rule) => !isOff(rule));
 }
 
 /** The first clause of a message, and the rest. Punctuation inside backticks belongs to code. */
