@@ -17,6 +17,7 @@ import type { Node } from '../../../support/types.js';
 import { catchObstacle, Obstacle, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { ttlOf } from '../lock/command-operands.js';
 import { identifyClient } from '../lock/client.js';
+import { findClientDoubts } from '../tests/index.js';
 import { writeCall, insertAfter, lines, replaceRange, withParentheses } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { isPure } from '../../../semantic/purity.js';
@@ -32,7 +33,7 @@ export interface TrackedSet {
   readonly caveats: readonly Caveat[];
 }
 
-export function matchSet({ key: { keyState }, lock }: WorkSection): TrackedSet | Obstacle {
+export function matchSet({ key: { keyState }, lock, acquire }: WorkSection): TrackedSet | Obstacle {
   const { site } = keyState.acquire;
   const command = findFile(site)?.facts().commandOf.get(site);
   const { receiver: client, value, keys: [key] = [] } = command ?? {};
@@ -42,7 +43,8 @@ export function matchSet({ key: { keyState }, lock }: WorkSection): TrackedSet |
   const identified = catchObstacle(() => identifyClient(command));
   if (identified instanceof Obstacle) return identified;
   if (!client || isOptionalChain(site)) return new Obstacle('otherClient', spanOf(site));
-  const caveats: Caveat[] = identified.certainty === 'guessed' ? [{ change: 'unknownClient' }] : [];
+  const caveats: Caveat[] = [...findClientDoubts(command.call, acquire)];
+  if (identified.certainty === 'guessed') caveats.push({ change: 'unknownClient' });
   const set = { operands: { client, key, value }, ttlMs: ttl.text, caveats };
   const place = findInsertionPlace(site);
   const siblings = statementsIn(place.parent) ?? [];

@@ -5,12 +5,12 @@
  *     + answerLockScripts(redis);
  */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, wrapped } from '../../../semantic/ast.js';
-import { valuesOf } from '../../../semantic/definitions.js';
+import { calledOn, calleeName, rootOf, wrapped } from '../../../semantic/ast.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { resultsOf } from '../../../semantic/functions.js';
 import { FILE } from '../../../semantic/reach.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/statements.js';
+import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, readsOf, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
@@ -73,6 +73,10 @@ function findHelperCall(member: Member): CallExpression | undefined {
   );
 }
 
+/** False if the runtime would refuse the double as its client. It takes an object with `exec` for a pipeline. */
+export const passesForClient = (member: Member): boolean =>
+  !!findHelperCall(member) || (!!siblingOf(member, 'eval') && !siblingOf(member, 'exec'));
+
 export function isAnswering(member: Member, use: ChangedUse): boolean {
   const call = findHelperCall(member);
   const checksOwner = !!call?.arguments[1];
@@ -83,12 +87,13 @@ export function isAnswering(member: Member, use: ChangedUse): boolean {
   );
 }
 
+const mayUpdate = (double: Node): boolean =>
+  (mayImportRuntime(fileOf(double)) || isRuntimeDeclared(fileOf(double).path)) &&
+  !isUsedByApplication(double);
+
 /** Null if the double has to be updated by hand. */
 export function writeAnswering(member: Member, use: ChangedUse): DraftEdit[] | null {
-  const file = fileOf(member);
-  const isInstalled = mayImportRuntime(file) || isRuntimeDeclared(file.path);
-  if (!isInstalled || isUsedByApplication(member) || findHelperCall(member) || !isReplayable(member, use))
-    return null;
+  if (!mayUpdate(member) || findHelperCall(member) || !isReplayable(member, use)) return null;
   const double = doubleOf(member);
   const options = use.guard?.removable || hasStore(member) ? ', { checkOwner: true }' : '';
   const hoisted = findHoistedCall(double);
@@ -102,7 +107,44 @@ export function writeAnswering(member: Member, use: ChangedUse): DraftEdit[] | n
     return [...helper.edits, insertAfter(statement, `${helper.name}(${name}${options});`)];
   return isResult || double.type === 'ClassDeclaration'
     ? null
-    : [...helper.edits, prepend(double, `${helper.name}(`), append(double, `${options})`)];
+    : [
+        ...helper.edits,
+        ...dropParentheses(double),
+        prepend(double, `${helper.name}(`),
+        append(double, `${options})`),
+      ];
+}
+
+/**
+ * For a double that is built by assignments: `this.del = …`, `exports.del = …` or `Fake.prototype.del = …`. Empty if it answers
+ * already, and null if it has to be updated by hand. Any other object may be a real client, whose method is restored later.
+ */
+export function writeAssignedAnswering(target: Node, { guard }: ChangedUse): DraftEdit[] | null {
+  if (target.type !== 'MemberExpression' || propertyName(target) !== 'del' || guard) return null;
+  const { object } = target;
+  const isOwn =
+    object.type === 'ThisExpression' ||
+    propertyName(object) === 'exports' ||
+    (propertyName(object) === 'prototype' && !!targetOf(rootOf(object), FILE));
+  const statements = statementsIn(statementOf(target)?.parent) ?? [];
+  const expressions = statements.flatMap((one) => (one.type === 'ExpressionStatement' ? one.expression : []));
+  const isDouble = (node: Node): boolean => textOf(node) === textOf(object);
+  if (
+    expressions.some(
+      (one) => one.type === 'CallExpression' && isCallOf(one, [HELPER]) && one.arguments.some(isDouble),
+    )
+  )
+    return [];
+  const last = expressions.findLast(
+    (one) =>
+      one.type === 'AssignmentExpression' &&
+      one.left.type === 'MemberExpression' &&
+      isDouble(one.left.object),
+  )?.parent;
+  if (!isOwn || !last || !mayUpdate(target)) return null;
+  const hoisted = findHoistedCall(target);
+  const helper = hoisted ? loadHelperInFactory(hoisted) : importHelper(last);
+  return helper && [...helper.edits, insertAfter(last, `${helper.name}(${textOf(object)});`)];
 }
 
 /** The variable that the double's own statement declares or assigns. */
@@ -190,17 +232,17 @@ function loadHelperInFactory(mock: CallExpression): Helper | null {
     name: HELPER,
     edits: [
       ...(isJest || factory.async ? [] : [prepend(factory, 'async ')]),
-      ...insertFirst(factory, first, `const { ${HELPER} } = ${load};`),
+      ...declareBefore(first, `const { ${HELPER} } = ${load};`),
+      ...dropParentheses(first),
     ],
   };
 }
 
-/** The parentheses around an object that an arrow function returns go when it gets a block. */
-function insertFirst(factory: FunctionNode, first: Node, code: string): DraftEdit[] {
-  const source = sourceOf(first);
-  const [open, close] = [source.getTokenBefore(first), source.getTokenAfter(first)];
-  const parentheses = first === factory.body && open?.value === '(' && close ? [open, close] : [];
-  return [...declareBefore(first, code), ...parentheses.map(({ range }) => replaceRange(first, range, ''))];
+/** An object that is an arrow function's body needs its parentheses no more in a call, or behind `return`. */
+function dropParentheses(body: Node): DraftEdit[] {
+  const [open, close] = [sourceOf(body).getTokenBefore(body), sourceOf(body).getTokenAfter(body)];
+  const isWrapped = body.parent?.type === 'ArrowFunctionExpression' && open?.value === '(' && !!close;
+  return isWrapped ? [open, close].map(({ range }) => replaceRange(body, range, '')) : [];
 }
 
 /** Tests may also import a development dependency. */

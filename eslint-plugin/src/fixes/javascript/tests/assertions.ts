@@ -5,7 +5,7 @@
  *     expect(gate.unlock).toHaveBeenCalledWith(key)           →  (key, expect.any(String))
  */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, rootOf } from '../../../semantic/ast.js';
+import { calleeName, rootOf, stringValue } from '../../../semantic/ast.js';
 import { nodesIn, spanOf } from '../../../semantic/sources.js';
 import { evaluateString } from '../../../semantic/strings.js';
 import { resolve } from '../../../semantic/values.js';
@@ -16,15 +16,15 @@ import { insertArgument, replace } from '../text/edits.js';
 import type { ChangedUse, MovedCall } from './change.js';
 import { callsIn, isCallOf } from './frameworks.js';
 import { mayRun } from './runs.js';
-import { expectedArguments, listStubUses, mayReadArgument, type StubUse } from './stubs.js';
+import { expectedArguments, listStubUses, mayReadArgument, nodesNamed, type StubUse } from './stubs.js';
 import type { Suite } from './suite.js';
 
 const ANY_TOKEN = 'expect.any(String)';
 
-const describe = (change: Caveat['change'], node: Node, edit: DraftEdit | null): Caveat => ({
+const describe = (change: Caveat['change'], node: Node, ...edits: DraftEdit[]): Caveat => ({
   change,
   at: spanOf(node),
-  ...(edit && { repair: { change: 'testAcceptsToken', edits: [edit] } }),
+  ...(edits.length > 0 && { repair: { change: 'testAcceptsToken', edits } }),
 });
 
 export function listValueDoubts(
@@ -41,13 +41,43 @@ export function listValueDoubts(
       if ((expected && acceptsAnyString(expected)) || !runs(use.call, assertion.node)) return [];
       // An assertion on a value that varies says more than that it is a string.
       const isPlain = expected && constant !== null && constantOf(expected) === constant;
-      return describe('testExpectsValue', assertion.node, isPlain ? replace(expected, ANY_TOKEN) : null);
+      return describe('testExpectsValue', assertion.node, ...(isPlain ? [replace(expected, ANY_TOKEN)] : []));
     });
   });
   const ofStore = suite.programs
     .flatMap(callsIn)
     .filter((call) => constant !== null && expectsStored(call, constant) && runs(use.call, call));
-  return [...ofCalls, ...ofStore.map((call) => describe('testExpectsValue', call, null))];
+  return [
+    ...ofCalls,
+    ...ofStore.map((call) => describe('testExpectsValue', call, ...acceptStoredToken(suite, call, use))),
+  ];
+}
+
+/** Empty unless the assertion reads the lock's own key, and the tests never store the old value themselves, as another holder's. */
+function acceptStoredToken(suite: Suite, matcher: CallExpression, { key }: ChangedUse): DraftEdit[] {
+  const {
+    callee,
+    arguments: [expected],
+  } = matcher;
+  if (
+    !expected ||
+    callee.type !== 'MemberExpression' ||
+    !isCallOf(matcher, ['toBe', 'toEqual', 'toStrictEqual'])
+  )
+    return [];
+  const isLockKey = (node: Node): boolean =>
+    evaluateString(key).some((part) => 'text' in part) && constantOf(node) !== null && mayEqual(key, node);
+  const readsLock = nodesIn(callee)
+    .map((node) => resolve(node))
+    .some(
+      (read) => read.type === 'CallExpression' && isCallOf(read, ['get']) && read.arguments.some(isLockKey),
+    );
+  const isSeeded = nodesNamed(suite, constantOf(expected) ?? '').some(
+    (node) => stringValue(node) !== null && propertyName(rootOf(node.parent ?? node)) !== 'expect',
+  );
+  return readsLock && !isSeeded && propertyName(callee.object) !== 'not'
+    ? [replace(callee.property, 'toEqual'), replace(expected, ANY_TOKEN)]
+    : [];
 }
 
 export const listArgumentDoubts = (suite: Suite, { call, position }: MovedCall): Caveat[] =>
@@ -57,7 +87,7 @@ export const listArgumentDoubts = (suite: Suite, { call, position }: MovedCall):
       const { node, call: matcher } = assertion;
       const expected = expectedArguments(assertion);
       if (!matcher || !expected || expected.some(isSpread) || position === null || position < expected.length)
-        return describe('testExpectsArguments', node, null);
+        return describe('testExpectsArguments', node);
       const added = [...Array<string>(position - expected.length).fill('undefined'), ANY_TOKEN];
       return describe(
         'testExpectsArguments',

@@ -10,6 +10,7 @@ import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { defineFact } from '../../../workspace/text-facts.js';
 import { Obstacle, type Candidate, type Caveat } from '../../plan/draft.js';
+import { passesForClient } from './answering.js';
 import { constantOf, listArgumentDoubts, listValueDoubts } from './assertions.js';
 import { examineSuites, namesMethod } from './candidates.js';
 import { becomesScript, type ChangedUse, type LockChange } from './change.js';
@@ -93,6 +94,14 @@ export function noteBrokenTests(file: SourceFile, candidate: Candidate): Candida
       if (isDropped(call) && isEdited(statementOf(call) ?? call)) doubts.push(...findWarningDoubts(call));
   return doubts.length > 0 ? { ...candidate, caveats: [...(candidate.caveats ?? []), ...doubts] } : candidate;
 }
+
+/** For a fix that hands the client of a SET to the runtime: names the doubles that the runtime would refuse. */
+export const findClientDoubts = (set: CallExpression, caller: CallExpression): Caveat[] =>
+  examineSuites({ stubbed: [set], asserted: [], targets: [caller] }, (suite) =>
+    listStandIns(suite, set, calleeName(set) ?? '')
+      .filter((member) => !passesForClient(member) && mayRun(suite, caller) && mayRun(suite, set))
+      .map(({ parent }) => ({ change: 'doubleLacksScripts', at: spanOf(parent) })),
+  );
 
 /** True if any test code may replace the client of these commands, or one of their methods. */
 export const mayReplaceClient = (calls: readonly CallExpression[]): boolean =>

@@ -4,8 +4,8 @@ import { moduleNameOf } from '../../../semantic/references.js';
 import { openProgram, projectOf, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { defineFact } from '../../../workspace/text-facts.js';
-import type { Caveat } from '../../plan/draft.js';
-import { isAnswering, writeAnswering } from './answering.js';
+import type { Caveat, DraftEdit } from '../../plan/draft.js';
+import { isAnswering, passesForClient, writeAnswering, writeAssignedAnswering } from './answering.js';
 import type { ChangedUse } from './change.js';
 import { findGeneratedDouble, listManualMocksOf, listStandIns } from './doubles.js';
 import {
@@ -47,14 +47,14 @@ const methodOf = ({ command }: ChangedUse): string => calleeName(command.call) ?
 const listDropped = (use: ChangedUse): string[] =>
   [use, ...(use.guard?.removable ? [use.guard.read] : [])].map(methodOf);
 
-function describeStandIn(member: Member, use: ChangedUse): Caveat {
-  const edits = writeAnswering(member, use);
-  return {
-    change: 'doubleLacksScripts',
-    at: spanOf(member.parent),
-    ...(edits && { repair: { change: 'doubleUpdated', edits } }),
-  };
-}
+const describeDouble = (double: Node, edits: readonly DraftEdit[] | null): Caveat => ({
+  change: 'doubleLacksScripts',
+  at: spanOf(double),
+  ...(edits && { repair: { change: 'doubleUpdated', edits } }),
+});
+
+const describeStandIn = (member: Member, use: ChangedUse): Caveat =>
+  describeDouble(member.parent, writeAnswering(member, use));
 
 function findWrapperStub(
   suite: Suite,
@@ -75,7 +75,10 @@ function findOtherDouble(suite: Suite, use: ChangedUse): Caveat | undefined {
     .flatMap((name) => listStandIns(suite, call, name))
     .find((member) => siblingOf(member, 'set'));
   const double = findGeneratedDouble(suite, call) ?? reader;
-  if (double) return { change: 'doubleLacksScripts', at: spanOf(double) };
+  if (double) return describeDouble(double, null);
+  const [assigned, another] = listSpies(suite, methodOf(use));
+  const edits = assigned && !another && writeAssignedAnswering(assigned, use);
+  if (edits) return edits.length > 0 ? describeDouble(assigned, edits) : undefined;
   const [spy] = listDropped(use).flatMap((name) => [
     ...listSpies(suite, name),
     // Beside a stand-in for another object, a stub of this name is taken to be that object's.
@@ -93,8 +96,7 @@ function repliesAlike(suite: Suite, member: Member, use: ChangedUse): boolean {
   return (
     !!script &&
     !use.guard &&
-    // The runtime takes an object with `exec` and `eval` for a pipeline.
-    !siblingOf(member, 'exec') &&
+    passesForClient(member) &&
     constantReplyOf(script) === 1 &&
     [1, undefined].some((reply) => member.value && constantReplyOf(member.value) === reply) &&
     [methodOf(use), 'eval'].every(

@@ -3,7 +3,7 @@ import { isFunction } from 'lockproof-engine/syntax';
 import { fileOf, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
-import { DEFAULT_WIDTH, readConfiguredWidth, requiresBraces } from './project-style.js';
+import { DEFAULT_WIDTH, readConfiguredWidth, readTrailingComma, requiresBraces } from './project-style.js';
 
 export interface Layout {
   readonly indent: string;
@@ -26,8 +26,10 @@ const describeLayout = once((program: Node): Layout => {
   const { text, lines } = sourceOf(program);
   const nodes = nodesIn(program);
   const branches = nodes.filter((node) => node.type === 'IfStatement');
+  const comma = readTrailingComma(fileOf(program));
   const commaInObjects =
-    endInComma(nodes.map((node) => (node.type === 'ObjectExpression' ? node.properties : []))) ?? true;
+    endInComma(nodes.map((node) => (node.type === 'ObjectExpression' ? node.properties : []))) ??
+    comma !== 'none';
   const width = readConfiguredWidth(fileOf(program)) ?? measureWidth(lines);
   return {
     indent: /^\S.*\{\s*\n(\t| {2,4})\S/m.exec(text)?.[1] ?? '  ',
@@ -40,7 +42,7 @@ const describeLayout = once((program: Node): Layout => {
       endInComma(nodes.map((node) => (node.type === 'CallExpression' ? node.arguments : []))) ??
       // Formatters treat parameters as they do arguments.
       endInComma(nodes.map(listBrokenParameters)) ??
-      commaInObjects,
+      (commaInObjects && comma !== 'es5'),
     commaInObjects,
   };
 });

@@ -57,6 +57,9 @@ function groupsOf(node: Node, text: string, layout: Layout): Group[] {
         : inBrackets(text, node.properties, '{}', layout.commaInObjects);
     case 'ImportDeclaration':
       return node.specifiers.length > 1 ? inBrackets(text, node.specifiers, '{}', layout.commaInObjects) : [];
+    case 'VariableDeclarator':
+      // Type arguments are not broken, so the call's parenthesis may be out of reach.
+      return node.init?.type === 'CallExpression' && node.init.typeArguments ? [hang(node.init)] : [];
     case 'BlockStatement':
       return inBrackets(text, node.body, '{}', false);
     case 'IfStatement':

@@ -36,6 +36,9 @@ export function forbidsConsoleWarn(file: SourceFile): boolean {
   return setting !== undefined && !/allow[^\]]*warn/.test(setting);
 }
 
+export const readTrailingComma = (file: SourceFile): string | undefined =>
+  /trailingCommas?\W+(all|es5|none)/.exec(readSettings(file, FORMATTER_FILE)[0] ?? '')?.[1];
+
 /** Null if the project sets none, or only names a shared preset. */
 export function readConfiguredWidth(file: SourceFile): number | null {
   const [formatter = ''] = readSettings(file, FORMATTER_FILE);
