@@ -6,7 +6,8 @@ import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { valuesOf } from '../../../semantic/definitions.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { isLogCall } from '../../../semantic/logging.js';
 import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { existingRef } from '../lock/token.js';
@@ -81,16 +82,20 @@ export function throwWhenLost(renewal: CallExpression): Draft | null {
   const { statement, edits } = writeWorkFailure(failure, names, renewal);
   const leaves = failure.kind !== 'flag';
   if (leaves && replyNode(renewal).type !== 'AwaitExpression') return null;
-  if (isDropped(renewal))
-    return stopWhenLost([...edits, ...checkReply(names, renewal, 'renewed', statement)]);
+  const exit =
+    failure.kind === 'return' && (!isDropped(renewal) || warnsItself(renewal)) ? 'return;' : statement;
+  if (isDropped(renewal)) return stopWhenLost([...edits, ...checkReply(names, renewal, 'renewed', exit)]);
   const branch = testsOf(renewal).find(({ isPositive }) => !isPositive)?.node.parent;
   const body = branch?.type === 'IfStatement' ? statementsIn(branch.consequent) : null;
   const [first, last] = [body?.[0], body?.at(-1)];
-  // The branch has its own warning.
-  const exit = failure.kind === 'return' ? 'return;' : statement;
   return first && last
     ? stopWhenLost([...edits, leaves ? insertAfter(last, exit) : insertBefore(first, statement)])
     : null;
+}
+
+function warnsItself({ callee }: CallExpression): boolean {
+  const helper = targetOf(callee);
+  return !!helper && nodesIn(helper).some(isLogCall);
 }
 
 export function rethrowLoss(renewal: CallExpression): Draft | null {

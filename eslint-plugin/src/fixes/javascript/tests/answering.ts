@@ -21,6 +21,7 @@ import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import {
   append,
   declareBefore,
+  indent,
   insertAfter,
   insertBefore,
   lines,
@@ -144,7 +145,11 @@ export function writeAssignedAnswering(target: Node, { guard }: ChangedUse): Dra
   if (!isOwn || !last || !mayUpdate(target)) return null;
   const hoisted = findHoistedCall(target);
   const helper = hoisted ? loadHelperInFactory(hoisted) : importHelper(last);
-  return helper && [...helper.edits, insertAfter(last, `${helper.name}(${textOf(object)});`)];
+  if (!helper) return null;
+  const call = `${helper.name}(${textOf(object)});`;
+  // A factory that gets a block has its lines indented.
+  const isIndented = helper.edits.some(({ range }) => range[0] === last.range[0] - last.loc.start.column);
+  return [...helper.edits, insertAfter(last, hoisted && isIndented ? indent(call) : call)];
 }
 
 /** The variable that the double's own statement declares or assigns. */

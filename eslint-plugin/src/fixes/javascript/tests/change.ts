@@ -16,6 +16,7 @@ export interface ChangedUse {
   /** The command itself, or the call of a generic wrapper around it. */
   readonly call: CallExpression;
   readonly command: RedisCommand;
+  readonly key: Node;
   readonly value: Node | null;
   readonly isAtomic: boolean;
   /** The client-side check in front of a release or renewal. */

@@ -43,7 +43,7 @@ export interface Declaration {
 }
 
 export class Names {
-  private readonly shared = new Map<Node, string>();
+  private readonly shared: { subject: Node; purpose: string; name: string }[] = [];
   private readonly locals: { name: string; scope: Node }[] = [];
   private readonly imports = new Map<string, Import>();
   private readonly constants = new Map<string, { name: string; code: string; firstUse: Node }>();
@@ -65,11 +65,11 @@ export class Names {
     return name;
   }
 
-  /** A declaration that several commands need. Only the first request for a subject gets its edits. */
-  share(subject: Node, write: () => Declaration): Declaration {
-    const name = this.shared.get(subject);
+  /** A declaration that several commands need. Only the first request for a subject and purpose gets its edits. */
+  share(subject: Node, write: () => Declaration, purpose = ''): Declaration {
+    const name = this.shared.find((one) => one.subject === subject && one.purpose === purpose)?.name;
     const declaration = name ? { name, edits: [] } : write();
-    this.shared.set(subject, declaration.name);
+    this.shared.push({ subject, purpose, name: declaration.name });
     return declaration;
   }
 

@@ -1,9 +1,10 @@
-/** Decides whether a script and its warning go into one function of the file, rather than to each release. */
+/** Decides whether a script and its warning go into one function of the file, rather than to each release or renewal. */
 import { functionName, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import { functionsAround, isOptionalChain, unwrap } from '../../../../semantic/ast.js';
 import { ownerOf } from '../../../../semantic/contracts.js';
 import { asParameter } from '../../../../semantic/functions.js';
+import { isDropped } from '../../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { hasType } from '../../../../semantic/types.js';
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
@@ -16,6 +17,7 @@ import { matchReply } from './reply.js';
 import type { Script } from './sender.js';
 
 export interface LocalHelper {
+  readonly name: string;
   readonly script: Script;
   readonly client: Node;
   /** True if the client is a local variable, which each call has to pass. */
@@ -26,9 +28,7 @@ export interface LocalHelper {
   readonly exists: boolean;
 }
 
-export const LOCAL_HELPER = `delete${OWNER_SUFFIX}`;
-
-/** Null if the release reads as well in place, or if its client, its logger or the type of its key is known only there. */
+/** Null if the command reads as well in place, or if its client, its logger or the type of its key is known only there. */
 export function matchLocalHelper(
   use: JavaScriptUse,
   script: Script,
@@ -36,7 +36,10 @@ export function matchLocalHelper(
 ): LocalHelper | null {
   const { call, command, key } = use;
   const client = command.receiver;
-  if (!client || !isPlainRelease(use) || nodesIn(client).some(({ type }) => type === 'Super')) return null;
+  const [name, isPlain] = script.ttl
+    ? [`renew${OWNER_SUFFIX}`, isPlainRenewal]
+    : [`delete${OWNER_SUFFIX}`, isPlainRelease];
+  if (!client || !isPlain(use) || nodesIn(client).some(({ type }) => type === 'Super')) return null;
   const takesClient = isLocal(client);
   if (isTypeScript(call) && (takesClient || !hasType(key, 'string') || !isAlwaysSet(unwrap(client))))
     return null;
@@ -46,26 +49,25 @@ export function matchLocalHelper(
     !takesClient &&
     listCompareAndDeletes(command).some(
       ({ fn, script: { keys } }) =>
-        functionName(fn) === LOCAL_HELPER &&
+        functionName(fn) === name &&
         (ownerOf(fn) ? fn.parent : fn).parent === host.parent &&
         keys.every(asParameter),
     );
-  const releases = all.filter((site) => site.use.path === use.path && isPlainRelease(site.use));
-  const isWanted = releases.length > 1 || needsCallback(call);
-  const isNameFree = (): boolean =>
-    nodesIn(sourceOf(call).ast).every((node) => propertyName(node) !== LOCAL_HELPER);
-  // Any DEL of the file may get to share the helper.
+  const alike = all.filter((site) => site.use.path === use.path && isPlain(site.use));
+  const isWanted = alike.length > 1 || needsCallback(call);
+  const isNameFree = (): boolean => nodesIn(sourceOf(call).ast).every((node) => propertyName(node) !== name);
+  // Any such command of the file may get to share the helper.
   const hasOneClient = fileOf(call)
     .facts()
     .commands.every(
       ({ op, queued, receiver }) =>
-        op !== 'del' ||
+        (op !== command.op && !alike.some((site) => site.use.command.op === op)) ||
         queued ||
         !receiver ||
         (textOf(receiver) === textOf(client) && isLocal(receiver) === takesClient),
     );
   return exists || (isWanted && hasOneClient && isNameFree())
-    ? { script, client, takesClient, host, exists }
+    ? { name, script, client, takesClient, host, exists }
     : null;
 }
 
@@ -76,13 +78,14 @@ const isLocal = (expression: Node): boolean =>
     return !!variable && readsOf(variable).includes(node) && variable.scope.block.type !== 'Program';
   });
 
-const isPlainRelease = ({ role, call, command, wrappers }: JavaScriptUse): boolean =>
-  role === 'release' &&
-  command.op === 'del' &&
-  !command.queued &&
-  !command.callback &&
-  wrappers.length === 0 &&
-  !isOptionalChain(call);
+const isPlainRelease = (use: JavaScriptUse): boolean =>
+  use.role === 'release' && use.command.op === 'del' && isDirect(use);
+
+const isPlainRenewal = (use: JavaScriptUse): boolean =>
+  use.role === 'renew' && !use.guard && isDropped(use.call) && isDirect(use);
+
+const isDirect = ({ call, command, wrappers }: JavaScriptUse): boolean =>
+  !command.queued && !command.callback && wrappers.length === 0 && !isOptionalChain(call);
 
 /** True if the warning could only follow in a `.then`. */
 const needsCallback = (call: CallExpression): boolean =>

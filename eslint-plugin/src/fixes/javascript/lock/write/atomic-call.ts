@@ -54,11 +54,16 @@ export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCal
   };
 }
 
-/** The call of a function of the project that takes the token last, and records a lost lease. */
-export function callWithToken(callee: string, args: readonly Node[], { use, token }: Target): AtomicCall {
+/** The call of a function of the project that takes the token after its own arguments, and records a lost lease. */
+export function callWithToken(
+  callee: string,
+  args: readonly Node[],
+  { use, token }: Target,
+  ttlMs?: string,
+): AtomicCall {
   const last = token.isString || !isTypeScript(use.call) ? token.text : `String(${token.text})`;
   return {
-    code: writeCall(callee, [...args.map(textOf), last]),
+    code: writeCall(callee, [...args.map(textOf), last, ...(ttlMs ? [ttlMs] : [])]),
     outcome: '',
     recordsLoss: true,
     isBoolean: false,

@@ -1,7 +1,10 @@
 /** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
 import { outlineScript } from 'lockproof-engine/lua';
-import { isOptionalChain } from '../../../../semantic/ast.js';
+import { isFunction } from 'lockproof-engine/syntax';
+import { calleeName, isOptionalChain } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
+import { targetOf } from '../../../../semantic/definitions.js';
+import { chainedCall, resultsOf } from '../../../../semantic/functions.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
@@ -63,7 +66,8 @@ export function checkReply(
   onLoss: string,
   writeTest = (name: string): string => writeIsFailure(call, name),
 ): DraftEdit[] {
-  const reply = replyNode(call);
+  const caught = findSilentCatch(call);
+  const reply = replyNode(caught ?? call);
   const statement = reply.parent;
   if (reply.type !== 'AwaitExpression' || statement?.type !== 'ExpressionStatement') {
     return [
@@ -73,13 +77,23 @@ export function checkReply(
       ),
     ];
   }
+  // Work renews several times, so a helper's reply is tested in place rather than in one variable for each.
+  if (flag === 'renewed' && !caught && targetOf(call.callee))
+    return [replaceStatement(statement, ifStatement(statement, writeTest(`(${textOf(reply)})`), onLoss))];
   const name = names.declare(statement.parent, flag);
-  const check = ifStatement(statement, writeTest(name), onLoss);
+  const check = ifStatement(statement, (caught ? `${name} !== undefined && ` : '') + writeTest(name), onLoss);
   const hasOwnLine =
     statementsIn(statement.parent) && statement.loc.start.line > statement.parent.loc.start.line;
   return hasOwnLine
     ? [prepend(statement, `const ${name} = `), insertAfter(statement, check)]
     : [replaceStatement(statement, lines(`const ${name} = ${textOf(reply)};`, check))];
+}
+
+/** The `.catch(() => {})` behind a call. Its result tells an error from any reply. */
+function findSilentCatch(call: CallExpression): CallExpression | null {
+  const next = chainedCall(call);
+  const [handler] = next && calleeName(next) === 'catch' ? next.arguments : [];
+  return handler && isFunction(handler) && resultsOf(handler).length === 0 ? next : null;
 }
 
 interface LossHandler {

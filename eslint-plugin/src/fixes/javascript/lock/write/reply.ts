@@ -146,7 +146,7 @@ function returnOutcome({ call, atomic }: Rewriting): DraftEdit[] {
   const { code } = atomic;
   return [
     ...(type ? [replace(type, 'Promise<boolean>')] : []),
-    replace(reply, head + (atomic.recordsLoss ? code : `(await ${code}) === 1`)),
+    replace(reply, head + (atomic.isBoolean ? code : `(await ${code}) === 1`)),
   ];
 }
 
