@@ -84,6 +84,12 @@ export function throwWhenLost(renewal: CallExpression): Draft | null {
   if (leaves && replyNode(renewal).type !== 'AwaitExpression') return null;
   const exit =
     failure.kind === 'return' && (!isDropped(renewal) || warnsItself(renewal)) ? 'return;' : statement;
+  const { parent: own } = replyNode(renewal);
+  // Work renews several times, so a helper's reply is tested in place rather than in one variable for each.
+  if (leaves && own?.type === 'ExpressionStatement' && targetOf(renewal.callee)) {
+    const test = writeIsFailure(renewal, `(${textOf(own.expression)})`);
+    return stopWhenLost([replaceStatement(own, ifStatement(own, test, exit))]);
+  }
   if (isDropped(renewal)) return stopWhenLost([...edits, ...checkReply(names, renewal, 'renewed', exit)]);
   const branch = testsOf(renewal).find(({ isPositive }) => !isPositive)?.node.parent;
   const body = branch?.type === 'IfStatement' ? statementsIn(branch.consequent) : null;

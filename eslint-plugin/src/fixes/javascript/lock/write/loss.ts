@@ -3,7 +3,6 @@ import { outlineScript } from 'lockproof-engine/lua';
 import { isFunction } from 'lockproof-engine/syntax';
 import { calleeName, isOptionalChain } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
-import { targetOf } from '../../../../semantic/definitions.js';
 import { chainedCall, resultsOf } from '../../../../semantic/functions.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/statements.js';
@@ -77,9 +76,6 @@ export function checkReply(
       ),
     ];
   }
-  // Work renews several times, so a helper's reply is tested in place rather than in one variable for each.
-  if (flag === 'renewed' && !caught && targetOf(call.callee))
-    return [replaceStatement(statement, ifStatement(statement, writeTest(`(${textOf(reply)})`), onLoss))];
   const name = names.declare(statement.parent, flag);
   const check = ifStatement(statement, (caught ? `${name} !== undefined && ` : '') + writeTest(name), onLoss);
   const hasOwnLine =
