@@ -54,7 +54,13 @@ export function matchLocalHelper(
         keys.every(asParameter),
     );
   const alike = all.filter((site) => site.use.path === use.path && isPlain(site.use));
-  const isWanted = alike.length > 1 || needsCallback(call);
+  // A move matches each command by itself, so a repeated renewal is also looked for in the file.
+  const isRepeated =
+    !!script.ttl &&
+    fileOf(call)
+      .facts()
+      .commands.some((other) => other.call !== call && textOf(other.call) === textOf(call));
+  const isWanted = alike.length > 1 || isRepeated || needsCallback(call);
   const isNameFree = (): boolean => nodesIn(sourceOf(call).ast).every((node) => propertyName(node) !== name);
   // Any such command of the file may get to share the helper.
   const hasOneClient = fileOf(call)
