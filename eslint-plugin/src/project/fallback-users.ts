@@ -48,14 +48,13 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
     visited.add(input.fn);
     const { calls, possible, passedOn, isExported } = findCallers(input.fn, PROJECT, true);
     const unresolved = possible.flatMap((node) => invocationOf(node) ?? []);
-    const isEntry = isOwn || (isExported && isTokenDefect(defect));
-    if (isEntry && calls.length + unresolved.length === 0) return site;
+    if (isOwn && calls.length + unresolved.length === 0) return site;
     for (const call of new Set([...calls, ...unresolved.filter((one) => mayName(one.callee, input.fn))])) {
       const forwarded = findForwardedInput(input, call);
-      // The job of a handler that only a library calls may lack the field.
-      const isOfMessage =
-        input.option === null && !!forwarded?.option && callersOf(forwarded.fn).calls.length === 0;
-      const user = forwarded && !isOfMessage ? search(forwarded, false) : mayHarmLock(call, input) && call;
+      const user =
+        forwarded && !isFieldOfMessage(forwarded, input, call)
+          ? search(forwarded, false)
+          : mayHarmLock(call, input) && call;
       if (user) return user;
     }
     return (
@@ -87,6 +86,12 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
   const found = input && attempt(() => search(input, true));
   return found instanceof Error ? site : found;
 }
+
+/** True for `unlock(key, job.token)` and `run(job)` in a handler that only a library calls. Its job may lack the field. */
+const isFieldOfMessage = (forwarded: Input, input: Input, call: Invocation): boolean =>
+  forwarded.option !== null &&
+  (input.option === null || argumentFor(input, call) === 'hidden') &&
+  callersOf(forwarded.fn).calls.length === 0;
 
 /** A helper named `clearLock` makes none of its calls a forced release. The caller's own name, or a script's top level, has to. */
 function isMeantToForce(call: Node): boolean {
