@@ -29,7 +29,7 @@ const MAX_IMPORTED_CHARS = 300_000;
 /** In characters of source. A tree takes about 40 bytes per character. */
 const PARSED_CAPACITY = { own: 3_000_000, guest: 800_000 };
 /** In characters. A guest leaves the store at its default, since V8 grows a heap to four times its live size. */
-const OWN_TEXT_CAPACITY = 24_000_000;
+const OWN_TEXT_CAPACITY = 12_000_000;
 /** In interpreter steps of the traces that are kept. */
 const OPEN_CAPACITY = { own: 700_000, guest: 60_000 };
 const OPEN_OVERHEAD = 500;
