@@ -72,8 +72,8 @@ export class GuidedEnvironment extends Environment implements Externals {
     const mayBeLockCall =
       callee.kind === 'unknown' &&
       site.type === 'CallExpression' &&
-      calledName(site) === name &&
-      scanOf(scope.activation.module).relevantCalls.has(site);
+      scanOf(scope.activation.module).relevantCalls.has(site) &&
+      calledName(site) === name;
     if (!mayBeLockCall) return this.callModel(call);
     const method = unwrapExpression(site.callee);
     const result = this.callResolvedReceiver(call, method);
@@ -198,7 +198,8 @@ export class GuidedEnvironment extends Environment implements Externals {
   prefersBranch(node: Node, { activation }: Scope): boolean {
     const { program } = activation.module;
     if (!activation.fn && createsClientIn(program, node)) return true;
-    const { transitiveAcquireCalls, releaseCalls } = scanOf(activation.module);
+    const { lockFunctions, transitiveAcquireCalls, releaseCalls } = scanOf(activation.module);
+    if (activation.fn && !lockFunctions.has(activation.fn)) return false;
     const [first, last] = activation.fn?.range ?? [0, Infinity];
     // Later calls are counted from the end of the whole `if`, so the other side does not count.
     const { parent } = node;

@@ -4,6 +4,7 @@ import { Module } from '../interpreter/module.js';
 import { Run, type Branch, type TraceEvent } from '../interpreter/run.js';
 import type { Steering } from '../interpreter/steering.js';
 import type { Defect } from '../knowledge/defects.js';
+import { memoizeByNode } from '../memoize.js';
 import type { ProjectNames } from '../models/index.js';
 import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/server.js';
 import type { FunctionNode, Node, Program } from '../syntax.js';
@@ -176,6 +177,7 @@ export function execute(context: AnalysisContext, plan: Plan): Trace {
 }
 
 const isSamePlan = (a: Plan, b: Plan): boolean =>
+  faultSignature(a) === faultSignature(b) &&
   a.steps.length === b.steps.length &&
   a.steps.every((step, index) => originOf(step) === originOf(b.steps[index])) &&
   a.branchOverrides?.size === b.branchOverrides?.size &&
@@ -183,30 +185,24 @@ const isSamePlan = (a: Plan, b: Plan): boolean =>
   originOf(a.meanwhile?.step) === originOf(b.meanwhile?.step) &&
   a.meanwhile?.acquire === b.meanwhile?.acquire &&
   a.goal === b.goal &&
-  a.until === b.until &&
-  faultSignature(a) === faultSignature(b);
+  a.until === b.until;
 
 const originOf = (step: Step | undefined): object | undefined =>
   step && 'entry' in step ? step.entry : step;
 
-const faultSignature = ({
-  interleaving,
-  overlap,
-  preheld,
-  outage,
-  failingCall,
-  isolated = false,
-}: Plan): string =>
-  [
-    interleaving?.at,
-    interleaving?.when,
-    interleaving?.stores?.id,
-    interleaving?.isAlike,
-    overlap?.acquire,
-    overlap && JSON.stringify(overlap.repeats),
-    preheld?.at,
-    preheld?.key.id,
-    failingCall,
-    outage,
-    isolated,
-  ].join();
+const faultSignature = memoizeByNode(
+  ({ interleaving, overlap, preheld, outage, failingCall, isolated = false }: Plan): string =>
+    [
+      interleaving?.at,
+      interleaving?.when,
+      interleaving?.stores?.id,
+      interleaving?.isAlike,
+      overlap?.acquire,
+      overlap && JSON.stringify(overlap.repeats),
+      preheld?.at,
+      preheld?.key.id,
+      failingCall,
+      outage,
+      isolated,
+    ].join(),
+);

@@ -64,13 +64,13 @@ export function callExternal(call: ExternalCall): Value {
   run.record(event);
   const fails = run.callFails();
   // Callbacks given to a constructor are left to the platform model.
-  const callbacks =
-    isNew || isUnrelatedRoute(call)
-      ? []
-      : args
-          .filter(mayHoldFunctions)
-          .flatMap((arg) => [...functionsIn([arg], fails), ...nestedCallbacksIn(arg, site, run)]);
-  const results = callAll(callbacks, call);
+  const holders = isNew ? [] : args.filter(mayHoldFunctions);
+  const callbacksIn = (arg: Value): Function[] => [
+    ...functionsIn([arg], fails),
+    ...nestedCallbacksIn(arg, site, run),
+  ];
+  const results =
+    holders.length === 0 || isUnrelatedRoute(call) ? [] : callAll(holders.flatMap(callbacksIn), call);
   if (fails) return failure(call);
   const output = unknown(scope.activation.inputIdAt(site), 'result', {
     name: call.name,
@@ -191,15 +191,14 @@ const mayHoldFunctions = (value: Value): boolean =>
 
 /** The callbacks among the arguments and in option objects. Error handlers are included only if the call fails. */
 export function functionsIn(args: readonly Value[], fails = false): Function[] {
-  return args
-    .filter(({ kind }) => kind === 'function' || kind === 'object')
-    .flatMap((arg) => {
-      if (arg.kind === 'function') return fails || !isErrorHandler(arg.node) ? [arg] : [];
-      if (arg.kind !== 'object' || arg.proto) return [];
-      return [...arg.properties].flatMap(([name, value]) =>
-        value.kind === 'function' && (fails || !ERROR_HANDLER_NAME.test(name)) ? [value] : [],
-      );
-    });
+  const found: Function[] = [];
+  for (const arg of args)
+    if (arg.kind === 'function') {
+      if (fails || !isErrorHandler(arg.node)) found.push(arg);
+    } else if (arg.kind === 'object' && !arg.proto)
+      for (const [name, value] of arg.properties)
+        if (value.kind === 'function' && (fails || !ERROR_HANDLER_NAME.test(name))) found.push(value);
+  return found;
 }
 
 /** Nested callbacks, as in `series([acquire, work, release])`. They run only if one of them leads to a lock. */

@@ -8,8 +8,6 @@ import { resolveRule } from '../rules/presets.js';
 import { fill, inLanguage } from '../support/text.js';
 import { openLintedFile, runningRulesOf } from './linted-file.js';
 
-export { runningRulesOf };
-
 /** ESLint does not show a rule the levels of others. A rule that is missing among most of `recommended` was turned off. */
 function isOffInEslint(name: string, running: ReadonlyMap<string, unknown>): boolean {
   const recommended = RULE_DEFINITIONS.filter(({ preset }) => preset === 'recommended');
