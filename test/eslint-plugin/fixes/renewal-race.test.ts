@@ -14,6 +14,7 @@ const program = (
   acquire: string,
   release: string,
   helpers = '',
+  setup = '',
 ): string => `const { Redis } = require('ioredis');
 const { db } = require('shop');
 
@@ -26,6 +27,7 @@ async function takeSeat() {
 
 exports.book = async (show) => {
   const key = \`seat:lock:\${show}\`;
+  ${setup}
   if (!(await ${acquire})) return 'busy';
   try {
     await takeSeat();
@@ -44,6 +46,20 @@ async function lock(key) {
 
 async function unlock(key) {
   await redis.del(key);
+}
+`;
+
+const LOCK_CLASS = `
+class Lock {
+  #token = crypto.randomUUID();
+
+  async acquire(key) {
+    return (await redis.set(key, this.#token, 'PX', 2400, 'NX')) === 'OK';
+  }
+
+  async release(key) {
+    await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, this.#token);
+  }
 }
 `;
 
@@ -69,6 +85,10 @@ function load(code: string, db: object): Book {
 test.each([
   ['inline', program(SET, 'redis.del(key)')],
   ['helpers', program('lock(key)', 'unlock(key)', HELPERS)],
+  [
+    'private token',
+    program('lock.acquire(key)', 'lock.release(key)', LOCK_CLASS, 'const lock = new Lock();'),
+  ],
 ])('%s', async (show, code) => {
   const { files, left } = await fixProject(
     { 'lockproof.config.json': '{ "preset": "strict" }', 'run.js': code },
