@@ -59,7 +59,12 @@ it.each([
   const options = { parser: 'typescript', printWidth: 30 };
   const workspace = createWorkspace(
     server,
-    { '.prettierrc': JSON.stringify(options) },
+    // Only running this file shows its width.
+    {
+      'prettier.config.cjs':
+        "require('fs').writeFileSync(__dirname + '/ran', 'true');\nmodule.exports = { printWidth: Number('30') };\n",
+      ran: 'false',
+    },
     createProject(['prettier']),
   );
   const document = await workspace.open('stock.ts', await format(workspace.read('stock.ts'), options));
@@ -67,6 +72,7 @@ it.each([
   if (fix) await document.apply(fix);
   expect(document.text).toContain('releaseLease');
   expect(await check(document.text, options)).toBe(isFormatted);
+  expect(workspace.read('ran')).toBe(String(isFormatted));
 });
 
 /** A lock that another request releases, so that the helper cannot require a token. */
