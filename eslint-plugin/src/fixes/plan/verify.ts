@@ -64,7 +64,7 @@ export function createVerifiers(
       signatures.some((span) => span.path === file.path && span.range[1] === range[1]);
     return new FixVerifier(
       file.locks().analysis,
-      { program, isChanged, isBesideEdit, hasNewSignature },
+      { program, isChanged: once(isChanged), isBesideEdit: once(isBesideEdit), hasNewSignature },
       {
         ...host,
         resolve,
