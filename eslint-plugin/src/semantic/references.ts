@@ -271,7 +271,7 @@ export function findCallers(fn: FunctionNode, reach: Reach, isExhaustive: boolea
   } = new ReferenceSearch(owner ?? fn, reach, isExhaustive);
   const calls = [...references].flatMap((node) => invocationOf(node) ?? []);
   const passedOn = [...references].filter((node) => !invocationOf(node) && !isStaticAccess(node, owner));
-  const possible = [...unresolved].filter((node) => mayStandFor(node, fn));
+  const possible = [...unresolved].filter((node) => mayStandFor(node, fn, reach));
   const first = passedOn[0] ?? possible[0];
   const escape: Span | null = first ? spanOf(first) : path ? { path, range: [0, 0] } : null;
   return { calls, passedOn, possible, unreadable: path ?? null, isExported, escape };
@@ -299,8 +299,7 @@ function isPooledConnection(object: Node): boolean {
 }
 
 /** A namesake is ruled out by too few arguments, as in a pool's `client.release()`, or by not being a function at all. */
-function mayStandFor(node: Node, fn: FunctionNode): boolean {
-  if (node.type === 'MemberExpression' && hasOwnLocks(node.object)) return false;
+function mayStandFor(node: Node, fn: FunctionNode, reach: Reach): boolean {
   const required = parametersOf(fn).filter((parameter) => !isOptional(parameter)).length;
   const signature =
     node.type === 'TSPropertySignature'
@@ -311,8 +310,9 @@ function mayStandFor(node: Node, fn: FunctionNode): boolean {
   if (signature && 'params' in signature)
     return signature.params.length >= required && !signaturesOf(fn).some((own) => own === signature);
   const call = invocationOf(node);
-  if (call) return call.arguments.length >= Math.min(required, 1);
-  return (
-    node.parent?.type === 'MemberExpression' && /^(?:bind|call|apply)$/.test(propertyName(node.parent) ?? '')
-  );
+  const isCalled = call
+    ? call.arguments.length >= Math.min(required, 1)
+    : node.parent?.type === 'MemberExpression' && /^(?:bind|call|apply)$/.test(propertyName(node.parent) ?? '');
+  // A wider reach would let each search of callers start another, without a bound.
+  return isCalled && !(node.type === 'MemberExpression' && hasOwnLocks(node.object, reach));
 }
