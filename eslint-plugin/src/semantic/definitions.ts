@@ -1,4 +1,5 @@
 /** Flow-insensitive points-to analysis across files: what may an expression evaluate to? Declared types stand in for injected values. */
+import { distinct, groupBy } from '../support/groups.js';
 import { calleeName, functionOf, isClass, parentOf, stringValue, unwrap } from './ast.js';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { lazy } from '../support/once.js';
@@ -46,9 +47,17 @@ export const definitionsOf = (node: Node, reach = PROJECT): readonly Definition[
   evaluateOnce(node, reach);
 
 const evaluateOnce = memoizeByReach(
-  (node: Node, reach): readonly Definition[] => [...new Set(evaluateCast(node, reach))],
+  (node: Node, reach): readonly Definition[] => withoutRepeats(evaluateCast(node, reach)),
   [],
 );
+
+/** Each caller adds its own copies, so a value that many functions pass on would multiply at every step. */
+function withoutRepeats(definitions: readonly Definition[]): readonly Definition[] {
+  if (definitions.length < 2) return definitions;
+  const idOf = (one: Definition): string =>
+    one.kind === 'package' ? `package ${one.name} ${String(one.member)}` : one.kind;
+  return [...groupBy(definitions, ({ node }) => node).values()].flatMap((alike) => distinct(alike, idOf));
+}
 
 export const valuesOf = (node: Node, reach = PROJECT): Definition[] =>
   definitionsOf(node, reach).filter((one) => !isEmptyValue(one.node));
@@ -135,14 +144,13 @@ export const select = (
   name: string | null,
   reach: Reach,
 ): readonly Definition[] =>
-  name === null ? UNKNOWN : objects.flatMap((object) => memberOf(object, name, reach));
+  name === null ? UNKNOWN : withoutRepeats(objects.flatMap((object) => memberOf(object, name, reach)));
 
 function evaluateCall(call: CallExpression, reach: Reach): readonly Definition[] {
   const [first] = call.arguments;
   if (first && calleeName(call) === 'require' && stringValue(first) !== null)
     return requireModule(first, reach);
   if (first && calleeName(call) === 'freeze') return definitionsOf(first, reach);
-  // A callee may have thousands of definitions. They share these results, which `definitionsOf` then lists once.
   const declared = lazy(() => evaluateOpaqueResult(call, reach));
   const unknown: Definition = { kind: 'unknown', node: call };
   return valuesOf(call.callee, reach).flatMap((callee): readonly Definition[] => {

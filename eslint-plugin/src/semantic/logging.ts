@@ -94,7 +94,10 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
     !!receiver &&
     writesLogLine(call, method ?? '') &&
     valuesOf(receiver, IMPORTS).some(({ kind }) => kind === 'shape');
-  const sources = valuesOf(logger, isDeclared ? WITHOUT_CALLERS : PROJECT);
+  // The receiver of a method that is no log level is not searched either, and its call then counts as unknown.
+  const mayBeLogger = !receiver || !method || isLogMethod(method);
+  const reach = mayBeLogger && !isDeclared ? PROJECT : WITHOUT_CALLERS;
+  const sources = valuesOf(logger, reach);
   if (
     sources.length > 0 &&
     sources.every(
@@ -104,7 +107,7 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
     )
   )
     return 'log';
-  const injected = targetOf(callee);
+  const injected = targetOf(callee, reach);
   return injected ? effectOfCode(injected) : 'other';
 }, 'none');
 

@@ -21,8 +21,8 @@ import { calledOn, calleeName, rootOf, stringValue, unwrap, wrapped } from '../.
 import { qualifiedNameOf, resultOfBuiltIn } from '../../semantic/built-ins.js';
 import { isEmptyValue, targetOf, valuesOf } from '../../semantic/definitions.js';
 import { asParameter, chainedCall, resultsOf } from '../../semantic/functions.js';
-import { isLogCall } from '../../semantic/logging.js';
-import { PROJECT } from '../../semantic/reach.js';
+import { isLogCall, isNamedAsLog } from '../../semantic/logging.js';
+import { PROJECT, WITHOUT_CALLERS } from '../../semantic/reach.js';
 import { holderOf } from '../../semantic/reply-uses.js';
 import { fileOf, importsReach, SearchTooLarge } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/values.js';
@@ -124,17 +124,23 @@ const isCombinator = ({ callee }: CallExpression): boolean =>
 /** True for the argument in `withTimeout(save())` and `withTimeout(work())`. */
 const isAsyncCall = (node: Node): boolean =>
   node.type === 'CallExpression' &&
-  (!!asParameter(node.callee) || listFunctions(node.callee).some(({ async }) => async));
+  (!!asParameter(node.callee) || listFunctions(node.callee, null).some(({ async }) => async));
 
-/** The project's functions that an expression may name. Callers and implementations are searched only if the imports do not say. */
-export function listFunctions(expression: Node): FunctionNode[] {
+/**
+ * The project's functions that an expression may name. Implementations are searched only if the imports do not say.
+ * @param owner the function that holds the lock. Outside its file, a parameter is mostly a context that the whole project passes
+ * around, so only the callers that inject a field are searched.
+ */
+export function listFunctions(expression: Node, owner: Node | null = expression): FunctionNode[] {
+  const asksCallers =
+    (!!owner && fileOf(owner) === fileOf(expression)) || rootOf(expression).type === 'ThisExpression';
   const near = valuesOf(expression, importsReach(expression));
   const isOpen =
     fileOf(expression).settings.imports &&
     near.every(({ kind, node }) => kind !== 'package' && !(node && isFunction(node)));
   try {
-    return (isOpen ? valuesOf(expression, PROJECT) : near).flatMap(({ node }) =>
-      node && isFunction(node) ? node : [],
+    return (isOpen ? valuesOf(expression, asksCallers ? PROJECT : WITHOUT_CALLERS) : near).flatMap(
+      ({ node }) => (node && isFunction(node) ? node : []),
     );
   } catch (error) {
     if (error instanceof SearchTooLarge) return [];
@@ -143,11 +149,11 @@ export function listFunctions(expression: Node): FunctionNode[] {
 }
 
 /** The functions in which to look for a call's writes. Empty if the call itself shows what it does. */
-export function listCallees(call: Call, { callees }: TracedWork): FunctionNode[] {
+export function listCallees(call: Call, { callees, owner }: TracedWork): FunctionNode[] {
   if (call.type !== 'CallExpression' || sqlOf(call) || isPassive(call)) return [];
   const passed = call.arguments.flatMap((one) => (one.type === 'Identifier' ? resolve(one) : []));
   const entered = [...(callees.get(call) ?? [])].filter((fn) => !contains(call, fn) && !passed.includes(fn));
-  const known = [...new Set([...entered, ...listFunctions(call.callee)])];
+  const known = [...new Set([...entered, ...listFunctions(call.callee, owner)])];
   return known.length > 0
     ? known
     : listAlternatives(calleeOf(call)).flatMap((one) => targetOf(one, importsReach(one)) ?? []);
@@ -182,7 +188,7 @@ export function isPassive(call: Call): boolean {
     isListMethod(call) ||
     isPromiseMethod(calleeName(call)) ||
     resultOfBuiltIn(call) !== null ||
-    isLogCall(call) ||
+    ((isNamedAsLog(call) || !findConsumer(call)) && isLogCall(call)) ||
     isResponse(call)
   );
 }

@@ -302,7 +302,7 @@ export class WorkOutliner {
         ? []
         : isDirect
           ? listCallees(call, traced)
-          : listFunctions(called);
+          : listFunctions(called, traced.owner);
     if (functions.length === 0) {
       if (
         (parameter ?? appliedBy(call) ?? isSelected(called)) &&

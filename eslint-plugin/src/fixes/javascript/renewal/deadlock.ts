@@ -19,7 +19,7 @@ export function findNestedWait({ key, work }: WorkSection): Node | undefined {
     if (call === site) return waits;
     return (
       depth < MAX_DEPTH &&
-      listFunctions(call.callee).some((fn) =>
+      listFunctions(call.callee, work.fn).some((fn) =>
         listAwaitedCalls(fn).some((inner) => leadsToWait(inner, waits, depth + 1)),
       )
     );
