@@ -312,7 +312,8 @@ function mayStandFor(node: Node, fn: FunctionNode, reach: Reach): boolean {
   const call = invocationOf(node);
   const isCalled = call
     ? call.arguments.length >= Math.min(required, 1)
-    : node.parent?.type === 'MemberExpression' && /^(?:bind|call|apply)$/.test(propertyName(node.parent) ?? '');
+    : node.parent?.type === 'MemberExpression' &&
+      /^(?:bind|call|apply)$/.test(propertyName(node.parent) ?? '');
   // A wider reach would let each search of callers start another, without a bound.
   return isCalled && !(node.type === 'MemberExpression' && hasOwnLocks(node.object, reach));
 }

@@ -15,7 +15,14 @@ import { Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { findOwnShape, type Shape } from '../lock/move/widening.js';
 import { insertIntoList, operandText } from '../text/edits.js';
 import type { Names } from '../text/names.js';
-import { findHiddenField, listResultTypes, matchGetter, matchHandleField, writeExposure, type Exposure } from './hidden-token.js';
+import {
+  findHiddenField,
+  listResultTypes,
+  matchGetter,
+  matchHandleField,
+  writeExposure,
+  type Exposure,
+} from './hidden-token.js';
 
 export interface TokenName {
   /** The token itself, the object that has it, or the pattern that takes that object apart. */
@@ -35,14 +42,16 @@ interface Holder {
 /** @param place the start of the work */
 export function matchTokenName(section: WorkSection, place: Node): TokenName | Obstacle {
   for (const name of listTokenNames(section))
-    if (name && isReadableAt(name.node, place)) return { ...name, isOptional: !outcomeAt(place, section.acquire) };
+    if (name && isReadableAt(name.node, place))
+      return { ...name, isOptional: !outcomeAt(place, section.acquire) };
   return new Obstacle('leaseOutOfReach', spanOf(section.acquire));
 }
 
 /** Lazily; first those that need no edit of the lock's helper. */
 function* listTokenNames({ key, acquire }: WorkSection): Generator<TokenName | null> {
   const reply = replyNode(acquire);
-  const result = reply.parent?.type === 'VariableDeclarator' ? reply.parent.id : holderOf(reply)?.identifiers[0];
+  const result =
+    reply.parent?.type === 'VariableDeclarator' ? reply.parent.id : holderOf(reply)?.identifiers[0];
   const describe = (node: Node): Holder => {
     const made = unwrap(resolve(node));
     return {
@@ -53,12 +62,17 @@ function* listTokenNames({ key, acquire }: WorkSection): Generator<TokenName | n
   const holders = listTokenHolders(key).map(({ node, property }) => ({ ...describe(node), property }));
   for (const holder of holders) yield matchVisible(holder);
   for (const holder of holders) {
-    const exposure = holder.property && listShapes(holder).length === 0 && matchGetter(holder.node, holder.property);
+    const exposure =
+      holder.property && listShapes(holder).length === 0 && matchGetter(holder.node, holder.property);
     if (exposure) yield { node: holder.node, property: exposure.property, exposure };
   }
   for (const { node, maker } of [acquire, calledOn(acquire) ?? []].flat().map(describe)) {
     const token = maker && listTokenArguments(key).find((one) => contains(maker, one));
-    const exposure = maker && token?.type === 'Identifier' && token.parent.type === 'CallExpression' && matchHandleField(maker, token, token.parent);
+    const exposure =
+      maker &&
+      token?.type === 'Identifier' &&
+      token.parent.type === 'CallExpression' &&
+      matchHandleField(maker, token, token.parent);
     if (exposure && isTypedBy(exposure, node)) yield { node, property: exposure.property, exposure };
   }
 }
@@ -87,11 +101,16 @@ function listDeclaredTypes(node: Node): Node[] {
 
 /** The interfaces and type literals that limit what TypeScript lets the work read. */
 const listShapes = ({ node, maker }: Holder): Shape[] =>
-  [...listDeclaredTypes(node), ...(maker?.returnType ? listResultTypes(maker.returnType.typeAnnotation) : [])].flatMap((type) => findOwnShape(type) ?? []);
+  [
+    ...listDeclaredTypes(node),
+    ...(maker?.returnType ? listResultTypes(maker.returnType.typeAnnotation) : []),
+  ].flatMap((type) => findOwnShape(type) ?? []);
 
 /** False if the holder declares a type of its own, which would not get the property. */
 const isTypedBy = (exposure: Exposure, holder: Node): boolean =>
-  listDeclaredTypes(holder).every((type) => exposure.kind === 'objects' && exposure.types.some((one) => one === findOwnShape(type)));
+  listDeclaredTypes(holder).every(
+    (type) => exposure.kind === 'objects' && exposure.types.some((one) => one === findOwnShape(type)),
+  );
 
 const isReadableAt = (expression: Node, place: Node): boolean =>
   (expression.type === 'ObjectPattern'
@@ -113,7 +132,13 @@ export function writeTokenName(
   const edits = exposure ? writeExposure(exposure, names) : [];
   if (node.type === 'ObjectPattern' && property) {
     const code = names.declare(functionOf(node) ?? node, property, 'lockToken');
-    return { code, edits: [...edits, insertIntoList(node.properties, Infinity, code === property ? code : `${property}: ${code}`)] };
+    return {
+      code,
+      edits: [
+        ...edits,
+        insertIntoList(node.properties, Infinity, code === property ? code : `${property}: ${code}`),
+      ],
+    };
   }
   const object = node.type === 'Identifier' ? node.name : operandText(node);
   return { code: property ? `${object}${isOptional ? '?.' : '.'}${property}` : object, edits };
