@@ -150,3 +150,19 @@ test('ESLint runs the replays of the enabled rules only', async () => {
   expect(await failsWork('no-blind-release')).toBe(false);
   expect(await failsWork('require-release')).toBe(true);
 });
+
+test('the branches of a critical section are explored for a caller that passes it a stored record', async () => {
+  const text = `import Redlock from 'redlock'; import { db } from 'harbour';${CLIENT} const locks = new Redlock([redis]);
+    const findBerth = (id) => db.from('berths').where({ id }).first();
+    async function charge(seen) {
+      const lock = await locks.acquire(['berth:' + seen.id], 8000);
+      try {
+        let berth = seen;
+        if (lock.attempts.length > 1) berth = await findBerth(seen.id);
+        await db.from('berths').where({ id: seen.id }).update({ fees: berth.fees + 5 });
+      } finally { await lock.release(); }
+    }
+    export async function moor(id) { await charge(await findBerth(id)); }`;
+  const { findings } = await setUp({ 'a.js': text }, { preset: 'strict' }).summarize('a.js');
+  expect(findings.map(({ messageId }) => messageId)).toContain('staleRead');
+});
