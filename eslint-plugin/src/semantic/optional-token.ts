@@ -32,6 +32,10 @@ const WRITES = new Set<RedisCommand['op'] | undefined>(['expire', 'set', 'setex'
 export function findTokenBranch(blind: Node): TokenBranch | null {
   const [key] = blind.type === 'CallExpression' ? blind.arguments : [];
   if (!key) return null;
+  const isKey = (node: Node): boolean =>
+    [key, ...(fileOf(blind).facts().commandOf.get(blind)?.keys ?? [])].some(
+      (one) => textOf(one) === textOf(node),
+    );
   const conditions = [blind, ...ancestorsOf(blind)].flatMap(conditionsOf).flatMap(splitCondition);
   for (const input of conditions.flatMap(([condition, isTrue]) => findAbsentInput(condition, isTrue) ?? [])) {
     const calls = nodesIn(input.fn.body).filter(
@@ -41,7 +45,7 @@ export function findTokenBranch(blind: Node): TokenBranch | null {
         !isLogCall(call) &&
         !WRITES.has(fileOf(call).facts().commandOf.get(call)?.op) &&
         call.arguments.flatMap(nodesIn).some((node) => isSameInput(input, inputOf(node))) &&
-        call.arguments.flatMap(nodesIn).some((node) => textOf(node) === textOf(key)),
+        call.arguments.flatMap(nodesIn).some(isKey),
     );
     const read = calls.flatMap(nodesIn).find((node) => isSameInput(input, inputOf(node)));
     if (read) return { input, read, calls };

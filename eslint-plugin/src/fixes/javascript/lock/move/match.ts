@@ -224,7 +224,6 @@ export function matchBlindCommand(site: Site, isOptional: boolean): CommandForm 
   // The helper has a token already, and compares it in the client. That check has a fix of its own.
   const check = nodesIn(functionOf(use.call) ?? use.call).find(comparesInputWithReply);
   if (isOptional && check) decline('checkApart', check);
-  if (isOptional && use.command.keys.length > 1) decline('severalKeys', use.call);
   // A renewal that serves other callers too cannot end their work or change its result.
   const all = isOptional && use.role !== 'release' ? [] : [site, ...site.partners];
   const form = matchCommand(isOptional ? { ...use, guard: null } : use, stringRef(OPTION), {
@@ -232,6 +231,8 @@ export function matchBlindCommand(site: Site, isOptional: boolean): CommandForm 
     alwaysThrows: true,
   });
   if (form instanceof Obstacle) throw form;
+  if (isOptional && use.command.keys.length > 1 && form.kind !== 'besideOtherKeys')
+    decline('severalKeys', use.call);
   return form;
 }
 
