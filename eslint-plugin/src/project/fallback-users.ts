@@ -6,7 +6,7 @@ import {
   type Command,
   type Sighting,
 } from 'lockproof-engine';
-import type { Locks } from '../locks/index.js';
+import type { FileLock, Locks } from '../locks/index.js';
 import { functionOf, objectProperty } from '../semantic/ast.js';
 import { mayName } from '../semantic/contracts.js';
 import { isEmptyValue, valuesOf } from '../semantic/definitions.js';
@@ -15,7 +15,7 @@ import { isForcedName, isSweepName } from 'lockproof-engine/vocabulary';
 import { argumentFor, type Input } from '../semantic/inputs.js';
 import { findForwardedInput, findOptionalToken } from '../semantic/optional-token.js';
 import { placeOf } from '../semantic/place.js';
-import { PROJECT } from '../semantic/reach.js';
+import { PROJECT, WITHOUT_CALLERS } from '../semantic/reach.js';
 import { callersOf, findCallers } from '../semantic/references.js';
 import { fileOf } from '../semantic/sources.js';
 import { hasType } from '../semantic/types.js';
@@ -32,13 +32,25 @@ export function withoutUnusedFallbacks(file: OpenFile, locks: Locks): Locks {
       .findingsOf('blindDelete', 'blindRenew', ...TOKEN_DEFECTS)
       .filter(({ finding }) => findOptionalToken(finding.site) && !findFallbackUser(file, finding)),
   );
-  return unused.size === 0
+  const undecided = locks.undecided.filter((lock) => !isFallbackOfCallers(lock));
+  return unused.size === 0 && undecided.length === locks.undecided.length
     ? locks
     : {
         ...locks,
+        undecided,
         findingsOf: (...defects) => locks.findingsOf(...defects).filter((one) => !unused.has(one)),
       };
 }
+
+/** True for the plain DEL of a release helper that has a file to itself. A caller that passes no token has a record of its own. */
+const isFallbackOfCallers = ({ acquire, releases }: FileLock): boolean =>
+  !acquire &&
+  releases.length > 0 &&
+  releases.every(({ call }) => {
+    const input = findOptionalToken(call);
+    const callers = input && attempt(() => callersOf(input.fn, WITHOUT_CALLERS));
+    return !!callers && !(callers instanceof Error) && callers.calls.length > 0;
+  });
 
 /** A place from which a lock may get to the finding without a token. It is the finding itself if callers are out of sight. */
 export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): Node | null {

@@ -280,3 +280,28 @@ test('a fixed default is reported if an export hands on the options of callers t
   });
   expect((await summarize('a.js')).findings).toMatchObject([{ messageId: 'fixedValue' }]);
 });
+
+test.each([
+  ['key, token', 'pass'],
+  ['key', 'wrong'],
+])(
+  'the fallback of a release helper in a file of its own is no undecided lock: %s',
+  async (args, verdict) => {
+    const { locks } = setUp({
+      'redis.js': `${CLIENT}export { redis }; redis.defineCommand('dropOwned', { numberOfKeys: 1,
+      lua: "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0" });`,
+      'clear.js': `import { redis } from './redis.js'; export async function clearLock(lockKey, token) {
+      if (!token) await redis.del(lockKey);
+      else if (!(await redis.dropOwned(lockKey, token))) console.warn('The lock has expired');
+    }`,
+      'a.js': `import { clearLock } from './clear.js';${CLIENT}export async function load(work) {
+      const [key, token] = ['dock:lock', crypto.randomUUID()];
+      if (!(await redis.set(key, token, 'EX', 8, 'NX'))) return;
+      try { await work(); } finally { await clearLock(${args}); }
+    }`,
+    });
+    const all = await locks();
+    expect(all[0]).toMatchObject({ keyPattern: 'dock:lock', verdict });
+    expect(all.map((lock) => lock.verdict)).not.toContain('undecided');
+  },
+);
