@@ -2,6 +2,7 @@
 import type { Fix } from 'eslint-plugin-lockproof/project';
 import { textsIn } from '../texts.js';
 import type { Described } from './findings.js';
+import { reportProgress } from './progress.js';
 import type { Context } from './projects.js';
 
 export interface Planned {
@@ -26,8 +27,11 @@ export async function planFixesOf(
   const fixes = await project.planFixes(record, options);
   const [best, ...others] = fixes;
   if (!best || record.cause) return { fixes: fixes.map(asThisLock) };
-  const planForCall = async (): Promise<Fix> =>
-    asThisLock(await project.planFix(record, { ...options, caller: call }));
+  const planForCall = async (): Promise<Fix> => {
+    // In a large project, the helper's plan may have used most of the thread's CPU limit.
+    reportProgress();
+    return asThisLock(await project.planFix(record, { ...options, caller: call }));
+  };
   const isWhole = best.kind !== 'declined' && !movesOneLock(best);
   // The planner's own choice may be the lock of another caller.
   if (call && !isWhole) return { fixes: [await planForCall()] };
