@@ -15,6 +15,7 @@ import {
 } from '../../../../semantic/optional-token.js';
 import { holderOf, isEquality, otherOperand, outcomeAt } from '../../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, spanOf } from '../../../../semantic/sources.js';
+import { keyPatternOf } from '../../../../semantic/strings.js';
 import { logCallAround } from '../../../../semantic/trace.js';
 import { annotationOf } from '../../../../semantic/type-annotations.js';
 import { acceptsString, includesString, mayHaveType } from '../../../../semantic/types.js';
@@ -231,8 +232,9 @@ export function matchBlindCommand(site: Site, isOptional: boolean): CommandForm 
     alwaysThrows: true,
   });
   if (form instanceof Obstacle) throw form;
-  if (isOptional && use.command.keys.length > 1 && form.kind !== 'besideOtherKeys')
-    decline('severalKeys', use.call);
+  // Beside a key without a literal part, the new DEL of the other keys would count as a blind release.
+  const maySplit = form.kind === 'besideOtherKeys' && keyPatternOf(keyAt(site)) !== '*';
+  if (isOptional && use.command.keys.length > 1 && !maySplit) decline('severalKeys', use.call);
   return form;
 }
 
