@@ -1,6 +1,6 @@
 /** Expressions: one function for each kind of node. */
 import { memoizeByNode } from '../memoize.js';
-import { unwrapExpression, type Node, type TSESTree } from '../syntax.js';
+import { calledName, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import { approximate, approximateFallback, isArgument } from './approximations.js';
 import { REGEXP_PROTOTYPE } from './built-in/host.js';
 import { callMethod, callValue, construct } from './calls.js';
@@ -15,6 +15,7 @@ import { bind, readVariable, referTo } from './patterns.js';
 import type { Scope } from './scope.js';
 import { functionValue } from './statements.js';
 import { defaultArm, hasTokenFallback, isEmptyFallback } from './steering.js';
+import { buildsSchema, literalEntriesOf } from './tables.js';
 import { concat, constant, listOf, plainObject, TRUE, UNDEFINED, unknown, type Value } from './values.js';
 
 type Evaluators = {
@@ -43,6 +44,11 @@ function evaluateLeaf(node: Node, scope: Scope): Value | undefined {
   if (type === 'Identifier') return readVariable(node.name, scope);
   return type === 'Literal' ? literalValue(node) : scope.activation.self;
 }
+
+const skipSchema = (node: Node, { run, activation }: Scope): Value | undefined =>
+  run.hidden && node.type === 'CallExpression' && buildsSchema(node)
+    ? unknown(activation.idAt(node), 'result', { name: calledName(node) })
+    : undefined;
 
 const literalValue = memoizeByNode((node: TSESTree.Literal) => constant(node.value as never));
 
@@ -109,7 +115,9 @@ const EVALUATORS: Evaluators = {
   },
 
   *ObjectExpression(node, scope) {
-    const result = plainObject(`object:${scope.activation.idAt(node)}`);
+    const entries = scope.run.hidden ? literalEntriesOf(node) : null;
+    const result = plainObject(`object:${scope.activation.idAt(node)}`, entries ?? []);
+    if (entries) return result;
     for (const property of node.properties) {
       if (property.type === 'SpreadElement') {
         const from = scope.run.refine(yield* evaluate(property.argument, scope));
@@ -122,7 +130,10 @@ const EVALUATORS: Evaluators = {
       const name = property.computed
         ? nameOfKey(yield* evaluate(property.key, scope))
         : keyName(property.key);
-      const value = evaluateLeaf(property.value, scope) ?? (yield* evaluate(property.value, scope));
+      const value =
+        evaluateLeaf(property.value, scope) ??
+        skipSchema(property.value, scope) ??
+        (yield* evaluate(property.value, scope));
       if (value.kind === 'function') defineMember(result.properties, name, value, property.kind);
       else result.properties.set(name, value);
     }

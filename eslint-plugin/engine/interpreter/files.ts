@@ -35,6 +35,8 @@ export class Files {
   private readonly stars = new Map<string, readonly string[]>();
   private original: Files | null = null;
   private loading = false;
+  /** How often an import has led into a module that was still initialising. */
+  circularImports = 0;
   private readonly resolve: Resolve;
   private readonly mayExport: (from: string, source: string, name: string) => boolean;
 
@@ -99,15 +101,17 @@ export class Files {
   ): Value | null {
     const known = this.exports.get(name);
     if (known) return known;
-    // A nested load may see a half-initialised circular import, so it is not cached.
-    const isWhole = !this.loading;
+    const isOutermost = !this.loading;
+    const { circularImports } = this;
     this.loading = true;
     try {
       const value = load();
+      // Within a circle of imports, a nested load may have seen a half-initialised module.
+      const isWhole = isOutermost || this.circularImports === circularImports;
       if (isWhole && value && IMMUTABLE.has(value.kind) && !isExtended(value)) this.exports.set(name, value);
       return value;
     } finally {
-      if (isWhole) this.loading = false;
+      if (isOutermost) this.loading = false;
     }
   }
 }

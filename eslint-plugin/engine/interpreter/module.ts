@@ -26,6 +26,8 @@ export class Module {
   private readonly loaded = new Set<string>();
   private readonly bindings: ReturnType<typeof bindingsOf>;
   private readonly evaluated = new Map<Node, Value>();
+  /** The number of its bindings and expressions whose evaluation has not ended. */
+  private unfinished = 0;
 
   readonly run: Run;
   readonly path: string;
@@ -56,7 +58,9 @@ export class Module {
     if (!this.loaded.has(name))
       // Another file's binding may have been loaded for an import, which later runs take from the cache.
       this.run[this.tag === '' ? 'whileLoading' : 'untraced'](() => {
-        this.load(name);
+        this.whileUnfinished(() => {
+          this.load(name);
+        });
       });
     return this.scope.names.get(name) ?? UNDEFINED;
   }
@@ -76,6 +80,7 @@ export class Module {
 
   /** The value of an export, or the namespace for `*`; null if there is no such export. */
   exported(name: string): Value | null {
+    if (this.unfinished > 0) this.files.circularImports++;
     const found = exportOf(this, name);
     if (found || !this.declares('module')) return found;
     const common = this.commonExports();
@@ -96,7 +101,9 @@ export class Module {
   evaluate(node: Node): Value {
     let value = this.evaluated.get(node);
     if (!value) {
-      value = this.run.whileLoading(() => finish(this.run, evaluate(node, this.scope)));
+      value = this.run.whileLoading(() =>
+        this.whileUnfinished(() => finish(this.run, evaluate(node, this.scope))),
+      );
       this.evaluated.set(node, value);
     }
     return value;
@@ -143,6 +150,15 @@ export class Module {
 
   openFile({ path, program }: SourceFile): Module {
     return this.run.modules.get(path) ?? new Module(this.run, path, program, this.files);
+  }
+
+  private whileUnfinished<T>(action: () => T): T {
+    this.unfinished++;
+    try {
+      return action();
+    } finally {
+      this.unfinished--;
+    }
   }
 
   private load(name: string): void {

@@ -88,6 +88,9 @@ async function analyze(text: string, others: Record<string, string> = {}) {
   return { ids: findings.map(({ messageId }) => messageId), runsOf, steps: sumWork(work).steps };
 }
 
+const fields = (count: number, value: string): string =>
+  Array.from({ length: count }, (_, index) => `f${index}: ${value}`).join();
+
 test('the callers of a closed function repeat neither its branches nor its overlap', async () => {
   const callers = ['north', 'south', 'east'].map(
     (name) => `export async function ${name}(id) { await load(id); }`,
@@ -134,6 +137,30 @@ test.each([
   const [small, large] = [await run(1), await run(200)];
   expect(large.ids).toContain('blindDelete');
   expect(large.steps).toBe(small.steps);
+});
+
+test.each([
+  ['a table of constants', (size: number) => `{ ${fields(size, "'x'")} }`],
+  ['a schema', (size: number) => `z.object({ ${fields(size, 'z.string().min(1).optional()')} })`],
+])('the size of %s adds no step to its importers', async (_, write) => {
+  const run = (size: number) =>
+    analyze(`import { table } from './table.js'; ${CLOSED.replace('lift(id)', 'lift(table)')}`, {
+      'table.js': `import { z } from 'zod'; const lockTable = ${write(size)}; export { lockTable as table };`,
+    });
+  const [small, large] = [await run(1), await run(200)];
+  expect(large.ids).toEqual(['blindDelete']);
+  expect(large.steps).toBe(small.steps);
+});
+
+test('an immutable export is evaluated once, also behind a module that each run loads again', async () => {
+  const run = (size: number) =>
+    analyze(`import { keys } from './keys.js'; ${CLOSED.replaceAll("'dock:lock:'", 'keys.prefix')}`, {
+      'keys.js': "import { prefix } from './prefix.js'; export const keys = { prefix };",
+      'prefix.js': `export const prefix = ['dock:lock:'${', 1'.repeat(size)}][0];`,
+    });
+  const [small, large] = [await run(0), await run(200)];
+  expect(large.ids).toEqual(['blindDelete']);
+  expect(large.steps - small.steps).toBe(200);
 });
 
 test('ESLint runs the replays of the enabled rules only', async () => {
