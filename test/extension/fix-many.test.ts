@@ -3,18 +3,21 @@ import { check, format } from 'prettier';
 import { expect, it } from 'vitest';
 import {
   ApplyWorkspaceEditRequest,
+  CodeActionTriggerKind,
   ExecuteCommandRequest,
   TextDocumentEdit,
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
 import {
+  FixesRequest,
   FixWorkspaceRequest,
   ScanRequest,
   ScanUpdateNotification,
+  type FindingParams,
   type ScanUpdate,
 } from '../../extension/src/protocol/messages.js';
 import { createProject, repairedLock } from './support/project.js';
-import { MUTEX, mutexCaller } from './support/samples.js';
+import { createFillers, MUTEX, mutexCaller } from './support/samples.js';
 import { createWorkspace, shareServer } from './support/workspace.js';
 
 const trusted = await shareServer({ isExtension: true, trusted: true });
@@ -121,4 +124,24 @@ it("lists a helper's defect once for all of its locks", async () => {
     otherFindings: [],
   });
   expect(sweep?.helperDefect).toEqual(backup?.helperDefect);
+});
+
+it('plans no fix for the light bulb of a large repository, but the same ones on request', async () => {
+  const workspace = createWorkspace(trusted, { ...JOBS, ...createFillers(1_000) });
+  const caller = await workspace.open('sweep.js');
+  const range = caller.rangeOf("unlock('");
+  const [deferred, ...others] = await caller.codeActions(range);
+  expect(deferred).toMatchObject({
+    title: 'Fix no-blind-release…',
+    command: { command: 'lockproof.chooseFix' },
+  });
+  expect(others.map(({ title }) => title)).toEqual(['Show the race']);
+
+  const chosen = await trusted.connection.sendRequest(
+    FixesRequest.type,
+    deferred?.command?.arguments?.[0] as FindingParams,
+  );
+  expect(chosen.map(({ title }) => title)).toEqual(['Fix this lock (2 files)', 'Fix all 2 locks (3 files)']);
+  const invoked = await caller.codeActions(range, undefined, CodeActionTriggerKind.Invoked);
+  expect(invoked.slice(0, 2)).toMatchObject(chosen);
 });

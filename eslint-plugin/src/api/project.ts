@@ -242,6 +242,11 @@ export class Project {
     return this.settingsFor(path).language;
   }
 
+  /** The number of source files that a fix in this file has to search. */
+  countSources(path: string): number {
+    return this.workspace.list(path).sources.length;
+  }
+
   isExcluded(path: string): boolean {
     return this.workspace.configOf(path).excludes(path);
   }

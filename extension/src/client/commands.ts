@@ -14,7 +14,15 @@ import { DebugInfoRequest, type FindingParams } from '../protocol/messages.js';
 import { EXPLAIN, FIX_FINDING, LOCKPROOF, SHOW_RACE } from '../protocol/names.js';
 import { deprecatedCommands } from './deprecated.js';
 import { openExample } from './example.js';
-import { annotateLock, fixAll, fixFinding, fixLocksOfHelper, fixWorkspace, runOnLock } from './fixes.js';
+import {
+  annotateLock,
+  chooseFix,
+  fixAll,
+  fixFinding,
+  fixLocksOfHelper,
+  fixWorkspace,
+  runOnLock,
+} from './fixes.js';
 import type { Row } from './locks/rows.js';
 import { addRuntime } from './runtime.js';
 import type { WorkspaceScan } from './scan/scan.js';
@@ -34,6 +42,7 @@ export function registerCommands(
     fixAll: () => fixAll(server),
     fixWorkspace: async () => (await scan.complete()) && fixWorkspace(server),
     fixFinding: (uri: string, position: Position, id?: string) => fixFinding(server, uri, position, id),
+    chooseFix: (finding: FindingParams) => chooseFix(server, finding),
     fixLocksOfHelper: (finding: FindingParams) => fixLocksOfHelper(server, finding),
     fixLock: (row?: Row) => runOnLock(FIX_FINDING, row),
     showLockRace: (row?: Row) => runOnLock(SHOW_RACE, row),

@@ -22,6 +22,7 @@ import {
 } from 'vscode-languageclient/node';
 import {
   AnnotateRequest,
+  FixesRequest,
   FixRequest,
   FixWorkspaceRequest,
   type AnnotateParams,
@@ -65,7 +66,7 @@ async function showPlanning<Result>(
 ): Promise<Result | 'cancelled'> {
   const options = {
     location: ProgressLocation.Notification,
-    title: l10n.t('Planning the safe fixes'),
+    title: l10n.t('Planning the fixes'),
     cancellable: true,
   };
   return window.withProgress(options, (_progress, token) =>
@@ -107,6 +108,19 @@ export async function fixFinding(
   await showSource(uri);
   await hideHover();
   const action = await client.sendRequest(FixRequest.type, { textDocument: { uri }, position, findingId });
+  await runAction(client, action);
+}
+
+/** Stands in for the menu's fixes in a large repository. */
+export async function chooseFix({ client }: Server, finding: FindingParams): Promise<void> {
+  const actions = await showPlanning((token) => client.sendRequest(FixesRequest.type, finding, token));
+  if (actions === 'cancelled') return;
+  const items = actions.map((action) => ({ label: action.title, action }));
+  const chosen = items.length > 1 ? await window.showQuickPick(items) : { action: actions[0] ?? null };
+  if (chosen) await runAction(client, chosen.action);
+}
+
+async function runAction(client: LanguageClient, action: CodeAction | null): Promise<void> {
   if (action?.command) await commands.executeCommand(action.command.command, action.command.arguments?.[0]);
   else await applyFix(client, action?.edit, LIKE_QUICK_FIX);
 }

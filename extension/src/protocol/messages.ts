@@ -211,6 +211,11 @@ export const FixRequest = {
   type: new ProtocolRequestType<FindingParams, CodeAction | null, never, void, void>('lockproof/fix'),
 } as const;
 
+/** Client to server: all fixes of a finding, the best one first. */
+export const FixesRequest = {
+  type: new ProtocolRequestType<FindingParams, CodeAction[], never, void, void>('lockproof/fixes'),
+} as const;
+
 /** Client to server: installs the runtime wherever the finding's fix imports it. Returns null, or why nothing was changed. */
 export const AddRuntimeRequest = {
   type: new ProtocolRequestType<FindingParams, string | null, never, void, void>('lockproof/addRuntime'),

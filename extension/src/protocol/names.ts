@@ -11,6 +11,9 @@ export const FIX_FINDING = 'lockproof.fixFinding';
 /** Installs the runtime, and then fixes a finding. Its argument is the finding's `FindingParams`. */
 export const ADD_RUNTIME = 'lockproof.addRuntime';
 
+/** Plans the fixes that the menu has left out, and lets the user choose one. Its argument is the finding's `FindingParams`. */
+export const CHOOSE_FIX = 'lockproof.chooseFix';
+
 /** The server's command that fixes a helper's locks one after another. Its argument is the `FindingParams` of the helper's finding. */
 export const FIX_LOCKS = 'lockproof.fixLocksOfHelper';
 

@@ -4,7 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import {
   CancellationTokenSource,
   CodeActionTriggerKind,
-  type Range,
+  type Location,
   type CancellationToken,
   type CodeAction,
   type Connection,
@@ -32,6 +32,8 @@ import type { Window } from './window.js';
 const FIX_ON_SAVE_MS = 1_000;
 /** Selecting a whole file also asks for code actions, and must not plan every fix in it. */
 const MAX_PLANNED_FINDINGS = 4;
+/** The largest repositories, in source files, in which a menu waits for its fixes. The light bulb appears unasked, so it may cost less. */
+const MAX_SOURCES = { lightBulb: 1_000, invoked: 5_000 };
 
 export interface Services {
   readonly connection: Connection;
@@ -73,7 +75,7 @@ export function handleFindingRequests(services: Services): void {
     const mayHaveFixes = !estimate || findingsIn(estimate, range).length > 0;
     return [
       ...(mayHaveFixes && asksForQuickFixes(context)
-        ? await planQuickFixes(services, uri, range, token)
+        ? await planQuickFixes(services, { uri, range, isInvoked }, token)
         : []),
       ...(asksForFixAll(uri, context) ? await fixFile(services, uri, token) : []),
     ];
@@ -86,15 +88,16 @@ export function handleFindingRequests(services: Services): void {
 
 async function planQuickFixes(
   { reportOf, thread, window }: Services,
-  uri: string,
-  range: Range,
+  { uri, range, isInvoked }: Location & { readonly isInvoked: boolean },
   token: CancellationToken,
 ): Promise<CodeAction[]> {
   const { findings, target } = await reportOf(uri, token);
   if (!target) return [];
+  // Other editors do not have the command that plans later.
+  const maxSources = window.isExtension ? MAX_SOURCES[isInvoked ? 'invoked' : 'lightBulb'] : Infinity;
   const offers: Offers[] = [];
   for (const { id } of findingsIn(findings, range).slice(0, MAX_PLANNED_FINDINGS)) {
-    const offer = await thread.run('listOffers', { ...target, findingId: id }, { token });
+    const offer = await thread.run('listMenuOffers', { ...target, findingId: id, maxSources }, { token });
     if (offer) offers.push(offer);
   }
   return listQuickFixes(uri, offers, window);

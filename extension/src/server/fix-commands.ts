@@ -1,8 +1,8 @@
 /** Handles what runs once the user has chosen an action: the best fix, the install, the fixes of a helper's locks, an explanation. */
 import { Range, type CancellationToken, type CodeAction, type Connection } from 'vscode-languageserver/node';
-import { AddRuntimeRequest, FixRequest, type FindingParams } from '../protocol/messages.js';
+import { AddRuntimeRequest, FixesRequest, FixRequest, type FindingParams } from '../protocol/messages.js';
 import { ADD_RUNTIME, EXPLAIN, FIX_LOCKS } from '../protocol/names.js';
-import type { Explanation, FindingTarget } from './analysis/types.js';
+import type { Explanation, FindingTarget, Offers } from './analysis/types.js';
 import { toAction, withPreview } from './answers/code-actions.js';
 import { selectFinding } from './answers/diagnostics.js';
 import type { Services } from './finding-requests.js';
@@ -12,6 +12,11 @@ import { textsIn } from './texts.js';
 export function handleFixCommands(services: Services): void {
   const { connection } = services;
   connection.onRequest(FixRequest.type, (params, token) => planBestAction(services, params, token));
+  connection.onRequest(FixesRequest.type, async (params, token) =>
+    (await listFixes(services, params, token)).map((fix) =>
+      toAction(params.textDocument.uri, fix, services.window, true),
+    ),
+  );
   connection.onRequest(AddRuntimeRequest.type, (params, token) => addRuntime(services, params, token));
   connection.onExecuteCommand(async ({ command, arguments: args }, token) => {
     const argument: unknown = args?.[0];
@@ -32,14 +37,22 @@ async function findTarget(
   return target && finding && { ...target, findingId: finding.id };
 }
 
+async function listFixes(
+  services: Services,
+  params: FindingParams,
+  token: CancellationToken,
+): Promise<Offers['fixes']> {
+  const target = await findTarget(services, params, token);
+  return (target && (await services.thread.run('listOffers', target, { token })))?.fixes ?? [];
+}
+
 async function planBestAction(
   services: Services,
   params: FindingParams,
   token: CancellationToken,
 ): Promise<CodeAction | null> {
-  const target = await findTarget(services, params, token);
-  const offers = target && (await services.thread.run('listOffers', target, { token }));
-  return offers?.fixes[0] ? toAction(params.textDocument.uri, offers.fixes[0], services.window, true) : null;
+  const [best] = await listFixes(services, params, token);
+  return best ? toAction(params.textDocument.uri, best, services.window, true) : null;
 }
 
 /** @returns why it failed, or null */

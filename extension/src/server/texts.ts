@@ -37,6 +37,10 @@ const catalog = {
     zh: (rule) => `在这个文件中禁用 ${rule}`,
   }),
   noSafeFix: { en: 'No safe fix applies here.', zh: '这里没有可应用的安全修复。' },
+  chooseFix: message({
+    en: (rule: string) => `Fix ${rule}…`,
+    zh: (rule) => `修复 ${rule}…`,
+  }),
   fixThisLock: { en: 'Fix this lock', zh: '修复这把锁' },
   fixAllLocks: message({
     en: (count: number) => `Fix all ${count} locks`,

@@ -51,3 +51,7 @@ export async function payOut(account, transfer) {
   }
 }
 `;
+
+/** Lock-free files that make a repository large. */
+export const createFillers = (count: number): Record<string, string> =>
+  Object.fromEntries(Array.from({ length: count }, (_, index) => [`pages/${index}.js`, 'export {};\n']));

@@ -45,9 +45,14 @@ export interface LockRequest extends RacingRun {
 /** Callers may reach a helper through this many files that only wrap it. */
 const MAX_WRAPPING_FILES = 3;
 
-/** The runs that have a defect at or below a call: first those of its own file, then those of its callers' files. */
-export function* listRacingRuns(origin: OpenFile, call: Node): Generator<RacingRun> {
-  const seen = new Set<string>();
+/**
+ * The runs that have a defect at or below a call: first those of its own file, then those of its callers' files.
+ * @param preferred a file whose runs come before all others, so that a search for one of them analyses no other caller
+ */
+export function* listRacingRuns(origin: OpenFile, call: Node, preferred?: string): Generator<RacingRun> {
+  const first = preferred === undefined ? null : origin.open(preferred);
+  if (first) yield* listRunsIn(first, call);
+  const seen = new Set([preferred]);
   const climbed = new Set<Node>();
   for (let level = [call], depth = 0; depth <= MAX_WRAPPING_FILES + 1; depth++) {
     const unserved: Node[] = [];

@@ -2,7 +2,7 @@
 import { basename, dirname } from 'node:path';
 import type { Declined, Fix } from 'eslint-plugin-lockproof/project';
 import type { FindingParams, FixableRace } from '../../protocol/messages.js';
-import { ADD_RUNTIME, FIX_LOCKS, withoutPrefix } from '../../protocol/names.js';
+import { ADD_RUNTIME, CHOOSE_FIX, FIX_LOCKS, withoutPrefix } from '../../protocol/names.js';
 import { installingAll, manifestFor } from '../cli.js';
 import { textsIn } from '../texts.js';
 import { addRuntimeTo, planRaceTest, runtimeStateOf } from './additions.js';
@@ -48,6 +48,26 @@ export async function listOffers(projects: Projects, target: FindingTarget): Pro
     finding: described.finding,
     // The planner's safe fix is the first of those moves.
     fixes: [...moveAll, ...offers.slice(title && fixes[0]?.kind === 'safe' ? 1 : 0), ...withRuntime],
+    ...offerDisabling(context, described),
+  };
+}
+
+/** The entries of a menu. Planning searches the whole repository, so above `maxSources` files it waits for the user's click. */
+export async function listMenuOffers(
+  projects: Projects,
+  { maxSources, ...target }: FindingTarget & { readonly maxSources: number },
+): Promise<Offers | null> {
+  const context = projects.open(target.scope);
+  if (context.project.countSources(target.path) <= maxSources) return listOffers(projects, target);
+  const described = (await describeFile(context, target.path)).described.find(
+    ({ finding }) => finding.id === target.findingId,
+  );
+  if (!described) return null;
+  const { finding } = described;
+  const title = textsIn(target.scope.language).chooseFix(withoutPrefix(finding.rule));
+  return {
+    finding,
+    fixes: [{ title, command: CHOOSE_FIX, finding: toParams(context, target, described) }],
     ...offerDisabling(context, described),
   };
 }

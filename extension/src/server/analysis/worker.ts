@@ -3,7 +3,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { CancelledError, ConfigError } from 'eslint-plugin-lockproof/project';
 import { analyze, warmUp } from './findings.js';
 import { fixFile, fixLocksOfHelper, fixWithinFile, fixWorkspace } from './fix-all.js';
-import { listOffers, listRuntimeUsers, replayRace } from './fixes.js';
+import { listMenuOffers, listOffers, listRuntimeUsers, replayRace } from './fixes.js';
 import { HalfTypedBuffers } from './half-typed.js';
 import { annotateLock, listLocks } from './locks.js';
 import { Projects } from './projects.js';
@@ -17,6 +17,7 @@ const TASKS = {
   fixWithinFile,
   fixWorkspace,
   listLocks,
+  listMenuOffers,
   listOffers,
   listRuntimeUsers,
   replayRace,

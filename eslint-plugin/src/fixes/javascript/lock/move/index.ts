@@ -70,7 +70,7 @@ export function carryInHandle(reported: FixRequest): Candidate {
 
 function* listRequests({ file, node, cause, caller }: FixRequest): Generator<LockRequest | Obstacle> {
   const listed = new Set<Node>();
-  for (const run of listRacingRuns(file, node)) {
+  for (const run of listRacingRuns(file, node, caller?.path)) {
     if (
       caller &&
       !run.lock.commands.some(({ command }) => command.callStack.some((call) => isAt(call, caller)))
