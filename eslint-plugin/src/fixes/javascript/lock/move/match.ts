@@ -45,7 +45,7 @@ import {
   needsToken,
   type Site,
 } from '../../../../project/description/sites/index.js';
-import { assertTakesToken } from '../stored-value.js';
+import { assertTakesToken, hasTextValue } from '../stored-value.js';
 import { isRecord, stringRef } from '../token.js';
 import type { LockRequest } from '../../../../project/description/request.js';
 import { assertTokenArrives, matchWidening, OPTION, type Widening } from './widening.js';
@@ -130,6 +130,10 @@ export function matchMove(request: LockRequest): Move {
   for (const site of request.sites)
     if (!isAcquire(site) || declaration.kind === 'new' || operandAt(site)) carry(site, null);
   assertReplacesEveryRead([...steps.values()]);
+  const storesJson = !!serialisedOperandOf(acquire.use);
+  // An operand that is compared already may have been put into the quotes of JSON, which a bare token would lack.
+  const compared = [...steps.values()].find(({ kind, site }) => kind === 'replace' && !isAcquire(site));
+  if (storesJson && compared) decline('convertedValue', compared.site.call);
   const releases = request.sites.filter(({ use }) => use.role === 'release');
   const [stored] = chainOf(acquire).slice(-1);
   const extendsRecord = !!stored?.use.value && !!inputAt(stored) && !findPreferredRead(stored.use.value);
@@ -137,7 +141,7 @@ export function matchMove(request: LockRequest): Move {
     request,
     declaration,
     widenings: [...widenings.values()],
-    storesJson: !!serialisedOperandOf(acquire.use),
+    storesJson,
     steps: distinct([...steps.values()], ({ site: { call } }) => `${fileOf(call).path}:${call.range.join()}`),
     sites,
     extendsRecord,
@@ -196,15 +200,19 @@ function matchToken(
   { sites, acquire, isUnique }: LockRequest,
   operandAt: (site: Site) => Node | null,
 ): TokenDeclaration {
-  const holder = isUnique && returnsStoredValue(acquire.inner) ? holderOf(replyNode(acquire.call)) : null;
+  const holder =
+    isUnique && returnsStoredValue(acquire.inner) && hasTextValue([acquire.use])
+      ? holderOf(replyNode(acquire.call))
+      : null;
   const [read] = holder && !isReassigned(holder) ? readsOf(holder) : [];
   const isHeld = ({ call }: Site): boolean =>
     call === acquire.call ||
     (variableNamed(call, holder?.name ?? '') === holder && outcomeAt(call, acquire.call) === true);
   if (read && sites.every(isHeld)) return { kind: 'kept', value: read };
   const given = operandAt(acquire);
+  const isText = !!given && !mayHaveType(given, 'bytes', 'object');
   // One run cannot show that every caller passes a unique argument.
-  return matchDeclaration(sites, { operandAt, isUnique: isUnique && !!given && !inputOf(given) });
+  return matchDeclaration(sites, { operandAt, isUnique: isUnique && isText && !inputOf(given) });
 }
 
 function matchUse(site: Site, from: Widening | null): Step {
