@@ -209,3 +209,9 @@ export const keyPatternOf = (parts: readonly Part[]): string =>
     .map((part) => ('text' in part ? part.text : '*'))
     .join('')
     .replaceAll(/\*+/g, '*');
+
+/** Null if a part of the string varies. */
+export function constantTextOf(node: Node): string | null {
+  const parts = evaluateString(node).map((part) => ('text' in part ? part.text : null));
+  return parts.includes(null) ? null : parts.join('');
+}

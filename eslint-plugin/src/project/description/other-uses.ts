@@ -64,7 +64,7 @@ export function listOtherUses(
     {
       ...flow,
       complete: () => ({ ...flow.complete(), sinks: flow.complete().sinks.filter(counts) }),
-      wider: () => flow.wider().filter(counts),
+      wider: () => flow.wider().filter((sink) => counts(sink) && !isMovedRenewal(sink, sites)),
     },
     record.uses.filter(({ path }) => record.keyPattern === sighting.keyState.pattern && !isScript(path)),
     calls,
@@ -94,6 +94,12 @@ export function listOtherUses(
     ...gaps,
   ];
 }
+
+/** True if a key reaches a renewal only through calls that get the token. */
+const isMovedRenewal = ({ node, stack }: Flow, sites: readonly Site[]): boolean =>
+  [node.parent, ...stack].every((call) =>
+    sites.some((site) => site.use.role === 'renew' && site.call === call),
+  );
 
 /** A method of the helper serves the keys that its callers pass, and none if nothing calls it. */
 function listKeysAt({ node, stack, source }: Flow, own: readonly string[]): readonly string[] {

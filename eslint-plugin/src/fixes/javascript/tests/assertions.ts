@@ -7,7 +7,7 @@
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, rootOf, stringValue } from '../../../semantic/ast.js';
 import { nodesIn, spanOf } from '../../../semantic/sources.js';
-import { evaluateString } from '../../../semantic/strings.js';
+import { constantTextOf, evaluateString } from '../../../semantic/strings.js';
 import { resolve } from '../../../semantic/values.js';
 import { escapeRegExp } from '../../../support/regexp.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -32,7 +32,7 @@ export function listValueDoubts(
   use: ChangedUse,
   runs: (call: Node, beside: Node) => boolean,
 ): Caveat[] {
-  const constant = use.value && constantOf(use.value);
+  const constant = use.value && constantTextOf(use.value);
   const calls = new Map([use.command, use].map(({ call, value }) => [call, value]));
   const ofCalls = [...calls].flatMap(([call, value]) => {
     const position = call.arguments.findIndex((each) => !!value && contains(each, value));
@@ -40,7 +40,7 @@ export function listValueDoubts(
       const expected = expectedArguments(assertion)?.[position];
       if ((expected && acceptsAnyString(expected)) || !runs(use.call, assertion.node)) return [];
       // An assertion on a value that varies says more than that it is a string.
-      const isPlain = expected && constant !== null && constantOf(expected) === constant;
+      const isPlain = expected && constant !== null && constantTextOf(expected) === constant;
       return describe('testExpectsValue', assertion.node, ...(isPlain ? [replace(expected, ANY_TOKEN)] : []));
     });
   });
@@ -60,19 +60,21 @@ function acceptStoredToken(suite: Suite, matcher: CallExpression, { key }: Chang
     arguments: [expected],
   } = matcher;
   if (
-    !expected ||
+    expected?.type !== 'Literal' ||
     callee.type !== 'MemberExpression' ||
     !isCallOf(matcher, ['toBe', 'toEqual', 'toStrictEqual'])
   )
     return [];
   const isLockKey = (node: Node): boolean =>
-    evaluateString(key).some((part) => 'text' in part) && constantOf(node) !== null && mayEqual(key, node);
+    evaluateString(key).some((part) => 'text' in part) &&
+    constantTextOf(node) !== null &&
+    mayEqual(key, node);
   const readsLock = nodesIn(callee)
     .map((node) => resolve(node))
     .some(
       (read) => read.type === 'CallExpression' && isCallOf(read, ['get']) && read.arguments.some(isLockKey),
     );
-  const isSeeded = nodesNamed(suite, constantOf(expected) ?? '').some(
+  const isSeeded = nodesNamed(suite, constantTextOf(expected) ?? '').some(
     (node) => stringValue(node) !== null && propertyName(rootOf(node.parent ?? node)) !== 'expect',
   );
   return readsLock && !isSeeded && propertyName(callee.object) !== 'not'
@@ -112,14 +114,9 @@ function mayDescribe(expected: readonly Node[] | null, { arguments: given }: Cal
 }
 
 function mayEqual(argument: Node, expected: Node | undefined): boolean {
-  const text = expected ? constantOf(expected) : null;
+  const text = expected ? constantTextOf(expected) : null;
   const pattern = evaluateString(argument).map((part) => ('text' in part ? escapeRegExp(part.text) : '.*'));
   return text === null || new RegExp(`^${pattern.join('')}$`, 's').test(text);
-}
-
-export function constantOf(node: Node): string | null {
-  const parts = evaluateString(node).map((part) => ('text' in part ? part.text : null));
-  return parts.includes(null) ? null : parts.join('');
 }
 
 const acceptsAnyString = (node: Node): boolean =>
@@ -131,5 +128,5 @@ const acceptsAnyString = (node: Node): boolean =>
 /** True for `expect(store.get(key)).toBe('1')` and `assert.equal(await redis.get(key), '1')`. */
 const expectsStored = (call: CallExpression, value: string): boolean =>
   ['expect', 'assert'].includes(propertyName(rootOf(call)) ?? '') &&
-  call.arguments.some((each) => each.type === 'Literal' && each.value === value) &&
-  nodesIn(call).some((node) => isCallOf(resolve(node), ['get']));
+  nodesIn(call).some((node) => isCallOf(resolve(node), ['get'])) &&
+  call.arguments.some((each) => (each.type === 'Literal' ? each.value : constantTextOf(each)) === value);

@@ -6,9 +6,10 @@ import { escapeRegExp } from '../../../support/regexp.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { foldersAbove } from '../../../workspace/files.js';
 import type { TextFilter } from '../../../workspace/source-index.js';
+import { defineFact } from '../../../workspace/text-facts.js';
 import type { Caveat } from '../../plan/draft.js';
 import { findGeneratedDouble, mocksCrypto } from './doubles.js';
-import { listModuleMocks } from './frameworks.js';
+import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
 import { isUse, sharedFactoryOf } from './shared-factories.js';
 import { nodesNamed } from './stubs.js';
 import { openSuite, type Suite } from './suite.js';
@@ -54,7 +55,8 @@ export function examineSuites(
   };
   const files = [
     ...values
-      .flatMap((value) => project.filesContaining('get', expectsValue(value)))
+      .flatMap((value) => [expectsValue(value), EXPECTS_CONSTANT])
+      .flatMap((filter) => project.filesContaining('get', filter))
       .filter((path) => tests.entries.has(path)),
     ...namesOf(stubbed).flatMap((name) => listStubbingFiles(from, tests, name)),
     ...namesOf(asserted)
@@ -93,6 +95,14 @@ function expectsValue(value: string): TextFilter {
   const words = value.match(/[a-z\d]+/gi)?.join(' ') ?? '';
   return { id: `expects ${value}`, words, test: (text) => text.includes('.get(') && pattern.test(text) };
 }
+
+const EXPECTS_CONSTANT = defineFact(
+  'expects a named constant',
+  (text: string) =>
+    CLIENT_WORD.test(text) &&
+    text.includes('.get(') &&
+    /(?:toBe|[eE]qual)\((?:[^;]{0,200}?, )?[A-Z][\w.]*\s*[,)]/.test(text),
+);
 
 /** A stub in a shared factory such as `createMockRedis` belongs to the files that name that factory. */
 function listStubbingFiles(from: Node, tests: TestFiles, method: string): string[] {

@@ -1,8 +1,9 @@
 /** How Jest, Vitest, Sinon and the runners of Node.js and Bun spell tests, mocks and assertions. */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, rootOf, stringValue, unwrap } from '../../../semantic/ast.js';
+import { calledOn, calleeName, rootOf, unwrap } from '../../../semantic/ast.js';
 import { memoize } from '../../../semantic/memoize.js';
 import { fileOf, nodesIn, projectOf } from '../../../semantic/sources.js';
+import { constantTextOf } from '../../../semantic/strings.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 
@@ -101,7 +102,7 @@ const LOADS_ORIGINAL = ['importActual', 'requireActual', 'unmock', 'doUnmock', '
 
 /** The module that the first argument of a call names, as `'./a'` or as `import('./a')`. */
 export function moduleNamedBy({ arguments: [first] }: CallExpression): string | null {
-  const specifier = stringValue(first?.type === 'ImportExpression' ? first.source : first);
+  const specifier = first ? constantTextOf(first.type === 'ImportExpression' ? first.source : first) : null;
   if (!first || specifier === null) return null;
   return projectOf(first).resolve(fileOf(first).path, specifier) ?? specifier;
 }

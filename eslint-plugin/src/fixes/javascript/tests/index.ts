@@ -6,12 +6,13 @@ import { calleeName } from '../../../semantic/ast.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
 import { openProgram, projectOf, spanOf, textOf, type SourceFile } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/statements.js';
+import { constantTextOf } from '../../../semantic/strings.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { defineFact } from '../../../workspace/text-facts.js';
 import { Obstacle, type Candidate, type Caveat } from '../../plan/draft.js';
 import { passesForClient } from './answering.js';
-import { constantOf, listArgumentDoubts, listValueDoubts } from './assertions.js';
+import { listArgumentDoubts, listValueDoubts } from './assertions.js';
 import { examineSuites, namesMethod } from './candidates.js';
 import { becomesScript, type ChangedUse, type LockChange } from './change.js';
 import {
@@ -42,7 +43,7 @@ export function findTestDoubts(change: LockChange): Caveat[] {
       ...[...acquires, ...scripts.flatMap(({ guard }) => guard?.read ?? [])].flatMap(callsOf),
       ...callers,
     ],
-    values: acquires.flatMap(({ value }) => (value && constantOf(value)) ?? []),
+    values: acquires.flatMap(({ value }) => (value && constantTextOf(value)) ?? []),
     targets: callers.length > 0 ? callers : [...scripts, ...acquires].flatMap(callsOf),
   };
   const doubts = examineSuites(wanted, (suite) => {

@@ -66,7 +66,8 @@ const NAMES_NO_METHOD =
 const MAY_NOTICE_UNNAMED = defineFact(
   'notices a command without naming it',
   (text: string) =>
-    (CLIENT_WORD.test(text) && NAMES_NO_METHOD.test(text)) || /[mM]ock\w*\(['"](?:node:)?crypto/.test(text),
+    (CLIENT_WORD.test(text) && NAMES_NO_METHOD.test(text)) ||
+    /[mM]ock\w*\(['"](?:node:)?crypto|\.(?:mock|doMock)\(\w+[,)]/.test(text),
 );
 
 export const testFilesOf = (node: Node): TestFiles => listTestFiles(sourceOf(node).ast);

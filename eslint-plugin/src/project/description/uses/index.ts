@@ -232,12 +232,19 @@ function findValueUsersAmong(flows: readonly Flow[], lock: FileLock): LockUse[] 
     if (use === 'notFollowed' || use === 'unknown') return mayRead ? asUse('handsValueOn', spanOf(node)) : [];
     return typeof use === 'string' ? asUse(use, spanOf(node)) : [];
   });
+  // Only a run shows an NX that is imported.
+  const acquires = lock.commands.flatMap(({ command, effect }) =>
+    effect.kind === 'acquire' ? command.site : [],
+  );
   // One function may build this key and others of its kind, as `lockKey('eu')` and `lockKey(region)`.
   const acquired = found.flatMap(({ use, source }) =>
-    isUse(use) && use.role === 'acquire' ? source.node : [],
+    isUse(use) && (use.role === 'acquire' || acquires.includes(use.command.call)) ? source.node : [],
   );
   const writers = found.flatMap(({ use, source, stack }) =>
-    isUse(use) && use.role === 'overwrite' && (use.command.options.xx || acquired.includes(source.node))
+    isUse(use) &&
+    use.role === 'overwrite' &&
+    !acquires.includes(use.command.call) &&
+    (use.command.options.xx || acquired.includes(source.node))
       ? asUse('notFollowed', spanOf(stack.at(-1) ?? use.call))
       : [],
   );
