@@ -2,19 +2,23 @@
 import type { OpenFile } from './open-file.js';
 import { classOf } from '../semantic/ast.js';
 import { placeOf } from '../semantic/place.js';
-import { calledName } from 'lockproof-engine/syntax';
+import { calledName, propertyName } from 'lockproof-engine/syntax';
 import type { FileLock } from '../locks/index.js';
-import type { Node } from '../support/types.js';
+import type { Node, Program } from '../support/types.js';
 
 /** The other files that mention every name of a helper, and whose imports lead to its file or that name the class around its command. */
 export function listUserFiles(
-  { path, project }: OpenFile,
+  { path, project, sourceCode }: OpenFile,
   command: Node,
   names: readonly string[],
 ): string[] {
   const owner = classOf(command)?.id?.name;
   const namingOwner = new Set(owner ? project.codeContaining(owner) : []);
-  const [first = [], ...others] = names.map((name) => project.codeContaining(name));
+  const [first = [], ...others] = names.map((name) => [
+    ...new Set(
+      [name, ...listExportAliases(sourceCode.ast, name)].flatMap((each) => project.codeContaining(each)),
+    ),
+  ]);
   return first.filter(
     (other) =>
       other !== path &&
@@ -23,6 +27,12 @@ export function listUserFiles(
       (namingOwner.has(other) || project.mayUse(other, path)),
   );
 }
+
+/** `release` for `free` in `export { free as release }`. */
+const listExportAliases = ({ body }: Program, name: string): string[] =>
+  body
+    .flatMap((node) => (node.type === 'ExportNamedDeclaration' ? node.specifiers : []))
+    .flatMap(({ local, exported }) => (propertyName(local) === name ? (propertyName(exported) ?? []) : []));
 
 /** The application files among them that call the function around the acquire by its name. */
 export function listCallerFiles(file: OpenFile, { acquire }: FileLock): string[] {

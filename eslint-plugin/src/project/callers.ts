@@ -2,6 +2,7 @@
 import { blameSite, comparesToken } from 'lockproof-engine';
 import { hasLockWord, isMarkerWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import type { LockCall, Locks } from '../locks/index.js';
+import { isInvocation } from '../semantic/functions.js';
 import type { OpenFile } from './open-file.js';
 import type { Node } from '../support/types.js';
 import { attempt } from '../workspace/errors.js';
@@ -14,7 +15,7 @@ import { locate } from '../semantic/sources.js';
 /** The sites of the file's unconfirmed locks, and of its halves of locks, that a caller in another file confirms. */
 export function findConfirmedByCallers(model: ProjectModel, file: OpenFile): Set<Node> {
   const candidates = file.settings.imports ? listCandidates(file.localLocks()) : [];
-  const isConfirmed = ({ calls }: Candidate): boolean => {
+  const isConfirmed = ({ calls, entry }: Candidate): boolean => {
     const names = calls.flatMap(
       ({ call, isSentElsewhere, names: [sender] }) =>
         (isSentElsewhere ? placeOf(call).names.at(-1) : sender) ?? [],
@@ -24,7 +25,8 @@ export function findConfirmedByCallers(model: ProjectModel, file: OpenFile): Set
     if (!location || names.length < calls.length) return false;
     if (names.some((name) => isMarkerWord(name) && !hasLockWord(name))) return false;
     // One caller is enough, and a short one is the cheapest to analyse.
-    return listUserFiles(file, blamed.call, names)
+    const direct = listUserFiles(file, blamed.call, names);
+    return (direct.length === 0 && entry ? listUserFiles(file, blamed.call, [entry]) : direct)
       .filter(file.project.isChecked)
       .sort((a, b) => model.readCode(a).length - model.readCode(b).length)
       .some((path) => listConfirmedSites(model, path).includes(idOfLocation(location)));
@@ -37,6 +39,8 @@ interface Candidate {
   readonly site: Node;
   /** The acquire and the release, or the one of them that this file has. */
   readonly calls: readonly LockCall[];
+  /** The outermost function on the way to it, which is all that the callers of a private helper name. */
+  readonly entry?: string | undefined;
 }
 
 function listCandidates({ locks, undecided, unpaired }: Locks): Candidate[] {
@@ -51,7 +55,11 @@ function listCandidates({ locks, undecided, unpaired }: Locks): Candidate[] {
     // The DEL of a function that is not named as a release is reported at its caller.
     ...unpaired.deletes.flatMap(({ command, lockCall }) =>
       lockCall.pattern === null && (lockCall.compares || isReleaseName(lockCall.names[0]))
-        ? { site: command.site, calls: [lockCall] }
+        ? {
+            site: command.site,
+            calls: [lockCall],
+            entry: placeOf(command.callStack.findLast(isInvocation) ?? command.site).names.at(-1),
+          }
         : [],
     ),
   ];

@@ -39,6 +39,12 @@ const READ_THEN_SET = new RegExp(
   'g',
 );
 
+/** A SET that follows the test of a helper's answer, as in `if (await isBusy()) return`. */
+const ASKED_THEN_SET = new RegExp(
+  String.raw`if \(await [^]{0,400}?\.(?:set|p?set[eE]x)${OPEN_CALL}\s*([\w.]{1,80}),`,
+  'g',
+);
+
 /** Faster than `includes`, which stops at every `f`. */
 const FINALLY = /finally\b/;
 
@@ -46,7 +52,7 @@ const isClientAdapter = (text: string): boolean => IS_CLIENT.test(text) && !FINA
 
 const guardsWithFlag = (text: string): boolean =>
   FINALLY.test(text) &&
-  [...text.matchAll(READ_THEN_SET)].some(
+  [...text.matchAll(READ_THEN_SET), ...text.matchAll(ASKED_THEN_SET)].some(
     ([, key = '']) => text.includes(`.del(${key})`) || text.includes(`.unlink(${key})`),
   );
 

@@ -14,6 +14,7 @@ import {
   childrenOf,
   functionName,
   isFunction,
+  isInFinally,
   propertyName,
   type Node,
   type Program,
@@ -44,11 +45,12 @@ function isForwarded(call: Node): boolean {
 const enclosingName = (call: Node): string =>
   ancestorsOf(call).filter(isFunction).map(functionName).find(Boolean) ?? '';
 
-/** True if the file only writes and deletes keys, never testing one and never mentioning a lock. */
+/** True if the file only writes and deletes keys, never testing one, cleaning one up or mentioning a lock. */
 const isPlainStore = ({ acquireCalls, releaseCalls, keyedCalls, scripts }: Prescan): boolean =>
   scripts.size + keyedCalls.length === 0 &&
   acquireCalls.length > 0 &&
   acquireCalls.every(isPlainWrite) &&
+  !releaseCalls.some(isInFinally) &&
   releaseCalls.every((call) =>
     sends(call, ({ kind, condition }) => (kind === 'delete' || kind === 'expire') && !condition),
   );
