@@ -123,9 +123,13 @@ function listReleaseCalls(section: Section): Node[] {
     .flatMap(({ event }) => callsBelow(owner, locate(event)));
   return uses
     .filter((use) => hasEffect(use, 'delete', 'miss'))
-    .map(({ command }) =>
-      siteIn(callsBelow(owner, command).find((call) => working.includes(call)) ?? owner, command),
-    );
+    .map(({ command }) => {
+      const worker = callsBelow(owner, command).find((call) => working.includes(call));
+      // `siteIn` would map another file's release back to the worker's call.
+      return worker && worker.module.tag !== ''
+        ? (callsBelow(worker, command).at(-1)?.site ?? command.site)
+        : siteIn(worker ?? owner, command);
+    });
 }
 
 const isAwaited = ({ event }: Query): boolean => event.scope.run.settledAt.has(event.result?.id ?? '');

@@ -1,4 +1,9 @@
-import { findUncheckedWrite, listUnreportedSections, listUnreportedWork } from '../locks/work/index.js';
+import {
+  findCallLeadingTo,
+  findUncheckedWrite,
+  listUnreportedSections,
+  listUnreportedWork,
+} from '../locks/work/index.js';
 import { sourceOf } from '../semantic/sources.js';
 import { defineRule } from './define-rule.js';
 import { describeSite, lineOf } from './messages.js';
@@ -33,11 +38,10 @@ export default defineRule<'uncheckedWrite' | 'unrenewedLease'>({
       if (renewal)
         report({ node, lock, messageId: 'uncheckedWrite', data: { place: describeSite(write, sourceCode) } });
       // The engine has judged unknown work, such as a callback, by its run.
-      else if (
-        sourceOf(write) === sourceOf(node) &&
-        !listUnreportedWork(section.work).some((call) => call === write)
-      )
-        report({ node, lock, messageId: 'unrenewedLease', data: { counterpart: lineOf(write) } });
+      else if (!listUnreportedWork(section.work).some((call) => call === write)) {
+        const shown = sourceOf(write) === sourceOf(node) ? write : findCallLeadingTo(section.work, write);
+        if (shown) report({ node, lock, messageId: 'unrenewedLease', data: { counterpart: lineOf(shown) } });
+      }
     }
   },
 });

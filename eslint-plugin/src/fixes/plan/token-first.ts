@@ -49,10 +49,13 @@ function* listRequests({ file, lock }: FixRequest, defects: readonly Defect[]): 
   for (const path of new Set([file.path, ...[...calls].flatMap((call) => findFile(call)?.path ?? [])])) {
     const home = path === file.path ? file : file.open(path);
     if (!home) continue;
-    for (const found of home.locks().findingsOf(...defects)) {
-      const { call } = found.reportedCall;
-      if (calls.has(call))
-        yield { file: home, messageId: found.defect, node: call, lock: found.lock, finding: found.finding };
-    }
+    const reached = home
+      .locks()
+      .findingsOf(...defects)
+      .filter(({ reportedCall }) => calls.has(reportedCall.call));
+    for (const { defect, reportedCall, lock: own, finding, cause } of reached)
+      yield { file: home, messageId: defect, node: reportedCall.call, lock: own, finding, cause };
+    // The helper already takes a token, so its own findings are about other callers.
+    if (reached.some(({ cause }) => cause)) return;
   }
 }

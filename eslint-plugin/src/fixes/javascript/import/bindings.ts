@@ -1,4 +1,4 @@
-/** Finds the names that a file already imports from a package. `import type` and `{ type x }` bind no value, so they do not count. */
+/** Finds the names that a file already imports from a package. */
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
 import { once } from '../../../support/once.js';
@@ -14,6 +14,8 @@ export interface Binding {
 
 export interface Bindings {
   bindings: readonly Binding[];
+  /** From `import type` and `{ type x }`, which bind no value. */
+  typeBindings: readonly Binding[];
   /** An existing list of specifiers that can take more names. */
   list: List | null;
 }
@@ -38,12 +40,16 @@ const bringing = once((sourceCode: SourceCode) =>
 export function bindingsOf(sourceCode: SourceCode, source: string, places: readonly Node[]): Bindings {
   const first = Math.min(...places.map(({ range }) => range[0]));
   const bindings: Binding[] = [];
+  const typeBindings: Binding[] = [];
   const lists: List[] = [];
   for (const statement of bringing(sourceCode)) {
     if (statement.type === 'ImportDeclaration') {
-      if (statement.source.value !== source || !isValue(statement)) continue;
-      bindings.push(...statement.specifiers.flatMap(importedBy));
-      if (isList(sourceCode, statement)) lists.push(statement);
+      if (statement.source.value !== source) continue;
+      for (const specifier of statement.specifiers) {
+        const bindsValue = isValue(statement) && (specifier.type !== 'ImportSpecifier' || isValue(specifier));
+        (bindsValue ? bindings : typeBindings).push(importedBy(specifier));
+      }
+      if (isValue(statement) && isList(sourceCode, statement)) lists.push(statement);
     } else if (statement.type === 'TSImportEqualsDeclaration') {
       if (importEqualsSource(statement)?.value !== source || !isValue(statement)) continue;
       bindings.push({ imported: null, local: statement.id.name });
@@ -55,18 +61,18 @@ export function bindingsOf(sourceCode: SourceCode, source: string, places: reado
       }
     }
   }
-  return { bindings, list: lists[0] ?? null };
+  return { bindings, typeBindings, list: lists[0] ?? null };
 }
 
 /** JavaScript parsers do not set `importKind`. */
 const isValue = ({ importKind }: { importKind?: string | null }): boolean =>
   (importKind ?? 'value') === 'value';
 
-function importedBy(specifier: TSESTree.ImportClause): Binding[] {
+function importedBy(specifier: TSESTree.ImportClause): Binding {
   const local = specifier.local.name;
-  if (specifier.type === 'ImportNamespaceSpecifier') return [{ imported: null, local }];
-  if (specifier.type === 'ImportDefaultSpecifier') return [{ imported: 'default', local }];
-  return isValue(specifier) ? [{ imported: propertyName(specifier.imported), local }] : [];
+  if (specifier.type === 'ImportNamespaceSpecifier') return { imported: null, local };
+  if (specifier.type === 'ImportDefaultSpecifier') return { imported: 'default', local };
+  return { imported: propertyName(specifier.imported), local };
 }
 
 /** `const lp = require('x')`, `const { a: b } = require('x')` and `const b = require('x').a`. */

@@ -10,6 +10,8 @@ import type { ImportEdit } from './text.js';
 export interface ImportRequest {
   source: string;
   names: readonly string[];
+  /** Those of the names that are used only as types. */
+  types?: ReadonlySet<string>;
   /** The places where the names must resolve to the import. */
   at: Node | readonly Node[];
   filename: string;
@@ -24,16 +26,21 @@ export interface ImportedNames {
 
 /** Null where neither the file nor its package tells an ES module from CommonJS. */
 export function ensureImport(sourceCode: SourceCode, request: ImportRequest): ImportedNames | null {
-  const { source, names, filename } = request;
+  const { source, names, types, filename } = request;
   const places = [request.at].flat() as readonly Node[];
   const syntax = syntaxOf(sourceCode, filename);
   if (!syntax) return null;
-  const { bindings, list } = bindingsOf(sourceCode, source, places);
+  const { bindings, typeBindings, list } = bindingsOf(sourceCode, source, places);
 
   const local: Record<string, string> = {};
   const missing: string[] = [];
   for (const name of names) {
-    const known = knownAs(sourceCode, bindings, name, places);
+    const known = knownAs(
+      sourceCode,
+      types?.has(name) ? [...bindings, ...typeBindings] : bindings,
+      name,
+      places,
+    );
     if (known) local[name] = known;
     else missing.push(name);
   }
@@ -44,7 +51,11 @@ export function ensureImport(sourceCode: SourceCode, request: ImportRequest): Im
     for (const name of missing) local[name] = `${whole}.${name}`;
     return { local, edits: [newDeclaration(sourceCode, { syntax, source, bound: whole }, places)] };
   }
-  const added = missing.map((name) => ({ name, local: freeName(sourceCode, places, name) }));
+  const added = missing.map((name) => ({
+    name,
+    local: freeName(sourceCode, places, name),
+    isType: !!types?.has(name),
+  }));
   for (const item of added) local[item.name] = item.local;
   if (list) return { local, edits: mergeInto(sourceCode, list, added) };
   const bound = `{ ${specifiers(added, syntax === 'import' ? ' as ' : ': ').join(', ')} }`;

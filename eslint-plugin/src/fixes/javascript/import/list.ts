@@ -9,11 +9,15 @@ const LINE_COMMENT = 'Line';
 export interface AddedName {
   name: string;
   local: string;
+  isType: boolean;
 }
 
-/** `a` and `b as c` of an import, `a` and `b: c` of a require. */
+/** `a`, `b as c` and `type D` of an import, `a` and `b: c` of a require. */
 export const specifiers = (added: readonly AddedName[], separator: ' as ' | ': '): string[] =>
-  added.map(({ name, local }) => (name === local ? name : name + separator + local));
+  added.map(
+    ({ name, local, isType }) =>
+      (isType && separator === ' as ' ? 'type ' : '') + (name === local ? name : name + separator + local),
+  );
 
 /** Names cannot be added to a namespace import, a side-effect import or a pattern with a rest element. */
 export function isList(sourceCode: SourceCode, node: List): boolean {

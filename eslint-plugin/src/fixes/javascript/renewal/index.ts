@@ -1,8 +1,11 @@
 /** The renewal fix: a second pass over a lock that has its token. It renews the lease during the work, and checks it before writes. */
+import { isPromiseMethod } from 'lockproof-engine/syntax';
+import { findConsumer } from '../../../locks/work/calls.js';
 import { describeSection, listUnreportedSections, type WorkSection } from '../../../locks/work/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
-import { functionOf } from '../../../semantic/ast.js';
+import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { spanOf } from '../../../semantic/sources.js';
+import type { FunctionNode, Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import {
   catchObstacle,
@@ -80,10 +83,23 @@ function findObstacle(section: WorkSection): Obstacle | null {
   const { key, acquire, releases, work } = section;
   const { library } = key.keyState.acquire;
   if (library && library !== 'lockproof') return new Obstacle('libraryLock', spanOf(acquire));
-  const deferred = releases.find((release) => work.fn.generator || functionOf(release) !== work.fn);
+  const deferred = releases.find((release) => work.fn.generator || !isAwaitedBy(work.fn, release));
   if (deferred) return new Obstacle('releaseInCallback', spanOf(deferred));
   const nested = findNestedWait(section);
   return nested ? new Obstacle('waitsForItself', spanOf(nested)) : null;
+}
+
+/** True in a function's own code, and in the handlers of a promise that it awaits: `await work().finally(() => release())`. */
+function isAwaitedBy(fn: FunctionNode, node: Node): boolean {
+  const around = functionOf(node);
+  if (!around || around === fn) return around === fn;
+  const { parent: call } = around;
+  return (
+    call.type === 'CallExpression' &&
+    isPromiseMethod(calleeName(call)) &&
+    findConsumer(call)?.type === 'AwaitExpression' &&
+    isAwaitedBy(fn, call)
+  );
 }
 
 function startRenewal(file: OpenFile, section: WorkSection, checks: Checks): Draft | Obstacle {
@@ -94,9 +110,9 @@ function startRenewal(file: OpenFile, section: WorkSection, checks: Checks): Dra
   const inline = catchObstacle(() => swapInLease(file, section, checks));
   if (inline && !(inline instanceof Obstacle)) return inline;
   const form = matchKeptLease(section);
-  return form instanceof Obstacle
-    ? form
-    : writeDraft((names) => writeKeptLease(form, checks, names), form.set.caveats);
+  if (form instanceof Obstacle) return form;
+  const caveats: Caveat[] = form.token.exposure ? [{ change: 'exposesToken' }] : [];
+  return writeDraft((names) => writeKeptLease(form, checks, names), [...form.set.caveats, ...caveats]);
 }
 
 /** For a lease that renews already. */

@@ -75,6 +75,10 @@ export const RENEWAL_CHANGES = {
     en: 'This step sets the key and its TTL in one command; the renewal is a later fix',
     zh: '这一步先用一条命令同时设置键和 TTL；续期是后续的修复',
   },
+  exposesToken: {
+    en: "The lock's handle gains a property with its token",
+    zh: '锁的句柄会新增一个保存令牌的属性',
+  },
   keepsLease: { en: 'The lease is renewed during the work', zh: '工作期间会自动续期' },
   stopsWrites: {
     en: 'Once the lease is lost, the work throws LeaseLostError at its next check',

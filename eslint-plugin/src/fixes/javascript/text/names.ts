@@ -225,6 +225,9 @@ function declaresFunction(statement: Node): boolean {
   );
 }
 
+/** The exports that fixes write only in annotations. Rules such as `consistent-type-imports` want them marked. */
+const RUNTIME_TYPES: ReadonlySet<string> = new Set(['LockLease']);
+
 function resolveImport({ at, source, names }: Import): ImportedNames | null {
   const sourceCode = sourceOf(at[0]);
   // Every scope that declares one of the names counts, so that an alias does not depend on the order of requests.
@@ -235,7 +238,10 @@ function resolveImport({ at, source, names }: Import): ImportedNames | null {
     ) ?? [];
   const request = {
     source,
-    names: [...names].sort(),
+    names: [...names].sort(
+      (a, b) => Number(RUNTIME_TYPES.has(a)) - Number(RUNTIME_TYPES.has(b)) || (a < b ? -1 : 1),
+    ),
+    types: RUNTIME_TYPES,
     at: [...at, ...shadowing.map(({ block }) => block)],
     filename: fileOf(at[0]).path,
   };
