@@ -64,7 +64,7 @@ export default defineRule<
       zh: '执行到这里时 context 已经结束，对 {{key}} 的释放不会发到 Redis：{{consequence}}。',
     },
     otherKeyReleased: {
-      en: 'This releases another key than {{key}}, which line {{acquire}} acquired: {{consequence}}.',
+      en: 'Line {{acquire}} acquired {{key}}, but this releases a different key: {{consequence}}.',
       zh: '这里释放的不是第 {{acquire}} 行获取的 {{key}}：{{consequence}}。',
     },
     throwsLocked: {
