@@ -22,8 +22,10 @@ function verify(code: string, fix: boolean): { output: string; messages: Linter.
 }
 
 const RUNS = process.env.FULL ? { numRuns: 2_000 } : { numRuns: 10, seed: Number(process.env.SEED ?? 1) };
+/** Only stops a hanging test. A program takes about a second on an idle core. */
+const timeout = 600_000 + RUNS.numRuns * 3_000;
 
-test('no crash, no syntax error, and a fixed point after two passes of fixes', { timeout: 600_000 }, () => {
+test('no crash, no syntax error, and a fixed point after two passes of fixes', { timeout }, () => {
   fc.assert(
     fc.property(program, (code) => {
       const before = verify(code, false).messages;
@@ -38,7 +40,7 @@ test('no crash, no syntax error, and a fixed point after two passes of fixes', {
   );
 });
 
-test('every suggestion of any program parses', { timeout: 600_000 }, () => {
+test('every suggestion of any program parses', { timeout }, () => {
   fc.assert(
     fc.property(program, (code) => {
       for (const message of verify(code, false).messages) {
