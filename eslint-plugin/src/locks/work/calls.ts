@@ -186,12 +186,16 @@ export function isPassive(call: Call): boolean {
   return (
     PASSIVE_OWNERS.has(owner) ||
     isListMethod(call) ||
+    SELECTS_ITEMS.has(methodOf(call)) ||
     isPromiseMethod(calleeName(call)) ||
     resultOfBuiltIn(call) !== null ||
     ((isNamedAsLog(call) || !findConsumer(call)) && isLogCall(call)) ||
     isResponse(call)
   );
 }
+
+/** `await Promise.all(pending.splice(0))` starts no work, and a check before it would leave those promises unhandled. */
+const SELECTS_ITEMS = new Set(['concat', 'flat', 'slice', 'splice']);
 
 const PASSIVE_OWNERS = new Set(['Array', 'Boolean', 'JSON', 'Math', 'Object', 'Promise', 'lockproof']);
 
