@@ -1,6 +1,7 @@
-/** A renewing lease for a lock that the application acquires with its own SET. The token links the SET to the work. */
+/** A renewing lease for a lock that other code acquires and releases. The token links the acquire to the work. */
 import { checkOptions, toRedisString, type LockKey } from './arguments.js';
 import { adapterOf, type RedisClient } from './clients/index.js';
+import { findLeases } from './lease-index.js';
 import { LeaseState } from './lease-state.js';
 import { LockLease } from './lease.js';
 import { announce } from './losses.js';
@@ -13,19 +14,22 @@ interface Attempt {
   readonly sentAt: number;
 }
 
-/** By token, oldest first. A refused attempt is never taken out, so old ones are dropped. */
+/** By token, and by token and key; oldest first. A refused attempt is never taken out, so old ones are dropped. */
 const attempts = new Map<string, Attempt>();
 
 /** An attempt has to outlast its SET, which may wait in a client's offline queue. */
 const KEEP_MS = 600_000;
-const MANY_ATTEMPTS = 10_000;
+const MANY_ATTEMPTS = 20_000;
 const KEEP_MANY_MS = 30_000;
+
+const idOf = (token: string, key?: LockKey): string =>
+  key === undefined ? token : `${token}\0${toRedisString(key) ?? ''}`;
 
 /**
  * Records your own `SET key token NX`, so that `keepLease(token)` can renew it. Call it directly before each such SET, because the
  * lease counts from this call. It sends nothing, starts nothing and never throws.
  *
- * @param token the value to store, which no other acquire in this process may use at the same time
+ * @param token the value to store, which no other acquire of this key may use at the same time
  * @param ttlMs the TTL of the SET, in milliseconds
  */
 export function trackLease(
@@ -39,24 +43,50 @@ export function trackLease(
     if (sentAt - attempt.sentAt < (attempts.size < MANY_ATTEMPTS ? KEEP_MS : KEEP_MANY_MS)) break;
     attempts.delete(other);
   }
-  const id = toRedisString(token);
-  if (!id) return;
-  attempts.delete(id);
-  attempts.set(id, { client, key, ttlMs, sentAt });
+  const value = toRedisString(token);
+  if (!value) return;
+  const attempt = { client, key, ttlMs, sentAt };
+  for (const id of [value, idOf(value, key)]) {
+    attempts.delete(id);
+    attempts.set(id, attempt);
+  }
 }
 
 /**
- * Starts to renew a lock after your SET has succeeded. Call `letExpire()` on the lease in a `finally`, and then release as before.
+ * Starts to renew a lock directly after your tracked SET, or an acquire of this package, has succeeded. Call `letExpire()` on the
+ * result in a `finally`, and then release as before.
  *
- * @returns the lease; null if `trackLease` has not seen the token, as when your helper went on without sending its SET
+ * @param key needed if locks of other keys may have the same token, as with a counter
+ * @returns the lease; null for an unknown token, as when your helper went on without sending its SET
  * @throws TypeError or RangeError for a wrong argument of `trackLease`
  */
-export function keepLease(token: StoredToken): LockLease | null {
-  const id = toRedisString(token) ?? '';
-  const attempt = attempts.get(id);
-  if (!attempt) return null;
-  attempts.delete(id);
-  const { owned } = resolveTokenCall(adapterOf(attempt.client), attempt.key, id);
+export function keepLease(token: StoredToken, key?: LockKey): LockLease | null {
+  const value = toRedisString(token) ?? '';
+  const attempt = attempts.get(idOf(value, key));
+  if (attempt) return startLease(value, attempt);
+  const held = findLeases(value).find(
+    ({ isLeftToExpire, owned }) => !isLeftToExpire && (key === undefined || owned.key === toRedisString(key)),
+  );
+  return held ? new SharedLease(held) : null;
+}
+
+/** A second handle of an acquired lease. Its `letExpire()` only ends its own renewal, so the first handle can still release. */
+class SharedLease extends LockLease {
+  readonly #endRenewal: () => void;
+
+  constructor(state: LeaseState) {
+    super(state);
+    this.#endRenewal = state.startRenewing();
+  }
+
+  override letExpire(): void {
+    this.#endRenewal();
+  }
+}
+
+function startLease(token: string, attempt: Attempt): LockLease {
+  for (const id of [token, idOf(token, attempt.key)]) if (attempts.get(id) === attempt) attempts.delete(id);
+  const { owned } = resolveTokenCall(adapterOf(attempt.client), attempt.key, token);
   const { ttlMs, renew, maxHoldMs } = checkOptions({}, { ttlMs: attempt.ttlMs }, true);
   const now = owned.redis.clock.now();
   const start = now - (performance.now() - attempt.sentAt);

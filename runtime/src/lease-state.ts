@@ -171,6 +171,18 @@ export class LeaseState {
     this.stopRenewing();
   }
 
+  /** Renews until the returned function is called. A lease that renews already is left as it is. */
+  startRenewing(): () => void {
+    const now = this.#clock.now();
+    if (this.#autoRenews || !this.checkHeld(now)) return () => undefined;
+    this.#autoRenews = true;
+    // The first renewal is due by the lease's age.
+    this.#setAlarm(Math.max(0, RENEW_EVERY - this.#holdMs(now) / this.acquisition.ttlMs), now);
+    return () => {
+      this.#autoRenews = false;
+    };
+  }
+
   stopRenewing(): void {
     this.#autoRenews = false;
     this.#onDetach?.();

@@ -1,6 +1,6 @@
 /** A lock that the application acquires with its own SET is renewed and checked by its token. */
 import { randomUUID } from 'node:crypto';
-import { keepLease, LeaseLostError, releaseLease, trackLease } from 'lockproof';
+import { acquireLease, keepLease, LeaseLostError, releaseLease, trackLease } from 'lockproof';
 import { expect, test, vi } from 'vitest';
 import { hear } from '../support/hear.js';
 import { ownRedis } from '../support/redis.js';
@@ -34,7 +34,9 @@ test('the lease counts from before the SET, however late that is answered', asyn
 test('each tracked SET gives one lease, and any other token none', async () => {
   const token = await lock('once', 60_000);
   keepLease(token)?.letExpire();
-  expect([token, 'untracked', null, undefined, false as const].map(keepLease)).toEqual(Array(5).fill(null));
+  expect([token, 'untracked', null, undefined, false as const].map((one) => keepLease(one))).toEqual(
+    Array(5).fill(null),
+  );
 });
 
 test('tracking sends nothing, and a wrong argument fails only the caller that keeps the lease', () => {
@@ -50,4 +52,29 @@ test('an attempt that nobody has kept is forgotten', () => {
   trackLease(redis, 'refused', null, 60_000);
   now.mockRestore();
   expect(keepLease('old')).toBeNull();
+});
+
+test('the key tells apart two locks with one token', () => {
+  for (const key of ['first', 'second']) trackLease(redis, key, 1, 60_000);
+  const leases = ['first', 'second', 'third'].map((key) => keepLease(1, key));
+  for (const lease of leases) lease?.letExpire();
+  expect(leases.map((lease) => lease?.key)).toEqual(['first', 'second', undefined]);
+});
+
+test('an acquired lease is renewed while it is kept, and its own handle releases it afterwards', async () => {
+  const renewals = hear('renewed');
+  const acquired = await acquireLease(redis, 'acquired', { ttlMs: 3000 });
+  const kept = keepLease(acquired.token);
+  await until('it has been renewed', () => renewals.some(({ key }) => key === 'acquired'));
+  kept?.letExpire();
+  expect(await acquired.release()).toEqual({ released: true });
+  expect(kept?.held).toBe(false);
+});
+
+test('an acquired lease that is no longer kept ends with its TTL', async () => {
+  hear('lost');
+  const acquired = await acquireLease(redis, 'dropped', { ttlMs: 900 });
+  keepLease(acquired.token)?.letExpire();
+  await until('the key has expired', async () => (await redis.exists('dropped')) === 0);
+  expect(acquired.held).toBe(false);
 });

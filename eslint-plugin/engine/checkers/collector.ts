@@ -14,19 +14,12 @@ const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
   blindRenew: ['compareThenRenew'],
   businessValue: ['sharedToken'],
   compareThenRenew: ['checkThenSet'],
+  failingRelease: ['blindDelete', 'compareInClient', 'deleteAfterLost', 'uncheckedRelease'],
   missingExpiry: ['nonAtomicExpiry'],
   releaseWithoutAcquire: ['compareInClient'],
   setWithoutNx: ['blindRenew', 'checkThenSet'],
   weakToken: ['lostRelease', 'sharedSlot', 'sharedToken'],
 };
-
-/** Their fixes rewrite the release, in whichever file it stands, so its error is judged after them. */
-const WRONG_RELEASE: readonly Defect[] = [
-  'blindDelete',
-  'compareInClient',
-  'deleteAfterLost',
-  'uncheckedRelease',
-];
 
 const NO_DETAILS = { part: null, range: null, related: null, compared: null, faultTrace: null };
 
@@ -64,22 +57,9 @@ export class FindingCollector {
       SUBSUMED_BY[defect]?.some((other) => this.has({ defect: other, site }, confidence)) ?? false;
     return [...reported.values(), ...findHandWrittenLocks(locks, reported.values())]
       .filter(
-        (finding) =>
-          !isSubsumed(finding) &&
-          !this.repeatsCallee(finding) &&
-          !this.failsAtWrongRelease(finding) &&
-          !cleared.has(idOf(finding)),
+        (finding) => !isSubsumed(finding) && !this.repeatsCallee(finding) && !cleared.has(idOf(finding)),
       )
       .sort((a, b) => a.site.range[0] - b.site.range[0]);
-  }
-
-  private failsAtWrongRelease({ defect, related }: Finding): boolean {
-    return (
-      defect === 'failingRelease' &&
-      this.sightings.some(
-        (other) => WRONG_RELEASE.includes(other.defect) && related?.callStack.includes(other.site),
-      )
-    );
   }
 
   /** True at a caller that passes an id to a function which is itself reported for storing that parameter in the same key. */

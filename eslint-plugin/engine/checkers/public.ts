@@ -16,5 +16,11 @@ export { runRival } from './two-requests/rival.js';
 export { isStartedSideBySide } from './two-requests/references.js';
 export { isTokenAdvice } from './token-sources.js';
 export { replayWithEqualValue } from './unique-token.js';
-export { hasRandomToken, listTokenArguments, listTokenHolders, type TokenHolder } from './token-holders.js';
+export {
+  hasRandomToken,
+  listKeyHolders,
+  listTokenArguments,
+  listTokenHolders,
+  type TokenHolder,
+} from './token-holders.js';
 export { needsRenewalToWrite } from './unrenewed-lease.js';

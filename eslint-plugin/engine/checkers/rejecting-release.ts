@@ -26,7 +26,7 @@ export function checkRejectingRelease(lock: LockContext): void {
   // A wrapper in another file is reported there, not at each of its callers.
   if (!release || !owner?.fn || owner.module.tag !== '') return;
   if (!release.library && !baselineTrace.context.hasThreads && failsOutOfFinally(section, release))
-    reportOrder(section, { defect: 'failingRelease', site: localSite(release) });
+    reportOrder(section, { defect: 'failingRelease', site: siteIn(owner, release) });
   if (!rejectsWhenLost(release)) return;
   checkSecondRelease(section, release);
   if (baselineTrace.plan.failingCall || isSkippedWhenExpired(section, release)) return;

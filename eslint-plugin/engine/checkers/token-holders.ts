@@ -12,19 +12,31 @@ export interface TokenHolder {
   readonly node: Node;
   /** The property of that object which has the token; null if it is the token. */
   readonly property: string | null;
+  /** True if the property holds a lease of the runtime, which in turn has the token. */
+  readonly isLease?: boolean;
 }
 
-export function listTokenHolders(key: HeldKey): TokenHolder[] {
+export const listTokenHolders = (key: HeldKey): TokenHolder[] => listHolders(key, key.keyState.value);
+
+/** The same for the lock's key. */
+export const listKeyHolders = (key: HeldKey): TokenHolder[] => listHolders(key, key.keyState.key);
+
+function listHolders(key: HeldKey, wanted: Value): TokenHolder[] {
   const {
     owner,
     release,
-    keyState: { acquire, value: token },
+    keyState: { acquire },
   } = sectionOf(key);
   const find = (node: Node, value: Value | undefined): TokenHolder[] => {
     if (value?.kind === 'promise') return find(node, value.value);
-    if (value?.id === token.id) return [{ node, property: null }];
+    if (value?.id === wanted.id) return [{ node, property: null }];
     const properties = value?.kind === 'object' || value?.kind === 'function' ? [...value.properties] : [];
-    return properties.flatMap(([property, { id }]) => (id === token.id ? { node, property } : []));
+    return properties.flatMap(([property, part]): TokenHolder | [] => {
+      if (part.id === wanted.id) return { node, property };
+      const isLease =
+        acquire.library && part.kind === 'object' && part.properties.get('token')?.id === wanted.id;
+      return isLease ? { node, property, isLease } : [];
+    });
   };
   const listAt = (command: Command): TokenHolder[] => {
     const { site, args, result, self } = callsBelow(owner, command).at(-1) ?? {
@@ -49,6 +61,6 @@ export const listTokenArguments = ({ keyState: { acquire, value: token } }: Held
     site?.type === 'CallExpression' ? site.arguments.filter((_, index) => args[index]?.id === token.id) : [],
   );
 
-/** The runtime finds a lock by its token alone, so the token has to differ between keys too, as a user's id does not. */
+/** True if the token differs between keys too, as a counter or a request's id need not. It then names the lock by itself. */
 export const hasRandomToken = (keyState: KeyState): boolean =>
   (['unique', 'random'] as const).some((source) => tokenSourcesOf(keyState).has(source));

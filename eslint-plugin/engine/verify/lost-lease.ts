@@ -12,7 +12,8 @@ import type { KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
 
 interface RenewalFault {
-  readonly kind: 'checksAfterRelease' | 'notRenewed' | 'renewsWhenRefused' | 'writesAfterLoss';
+  readonly kind:
+    'acquireTooDeep' | 'checksAfterRelease' | 'notRenewed' | 'renewsWhenRefused' | 'writesAfterLoss';
   readonly site: Node | null;
 }
 
@@ -33,6 +34,7 @@ export function findRenewalFault(
   );
   if (!keyState) return { kind: 'notRenewed', site: null };
   const section = sectionOf({ baselineTrace: fixed, keyState });
+  if (mayEndBeforeKept(section)) return { kind: 'acquireTooDeep', site: keyState.acquire.site };
   const late = leaseChecksOf(keyState).find(({ eventIndex }) => eventIndex > section.end);
   if (late) return { kind: 'checksAfterRelease', site: late.site };
   const unheld = keptLeasesOf(runContended(section).trace.run).started.find((one) => !one.keyState);
@@ -44,6 +46,18 @@ export function findRenewalFault(
   const [site] =
     [...firstEvents].slice(0, MAX_LOSSES).find(([, index]) => happensAfterLoss(section, index)) ?? [];
   return site ? { kind: 'writesAfterLoss', site } : null;
+}
+
+/** The runtime forgets a lease that has ended, so `keepLease` would give the work nothing to check after a long wait. */
+function mayEndBeforeKept({ baselineTrace: { run, events, commands }, keyState, start }: Section): boolean {
+  const { acquire } = keyState;
+  const kept = keptLeasesOf(run).started.find((one) => one.keyState === keyState);
+  if (!kept || !acquire.library) return false;
+  return (
+    [...commands, ...run.delays].some(
+      ({ eventIndex }) => start < eventIndex && eventIndex < kept.eventIndex,
+    ) || events.slice(start + 1, kept.eventIndex).some(({ result }) => run.settledAt.has(result?.id ?? ''))
+  );
 }
 
 const listSites = ({ site, scope }: TraceEvent): Node[] => [

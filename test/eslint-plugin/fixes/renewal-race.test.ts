@@ -63,6 +63,22 @@ class Lock {
 }
 `;
 
+const LEASE_HELPER = `
+const { tryAcquireLease } = require('lockproof');
+
+function lock(key) {
+  return tryAcquireLease(redis, key, { ttlMs: 2400 });
+}
+`;
+
+const UNLOCK = `redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, token)`;
+const COUNTED = program(
+  SET.replace("'1'", 'token'),
+  UNLOCK,
+  '',
+  "const token = await redis.incr('tickets');",
+);
+
 type Book = (show: string) => Promise<string>;
 
 /** The program's `new Redis()` gives it the client of this test's server. */
@@ -88,6 +104,18 @@ test.each([
   [
     'private token',
     program('lock.acquire(key)', 'lock.release(key)', LOCK_CLASS, 'const lock = new Lock();'),
+  ],
+  [
+    'lease of a helper',
+    program('held', 'held.release()', LEASE_HELPER, 'const held = await lock(key);').replace(
+      '(await held)',
+      'held',
+    ),
+  ],
+  ['counter', COUNTED],
+  [
+    'returned promise',
+    COUNTED.replace(/try \{[^]*\n {2}\}/, `return takeSeat().then(() => 'done').finally(() => ${UNLOCK});`),
   ],
 ])('%s', async (show, code) => {
   const { files, left } = await fixProject(

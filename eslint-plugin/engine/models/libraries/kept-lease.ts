@@ -1,4 +1,4 @@
-/** Models `trackLease` and `keepLease` of our runtime, which renew a lock that the program acquires with its own SET. */
+/** Models `trackLease` and `keepLease` of our runtime, which renew a lock that other code acquires and releases. */
 import type { ExternalCall, Run } from '../../interpreter/run.js';
 import { NULL, UNDEFINED, type Value } from '../../interpreter/values.js';
 import type { LockLibrary } from '../../knowledge/libraries.js';
@@ -7,10 +7,12 @@ import type { Command, KeyState, Server } from '../redis/server.js';
 import { Lease } from './lease.js';
 
 interface KeptLeases {
-  /** The key of each tracked token, by the token's id. */
+  /** The latest key of each tracked token, by the token's id. */
   readonly tracked: Map<string, Value>;
   /** The calls that started a renewal. The key is null if the request has not stored that token. */
-  readonly started: (Pick<Command, 'activation' | 'site'> & { readonly keyState: KeyState | null })[];
+  readonly started: (Pick<Command, 'activation' | 'eventIndex' | 'site'> & {
+    readonly keyState: KeyState | null;
+  })[];
 }
 
 export const keptLeasesOf = memoizeByNode<Run, KeptLeases>(() => ({ tracked: new Map(), started: [] }));
@@ -26,13 +28,16 @@ export function keepLease(server: Server, library: LockLibrary, call: ExternalCa
     scope: { run, activation },
   } = call;
   const { tracked, started } = keptLeasesOf(run);
-  const [token = NULL] = call.args;
-  const key = tracked.get(token.id);
+  const [token = NULL, named] = call.args;
+  const key =
+    tracked.get(token.id) ??
+    server.acquired.find(({ acquire, value }) => acquire.library === library.name && value.id === token.id)
+      ?.key;
   if (!key) return null;
-  tracked.delete(token.id);
-  const found = server.find(key);
+  if (!named) tracked.delete(token.id);
+  const found = server.find(named ?? key);
   const keyState = found?.value.id === token.id ? found : null;
-  started.push({ site, activation, keyState });
+  started.push({ site, activation, keyState, eventIndex: run.events.length });
   if (!keyState) return null;
   keyState.renews = true;
   return new Lease(server, library, keyState, call, undefined);

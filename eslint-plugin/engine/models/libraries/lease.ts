@@ -201,7 +201,7 @@ export class Lease {
       yield ['signal', signal];
       yield ['throwIfLost', this.throwIfLost];
       // After `keepLease`, this call only ends the renewal: the program releases the lock itself.
-      if (!keyState.acquire.library)
+      if (acquireCall.site !== keyState.acquire.site)
         yield ['letExpire', { kind: 'native', id: 'letExpire', call: () => UNDEFINED }];
       yield act(ASYNC_DISPOSE, 'delete');
       const held = {

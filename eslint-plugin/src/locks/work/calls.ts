@@ -186,7 +186,7 @@ export function isPassive(call: Call): boolean {
   return (
     PASSIVE_OWNERS.has(owner) ||
     isListMethod(call) ||
-    SELECTS_ITEMS.has(methodOf(call)) ||
+    selectsPromises(call) ||
     isPromiseMethod(calleeName(call)) ||
     resultOfBuiltIn(call) !== null ||
     ((isNamedAsLog(call) || !findConsumer(call)) && isLogCall(call)) ||
@@ -195,7 +195,10 @@ export function isPassive(call: Call): boolean {
 }
 
 /** `await Promise.all(pending.splice(0))` starts no work, and a check before it would leave those promises unhandled. */
-const SELECTS_ITEMS = new Set(['concat', 'flat', 'slice', 'splice']);
+const selectsPromises = (call: CallExpression): boolean =>
+  call.parent.type === 'CallExpression' &&
+  isCombinator(call.parent) &&
+  ['concat', 'flat', 'slice', 'splice'].includes(methodOf(call));
 
 const PASSIVE_OWNERS = new Set(['Array', 'Boolean', 'JSON', 'Math', 'Object', 'Promise', 'lockproof']);
 

@@ -13,6 +13,7 @@ import { groupBy } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import type { CallExpression, Node, Variable } from '../../support/types.js';
 import type { FileLock, Locks } from '../index.js';
+import { isAwaitedBy, settlesAfter } from './handoff.js';
 import { WorkOutliner, type Outline } from './outline.js';
 
 /** The code from an acquire to its release, in the function that has both. */
@@ -25,6 +26,8 @@ export interface WorkSection {
   readonly renewal: Node | null;
   /** Its calls that the explored paths saw release the lock. */
   readonly releases: readonly Node[];
+  /** A release that the function neither awaits nor hands off, such as that of an event handler. */
+  readonly strayRelease: Node | undefined;
   readonly work: Outline;
   readonly outliner: WorkOutliner;
 }
@@ -36,7 +39,20 @@ export function describeSection({ analysis }: Locks, lock: FileLock, key: HeldKe
   const { acquire, owner, releases } = traced;
   const renewal = findRenewingCall(key);
   const outliner = new WorkOutliner(traced, acquire, renewal ? listResultVariables(renewal) : []);
-  return { lock, key, acquire, renewal, releases: [...releases], work: outliner.outline(owner), outliner };
+  const { handoff } = outliner;
+  const strayRelease = [...releases].find(
+    (release) => !isAwaitedBy(owner, release, traced) && !(handoff && settlesAfter(handoff, release, traced)),
+  );
+  return {
+    lock,
+    key,
+    acquire,
+    renewal,
+    strayRelease,
+    releases: [...releases],
+    work: outliner.outline(owner),
+    outliner,
+  };
 }
 
 /** The sections in which a write may need a check, apart from those for which the engine has reported one. */

@@ -3,7 +3,14 @@
  * writes that follow an `await` with no check in between. Called functions are outlined once each.
  */
 import type { TracedWork } from 'lockproof-engine';
-import { ancestorsOf, contains, isFinallyBlock, isFunction, propertyName } from 'lockproof-engine/syntax';
+import {
+  ancestorsOf,
+  contains,
+  isFinallyBlock,
+  isFunction,
+  isPromiseMethod,
+  propertyName,
+} from 'lockproof-engine/syntax';
 import { calleeName, functionOf, rootOf, unwrap } from '../../semantic/ast.js';
 import { runFlow } from '../../semantic/flow.js';
 import { asParameter, parametersOf, patternOf } from '../../semantic/functions.js';
@@ -30,6 +37,7 @@ import {
   mayReturnPromise,
   type Call,
 } from './calls.js';
+import { findHandoff, isHandled, listChain } from './handoff.js';
 
 export interface LateWrite {
   /** The write, or the call of a function that starts with one. */
@@ -92,6 +100,7 @@ interface Place {
 const MAX_FUNCTIONS = 300;
 
 export class WorkOutliner {
+  readonly handoff: CallExpression | undefined;
   private readonly traced: TracedWork;
   private readonly acquire: CallExpression;
   private readonly leases: readonly Variable[];
@@ -99,6 +108,7 @@ export class WorkOutliner {
 
   /** @param leases the owner's variables that hold the lease */
   constructor(traced: TracedWork, acquire: CallExpression, leases: readonly Variable[]) {
+    this.handoff = findHandoff(traced);
     this.traced = traced;
     this.acquire = acquire;
     this.leases = leases;
@@ -236,14 +246,19 @@ export class WorkOutliner {
 
   private call(call: Call, state: State, place: Place): State {
     const { traced } = this;
-    const consumer = findConsumer(call);
+    // The release waits for the promise that takes the lock along.
+    const isHandedOff = !!this.handoff && listChain(this.handoff).some((link) => link === call);
+    const consumer = isHandedOff ? call : findConsumer(call);
     // A call that nothing waits for counts if a run saw it write, unless it starts a task of its own.
     const entered = [...(traced.callees.get(call) ?? [])];
     if (!consumer && entered.every(({ async }) => async) && !traced.isWrite.get(call)) return state;
     if (call.type !== 'CallExpression')
       return isExternalWrite(call, traced) ? this.write(call, state, place) : state;
     // The owner's `finally` does not wait for a promise that it returns.
-    const isAwaited = consumer?.type !== 'ReturnStatement' || functionOf(consumer) !== traced.owner;
+    const isAwaited =
+      this.handoff && isHandedOff
+        ? isHandled(this.handoff)
+        : consumer?.type !== 'ReturnStatement' || functionOf(consumer) !== traced.owner;
     const inner = {
       ...place,
       mayCheck:
@@ -257,7 +272,8 @@ export class WorkOutliner {
     for (const [index, argument] of call.arguments.entries()) {
       const isRun = callees
         ? callees.some(({ callbacks }) => callbacks.has(index))
-        : awaitsCallback(call) && (index === 0 || isFunction(argument));
+        : (awaitsCallback(call) || (isHandedOff && isPromiseMethod(calleeName(call)))) &&
+          (index === 0 || isFunction(argument));
       if (isRun || isFunction(resolve(argument)))
         this.callBack(unwrap(argument), call, isListMethod(call) ? after : { ...after, since: call.callee }, {
           ...inner,

@@ -5,6 +5,7 @@
  *     return { release };             return { release, token };
  *     return release;                 release.token = token; return release;
  */
+import type { TokenHolder } from 'lockproof-engine';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { functionOf, isClass, objectProperty } from '../../../semantic/ast.js';
 import { signaturesOf, supertypesOf } from '../../../semantic/contracts.js';
@@ -33,23 +34,35 @@ import type { Names } from '../text/names.js';
 
 type Field = TSESTree.PropertyDefinition | TSESTree.TSParameterProperty;
 
+/** A variable of the function that makes a handle. */
+export interface TokenVariable {
+  readonly id: TSESTree.Identifier;
+  /** What reads the token, if the variable holds a lease of the runtime. */
+  readonly member: '' | '.token' | '?.token';
+  /** The call that takes the token, or returns that lease. */
+  readonly acquire: CallExpression;
+}
+
 interface Getter {
   readonly kind: 'getter';
   readonly field: Field;
   /** The member that the getter follows; null if the class has the getter already. */
   readonly after: Node | null;
+  readonly isLease: boolean;
+  /** The interfaces through which the work sees the object. */
+  readonly types: readonly Shape[];
 }
 
 interface ObjectHandles {
   readonly kind: 'objects';
-  readonly token: TSESTree.Identifier;
+  readonly token: TokenVariable;
   readonly handles: readonly TSESTree.ObjectExpression[];
   readonly types: readonly Shape[];
 }
 
 interface FunctionHandle {
   readonly kind: 'function';
-  readonly token: TSESTree.Identifier;
+  readonly token: TokenVariable;
   readonly handle: Node;
   readonly statement: Node;
   readonly type: Node | undefined;
@@ -64,22 +77,37 @@ const spell = (key: Node): string | null =>
 
 const withBaseClasses = (type: Node): Node[] => [type, ...supertypesOf(type).filter(isClass)];
 
-/** The declaration of a property that only its class may read, such as `#token` or `private token`. */
-export const findHiddenField = (type: Node, property: string): Field | undefined =>
+const findField = (type: Node, property: string): Field | undefined =>
   withBaseClasses(type)
     .flatMap(nodesIn)
     .filter((node) => node.type === 'PropertyDefinition' || node.type === 'TSParameterProperty')
-    .find(
-      (field) =>
-        spell(keyOf(field)) === property &&
-        (property.startsWith('#') || (field.accessibility ?? 'public') !== 'public'),
-    );
+    .find((field) => spell(keyOf(field)) === property);
 
-/** Null unless the object is of one class, which hides the property. */
-export function matchGetter(object: Node, hidden: string): Exposure | null {
-  const [made, another] = valuesOf(object).filter(({ node }) => !node || !isEmptyValue(node));
-  const field = made?.kind === 'instance' && !another && findHiddenField(made.node, hidden);
-  if (!field) return null;
+const isHidden = (field: Field): boolean =>
+  keyOf(field).type === 'PrivateIdentifier' || (field.accessibility ?? 'public') !== 'public';
+
+/** True for a property that only its class may read, such as `#token` or `private token`. */
+export function hidesField(type: Node, property: string): boolean {
+  const field = findField(type, property);
+  return !!field && isHidden(field);
+}
+
+/** Null unless the objects are of one class, and it or an interface hides the property. */
+export function matchGetter(
+  objects: readonly Node[],
+  { property: hidden, isLease = false }: TokenHolder,
+  types: readonly Shape[],
+): Exposure | null {
+  const [made, ...others] = objects
+    .flatMap((object) => valuesOf(object))
+    .filter(({ node }) => !node || !isEmptyValue(node));
+  if (!hidden || made?.kind !== 'instance' || others.some(({ node }) => node !== made.node)) return null;
+  const field = findField(made.node, hidden);
+  // An interface declares the token as a string.
+  if (!field || (types.length > 0 && !isLease && !isDeclaredString(field))) return null;
+  const form = { kind: 'getter', field, isLease, types: [...new Set(types)] } as const;
+  if (!isHidden(field) && !isLease)
+    return types.length > 0 ? { ...form, property: hidden, after: null } : null;
   const classes = withBaseClasses(made.node).filter(isClass);
   const members = classes.find((one) => contains(one, field))?.body.body ?? [];
   const existing = members.find(
@@ -89,7 +117,7 @@ export function matchGetter(object: Node, hidden: string): Exposure | null {
       member.key.type === 'Identifier' &&
       (member.accessibility ?? 'public') === 'public' &&
       isFunction(member.value) &&
-      resultsOf(member.value).map(textOf).join() === `this.${hidden}`,
+      resultsOf(member.value).map(textOf).join() === readToken(form),
   );
   const taken = classes
     .flatMap(nodesIn)
@@ -106,28 +134,37 @@ export function matchGetter(object: Node, hidden: string): Exposure | null {
   const after = members.findLast(
     (one) => one.type === 'PropertyDefinition' || propertyName(one) === 'constructor',
   );
-  return property && after ? { kind: 'getter', property, field, after: existing ? null : after } : null;
+  return property && after ? { ...form, property, after: existing ? null : after } : null;
+}
+
+const readToken = ({ field, isLease }: Pick<Getter, 'field' | 'isLease'>): string =>
+  `this.${spell(keyOf(field))}${isLease ? '?.token' : ''}`;
+
+const declarationOf = (field: Field): Node =>
+  field.type === 'PropertyDefinition' ? field : patternOf(field);
+
+/** Also true for a field whose type is inferred from the value that it starts with. */
+function isDeclaredString(field: Field): boolean {
+  const declaration = declarationOf(field);
+  const annotation = 'typeAnnotation' in declaration && declaration.typeAnnotation;
+  return annotation
+    ? nodesIn(annotation).at(1)?.type === 'TSStringKeyword'
+    : field.type === 'PropertyDefinition';
 }
 
 const listBranches = (node: Node): Node[] =>
   node.type === 'ConditionalExpression' ? [node.consequent, node.alternate].flatMap(listBranches) : [node];
 
-/**
- * @param maker the function that returns the handle
- * @param token its variable, as an argument of `acquire`
- */
-export function matchHandleField(
-  maker: FunctionNode,
-  token: TSESTree.Identifier,
-  acquire: CallExpression,
-): Exposure | null {
-  const variable = bindingOf(token);
+/** @param maker the function that returns the handle */
+export function matchHandleField(maker: FunctionNode, token: TokenVariable): Exposure | null {
+  const { id, acquire } = token;
+  const variable = bindingOf(id);
   const results = resultsOf(maker)
     .flatMap(listBranches)
     .filter((one) => !isEmptyValue(one));
   const held = results.filter(
     (result) =>
-      variableNamed(result, token.name) === variable &&
+      variableNamed(result, id.name) === variable &&
       acquire.range[0] < result.range[1] &&
       outcomeAt(result, acquire) !== false,
   );
@@ -139,7 +176,7 @@ export function matchHandleField(
     returnType ? listResultTypes(returnType.typeAnnotation) : [],
   );
   const base = { property: OPTION, token };
-  if (values.every((one) => takesToken(one, token))) {
+  if (values.every((one) => takesToken(one, id))) {
     const types = declared.flatMap((type) => findOwnShape(type) ?? []);
     return types.length === declared.length
       ? {
@@ -183,7 +220,10 @@ export function listResultTypes(type: Node): Node[] {
 export function writeExposure(form: Exposure, names: Names): DraftEdit[] {
   switch (form.kind) {
     case 'getter':
-      return writeGetter(form);
+      return [
+        ...writeGetter(form),
+        ...form.types.flatMap((type) => addTokenMember(type, form.isLease, form.property)),
+      ];
     case 'objects':
       return [
         ...form.handles.map((handle) =>
@@ -196,27 +236,32 @@ export function writeExposure(form: Exposure, names: Names): DraftEdit[] {
   }
 }
 
-function writeGetter({ field, after, property }: Exposure & Getter): DraftEdit[] {
+function writeGetter({ field, after, property, isLease }: Exposure & Getter): DraftEdit[] {
   if (!after) return [];
-  const declaration = field.type === 'PropertyDefinition' ? field : patternOf(field);
+  const declaration = declarationOf(field);
   const annotation = 'typeAnnotation' in declaration && declaration.typeAnnotation;
   const isOptional = 'optional' in declaration && declaration.optional;
-  const type = annotation ? textOf(annotation) + (isOptional ? ' | undefined' : '') : '';
-  const getter = block(`get ${property}()${type}`, `return this.${spell(keyOf(field))};`);
+  const type = !annotation
+    ? ''
+    : isLease
+      ? ': string | undefined'
+      : textOf(annotation) + (isOptional ? ' | undefined' : '');
+  const getter = block(`get ${property}()${type}`, `return ${readToken({ field, isLease })};`);
   const isSpaced = sourceOf(after).lines[after.loc.end.line]?.trim() === '';
   return [insertAfter(after, isSpaced ? lines('', getter) : getter)];
 }
 
 /** A lock object whose own method acquires may get its token only then. */
-function writeProperty(handle: Node, token: TSESTree.Identifier): string {
-  const variable = bindingOf(token);
-  if (variable && isReassigned(variable) && functionOf(token) !== functionOf(handle))
-    return block(`get ${OPTION}()`, `return ${token.name}${isTypeScript(token) ? ' ?? undefined' : ''};`);
-  return token.name === OPTION ? OPTION : `${OPTION}: ${token.name}`;
+function writeProperty(handle: Node, { id, member, acquire }: TokenVariable): string {
+  const variable = bindingOf(id);
+  const code = id.name + member;
+  if (variable && isReassigned(variable) && functionOf(acquire) !== functionOf(handle))
+    return block(`get ${OPTION}()`, `return ${code}${isTypeScript(id) && !member ? ' ?? undefined' : ''};`);
+  return code === OPTION ? OPTION : `${OPTION}: ${code}`;
 }
 
 function writeFunctionProperty({ handle, statement, token }: FunctionHandle, names: Names): DraftEdit[] {
-  const assign = (name: string): string => `${name}.${OPTION} = ${token.name};`;
+  const assign = (name: string): string => `${name}.${OPTION} = ${token.id.name}${token.member};`;
   if (handle.type === 'Identifier') return [insertBefore(statement, assign(handle.name))];
   const [name, [start]] = [
     names.declare(statement.parent ?? statement, 'release', 'unlock'),

@@ -1,11 +1,8 @@
 /** The renewal fix: a second pass over a lock that has its token. It renews the lease during the work, and checks it before writes. */
-import { isPromiseMethod } from 'lockproof-engine/syntax';
-import { findConsumer } from '../../../locks/work/calls.js';
+import { contains } from 'lockproof-engine/syntax';
 import { describeSection, listUnreportedSections, type WorkSection } from '../../../locks/work/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
-import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { spanOf } from '../../../semantic/sources.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import {
   catchObstacle,
@@ -80,39 +77,33 @@ function draftRenewal(file: OpenFile, section: WorkSection, editsOtherFiles: boo
 
 /** What rules out a renewal in any form. */
 function findObstacle(section: WorkSection): Obstacle | null {
-  const { key, acquire, releases, work } = section;
+  const { key, acquire, strayRelease } = section;
   const { library } = key.keyState.acquire;
   if (library && library !== 'lockproof') return new Obstacle('libraryLock', spanOf(acquire));
-  const deferred = releases.find((release) => work.fn.generator || !isAwaitedBy(work.fn, release));
-  if (deferred) return new Obstacle('releaseInCallback', spanOf(deferred));
+  if (strayRelease) return new Obstacle('releaseInCallback', spanOf(strayRelease));
   const nested = findNestedWait(section);
   return nested ? new Obstacle('waitsForItself', spanOf(nested)) : null;
 }
 
-/** True in a function's own code, and in the handlers of a promise that it awaits: `await work().finally(() => release())`. */
-function isAwaitedBy(fn: FunctionNode, node: Node): boolean {
-  const around = functionOf(node);
-  if (!around || around === fn) return around === fn;
-  const { parent: call } = around;
-  return (
-    call.type === 'CallExpression' &&
-    isPromiseMethod(calleeName(call)) &&
-    findConsumer(call)?.type === 'AwaitExpression' &&
-    isAwaitedBy(fn, call)
-  );
-}
-
 function startRenewal(file: OpenFile, section: WorkSection, checks: Checks): Draft | Obstacle {
-  if (section.key.keyState.acquire.library) {
-    const form = matchRuntimeLease(section);
-    return form instanceof Obstacle ? form : writeDraft((names) => writeRuntimeLease(form, checks, names));
-  }
-  const inline = catchObstacle(() => swapInLease(file, section, checks));
-  if (inline && !(inline instanceof Obstacle)) return inline;
+  const own = catchObstacle(() => renewInPlace(file, section, checks));
+  if (own && !(own instanceof Obstacle)) return own;
   const form = matchKeptLease(section);
   if (form instanceof Obstacle) return form;
   const caveats: Caveat[] = form.token.exposure ? [{ change: 'exposesToken' }] : [];
-  return writeDraft((names) => writeKeptLease(form, checks, names), [...form.set.caveats, ...caveats]);
+  return writeDraft(
+    (names) => writeKeptLease(form, checks, names),
+    [...(form.set?.caveats ?? []), ...caveats],
+  );
+}
+
+/** The shorter fix, for a function that acquires and releases by itself. */
+function renewInPlace(file: OpenFile, section: WorkSection, checks: Checks): Candidate {
+  const { key, releases, work, outliner } = section;
+  if (outliner.handoff || !releases.every((release) => contains(work.fn, release))) return null;
+  if (!key.keyState.acquire.library) return swapInLease(file, section, checks);
+  const form = matchRuntimeLease(section);
+  return form instanceof Obstacle ? form : writeDraft((names) => writeRuntimeLease(form, checks, names));
 }
 
 /** For a lease that renews already. */

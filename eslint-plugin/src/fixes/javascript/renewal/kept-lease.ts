@@ -1,5 +1,5 @@
 /**
- * Renews a hand-written lock by its token. The acquire and the release stay as they are, in whichever helpers they live.
+ * Renews a lock by its token. The acquire and the release stay as they are, in whichever helpers they live.
  *
  *     if (!(await lock(key, token))) return;      if (!(await lock(key, token))) return;
  *                                                 const lease = keepLease(token);
@@ -8,21 +8,22 @@
  *       await unlock(key, token);                   await unlock(key, token);
  */
 import { comparesToken, hasRandomToken } from 'lockproof-engine';
-import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFunction, isJump, isLoop } from 'lockproof-engine/syntax';
+import { listChain } from '../../../locks/work/handoff.js';
 import { listResultVariables, type WorkSection } from '../../../locks/work/index.js';
-import { functionOf } from '../../../semantic/ast.js';
+import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { conditionsOf, testsOf } from '../../../semantic/reply-uses.js';
-import { isTypeScript, spanOf } from '../../../semantic/sources.js';
-import { firstCommonStatement, statementsIn } from '../../../semantic/statements.js';
+import { isTypeScript, nodesIn, spanOf } from '../../../semantic/sources.js';
+import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/statements.js';
 import { readsOf } from '../../../semantic/variables.js';
-import type { Node } from '../../../support/types.js';
+import type { CallExpression, Node } from '../../../support/types.js';
 import { Obstacle, type DraftEdit } from '../../plan/draft.js';
-import { insertBefore } from '../text/edits.js';
+import { append, insertBefore, lines } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { findInsertionPlace, insertStatement } from './check-site.js';
 import { writeChecks, type Checks } from './checks.js';
 import { matchWrap, writeWrap, type Wrap } from './section.js';
-import { matchTokenName, writeTokenName, type TokenName } from './token-name.js';
+import { matchKeyName, matchTokenName, writeTokenName, type TokenName } from './token-name.js';
 import { matchSet, writeSet, type TrackedSet } from './tracked-set.js';
 
 /** Where the renewal runs. */
@@ -30,23 +31,32 @@ interface Extent {
   /** The first statement of the work. */
   readonly start: Node;
   readonly end: Wrap | { readonly attempt: Node; readonly cleanUp: Node };
+  /** The promise that ends the renewal, unless the statements before it throw. */
+  readonly handoff: CallExpression | undefined;
   /** The releases inside it. A renewal that outlived one would report a loss. */
   readonly releases: readonly Node[];
 }
 
 export interface KeptLease extends Extent {
-  readonly set: TrackedSet;
+  /** Null if the runtime acquires. */
+  readonly set: TrackedSet | null;
   readonly token: TokenName;
+  /** Null if the token alone names the lock. */
+  readonly key: TokenName | null;
 }
 
 export function matchKeptLease(section: WorkSection): KeptLease | Obstacle {
-  const set = matchSet(section);
+  const { keyState } = section.key;
+  const set = keyState.acquire.library ? null : matchSet(section);
   if (set instanceof Obstacle) return set;
   const extent = matchExtent(section);
   if (extent instanceof Obstacle) return extent;
-  if (!hasToken(section)) return new Obstacle('needsToken', spanOf(section.acquire));
+  const needsKey = !!set && !hasRandomToken(keyState);
+  const key = needsKey ? matchKeyName(section, extent.start) : null;
+  if (set && (!hasToken(section) || (needsKey && !key)))
+    return new Obstacle('needsToken', spanOf(section.acquire));
   const token = matchTokenName(section, extent.start);
-  return token instanceof Obstacle ? token : { ...extent, set, token };
+  return token instanceof Obstacle ? token : { ...extent, set, token, key };
 }
 
 /** True if each acquire stores a value of its own, and the release looks at it. */
@@ -58,11 +68,12 @@ function hasToken({ lock, key: { keyState, baselineTrace } }: WorkSection): bool
         (effect.kind === 'read' || (comparesToken(command) && command.name !== 'eval')),
     ),
   );
-  return compares && hasRandomToken(keyState) && lock.token.lifetime !== 'shared';
+  return compares && (hasRandomToken(keyState) || lock.token.isOwn) && lock.token.lifetime !== 'shared';
 }
 
-function matchExtent({ acquire, work }: WorkSection): Extent | Obstacle {
+function matchExtent({ acquire, work, outliner: { handoff } }: WorkSection): Extent | Obstacle {
   const steps = [
+    ...(handoff ? [handoff] : []),
     ...work.waits,
     ...[...work.lateWrites.values()].flatMap(({ site, mayCheck }) => (mayCheck ? site : [])),
   ];
@@ -88,32 +99,72 @@ function matchExtent({ acquire, work }: WorkSection): Extent | Obstacle {
     attempt?.type === 'TryStatement' && steps.every((step) => contains(attempt.block, step))
       ? (attempt.finalizer?.body ?? [])
       : [];
-  const end = attempt && cleanUp ? { attempt, cleanUp } : matchWrap(start, steps);
+  const end = attempt && cleanUp && !handoff ? { attempt, cleanUp } : matchWrap(start, steps);
   if (end instanceof Obstacle) return end;
+  const bypass = handoff && 'last' in end && findBypass(end, handoff, releases);
+  if (bypass) return new Obstacle('releaseNotInFinally', spanOf(bypass));
   const limit = 'last' in end ? end.last.range[1] : end.cleanUp.range[0];
   const isInside = (release: Node): boolean =>
     start.range[0] <= release.range[0] &&
     release.range[1] <= limit &&
     !work.calls.some(({ call }) => call === release);
-  return { start, end, releases: releases.filter(isInside) };
+  return { start, end, handoff, releases: releases.filter(isInside) };
 }
 
+/** A way out of the statements that neither throws, releases nor reaches the handoff. The lease would renew for ever there. */
+function findBypass({ first, last }: Wrap, handoff: Node, releases: readonly Node[]): Node | undefined {
+  if (statementOf(handoff) !== last) return last;
+  const followsRelease = (exit: Node): boolean =>
+    releases.some((release) => {
+      const statement = statementOf(release);
+      return (
+        statement?.type === 'ExpressionStatement' &&
+        statement.parent === exit.parent &&
+        !!statementsIn(exit.parent)
+      );
+    });
+  return nodesIn(first.parent ?? first).find(
+    (node) =>
+      first.range[0] <= node.range[0] &&
+      node.range[1] <= last.range[0] &&
+      isJump(node) &&
+      node.type !== 'ThrowStatement' &&
+      functionOf(node) === functionOf(first) &&
+      !followsRelease(node),
+  );
+}
+
+/** True if a `.finally` handler starts with a release, in front of which the renewal is stopped anyway. */
+const stopsInFinally = (handoff: CallExpression, releases: readonly Node[]): boolean =>
+  listChain(handoff).some((link) => {
+    const [handler] = calleeName(link) === 'finally' ? link.arguments : [];
+    const [first] = handler && isFunction(handler) ? (statementsIn(handler.body) ?? [handler.body]) : [];
+    return releases.some((release) => findInsertionPlace(release) === first);
+  });
+
 export function writeKeptLease(
-  { set, token, start, end, releases }: KeptLease,
+  { set, token, key, start, end, handoff, releases }: KeptLease,
   checks: Checks,
   names: Names,
 ): DraftEdit[] {
   const name = names.declare(functionOf(start) ?? start, 'lease', 'lockLease');
   const { code, edits } = writeTokenName(token, names);
-  const keep = `${name} = ${names.import(start, 'keepLease')}(${code});`;
+  const args = key ? [code, writeTokenName(key, names).code] : [code];
+  const keep = `${name} = ${names.import(start, 'keepLease')}(${args.join(', ')});`;
   const stop = `${name}?.letExpire();`;
-  const before = [...writeSet(set, names), ...edits];
+  const before = [...(set ? writeSet(set, names) : []), ...edits];
   const inside = [
     ...writeChecks(checks, { name, isPresentAt: () => false }, names),
     ...releases.flatMap((release) => insertStatement(findInsertionPlace(release), stop)),
   ];
-  if ('last' in end)
-    return [...before, insertBefore(start, `const ${keep}`), ...writeWrap(end, stop, inside)];
+  if ('last' in end) {
+    if (handoff && !stopsInFinally(handoff, releases))
+      inside.push(append(handoff, `.finally(() => ${name}?.letExpire())`));
+    const wrapped = handoff
+      ? writeWrap(end, lines(stop, 'throw error;'), inside, 'catch (error)')
+      : writeWrap(end, stop, inside);
+    return [...before, insertBefore(start, `const ${keep}`), ...wrapped];
+  }
   const declare = (): string =>
     `let ${name}${isTypeScript(start) ? `: ${names.import(start, 'LockLease')} | null` : ''} = null;`;
   const started =

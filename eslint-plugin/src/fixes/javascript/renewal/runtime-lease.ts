@@ -43,10 +43,9 @@ export function matchLeaseVariable(call: CallExpression): LeaseName | Obstacle {
 }
 
 export function matchRuntimeLease(section: WorkSection): RuntimeLease | Obstacle {
-  const { acquire, key } = section;
+  const { acquire } = section;
   const command = fileOf(acquire).facts().commandOf.get(acquire);
-  if (command?.op !== 'acquireLease')
-    return new Obstacle('acquireTooDeep', spanOf(key.keyState.acquire.site));
+  if (command?.op !== 'acquireLease') return new Obstacle('outOfScope', spanOf(acquire));
   const lease = matchLeaseVariable(acquire);
   if (lease instanceof Obstacle) return lease;
   const lastArgument = acquire.arguments.at(-1) ?? acquire;

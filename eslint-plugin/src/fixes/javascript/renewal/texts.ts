@@ -4,8 +4,8 @@ import type { Texts } from '../../../support/text.js';
 /** Why a lock cannot be given a renewing lease. Each is read after "because". */
 export const RENEWAL_REASONS = {
   acquireTooDeep: {
-    en: 'a helper acquires the lease for all of its callers: pass `renew: true` there, once each of them releases in a `finally`',
-    zh: '租约由辅助函数替所有调用方获取：请先确保每个调用方都在 `finally` 里释放，再在该处传入 `renew: true`',
+    en: 'the lease may end while its helper still waits for something else: pass `renew: true` there, once each of them releases in a `finally`',
+    zh: '辅助函数加锁后还会等待其他操作，租约可能在此期间结束：请先确保每个调用方都在 `finally` 里释放，再在该处传入 `renew: true`',
   },
   checksAfterRelease: {
     en: 'this write may run after the release, where a check would always throw: await it before the release',
@@ -36,8 +36,8 @@ export const RENEWAL_REASONS = {
     zh: '运行修复后的代码时，这把锁没有被续期：请给它一个不与其他键共用的令牌',
   },
   releaseInCallback: {
-    en: 'a callback, a generator or the work itself releases the lock: await the work in a `try`, and release in its `finally`',
-    zh: '锁由回调、生成器或工作代码自己释放：请在 `try` 里 await 工作，并在它的 `finally` 里释放',
+    en: 'a callback or a generator releases the lock, so a renewal might never end: await the work in a `try`, and release in its `finally`',
+    zh: '锁由回调或生成器释放，续期可能永远不会结束：请在 `try` 里 await 工作，并在它的 `finally` 里释放',
   },
   renewsWhenRefused: {
     en: 'this work also runs after a refused acquire, when there is no lease to renew: stop the request there',

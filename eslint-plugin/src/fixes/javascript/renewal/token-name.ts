@@ -1,10 +1,17 @@
 /** How the work names the value that its lock stores: by a variable, or by a property of its lock object or handle. */
-import { listTokenArguments, listTokenHolders, type TokenHolder } from 'lockproof-engine';
+import {
+  listKeyHolders,
+  listTokenArguments,
+  listTokenHolders,
+  type HeldKey,
+  type TokenHolder,
+} from 'lockproof-engine';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import { calledOn, functionOf, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { resultsOf } from '../../../semantic/functions.js';
 import { isPure } from '../../../semantic/purity.js';
 import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
 import { nodesIn, spanOf } from '../../../semantic/sources.js';
@@ -16,18 +23,22 @@ import { findOwnShape, type Shape } from '../lock/move/widening.js';
 import { insertIntoList, operandText } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import {
-  findHiddenField,
+  hidesField,
   listResultTypes,
   matchGetter,
   matchHandleField,
   writeExposure,
   type Exposure,
+  type TokenVariable,
 } from './hidden-token.js';
+import { matchLeaseVariable } from './runtime-lease.js';
 
 export interface TokenName {
   /** The token itself, the object that has it, or the pattern that takes that object apart. */
   readonly node: Node;
   readonly property: string | null;
+  /** True if the property holds a lease of the runtime. */
+  readonly isLease?: boolean | undefined;
   /** True if the object may be missing where the work starts. */
   readonly isOptional?: boolean;
   readonly exposure?: Exposure;
@@ -47,6 +58,10 @@ export function matchTokenName(section: WorkSection, place: Node): TokenName | O
   return new Obstacle('leaseOutOfReach', spanOf(section.acquire));
 }
 
+/** Null unless the work's function passes the key to the acquire or the release. */
+export const matchKeyName = ({ key }: WorkSection, place: Node): TokenName | null =>
+  listKeyHolders(key).find(({ node, property }) => property === null && isReadableAt(node, place)) ?? null;
+
 /** Lazily; first those that need no edit of the lock's helper. */
 function* listTokenNames({ key, acquire }: WorkSection): Generator<TokenName | null> {
   const reply = replyNode(acquire);
@@ -59,39 +74,53 @@ function* listTokenNames({ key, acquire }: WorkSection): Generator<TokenName | n
       maker: made.type === 'CallExpression' ? targetOf(made.callee) : null,
     };
   };
-  const holders = listTokenHolders(key).map(({ node, property }) => ({ ...describe(node), property }));
+  const holders = listTokenHolders(key).map((holder) => ({ ...holder, ...describe(holder.node) }));
   for (const holder of holders) yield matchVisible(holder);
   for (const holder of holders) {
-    const exposure =
-      holder.property && listShapes(holder).length === 0 && matchGetter(holder.node, holder.property);
+    const objects = holder.maker && listShapes(holder).length > 0 ? resultsOf(holder.maker) : [holder.node];
+    const exposure = matchGetter(objects, holder, listShapes(holder));
     if (exposure) yield { node: holder.node, property: exposure.property, exposure };
   }
   for (const { node, maker } of [acquire, calledOn(acquire) ?? []].flat().map(describe)) {
-    const token = maker && listTokenArguments(key).find((one) => contains(maker, one));
-    const exposure =
-      maker &&
-      token?.type === 'Identifier' &&
-      token.parent.type === 'CallExpression' &&
-      matchHandleField(maker, token, token.parent);
+    const token = maker && findTokenVariable(key, maker);
+    const exposure = maker && token && matchHandleField(maker, token);
     if (exposure && isTypedBy(exposure, node)) yield { node, property: exposure.property, exposure };
   }
 }
 
+function findTokenVariable(key: HeldKey, maker: FunctionNode): TokenVariable | null {
+  const { library, site } = key.keyState.acquire;
+  if (library && site.type === 'CallExpression') {
+    const variable = contains(maker, site) ? holderOf(replyNode(site)) : null;
+    const [id] = variable?.identifiers ?? [];
+    const lease = matchLeaseVariable(site);
+    if (!id || lease instanceof Obstacle) return null;
+    const isPresent = resultsOf(maker).every(
+      (one) => outcomeAt(one, site) === false || lease.isPresentAt(one),
+    );
+    return { id, acquire: site, member: isPresent ? '.token' : '?.token' };
+  }
+  const id = listTokenArguments(key).find((one) => contains(maker, one));
+  return id?.type === 'Identifier' && id.parent.type === 'CallExpression'
+    ? { id, acquire: id.parent, member: '' }
+    : null;
+}
+
 function matchVisible(holder: Holder & TokenHolder): TokenName | null {
-  const { node, property } = holder;
+  const { node, property, isLease } = holder;
   if (property === null) return { node, property };
   if (node.type === 'ObjectExpression' || node.type === 'ObjectPattern') {
     const entry = node.properties.find((one) => propertyName(one) === property);
-    if (entry?.type === 'Property') return { node: entry.value, property: null };
+    if (entry?.type === 'Property') return { node: entry.value, property: null, isLease };
     if (node.type === 'ObjectExpression') return null;
   }
   const values = valuesOf(node);
   const shapes = [...listShapes(holder), ...values.flatMap((one) => (one.kind === 'shape' ? one.node : []))];
   const isHidden =
     property.startsWith('#') ||
-    values.some((one) => one.kind === 'instance' && findHiddenField(one.node, property)) ||
+    values.some((one) => one.kind === 'instance' && hidesField(one.node, property)) ||
     (shapes.length > 0 && !shapes.flatMap(nodesIn).some((one) => propertyName(one) === property));
-  return isHidden ? null : { node, property };
+  return isHidden ? null : { node, property, isLease };
 }
 
 function listDeclaredTypes(node: Node): Node[] {
@@ -126,14 +155,15 @@ const isReadableAt = (expression: Node, place: Node): boolean =>
   });
 
 export function writeTokenName(
-  { node, property, isOptional, exposure }: TokenName,
+  { node, property, isOptional, isLease, exposure }: TokenName,
   names: Names,
 ): { code: string; edits: DraftEdit[] } {
   const edits = exposure ? writeExposure(exposure, names) : [];
+  const member = isLease ? '?.token' : '';
   if (node.type === 'ObjectPattern' && property) {
     const code = names.declare(functionOf(node) ?? node, property, 'lockToken');
     return {
-      code,
+      code: code + member,
       edits: [
         ...edits,
         insertIntoList(node.properties, Infinity, code === property ? code : `${property}: ${code}`),
@@ -141,5 +171,5 @@ export function writeTokenName(
     };
   }
   const object = node.type === 'Identifier' ? node.name : operandText(node);
-  return { code: property ? `${object}${isOptional ? '?.' : '.'}${property}` : object, edits };
+  return { code: (property ? `${object}${isOptional ? '?.' : '.'}${property}` : object) + member, edits };
 }

@@ -121,13 +121,13 @@ function widen(
  * Adds `token?: string` to a type, in the style of its last member.
  * @param isCopied true if another optional token is assigned to it, which `exactOptionalPropertyTypes` would reject
  */
-export function addTokenMember(type: Shape | null, isCopied: boolean): DraftEdit[] {
+export function addTokenMember(type: Shape | null, isCopied: boolean, name = OPTION): DraftEdit[] {
   const members = type?.type === 'TSInterfaceBody' ? type.body : (type?.members ?? []);
   const last = members.at(-1);
-  if (!type || !last || members.some((member) => 'key' in member && propertyName(member.key) === OPTION))
+  if (!type || !last || members.some((member) => 'key' in member && propertyName(member.key) === name))
     return [];
   const separator = /[,;]?$/.exec(textOf(last))?.[0] ?? '';
-  const member = `${'readonly' in last && last.readonly ? 'readonly ' : ''}${OPTION}?: string${isCopied ? ' | undefined' : ''}${separator}`;
+  const member = `${'readonly' in last && last.readonly ? 'readonly ' : ''}${name}?: string${isCopied ? ' | undefined' : ''}${separator}`;
   return [
     last.loc.start.line > type.loc.start.line
       ? insertAfter(last, member)
