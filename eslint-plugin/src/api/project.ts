@@ -140,7 +140,8 @@ export class Project {
   /** The locks that the summarized files take part in, with their uses and findings in all other files. */
   async locks(summaries: Iterable<FileSummary>, options: RequestOptions = {}): Promise<Lock[]> {
     const byPath = new Map(Array.from(summaries, (summary) => [summary.path, summary]));
-    const summaryOf = (path: string): FileSummary => byPath.get(path) ?? summarizeFile(this.requestFor(path));
+    const summaryOf = (path: string, asksCallers?: boolean): FileSummary =>
+      byPath.get(path) ?? summarizeFile(this.requestFor(path), asksCallers);
     const fragments = [...byPath.keys()].sort().flatMap((path) => summaryOf(path).locks);
     const locks: Lock[] = [];
     for (const group of groupBy(fragments, ({ id }) => id).values()) {

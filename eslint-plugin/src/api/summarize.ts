@@ -1,5 +1,6 @@
 /** Runs the rules on one file without ESLint, and gives the file its outcome. */
 import { isTokenAdvice } from 'lockproof-engine';
+import type { FileLock } from '../locks/index.js';
 import { isSentAtShutdown } from '../project/description/sites/shutdown.js';
 import {
   locateCause,
@@ -24,7 +25,7 @@ import { RULE_DEFINITIONS } from '../rules/index.js';
 import { listUnreportedIds } from '../rules/unreported.js';
 import { placeOf } from '../semantic/place.js';
 import { fill, inLanguage, type Text } from '../support/text.js';
-import { listAssumptions } from '../project/assumptions.js';
+import { listAssumptions, listCallerGaps } from '../project/assumptions.js';
 import type { RuleEntries } from '../workspace/config.js';
 import { findReferences } from '../project/key-search/references.js';
 import { readDirectives, type Comment } from '../rules/directives.js';
@@ -64,21 +65,44 @@ const CLEAN: Result = {
 };
 const MAX_MEGABYTES = String(MAX_FILE_BYTES / 2 ** 20);
 
-export function summarizeFile(request: SummaryRequest): FileSummary {
+/** @param asksCallers false leaves out the gaps that only the file's callers show */
+export function summarizeFile(request: SummaryRequest, asksCallers = true): FileSummary {
   const { model, path, explicit } = request;
   const kind = explicit && model.isGenerated(path) ? 'explicitSummary' : 'summary';
-  return model.view(kind, path, (reads) => {
-    const result = model.derive(kind, path, () => {
+  return model.view(asksCallers ? kind : `${kind}WithoutCallers`, path, (reads) => {
+    const own = model.derive(kind, path, () => {
       const analysed = attempt(() => analyzeFile({ ...request, explicit: kind === 'explicitSummary' }));
-      if (!(analysed instanceof Error)) return analysed;
-      model.hasFailed = true;
-      return fail(request, 'internal', analysed.message);
+      return analysed instanceof Error ? failInternally(request, analysed) : analysed;
     });
+    const result = asksCallers && own.locks.length > 0 ? addCallerGaps(request, own) : own;
     const files = new Set(Array.from(reads, pathOfInput));
     const isDependency = (file: string | null): file is string =>
       file !== null && file !== path && languageOfFile(file) !== null;
     return { path, ...result, dependencies: [...files].filter(isDependency) };
   });
+}
+
+function addCallerGaps(request: SummaryRequest, result: Result): Result {
+  const { model, path } = request;
+  const gaps = attempt(() =>
+    model.derive('callerGaps', path, () => {
+      const file = model.open(path);
+      return file ? listLocks(file).map((lock) => listCallerGaps(file, lock)) : [];
+    }),
+  );
+  if (gaps instanceof Error) return failInternally(request, gaps);
+  const locks = result.locks.map((lock, index) => ({
+    ...lock,
+    gaps: [...lock.gaps, ...(gaps[index] ?? [])],
+  }));
+  return { ...result, locks };
+}
+
+const listLocks = (file: OpenFile): FileLock[] => [...file.locks().locks, ...file.locks().undecided];
+
+function failInternally(request: SummaryRequest, { message }: Error): Result {
+  request.model.hasFailed = true;
+  return fail(request, 'internal', message);
 }
 
 function analyzeFile(request: SummaryRequest): Result {
@@ -156,7 +180,7 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
     ),
     ({ report }) => report.lock,
   );
-  const locks = [...file.locks().locks, ...file.locks().undecided].map((lock) => {
+  const locks = listLocks(file).map((lock) => {
     const fragment = describeLock(file, lock);
     const doubts = (withheld.get(lock) ?? []).map(({ finding }) =>
       createGap('unconfirmed', finding, file.settings.language, finding.rule.slice(RULE_PREFIX.length)),

@@ -9,9 +9,12 @@ import type { Verdicts } from '../rules/define-rule.js';
 import { groupBy } from '../support/groups.js';
 
 export function judgeFile(model: ProjectModel, linted: string): Verdicts {
-  const summaryOf = (path: string): FileSummary => {
+  const summaryOf = (path: string, asksCallers?: boolean): FileSummary => {
     const { preset, rules } = model.workspace.configOf(path);
-    return summarizeFile({ model, path, explicit: false, rules: () => layerRules(preset, rules, {}) });
+    return summarizeFile(
+      { model, path, explicit: false, rules: () => layerRules(preset, rules, {}) },
+      asksCallers,
+    );
   };
   const locksIn = (paths: readonly string[]): Lock[] => {
     const fragments = paths.toSorted().flatMap((path) => summaryOf(path).locks);

@@ -21,10 +21,14 @@ const isUnreadScript = ({ command, effect }: TracedCommand, settings: OpenFile['
   !(command.site.type === 'CallExpression' && namesIn(settings).includes(calleeName(command.site) ?? ''));
 
 /** `// lockproof: lock` on the acquire accepts the assumptions. */
-export function listAssumptions(file: OpenFile, lock: FileLock): Gap[] {
-  if (lock.acquire && findAnnotation(lock.acquire.call) === 'lock') return [];
-  return [...listUnreadCode(file, lock), ...listUnfollowedCaller(file, lock), ...listPools(file, lock)];
-}
+const isAccepted = ({ acquire }: FileLock): boolean => !!acquire && findAnnotation(acquire.call) === 'lock';
+
+export const listAssumptions = (file: OpenFile, lock: FileLock): Gap[] =>
+  isAccepted(lock) ? [] : listUnreadCode(file, lock);
+
+/** These take an analysis of each calling file. */
+export const listCallerGaps = (file: OpenFile, lock: FileLock): Gap[] =>
+  isAccepted(lock) ? [] : [...listUnfollowedCaller(file, lock), ...listPools(file, lock)];
 
 /** A helper may leave its token to its callers, as long as the analysis of each caller's file reaches the helper's acquire. */
 function listUnfollowedCaller(file: OpenFile, lock: FileLock): Gap[] {

@@ -10,7 +10,7 @@ import type { ProjectModel } from './model.js';
 import type { FileSummary, Finding, Gap, Location, Lock, LockFragment, Role, Use } from './records.js';
 import { createGap, isAdvisory } from './texts.js';
 
-type SummaryOf = (path: string) => FileSummary;
+type SummaryOf = (path: string, asksCallers?: boolean) => FileSummary;
 
 const indexOf = once(({ findings, suppressed, locks, references }: FileSummary) => ({
   references: new Map(references),
@@ -32,15 +32,17 @@ export function joinLock(
   const selected = mergeFragments(first, others);
   if (!selected.uses[0]) return null;
   const whole = crossCheck(model, selected, selected.uses[0].path, (path) =>
-    indexOf(summaryOf(path)).references.get(selected.id),
+    indexOf(summaryOf(path, false)).references.get(selected.id),
   );
   const files = [...new Set(whole.uses.map(({ path }) => path))].map((path) => indexOf(summaryOf(path)));
   const merged = mergeFragments(
     whole,
     files.flatMap((file) => file.fragments.get(whole.id) ?? []),
   );
-  const inherited = inheritFromHelpers(merged, summaryOf);
-  const gaps = [...merged.gaps, ...inherited.gaps, ...findUncheckedUses(model, merged, summaryOf)];
+  // A lock that was run as a whole inherits no gap about its helpers' other callers, so those need no analysis.
+  const helperOf: SummaryOf = (path) => summaryOf(path, !merged.defects);
+  const inherited = inheritFromHelpers(merged, helperOf);
+  const gaps = [...merged.gaps, ...inherited.gaps, ...findUncheckedUses(model, merged, helperOf)];
   const { language } = model.settingsFor(selected.uses[0].path);
   const basis = [...merged.basis, ...listForcedBases(merged.uses, language)];
   const lock = mergeFragments({ ...merged, basis, gaps });
