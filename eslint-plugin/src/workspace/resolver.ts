@@ -140,13 +140,28 @@ export class ModuleResolver {
       const path = isObject(dependencies) && /^(?:file|link):(.+)/.exec(String(dependencies[name]))?.[1];
       if (path && this.store.isFile(resolve(folder, path, 'package.json'))) return resolve(folder, path);
     }
-    const isWorkspace =
-      above.some((folder) => 'workspaces' in this.readManifest(folder)) ||
-      this.findNearest(from, ['pnpm-workspace.yaml', 'lerna.json', 'rush.json']) !== null;
-    const candidates = isWorkspace
-      ? this.listPackages(from)
-      : above.filter((folder) => 'exports' in this.readManifest(folder));
-    return candidates.find((folder) => this.readManifest(folder).name === name) ?? null;
+    return this.listCandidates(from).find((folder) => this.readManifest(folder).name === name) ?? null;
+  }
+
+  /** Plain `workspaces` such as `packages/*` spare the walk of the repository. */
+  private listCandidates(from: string): readonly string[] {
+    if (this.findNearest(from, ['pnpm-workspace.yaml', 'lerna.json', 'rush.json']) !== null)
+      return this.listPackages(from);
+    const above = foldersAbove(from);
+    const roots = above.filter((folder) => 'workspaces' in this.readManifest(folder));
+    if (roots.length === 0) return above.filter((folder) => 'exports' in this.readManifest(folder));
+    const members = roots.flatMap((root) =>
+      [this.readManifest(root).workspaces].flat().flatMap((glob) => this.expandGlob(root, glob)),
+    );
+    return members.every((folder) => folder !== null) ? [...members, ...above] : this.listPackages(from);
+  }
+
+  /** Null for anything but a folder, or a folder and `/*`. */
+  private expandGlob(root: string, glob: unknown): string[] | null {
+    const [, path, star] = (typeof glob === 'string' ? /^([\w@./-]+)(\/\*)?$/.exec(glob) : null) ?? [];
+    if (!path) return null;
+    const folder = resolve(root, path);
+    return star ? this.store.listFolder(folder, /^[^.]/).map((name) => join(folder, name)) : [folder];
   }
 
   /** Applies `exports`, `imports` and `main`. They often name build output, which may be missing; its source is preferred. */

@@ -53,6 +53,8 @@ export class FileStore {
   touchedFiles = 0;
   /** The characters of text that are kept in memory. */
   capacity = 3_000_000;
+  /** The folders that the last `refresh` has found changed; null after an event, which stamps may be too coarse to show. */
+  changedFolders: Set<string> | null = null;
   private readonly createdAt = Date.now();
   private readonly inputs: Inputs;
   private readonly buffers = new Map<string, string>();
@@ -150,6 +152,7 @@ export class FileStore {
   refresh(path?: string): void {
     const isEdit = path !== undefined && !!this.seen.get(path)?.stamp?.[0] && !!readStamp(path)?.[0];
     const changed = new Set<string>(path === undefined || isEdit ? [] : [FOLDERS]);
+    this.changedFolders = path === undefined ? new Set() : null;
     for (const each of isEdit ? [path] : this.seen.keys()) this.compare(each, each === path, changed);
     for (const [id, [probe, at, before]] of this.answers) {
       const after = runProbe(probe, at);
@@ -218,6 +221,7 @@ export class FileStore {
     if (!isForced && digest !== UNSTABLE && isSameStamp(stamp, seen.stamp)) return;
     if (seen.isInLayout && !isSameKind(stamp, seen.stamp)) changed.add(LAYOUT);
     if (seen.isWalked || !isSameKind(stamp, seen.stamp)) changed.add(FOLDERS);
+    if (seen.isWalked) this.changedFolders?.add(path);
     if (digest === undefined) return;
     this.touchedFiles++;
     this.evict(path);

@@ -58,7 +58,7 @@ export function compilePatterns(folder: string, patterns: string | readonly stri
   const lines = typeof patterns === 'string' ? patterns.split(/\r?\n/) : patterns;
   const rules = lazy(() => vendor.ignore()({ allowRelativePaths: true, ignoreCase: false }).add(patterns));
   // The library tries every pattern on every path, and few paths match one.
-  const mayMatch = new RegExp(lines.flatMap((line) => toNecessaryText(line) ?? []).join('|'));
+  const mayMatch = new RegExp(lines.flatMap((line) => toNecessaryText(line) ?? []).join('|'), 's');
   const start = join(folder, sep).length;
   return (path) => {
     const relative = sep === '/' ? path.slice(start) : path.slice(start).replaceAll(sep, '/');
@@ -74,36 +74,91 @@ function toNecessaryText(pattern: string): string | null {
   // What follows a class, an escape or a space is left to the library.
   const [plain = '', rest] = pattern.replace(/^\uFEFF?!?\/?/, '').split(/[[\\\s]/);
   const parts = `/${plain}${rest === undefined && !plain.endsWith('/') ? '/' : ''}`.split(/\/?\*\*+\/?|[*?]/);
-  return escapeRegExp(parts.reduce((longest, part) => (part.length > longest.length ? part : longest)));
+  // Each further wildcard would multiply the backtracking.
+  return parts
+    .filter(({ length }) => length > 1)
+    .slice(-2)
+    .map(escapeRegExp)
+    .join('.*');
 }
 
-export function listRepository(store: FileStore, root: string): Listing {
+/** The names in one folder that are not ignored. */
+interface FolderListing {
+  readonly sources: string[];
+  readonly foreignSources: string[];
+  readonly folders: string[];
+  readonly isPackage: boolean;
+  /** The text of its `.gitignore`. */
+  readonly patterns: string | null;
+}
+
+/** By the folder's path. */
+export type FolderListings = ReadonlyMap<string, FolderListing>;
+
+/** @param unchanged the folders of an earlier walk that need not be read again */
+export function listRepository(
+  store: FileStore,
+  root: string,
+  unchanged?: FolderListings,
+): Listing & { readonly folders: FolderListings } {
   const sources: string[] = [];
   const foreignSources: string[] = [];
   const packages: string[] = [];
-  const queue = [{ folder: root, inherited: [] as PathMatcher[] }];
+  const folders = new Map<string, FolderListing>();
+  const queue = [{ folder: root, inherited: [] as readonly PathMatcher[] }];
   let isComplete = true;
   for (const { folder, inherited } of queue) {
     if (sources.length > MAX_FILES || queue.length > MAX_FILES)
-      return { sources, foreignSources, packages, isComplete: false };
-    const entries = store.readFolder(folder);
-    isComplete &&= entries !== null;
-    const names = new Set(entries?.map(({ name }) => name));
-    const patterns = names.has('.gitignore') ? store.readText(join(folder, '.gitignore')) : null;
-    const matchers = patterns ? [compilePatterns(folder, patterns), ...inherited] : inherited;
-    const isPackage = MANIFESTS.some((name) => names.has(name));
-    if (names.has('package.json')) packages.push(folder);
-    for (const entry of entries ?? []) {
-      const path = folder + sep + entry.name;
-      if (entry.isDirectory()) {
-        const isForeign = isInstalledFolder(entry.name) || (isPackage && OUTPUT.test(entry.name));
-        if (!isForeign && !isIgnored(matchers, `${path}/`)) queue.push({ folder: path, inherited: matchers });
-      } else if (entry.isFile() && isSource(store, path, matchers)) sources.push(path);
-      else if (entry.isFile() && FOREIGN_SOURCE.test(entry.name) && !isIgnored(matchers, path))
-        foreignSources.push(path);
-    }
+      return { sources, foreignSources, packages, folders, isComplete: false };
+    const listing = unchanged?.get(folder) ?? listFolder(store, folder, inherited);
+    isComplete &&= listing !== null;
+    if (!listing) continue;
+    folders.set(folder, listing);
+    if (listing.isPackage) packages.push(folder);
+    for (const name of listing.sources) sources.push(folder + sep + name);
+    for (const name of listing.foreignSources) foreignSources.push(folder + sep + name);
+    const matchers = addMatcher(folder, listing.patterns, inherited);
+    for (const name of listing.folders) queue.push({ folder: folder + sep + name, inherited: matchers });
   }
-  return { sources, foreignSources, packages, isComplete };
+  return { sources, foreignSources, packages, folders, isComplete };
+}
+
+const addMatcher = (
+  folder: string,
+  patterns: string | null,
+  inherited: readonly PathMatcher[],
+): readonly PathMatcher[] => (patterns ? [compilePatterns(folder, patterns), ...inherited] : inherited);
+
+/** Null if the folder cannot be read. */
+function listFolder(
+  store: FileStore,
+  folder: string,
+  inherited: readonly PathMatcher[],
+): FolderListing | null {
+  const entries = store.readFolder(folder);
+  if (!entries) return null;
+  const names = new Set(entries.map(({ name }) => name));
+  const patterns = names.has('.gitignore') ? store.readText(join(folder, '.gitignore')) : null;
+  const matchers = addMatcher(folder, patterns, inherited);
+  const hasManifest = MANIFESTS.some((name) => names.has(name));
+  const listing: FolderListing = {
+    sources: [],
+    foreignSources: [],
+    folders: [],
+    isPackage: names.has('package.json'),
+    patterns,
+  };
+  for (const entry of entries) {
+    const { name } = entry;
+    const path = folder + sep + name;
+    if (entry.isDirectory()) {
+      const isForeign = isInstalledFolder(name) || (hasManifest && OUTPUT.test(name));
+      if (!isForeign && !isIgnored(matchers, `${path}/`)) listing.folders.push(name);
+    } else if (entry.isFile() && isSource(store, path, matchers)) listing.sources.push(name);
+    else if (entry.isFile() && FOREIGN_SOURCE.test(name) && !isIgnored(matchers, path))
+      listing.foreignSources.push(name);
+  }
+  return listing;
 }
 
 /** A file without an extension is a program if its `#!` line says so. */

@@ -13,10 +13,10 @@ import { CONFIG_FILE, NO_CONFIG, readConfig, type ProjectConfig } from './config
 import { forgetManifests } from './json.js';
 import { ModuleResolver } from './resolver.js';
 import { FileStore, FOLDERS, LAYOUT, type StoreState } from './store.js';
-import { findRepository, listRepository, mergeListings, type Listing } from './walk.js';
+import { findRepository, listRepository, mergeListings, type FolderListings, type Listing } from './walk.js';
 import type { Schema } from './validate.js';
 
-type Repository = Listing & SearchScope;
+type Repository = Listing & SearchScope & { readonly folders?: FolderListings };
 
 export interface WorkspaceState {
   readonly store: StoreState;
@@ -26,6 +26,14 @@ export interface WorkspaceState {
 }
 
 const sourcesOf = once(({ sources }: Listing) => new Set(sources));
+
+/** All of a listing but its sources. A new `.gitignore` also changes the folders below it. */
+const describeLayout = ({ foreignSources, packages, isComplete, folders }: Repository): unknown => [
+  foreignSources,
+  packages,
+  isComplete,
+  [...(folders ?? [])].flatMap(([path, { patterns }]) => (patterns ? [path, patterns] : [])),
+];
 
 const NO_FILES: Repository = { id: '', sources: [], foreignSources: [], packages: [], isComplete: true };
 
@@ -157,8 +165,12 @@ export class Workspace {
   }
 
   private relist(before: Repository): void {
-    const after = this.walk(before.id);
-    if (!isDeepStrictEqual({ ...before, sources: [] }, { ...after, sources: [] })) {
+    const { changedFolders } = this.store;
+    const unchanged = new Map(
+      [...(before.folders ?? [])].filter(([path]) => changedFolders?.has(path) === false),
+    );
+    const after = this.walk(before.id, unchanged);
+    if (!isDeepStrictEqual(describeLayout(before), describeLayout(after))) {
       this.store.notify(LAYOUT);
       return;
     }
@@ -166,8 +178,8 @@ export class Workspace {
       ...before.sources.filter((path) => !sourcesOf(after).has(path)),
       ...after.sources.filter((path) => !sourcesOf(before).has(path)),
     ];
-    if (changed.length === 0) return;
     this.listings.set(after.id, after);
+    if (changed.length === 0) return;
     this.merged.clear();
     for (const path of changed) this.index.searches.update(path, sourcesOf(after).has(path));
   }
@@ -184,8 +196,8 @@ export class Workspace {
     return listing;
   }
 
-  private walk(folder: string): Repository {
-    const listing = listRepository(this.store, folder);
+  private walk(folder: string, unchanged?: FolderListings): Repository {
+    const listing = listRepository(this.store, folder, unchanged);
     return {
       ...listing,
       id: folder,
