@@ -34,6 +34,8 @@ export interface OpenFile extends SourceFile {
   readonly host: () => Host;
   /** The lock with its uses and gaps in the whole repository. */
   readonly recordOf: (lock: FileLock) => LockFragment;
+  /** Caches plain data of a fix plan, between runs too. It must hold no edit. */
+  readonly recall: <T>(key: string, compute: () => T) => T;
   /** Parses an edited version of the file; null on a syntax error. */
   readonly parse: (text: string) => Program | null;
 }
@@ -85,6 +87,11 @@ export function createOpenFile(
     locks,
     host,
     recordOf: (lock) => crossCheck(model, describeLock(file, lock), path),
+    recall: (key, compute) =>
+      model.derive('plan', `${key} ${path}`, () => {
+        model.workspace.inputs.markAllRead(reads);
+        return model.trackPlan(compute);
+      }),
     parse,
   };
   return file;

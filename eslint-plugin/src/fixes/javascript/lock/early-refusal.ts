@@ -5,8 +5,9 @@ import type { OpenFile } from '../../../project/open-file.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { implementationsOf } from '../../../semantic/contracts.js';
 import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
+import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
-import { decline, Obstacle } from '../../plan/draft.js';
+import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';
 import { identifyClient } from './client.js';
 import { readsRawText } from './kept-value.js';
 import { describeReader } from '../../../project/description/uses/readers.js';
@@ -18,7 +19,23 @@ import {
   type JavaScriptUse,
 } from '../../../project/description/uses/index.js';
 
-export function refuseEarly(file: OpenFile, lock: FileLock, reported: Node): Obstacle | null {
+/** A refusal is stored, since ESLint plans each report with an edit anew, and another strategy may supply that edit. */
+export function findRefusal(file: OpenFile, lock: FileLock, reported: Node): Obstacle | null {
+  const key = ['refusal', reported.range, lock.acquire?.call.range, file.locks().locks.indexOf(lock)].join(
+    ' ',
+  );
+  const refuse = lazy(() =>
+    catchObstacle(() => refuseEarly(file, lock, reported) ?? refuseByUses(file, lock, reported)),
+  );
+  const refusal = file.recall(key, () => {
+    const found = refuse();
+    return found && { reason: found.reason, at: found.at && { path: found.at.path, range: found.at.range } };
+  });
+  // The cache may rule a fix out, but never allow one.
+  return refusal ? new Obstacle(refusal.reason, refusal.at) : refuse();
+}
+
+function refuseEarly(file: OpenFile, lock: FileLock, reported: Node): Obstacle | null {
   const isConstant =
     !!lock.acquire &&
     (lock.token.followsFromKey ||
@@ -45,7 +62,7 @@ export function refuseEarly(file: OpenFile, lock: FileLock, reported: Node): Obs
 }
 
 /** The refusals that the uses of the key show. They spare the search for its requests. */
-export function refuseByUses(file: OpenFile, lock: FileLock, reported: Node): null {
+function refuseByUses(file: OpenFile, lock: FileLock, reported: Node): null {
   refuseOverwrite(findEvidentUses(file, lock));
   const { uses } = findUses(file, lock);
   refuseOverwrite(uses);

@@ -10,7 +10,7 @@ import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../plan/
 import { planLock, rewriteLock } from '../../plan/lock.js';
 import { publishStage } from '../../plan/stages.js';
 import { identifyClient } from './client.js';
-import { refuseByUses, refuseEarly } from './early-refusal.js';
+import { findRefusal } from './early-refusal.js';
 import { JavaScriptEmitter } from './emitter.js';
 import { descriptionOf } from '../../../project/description/lock.js';
 import { scriptTextOf } from '../../../project/description/uses/roles.js';
@@ -20,9 +20,7 @@ import type { TokenPlan } from './token.js';
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
 export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): Generator<Candidate> {
-  const refusal = catchObstacle(
-    () => refuseEarly(file, lock, reported) ?? refuseByUses(file, lock, reported),
-  );
+  const refusal = findRefusal(file, lock, reported);
   if (refusal) {
     yield refusal;
     return;
