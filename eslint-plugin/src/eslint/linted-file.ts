@@ -8,7 +8,7 @@ import type { OpenFile } from '../project/open-file.js';
 import { presetSettings } from '../rules/presets.js';
 import type { ProjectConfig } from '../workspace/config.js';
 import { attempt } from '../workspace/errors.js';
-import { isObject, REVALIDATE_MS } from '../workspace/json.js';
+import { isObject } from '../workspace/json.js';
 import { isScript, languageOfFile, needsFrontend } from '../workspace/languages.js';
 import { majorsFor } from '../workspace/packages.js';
 import { listLockImporters } from '../project/lock-importers.js';
@@ -20,7 +20,9 @@ import { Workspace } from '../workspace/workspace.js';
 import { readSettings, type LockproofSettings } from '../workspace/settings.js';
 import type { Calls, SourceCode } from '../support/types.js';
 import { buildConfigSchema } from '../rules/config-schema.js';
+import { Batch } from './batch.js';
 import { IS_CI } from './ci-preset.js';
+import { limitHeapGrowth } from './heap.js';
 import { connectToCache, isRelevantText } from './stored-reports.js';
 
 export interface LintedFile {
@@ -39,6 +41,7 @@ export interface LintedFile {
 
 interface Session {
   readonly workspace: Workspace;
+  readonly batch: Batch;
   /** One for each parser and settings in use, the latest first. */
   models: { id: string; parser: EslintParser | undefined; model: ProjectModel }[];
   buffer?: string;
@@ -84,9 +87,9 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const { filename: path, cwd } = context;
   const sourceCode = context.sourceCode as unknown as SourceCode;
   if (session?.workspace.root !== cwd)
-    session = { workspace: new Workspace(cwd, buildConfigSchema), models: [] };
+    session = { workspace: new Workspace(cwd, buildConfigSchema), batch: new Batch(), models: [] };
   const { workspace } = session;
-  workspace.poll(REVALIDATE_MS);
+  workspace.poll(session.batch.add(path));
   const config = workspace.configOf(path);
   if (config.excludes(path)) return null;
   const settings = mergeSettings(config, context.settings.lockproof);
@@ -104,6 +107,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
     listLockImporters(model, path).length > 0;
   if (!isRelevant && !suppliesLocks) return null;
 
+  limitHeapGrowth();
   setBuffer(session, path, text);
   if (context.settings[IS_CI] && model.isGenerated(path)) return null;
   const linted = { config, settings, model, suppliesLocks, file: null, listeners: {}, hasFailed: false };
