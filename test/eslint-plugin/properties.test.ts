@@ -10,16 +10,20 @@ import { program } from './programs.js';
 
 const all = plugin.configs.all;
 const FILE = join(root, 'src.ts');
+const PARSER = { files: ['**/*.ts'], languageOptions: { parser: tsParser } };
 
 function verify(code: string, fix: boolean): { output: string; messages: Linter.LintMessage[] } {
   const linter = new Linter({ configType: 'flat', cwd: root });
-  const configs: Linter.Config[] = [
-    { files: ['**/*.ts'], languageOptions: { parser: tsParser } },
-    { ...all, files: ['**/*.ts'] },
-  ];
+  const configs: Linter.Config[] = [PARSER, { ...all, files: ['**/*.ts'] }];
   if (!fix) return { output: code, messages: linter.verify(code, configs, { filename: FILE }) };
   return linter.verifyAndFix(code, configs, { filename: FILE });
 }
+
+/** The parser alone, since a syntax error needs no rule. */
+const listSyntaxErrors = (code: string): Linter.LintMessage[] =>
+  new Linter({ configType: 'flat', cwd: root })
+    .verify(code, [PARSER], { filename: FILE })
+    .filter(({ fatal }) => fatal);
 
 const RUNS = process.env.FULL ? { numRuns: 2_000 } : { numRuns: 10, seed: Number(process.env.SEED ?? 1) };
 /** Only stops a hanging test. A program takes about a second on an idle core. */
@@ -28,8 +32,7 @@ const timeout = 600_000 + RUNS.numRuns * 3_000;
 test('no crash, no syntax error, and a fixed point after two passes of fixes', { timeout }, () => {
   fc.assert(
     fc.property(program, (code) => {
-      const before = verify(code, false).messages;
-      fc.pre(!before.some((message) => message.fatal));
+      fc.pre(listSyntaxErrors(code).length === 0);
       const once = verify(code, true);
       expect(once.messages.filter((message) => message.fatal)).toEqual([]);
       const twice = verify(once.output, true);
@@ -46,7 +49,7 @@ test('every suggestion of any program parses', { timeout }, () => {
       for (const message of verify(code, false).messages) {
         for (const { fix } of message.suggestions ?? []) {
           const output = code.slice(0, fix.range[0]) + fix.text + code.slice(fix.range[1]);
-          expect(verify(output, false).messages.filter((m) => m.fatal)).toEqual([]);
+          expect(listSyntaxErrors(output)).toEqual([]);
         }
       }
     }),

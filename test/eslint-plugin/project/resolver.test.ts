@@ -57,6 +57,14 @@ test.each<[string, string, Record<string, object | string>]>([
       },
     },
   ],
+  ...['./*', 'lib'].map((glob): [string, string, Record<string, object>] => [
+    `the workspaces ${glob}`,
+    '@dock/lib',
+    {
+      'package.json': { workspaces: [glob] },
+      'lib/package.json': { name: '@dock/lib', main: 'src/enter.js' },
+    },
+  ]),
   [
     'main of a pnpm workspace',
     'dock',

@@ -193,3 +193,23 @@ test('the branches of a critical section are explored for a caller that passes i
   const { findings } = await setUp({ 'a.js': text }, { preset: 'strict' }).summarize('a.js');
   expect(findings.map(({ messageId }) => messageId)).toContain('staleRead');
 });
+
+test("the verdict of one caller needs no run of the helper's other callers", async () => {
+  const caller = (prefix: string): string => `import { lock, unlock } from './docks.js';
+    export async function load(id) {
+      const token = crypto.randomUUID();
+      if (await lock('${prefix}:lock:' + id, token)) try { await lift(id); } finally { await unlock('${prefix}:lock:' + id, token); }
+    }`;
+  const { locks } = setUp({
+    'docks.js': `${CLIENT}import { releaseLease } from 'lockproof';
+      export const lock = (key, token) => redis.set(key, token, 'EX', 9, 'NX');
+      export const unlock = (key, token) => releaseLease(redis, key, token);`,
+    'load.js': caller('dock'),
+    'moor.js': caller('quay'),
+  });
+  const listRun = async (name: string): Promise<string[]> =>
+    (await recordWork(() => locks([name]))).flatMap(({ path, runs }) => (runs > 0 ? basename(path) : []));
+  expect(await listRun('load.js')).not.toContain('moor.js');
+  expect(await locks(['load.js'])).toMatchObject([{ verdict: 'pass' }]);
+  expect(await listRun('docks.js')).toContain('moor.js');
+});

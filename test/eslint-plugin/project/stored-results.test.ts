@@ -1,12 +1,13 @@
 /** Results that an earlier run has stored are used for as long as a cold run would give the same. */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { createProject, type Project, type ProjectOptions } from 'eslint-plugin-lockproof/project';
 import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { until } from '../../support/until.js';
 import { recordWork } from '../../support/work.js';
 import { anyChange, applyChange, INITIAL_FILES, listSources } from './changing-project.js';
-import { CORRECT, setUp } from './support.js';
+import { CLIENT, CORRECT, setUp } from './support.js';
 
 /** All that `check` prints from. */
 async function check(project: Project, root: string, paths = listSources(root)) {
@@ -166,4 +167,21 @@ test('the oldest caches are removed, and no file of another tool', async () => {
   expect(readdirSync(cacheFolder)).toHaveLength(33);
   expect(readdirSync(cacheFolder)).toContain('other.cache');
   expect(await listAnalysed()).toEqual([]);
+});
+
+test('a stored refusal ends with the command that caused it', async () => {
+  const { run, runCold, write } = setUpCached();
+  write('a/other.js', `${CLIENT}export const mark = (id) => redis.set('dock:lock:' + id, 'closed');`);
+  expect((await run()).fixes).toContainEqual(expect.objectContaining({ reason: 'valueOverwritten' }));
+  write('a/other.js', '');
+  expect(await run()).toEqual(await runCold());
+});
+
+test('a new .gitignore applies to the unchanged folders below it', async () => {
+  const { project, at, write } = setUp({ 'package.json': '{}', 'load.js': '', 'a/b/old.js': '' });
+  expect(project.countSources(at('load.js'))).toBe(2);
+  await until('the stamp of the folder can differ', () => Date.now() > statSync(at('a')).ctimeMs + 20);
+  write('a/.gitignore', 'old.js');
+  project.invalidate();
+  expect(project.countSources(at('load.js'))).toBe(1);
 });
