@@ -152,7 +152,7 @@ function isDeclaredString(field: Field): boolean {
     : field.type === 'PropertyDefinition';
 }
 
-const listBranches = (node: Node): Node[] =>
+export const listBranches = (node: Node): Node[] =>
   node.type === 'ConditionalExpression' ? [node.consequent, node.alternate].flatMap(listBranches) : [node];
 
 /** @param maker the function that returns the handle */

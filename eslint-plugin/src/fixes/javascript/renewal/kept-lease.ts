@@ -51,10 +51,9 @@ export function matchKeptLease(section: WorkSection): KeptLease | Obstacle {
   if (set instanceof Obstacle) return set;
   const extent = matchExtent(section);
   if (extent instanceof Obstacle) return extent;
-  const needsKey = !!set && !hasRandomToken(keyState);
-  const key = needsKey ? matchKeyName(section, extent.start) : null;
-  if (set && (!hasToken(section) || (needsKey && !key)))
-    return new Obstacle('needsToken', spanOf(section.acquire));
+  if (set && !hasToken(section)) return new Obstacle('needsToken', spanOf(section.acquire));
+  const key = set && !hasRandomToken(keyState) ? matchKeyName(section, extent.start) : null;
+  if (key instanceof Obstacle) return key;
   const token = matchTokenName(section, extent.start);
   return token instanceof Obstacle ? token : { ...extent, set, token, key };
 }

@@ -11,6 +11,10 @@ export const RENEWAL_REASONS = {
     en: 'this write may run after the release, where a check would always throw: await it before the release',
     zh: '这次写入可能在释放锁之后才执行，那时检查一定会抛错：请在释放之前 await 它',
   },
+  keyOutOfReach: {
+    en: 'another key may have the same token, and only the helper knows this one: pass a random token, or the whole key',
+    zh: '其他键可能使用相同的令牌，而完整的键只有辅助函数知道：请传入随机令牌，或传入完整的键',
+  },
   leaseOutOfReach: {
     en: 'the work has no variable with the stored value: let this call take or return the token',
     zh: '工作代码里没有保存锁值的变量：请让这个调用接收或返回令牌',

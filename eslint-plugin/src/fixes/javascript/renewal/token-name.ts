@@ -8,13 +8,13 @@ import {
 } from 'lockproof-engine';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
-import { calledOn, functionOf, unwrap } from '../../../semantic/ast.js';
+import { calledOn, functionOf, objectProperty, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { isEmptyValue, targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { resultsOf } from '../../../semantic/functions.js';
 import { isPure } from '../../../semantic/purity.js';
 import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
-import { nodesIn, spanOf } from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn, spanOf } from '../../../semantic/sources.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
@@ -24,6 +24,7 @@ import { insertIntoList, operandText } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import {
   hidesField,
+  listBranches,
   listResultTypes,
   matchGetter,
   matchHandleField,
@@ -58,9 +59,10 @@ export function matchTokenName(section: WorkSection, place: Node): TokenName | O
   return new Obstacle('leaseOutOfReach', spanOf(section.acquire));
 }
 
-/** Null unless the work's function passes the key to the acquire or the release. */
-export const matchKeyName = ({ key }: WorkSection, place: Node): TokenName | null =>
-  listKeyHolders(key).find(({ node, property }) => property === null && isReadableAt(node, place)) ?? null;
+/** The key, as the work's function passes it to the acquire or the release. */
+export const matchKeyName = ({ key, acquire }: WorkSection, place: Node): TokenName | Obstacle =>
+  listKeyHolders(key).find(({ node, property }) => property === null && isReadableAt(node, place)) ??
+  new Obstacle('keyOutOfReach', spanOf(acquire));
 
 /** Lazily; first those that need no edit of the lock's helper. */
 function* listTokenNames({ key, acquire }: WorkSection): Generator<TokenName | null> {
@@ -118,6 +120,7 @@ function matchVisible(holder: Holder & TokenHolder): TokenName | null {
   const shapes = [...listShapes(holder), ...values.flatMap((one) => (one.kind === 'shape' ? one.node : []))];
   const isHidden =
     property.startsWith('#') ||
+    mayLackInType(holder, property) ||
     values.some((one) => one.kind === 'instance' && hidesField(one.node, property)) ||
     (shapes.length > 0 && !shapes.flatMap(nodesIn).some((one) => propertyName(one) === property));
   return isHidden ? null : { node, property, isLease };
@@ -128,12 +131,41 @@ function listDeclaredTypes(node: Node): Node[] {
   return annotation ? listResultTypes(annotation.typeAnnotation) : [];
 }
 
+const listTypes = ({ node, maker }: Holder): Node[] => [
+  ...listDeclaredTypes(node),
+  ...(maker?.returnType ? listResultTypes(maker.returnType.typeAnnotation) : []),
+];
+
 /** The interfaces and type literals that limit what TypeScript lets the work read. */
-const listShapes = ({ node, maker }: Holder): Shape[] =>
-  [
-    ...listDeclaredTypes(node),
-    ...(maker?.returnType ? listResultTypes(maker.returnType.typeAnnotation) : []),
-  ].flatMap((type) => findOwnShape(type) ?? []);
+const listShapes = (holder: Holder): Shape[] => listTypes(holder).flatMap((type) => findOwnShape(type) ?? []);
+
+const NARROWING_TYPES: ReadonlySet<string | null> = new Set([
+  'AsyncDisposable',
+  'Disposable',
+  'Omit',
+  'Pick',
+]);
+
+/** TypeScript completes a union only of object literals, so a stand-in beside a lease or an instance hides the property. */
+function mayLackInType(holder: Holder, property: string): boolean {
+  const { maker, node } = holder;
+  if (
+    listTypes(holder).some(
+      (type) => type.type === 'TSTypeReference' && NARROWING_TYPES.has(propertyName(type.typeName)),
+    )
+  )
+    return true;
+  if (!maker || maker.returnType || !isTypeScript(node)) return false;
+  const results = resultsOf(maker)
+    .flatMap(listBranches)
+    .filter((one) => !isEmptyValue(one));
+  return (
+    results.some((one) => one.type !== 'ObjectExpression') &&
+    results
+      .map((one) => resolve(one))
+      .some((one) => one.type === 'ObjectExpression' && !objectProperty(one, property))
+  );
+}
 
 /** False if the holder declares a type of its own, which would not get the property. */
 const isTypedBy = (exposure: Exposure, holder: Node): boolean =>
