@@ -6,6 +6,9 @@ import { nodesIn } from '../../semantic/sources.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { findConsumer } from './calls.js';
 
+/** The functions that a search has entered. They may call each other. */
+type Visited = Set<FunctionNode>;
+
 /** The promise that the owner does not await, and that settles only after a release. */
 export function findHandoff(traced: TracedWork): CallExpression | undefined {
   const { owner, acquire, releases } = traced;
@@ -43,7 +46,7 @@ export function settlesAfter(
   call: CallExpression,
   node: Node,
   traced: TracedWork,
-  seen: Set<Node> = new Set(),
+  seen: Visited = new Set(),
 ): boolean {
   return listChain(call).some((link) =>
     isPromiseMethod(calleeName(link))
@@ -57,7 +60,7 @@ export function isAwaitedBy(
   fn: FunctionNode,
   node: Node,
   traced: TracedWork,
-  seen: Set<Node> = new Set(),
+  seen: Visited = new Set(),
 ): boolean {
   if (fn.generator || seen.has(fn)) return false;
   seen.add(fn);
