@@ -8,6 +8,7 @@ import { V8_FLAGS } from './test/support/v8-flags.js';
  */
 const ALONE = [
   'test/eslint-plugin/{fixes/golden,properties}.test.ts',
+  'test/examples/playground.test.ts',
   'test/runtime/{metrics,timelines,topologies}/**/*.test.ts',
   'test/runtime/{contexts,contract,lease}.test.ts',
   'test/runtime/cli/ttl.test.ts',
