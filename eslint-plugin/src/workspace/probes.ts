@@ -30,6 +30,12 @@ const PROBES = {
     return manifest ? describeManifest(manifest) : '';
   },
   realPath: (path: string): string => realPath(path) ?? '',
+  /** The folders in a folder that have a manifest. */
+  packages: (folder: string): string =>
+    namesIn(folder)
+      .filter((name) => jsonAt(`${folder}/${name}/package.json`))
+      .sort()
+      .join('/'),
   /** @param query a folder, a null character, and the pattern of the names to list */
   names(query: string): string {
     const [folder = '', source = ''] = query.split('\0');

@@ -161,7 +161,12 @@ export class ModuleResolver {
     const [, path, star] = (typeof glob === 'string' ? /^([\w@./-]+)(\/\*)?$/.exec(glob) : null) ?? [];
     if (!path) return null;
     const folder = resolve(root, path);
-    return star ? this.store.listFolder(folder, /^[^.]/).map((name) => join(folder, name)) : [folder];
+    return star
+      ? this.store
+          .probe('packages', folder)
+          .split('/')
+          .map((name) => join(folder, name))
+      : [folder];
   }
 
   /** Applies `exports`, `imports` and `main`. They often name build output, which may be missing; its source is preferred. */

@@ -185,3 +185,11 @@ test('a new .gitignore applies to the unchanged folders below it', async () => {
   project.invalidate();
   expect(project.countSources(at('load.js'))).toBe(1);
 });
+
+test('a new file beside the packages of a workspace repeats no analysis', async () => {
+  const { run, write } = setUpCached();
+  write('package.json', '{ "workspaces": ["a/*"] }');
+  await run();
+  write('a/answer.js', 'console.log(42);');
+  expect(await recordWork(run)).toEqual([]);
+});
