@@ -94,7 +94,9 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       await poll('the old text', async () => (await workbench.editorText()).includes('isHeld'));
       await saveUntilFixed(0);
       // VS Code has closed the helper's document behind its tab, so these findings are the scan's.
-      await page.locator('.tab[data-resource-name="mutex.ts"] .monaco-decoration-badge').waitFor();
+      await page
+        .locator('.tab[data-resource-name="mutex.ts"] :is(.monaco-decoration-badge, [class*="itemBadge"])')
+        .waitFor();
 
       await workbench.waitForSquiggle('error');
       const titles = await workbench.openQuickFixes(9, 20);
