@@ -196,9 +196,9 @@ export function isPassive(call: Call): boolean {
 
 /** `await Promise.all(pending.splice(0))` starts no work, and a check before it would leave those promises unhandled. */
 const selectsPromises = (call: CallExpression): boolean =>
-  call.parent.type === 'CallExpression' &&
-  isCombinator(call.parent) &&
-  ['concat', 'flat', 'slice', 'splice'].includes(methodOf(call));
+  ['concat', 'flat', 'slice', 'splice'].includes(methodOf(call)) &&
+  // A store's own method of such a name is awaited or returned itself.
+  findConsumer(call) !== call.parent;
 
 const PASSIVE_OWNERS = new Set(['Array', 'Boolean', 'JSON', 'Math', 'Object', 'Promise', 'lockproof']);
 
