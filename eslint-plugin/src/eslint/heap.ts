@@ -1,5 +1,4 @@
 /** Keeps the dead trees and traces of an analysis from piling up in ESLint's process. */
-import { isMainThread } from 'node:worker_threads';
 import { lazy } from '../support/once.js';
 
 /** Setting a flag invalidates Node's code cache, which a small run would notice. */
@@ -8,6 +7,7 @@ const LARGE_HEAP_BYTES = 128 * 2 ** 20;
 const limitOnce = lazy(() => {
   const isChosen = process.execArgv.some((flag) => /heap.growing/.test(flag));
   const isEmbedded = ['bun', 'deno', 'electron'].some((name) => name in process.versions);
+  const { isMainThread } = process.getBuiltinModule('node:worker_threads');
   if (isChosen || isEmbedded || !isMainThread) return null;
   const { setFlagsFromString } = process.getBuiltinModule('node:v8');
   setFlagsFromString('--heap-growing-percent=100');

@@ -1,13 +1,13 @@
 /** The engine models code that it cannot read as a correct lock operation. A verdict must not rest on that silently. */
 import { BASES, isStartedSideBySide, localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
 import { ancestorsOf, isFunction } from 'lockproof-engine/syntax';
+import { isAccepted } from './basis.js';
 import { listCallerFiles } from './caller-files.js';
 import type { FileLock, TracedCommand } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
 import { basename } from '../workspace/files.js';
 import { namesIn } from '../workspace/prefilter.js';
 import { calleeName } from '../semantic/ast.js';
-import { findAnnotation } from '../semantic/annotations.js';
 import { locate } from '../semantic/sources.js';
 import type { Gap } from './records.js';
 import { createGap } from './texts.js';
@@ -19,9 +19,6 @@ const isUnreadScript = ({ command, effect }: TracedCommand, settings: OpenFile['
   command.library === null &&
   effect.range === null &&
   !(command.site.type === 'CallExpression' && namesIn(settings).includes(calleeName(command.site) ?? ''));
-
-/** `// lockproof: lock` on the acquire accepts the assumptions. */
-const isAccepted = ({ acquire }: FileLock): boolean => !!acquire && findAnnotation(acquire.call) === 'lock';
 
 export const listAssumptions = (file: OpenFile, lock: FileLock): Gap[] =>
   isAccepted(lock) ? [] : listUnreadCode(file, lock);

@@ -8,8 +8,10 @@ import { locate } from '../semantic/sources.js';
 import type { Basis, Gap, Location, Use } from './records.js';
 
 /** `// lockproof: lock` on the acquire accepts what could not be followed, which then counts as an assumption. */
-const isGap = ({ acquire }: FileLock, name: BasisName): boolean =>
-  BASES[name].kind === 'gap' && !(acquire && findAnnotation(acquire.call) === 'lock');
+export const isAccepted = ({ acquire }: FileLock): boolean =>
+  !!acquire && findAnnotation(acquire.call) === 'lock';
+
+const isGap = (lock: FileLock, name: BasisName): boolean => BASES[name].kind === 'gap' && !isAccepted(lock);
 
 export const describeBases = (lock: FileLock, language: keyof Text): Basis[] =>
   lock.bases.flatMap(({ name, site }) => {

@@ -1,10 +1,10 @@
 /** An undecided lock fails no check. So a fix that leaves a gap and no finding would hide a race that may remain. */
 import { BASES, type FixVerifier } from 'lockproof-engine';
 import { listAssumptions } from '../../project/assumptions.js';
+import { isAccepted } from '../../project/basis.js';
 import { recordOf } from '../../project/key-search/index.js';
 import type { Gap } from '../../project/records.js';
 import { isAdvisory } from '../../project/texts.js';
-import { findAnnotation } from '../../semantic/annotations.js';
 import type { FixRequest } from '../request.js';
 import type { FileChange } from '../result.js';
 import type { Caveat } from './draft.js';
@@ -26,7 +26,6 @@ export function findUndecidedRest(
   const lasting = [...recordOf(file, lock).gaps, ...listAssumptions(file, lock)].find(
     (one) => !isAdvisory(one.kind) && !(one.kind in BASES) && !isEdited(one),
   );
-  const isAccepted = !!lock.acquire && findAnnotation(lock.acquire.call) === 'lock';
-  const at = (isAccepted ? null : spanBeforeFix(gap)) ?? lasting;
+  const at = (isAccepted(lock) ? null : spanBeforeFix(gap)) ?? lasting;
   return at ? [{ change: 'leavesUndecided', at }] : [];
 }

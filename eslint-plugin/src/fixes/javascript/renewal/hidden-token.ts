@@ -152,16 +152,20 @@ function isDeclaredString(field: Field): boolean {
     : field.type === 'PropertyDefinition';
 }
 
-export const listBranches = (node: Node): Node[] =>
+const listBranches = (node: Node): Node[] =>
   node.type === 'ConditionalExpression' ? [node.consequent, node.alternate].flatMap(listBranches) : [node];
+
+/** What a function may return, apart from the empty value of a refusal. */
+export const listHandles = (maker: FunctionNode): Node[] =>
+  resultsOf(maker)
+    .flatMap(listBranches)
+    .filter((one) => !isEmptyValue(one));
 
 /** @param maker the function that returns the handle */
 export function matchHandleField(maker: FunctionNode, token: TokenVariable): Exposure | null {
   const { id, acquire } = token;
   const variable = bindingOf(id);
-  const results = resultsOf(maker)
-    .flatMap(listBranches)
-    .filter((one) => !isEmptyValue(one));
+  const results = listHandles(maker);
   const held = results.filter(
     (result) =>
       variableNamed(result, id.name) === variable &&

@@ -10,7 +10,7 @@ import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import { calledOn, functionOf, objectProperty, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { isEmptyValue, targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { resultsOf } from '../../../semantic/functions.js';
 import { isPure } from '../../../semantic/purity.js';
 import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
@@ -24,7 +24,7 @@ import { insertIntoList, operandText } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import {
   hidesField,
-  listBranches,
+  listHandles,
   listResultTypes,
   matchGetter,
   matchHandleField,
@@ -79,8 +79,9 @@ function* listTokenNames({ key, acquire }: WorkSection): Generator<TokenName | n
   const holders = listTokenHolders(key).map((holder) => ({ ...holder, ...describe(holder.node) }));
   for (const holder of holders) yield matchVisible(holder);
   for (const holder of holders) {
-    const objects = holder.maker && listShapes(holder).length > 0 ? resultsOf(holder.maker) : [holder.node];
-    const exposure = matchGetter(objects, holder, listShapes(holder));
+    const shapes = listShapes(holder);
+    const objects = holder.maker && shapes.length > 0 ? resultsOf(holder.maker) : [holder.node];
+    const exposure = matchGetter(objects, holder, shapes);
     if (exposure) yield { node: holder.node, property: exposure.property, exposure };
   }
   for (const { node, maker } of [acquire, calledOn(acquire) ?? []].flat().map(describe)) {
@@ -156,9 +157,7 @@ function mayLackInType(holder: Holder, property: string): boolean {
   )
     return true;
   if (!maker || maker.returnType || !isTypeScript(node)) return false;
-  const results = resultsOf(maker)
-    .flatMap(listBranches)
-    .filter((one) => !isEmptyValue(one));
+  const results = listHandles(maker);
   return (
     results.some((one) => one.type !== 'ObjectExpression') &&
     results
