@@ -6,11 +6,19 @@ import { createProject, wrongLock } from '../extension/support/project.js';
 
 const EDITS = 5_000;
 /** V8 is still compiling and sizing its heap during these edits. */
-const SETTLING = 5_000;
+const SETTLING = 2_000;
+/** Left alone, V8 optimizes code, resizes its heaps and piles up garbage for minutes, which moves the size by 25 MB. */
+const STEADY_V8 = [
+  '--no-opt',
+  '--min-semi-space-size=16',
+  '--no-memory-reducer',
+  '--expose-gc',
+  '--import=data:text/javascript,setInterval(gc,2000).unref()',
+];
 
 it('does not grow in 5,000 edits, once it has settled', async () => {
   const project = createProject();
-  const server = await LanguageServer.start(project.folder);
+  const server = await LanguageServer.start(project.folder, { nodeArguments: STEADY_V8 });
   onTestFinished(async () => {
     await server.stop();
     project.remove();
