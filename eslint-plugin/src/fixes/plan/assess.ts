@@ -2,7 +2,6 @@
 import { spanOf } from '../../semantic/sources.js';
 import { groupBy } from '../../support/groups.js';
 import { listCallerFiles } from '../../project/caller-files.js';
-import { once } from '../../support/once.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { basename } from '../../workspace/files.js';
 import type { Text } from '../../support/text.js';
@@ -91,20 +90,24 @@ function layOut(file: OpenFile, change: FileChange): FileChange {
   return edited && !edited.language ? reflow(edited, change) : change;
 }
 
-/** The findings of one lock come in a row and share their edits, so each analysis keeps its last verifiers. */
-const lastVerifiers = once<object, { id?: string; verifiers?: Verifiers }>(() => ({}));
+/** Verifiers hold trees and traces that no cache weighs. */
+const MAX_KEPT_VERIFIERS = 16;
+/** By analysis. The findings of one lock come in a row and share their edits. */
+let lastVerifiers = new WeakMap<object, { id: string; verifiers: Verifiers }>();
+let verifiedAnalyses = 0;
 
 export function verifiersFor(
   file: OpenFile,
   { signatures = [], moved }: Draft,
   files: readonly FileChange[],
 ): Verifiers {
-  const last = lastVerifiers(file.locks());
+  const last = lastVerifiers.get(file.locks());
   const id = [!!moved, ...files.map(({ after }) => after)].join('\0');
-  if (last.id !== id || !last.verifiers)
-    last.verifiers = createVerifiers(file, files, moved ? [] : signatures, moved);
-  last.id = id;
-  return last.verifiers;
+  if (last?.id === id) return last.verifiers;
+  if (!last && ++verifiedAnalyses % MAX_KEPT_VERIFIERS === 0) lastVerifiers = new WeakMap();
+  const verifiers = createVerifiers(file, files, moved ? [] : signatures, moved);
+  lastVerifiers.set(file.locks(), { id, verifiers });
+  return verifiers;
 }
 
 /** After a fix, two requests must have their own tokens, or a finding that says otherwise must remain where it is shown. */
