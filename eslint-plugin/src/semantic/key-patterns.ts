@@ -16,7 +16,7 @@ export const wordsOf = (pattern: string): string[] => [
 export function covers(general: string, specific: string): boolean {
   // A message such as `job:lock:* is busy` is no key.
   if (/\*\S*\s+\p{L}/u.test(specific) && !/\s/.test(general)) return false;
-  if (!specific.startsWith(general.slice(0, Math.max(0, general.indexOf('*'))))) return false;
+  if (!specific.startsWith(prefixOf(general))) return false;
   if (!general.includes('*') || !/\p{L}/u.test(general)) return general === specific;
   const source = general.replaceAll(/[^\w*]/g, '\\$&').replaceAll('*', String.raw`[^:]+(?::\*)*`);
   return new RegExp(`^${source}$`).test(specific);
@@ -30,10 +30,14 @@ export const isSameKey = (own: string, other: string): boolean =>
 export const isPieceOf = (own: string, other: string): boolean =>
   other.split('*').every((piece) => own.includes(piece)) || isSameKey(own, other);
 
+/** The text before the first hole; empty without one. */
+const prefixOf = (pattern: string): string => pattern.slice(0, Math.max(0, pattern.indexOf('*')));
+
 const SEPARATOR = /(?<=[:/])|(?=[:/])/;
 
 /** True if a key may fit both patterns, and they share a word. A hole is one segment; after a word such as `lock`, it may be more. */
 export function mayOverlap(own: string, other: string): boolean {
+  if (!own.startsWith(prefixOf(other)) && !other.startsWith(prefixOf(own))) return false;
   if (hasLockWord(other) && matchesGlob(other, own)) return true;
   const [first, second] = [own.split(SEPARATOR), other.split(SEPARATOR)];
   const pairs = first.map((segment, index) => [segment, second[index] ?? ''] as const);
