@@ -21,10 +21,13 @@ const lock = (index: number): string => `export async function job${index}(id, w
 `;
 const filler = (index: number): string => `export const price${index} = (item) => item.cost * ${index};\n`;
 
+const locksInOneFile = (size: number): string[] => [CLIENT + repeat(size, lock).join('')];
+
 const DIMENSIONS = {
   files: { size: 200, create: (size: number) => repeat(size, (index) => CLIENT + lock(index)) },
   lines: { size: 4000, create: (size: number) => [CLIENT + lock(0) + repeat(size, filler).join('')] },
-  'locks per file': { size: 100, create: (size: number) => [CLIENT + repeat(size, lock).join('')] },
+  'locks per file': { size: 10, create: locksInOneFile },
+  'locks per large file': { size: 100, create: locksInOneFile },
 };
 
 /** A run that misses locks would look fast, so it is an error. */

@@ -54,6 +54,13 @@ export class HelperGraph {
     return this.known(path);
   }
 
+  /** True if a module exports a helper of this name. The module does not become one of the caller's dependencies. */
+  hasHelper(path: string, name: string): boolean {
+    const { inputs } = this.model.workspace;
+    inputs.markRead(HELPERS);
+    return inputs.untracked(() => this.exportedBy(path)).some((helper) => helper.name === name);
+  }
+
   /** True if a text may call a helper that one of its imports leads to. */
   isUsedIn(text: string, imports: readonly string[]): boolean {
     return imports.some((path) =>

@@ -15,6 +15,7 @@ import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/in
 import { once } from '../support/once.js';
 import type { TextFilter } from '../workspace/source-index.js';
 import type { SearchScope } from '../workspace/searches.js';
+import { SharedReads } from '../workspace/shared-reads.js';
 import { LAYOUT } from '../workspace/store.js';
 import type { Workspace } from '../workspace/workspace.js';
 import type { SourceFile } from '../semantic/sources.js';
@@ -71,7 +72,7 @@ export class ProjectModel {
   private readonly opened: Cache<OpenFile | null>;
   private readonly derived: Cache<unknown>;
   private readonly viewed: Cache<unknown>;
-  private readonly planReads = new Set<string>();
+  private readonly planReads: SharedReads;
   private adopted: OpenFile | null = null;
   private current: { revision: number } | null = null;
 
@@ -89,6 +90,7 @@ export class ProjectModel {
       file instanceof Error ? 1 : file.sourceCode.text.length,
     );
     this.opened = new Cache<OpenFile | null>(inputs, OPEN_CAPACITY[share], () => OPEN_OVERHEAD);
+    this.planReads = new SharedReads(inputs);
     this.derived = new Cache(inputs, DERIVED_ENTRIES);
     this.viewed = new Cache(inputs, DERIVED_ENTRIES);
   }
@@ -168,7 +170,7 @@ export class ProjectModel {
 
   /** Fix plans share searches through caches that record no inputs, so each plan depends on all that earlier ones have read. */
   trackPlan<T>(plan: () => T): T {
-    return this.workspace.inputs.track(this.planReads, plan);
+    return this.planReads.track(plan);
   }
 
   exportState(): ModelState {

@@ -80,11 +80,24 @@ function listReceivedHelpers(
 
 /** The helpers of each exported class, object or set of functions, anywhere in the project, that acquires through a name. */
 const listHelpersBeside = (model: ProjectModel, path: string, method: string): Helper[] =>
-  listProviders(model, path, method).flatMap((provider) => {
+  listExporters(model, path, method).flatMap((provider) => {
     const helpers = model.helpers.exportedBy(provider);
     const owners = helpers.filter(({ name, role }) => name === method && role === 'acquire').map(ownerOf);
     return helpers.filter((helper) => owners.includes(ownerOf(helper)));
   });
+
+/** The providers with a helper of this name. Nearly every lock file mentions `set`, so the answer must not depend on their texts. */
+function listExporters(model: ProjectModel, path: string, method: string): readonly string[] {
+  if (!model.settingsFor(path).imports) return [];
+  const { workspace, helpers } = model;
+  const lacksHelper = (other: string): boolean =>
+    workspace.inputs.untracked(() => model.isApplicationCode(other)) && !helpers.hasHelper(other, method);
+  return model.view('exporters', `${method} ${workspace.list(path).id}`, () =>
+    model
+      .search(path, [method], SENDS_ACQUIRE)
+      .filter((other) => !lacksHelper(other) && model.isApplicationCode(other)),
+  );
+}
 
 /** Null for a function that the module exports by itself. */
 const ownerOf = ({ name, holder }: Helper): string | null => (name === holder ? null : holder);

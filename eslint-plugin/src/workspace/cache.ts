@@ -1,5 +1,6 @@
 /** Memoization with automatic dependency tracking: a cached value is reused until an input that it read changes. */
 import { once } from '../support/once.js';
+import { InputGroups, type InputGroup } from './input-groups.js';
 
 const MANY_INPUTS = 32;
 
@@ -9,6 +10,7 @@ const copiedInto = once(() => new WeakMap<ReadonlySet<string>, number>());
 /** Records when each input (a file, a search, the folder layout) last changed, and which computation is reading it. */
 export class Inputs {
   revision = 0;
+  readonly groups = new InputGroups();
   private readonly changedAt = new Map<string, number>();
   private reading: Set<string> | null = null;
 
@@ -28,7 +30,16 @@ export class Inputs {
   }
 
   markChanged(input: string): void {
-    this.changedAt.set(input, ++this.revision);
+    this.revision++;
+    for (const each of this.groups.withGroups(input)) this.changedAt.set(each, this.revision);
+  }
+
+  /** Returns one input that changes whenever a member does. */
+  group(members: InputGroup): string {
+    const id = this.groups.add(members);
+    const last = members.reduce((max, member) => Math.max(max, this.changedAt.get(member) ?? 0), 0);
+    if (last > 0) this.changedAt.set(id, last);
+    return id;
   }
 
   hasChanged(inputs: Iterable<string>, since: number): boolean {
@@ -84,6 +95,7 @@ interface Entry<T> {
 /** The current entries of a cache. Many have the same inputs, so each entry lists their positions in `inputs`. */
 export interface CacheState<T> {
   readonly inputs: readonly string[];
+  readonly groups: readonly InputGroup[];
   readonly entries: readonly (readonly [key: string, value: T, reads: readonly number[]])[];
 }
 
@@ -160,11 +172,13 @@ export class Cache<T> {
     const entries = [...this.entries]
       .filter(([, { reads, revision }]) => !this.inputs.hasChanged(reads, revision))
       .map(([key, { value, reads }]) => [key, value, Array.from(reads, positionOf)] as const);
-    return { inputs: [...positions.keys()], entries };
+    const inputs = [...positions.keys()];
+    return { inputs, groups: this.inputs.groups.listBehind(inputs), entries };
   }
 
   /** @param revision at which the entries were current */
-  importState({ inputs, entries }: CacheState<T>, revision: number): void {
+  importState({ inputs, groups, entries }: CacheState<T>, revision: number): void {
+    for (const members of groups) this.inputs.group(members);
     const changed = new Set(this.inputs.changedSince(revision));
     const isChanged = inputs.map((input) => changed.has(input));
     for (const [key, value, positions] of entries) {
