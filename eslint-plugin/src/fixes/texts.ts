@@ -238,6 +238,10 @@ export const REASONS = {
     en: 'other code reads the value of the lock: make that code accept a token, or give it a key of its own',
     zh: '其他代码会读取锁的值：请让那段代码接受令牌，或改用单独的键',
   },
+  noMemory: {
+    en: 'there is not enough memory to verify a fix in so large a file: run `lockproof check` with a higher --max-old-space-size in NODE_OPTIONS',
+    zh: '文件太大，内存不足以验证修复：请在 NODE_OPTIONS 中调大 --max-old-space-size 后运行 `lockproof check`',
+  },
   planFailed: {
     en: 'planning the fix failed',
     zh: '生成修复时出错',

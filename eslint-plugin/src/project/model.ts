@@ -5,13 +5,14 @@ import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../work
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { Program } from '../support/types.js';
 import { Cache, type CacheState } from '../workspace/cache.js';
-import { attempt, ConfigError } from '../workspace/errors.js';
+import { attempt, ConfigError, HeapError } from '../workspace/errors.js';
 import { isGenerated } from '../workspace/generated.js';
 import { isWorthExecuting } from './import-relevance.js';
 import { HelperGraph, type HelpersState } from './helpers.js';
 import { isScript, languageOfFile, type LanguageId } from '../workspace/languages.js';
 import { extractScripts, isComponent } from '../frontends/parse/components.js';
 import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.js';
+import { exceedsHeap } from '../frontends/parse/limits.js';
 import { once } from '../support/once.js';
 import type { TextFilter } from '../workspace/source-index.js';
 import type { SearchScope } from '../workspace/searches.js';
@@ -26,6 +27,8 @@ import { countParse } from './work.js';
 /** The largest file that is parsed. */
 export const MAX_FILE_BYTES = 4 * 1024 * 1024;
 const MAX_IMPORTED_CHARS = 300_000;
+/** The original, the fixed file, and that of the previous candidate. */
+const TREES_PER_FIX = 3;
 
 /** In characters of source. A tree takes about 40 bytes per character. */
 const PARSED_CAPACITY = { own: 3_000_000, guest: 800_000 };
@@ -121,8 +124,12 @@ export class ProjectModel {
     return this.parsed.get(path, () => this.parseText(path, this.workspace.store.readText(path), 'parse'));
   }
 
-  /** Stricter than `parse`, because the edit may have caused a grammar error. */
+  /** Stricter than `parse`, because the edit may have caused a grammar error. @throws HeapError */
   parseEdited(path: string, text: string): Program | null {
+    if (exceedsHeap(text, TREES_PER_FIX)) {
+      this.hasFailed = true;
+      throw new HeapError();
+    }
     const parsed = this.parseText(path, text, 'verify');
     return parsed instanceof Error || 'hasGrammarErrors' in parsed.sourceCode.ast
       ? null

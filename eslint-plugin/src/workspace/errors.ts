@@ -44,3 +44,10 @@ export class ConfigError extends Interruption {
     this.text = { en: this.message, zh: `${path}：${zh}` };
   }
 }
+
+/** The trees of a file would exhaust the heap, which would end the process. */
+export class HeapError extends RangeError {
+  constructor() {
+    super('not enough memory; raise --max-old-space-size in NODE_OPTIONS');
+  }
+}

@@ -52,6 +52,21 @@ test('a file that would exhaust the heap fails alone', async () => {
   expect(code).toBe(2);
 });
 
+test('a file that fits the heap only once keeps its finding, and gets its fix with more memory', async () => {
+  const cwd = project(LINTER, { 'a.js': WRONG + 'f([1, 2, 3]);\n'.repeat(15_000) });
+  const check = (heap: number) =>
+    lockproof(['check'], {
+      cwd,
+      env: { NODE_OPTIONS: `--max-old-space-size=${heap}`, LOCKPROOF_CACHE_DIR: join(cwd, '.cache') },
+    });
+  const { code, stdout } = await check(128);
+  expect(stdout).toMatch(/not enough memory to verify[^]*1 wrong/);
+  expect(code).toBe(1);
+  const roomy = await check(1024);
+  expect(roomy.stdout).toContain('--fix');
+  expect(roomy.stdout).not.toContain('not enough memory');
+});
+
 test('every file has an outcome, and a failure gives exit code 2 after the other findings', async () => {
   const folder = project(LINTER, { ...wrongAt('a.js', 'a.test.js'), 'broken.js': `${WRONG}(` });
   symlinkSync('nowhere.js', join(folder, 'link.js'));

@@ -86,9 +86,13 @@ export const listAlternatives = (request: FixRequest): Candidate[] =>
     ? [finishDraft(request, noteBrokenTests(request.file, rewriteAsWithLock(request)))]
     : [];
 
+const finishDraft = ({ file }: FixRequest, candidate: Candidate): Candidate =>
+  !candidate || candidate instanceof Obstacle
+    ? candidate
+    : catchObstacle(() => cleanUpDraft(file, candidate));
+
 /** Removes what the edits leave unused, and lays out the blocks that they break. */
-function finishDraft({ file }: FixRequest, candidate: Candidate): Candidate {
-  if (!candidate || candidate instanceof Obstacle) return candidate;
+function cleanUpDraft(file: OpenFile, candidate: Draft): Candidate {
   const files = [...groupBy(candidate.edits, ({ path = file.path }) => path)].map(([path, own]) => {
     const edited = path === file.path ? file : file.open(path);
     if (!edited) return { edits: own, leftOver: [] };

@@ -3,6 +3,7 @@ import type { FixVerifier } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
 import type { OpenFile } from '../../project/open-file.js';
 import type { Node, Span } from '../../support/types.js';
+import { HeapError } from '../../workspace/errors.js';
 import type { Edit } from '../result.js';
 import type { Change, Reason, Title } from '../texts.js';
 import { SearchTooLarge, spanOf } from '../../semantic/sources.js';
@@ -79,6 +80,7 @@ export function catchObstacle<Result>(write: () => Result): Result | Obstacle {
   } catch (error) {
     if (error instanceof Obstacle) return error;
     if (error instanceof SearchTooLarge) return new Obstacle('tooLarge', error.at);
+    if (error instanceof HeapError) return new Obstacle('noMemory');
     throw error;
   }
 }

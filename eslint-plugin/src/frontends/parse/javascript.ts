@@ -3,7 +3,7 @@ import type { ParseResult, ParserOptions } from 'oxc-parser';
 import { lazy } from '../../support/once.js';
 import type { Text } from '../../support/text.js';
 import type { Program } from '../../support/types.js';
-import { ParseError } from '../../workspace/errors.js';
+import { HeapError, ParseError } from '../../workspace/errors.js';
 import vendor from '../../support/vendor.cjs';
 import { exceedsHeap, isTooDeep } from './limits.js';
 import { LineMap } from './lines.js';
@@ -46,8 +46,7 @@ export function parseJavaScript(text: string, path: string): Program {
   const oxc = loadOxc();
   if (oxc instanceof Error) throw oxc;
   if (isTooDeep(text)) throw new ParseError('The code is nested too deeply', null);
-  if (exceedsHeap(text))
-    throw new RangeError('not enough memory; raise --max-old-space-size in NODE_OPTIONS');
+  if (exceedsHeap(text)) throw new HeapError();
   const failures: ParseResult[] = [];
   const toProgram = ({ program, comments }: ParseResult, sourceType: string): Program =>
     Object.assign(program, {
