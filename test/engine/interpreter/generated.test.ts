@@ -1,10 +1,10 @@
-/** Whatever a program does: when the interpreter knows an answer, it is that of Node. */
+/** Whatever a program does: when the interpreter knows an answer, it is that of Node. Where it has to branch, one path is. */
 import { parse } from 'espree';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
 import { program } from './program.js';
-import { agree, interpret, startReality, UNKNOWN } from './run-both.js';
+import { agree, interpret, interpretPaths, startReality, UNKNOWN, type Outcome } from './run-both.js';
 
 const reality = startReality();
 afterAll(reality.stop);
@@ -26,9 +26,19 @@ test('any program logs what it logs in Node, and little stays unknown', { timeou
       if (!ours) return;
       if (!ours.join().includes(UNKNOWN)) known++;
       const real = await reality.run(code);
-      if (!agree(ours.map(withAnyReceiver), real)) expect(ours).toEqual(real);
+      const isReal = (outcome: Outcome) => agree(outcome.map(withAnyReceiver), real);
+      if (!isReal(ours) && !interpretPaths(tree as Program).some(isReal)) expect(ours).toEqual(real);
     }),
     options,
   );
   expect(known / options.numRuns).toBeGreaterThan(0.9);
+});
+
+test.each([
+  ['{}', ['"other"']],
+  ['new Box()', ['"one"', '"other"']],
+])('a case on Math.max(%s) has the paths %j', (argument, logs) => {
+  const code = `class Box {} function main() { switch (1) { case Math.max(${argument}): log('one'); break; default: log('other'); } }`;
+  const tree: unknown = parse(code, { range: true, ecmaVersion: 'latest' });
+  expect(interpretPaths(tree as Program).map(([first]) => first)).toEqual(logs);
 });

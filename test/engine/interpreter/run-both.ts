@@ -38,10 +38,30 @@ export function startReality(): { run: (code: string) => Promise<Outcome>; stop:
 }
 
 /** Null for a program that takes more steps than a run has. */
-export function interpret(program: Program): Outcome | null {
+export const interpret = (program: Program): Outcome | null => runPath(program, new Map()).outcome;
+
+const MAX_PATHS = 500;
+
+/** The outcome for each way in which the conditions on unknown values can go. Without any, there is one. */
+export function interpretPaths(program: Program): Outcome[] {
+  const plans = [new Map<string, boolean>()];
+  const outcomes: Outcome[] = [];
+  for (const plan of plans) {
+    const { outcome, branches } = runPath(program, plan);
+    if (outcome) outcomes.push(outcome);
+    const taken = new Map(plan);
+    for (const { id, value } of branches) {
+      if (!taken.has(id) && plans.length < MAX_PATHS) plans.push(new Map(taken).set(id, !value));
+      taken.set(id, value);
+    }
+  }
+  return outcomes;
+}
+
+function runPath(program: Program, branchOverrides: Map<string, boolean>) {
   const seen: string[] = [];
   const world = new LogAndTimers(seen);
-  const run = new Run(world);
+  const run = new Run(world, { branchOverrides });
   const module = new Module(run, 'main.ts', linkParents(program), new Files(() => null));
   const tell = (how: string, value: Value): void => void seen.push(`${how} ${show(value, module.scope)}`);
   const enter = (): void => {
@@ -66,7 +86,7 @@ export function interpret(program: Program): Outcome | null {
     seen.push(UNKNOWN);
   }
   // A run that is out of steps ends with an error that the program did not throw.
-  return run.stopped === null ? seen : null;
+  return { outcome: run.stopped === null ? seen : null, branches: run.branches };
 }
 
 /** The world of these programs: a log and timers. */
