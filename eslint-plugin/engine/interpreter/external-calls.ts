@@ -16,6 +16,7 @@ import { ignoreThrown } from './background.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
 import { gatherAll } from './built-in/promises.js';
+import { lacksMethod } from './built-in/strings.js';
 import { callFunction, isBuiltIn } from './calls.js';
 import { raise } from './flow.js';
 import { pending, reject, rejected, resolve, whenReady } from './promises.js';
@@ -147,10 +148,6 @@ function failure({ scope: { run, activation }, site }: ExternalCall): Value {
   });
   return promise;
 }
-
-/** True for `NaN.slice()`. Strings are exempt, because libraries extend their prototype. */
-const lacksMethod = (self: Value, name: string): boolean =>
-  self.kind === 'constant' && typeof self.value !== 'string' && !(name in Object(self.value));
 
 /** A wrapper around a Node-style callback is transparent: `client.del(key, traced((error, reply) => …))`. */
 function wrappedCallback({ site, args }: ExternalCall): Value | undefined {

@@ -66,6 +66,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
         log(error instanceof LockError, error instanceof Error, error instanceof TypeError, error.message, error.name, error.key);
         log(error.cause instanceof TypeError, error.cause.message, String(error), \`\${error.cause}\`);
       }
+      for (const value of [true, 1, 1n]) try { log(value.toString()); log(value.trim()); } catch (error) { log(error instanceof TypeError); }
       try { null.x; } catch (error) { log(error instanceof TypeError, error.message); }
       try { undefined.x = 1; } catch (error) { log(error.message); }
       try { ({}).x(); } catch (error) { log(error.name); }

@@ -41,11 +41,13 @@ const HAVE_METHODS: ReadonlySet<Value['kind']> = new Set(['reply', 'constant', '
 
 const isLong = (arg: Value): boolean => arg.kind === 'constant' && Number(arg.value) > MAX_STRING_LENGTH;
 
+/** True for `NaN.slice()`. Strings are exempt, because libraries extend their prototype. */
+export const lacksMethod = (self: Value, name: string): boolean =>
+  self.kind === 'constant' && typeof self.value !== 'string' && !(name in Object(self.value));
+
 export function stringMethod(self: Value, name: string): Method | undefined {
   if (!PURE.has(name) || !HAVE_METHODS.has(self.kind) || isNullish(self)) return undefined;
-  // A number has no `trim`.
-  if (self.kind === 'constant' && typeof self.value === 'number' && !(name in Number.prototype))
-    return undefined;
+  if (lacksMethod(self, name)) return undefined;
   return (of, args, callSite) => {
     const result = args.some(isLong) ? null : evaluateNatively(of, name, args, callSite);
     if (result) return result;
