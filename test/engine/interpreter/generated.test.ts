@@ -13,8 +13,14 @@ afterAll(reality.stop);
 const SAME = { numRuns: 150, seed: 3 };
 const options = process.env.FULL ? { numRuns: 5_000 } : SAME;
 
-/** Node quotes the whole expression in `a.b().trim is not a function`; the interpreter names the method. */
-const withAnyReceiver = (line: string): string => line.replace(/\w+ is not a function/, `${UNKNOWN}$&`);
+/** The interpreter names the method. Node quotes all of `a.b().trim is not a function`, or says `undefined` inside a computed key. */
+const withNodeWording = (ours: Outcome, real: Outcome): Outcome =>
+  ours.map((line, index) =>
+    line.replace(
+      /\w+(?= is not a function)/,
+      real[index]?.includes('"undefined is not a function') ? 'undefined' : `${UNKNOWN}$&`,
+    ),
+  );
 
 test('any program logs what it logs in Node, and little stays unknown', { timeout: 600_000 }, async () => {
   let known = 0;
@@ -26,7 +32,7 @@ test('any program logs what it logs in Node, and little stays unknown', { timeou
       if (!ours) return;
       if (!ours.join().includes(UNKNOWN)) known++;
       const real = await reality.run(code);
-      const isReal = (outcome: Outcome) => agree(outcome.map(withAnyReceiver), real);
+      const isReal = (outcome: Outcome) => agree(withNodeWording(outcome, real), real);
       if (!isReal(ours) && !interpretPaths(tree as Program).some(isReal)) expect(ours).toEqual(real);
     }),
     options,
