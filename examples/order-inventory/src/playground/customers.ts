@@ -4,6 +4,9 @@ import { SKU } from './shop.js';
 
 export const MAX_CUSTOMERS = 200;
 const RETRY_MS = 500;
+const MAX_RETRY_MS = 10_000;
+/** The delay before a retry, as a multiple of the last response time. */
+const BACKOFF_FACTOR = 20;
 const NO_RESPONSE = 0;
 const UNDECIDED = new Set([202, 500, 503, NO_RESPONSE]);
 
@@ -32,10 +35,17 @@ export async function sendOrders(urls: readonly string[], crowd: Crowd, signal: 
 
 async function order(url: string, id: string, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
+    const sentAt = performance.now();
     const status = await send(url, id).catch(() => NO_RESPONSE);
     if (!UNDECIDED.has(status)) return;
-    await sleep(RETRY_MS * (0.5 + Math.random()));
+    await sleep(computeRetryDelay(performance.now() - sentAt), undefined, { ref: false });
   }
+}
+
+/** Backs off as responses slow down: at a fixed rate, retries fill a slow machine's event loop and starve the lock's holder. */
+function computeRetryDelay(responseMs: number): number {
+  const delayMs = Math.min(MAX_RETRY_MS, Math.max(RETRY_MS, responseMs * BACKOFF_FACTOR));
+  return delayMs * (0.5 + Math.random());
 }
 
 async function send(url: string, id: string): Promise<number> {
