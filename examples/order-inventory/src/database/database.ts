@@ -28,15 +28,18 @@ export interface Database extends Queries {
  */
 export const openDatabase = (url?: string): Promise<Database> => (url ? openPostgres(url) : openPglite());
 
-/** Recreates the tables, and stocks one item. */
+/** Recreates the tables and stocks one item, in a transaction, so that concurrent readers never miss a table. */
 export async function stockUp(
   db: Database,
   tables: readonly string[],
   sku: string,
   units: number,
 ): Promise<void> {
-  await db.query('drop table if exists stock');
-  await db.query('drop table if exists orders');
-  for (const table of tables) await db.query(table);
-  await db.query('insert into stock (sku, units) values ($1, $2)', [sku, units]);
+  await db.transaction(async (tx) => {
+    await tx.query('drop table if exists stock');
+    await tx.query('drop table if exists orders');
+    for (const table of tables) await tx.query(table);
+    await tx.query('insert into stock (sku, units) values ($1, $2)', [sku, units]);
+    return true;
+  });
 }
