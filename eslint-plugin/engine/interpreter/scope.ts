@@ -11,7 +11,8 @@ export class Activation {
   readonly callPath: string;
   readonly depth: number;
   /** Allocated lazily, since many calls create no value. */
-  private visits: Map<Node, number> | null = null;
+  /** Counted by start offset, which the calls of `list.filter(…).map(…)` share. */
+  private visits: Map<number, number> | null = null;
   args: readonly Value[] = [];
   /** Undefined until the call returns. */
   result: Value | undefined;
@@ -70,11 +71,11 @@ export class Activation {
 
   /** Identifies this evaluation of a node within the call. */
   visitId(node: Node): string {
-    this.visits ??= new Map();
-    const visit = (this.visits.get(node) ?? 0) + 1;
-    this.visits.set(node, visit);
     // Where a program starts depends on what a fix puts in front of its first statement.
     const start = node.type === 'Program' ? 0 : node.range[0];
+    this.visits ??= new Map();
+    const visit = (this.visits.get(start) ?? 0) + 1;
+    this.visits.set(start, visit);
     return visit === 1 ? String(start) : `${start}.${visit}`;
   }
 

@@ -13,13 +13,20 @@ afterAll(reality.stop);
 const SAME = { numRuns: 150, seed: 3 };
 const options = process.env.FULL ? { numRuns: 5_000 } : SAME;
 
-/** The interpreter names the method. Node quotes all of `a.b().trim is not a function`, or says `undefined` inside a computed key. */
+const OR_NOT_ITERABLE = 'or its return value is not iterable';
+
+/**
+ * The interpreter names the method. Node quotes all of `a.b().trim is not a function`, says `undefined` inside a computed key,
+ * and names a second possible cause where the result is iterated.
+ */
 const withNodeWording = (ours: Outcome, real: Outcome): Outcome =>
   ours.map((line, index) =>
-    line.replace(
-      /\w+(?= is not a function)/,
-      real[index]?.includes('"undefined is not a function') ? 'undefined' : `${UNKNOWN}$&`,
-    ),
+    line
+      .replace(
+        /\w+(?= is not a function)/,
+        real[index]?.includes('"undefined is not a function') ? 'undefined' : `${UNKNOWN}$&`,
+      )
+      .replace('is not a function', real[index]?.includes(OR_NOT_ITERABLE) ? `$& ${OR_NOT_ITERABLE}` : '$&'),
   );
 
 test('any program logs what it logs in Node, and little stays unknown', { timeout: 600_000 }, async () => {

@@ -8,6 +8,14 @@ const reality = startReality();
 afterAll(reality.stop);
 
 const PROGRAMS: Readonly<Record<string, string>> = {
+  'each call of a chain creates its own value': `
+    function main() {
+      const pairs = Object.entries({ a: 1, b: 2 }).toSorted().toSorted().slice(0);
+      log(pairs.indexOf(pairs));
+      const link = (before) => ({ before, next() { return link(this); } });
+      const last = link(null).next().next();
+      log(last === last.before);
+    }`,
   'closures keep their own count': `
     function counter() { let n = 0; return { up: () => ++n, get now() { return n; } }; }
     function main() { const a = counter(), b = counter(); a.up(); a.up(); b.up(); log(a.now, b.now, a.up === b.up); }`,
@@ -66,7 +74,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
         log(error instanceof LockError, error instanceof Error, error instanceof TypeError, error.message, error.name, error.key);
         log(error.cause instanceof TypeError, error.cause.message, String(error), \`\${error.cause}\`);
       }
-      for (const value of [true, 1, 1n]) try { log(value.toString()); log(value.trim()); } catch (error) { log(error instanceof TypeError); }
+      for (const value of [true, 1, 1n, [1]]) try { log(value.toString()); log(value.trim()); } catch (error) { log(error instanceof TypeError); }
       try { null.x; } catch (error) { log(error instanceof TypeError, error.message); }
       try { undefined.x = 1; } catch (error) { log(error.message); }
       try { ({}).x(); } catch (error) { log(error.name); }

@@ -41,9 +41,11 @@ const HAVE_METHODS: ReadonlySet<Value['kind']> = new Set(['reply', 'constant', '
 
 const isLong = (arg: Value): boolean => arg.kind === 'constant' && Number(arg.value) > MAX_STRING_LENGTH;
 
-/** True for `NaN.slice()`. Strings are exempt, because libraries extend their prototype. */
-export const lacksMethod = (self: Value, name: string): boolean =>
-  self.kind === 'constant' && typeof self.value !== 'string' && !(name in Object(self.value));
+/** True for `NaN.slice()` and `[].trim()`. Libraries may add other methods to strings and arrays. */
+export function lacksMethod(self: Value, name: string): boolean {
+  if (self.kind === 'list') return !self.open && name in String.prototype && !(name in Array.prototype);
+  return self.kind === 'constant' && typeof self.value !== 'string' && !(name in Object(self.value));
+}
 
 export function stringMethod(self: Value, name: string): Method | undefined {
   if (!PURE.has(name) || !HAVE_METHODS.has(self.kind) || isNullish(self)) return undefined;
