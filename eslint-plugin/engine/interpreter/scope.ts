@@ -10,8 +10,7 @@ export class Activation {
   /** The call sites that led here. It is stable across runs of the same path. */
   readonly callPath: string;
   readonly depth: number;
-  /** Allocated lazily, since many calls create no value. */
-  /** Counted by start offset, which the calls of `list.filter(…).map(…)` share. */
+  /** Counted by start offset, which the calls of `list.filter(…).map(…)` share. Allocated lazily, since many calls create no value. */
   private visits: Map<number, number> | null = null;
   args: readonly Value[] = [];
   /** Undefined until the call returns. */
