@@ -188,7 +188,6 @@ it.each([
   ['eslint-plugin-lockproof', '9.9.9'],
   ['lockproof/eslint-plugin', '8.8.8'],
 ])('warns once if the plugin in %s has another version', async (folder, version) => {
-  server.messages.length = 0;
   const { open } = createWorkspace(server, {
     [`app/node_modules/${folder}/package.json`]: JSON.stringify({ version }),
   });

@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { extname, join, relative } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { afterAll, onTestFinished } from 'vitest';
+import { afterAll, beforeEach, onTestFinished } from 'vitest';
 import {
   DidChangeWatchedFilesNotification,
   FileChangeType,
@@ -20,6 +20,11 @@ export async function shareServer(
   options?: Parameters<typeof LanguageServer.start>[1],
 ): Promise<LanguageServer> {
   const server = await LanguageServer.start([], options);
+  // A test must not see what another caused, such as the warning of a save that timed out on a busy machine.
+  beforeEach(() => {
+    server.messages.length = 0;
+    server.shown.length = 0;
+  });
   afterAll(() => server.stop());
   return server;
 }
