@@ -25,7 +25,7 @@ import {
   valueParameterOf,
   wrapperAround,
 } from './generic-wrappers.js';
-import type { KeySink } from '../../key-search/flow.js';
+import type { KeySink } from '../../key-search/ends.js';
 import { isWrapper } from '../../key-search/keys.js';
 import { callersOf } from '../../../semantic/references.js';
 import { describeReader, worstOf } from './readers.js';

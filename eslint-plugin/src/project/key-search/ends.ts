@@ -1,0 +1,65 @@
+/** Follows strings forward, and keeps the places at which they have become a lock's key. */
+import { functionOf } from '../../semantic/ast.js';
+import { isDistinctive, isPieceOf, isSameKey } from '../../semantic/key-patterns.js';
+import { spanOf } from '../../semantic/sources.js';
+import { evaluateString, keyPatternOf } from '../../semantic/strings.js';
+import { traceValue, type Flow } from '../../semantic/trace.js';
+import { bindingOf, isAppendedTo } from '../../semantic/variables.js';
+import type { Node, Span } from '../../support/types.js';
+import { isWrapper } from './keys.js';
+
+export interface KeySink extends Flow {
+  /** False for a bare id or word, which the program may also use for other things than the lock. */
+  readonly isDistinctive: boolean;
+}
+
+export interface KeyEnds {
+  /** The places that consume the key. */
+  readonly sinks: readonly KeySink[];
+  /** The places that may use the key, and that data flow cannot follow. */
+  readonly gaps: readonly Span[];
+}
+
+/** True for `job-*-retries` beside `job-*`. */
+export const addsSuffix = (own: string, other: string): boolean =>
+  own.endsWith('*') && other.startsWith(own) && /^[-_.]\p{L}/u.test(other.slice(own.length));
+
+/** @param isPassed true if a caller completes the key to this pattern */
+export function traceKey(
+  starts: readonly (Node | Flow['source'])[],
+  patterns: readonly string[],
+  isPassed: (pattern: string) => boolean,
+): KeyEnds {
+  const findSuffix = (pattern: string): string | undefined =>
+    patterns.find((own) => own !== '*' && pattern.endsWith(own));
+  // A function that serves any key may put a prefix in front of it.
+  const patternAt = ({ node, stack }: Flow['source']): string => {
+    const pattern = keyPatternOf(evaluateString(node, stack));
+    return (stack.length > 0 && isWrapper(functionOf(node), node) ? findSuffix(pattern) : null) ?? pattern;
+  };
+  const follows = (built: Flow): boolean => {
+    const pattern = patternAt(built);
+    return (
+      patterns.some((own) => isPieceOf(own, pattern)) || (built.stack.length > 0 && !!findSuffix(pattern))
+    );
+  };
+  // A sink of the bare prefix, as in `'job:lock:'.concat(id)`, may complete the key.
+  const isKey = (pattern: string): boolean =>
+    patterns.some((own) => isSameKey(own, pattern) && (!addsSuffix(own, pattern) || isPassed(pattern))) ||
+    (/\w\W\w/.test(pattern) && patterns.includes(`${pattern}*`));
+  const ends = traceValue(starts, follows).map((flow) => {
+    const own = patternAt(flow);
+    const pattern = own === '*' ? patternAt(flow.source) : own;
+    // A constant such as `cabin_no` fits the key `cabin*` by chance, unless a command gets it.
+    const fitsByChance =
+      !pattern.includes('*') &&
+      isKey(pattern) &&
+      !patterns.some((one) => isDistinctive(one) && isPieceOf(one, pattern));
+    return { ...flow, pattern, isDistinctive: isDistinctive(pattern) && !fitsByChance };
+  });
+  const growing = ends.filter((end) => end.isDistinctive && isAppendedTo(bindingOf(end.node)));
+  return {
+    sinks: ends.filter(({ pattern }) => isKey(pattern)),
+    gaps: growing.map(({ node }) => spanOf(node)),
+  };
+}
