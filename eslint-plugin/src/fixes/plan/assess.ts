@@ -2,6 +2,7 @@
 import { spanOf } from '../../semantic/sources.js';
 import { groupBy } from '../../support/groups.js';
 import { listCallerFiles } from '../../project/caller-files.js';
+import { quoteLineOf } from '../../project/edits/move.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { basename } from '../../workspace/files.js';
 import type { Text } from '../../support/text.js';
@@ -231,7 +232,7 @@ const lineOf = (file: OpenFile, { path, range }: Span): number =>
 
 function withLocation(text: Text, file: OpenFile, at: Span | null | undefined): Text {
   if (!at) return text;
-  const line = lineOf(file, at);
+  const line = quoteLineOf(at.path, lineOf(file, at));
   const other = at.path === file.path ? null : basename(at.path) + (at.range[1] > 0 ? `:${line}` : '');
   return { en: `${text.en} (${other ?? `line ${line}`})`, zh: `${text.zh}（${other ?? `第 ${line} 行`}）` };
 }

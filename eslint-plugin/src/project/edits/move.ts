@@ -23,7 +23,12 @@ const inputOfLine = (path: string, line: number): string => inputOfFact(path, `l
 export function quoteLine(node: Node): number {
   const { line } = node.loc.start;
   const file = findFile(node);
-  if (file) markRead(inputOfLine(file.path, line));
+  return file ? quoteLineOf(file.path, line) : line;
+}
+
+/** The same for a line of a file. */
+export function quoteLineOf(path: string, line: number): number {
+  markRead(inputOfLine(path, line));
   return line;
 }
 
