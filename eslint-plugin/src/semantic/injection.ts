@@ -5,6 +5,7 @@
  *     container.register(Cache, { useValue: memory })          TSyringe, TypeDI
  *     container.bind(Cache).to(MemoryCache)                    InversifyJS
  */
+import { defineScan } from 'lockproof-engine/scans';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { escapeRegExp } from '../support/regexp.js';
 import type { Node, TSESTree } from '../support/types.js';
@@ -44,7 +45,7 @@ export const providedFor: (token: Node, reach: Reach) => readonly Definition[] =
     const identities = identitiesOf(token);
     return listSpellings(token)
       .flatMap((word) => searchPrograms(token, word, mayProvide(word)))
-      .flatMap(nodesIn)
+      .flatMap((program) => registrationsIn(program))
       .flatMap(readProviders)
       .filter((provider) => identitiesOf(provider.token).some((one) => identities.includes(one)))
       .flatMap((provider) => evaluateProvider(provider, reach));
@@ -70,6 +71,15 @@ function mayProvide(word: string): { id: string; test: (text: string) => boolean
   const pattern = new RegExp(`${RECIPES.join('|')}|${call}`);
   return matching(pattern);
 }
+
+/** The nodes that `readProviders` may accept. */
+const registrationsIn = defineScan('registrations', (program: Node) =>
+  nodesIn(program).filter((node) =>
+    node.type === 'CallExpression'
+      ? REGISTERS.includes(calleeName(node) ?? '')
+      : readProviders(node).length > 0,
+  ),
+);
 
 function readProviders(node: Node): Provider[] {
   if (node.type === 'ObjectExpression') {

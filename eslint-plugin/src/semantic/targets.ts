@@ -3,6 +3,7 @@
  * receiver that is known to be `new Cache()` has that class alone, and one that is only declared as a `Cache` may be any subclass,
  * or whatever a container supplies in its place.
  */
+import { defineScan } from 'lockproof-engine/scans';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { escapeRegExp } from '../support/regexp.js';
 import type { CallExpression, FunctionNode, Node } from '../support/types.js';
@@ -104,17 +105,30 @@ function listReplacements(from: Node, objects: readonly Definition[], name: stri
     String.raw`[.'"]${word}(?:['"]\])?\s*(?:\?\?|\|\|)?=(?![=>])|Object\.(?:assign|defineProperty)\([^;]*?(?<![.\w])${word}\b`,
   );
   const named = searchPrograms(from, name, matching(pattern))
-    .flatMap(nodesIn)
+    .flatMap((program) => mayWriteMember(program, name))
     .flatMap((node) => readWrites(node, name));
-  return [
-    ...named,
-    ...searchPrograms(from, '', WRAPS_COMPUTED_MEMBER).flatMap(nodesIn).flatMap(readComputedWrite),
-  ]
+  const computed = searchPrograms(from, '', WRAPS_COMPUTED_MEMBER).flatMap((program) =>
+    computedWritesIn(program),
+  );
+  return [...named, ...computed]
     .filter(({ object, value }) => !isOwnBinding(value, name) && isHolder(unwrap(object)))
     .flatMap(({ value }) =>
       valuesOf(value).map((one): Definition => (one.node ? one : { kind: 'unknown', node: value })),
     );
 }
+
+/** The nodes that `readWrites` may accept. */
+const mayWriteMember = defineScan('member writes', (program: Node, name) =>
+  nodesIn(program).filter((node) =>
+    node.type === 'AssignmentExpression'
+      ? propertyName(unwrap(node.left)) === name
+      : node.type === 'CallExpression' && /^(?:assign|defineProperty)$/.test(calleeName(node) ?? ''),
+  ),
+);
+
+const computedWritesIn = defineScan('computed writes', (program: Node) =>
+  nodesIn(program).flatMap(readComputedWrite),
+);
 
 /** Reads `object.name = value`, `Object.assign(object, { name: value })` and `Object.defineProperty(object, 'name', value)`. */
 function readWrites(node: Node, name: string): { object: Node; value: Node }[] {
@@ -150,7 +164,9 @@ function readComputedWrite(node: Node): { object: Node; value: Node }[] {
   if (node.type === 'CallExpression') {
     const [object, name, value] = node.arguments;
     const isComputed =
-      name?.type === 'Identifier' && qualifiedNameOf(node.callee) === 'Object.defineProperty';
+      name?.type === 'Identifier' &&
+      calleeName(node) === 'defineProperty' &&
+      qualifiedNameOf(node.callee) === 'Object.defineProperty';
     return isComputed && object && value ? [{ object, value }] : [];
   }
   if (node.type !== 'AssignmentExpression') return [];

@@ -14,7 +14,7 @@ import {
   LAYERED_FILES,
   listSources,
 } from './changing-project.js';
-import { CLIENT, CORRECT, setUp, WRONG } from './support.js';
+import { blindLock, CLIENT, CORRECT, setUp, WRONG } from './support.js';
 
 /** All that `check` prints from. */
 async function check(project: Project, root: string, paths = listSources(root)) {
@@ -366,4 +366,63 @@ test('a new file beside the packages of a workspace repeats no analysis', async 
   await run();
   write('a/answer.js', 'console.log(42);');
   expect(await recordWork(run)).toEqual([]);
+});
+
+test('a fix depends on a file with a piece of its key only once that piece becomes the key', async () => {
+  const report = (rest: string): string =>
+    `import { KIND } from './kinds.js';${CLIENT}export function report(id) { return ${rest}; }`;
+  const { write, run, runCold, listAnalysed } = setUpCached({
+    'package.json': '{}',
+    'dock.js': WRONG.replace('crypto.randomUUID()', "'1'"),
+    'kinds.js': "export const KIND = 'dock';",
+    'door.js': "export const ACTION = 'lock';",
+  });
+  const { fixes } = await run();
+  write('report.js', report("KIND + ':size:' + id"));
+  expect(await listAnalysed()).toEqual([]);
+  write('report.js', report("redis.get(KIND + ':lock:' + id)"));
+  const cached = await run();
+  expect(cached.fixes).not.toEqual(fixes);
+  expect(cached).toEqual(await runCold());
+});
+
+test("a fix depends on the writes to a wrapper's method, and not on the rest of their files", async () => {
+  const mocks = (rest: string): string => `import { store } from './store.js';
+    export function detach(other) { other.del = null; }
+    export function tune() { ${rest} }`;
+  const { write, run, runCold, listAnalysed } = setUpCached({
+    'package.json': '{}',
+    'store.js': `${CLIENT}class Store {
+      set(key, value, ttl) { return redis.set(key, value, 'PX', ttl, 'NX'); }
+      del(key) { return redis.del(key); }
+    }
+    export const store = new Store();`,
+    'dock.js': `import { store } from './store.js';
+    export async function load(id, work) {
+      if (!(await store.set('dock:lock:' + id, '1', 8000))) return;
+      try { await work(); } finally { await store.del('dock:lock:' + id); }
+    }`,
+    'tuning.js': mocks('return 1;'),
+  });
+  const { fixes } = await run();
+  write('tuning.js', mocks('return 2;'));
+  expect(await listAnalysed()).toEqual([]);
+  write('tuning.js', mocks('store.del = (key) => forget(key);'));
+  const cached = await run();
+  expect(cached.fixes).not.toEqual(fixes);
+  expect(cached).toEqual(await runCold());
+});
+
+test('a reason that names a line outlives an edit of another file that the plan has read', async () => {
+  const keys = "export const PREFIX = 'dock:lock:';";
+  const { write, run, runCold, listAnalysed } = setUpCached({
+    'package.json': '{}',
+    'keys.js': keys,
+    'dock.js': `import { PREFIX } from './keys.js';${CLIENT}${blindLock('PREFIX + id')}
+      export const mark = (id, state) => redis.set(PREFIX + id, state);`,
+  });
+  expect(JSON.stringify((await run()).fixes)).toMatch(/\(line \d+\)/);
+  write('keys.js', `// The prefixes.\n${keys}`);
+  expect(await listAnalysed()).toEqual([]);
+  expect(await run()).toEqual(await runCold());
 });

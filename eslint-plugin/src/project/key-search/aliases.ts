@@ -1,4 +1,5 @@
 /** Ways to name a lock's key that data flow from its literals does not reach. */
+import { defineScan } from 'lockproof-engine/scans';
 import { propertyName } from 'lockproof-engine/syntax';
 import { holeName, outlineScript } from 'lockproof-engine/lua';
 import { stringValue } from '../../semantic/ast.js';
@@ -10,11 +11,13 @@ import { matching } from '../../workspace/text-facts.js';
 
 /** The `keyPrefix` options in the project. Clients with and without one spell the same key differently. */
 export const findClientPrefixes = (from: Node): string[] =>
-  searchPrograms(from, 'keyPrefix', SETS_PREFIX)
-    .flatMap(nodesIn)
-    .flatMap((node) =>
-      node.type === 'Property' && propertyName(node) === 'keyPrefix' ? (stringValue(node.value) ?? []) : [],
-    );
+  searchPrograms(from, 'keyPrefix', SETS_PREFIX).flatMap((program) => prefixesIn(program));
+
+const prefixesIn = defineScan('key prefixes', (program: Node) =>
+  nodesIn(program).flatMap((node) =>
+    node.type === 'Property' && propertyName(node) === 'keyPrefix' ? (stringValue(node.value) ?? []) : [],
+  ),
+);
 
 const SETS_PREFIX = matching(/\bkeyPrefix:\s*['"`]/);
 

@@ -3,11 +3,20 @@ import { isDistinctive } from '../../semantic/key-patterns.js';
 import type { SourceFile } from '../../semantic/sources.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import type { Span } from '../../support/types.js';
-import { pointAt } from './mentions.js';
 import { listSpecifiers } from '../../workspace/module-facts.js';
+import type { ProjectModel } from '../model.js';
+import { defineQuery } from '../queries.js';
+import { modelOf } from '../source-file.js';
+import { pointAt } from './mentions.js';
 
 /** Tests that name or import the key or the lock's module, and expect the stored value in a SET or from a GET. */
-export function findTestsOfValue({ project, path: own }: SourceFile, pattern: string, value: string): Span[] {
+export const findTestsOfValue = (file: SourceFile, pattern: string, value: string): Span[] =>
+  askTestsOfValue(modelOf(file), file.path, pattern, value);
+
+/** A value such as `1` occurs in most files, so a fix depends only on the answer. */
+const askTestsOfValue = defineQuery('tests of value', searchTests);
+
+function searchTests({ workspace }: ProjectModel, own: string, pattern: string, value: string): Span[] {
   const quoted = `['"\`]${escapeRegExp(value)}['"\`]`;
   const expectation = new RegExp(
     [
@@ -24,14 +33,16 @@ export function findTestsOfValue({ project, path: own }: SourceFile, pattern: st
     `/${moduleName}(?:\\.\\w+)?['"]|\\b(?:from|import) (?:\\w+\\.)*${moduleName}\\b`,
   );
   const parts = pattern.split('*').filter(isDistinctive);
-  return [...new Set([value, 'NX', 'nx'].flatMap((word) => project.filesContaining(word)))]
-    .filter(project.isTest)
+  return [...new Set([value, 'NX', 'nx'].flatMap((word) => workspace.search(own, [word])))]
+    .filter((path) => workspace.isTest(path))
     .flatMap((path) => {
-      const text = project.textOf(path) ?? '';
+      const text = workspace.store.readText(path) ?? '';
       const offset = text.search(expectation);
       if (offset < 0) return [];
-      const imported = listSpecifiers(text).flatMap((specifier) => project.resolve(path, specifier) ?? []);
-      const texts = [text, ...imported.map((module) => project.textOf(module) ?? '')];
+      const imported = listSpecifiers(text).flatMap(
+        (specifier) => workspace.resolver.resolve(path, specifier) ?? [],
+      );
+      const texts = [text, ...imported.map((module) => workspace.store.readText(module) ?? '')];
       return importsModule.test(text) || parts.some((part) => texts.some((one) => one.includes(part)))
         ? pointAt(path, offset)
         : [];

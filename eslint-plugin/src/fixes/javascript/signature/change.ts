@@ -9,6 +9,7 @@ import { isLogCall } from '../../../semantic/logging.js';
 import { isForeignCall, moduleNameOf, referencesTo } from '../../../semantic/references.js';
 import {
   fileOf,
+  nodesByName,
   nodesIn,
   openProgram,
   projectOf,
@@ -75,8 +76,9 @@ function checkSignature(change: SignatureChange, all: readonly SignatureChange[]
 /** The `'beforeJob'` of `runHooks('beforeJob')`. Such a dispatcher calls a method with the same arguments on every object. */
 function findNameAsString(fn: FunctionNode): Node | undefined {
   const name = ownerOf(fn) && functionName(fn);
-  return (name ? searchPrograms(fn, name) : [])
-    .flatMap(nodesIn)
+  if (!name) return undefined;
+  return searchPrograms(fn, name)
+    .flatMap((program) => nodesByName(program).get(name) ?? [])
     .find(
       (node) =>
         node.type === 'Literal' &&
