@@ -8,7 +8,7 @@ import type { LockproofSettings } from '../workspace/settings.js';
 import type { Program } from '../support/types.js';
 import { outlineOf } from '../frontends/parse/observed.js';
 import { Cache } from '../workspace/cache.js';
-import { inputOfSettings, positionsIn } from '../workspace/inputs.js';
+import { flatten, inputOfSettings, positionsIn } from '../workspace/inputs.js';
 import { namesOwnModule } from '../workspace/resolver.js';
 import { Results, type ResultsState } from '../workspace/results.js';
 import { defineFact, findFact } from '../workspace/text-facts.js';
@@ -115,7 +115,7 @@ export class ProjectModel {
   private readonly opened: Cache<OpenFile>;
   private readonly edits: Edits;
   /** What the running fix plan has read. */
-  private plan: Set<Read> | null = null;
+  private plan: { readonly reads: Set<Read>; readonly files: Set<OpenFile> } | null = null;
   private adopted: OpenFile | null = null;
   private current: { revision: number } | null = null;
 
@@ -252,12 +252,14 @@ export class ProjectModel {
   /** The plans that open one file share work through caches that hang on its locks, so each depends on what the others have read. */
   trackPlan<T>(file: OpenFile, plan: () => T): T {
     const outer = this.plan;
-    const reads = (this.plan = outer ?? new Set<Read>());
+    const { reads, files } = (this.plan = outer ?? { reads: new Set<Read>(), files: new Set<OpenFile>() });
     try {
       this.sharePlanReads(file);
       return track(reads, plan);
     } finally {
       this.plan = outer;
+      // Nested reads would make each later plan of the file walk through all earlier ones.
+      for (const read of outer ? [] : flatten(reads)) for (const { planReads } of files) planReads.add(read);
     }
   }
 
@@ -385,10 +387,9 @@ export class ProjectModel {
     this.results.trim();
   }
 
-  private sharePlanReads({ planReads }: OpenFile): void {
-    if (!this.plan) return;
-    planReads.add(this.plan);
-    this.plan.add(planReads);
+  private sharePlanReads(file: OpenFile): void {
+    this.plan?.files.add(file);
+    this.plan?.reads.add(file.planReads);
   }
 
   private observe(parsed: ParsedFile): ParsedFile {
