@@ -16,7 +16,14 @@ export const findTestsOfValue = (file: SourceFile, pattern: string, value: strin
 /** A value such as `1` occurs in most files, so a fix depends only on the answer. */
 const askTestsOfValue = defineQuery('tests of value', searchTests);
 
-function searchTests({ workspace }: ProjectModel, own: string, pattern: string, value: string): Span[] {
+/** All locks of a project ask for `NX`. */
+const askTestsWith = defineQuery('tests with', ({ workspace }, from: string, word: string) => ({
+  repository: workspace.list(from).id,
+  tests: workspace.search(from, [word]).filter((path) => workspace.isTest(path)),
+}));
+
+function searchTests(model: ProjectModel, own: string, pattern: string, value: string): Span[] {
+  const { workspace } = model;
   const quoted = `['"\`]${escapeRegExp(value)}['"\`]`;
   const expectation = new RegExp(
     [
@@ -33,9 +40,9 @@ function searchTests({ workspace }: ProjectModel, own: string, pattern: string, 
     `/${moduleName}(?:\\.\\w+)?['"]|\\b(?:from|import) (?:\\w+\\.)*${moduleName}\\b`,
   );
   const parts = pattern.split('*').filter(isDistinctive);
-  return [...new Set([value, 'NX', 'nx'].flatMap((word) => workspace.search(own, [word])))]
-    .filter((path) => workspace.isTest(path))
-    .flatMap((path) => {
+  const from = model.representativeOf(own);
+  return [...new Set([value, 'NX', 'nx'].flatMap((word) => askTestsWith(model, from, word).tests))].flatMap(
+    (path) => {
       const text = workspace.store.readText(path) ?? '';
       const offset = text.search(expectation);
       if (offset < 0) return [];
@@ -46,5 +53,6 @@ function searchTests({ workspace }: ProjectModel, own: string, pattern: string, 
       return importsModule.test(text) || parts.some((part) => texts.some((one) => one.includes(part)))
         ? pointAt(path, offset)
         : [];
-    });
+    },
+  );
 }
