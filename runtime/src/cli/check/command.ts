@@ -1,8 +1,6 @@
 /** `lockproof check`: finds, and with `--fix` fixes, the wrong locks of a project. */
 import { existsSync, statSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { resolve } from 'node:path';
-import { getHeapStatistics, setFlagsFromString } from 'node:v8';
 import { defineCommand, Problem } from '../command.js';
 import { loadModel, type Model } from '../plugin.js';
 import { writeInto } from '../project.js';
@@ -16,6 +14,7 @@ import { FLAGS, readOptions, type CheckOptions } from './options.js';
 import type { Session } from './progress.js';
 import { exitCodeOf } from './result.js';
 import { runCheck } from './run.js';
+import { shrinkLargeHeap, tuneV8, watchHeap } from './v8.js';
 
 const PRINTERS = { text: printText, agent: printForAgent, github: printForGithub };
 
@@ -36,6 +35,7 @@ export const command = defineCommand(FLAGS, async (given) => {
   if (options.gitlab !== undefined)
     writeJson(options.gitlab, (await import('./formats/gitlab.js')).toGitlab(run));
   for (const path of run.result.unmatched) terminal.aside(`lockproof: ${texts.check.noMatch(path)}`);
+  shrinkLargeHeap();
   run.analyzer.project.cache.save();
   return exitCodeOf(run.result, run.options);
 });
@@ -59,33 +59,6 @@ function assertWritable({ languageOfFile }: Model, options: CheckOptions, texts:
     if (path !== undefined && existsSync(path) && (languageOfFile(path) || statSync(path).isDirectory()))
       throw new Problem(texts.check.reportOverInput(`--${format}`, path));
   }
-}
-
-/** Setting a flag invalidates the code cache of Node's own modules, so it comes after the imports. */
-function tuneV8(): void {
-  // V8 otherwise lets the heap grow to four times its live size, which on a large project is mostly dead trees and traces.
-  setFlagsFromString('--heap-growing-percent=40');
-  // The analyser has many warm functions and few hot ones, so inlining costs the compiler more time than it saves.
-  setFlagsFromString('--no-turbo-inlining');
-  // Node 20 optimises functions sooner than a short run repays, unless another core does it. Later versions do not have this flag.
-  if (process.versions.node.startsWith('20.') && availableParallelism() === 1)
-    setFlagsFromString('--interrupt-budget=1500000');
-}
-
-const LARGE_HEAP_BYTES = 350 * 2 ** 20;
-const HEAP_POLL_MS = 500;
-
-/** Has V8 collect more often once the heap is large, because its room for garbage then takes hundreds of megabytes. */
-function watchHeap(): () => void {
-  const stop = (): void => {
-    clearInterval(timer);
-  };
-  const timer = setInterval(() => {
-    if (getHeapStatistics().used_heap_size < LARGE_HEAP_BYTES) return;
-    setFlagsFromString('--heap-growing-percent=10');
-    stop();
-  }, HEAP_POLL_MS);
-  return stop;
 }
 
 function writeJson(file: string, report: object): void {
