@@ -39,7 +39,7 @@ const MAX_IMPORTED_CHARS = 300_000;
 const TREES_PER_FIX = 3;
 
 /** In characters of source. A tree takes about 40 bytes per character. */
-const PARSED_CAPACITY = { own: 3_000_000, guest: 800_000 };
+const PARSED_CAPACITY = { own: 2_500_000, guest: 800_000 };
 /** Of the files as they were read. A guest keeps none, and reads a file again after its text has been dropped. */
 const OWN_BYTE_CAPACITY = 200 * 2 ** 20;
 /** In interpreter steps of the traces that are kept. */
