@@ -10,14 +10,17 @@
 import { basename } from 'node:path';
 import { markRead } from 'lockproof-engine/reads';
 import { findFile } from '../../semantic/sources.js';
+import { lazy, once } from '../../support/once.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import type { Node, Range } from '../../support/types.js';
 import { inputOfFact } from '../../workspace/inputs.js';
 import type { Moved } from '../../workspace/results.js';
 import type { Shift } from './shift.js';
 
+const LINE_MARK = inputOfFact('', 'line ');
+
 /** Never changes. It tells which numbers in a result's texts are lines of which file. */
-const inputOfLine = (path: string, line: number): string => inputOfFact(path, `line ${line}`);
+const inputOfLine = (path: string, line: number): string => `${path}${LINE_MARK}${line}`;
 
 /** The line of a node, for a text that may be stored. */
 export function quoteLine(node: Node): number {
@@ -35,14 +38,21 @@ export function quoteLineOf(path: string, line: number): number {
 /** Code in backticks is matched so that it is skipped. */
 const LINE_IN_PROSE = /`[^`]*`|(\b[lL]ines? |第 )(\d+)/g;
 
+/** A commit moves each result once for every file that it has edited. */
+const listQuotedLines = once((reads: Moved['reads']) =>
+  reads
+    .filter((read): read is string => typeof read === 'string' && read.includes(LINE_MARK))
+    .map((input) => {
+      const [file = '', line] = input.split(LINE_MARK);
+      return { input, file, line: Number(line) };
+    }),
+);
+
 class LostPosition extends Error {}
 
 /** @param home the file of the positions that no `path` stands beside */
 export function moveResult(result: Moved, home: string, path: string, shift: Shift): Moved | null {
-  const quoted = result.reads.flatMap((read) => {
-    const [, file, line] = /^(.*)\0line (\d+)$/s.exec(typeof read === 'string' ? read : '') ?? [];
-    return file === undefined ? [] : { input: read, file, line: Number(line) };
-  });
+  const quoted = listQuotedLines(result.reads);
   const found = <T>(value: T | null): T => {
     if (value === null) throw new LostPosition();
     return value;
@@ -56,13 +66,16 @@ export function moveResult(result: Moved, home: string, path: string, shift: Shi
     // The number may be no line at all, or one of another file.
     return found(moved === line || (files.length > 0 && files.every((file) => file === path)) ? moved : null);
   };
-  const lineInFile = new RegExp(`(${escapeRegExp(basename(path))}):(\\d+)`, 'g');
+  const lineInFile = lazy(() => new RegExp(`(${escapeRegExp(basename(path))}):(\\d+)`, 'g'));
   const moveText = (text: string): string =>
     text
       .replaceAll(LINE_IN_PROSE, (match, word?: string, line?: string) =>
         word ? word + String(moveQuoted(Number(line))) : match,
       )
-      .replaceAll(lineInFile, (_, name: string, line: string) => `${name}:${moveQuoted(Number(line), name)}`);
+      .replaceAll(
+        lineInFile(),
+        (_, name: string, line: string) => `${name}:${moveQuoted(Number(line), name)}`,
+      );
   const movePlace = (place: Readonly<Record<string, unknown>>): object => {
     if (!Array.isArray(place.range))
       return typeof place.line === 'number' ? { line: found(shift.line(place.line)) } : {};
@@ -95,7 +108,7 @@ export function moveResult(result: Moved, home: string, path: string, shift: Shi
   };
   try {
     const value = move(result.value, home);
-    const renamed = new Map(
+    const renamed = new Map<unknown, string>(
       quoted.flatMap(({ input, file, line }) =>
         file === path ? [[input, inputOfLine(path, shift.line(line) ?? 0)]] : [],
       ),
