@@ -45,8 +45,8 @@ function evaluateLeaf(node: Node, scope: Scope): Value | undefined {
   return type === 'Literal' ? literalValue(node) : scope.activation.self;
 }
 
-const skipSchema = (node: Node, { run, activation }: Scope): Value | undefined =>
-  run.hidden && node.type === 'CallExpression' && buildsSchema(node)
+const skipSchema = (node: Node, { activation }: Scope): Value | undefined =>
+  node.type === 'CallExpression' && buildsSchema(node)
     ? unknown(activation.idAt(node), 'result', { name: calledName(node) })
     : undefined;
 

@@ -139,6 +139,17 @@ export async function change(work: () => Promise<void>) {
   }
 }
 `,
+  'schemas.ts': `${CLIENT}import { z } from 'zod';
+export const Order = z.object({ id: z.string() }).strict();
+export const Orders = z.array(Order);
+`,
+  'orders.ts': `${CLIENT}import { Order } from './schemas';
+export async function pack(body: unknown, work: () => Promise<void>) {
+  const key = 'order:lock:' + Order.parse(body).id;
+  if (!(await redis.set(key, '1', 'PX', 8000, 'NX'))) return;
+  try { await work(); } finally { await redis.del(key); }
+}
+`,
   'index.ts': "export * from './store';\nexport * from './tokens';\n",
   'crane.ts': `import { newToken, Store } from './index';
 function describe(id: string) {
@@ -191,6 +202,9 @@ const REPLACEMENTS: readonly (readonly [name: string, first: string, second: str
   ['units.ts', "  North = 'north',", "  East = 'east',\n  North = 'north',"],
   ['units.ts', "  gate: 'gate:lock:',", "  gate: 'door:lock:',"],
   ['units.ts', 'export const PREFIXES = {', "export const PREFIXES = {\n  ramp: 'ramp:',"],
+  ['schemas.ts', 'id: z.string()', 'id: z.string().min(1),\n  note: z.string()'],
+  ['schemas.ts', 'id: z.string()', "id: z.string().refine((id) => redis.get('order:lock:' + id))"],
+  ['schemas.ts', 'z.object({', 'describe({'],
   ['store.ts', 'label(name: string)', 'label(name: string, isShort = false)'],
   ['store.ts', 'free(name: string, token: string)', 'free(token: string, name: string)'],
   ['tokens.ts', 'function newToken', 'function oldToken'],

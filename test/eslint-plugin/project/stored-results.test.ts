@@ -152,6 +152,7 @@ test.each([
     'export function',
     'export type Weight = number;\nexport function',
   ],
+  ['a new field of a schema', 'schemas.ts', 'id: z.string()', 'id: z.string(),\n  note: z.string()'],
   ['a new line in the barrel', 'index.ts', 'export *', "export * from './units';\nexport *"],
 ])('%s repeats no run', async (_, name, before, after) => {
   const { root, run, runCold, listAnalysed } = setUpCached(LAYERED_FILES);

@@ -2,8 +2,9 @@
  * Decides who can notice that declarations have come, gone or changed their outline. Code finds a declaration by its name, so only
  * a result that has also read that name can. Scans and walks over all declarations have inputs of their own.
  */
+import { buildsSchema } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
-import { childrenOf, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { calledName, childrenOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { membersIn, tableNameOf } from '../../frontends/parse/parts.js';
 import type { Node } from '../../support/types.js';
@@ -32,6 +33,8 @@ export function listChangedNames(
 ): ChangedName[] | null {
   const changed = new Set([...removed, ...added]);
   const namesOf = (node: Node, others: readonly Node[]): ChangedName[] | null => {
+    const schema = describeSchema(node);
+    if (schema !== null && others.some((other) => describeSchema(other) === schema)) return [];
     const specifier = specifierOf(node);
     // A list of imports or re-exports stays the same declaration when it gets other names.
     const counterparts = others.filter(
@@ -59,13 +62,29 @@ export function listChangedNames(
   return lists.every((names) => names !== null) ? lists.flat() : null;
 }
 
+/** All that a run can learn of a constant such as `const Job = z.object(…)`, whose initialiser it skips; null for other declarations. */
+function describeSchema(node: Node): string | null {
+  const declaration = node.type === 'ExportNamedDeclaration' ? node.declaration : node;
+  if (declaration?.type !== 'VariableDeclaration' || declaration.kind !== 'const') return null;
+  const [only, another] = declaration.declarations;
+  if (!only || another) return null;
+  const { id, init } = only;
+  const isSchema = init?.type === 'CallExpression' && buildsSchema(init);
+  return isSchema && id.type === 'Identifier' && !id.typeAnnotation
+    ? [node.type, id.name, calledName(init)].join()
+    : null;
+}
+
 /** True for a declaration that does nothing until its name is used. */
 function isPassive(node: Node): boolean {
   switch (node.type) {
     case 'ExportNamedDeclaration':
       return !!node.declaration && isPassive(node.declaration);
     case 'VariableDeclaration':
-      return node.declarations.every(({ init }) => !!init && (isFunction(init) || init.type === 'Literal'));
+      return (
+        describeSchema(node) !== null ||
+        node.declarations.every(({ init }) => !!init && (isFunction(init) || init.type === 'Literal'))
+      );
     case 'MethodDefinition':
       return node.kind === 'method' && propertyName(node) !== null;
     case 'PropertyDefinition':
