@@ -1,9 +1,10 @@
 /**
- * `npm run bench:lint -- [--checkouts FOLDER] [NAME…]`
+ * `npm run bench:lint -- [--checkouts FOLDER] [PROJECT…]`
  *
- * The CPU time of ESLint with `recommended` over that of ESLint with the parser alone, on large projects with locks.
+ * The CPU time of ESLint with `recommended` over that of ESLint with the parser alone, on large projects with locks. PROJECT
+ * is a folder, or part of a large project's name.
  */
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
@@ -28,7 +29,12 @@ export default [
 const describe = ({ cpu, megabytes }: Timing): string =>
   `CPU ${cpu.toFixed(1)} s, ${megabytes.toFixed(0)} MB`;
 
-const ratios = checkOutProjects(values.checkouts, positionals).map(({ folder, lint }) => {
+const projects =
+  positionals.length > 0 && positionals.every((path) => existsSync(path))
+    ? positionals.map((folder) => ({ folder, lint: '.' }))
+    : checkOutProjects(values.checkouts, positionals);
+
+const ratios = projects.map(({ folder, lint }) => {
   const lintWith = (hasRules: boolean, cache?: string): Timing =>
     withTemporaryFolder((temporary) => {
       const config = join(temporary, 'eslint.config.mjs');
