@@ -63,7 +63,7 @@ export function asStored(token: TokenRef, uses: readonly JavaScriptUse[]): Token
   const json = uses.find(serialisedOperandOf);
   if (!json) return token;
   if (token.isNullable || !uses.every(agreesWithJson)) decline('convertedValue', json.call);
-  return { ...stringRef(`JSON.stringify(${token.text})`), isJson: true };
+  return { ...stringRef(`JSON.stringify(${token.text})`), parsed: token.text };
 }
 
 /** True if the use stores JSON, compares the value after parsing it, or does not look at it. */

@@ -29,8 +29,8 @@ export interface TokenRef {
   readonly text: string;
   readonly isNullable: boolean;
   readonly isString: boolean;
-  /** True if the text puts the token into the quotes of JSON, as the acquire's wrapper does. */
-  readonly isJson?: boolean;
+  /** Set if `text` puts the token into the quotes of JSON, as the acquire's wrapper does: the token as the wrapper's GET returns it. */
+  readonly parsed?: string;
   /** True if it is a lease of the runtime, which also knows the client and the key. */
   readonly isLease?: boolean;
   /** True if some callers pass none yet, so that the old command has to stay for them. */

@@ -128,9 +128,9 @@ function assertComparable(
 }
 
 /** True if a check passes exactly when the key holds the token. */
-function seesToken({ read, owner }: Guard, { isJson, isString }: TokenRef): boolean {
+function seesToken({ read, owner }: Guard, { parsed, isString }: TokenRef): boolean {
   if (!owner || !isString) return returnsRawValue(read);
-  return restoresString(read, isJson ? 'json' : 'text');
+  return restoresString(read, parsed ? 'json' : 'text');
 }
 
 /** Null if the command is no wrapper's, or if the wrapper can be bypassed. */

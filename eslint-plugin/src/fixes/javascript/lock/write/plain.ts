@@ -112,7 +112,8 @@ function writePlace(
 }
 
 /** Puts the token where a command stores or expects the old value. */
-export function writeTokenAsValue({ value }: JavaScriptUse, { text, isNullable }: TokenRef): DraftEdit[] {
+export function writeTokenAsValue({ value }: JavaScriptUse, token: TokenRef): DraftEdit[] {
+  const { isNullable, parsed: text = token.text } = token;
   if (!value || textOf(value) === text) return [];
   return [
     isNullable ? replaceOperand(value, `${text} ?? ${stringLiteral(value, '')}`) : replace(value, text),
