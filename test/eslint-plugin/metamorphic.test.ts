@@ -60,8 +60,6 @@ const WITH_LONE_RELEASE = 'fixes/obstacles/forced-release-that-retries.txtar';
 
 /** Known gaps, with today's result: this rule's finding is lost once this function stands in another file. The lock stays wrong. */
 const LOST_WITH_FUNCTION: Readonly<Record<string, readonly [rule: string, fn: string]>> = {
-  // The file that ignores the refusal has no work after it.
-  'fixes/moves/callee-that-drops-a-second-handle.txtar': ['lockproof/no-unchecked-acquire', 'yieldTurn'],
   // An imported function that only assigns to a variable is not run.
   'fixes/renewal/write-to-module-variable.txtar': ['lockproof/require-renewal', 'put'],
 };

@@ -2,7 +2,7 @@
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, isWriteTarget, parentOf, rootOf, unwrap, wrapped } from '../../../semantic/ast.js';
 import { chainedCall, invocationOf, resultsOf } from '../../../semantic/functions.js';
-import { nodesByName } from '../../../semantic/sources.js';
+import { fileOf, nodesByName } from '../../../semantic/sources.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
@@ -52,8 +52,11 @@ export const callsOwnMethod = (member: Member, name: string): boolean =>
 
 /** The calls such as `spyOn(client, 'del')`, and the targets of assignments such as `client.del = …`. */
 export const listSpies = (suite: Pick<Suite, 'programs'>, name: string): Node[] =>
-  nodesNamed(suite, name).flatMap((node): Node | [] => {
-    if (node.type === 'Literal') return isCallOf(node.parent, SPIES) ? node.parent : [];
+  nodesNamed(suite, name).flatMap((node): Node | Node[] => {
+    if (node.type === 'Literal') {
+      const names = node.parent.type === 'VariableDeclarator' ? readsInSuite(suite, node.parent.id) : [node];
+      return names.flatMap(({ parent }) => (parent && isCallOf(parent, SPIES) ? parent : []));
+    }
     return node.type === 'MemberExpression' && isWriteTarget(node) ? node : [];
   });
 
@@ -78,7 +81,7 @@ export function listStubUses(suite: Pick<Suite, 'programs'>, name: string): Stub
     const node = wrapped(stub);
     const parent = parentOf(node);
     if (!parent || invocationOf(node)) continue;
-    for (const alias of aliasesOf(node, parent)) stubs.add(alias);
+    for (const alias of aliasesOf(suite, node, parent)) stubs.add(alias);
     const isAssertion =
       parent.type === 'CallExpression' &&
       ['expect', 'assert', 'sinon'].includes(propertyName(rootOf(parent)) ?? '');
@@ -107,8 +110,21 @@ function readsOfName(name: Node): Node[] {
   return variable ? readsOf(variable) : [];
 }
 
-function aliasesOf(node: Node, parent: Node): Node[] {
-  if (parent.type === 'VariableDeclarator') return readsOfName(parent.id);
+/** The reads of a declared name, also in the suite's files that import it. */
+function readsInSuite(suite: Pick<Suite, 'programs'>, id: Node): Node[] {
+  const { path, project } = fileOf(id);
+  const imports = nodesNamed(suite, propertyName(id) ?? '').flatMap(({ parent }) =>
+    parent?.type === 'ImportSpecifier' &&
+    parent.parent.type === 'ImportDeclaration' &&
+    project.resolve(fileOf(parent).path, parent.parent.source.value) === path
+      ? parent.local
+      : [],
+  );
+  return [...new Set([id, ...imports].flatMap(readsOfName))];
+}
+
+function aliasesOf(suite: Pick<Suite, 'programs'>, node: Node, parent: Node): Node[] {
+  if (parent.type === 'VariableDeclarator') return readsInSuite(suite, parent.id);
   if (parent.type === 'AssignmentExpression')
     return readsOfName(parent.left === node ? parent.right : parent.left);
   if (isCallOf(parent, ['mocked'])) return [parent];
