@@ -35,6 +35,7 @@ export { isConstructedWithKey, isLibrary, replacementMethod } from './knowledge/
 export { isGenericName } from './knowledge/vocabulary.js';
 export type { ProjectNames } from './models/index.js';
 export { OPAQUE_WRAPPER } from './models/opaque-wrapper.js';
+export { patternOf } from './models/redis/keys.js';
 export type { Command, Effect, KeyState } from './models/redis/server.js';
 export type { Wrapper } from './models/wrappers.js';
 export * from './verify/index.js';

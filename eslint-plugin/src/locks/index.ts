@@ -5,6 +5,7 @@ import {
   fileWithPattern,
   isAcquiredElsewhere,
   localSite,
+  patternOf,
   type AnalysisResult,
   type Basis,
   type Command,
@@ -183,6 +184,14 @@ const groupPaths = (paths: readonly LockOnPath[]): [LockOnPath, ...LockOnPath[]]
     ...groupBy(started, (path) => started.find((first) => isSameLock(first, path))).values(),
   ]);
 
+/** An acquire that takes any key, but is only released under the key that one of its callers passes, is that caller's lock. */
+function findMainPath(paths: readonly [LockOnPath, ...LockOnPath[]]): LockOnPath {
+  const [first] = paths;
+  const used = paths.flatMap(({ uses }) => uses.map(({ effect }) => patternOf(effect.key)));
+  const isOnlyKey = ({ keyState }: LockOnPath): boolean => used.every((each) => each === keyState.pattern);
+  return (first.keyState.pattern === '*' && used.length > 0 ? paths.find(isOnlyKey) : null) ?? first;
+}
+
 function mergePaths(
   paths: readonly [LockOnPath, ...LockOnPath[]],
   findings: readonly Finding[],
@@ -190,7 +199,7 @@ function mergePaths(
   calls: CallDescriber,
   { crossFile }: Host,
 ): Omit<FileLock, 'sightings'> {
-  const [{ keyState, ttl }] = paths;
+  const { keyState, ttl } = findMainPath(paths);
   const { confidence, evidence } = paths.find((path) => path.confidence === 'confirmed') ?? paths[0];
   const acquire = isAcquiredElsewhere(keyState) ? null : calls.describeCommand(keyState.acquire);
   const later = [
