@@ -4,13 +4,13 @@
  * Times `lockproof check` beside oxlint, and beside another built checkout of Lockproof. By default it fetches six large
  * projects with locks into `--checkouts`; with `--small`, ten labelled repositories. PROJECT is a folder, or part of a large project's name.
  */
-import { cpSync, existsSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { checkOut } from '../../scripts/quality/checkout.js';
 import { readLabels } from '../../scripts/quality/sample.js';
 import { checkCommand, root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
-import { CHECKOUTS_OPTION, checkOutProjects, median } from './large-projects.js';
+import { arePaths, CHECKOUTS_OPTION, checkOutProjects, median } from './large-projects.js';
 
 const REPOSITORIES = [
   'woruz/multi-tenant-backend',
@@ -46,7 +46,7 @@ const TOOLS = [
 ];
 
 function listProjects(): string[] {
-  if (positionals.length > 0 && positionals.every((path) => existsSync(path))) return positionals;
+  if (arePaths(positionals)) return positionals;
   if (!values.small) return checkOutProjects(values.checkouts, positionals).map(({ folder }) => folder);
   const labelled = readLabels('javascript');
   return REPOSITORIES.flatMap((name) => labelled.find((each) => each.name === name) ?? []).map((repository) =>

@@ -1,9 +1,9 @@
 /** Steps through the last commits of a repository in one folder, as a developer's checkout or a CI cache does. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { folderName } from '../../scripts/quality/checkout.js';
-import { selectProjects } from './large-projects.js';
+import { arePaths, selectProjects } from './large-projects.js';
 
 export interface History {
   readonly name: string;
@@ -29,7 +29,7 @@ const hasCommit = (clone: string, commit: string): boolean =>
 
 /** @param given clones, or parts of the names of the large projects, which are fetched into `cache` unless they are there */
 export function listHistories(given: readonly string[], cache: string): History[] {
-  if (given.length > 0 && given.every((path) => existsSync(path)))
+  if (arePaths(given))
     return given.map((name) => ({ name, clone: resolve(name), last: git(name, 'rev-parse', 'HEAD').trim() }));
   return selectProjects(given).map(({ name, commit }) => {
     const clone = resolve(cache, `${folderName(name)}.git`);

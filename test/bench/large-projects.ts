@@ -1,5 +1,5 @@
 /** Public commits of large projects that have Redis locks. `lint` is the folder that ESLint is timed on. */
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { checkOut } from '../../scripts/quality/checkout.js';
 import { root } from './check-timing.js';
@@ -22,6 +22,10 @@ export const CHECKOUTS_OPTION = {
   type: 'string',
   default: join(root, 'node_modules/.cache/bench-check'),
 } as const;
+
+/** True if a benchmark's arguments are paths, and not parts of the projects' names. */
+export const arePaths = (given: readonly string[]): boolean =>
+  given.length > 0 && given.every((path) => existsSync(path));
 
 /** @param only parts of the names of the projects to take; all if empty */
 export const selectProjects = (only: readonly string[]): typeof PROJECTS =>

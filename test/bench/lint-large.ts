@@ -4,11 +4,11 @@
  * The CPU time of ESLint with `recommended` over that of ESLint with the parser alone, on large projects with locks. PROJECT
  * is a folder, or part of a large project's name.
  */
-import { existsSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
-import { CHECKOUTS_OPTION, checkOutProjects, median } from './large-projects.js';
+import { arePaths, CHECKOUTS_OPTION, checkOutProjects, median } from './large-projects.js';
 
 const { values, positionals } = parseArgs({
   options: { checkouts: CHECKOUTS_OPTION },
@@ -29,10 +29,9 @@ export default [
 const describe = ({ cpu, megabytes }: Timing): string =>
   `CPU ${cpu.toFixed(1)} s, ${megabytes.toFixed(0)} MB`;
 
-const projects =
-  positionals.length > 0 && positionals.every((path) => existsSync(path))
-    ? positionals.map((folder) => ({ folder, lint: '.' }))
-    : checkOutProjects(values.checkouts, positionals);
+const projects = arePaths(positionals)
+  ? positionals.map((folder) => ({ folder, lint: '.' }))
+  : checkOutProjects(values.checkouts, positionals);
 
 const ratios = projects.map(({ folder, lint }) => {
   const lintWith = (hasRules: boolean, cache?: string): Timing =>
