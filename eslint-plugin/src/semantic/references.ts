@@ -25,8 +25,11 @@ import { isScript } from '../workspace/languages.js';
 import { dottedNameOf } from './members.js';
 import { memoizeByReach } from './memoize.js';
 import { bindingOf, readsOf } from './variables.js';
-import { PROJECT, type Reach } from './reach.js';
+import { IMPORTS, PROJECT, type Reach } from './reach.js';
 import { matching } from '../workspace/text-facts.js';
+
+/** Which files a search reads: the likely ones, all that have the name, or those of a list. */
+type Extent = 'quick' | 'exhaustive' | readonly string[];
 
 /** Follows a value through every name that it is bound, exported or imported under. */
 class ReferenceSearch {
@@ -37,13 +40,13 @@ class ReferenceSearch {
   readonly unreadable: string[] = [];
   isExported = false;
   private readonly reach: Reach;
-  private readonly isExhaustive: boolean;
+  private readonly extent: Extent;
   private readonly targets: ReadonlySet<Node>;
   private readonly visited = new Set<Node | string>();
 
-  constructor(value: Node, reach: Reach, isExhaustive = false) {
+  constructor(value: Node, reach: Reach, extent: Extent = 'quick') {
     this.reach = reach;
-    this.isExhaustive = isExhaustive;
+    this.extent = extent;
     this.targets = new Set([value, ...valuesOf(value, reach).flatMap(({ node }) => node ?? [])]);
     if (
       (value.type === 'FunctionDeclaration' || value.type === 'FunctionExpression' || isClass(value)) &&
@@ -91,9 +94,7 @@ class ReferenceSearch {
     const { path: home } = fileOf(from);
     if (name === null) return void this.references.add(from);
     this.isExported ||= !isLocal;
-    for (const path of isLocal
-      ? [home]
-      : limitSearch(listCandidates(from, name, this.reach, this.isExhaustive))) {
+    for (const path of isLocal ? [home] : limitSearch(listCandidates(from, name, this.reach, this.extent))) {
       if (this.visited.has(`${name} ${path}`)) continue;
       this.visited.add(`${name} ${path}`);
       const program = openProgram(from, path);
@@ -167,9 +168,13 @@ function accessOf(node: Node, name: string): Node | null {
 
 const MAX_FILES_PER_NAME = 20;
 
-function listCandidates(from: Node, name: string, reach: Reach, isExhaustive: boolean): readonly string[] {
+function listCandidates(from: Node, name: string, reach: Reach, extent: Extent): readonly string[] {
   const file = fileOf(from);
-  if (isExhaustive || !reach.searches) return listNamingFiles(file, name, reach);
+  if (typeof extent !== 'string') {
+    const filter = referenceFilter(name);
+    return filter ? extent.filter((path) => file.project.passes(path, filter)) : extent;
+  }
+  if (extent === 'exhaustive' || !reach.searches) return listNamingFiles(file, name, reach);
   const owner = classOf(from)?.id?.name ?? '';
   return searchQuickly(file.project, file.path, name, owner, reach.tests ? 'with tests' : 'code');
 }
@@ -250,6 +255,9 @@ function isConfined(node: Node | null): boolean {
 export const referencesTo = (value: Node, reach = PROJECT): Node[] =>
   [...new ReferenceSearch(value, reach).references].filter((node) => node !== wrapped(value));
 
+export const referencesIn = (paths: readonly string[], value: Node): Node[] =>
+  [...new ReferenceSearch(value, IMPORTS, paths).references].filter((node) => node !== wrapped(value));
+
 export interface Callers {
   readonly calls: readonly Invocation[];
   /** The references that are no call. */
@@ -283,7 +291,7 @@ export function findCallers(fn: FunctionNode, reach: Reach, { isExhaustive = fal
     unresolved,
     unreadable: [path],
     isExported,
-  } = new ReferenceSearch(owner ?? fn, reach, isExhaustive);
+  } = new ReferenceSearch(owner ?? fn, reach, isExhaustive ? 'exhaustive' : 'quick');
   const calls = [...references].flatMap((node) => invocationOf(node) ?? []);
   const passedOn = [...references].filter((node) => !invocationOf(node) && !isStaticAccess(node, owner));
   const possible = [...unresolved].filter((node) => mayStandFor(node, fn, reach));

@@ -120,7 +120,7 @@ export const findSignatureUse = (
   name: string,
   position: number | null,
 ): Node | undefined =>
-  listStubUses({ programs }, name).find((use) =>
+  listStubUses({ programs, withImporters: true }, name).find((use) =>
     position === null ? use.members.some(givesReply) : mayReadArgument(use, position),
   )?.node;
 

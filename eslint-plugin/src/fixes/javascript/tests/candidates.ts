@@ -12,7 +12,7 @@ import type { Caveat } from '../../plan/draft.js';
 import { findGeneratedDouble, mocksCrypto } from './doubles.js';
 import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
 import { isUse, sharedFactoryOf } from './shared-factories.js';
-import { nodesNamed } from './stubs.js';
+import { listStubUses, mayReadArgument, nodesNamed } from './stubs.js';
 import { openSuite, type Suite } from './suite.js';
 import {
   followImports,
@@ -22,6 +22,7 @@ import {
   mayNameFile,
   packageFolderOf,
   testFilesOf,
+  withImporters,
   type TestIndex,
 } from './test-files.js';
 
@@ -91,7 +92,7 @@ const selectSuites = defineSearch('suites', (project, selection: string): readon
       .flatMap((filter) => project.filesContaining('get', filter))
       .filter(isEntry),
     ...stubbed.flatMap((name) => listStubbingFiles(project, tests, name)),
-    ...asserted.flatMap((name) => project.filesContaining(name, namesMethod(name))).filter(isEntry),
+    ...asserted.flatMap((name) => listAssertingFiles(project, tests, name)),
     ...tests.withUnnamedDoubles.filter((path) => isEntry(path) || generating.includes(path)),
   ];
   const isRelated = mayImport(project, targets);
@@ -128,6 +129,16 @@ const EXPECTS_CONSTANT = defineFact(
     /(?:toBe|[eE]qual)\((?:[^;]{0,200}?, )?[A-Z][\w.]*\s*[,)]/.test(text),
 );
 
+/** A helper may assert on a method's arguments for its importers, or give them its stub under another name. */
+const listAssertingFiles = (project: Sources, tests: TestIndex, method: string): string[] =>
+  project.filesContaining(method, namesMethod(method)).flatMap((path) => {
+    if (tests.entries.has(path)) return path;
+    const program = tests.all.has(path) && project.parse(path)?.sourceCode.ast;
+    return (program ? listStubUses({ programs: [program], withImporters: true }, method) : [])
+      .filter((use) => mayReadArgument(use, null))
+      .map(({ node }) => fileOf(node).path);
+  });
+
 /** A stub in a shared factory such as `createMockRedis` belongs to the files that name that factory. */
 function listStubbingFiles(project: Sources, tests: TestIndex, method: string): string[] {
   const [names, files] = [new Set([method]), new Set<string>()];
@@ -149,8 +160,12 @@ function listStubbingFiles(project: Sources, tests: TestIndex, method: string): 
 
 /** The tests for which one of the files is loaded: through imports, as a setup file or as a manual mock. */
 function listEntriesWith(project: Sources, tests: TestIndex, files: readonly string[]): string[] {
-  const found = new Set(files.filter((path) => tests.all.has(path)));
-  for (const path of found) for (const importer of tests.importers.get(path) ?? []) found.add(importer);
+  const found = new Set(
+    withImporters(
+      tests,
+      files.filter((path) => tests.all.has(path)),
+    ),
+  );
   const folders = [
     ...tests.setups.filter(({ path }) => found.has(path)).map(({ folder }) => folder),
     ...tests.manualMocks.filter((path) => found.has(path)).map((path) => packageFolderOf(project, path)),

@@ -2,8 +2,9 @@
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, isWriteTarget, parentOf, rootOf, unwrap, wrapped } from '../../../semantic/ast.js';
 import { chainedCall, invocationOf, resultsOf } from '../../../semantic/functions.js';
+import { referencesIn } from '../../../semantic/references.js';
 import { fileOf, nodesByName } from '../../../semantic/sources.js';
-import { resolve } from '../../../semantic/values.js';
+import { resolve, soleValueOf } from '../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import {
@@ -16,6 +17,7 @@ import {
   ARGUMENT_MATCHERS,
 } from './frameworks.js';
 import type { Suite } from './suite.js';
+import { listTestImporters, testFilesOf } from './test-files.js';
 
 export type Member = TSESTree.MethodDefinition | TSESTree.Property | TSESTree.PropertyDefinition;
 
@@ -51,10 +53,13 @@ export const callsOwnMethod = (member: Member, name: string): boolean =>
   });
 
 /** The calls such as `spyOn(client, 'del')`, and the targets of assignments such as `client.del = …`. */
-export const listSpies = (suite: Pick<Suite, 'programs'>, name: string): Node[] =>
+export const listSpies = (suite: Scope, name: string): Node[] =>
   nodesNamed(suite, name).flatMap((node): Node | Node[] => {
     if (node.type === 'Literal') {
-      const names = node.parent.type === 'VariableDeclarator' ? readsInSuite(suite, node.parent.id) : [node];
+      const names =
+        node.parent.type === 'VariableDeclarator'
+          ? [...new Set([...readsOfName(node.parent.id), ...importedUsesOf(suite, node)])]
+          : [node];
       return names.flatMap(({ parent }) => (parent && isCallOf(parent, SPIES) ? parent : []));
     }
     return node.type === 'MemberExpression' && isWriteTarget(node) ? node : [];
@@ -71,7 +76,7 @@ export interface StubUse {
 }
 
 /** Follows the stubs of a method through the variables that hold them. */
-export function listStubUses(suite: Pick<Suite, 'programs'>, name: string): StubUse[] {
+export function listStubUses(suite: Scope, name: string): StubUse[] {
   const stubs = new Set([
     ...nodesNamed(suite, name).flatMap((node) => stubsAt(suite, node)),
     ...listSpies(suite, name),
@@ -81,7 +86,9 @@ export function listStubUses(suite: Pick<Suite, 'programs'>, name: string): Stub
     const node = wrapped(stub);
     const parent = parentOf(node);
     if (!parent || invocationOf(node)) continue;
-    for (const alias of aliasesOf(suite, node, parent)) stubs.add(alias);
+    // Under the method's own name, every use has been found already.
+    const imported = propertyName(parent) === name ? [] : importedUsesOf(suite, node);
+    for (const alias of [...aliasesOf(node, parent), ...imported]) stubs.add(alias);
     const isAssertion =
       parent.type === 'CallExpression' &&
       ['expect', 'assert', 'sinon'].includes(propertyName(rootOf(parent)) ?? '');
@@ -102,7 +109,7 @@ function stubsAt(suite: Pick<Suite, 'programs'>, node: Node): Node[] {
   const stub = isFunction(value) && value.body.type === 'CallExpression' ? value.body.callee : value;
   return stub.type === 'MemberExpression'
     ? nodesNamed(suite, propertyName(stub) ?? '').filter(({ type }) => type === 'MemberExpression')
-    : readsOfName(stub);
+    : [...readsOfName(stub), ...[soleValueOf(stub) ?? []].flat()];
 }
 
 function readsOfName(name: Node): Node[] {
@@ -110,21 +117,23 @@ function readsOfName(name: Node): Node[] {
   return variable ? readsOf(variable) : [];
 }
 
-/** The reads of a declared name, also in the suite's files that import it. */
-function readsInSuite(suite: Pick<Suite, 'programs'>, id: Node): Node[] {
-  const { path, project } = fileOf(id);
-  const imports = nodesNamed(suite, propertyName(id) ?? '').flatMap(({ parent }) =>
-    parent?.type === 'ImportSpecifier' &&
-    parent.parent.type === 'ImportDeclaration' &&
-    project.resolve(fileOf(parent).path, parent.parent.source.value) === path
-      ? parent.local
-      : [],
-  );
-  return [...new Set([id, ...imports].flatMap(readsOfName))];
+/** The test code to look at. */
+interface Scope extends Pick<Suite, 'programs'> {
+  /** Also looks at every test that imports a stub from these programs. */
+  readonly withImporters?: boolean;
 }
 
-function aliasesOf(suite: Pick<Suite, 'programs'>, node: Node, parent: Node): Node[] {
-  if (parent.type === 'VariableDeclarator') return readsInSuite(suite, parent.id);
+/** Where tests use a value that one of their helpers names, under whatever name they import or require it. */
+function importedUsesOf({ programs, withImporters = false }: Scope, value: Node): Node[] {
+  const isNamed = /^(?:VariableDeclarator|Property|Assignment|Export)/.test(parentOf(value)?.type ?? '');
+  const { path, project } = fileOf(value);
+  if (!isNamed || !testFilesOf(value).importers.has(path)) return [];
+  const paths = withImporters ? listTestImporters(project, path) : programs.map((each) => fileOf(each).path);
+  return referencesIn(paths, value);
+}
+
+function aliasesOf(node: Node, parent: Node): Node[] {
+  if (parent.type === 'VariableDeclarator') return readsOfName(parent.id);
   if (parent.type === 'AssignmentExpression')
     return readsOfName(parent.left === node ? parent.right : parent.left);
   if (isCallOf(parent, ['mocked'])) return [parent];

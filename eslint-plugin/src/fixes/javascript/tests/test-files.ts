@@ -101,6 +101,17 @@ const isListed = defineSearch('is test file', (project, list: List, path: string
   indexTests(project)[list].has(path),
 );
 
+/** A helper, and the test code that imports it, directly or not. */
+export const listTestImporters = defineSearch('test importers', (project, helper: string) =>
+  withImporters(indexTests(project), [helper]),
+);
+
+export function withImporters({ importers }: TestIndex, paths: readonly string[]): string[] {
+  const found = new Set(paths);
+  for (const path of found) for (const importer of importers.get(path) ?? []) found.add(importer);
+  return [...found];
+}
+
 const countTestFiles = defineSearch('number of test files', (project) => indexTests(project).all.size);
 
 const listSharedFiles = defineSearch('setups and manual mocks', (project) => {
