@@ -1,7 +1,14 @@
 /** Breaks a lock that passes, in one way that is certainly a bug. A mutation that cannot be sure of that returns no mutant. */
 import { AST_NODE_TYPES } from '@typescript-eslint/utils';
 import { parse, type Lock } from 'eslint-plugin-lockproof/project';
-import { ancestorsOf, childrenOf, contains, isFunction, type Node } from 'lockproof-engine/syntax';
+import {
+  ancestorsOf,
+  childrenOf,
+  contains,
+  functionName,
+  isFunction,
+  type Node,
+} from 'lockproof-engine/syntax';
 
 interface Mutant {
   readonly path: string;
@@ -116,6 +123,14 @@ function findGuard(taken: Place): Node | undefined {
   return isRefusal && /\b(?:return|throw)\b/.test(sourceOf(taken, next.consequent)) ? next : undefined;
 }
 
+/** True in a helper that throws, or that schedules itself again. Its caller may have no refusal to test. */
+function mayNeverRefuse(call: Place): boolean {
+  const helper = functionOf(call.node);
+  const text = sourceOf(call, helper ?? call.node);
+  const name = helper && isFunction(helper) && functionName(helper);
+  return /\bthrow\b/.test(text) || (!!name && text.includes(`setTimeout(${name},`));
+}
+
 /** The `try` statements that follow the acquire in its block and release in their `finally`. */
 const listSections = ({ acquire, release }: Calls): { taken: Place; section: Node }[] =>
   acquire.flatMap((taken) =>
@@ -206,10 +221,7 @@ export const MUTATIONS: Readonly<Record<string, (calls: Calls) => Mutant[]>> = {
   'ignores the refusal': (calls) =>
     listSections(calls).flatMap(({ taken }) => {
       const guard = findGuard(taken);
-      const mayThrowBelow = calls.acquire.some(
-        (call) => call !== taken && /\bthrow\b/.test(sourceOf(call, functionOf(call.node) ?? call.node)),
-      );
-      if (!guard || mayThrowBelow) return [];
+      if (!guard || calls.acquire.some((call) => call !== taken && mayNeverRefuse(call))) return [];
       return replace(
         taken,
         guard.range,
