@@ -20,6 +20,7 @@ import type { BasisName } from '../knowledge/basis.js';
 import { errorAt } from '../models/libraries/lease.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains, isInFinally } from '../syntax.js';
+import { isStoppedByAccident } from './accidental-stop.js';
 import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
 import { worksWithoutLock } from './critical-section.js';
 import { failsOpen } from './fail-open.js';
@@ -129,8 +130,10 @@ function awaitsImpossibleRefusal({ baselineTrace, keyState, uses, contended }: L
 }
 
 /** Records what a refused request that does not do all the work shows. One that behaves as the holder does shows nothing. */
-export function noteRefusal({ contended, show }: LockContext): void {
-  if (contended.skipsWork) show('refusalStops');
+export function noteRefusal(lock: LockContext): void {
+  const { contended, show, restOn } = lock;
+  if (isStoppedByAccident(lock)) restOn('refusalNotTested');
+  else if (contended.skipsWork) show('refusalStops');
   else if (contended.changesBehaviour) show('callerStops');
 }
 

@@ -27,7 +27,7 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import { ancestorsOf } from '../syntax.js';
 
 /** Constructors are not work, nor are promise adapters such as `await to(redis.set(…))`. */
-const isWork = ({ kind, name, values }: TraceEvent): boolean =>
+export const isWork = ({ kind, name, values }: TraceEvent): boolean =>
   kind === 'command' ||
   (kind === 'call' && !name.startsWith('new ') && !values.some((value) => value.kind === 'promise'));
 

@@ -69,7 +69,6 @@ export function checkExpiredLease(lock: KeyContext): void {
     if (
       command === next.command ||
       reportedSites.has(command.site) ||
-      effect.range ||
       !hasEffect(use, 'delete', 'extend', 'write')
     )
       continue;
@@ -90,7 +89,7 @@ export function checkExpiredLease(lock: KeyContext): void {
         readsValue(other.command) &&
         !isAcquireCheck(other.command, command, lock),
     );
-    if (!ownerRead) {
+    if (!ownerRead || effect.range) {
       reportDamage(harm, late, command.number, lock);
       continue;
     }

@@ -81,6 +81,10 @@ export const EVIDENCE_TEXTS = {
     en: 'The key is set conditionally and deleted, but the delete may not be a release.',
     zh: '该键按条件写入后又被删除，但无法确定删除是否为释放锁。',
   },
+  comparedWithoutNx: {
+    en: 'A release compares the owner of this key, but its SET has no NX, so no request is ever refused.',
+    zh: '释放时会比较该键的持有者，但它的 SET 没有 NX，因此不会拒绝任何请求。',
+  },
   noReleaseFound: {
     en: 'The key is set like a lock, but no release was found.',
     zh: '写入方式像加锁，但没有找到对应的释放。',

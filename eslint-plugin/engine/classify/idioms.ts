@@ -1,11 +1,11 @@
 /** The compound conditions of the evidence table, each named after the idiom that it recognises. */
-import { readsReply, storesCallResult } from '../explore/candidates.js';
+import { mayBeLock, mayStandForAcquire, readsReply, storesCallResult } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
 import { comparesToken, entryOf, hasEffect, initialValue } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
 import { unreachedBy } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
-import { derivesFrom } from '../interpreter/values.js';
+import { derivesFrom, isParameter } from '../interpreter/values.js';
 import {
   hasLockSegment,
   hasLockWord,
@@ -15,7 +15,7 @@ import {
   namesLockKey,
 } from '../knowledge/vocabulary.js';
 import { msOfTtl } from '../models/redis/commands.js';
-import { isSpecificPattern, sharedPattern } from '../models/redis/keys.js';
+import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
 import { isInFinally } from '../syntax.js';
 import {
   backsOff,
@@ -58,6 +58,12 @@ export const isOwnedByRequest = (facts: Facts): boolean =>
 export const isReleasedByComparison = (facts: Facts): boolean =>
   (readsReply(facts.keyState) || facts.checksReply) &&
   facts.mutations.some((use) => hasEffect(use, 'delete') && use.command.ownerChecks.length > 0);
+
+/** The same signs, but the SET's reply goes to a caller that was not run. It may as well record the latest owner of something. */
+export const isComparedWithoutNx = ({ baselineTrace, keyState, mutations }: Facts): boolean =>
+  !mayBeLock(baselineTrace, keyState) &&
+  mayStandForAcquire(baselineTrace, keyState) &&
+  mutations.some((use) => hasEffect(use, 'delete') && use.command.ownerChecks.length > 0);
 
 /** The textbook lock: a tested conditional acquire, work, and a release. */
 export const isCriticalSection = (facts: Facts): boolean =>
@@ -263,6 +269,10 @@ export const mayBeReleasedExternally = ({ keyState, contended }: Facts): boolean
       kind === 'call' && isInFinally(site) && values.some((value) => derivesFrom(value, keyState.key)),
   );
 
+/** The holder reads its key in a `finally`, as before a release, but no path goes on to one. */
+export const isReadInCleanUp = ({ uses, contended }: Facts): boolean =>
+  uses.some(({ command }) => readsValue(command) && isInFinally(command.site)) && contended.skipsWork;
+
 /** The file deletes a key that is spelt like this one, in code that no path has reached. */
 export const hasUnreachedRelease = ({ keyState, traces, baselineTrace }: Facts): boolean =>
   unreachedBy(
@@ -273,6 +283,21 @@ export const hasUnreachedRelease = ({ keyState, traces, baselineTrace }: Facts):
     const parts = key?.type === 'TemplateLiteral' ? key.quasis.map(({ value }) => value.cooked) : [];
     return (key?.type === 'Literal' ? key.value : parts.join('*')) === sharedPattern(keyState.pattern);
   });
+
+/** A helper acquires any key for its caller's value, and a script of the file looks for a key that no run has set. */
+export const hasUnpairedComparison = ({ keyState, traces, baselineTrace }: Facts): boolean =>
+  !baselineTrace.context.hasThreads &&
+  keyState.pattern === '*' &&
+  isParameter(keyState.value) &&
+  traces.some(
+    ({ commands }) =>
+      commands.length > 0 &&
+      commands.every(
+        (command) =>
+          comparesToken(command) &&
+          command.effects.some(({ kind, key }) => kind === 'miss' && patternOf(key) !== '*'),
+      ),
+  );
 
 /** A general-purpose `del(key)` beside the acquire is excluded: its caller is reported instead. */
 export const isConfirmedByCaller = (facts: Facts): boolean =>

@@ -3,8 +3,10 @@ import { leavesOf, type Value } from '../interpreter/values.js';
 import { hasLockWord, isAcquireName, isLockFunctionName } from '../knowledge/vocabulary.js';
 import { isIgnored } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import { ancestorsOf } from '../syntax.js';
 import { creationKind, readBeforeAcquire } from './key-context.js';
 import { callerNames, entryNames, isCalledLockKey, wordsOf } from './names.js';
+import { scanOf } from './prescan/scanned-files.js';
 import { blameSite } from './sites.js';
 import type { Trace } from './trace.js';
 
@@ -36,6 +38,16 @@ export function readsReply({ acquire, key }: KeyState): boolean {
   return (
     parent?.type === 'AwaitExpression' &&
     /^(?:VariableDeclarator|UnaryExpression|IfStatement)$/.test(parent.parent.type)
+  );
+}
+
+/** True for a plain SET that hands its reply to a caller, in a file that has no conditional write for its releases to belong to. */
+export function mayStandForAcquire({ context }: Trace, keyState: KeyState): boolean {
+  if (context.hasThreads || creationKind(keyState) !== 'write' || scanOf(context).lockCalls.size > 0)
+    return false;
+  const user = ancestorsOf(keyState.acquire.site).find(({ type }) => type !== 'AwaitExpression');
+  return /^(?:BinaryExpression|ConditionalExpression|ReturnStatement|ArrowFunctionExpression)$/.test(
+    user?.type ?? '',
   );
 }
 

@@ -17,7 +17,7 @@ import {
 import type { Command, Effect, KeyState } from '../models/redis/server.js';
 import { isFunction, nodesWithin, type Node } from '../syntax.js';
 import { withLockBudget } from './budget.js';
-import { isDeclaredLock, isToken, mayBeLock, readsReply } from './candidates.js';
+import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire, readsReply } from './candidates.js';
 import { readsValue } from './control-dependence.js';
 import { comparesToken, creationKind } from './key-context.js';
 import { isCalledLockKey } from './names.js';
@@ -84,7 +84,8 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
   for (const path of single) {
     const { trace } = path;
     const heldKeys = trace.server.keyStates.filter(
-      (keyState) => keyState.holder === 'A' && mayBeLock(trace, keyState),
+      (keyState) =>
+        keyState.holder === 'A' && (mayBeLock(trace, keyState) || mayStandForAcquire(trace, keyState)),
     );
     // A run that did not finish would not finish in a pair either.
     if (heldKeys.length === 0 || trace.stopped !== null || forwardsCommand(path, acquireCalls)) continue;
@@ -94,10 +95,16 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
       ({ acquire, key }) =>
         isDeclaredLock(acquire, key, trace) || acquire.effects.some(({ kind }) => kind === 'acquire'),
     );
+    const isPlain = !heldKeys.some((keyState) => mayBeLock(trace, keyState));
     const writesState = trace.events.some(({ kind }) => kind === 'write');
     for (const partner of partnersOf(path, candidatesFor(heldKeys))) {
       const id = `${name} ${partner.id} ${held}`;
       if (pairs.has(id)) continue;
+      if (isPlain) {
+        if (heldKeys.some((keyState) => comparesOwnerAtomically(keyState, partner.trace)))
+          pairs.set(id, { trace, partner, lock: undefined, score: 1 });
+        continue;
+      }
       const effects = partner.trace.commands.flatMap((command) => command.effects);
       const follows = namesFormPair(name, partner.name);
       // A release that reads its key from the object's state sends nothing useful until an acquire has run.
@@ -298,20 +305,29 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
   );
 }
 
-/**
- * True if the acquire stores an owner with a TTL and the partner only checks the owner and acts. Such a pair needs no
- * names.
- */
-function checksOwnerOf(keyState: KeyState, { commands }: Trace): boolean {
-  const expectsRefusal = creationKind(keyState) === 'acquire' || readsReply(keyState);
-  if (!expectsRefusal || !keyState.expiry || keyState.value.kind === 'constant') return false;
-  const effects = commands.flatMap((command) => command.effects);
-  // A script may receive the whole key as a parameter, such as `handle.key`.
-  const patterns = [keyState.pattern, ...(commands.every(comparesToken) ? ['*'] : [])];
+/** True if the acquire stores an owner, and the partner only checks the owner and acts. Such a pair needs no names. */
+function checksOwnerOf(keyState: KeyState, partner: Trace): boolean {
+  if (creationKind(keyState) !== 'acquire' && !readsReply(keyState)) return false;
   return (
+    comparesOwnerAtomically(keyState, partner) ||
+    (!!keyState.expiry &&
+      onlyLooksFor(keyState, partner, [keyState.pattern]) &&
+      partner.commands.some((command) => comparesToken(command) || readsValue(command)))
+  );
+}
+
+/** A script may receive the whole key as a parameter, such as `handle.key`. That would also match a marker, which has no TTL. */
+const comparesOwnerAtomically = (keyState: KeyState, partner: Trace): boolean =>
+  partner.commands.every(comparesToken) &&
+  onlyLooksFor(keyState, partner, [keyState.pattern, ...(keyState.expiry ? ['*'] : [])]);
+
+/** True if the key stores an owner, and the partner touches no other key. */
+function onlyLooksFor({ value }: KeyState, { commands }: Trace, patterns: readonly string[]): boolean {
+  const effects = commands.flatMap((command) => command.effects);
+  return (
+    value.kind !== 'constant' &&
     effects.every(({ key }) => patterns.includes(patternOf(key))) &&
-    effects.some(({ kind }) => kind === 'miss') &&
-    commands.some((command) => comparesToken(command) || readsValue(command))
+    effects.some(({ kind }) => kind === 'miss')
   );
 }
 

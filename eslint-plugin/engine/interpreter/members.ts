@@ -38,8 +38,10 @@ export function propertyOf(of: Value, name: string, scope: Scope, key?: Value): 
     case 'unknown':
       return expandoOf(value, name, run) ?? memberOf(value, name, scope);
     case 'constant':
-      if (value.value === null || value.value === undefined)
+      if (value.value === null || value.value === undefined) {
+        run.nullReads.push(run.events.length);
         raise(typeError(`Cannot read properties of ${value.value} (reading '${name}')`, scope));
+      }
       // `alphabet[index]`
       if (typeof value.value === 'string' && isUnknownKey(name))
         return unknown(`${value.id}[${name}]`, 'result', {

@@ -135,6 +135,8 @@ export class Run extends PathCondition {
   /** For the id of each awaited promise or external result, the number of events when it first resumed a waiter. */
   readonly settledAt = new Map<string, number>();
   readonly delays: Delay[] = [];
+  /** For each read of a property of null or undefined, the number of events before it. */
+  readonly nullReads: number[] = [];
   /** The first `process.exit`. */
   exit: Marker | null = null;
   /** The call expressions that were evaluated. */

@@ -235,6 +235,11 @@ export const BASES = {
     'A refused request logs that and works without the lock, which looks intended',
     '加锁失败的请求只记录日志，不持锁继续执行，看起来是有意为之',
   ),
+  refusalNotTested: gap(
+    ['excludes'],
+    'The result of this acquire is not tested, so a refused request goes on until a TypeError or a later check of the owner stops it',
+    '这次加锁的结果没有被检查，加锁失败的请求会继续执行，直到 TypeError 或之后的持有者检查将它拦下',
+  ),
   callerNotFollowed: gap(
     ['sparesSuccessor'],
     'Whether the token is unique depends on a caller that could not be followed',

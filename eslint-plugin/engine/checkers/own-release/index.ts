@@ -5,12 +5,14 @@ import { isLock, type ClassifiedKey } from '../../classify/index.js';
 import { keyOnPath } from '../../classify/key-on-path.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
 import { annotationOf, matchesSetting } from '../../explore/candidates.js';
+import { readsValue } from '../../explore/control-dependence.js';
 import {
   comparesToken,
   creationKind,
   hasEffect,
   usesOf,
   type KeyContext,
+  type KeyUse,
   type Report,
 } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
@@ -110,7 +112,13 @@ const listFailingReleases = ({ trace, held }: Hold): GuardedRelease[] =>
 function listSuccessfulCommands(hold: Hold): Command[] {
   const uses = usesOf(hold.trace, hold.held);
   const failing = listFailingReleases(hold).map(({ command }) => command);
-  const isReleased = uses.some((use) => hasEffect(use, 'delete') && !failing.includes(use.command));
+  // The run may have guessed its way past a comparison in the client.
+  const isFailingCheck = (use: KeyUse | undefined): boolean =>
+    !!use && readsValue(use.command) && failing.includes(use.command);
+  const isReleased = uses.some(
+    (use, index) =>
+      hasEffect(use, 'delete') && !failing.includes(use.command) && !isFailingCheck(uses[index - 1]),
+  );
   return isReleased ? uses.map(({ command }) => command) : [];
 }
 

@@ -8,6 +8,7 @@ import { scanOf } from '../../explore/prescan/scanned-files.js';
 import type { Trace } from '../../explore/trace.js';
 import { isSameText } from '../../interpreter/spelling.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import { dialectOf, libraryOfPackage } from '../../knowledge/clients.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState, OwnerCheck } from '../../models/redis/server.js';
@@ -42,24 +43,36 @@ export function listGuardedReleases(trace: Trace, held: KeyState): GuardedReleas
   });
 }
 
-/** The comparisons in `if (stored === token) await redis.del(key)` and in `if (stored !== token) return` before a DEL. */
+/**
+ * The comparisons in `if (stored === token) await redis.del(key)` and in `if (stored !== token) return` before a DEL. The GET may stand in
+ * a wrapper, which may parse what it has stored as JSON.
+ */
 function listClientChecks(read: Command, held: KeyState, { run }: Trace): GuardedRelease['checks'] {
-  const { releaseCalls } = scanOf(read.activation.module);
+  const { reply } = read;
+  const parsed = reply?.kind === 'unknown' && reply.name === 'JSON.stringify' ? reply.from[0] : undefined;
   const guardsRelease = (test: Node): boolean => {
     const guard = ancestorsOf(test).find((node) => node.type === 'IfStatement' || isFunction(node));
-    if (guard?.type !== 'IfStatement' || ancestorsOf(guard).find(isFunction) !== read.activation.fn)
-      return false;
+    const reader = guard && callStack(read).find(({ fn }) => fn === functionAround(guard));
+    if (guard?.type !== 'IfStatement' || !reader) return false;
+    const { releaseCalls } = scanOf(reader.module);
     const rest = exitsBlock(guard.consequent) ? guard.parent : guard;
     return nodesBetween(nodesWithin(rest, releaseCalls), test.range[1], rest.range[1]).length > 0;
   };
   return run.equalityTests.flatMap(({ operands, site, eventIndex }) => {
-    const at = operands.findIndex(({ id }) => id === read.reply?.id);
-    const [stored, offered] = [operands[at], operands[1 - at]];
+    const at = operands.findIndex(({ id }) => id === reply?.id || id === parsed?.id);
+    const offered = operands[1 - at];
+    const stored = mayParseReply(read) && offered?.id === parsed?.id ? parsed : operands[at];
     return stored && offered && site && eventIndex > read.eventIndex && guardsRelease(site)
       ? { keyState: held, stored, offered, site }
       : [];
   });
 }
+
+/** Some clients parse JSON by themselves, unless an option turns that off. */
+const mayParseReply = ({ client }: Command): boolean =>
+  client === null || dialectOf(libraryOfPackage(client)).converts === 'json';
+
+const functionAround = (node: Node): Node | undefined => ancestorsOf(node).find(isFunction);
 
 /** Whether a release offers the stored value; null if that depends on values which the run does not know. */
 export function offersStoredValue({ command, checks }: GuardedRelease, trace: Trace): boolean | null {
@@ -122,8 +135,11 @@ export function describeOtherValue({ command, checks }: GuardedRelease, held: Ke
   const outermost = siteIn(owner, command);
   const compared = check && findOutermostArgument(command, check.offered, outermost);
   const isOmitted = check?.offered.kind === 'constant' && !check.offered.value;
-  const operand = check?.site?.type === 'BinaryExpression' ? findOffered(check.site, command) : null;
-  const site = check?.site ? command.site : (compared?.call ?? (isOmitted ? outermost : command.site));
+  const test = check?.site;
+  const read =
+    test && (command.callStack.find((call) => functionAround(call) === functionAround(test)) ?? command.site);
+  const operand = read && test.type === 'BinaryExpression' ? findOffered(test, read) : null;
+  const site = read ?? compared?.call ?? (isOmitted ? outermost : command.site);
   return {
     defect: 'otherValueCompared',
     site,
@@ -136,8 +152,8 @@ export function describeOtherValue({ command, checks }: GuardedRelease, held: Ke
 }
 
 /** The side of a comparison that is not the GET. Without either, the stored value is taken to stand on the left. */
-const findOffered = ({ left, right }: TSESTree.BinaryExpression, read: Command): Node =>
-  nodesWithin(right, [read.site]).length > 0 || left.type === 'Literal' ? left : right;
+const findOffered = ({ left, right }: TSESTree.BinaryExpression, read: Node): Node =>
+  nodesWithin(right, [read]).length > 0 || left.type === 'Literal' ? left : right;
 
 function findOutermostArgument(
   command: Command,

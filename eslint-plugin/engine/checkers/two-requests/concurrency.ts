@@ -1,12 +1,12 @@
 /** The run makes two requests overlap by force. This decides whether the program can do that by itself. */
 import { enclosingHandler } from '../../classify/behaviour.js';
-import { callStack, entryOf, isAfterScan, type KeyContext } from '../../explore/key-context.js';
+import { callStack, entryOf, initialValue, isAfterScan, type KeyContext } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import { bindingsIn } from '../../explore/prescan/module-bindings.js';
 import type { Trace } from '../../explore/trace.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { isParameter, somePart, type Class, type Value } from '../../interpreter/values.js';
+import { isParameter, leavesOf, somePart, type Class, type Value } from '../../interpreter/values.js';
 import type { BasisName } from '../../knowledge/basis.js';
 import {
   isElectionName,
@@ -18,7 +18,7 @@ import {
   isStartupHook,
   isStartupName,
 } from '../../knowledge/concurrency.js';
-import type { Command } from '../../models/redis/server.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
 import {
   ancestorsOf,
   boundNames,
@@ -53,7 +53,9 @@ export function findReasonNotToOverlap(
   const owner = classOf(call);
   const limiter = findLimiter(acquire, call, lock.baselineTrace);
   if (limiter || isHandler) return limiter;
-  const scope = owner && findRequestScope(owner);
+  // A new object for each request does not help a token that a module has made while it loaded.
+  const isOfModule = kind === 'sharedToken' && isMadeByModule(lock.keyState);
+  const scope = owner && !isOfModule && findRequestScope(owner);
   if (scope) return scope;
   // A leader holds its key beyond the call that acquires it.
   const outlivesCall =
@@ -93,7 +95,7 @@ export function findReasonNotToOverlap(
   // A service that goes through a list of keys outlives a request; one that has a single key may not.
   if (!isShared && isService && !somePart(key, isListItem, inputsOf)) return 'overlapNotFollowed';
   const mayServeOne = isKeyCaptured || (owner && 'step' in repeats && !hasModuleInstance(owner));
-  if (!isShared && !isService && mayServeOne) return 'objectPerRequest';
+  if (!isShared && !isService && mayServeOne && !isOfModule) return 'objectPerRequest';
   // An acquire and a release in separate entries have no caller here that shows whether two requests overlap.
   if (release && 'step' in repeats && !acquiresTwice(lock, repeats.step)) return 'overlapNotFollowed';
   if (!outlivesCall && runsInPool(acquire)) return null;
@@ -110,6 +112,19 @@ function releasesWholeTable(release: Command, acquire: Command): boolean {
     !!takesNoKey &&
     entryOf(release) !== entryOf(acquire) &&
     release.callStack.some((call) => isIterationName(lastName(call)) || ancestorsOf(call).some(isLoop))
+  );
+}
+
+function isMadeByModule(keyState: KeyState): boolean {
+  const inputs = leavesOf(initialValue(keyState)).filter(({ kind }) => kind !== 'constant');
+  return (
+    inputs.length > 0 &&
+    inputs.every(
+      (input) =>
+        input.kind === 'fresh' &&
+        !!input.site &&
+        !ancestorsOf(input.site).some((node) => isFunction(node) || node.type === 'ClassBody'),
+    )
   );
 }
 
