@@ -69,6 +69,7 @@ export function checkExpiredLease(lock: KeyContext): void {
     if (
       command === next.command ||
       reportedSites.has(command.site) ||
+      (effect.range && command.ownerChecks.length > 0) ||
       !hasEffect(use, 'delete', 'extend', 'write')
     )
       continue;

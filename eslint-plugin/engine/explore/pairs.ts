@@ -95,16 +95,12 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
       ({ acquire, key }) =>
         isDeclaredLock(acquire, key, trace) || acquire.effects.some(({ kind }) => kind === 'acquire'),
     );
-    const isPlain = !heldKeys.some((keyState) => mayBeLock(trace, keyState));
+    const onlyWrites = !heldKeys.some((keyState) => mayBeLock(trace, keyState));
     const writesState = trace.events.some(({ kind }) => kind === 'write');
     for (const partner of partnersOf(path, candidatesFor(heldKeys))) {
       const id = `${name} ${partner.id} ${held}`;
-      if (pairs.has(id)) continue;
-      if (isPlain) {
-        if (heldKeys.some((keyState) => comparesOwnerAtomically(keyState, partner.trace)))
-          pairs.set(id, { trace, partner, lock: undefined, score: 1 });
-        continue;
-      }
+      const isReleased = (keyState: KeyState): boolean => isReleasedByScript(keyState, trace, partner.trace);
+      if (pairs.has(id) || (onlyWrites && !heldKeys.some(isReleased))) continue;
       const effects = partner.trace.commands.flatMap((command) => command.effects);
       const follows = namesFormPair(name, partner.name);
       // A release that reads its key from the object's state sends nothing useful until an acquire has run.
@@ -114,7 +110,7 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
         !usesState &&
         !heldKeys.some(
           (keyState) =>
-            mayActOn(keyState, name, partner) &&
+            (mayActOn(keyState, name, partner) || isReleased(keyState)) &&
             !isForOtherKeys(keyState, effects, single) &&
             !repeatsOtherDelete(keyState, trace, partner) &&
             !getsOtherKey(keyState, trace, partner),
@@ -305,27 +301,40 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
   );
 }
 
-/** True if the acquire stores an owner, and the partner only checks the owner and acts. Such a pair needs no names. */
-function checksOwnerOf(keyState: KeyState, partner: Trace): boolean {
-  if (creationKind(keyState) !== 'acquire' && !readsReply(keyState)) return false;
+/**
+ * True if the acquire stores an owner with a TTL and the partner only checks the owner and acts. Such a pair needs no
+ * names.
+ */
+function checksOwnerOf(keyState: KeyState, { commands }: Trace): boolean {
+  const expectsRefusal = creationKind(keyState) === 'acquire' || readsReply(keyState);
+  if (!expectsRefusal || !keyState.expiry || keyState.value.kind === 'constant') return false;
+  const effects = commands.flatMap((command) => command.effects);
+  // A script may receive the whole key as a parameter, such as `handle.key`.
+  const patterns = [keyState.pattern, ...(commands.every(comparesToken) ? ['*'] : [])];
   return (
-    comparesOwnerAtomically(keyState, partner) ||
-    (!!keyState.expiry &&
-      onlyLooksFor(keyState, partner, [keyState.pattern]) &&
-      partner.commands.some((command) => comparesToken(command) || readsValue(command)))
+    effects.every(({ key }) => patterns.includes(patternOf(key))) &&
+    effects.some(({ kind }) => kind === 'miss') &&
+    commands.some((command) => comparesToken(command) || readsValue(command))
   );
 }
 
-/** A script may receive the whole key as a parameter, such as `handle.key`. That would also match a marker, which has no TTL. */
-const comparesOwnerAtomically = (keyState: KeyState, partner: Trace): boolean =>
-  partner.commands.every(comparesToken) &&
-  onlyLooksFor(keyState, partner, [keyState.pattern, ...(keyState.expiry ? ['*'] : [])]);
-
-/** True if the key stores an owner, and the partner touches no other key. */
-function onlyLooksFor({ value }: KeyState, { commands }: Trace, patterns: readonly string[]): boolean {
+/**
+ * True if the partner only sends a known script for the held key. That pairs even a SET which lacks NX or a TTL, unless it lacks one
+ * only on one branch, as that of a general wrapper does.
+ */
+function isReleasedByScript(keyState: KeyState, acquirer: Trace, { commands }: Trace): boolean {
+  const { acquire, expiry, pattern, value } = keyState;
+  const isIncomplete =
+    creationKind(keyState) === 'acquire' ? !expiry : mayStandForAcquire(acquirer, keyState);
+  const isOnBranch = acquirer.run.branches.some(
+    ({ loading, eventIndex }) => !loading && eventIndex <= acquire.eventIndex,
+  );
+  if (!isIncomplete || isOnBranch || value.kind === 'constant') return false;
+  // Any key would also match a marker, which has no TTL.
+  const patterns = expiry ? [pattern, '*'] : [pattern];
   const effects = commands.flatMap((command) => command.effects);
   return (
-    value.kind !== 'constant' &&
+    commands.every(({ script, library }) => script !== undefined || library !== null) &&
     effects.every(({ key }) => patterns.includes(patternOf(key))) &&
     effects.some(({ kind }) => kind === 'miss')
   );

@@ -139,3 +139,13 @@ test.each([
   });
   expect((await locks()).filter(({ keyPattern }) => keyPattern)).toMatchObject([{ verdict }]);
 });
+
+test('a general wrapper whose TTL is optional is no lock without a TTL', async () => {
+  const code = `export async function setIfAbsent(key, value, ttl) {
+      if (ttl) return (await redis.set(key, value, 'EX', ttl, 'NX')) === 'OK';
+      return (await redis.set(key, value, 'NX')) === 'OK';
+    }
+    export const run = (script, keys, args) => redis.eval(script, keys.length, ...keys, ...args);
+    ${LEAVE}`;
+  expect((await locksOf(code)).flatMap(({ findings }) => findings)).toEqual([]);
+});
