@@ -6,7 +6,7 @@
  *     expect(gate.unlock).not.toHaveBeenCalledWith(key)       →  that assertion, and one with the token
  */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, rootOf, stringValue } from '../../../semantic/ast.js';
+import { rootOf, stringValue } from '../../../semantic/ast.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { constantTextOf, evaluateString } from '../../../semantic/strings.js';
@@ -18,7 +18,14 @@ import { editRange, insertAfter, insertArgument, replace } from '../text/edits.j
 import type { ChangedUse, MovedCall } from './change.js';
 import { callsIn, givesReply, isCallOf } from './frameworks.js';
 import { mayRun } from './runs.js';
-import { expectedArguments, listStubUses, mayReadArgument, nodesNamed, type StubUse } from './stubs.js';
+import {
+  expectedArguments,
+  listStubUses,
+  mayReadArgument,
+  nodesNamed,
+  stubNamesOf,
+  type StubUse,
+} from './stubs.js';
 import type { Suite } from './suite.js';
 
 const ANY_TOKEN = 'expect.any(String)';
@@ -125,9 +132,9 @@ export const findSignatureUse = (
   )?.node;
 
 const listAssertionsOn = (suite: Suite, call: CallExpression, position: number | null): StubUse[] =>
-  listStubUses(suite, calleeName(call) ?? '').filter(
-    (use) => mayReadArgument(use, position) && mayDescribe(expectedArguments(use), call),
-  );
+  stubNamesOf(call)
+    .flatMap((name) => listStubUses(suite, name))
+    .filter((use) => mayReadArgument(use, position) && mayDescribe(expectedArguments(use), call));
 
 const isSpread = ({ type }: Node): boolean => type === 'SpreadElement';
 

@@ -1,5 +1,4 @@
 /** Selects the tests that are worth parsing for a change: a large project has thousands, and few of them have a double. */
-import { calleeName } from '../../../semantic/ast.js';
 import { defineSearch } from '../../../semantic/searches.js';
 import { fileOf, openProgram, projectOf, type Sources } from '../../../semantic/sources.js';
 import { addTo } from '../../../support/groups.js';
@@ -12,7 +11,7 @@ import type { Caveat } from '../../plan/draft.js';
 import { findGeneratedDouble, mocksCrypto } from './doubles.js';
 import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
 import { isUse, sharedFactoryOf } from './shared-factories.js';
-import { listStubUses, mayReadArgument, nodesNamed } from './stubs.js';
+import { listStubUses, mayReadArgument, nodesNamed, stubNamesOf } from './stubs.js';
 import { openSuite, type Suite } from './suite.js';
 import {
   followImports,
@@ -102,9 +101,7 @@ const selectSuites = defineSearch('suites', (project, selection: string): readon
   return entries;
 });
 
-const namesOf = (calls: readonly CallExpression[]): string[] => [
-  ...new Set(calls.flatMap((call) => calleeName(call) ?? [])),
-];
+const namesOf = (calls: readonly CallExpression[]): string[] => [...new Set(calls.flatMap(stubNamesOf))];
 
 /** Rules out a file that only calls a method, or has its name in prose. */
 export function namesMethod(name: string): TextFilter {

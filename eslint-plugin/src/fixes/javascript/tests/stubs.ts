@@ -1,7 +1,9 @@
 /** Finds where test code stands in for a method, and what it asserts about the calls. Methods are matched by name. */
-import { isFunction, propertyName } from 'lockproof-engine/syntax';
+import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, isWriteTarget, parentOf, rootOf, unwrap, wrapped } from '../../../semantic/ast.js';
+import { targetOf } from '../../../semantic/definitions.js';
 import { chainedCall, invocationOf, resultsOf } from '../../../semantic/functions.js';
+import { IMPORTS } from '../../../semantic/reach.js';
 import { referencesIn } from '../../../semantic/references.js';
 import { fileOf, nodesByName } from '../../../semantic/sources.js';
 import { resolve, soleValueOf } from '../../../semantic/values.js';
@@ -24,6 +26,17 @@ export type Member = TSESTree.MethodDefinition | TSESTree.Property | TSESTree.Pr
 /** The identifiers, strings, accesses and members with a name. */
 export const nodesNamed = ({ programs }: Pick<Suite, 'programs'>, name: string): Node[] =>
   programs.flatMap((program) => nodesByName(program).get(name) ?? []);
+
+/** The names under which a test may stub the callee. The caller's file may have imported it under another one. */
+export function stubNamesOf(call: CallExpression): string[] {
+  const callee = unwrap(call.callee);
+  const target = callee.type === 'Identifier' ? targetOf(callee, IMPORTS) : null;
+  const binder = bindingOf(callee)?.identifiers[0]?.parent;
+  const imported =
+    binder?.type === 'ImportSpecifier' ? binder.imported : binder?.type === 'Property' ? binder : null;
+  const names = [imported ? propertyName(imported) : calleeName(call), target && functionName(target)];
+  return [...new Set(names.flatMap((name) => name ?? []))];
+}
 
 /** True for a member of an object literal or class that may be a function. */
 export const isMember = (node: Node): node is Member =>
