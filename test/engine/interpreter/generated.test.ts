@@ -55,3 +55,9 @@ test.each([
   const tree: unknown = parse(code, { range: true, ecmaVersion: 'latest' });
   expect(interpretPaths(tree as Program).map(([first]) => first)).toEqual(logs);
 });
+
+test.each(['length', '0'])('the %s of a text with an unknown part is unknown', (name) => {
+  const code = `function main() { log(\`id:\${Math.random()}\`['${name}']); }`;
+  const tree: unknown = parse(code, { range: true, ecmaVersion: 'latest' });
+  expect(interpret(tree as Program)?.[0]).toContain(UNKNOWN);
+});

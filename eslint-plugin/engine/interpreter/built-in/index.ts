@@ -77,6 +77,8 @@ export function builtInProperty(self: Value, name: string, scope: Scope): Value 
     if (name === 'length') return constant(self.value.length);
     if (/^\d+$/.test(name)) return constant(self.value[Number(name)]);
   }
+  if (self.kind === 'template' && /^(?:length|\d+)$/.test(name))
+    return unknown(`${self.id}.${name}`, 'member', { name, from: [self] });
   const method = builtInMethod(self, name);
   return (
     method && {
