@@ -41,7 +41,7 @@ interface Ended {
 }
 
 /** The test has no terminal to answer in. */
-const answered = (command: string): string => command.replace(/ init$/, ' init --yes');
+const answered = (command: string): string => command.replace(/ init(?= |$)/, ' init --yes');
 
 /** Runs a command as it is typed, with the packages and the server of this test. */
 function run(cwd: string, command: string): Promise<Ended> {
@@ -69,7 +69,8 @@ const lasting = (text: string): string =>
     .trim();
 
 test('the pages show installs, and commands of every kind', () => {
-  expect(installs.length).toBeGreaterThan(2);
+  const installed = installs.flatMap(({ command }) => command.split(' ').map(packageNameOf));
+  expect(installed).toEqual(expect.arrayContaining(Object.keys(tarballs)));
   const kinds = new Set(commands.map(({ command }) => /lockproof (\S+)/.exec(command)?.[1]));
   expect([...kinds]).toEqual(
     expect.arrayContaining([
