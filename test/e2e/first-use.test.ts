@@ -150,10 +150,7 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
     it('fixes the workspace and undoes that, then adds the runtime, replays the fix and compiles', async () => {
       const { page } = workbench;
       const saveUntilFixed = (count: number) =>
-        poll(`${count} fixed files`, async () => {
-          await workbench.runCommand('File: Save All Files');
-          return countFixed() === count;
-        });
+        workbench.saveAllUntil(`${count} fixed files`, () => countFixed() === count);
       const preview = page.locator('.bulk-edit-panel');
 
       await workbench.openFile('backup.ts');

@@ -1,7 +1,6 @@
 import { afterAll, expect, it } from 'vitest';
 import { createProject } from '../extension/support/project.js';
 import { createFillers, MUTEX, mutexCaller } from '../extension/support/samples.js';
-import { poll } from './workbench/poll.js';
 import { ownVscode } from './workbench/vscode.js';
 
 const vscode = await ownVscode();
@@ -30,9 +29,6 @@ it('plans the fixes of a large repository on a click, and applies the chosen one
   const preview = page.locator('.bulk-edit-panel');
   await preview.locator('.monaco-list-row', { hasText: 'backup.js' }).waitFor();
   await preview.getByRole('button', { name: 'Apply' }).click();
-  await poll('the fixed caller', async () => {
-    await workbench.runCommand('File: Save All Files');
-    return project.read('backup.js').includes('randomUUID()');
-  });
+  await workbench.saveAllUntil('the fixed caller', () => project.read('backup.js').includes('randomUUID()'));
   expect(project.read('sweep.js')).toBe(files['sweep.js']);
 });

@@ -64,23 +64,14 @@ it('fixes a lock and its callers after a preview, and undoes that in one step', 
   });
   expect(textsOf(shop)).toEqual(before);
   await page.getByRole('button', { name: 'Apply' }).click();
-  await poll('the new texts', async () => {
-    await workbench.runCommand('File: Save All Files');
-    return shop.read('src/refunds.ts') !== before['src/refunds.ts'];
-  });
+  const isChanged = (name: string): boolean => shop.read(name) !== before[name];
+  await workbench.saveAllUntil('the new texts', () => isChanged('src/refunds.ts'));
 
   await workbench.openFile('src/locks.ts');
-  await poll('the old text', async () => {
-    if ((await workbench.editorText()).includes('redis.del')) return true;
-    await page.keyboard.press('Control+Z');
-    return false;
-  });
-  // VS Code takes one file back after the other.
-  await poll('the old texts', async () => {
-    if (Object.entries(before).every(([name, text]) => shop.read(name) === text)) return true;
-    await workbench.runCommand('File: Save All Files');
-    return false;
-  });
+  // If a second Undo comes while the first one runs, VS Code takes back only the active file.
+  await page.keyboard.press('Control+Z');
+  await poll('the old text', async () => (await workbench.editorText()).includes('redis.del'));
+  await workbench.saveAllUntil('the old texts', () => !Object.keys(before).some(isChanged));
   expect(textsOf(shop)).toEqual(before);
 
   // Data in place of the token would make the release fail.

@@ -211,6 +211,15 @@ export class Workbench {
     });
   }
 
+  /** Saves all files until that has had its effect, and no write is pending. An edit or an undo reaches one file after the other. */
+  async saveAllUntil(effect: string, holds: () => boolean): Promise<void> {
+    const unsaved = this.page.locator('.activitybar [aria-label*="unsaved file"]');
+    await poll(effect, async () => {
+      await this.runCommand('File: Save All Files');
+      return holds() && (await unsaved.count()) === 0;
+    });
+  }
+
   async closeFile(): Promise<void> {
     const tab = this.page.locator(`${EDITOR} .tab.active`);
     const name = await tab.getAttribute('data-resource-name');
