@@ -72,10 +72,15 @@ export function withHelperDefects(file: OpenFile, locks: Locks): Locks {
   return whole;
 }
 
-const findCommand = ({ site, baselineTrace, faultTrace }: Sighting): Command | undefined =>
-  [...baselineTrace.commands, ...(faultTrace?.commands ?? [])].find(({ callStack }) =>
+/** The caller may use the same helper for other keys, so a command on the lock's key is preferred. */
+function findCommand({ site, keyState, baselineTrace, faultTrace }: Sighting): Command | undefined {
+  const sent = [...baselineTrace.commands, ...(faultTrace?.commands ?? [])].filter(({ callStack }) =>
     callStack.includes(site),
   );
+  const isOnLock = ({ effects }: Command): boolean =>
+    effects.some((effect) => effect.keyState?.symbolicKey === keyState.symbolicKey);
+  return sent.find(isOnLock) ?? sent[0];
+}
 
 const idOf = (node: Node): string => `${findFile(node)?.path ?? ''} ${node.range.join()}`;
 

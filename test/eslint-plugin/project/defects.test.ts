@@ -175,3 +175,23 @@ test('a release helper makes each lock of its own file wrong, and is one defect'
     },
   ]);
 });
+
+test.each([
+  ['redis.del(key)', ''],
+  [`redis.eval("return redis.call('del', KEYS[1])", 1, key)`, "await drop('bill:note:' + id);"],
+])(
+  'of several calls of a helper that sends %s, the one with the key of the lock is reported',
+  async (command, another) => {
+    const { defects } = await analyze({
+      'store.js': `${CLIENT}export const claim = (key, value) => redis.set(key, value, 'EX', 30, 'NX');
+export async function remove(key) { await ${command}; }`,
+      'bill.js': `import { claim as take, remove as drop } from './store.js';
+export async function bill(id, charge) {
+  if (!(await take('bill:lock:' + id, crypto.randomUUID()))) return;
+  try { await drop('bill:draft:' + id); await charge(); ${another} }
+  finally { await drop('bill:lock:' + id); }
+}`,
+    });
+    expect(placesOf(defects)).toEqual([['bill.js:5']]);
+  },
+);
