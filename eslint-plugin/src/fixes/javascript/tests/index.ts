@@ -25,7 +25,7 @@ import {
 import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
 import { mayRun } from './runs.js';
 import { listScriptDoubts, listUnusedMockDoubts } from './scripts.js';
-import { isMember, listSpies, listStubUses, mayReadArgument, nodesNamed } from './stubs.js';
+import { isMember, listSpies, listStubUses, mayReadArgument, nodesNamed, stubNamesOf } from './stubs.js';
 import type { Suite } from './suite.js';
 import { testFilesOf } from './test-files.js';
 import { findWarningDoubts } from './warnings.js';
@@ -80,11 +80,13 @@ export function noteBrokenTests(file: SourceFile, candidate: Candidate): Candida
   const replaced = calls.filter(({ callee }) => isChanged(callee));
   const doubts = examineSuites({ stubbed: replaced, asserted: calls, targets: calls }, (suite) =>
     calls.flatMap((call): Caveat | [] => {
-      const name = calleeName(call) ?? '';
-      const uses = listStubUses(suite, name);
-      const node = replaced.includes(call)
-        ? (listStandIns(suite, call, name)[0] ?? listSpies(suite, name)[0] ?? uses[0]?.node)
-        : uses.find((use) => mayReadArgument(use, null))?.node;
+      const [node] = stubNamesOf(call).flatMap((name) => {
+        const uses = listStubUses(suite, name);
+        const found = replaced.includes(call)
+          ? (listStandIns(suite, call, name)[0] ?? listSpies(suite, name)[0] ?? uses[0]?.node)
+          : uses.find((use) => mayReadArgument(use, null))?.node;
+        return found ?? [];
+      });
       return node && mayRun(suite, call) ? { change: 'testExpectsCall', at: spanOf(node) } : [];
     }),
   );

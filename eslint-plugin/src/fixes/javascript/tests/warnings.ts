@@ -1,12 +1,19 @@
 /** A stub that returns nothing looks like a failed release, so a new warning runs in its test, where the logger may be a double too. */
-import { calleeName } from '../../../semantic/ast.js';
 import { isNamedAsLog } from '../../../semantic/logging.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';
 import type { CallExpression } from '../../../support/types.js';
 import type { Caveat } from '../../plan/draft.js';
 import { examineSuites } from './candidates.js';
 import { mayRun } from './runs.js';
-import { constantReplyOf, isMember, listSpies, listStubUses, nodesNamed, siblingOf } from './stubs.js';
+import {
+  constantReplyOf,
+  isMember,
+  listSpies,
+  listStubUses,
+  nodesNamed,
+  siblingOf,
+  stubNamesOf,
+} from './stubs.js';
 import type { Suite } from './suite.js';
 
 const OTHER_LEVELS = ['debug', 'error', 'info', 'log'];
@@ -29,11 +36,10 @@ export function findWarningDoubts(release: CallExpression): Caveat[] {
   });
 }
 
-function mayFail(suite: Suite, release: CallExpression): boolean {
-  const name = calleeName(release) ?? '';
-  return (
-    listSpies(suite, name).length > 0 ||
-    listStubUses(suite, name).some(({ isAssertion }) => !isAssertion) ||
-    nodesNamed(suite, name).some((node) => isMember(node) && !constantReplyOf(node.value ?? node))
+const mayFail = (suite: Suite, release: CallExpression): boolean =>
+  stubNamesOf(release).some(
+    (name) =>
+      listSpies(suite, name).length > 0 ||
+      listStubUses(suite, name).some(({ isAssertion }) => !isAssertion) ||
+      nodesNamed(suite, name).some((node) => isMember(node) && !constantReplyOf(node.value ?? node)),
   );
-}

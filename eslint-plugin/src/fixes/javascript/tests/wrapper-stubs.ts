@@ -21,7 +21,15 @@ import { block, insertAfter, stringLiteral } from '../text/edits.js';
 import type { ChangedUse } from './change.js';
 import { callsIn, isCallOf } from './frameworks.js';
 import { addMember, addMethod, typeWith } from './new-members.js';
-import { callsOwnMethod, isMember, listSpies, nodesNamed, siblingOf, type Member } from './stubs.js';
+import {
+  callsOwnMethod,
+  isMember,
+  listSpies,
+  nodesNamed,
+  siblingOf,
+  stubNamesOf,
+  type Member,
+} from './stubs.js';
 import type { Suite } from './suite.js';
 
 /** Null if the suite runs the wrapper's own code. Its double of the client then matters instead. */
@@ -31,8 +39,9 @@ export function listWrapperDoubts(
   runs: (call: Node) => boolean,
 ): Caveat[] | null {
   const { call, command } = use;
-  const name = calleeName(call) ?? '';
-  const [spies, mentions] = [listSpies(suite, name), nodesNamed(suite, name)];
+  const names = stubNamesOf(call);
+  const spies = names.flatMap((name) => listSpies(suite, name));
+  const mentions = names.flatMap((name) => nodesNamed(suite, name));
   const [first] = [...spies, ...mentions];
   if (!first || !runs(call) || (spies.length === 0 && runs(command.call))) return null;
   const replacement = findReplacement(use);
