@@ -7,7 +7,7 @@ import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../work
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { Program } from '../support/types.js';
 import { outlineOf } from '../frontends/parse/observed.js';
-import { Cache } from '../workspace/cache.js';
+import type { Cache } from '../workspace/cache.js';
 import { flatten, inputOfSettings, positionsIn } from '../workspace/inputs.js';
 import { namesOwnModule } from '../workspace/resolver.js';
 import { Results, type ResultsState } from '../workspace/results.js';
@@ -21,13 +21,14 @@ import { HelperGraph, type HelpersState } from './helpers.js';
 import { isScript, languageOfFile, type LanguageId } from '../workspace/languages.js';
 import { codeOf, isComponent } from '../frontends/parse/components.js';
 import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.js';
-import { exceedsHeap, readHeapLimit } from '../frontends/parse/limits.js';
+import { exceedsHeap } from '../frontends/parse/limits.js';
 import { lazy, once } from '../support/once.js';
 import type { TextFilter } from '../workspace/source-index.js';
 import type { SearchScope } from '../workspace/searches.js';
 import { LAYOUT } from '../workspace/store.js';
 import type { Workspace } from '../workspace/workspace.js';
 import type { SourceFile } from '../semantic/sources.js';
+import { createAnalysisCache, createTreeCache } from './memory.js';
 import { mayCallHelper } from './providers.js';
 import { createSourceFile } from './source-file.js';
 import { countParse } from './work.js';
@@ -38,15 +39,8 @@ const MAX_IMPORTED_CHARS = 300_000;
 /** The original, the fixed file, and that of the previous candidate. */
 const TREES_PER_FIX = 3;
 
-/** In characters of source. A tree takes about 40 bytes per character. */
-const PARSED_CAPACITY = { own: 2_500_000, guest: 800_000 };
 /** Of the files as they were read. A guest keeps none, and reads a file again after its text has been dropped. */
 const OWN_BYTE_CAPACITY = 200 * 2 ** 20;
-/** In interpreter steps of the traces that are kept. */
-const OPEN_CAPACITY = { own: 700_000, guest: 60_000 };
-const OPEN_OVERHEAD = 500;
-/** A small heap keeps fewer steps, so that the traces and their fix plans fill only a part of it. */
-const HEAP_BYTES_PER_STEP = 3_000;
 /** Recording the reads of a tree takes memory for each variable, which a huge file cannot spare. */
 const MAX_DIVIDED_CHARS = 1_000_000;
 
@@ -129,11 +123,8 @@ export class ProjectModel {
     this.checkCancelled = options.checkCancelled ?? (() => undefined);
     if (options.ownsProcess) workspace.store.byteCapacity = OWN_BYTE_CAPACITY;
     const share = options.ownsProcess ? 'own' : 'guest';
-    this.parsed = new Cache<SourceFile | Error>(inputs, PARSED_CAPACITY[share], (file) =>
-      file instanceof Error ? 1 : file.sourceCode.ast.range[1],
-    );
-    const keptSteps = Math.min(OPEN_CAPACITY[share], readHeapLimit() / HEAP_BYTES_PER_STEP);
-    this.opened = new Cache<OpenFile>(inputs, keptSteps, () => OPEN_OVERHEAD);
+    this.parsed = createTreeCache(inputs, share);
+    this.opened = createAnalysisCache(inputs, share);
     this.edits = new Edits(workspace, (path, text) => this.parseText(path, text, 'compare'));
     this.results = new Results(inputs, {
       evaluate: (key) => evaluateQuery(this, key),

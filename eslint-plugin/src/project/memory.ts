@@ -1,0 +1,31 @@
+/** How many syntax trees and analyses a model keeps in memory. */
+import { readHeapLimit } from '../frontends/parse/limits.js';
+import type { SourceFile } from '../semantic/sources.js';
+import { Cache } from '../workspace/cache.js';
+import type { Inputs } from '../workspace/inputs.js';
+import type { OpenFile } from './open-file.js';
+
+/** Whether the process is ours alone, or that of a host such as ESLint. */
+type Share = 'own' | 'guest';
+
+/** In characters of source. A tree takes about 40 bytes per character. */
+const TREE_CAPACITY = { own: 2_500_000, guest: 800_000 };
+/** The scopes and facts that come with a tree, however short its file is. */
+const TREE_OVERHEAD = 2_000;
+/** In interpreter steps of the traces that are kept. */
+const ANALYSIS_CAPACITY = { own: 700_000, guest: 60_000 };
+const ANALYSIS_OVERHEAD = 500;
+/** A small heap keeps less, so that trees, traces and fix plans fill only a part of it. */
+const HEAP_BYTES = { perCharacter: 400, perStep: 3_000 };
+
+export const createTreeCache = (inputs: Inputs, share: Share): Cache<SourceFile | Error> =>
+  new Cache(inputs, Math.min(TREE_CAPACITY[share], readHeapLimit() / HEAP_BYTES.perCharacter), (file) =>
+    file instanceof Error ? 1 : file.sourceCode.ast.range[1] + TREE_OVERHEAD,
+  );
+
+export const createAnalysisCache = (inputs: Inputs, share: Share): Cache<OpenFile> =>
+  new Cache<OpenFile>(
+    inputs,
+    Math.min(ANALYSIS_CAPACITY[share], readHeapLimit() / HEAP_BYTES.perStep),
+    () => ANALYSIS_OVERHEAD,
+  );
