@@ -62,6 +62,12 @@ export function ancestorsOf(node: Node): Node[] {
   return ancestors;
 }
 
+/** The node that receives the result of an expression, after any `await`. */
+export const consumerOf = (node: Node): Node | undefined =>
+  ancestorsOf(node).find(({ type }) => type !== 'AwaitExpression');
+
+export const isResultDiscarded = (call: Node): boolean => consumerOf(call)?.type === 'ExpressionStatement';
+
 /** A function's own name, or that of its variable, property, route or event. */
 export function functionName(fn: FunctionNode): string | null {
   if (fn.id?.type === 'Identifier') return fn.id.name;

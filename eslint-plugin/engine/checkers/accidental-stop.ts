@@ -1,8 +1,6 @@
 /** Finds a refused request that stops although nothing has tested the reply of its acquire. Such a run does not show that the lock excludes. */
 import { eventIds } from '../explore/contended-run.js';
 import { readsKey, type LockContext } from '../explore/key-context.js';
-import { replySites } from '../explore/reply-flow.js';
-import { ancestorsOf, type Node } from '../syntax.js';
 import { isWork } from './critical-section.js';
 
 export function isStoppedByAccident(lock: LockContext): boolean {
@@ -26,16 +24,13 @@ function failsOnNull({ baselineTrace, keyState, contended }: LockContext, partin
   return baselineTrace.run.nullReads.length === 0 && run.nullReads.some((at) => at > from && at <= to);
 }
 
-/** True if the reply is dropped, and both runs do some work before they read the key. */
+/** True if both runs do the same work and then read the key, so the reply has kept the refused one from nothing. */
 function worksUntilOwnerCheck({ keyState, contended }: LockContext, parting: number): boolean {
   const { events, commands } = contended.trace;
   const refused = commands[keyState.acquire.number];
-  if (!refused || !replySites(keyState.acquire, refused).some(isDropped)) return false;
+  if (!refused) return false;
   const shared = contended.eventsIfRefused.slice(0, parting);
   const check = commands.find((command) => command.number > refused.number && readsKey(command, keyState));
   const checkedAt = shared.findIndex((event) => event === events[check?.eventIndex ?? -1]);
   return shared.slice(0, Math.max(checkedAt, 0)).some((event) => event.kind === 'call' && isWork(event));
 }
-
-const isDropped = (call: Node): boolean =>
-  ancestorsOf(call).find(({ type }) => type !== 'AwaitExpression')?.type === 'ExpressionStatement';

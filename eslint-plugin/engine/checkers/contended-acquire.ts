@@ -7,6 +7,7 @@ import {
   damageToCompetitor,
   entryOf,
   hasEffect,
+  isCompareAndDelete,
   readBeforeAcquire,
   readsKey,
   type KeyUse,
@@ -125,7 +126,7 @@ function awaitsImpossibleRefusal({ baselineTrace, keyState, uses, contended }: L
     keyState.acquire.args.slice(2).every((arg, index) => arg.kind === 'constant' || index === 1) &&
     !spreadsUnknownOptions(keyState.acquire) &&
     !readBeforeAcquire(baselineTrace, keyState) &&
-    uses.some((use) => hasEffect(use, 'delete') && use.command.ownerChecks.length > 0)
+    uses.some(isCompareAndDelete)
   );
 }
 

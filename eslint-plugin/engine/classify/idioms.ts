@@ -1,7 +1,13 @@
 /** The compound conditions of the evidence table, each named after the idiom that it recognises. */
 import { mayBeLock, mayStandForAcquire, readsReply, storesCallResult } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
-import { comparesToken, entryOf, hasEffect, initialValue } from '../explore/key-context.js';
+import {
+  comparesToken,
+  entryOf,
+  hasEffect,
+  initialValue,
+  isCompareAndDelete,
+} from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
 import { unreachedBy } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
@@ -56,14 +62,13 @@ export const isOwnedByRequest = (facts: Facts): boolean =>
 
 /** The code expects its SET to be refused, and removes the key by an atomic compare-and-delete. Only a lock needs both. */
 export const isReleasedByComparison = (facts: Facts): boolean =>
-  (readsReply(facts.keyState) || facts.checksReply) &&
-  facts.mutations.some((use) => hasEffect(use, 'delete') && use.command.ownerChecks.length > 0);
+  (readsReply(facts.keyState) || facts.checksReply) && facts.mutations.some(isCompareAndDelete);
 
 /** The same signs, but the SET's reply goes to a caller that was not run. It may as well record the latest owner of something. */
 export const isComparedWithoutNx = ({ baselineTrace, keyState, mutations }: Facts): boolean =>
   !mayBeLock(baselineTrace, keyState) &&
   mayStandForAcquire(baselineTrace, keyState) &&
-  mutations.some((use) => hasEffect(use, 'delete') && use.command.ownerChecks.length > 0);
+  mutations.some(isCompareAndDelete);
 
 /** The textbook lock: a tested conditional acquire, work, and a release. */
 export const isCriticalSection = (facts: Facts): boolean =>

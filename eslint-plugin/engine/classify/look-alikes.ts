@@ -22,7 +22,7 @@ import { hasLockWord, isLockedState, isSendName, isTokenName } from '../knowledg
 import { isImmediate } from '../models/redis/commands.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { ancestorsOf, lastName } from '../syntax.js';
+import { isResultDiscarded, lastName } from '../syntax.js';
 import { hasCall, pollsKey, releasesWithToken } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { hasLockingCaller } from './names.js';
@@ -257,8 +257,7 @@ export function isDocument({ keyState, names }: Facts): boolean {
 export function isInitialValue(facts: Facts): boolean {
   const { keyState, creation, names } = facts;
   if (creation !== 'acquire' || storesOwner(keyState)) return false;
-  const user = ancestorsOf(keyState.acquire.site).find(({ type }) => type !== 'AwaitExpression');
-  const isDiscarded = !keyState.expiry && !names.lock && user?.type === 'ExpressionStatement';
+  const isDiscarded = !keyState.expiry && !names.lock && isResultDiscarded(keyState.acquire.site);
   return (isDiscarded && !storesFlag(keyState)) || isReadBackByScript(facts);
 }
 

@@ -23,7 +23,7 @@ import {
 } from '../knowledge/vocabulary.js';
 import { sharedPattern } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
-import { ancestorsOf, lastName } from '../syntax.js';
+import { consumerOf, lastName } from '../syntax.js';
 import type { KeyOnPath } from './key-on-path.js';
 
 export interface NameFacts {
@@ -115,7 +115,7 @@ export const isSetNxWrapper = ({ acquire }: KeyState): boolean =>
 /** True for `const locked = await redis.get(key)` before the SET. */
 export function isReadAsLock({ baselineTrace, keyState }: KeyOnPath): boolean {
   const read = readBeforeAcquire(baselineTrace, keyState);
-  const target = read && ancestorsOf(localSite(read)).find(({ type }) => type !== 'AwaitExpression');
+  const target = read && consumerOf(localSite(read));
   const name = target?.type === 'VariableDeclarator' ? lastName(target.id) : '';
   return isLockedState(name) || namesLockKey(name);
 }

@@ -200,6 +200,11 @@ const WITHOUT_NX: Section = {
   otherwise: ['notALock', 'storesData'],
 };
 
+const hasSignOfRelease = (facts: Facts): boolean =>
+  [mayBeReleasedExternally, hasUnreachedRelease, hasUnpairedComparison, isReadInCleanUp].some((test) =>
+    test(facts),
+  );
+
 /** A key that this file sets, and neither deletes nor renews. */
 const ACQUIRE_ONLY: Section = {
   rows: [
@@ -214,8 +219,7 @@ const ACQUIRE_ONLY: Section = {
     ['confirmed', 'excludesCompetitor', ignoresRespectedAcquire],
     ['confirmed', 'conditionalAcquire', (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState)],
     ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
-    ['undecided', 'noReleaseFound', (f) => mayBeReleasedExternally(f) || hasUnreachedRelease(f)],
-    ['undecided', 'noReleaseFound', (f) => hasUnpairedComparison(f) || isReadInCleanUp(f)],
+    ['undecided', 'noReleaseFound', hasSignOfRelease],
     ['notALock', 'leftToExpire', isCooldownThroughHelper],
     ['undecided', 'noReleaseFound', hasAnySignOfLock],
   ],

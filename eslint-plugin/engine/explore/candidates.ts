@@ -3,7 +3,7 @@ import { leavesOf, type Value } from '../interpreter/values.js';
 import { hasLockWord, isAcquireName, isLockFunctionName } from '../knowledge/vocabulary.js';
 import { isIgnored } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { ancestorsOf } from '../syntax.js';
+import { consumerOf } from '../syntax.js';
 import { creationKind, readBeforeAcquire } from './key-context.js';
 import { callerNames, entryNames, isCalledLockKey, wordsOf } from './names.js';
 import { scanOf } from './prescan/scanned-files.js';
@@ -45,9 +45,8 @@ export function readsReply({ acquire, key }: KeyState): boolean {
 export function mayStandForAcquire({ context }: Trace, keyState: KeyState): boolean {
   if (context.hasThreads || creationKind(keyState) !== 'write' || scanOf(context).lockCalls.size > 0)
     return false;
-  const user = ancestorsOf(keyState.acquire.site).find(({ type }) => type !== 'AwaitExpression');
   return /^(?:BinaryExpression|ConditionalExpression|ReturnStatement|ArrowFunctionExpression)$/.test(
-    user?.type ?? '',
+    consumerOf(keyState.acquire.site)?.type ?? '',
   );
 }
 

@@ -78,6 +78,9 @@ export const comparesToken = ({ name, library }: Command): boolean =>
 export const hasEffect = ({ effect }: KeyUse, ...kinds: readonly EffectKind[]): boolean =>
   kinds.includes(effect.kind);
 
+export const isCompareAndDelete = (use: KeyUse): boolean =>
+  hasEffect(use, 'delete') && use.command.ownerChecks.length > 0;
+
 /** True for a release, whether or not it has removed the key. */
 export const triesToRelease = ({ effect }: KeyUse): boolean =>
   effect.kind === 'delete' || effect.attempted === 'delete';

@@ -17,10 +17,10 @@ import {
 import type { Command, Effect, KeyState } from '../models/redis/server.js';
 import { isFunction, nodesWithin, type Node } from '../syntax.js';
 import { withLockBudget } from './budget.js';
-import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire, readsReply } from './candidates.js';
-import { readsValue } from './control-dependence.js';
+import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire } from './candidates.js';
 import { comparesToken, creationKind } from './key-context.js';
 import { isCalledLockKey } from './names.js';
+import { checksOwnerOf, isReleasedByScript } from './owner-pairs.js';
 import { forwardsCommand, isLockCandidate, lastSegment, unreachedBy, type Path } from './path.js';
 import { scanOf } from './prescan/scanned-files.js';
 import type { KeySource } from './receivers.js';
@@ -298,45 +298,6 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
         (isRelease && keyState.acquire.effects.some((effect) => effect.kind === 'acquire'))
       );
     }),
-  );
-}
-
-/**
- * True if the acquire stores an owner with a TTL and the partner only checks the owner and acts. Such a pair needs no
- * names.
- */
-function checksOwnerOf(keyState: KeyState, { commands }: Trace): boolean {
-  const expectsRefusal = creationKind(keyState) === 'acquire' || readsReply(keyState);
-  if (!expectsRefusal || !keyState.expiry || keyState.value.kind === 'constant') return false;
-  const effects = commands.flatMap((command) => command.effects);
-  // A script may receive the whole key as a parameter, such as `handle.key`.
-  const patterns = [keyState.pattern, ...(commands.every(comparesToken) ? ['*'] : [])];
-  return (
-    effects.every(({ key }) => patterns.includes(patternOf(key))) &&
-    effects.some(({ kind }) => kind === 'miss') &&
-    commands.some((command) => comparesToken(command) || readsValue(command))
-  );
-}
-
-/**
- * True if the partner only sends a known script for the held key. That pairs even a SET which lacks NX or a TTL, unless it lacks one
- * only on one branch, as that of a general wrapper does.
- */
-function isReleasedByScript(keyState: KeyState, acquirer: Trace, { commands }: Trace): boolean {
-  const { acquire, expiry, pattern, value } = keyState;
-  const isIncomplete =
-    creationKind(keyState) === 'acquire' ? !expiry : mayStandForAcquire(acquirer, keyState);
-  const isOnBranch = acquirer.run.branches.some(
-    ({ loading, eventIndex }) => !loading && eventIndex <= acquire.eventIndex,
-  );
-  if (!isIncomplete || isOnBranch || value.kind === 'constant') return false;
-  // Any key would also match a marker, which has no TTL.
-  const patterns = expiry ? [pattern, '*'] : [pattern];
-  const effects = commands.flatMap((command) => command.effects);
-  return (
-    commands.every(({ script, library }) => script !== undefined || library !== null) &&
-    effects.every(({ key }) => patterns.includes(patternOf(key))) &&
-    effects.some(({ kind }) => kind === 'miss')
   );
 }
 

@@ -1,5 +1,5 @@
 /** Lexical scopes and call frames. */
-import type { FunctionNode, Node } from '../syntax.js';
+import { ancestorsOf, isFunction, type FunctionNode, type Node } from '../syntax.js';
 import type { Module } from './module.js';
 import type { Run } from './run.js';
 import { MARK_OF_B, withoutMark } from './second-request.js';
@@ -66,6 +66,15 @@ export class Activation {
   /** The site for implicit calls, such as getters. */
   get here(): Node {
     return this.site ?? this.module.program;
+  }
+
+  /** True if a module's top-level code has led to this call site, through any number of calls. */
+  isReachedFromTopLevel(site: Node): boolean {
+    const isStaticInitialiser = !this.fn && this.self.kind === 'class';
+    if (this.caller && !isStaticInitialiser)
+      return !!this.site && this.caller.isReachedFromTopLevel(this.site);
+    const isCall = site.type === 'CallExpression' || site.type === 'NewExpression';
+    return isCall && this.run.loading && !ancestorsOf(site).some(isFunction);
   }
 
   /** Identifies this evaluation of a node within the call. */

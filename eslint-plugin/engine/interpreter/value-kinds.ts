@@ -57,6 +57,8 @@ export interface Fresh {
   readonly source: FreshSource;
   /** `once` means at load time, so all requests share it. */
   readonly created: 'once' | 'perRequest';
+  /** True if a module's top-level code led to it. No new object then brings another one. */
+  readonly isOfModule?: boolean;
   readonly by: Request;
   /** The call that generated it. */
   readonly site?: Node;

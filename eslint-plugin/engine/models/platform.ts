@@ -158,13 +158,15 @@ export class Platform {
     // `process.off('SIGTERM', close)` calls nothing.
     if (handlers.length > 0 && UNSUBSCRIBES.test(name)) return call.self ?? UNDEFINED;
     // Every call of `os.hostname()` gives the same name.
-    if (source === 'host' && args.length === 0) return { ...fresh(source, source, 'once'), site };
+    if (source === 'host' && args.length === 0)
+      return { ...fresh(source, source, 'once'), site, isOfModule: activation.isReachedFromTopLevel(site) };
     const derives = isDerived && args.length > 0;
     if (source && !derives && functionsIn(args).length === 0) {
       const created = run.loading ? 'once' : 'perRequest';
       const generated: Value = {
         ...fresh(source, activation.idAt(site), created, activation.request),
         site,
+        isOfModule: activation.isReachedFromTopLevel(site),
         isText,
         ...(isGuessed && { approximation: 'name' }),
       };

@@ -29,6 +29,14 @@ test.each([
     'a check of the owner in the middle of the work',
     `${SET}; try { await db.pack(id); if ((await redis.get(key)) !== token) return; await db.ship(id); } ${RELEASE}`,
   ],
+  [
+    'such a check, after it has logged the reply',
+    `const ok = ${SET}; console.log(ok); try { await db.pack(id); if ((await redis.get(key)) !== token) return; await db.ship(id); } ${RELEASE}`,
+  ],
+  [
+    'such a check, after it has stored the reply',
+    `const state = { held: (${SET}) === 'OK' }; try { await db.pack(id); if ((await redis.get(key)) === token) await db.ship(id); } ${RELEASE}`,
+  ],
 ])('a refused request does not show exclusion if it is stopped only by %s', async (_, body) => {
   expect(await locksOf(sell(body))).toMatchObject([
     { verdict: 'undecided', gaps: [{ kind: 'refusalNotTested' }] },
@@ -70,10 +78,23 @@ ${decorator} export class Berth {
 test.each([
   ['@Injectable({ scope: Scope.REQUEST })', 'const OWNER = randomUUID();'],
   ['@Provide()', 'const OWNER = `worker-${randomUUID()}`;'],
+  ['@Injectable({ scope: Scope.REQUEST })', 'const make = () => randomUUID(); const OWNER = make();'],
+  ['@Provide()', 'class Ids { next() { return randomUUID(); } } const OWNER = new Ids().next();'],
+  ['@Provide()', 'class Host { static id = randomUUID(); } const OWNER = Host.id;'],
 ])('an object for each request, by %s, does not excuse a token of the module', async (decorator, made) => {
   const [lock] = await locksOf(berth(decorator, made));
   expect(lock?.verdict).toMatch(/^(?:wrong|undecided)$/);
 });
+
+test.each(['owner = randomUUID();', 'owner = make();'])(
+  'an object for each request may hold its token as %s',
+  async (field) => {
+    const code = berth('@Provide()', 'const make = () => randomUUID();')
+      .replace('constructor', `${field} constructor`)
+      .replaceAll('OWNER', 'this.owner');
+    expect(await locksOf(code)).toMatchObject([{ verdict: 'pass' }]);
+  },
+);
 
 const LEAVE = `export async function leave(key, token) { if (!(await redis.eval(UNLOCK, 1, key, token))) console.warn('lost'); }`;
 
@@ -82,6 +103,14 @@ test.each([
   [
     'undecided',
     'export async function enter(key, token) { return (await redis.set(key, token, { EX: 30 })) ? token : null; }',
+  ],
+  [
+    'undecided',
+    "export async function enter(key, token) { if (!key) throw new Error('key'); return (await redis.set(key, token, 'EX', 30)) === 'OK'; }",
+  ],
+  [
+    'wrong',
+    "export async function enter(key, token) { if (redis.status !== 'ready' || !token) return false; return (await redis.set(key, token, 'NX')) === 'OK'; }",
   ],
   ['wrong', "export const enter = async (key, token) => (await redis.set(key, token, 'NX')) === 'OK';"],
 ])(

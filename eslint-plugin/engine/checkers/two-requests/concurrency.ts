@@ -27,6 +27,7 @@ import {
   functionName,
   isFunction,
   isLoop,
+  isResultDiscarded,
   lastName,
   unwrapExpression,
   type ClassNode,
@@ -117,15 +118,7 @@ function releasesWholeTable(release: Command, acquire: Command): boolean {
 
 function isMadeByModule(keyState: KeyState): boolean {
   const inputs = leavesOf(initialValue(keyState)).filter(({ kind }) => kind !== 'constant');
-  return (
-    inputs.length > 0 &&
-    inputs.every(
-      (input) =>
-        input.kind === 'fresh' &&
-        !!input.site &&
-        !ancestorsOf(input.site).some((node) => isFunction(node) || node.type === 'ClassBody'),
-    )
-  );
+  return inputs.length > 0 && inputs.every((input) => input.kind === 'fresh' && input.isOfModule);
 }
 
 const runsCallersWork = ({ baselineTrace: { events } }: KeyContext): boolean =>
@@ -202,10 +195,7 @@ function findSingleCall(call: Activation): BasisName | null {
   const { fn, site, module } = call;
   if (mayBeRegistered(call)) return 'overlapNotFollowed';
   // `await connect(async () => { … })` as a statement
-  if (site?.type === 'CallExpression')
-    return ancestorsOf(site).find(({ type }) => type !== 'AwaitExpression')?.type === 'ExpressionStatement'
-      ? 'singleHolder'
-      : null;
+  if (site?.type === 'CallExpression') return isResultDiscarded(site) ? 'singleHolder' : null;
   if (!fn) return null;
   if (isStartupHook(functionName(fn)) || isOnlyCalledDirectly(fn, module.program)) return 'singleHolder';
   return isStartupName(functionName(fn)) ? 'overlapNotFollowed' : null;
