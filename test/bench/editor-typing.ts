@@ -9,7 +9,7 @@ import { CancellationTokenSource, DocumentDiagnosticRequest } from 'vscode-langu
 import { LanguageServer } from '../extension/support/language-server.js';
 import { createProject } from '../extension/support/project.js';
 import { until } from '../support/until.js';
-import { cpuMsOf, median, parseMsOf, peakMemoryMbOf } from './editor/cpu.js';
+import { cpuMsOf, median, parseMsOf, peakMemoryMbOf, untilIdle } from './editor/cpu.js';
 import { writeServices } from './editor/services.js';
 
 /** V8 is still compiling both the parser and the analysis during these rounds. */
@@ -17,6 +17,8 @@ const WARM_UP = 30;
 const ROUNDS = 11;
 const BURST_KEYS = 10;
 const KEY_INTERVAL_MS = 120;
+/** Longer than the pause after which the server analyses a long file. */
+const QUIET_MS = 2_000;
 const MAX_RATIO = 4;
 const MAX_MEMORY_MB = 300;
 
@@ -52,6 +54,15 @@ async function measure(path: string) {
   const keys = await type(WARM_UP + ROUNDS, inCode);
   const code = median(keys.slice(WARM_UP));
   const comment = median(await type(ROUNDS, (typed) => `${text}\n// ${typed}\n`));
+  await untilIdle(pid, QUIET_MS);
+  const withPause = await sampleCpuMs(pid, ROUNDS, (typed) =>
+    Promise.resolve(async () => {
+      await document.change(inCode(`z${typed}`));
+      await document.diagnostics();
+      await untilIdle(pid, QUIET_MS);
+      await document.diagnostics();
+    }),
+  );
   const afterCancel = await sampleCpuMs(pid, ROUNDS, async (typed) => {
     // An edit that looks like lock code is analysed at once, even in a long file.
     await document.change(`${text}\nconst lockKey${typed} = 1;\n`);
@@ -86,6 +97,7 @@ async function measure(path: string) {
     'keys 6–10': `${median(keys.slice(5, 10)).toFixed(0)} ms`,
     'warm key in code': withRatio(code),
     [`per key of ${BURST_KEYS}`]: withRatio(burst),
+    'key and pause': withRatio(median(withPause)),
     'key in comment': withRatio(comment),
     'other file after cancel': withRatio(median(afterCancel)),
     'peak MB': Math.round(memory),
