@@ -18,7 +18,7 @@ import { groupBy } from '../support/groups.js';
 import installFolder from '../install-folder.cjs';
 import { once } from '../support/once.js';
 import { presetSettings } from '../rules/presets.js';
-import { findCallerRace, type CallerRace } from '../locks/caller-race.js';
+import { listCallerRaces, type CallerRace } from '../locks/caller-race.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import { readSettings, type LockproofSettings, type Preset } from '../workspace/settings.js';
 import type { Text } from '../support/text.js';
@@ -226,12 +226,14 @@ export class Project {
     messageId: string,
     options: RequestOptions = {},
   ): Promise<CallerRace | null> {
-    return this.run(call.path, options, () =>
-      this.model.derive('callerRace', `${messageId} ${call.range.join()} ${call.path}`, () => {
+    return this.run(call.path, options, () => {
+      // One result serves all calls, because a key with an offset would not outlive an edit.
+      const races = this.model.deriveMovable(`races of ${messageId}`, call.path, () => {
         const file = this.model.open(call.path);
-        return file && findCallerRace(file.locks(), call.range, messageId);
-      }),
-    );
+        return file ? listCallerRaces(file.locks(), file.facts().sourceCode.ast, messageId) : [];
+      });
+      return races.find(({ range }) => range.join() === call.range.join())?.own ?? null;
+    });
   }
 
   /** The locks that race because of a helper's finding. */

@@ -1,5 +1,6 @@
 /** The race that a helper's defect causes for one caller, with that caller's key, TTL and lines. */
-import type { Range } from '../support/types.js';
+import { contains } from 'lockproof-engine/syntax';
+import type { Node, Range } from '../support/types.js';
 import type { Locks } from './index.js';
 import type { LockOutline } from './outline-steps.js';
 import { outlineOf } from './outline.js';
@@ -11,21 +12,25 @@ export interface CallerRace {
   readonly outline: LockOutline;
 }
 
-/** @param call the range of a call of the helper. Null unless the runs of that call's lock show the defect. */
-export function findCallerRace({ locks }: Locks, call: Range, defect: string): CallerRace | null {
+/** The races that a defect causes at the calls of one file. A call has none unless the runs of its lock show the defect. */
+export function listCallerRaces(
+  { locks }: Locks,
+  program: Node,
+  defect: string,
+): { readonly range: Range; readonly own: CallerRace }[] {
+  const races = new Map<Node, CallerRace>();
   for (const lock of locks) {
-    const site = lock.commands
-      .flatMap(({ command }) => command.callStack)
-      .find(({ range }) => range[0] === call[0] && range[1] === call[1]);
-    if (!site) continue;
-    for (const sighting of lock.sightings.filter((each) => each.defect === defect)) {
-      const race = raceOf({ ...sighting, site }, lock);
-      // The offsets of a statement in the helper's script mean nothing in this file.
-      const steps = race?.steps.map((step) =>
-        step.isHarm && sighting.range ? { ...step, range: site.range } : step,
-      );
-      if (race && steps) return { race: { ...race, steps }, outline: outlineOf(lock) };
-    }
+    const calls = new Set(lock.commands.flatMap(({ command }) => command.callStack));
+    const sites = [...calls].filter((site) => contains(program, site));
+    for (const sighting of lock.sightings.filter((each) => each.defect === defect))
+      for (const site of sites.filter((each) => !races.has(each))) {
+        const race = raceOf({ ...sighting, site }, lock);
+        // The offsets of a statement in the helper's script mean nothing in this file.
+        const steps = race?.steps.map((step) =>
+          step.isHarm && sighting.range ? { ...step, range: site.range } : step,
+        );
+        if (race && steps) races.set(site, { race: { ...race, steps }, outline: outlineOf(lock) });
+      }
   }
-  return null;
+  return Array.from(races, ([{ range }, own]) => ({ range, own }));
 }

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { Linter } from 'eslint';
 import plugin from 'eslint-plugin-lockproof';
+import { createProject } from 'eslint-plugin-lockproof/project';
 import { expect, test } from 'vitest';
 import { recordWork, sumWork } from '../../support/work.js';
 import { blindLock, CLIENT, setUp, WRONG } from './support.js';
@@ -224,4 +225,32 @@ test("the verdict of one caller needs no run of the helper's other callers", asy
   expect(await listRun('load.js')).not.toContain('moor.js');
   expect(await locks(['load.js'])).toMatchObject([{ verdict: 'pass' }]);
   expect(await listRun('docks.js')).toContain('moor.js');
+});
+
+test.each([
+  ['a new constant', (text: string) => `const depth = 1;\n\n${text}`],
+  ['an edit of another function', (text: string) => text.replace("'dock'", "\n'the old dock'")],
+])("the race at a helper's call outlives %s, and moves with its lines", async (_, edit) => {
+  const caller = `import { lock, unlock } from './docks.js';
+    export function name() { return ['dock'].join(); }
+    export async function load(id) {
+      if (!(await lock('dock:' + id, crypto.randomUUID()))) return;
+      try { await lift(id); } finally { await unlock('dock:' + id); }
+    }`;
+  const helper = `${CLIENT}export const lock = (key, token) => redis.set(key, token, 'EX', 9, 'NX');
+    export const unlock = (key) => redis.del(key);`;
+  const { project, root, at } = setUp({ 'docks.js': helper, 'load.js': caller });
+  const call = "unlock('dock:' + id)";
+  const raceIn = (asked: typeof project, text: string) => {
+    asked.setText(at('load.js'), text);
+    const start = text.indexOf(call);
+    return asked.callerRace({ path: at('load.js'), range: [start, start + call.length] }, 'blindDelete');
+  };
+  const before = await raceIn(project, caller);
+  expect(await recordWork(() => raceIn(project, edit(caller)))).not.toContainEqual(
+    expect.objectContaining({ runs: 1 }),
+  );
+  const after = await raceIn(project, edit(caller));
+  expect(after).not.toEqual(before);
+  expect(after).toEqual(await raceIn(createProject({ root }), edit(caller)));
 });
