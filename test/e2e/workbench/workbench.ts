@@ -15,6 +15,8 @@ export class Workbench {
   readonly page: Page;
   readonly #path: string;
   readonly #places: Pick<Places, 'pictures' | 'failures'>;
+  /** Where the quick-fix menu was opened last. */
+  #menuPlace: readonly [line: number, column: number] = [1, 1];
 
   /** @param path the folder or `.code-workspace` file to show @param places folders for screenshots */
   constructor(page: Page, path: string, places: Pick<Places, 'pictures' | 'failures'>) {
@@ -162,6 +164,9 @@ export class Workbench {
 
   /** Opens the quick-fix menu at a 1-based place of the active editor. Returns the titles in it. */
   async openQuickFixes(line: number, column: number): Promise<string[]> {
+    this.#menuPlace = [line, column];
+    // Where the mouse rests, a hover may come up over the menu.
+    await this.page.mouse.move(0, 0);
     await this.goTo(line, column);
     const entries = this.page.locator(MENU_ENTRY);
     await poll('the quick-fix menu', async () => {
@@ -185,6 +190,8 @@ export class Workbench {
   async pickQuickFix(title: string): Promise<void> {
     const focused = this.page.locator(`${MENU_ENTRY}.focused .title`).first();
     await poll(`the menu entry ${title}`, async () => {
+      // The menu closes when anything else takes the focus.
+      if ((await this.page.locator(MENU_ENTRY).count()) === 0) await this.openQuickFixes(...this.#menuPlace);
       if ((await focused.count()) > 0 && (await focused.innerText()).trim() === title) return true;
       await this.page.keyboard.press('ArrowDown');
       return false;
