@@ -2,6 +2,7 @@
 import type { Branch } from '../interpreter/run.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import { withLockBudget } from './budget.js';
 import { mayStandForAcquire, readsReply } from './candidates.js';
 import { readsValue } from './control-dependence.js';
 import { comparesToken, creationKind } from './key-context.js';
@@ -60,7 +61,8 @@ function hasOptionalParts(keyState: KeyState, acquirer: Trace): boolean {
         branchesBefore(each, other).length > branches.length,
     );
   };
-  return branches.length > MAX_BRANCHES || branches.some(setsOtherwise);
+  if (branches.length > MAX_BRANCHES) return true;
+  return withLockBudget(acquirer.context, keyState, () => branches.some(setsOtherwise)) ?? true;
 }
 
 const branchesBefore = ({ acquire }: KeyState, { run }: Trace): Branch[] =>

@@ -7,7 +7,14 @@
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName } from '../../knowledge/vocabulary.js';
-import { boundNames, calledName, isFunction, listResults, type Node } from '../../syntax.js';
+import {
+  boundNames,
+  calledName,
+  consumerOf,
+  isFunction,
+  isResultDiscarded,
+  listResults,
+} from '../../syntax.js';
 import type { ScannedCall } from './call-graph.js';
 import { receivesLockKey } from './named-keys.js';
 import { firstWord } from './roles.js';
@@ -26,15 +33,12 @@ export function isInitialisation(call: ScannedCall): boolean {
 
 const kindOf = ({ name }: ScannedCall): string | undefined => commandSpec(canonicalName(name))?.kind;
 
-const userOf = ({ parent }: Node): Node | undefined =>
-  parent?.type === 'AwaitExpression' ? parent.parent : parent;
-
 /** True for an HSETNX that is chained to another, or awaited for no result. */
 function fillsRecord(call: ScannedCall['node']): boolean {
   const previous = call.callee.type === 'MemberExpression' ? call.callee.object : undefined;
   const next = call.parent.type === 'MemberExpression' ? call.parent.parent : undefined;
   return (
-    (call.parent.type === 'AwaitExpression' && userOf(call)?.type === 'ExpressionStatement') ||
+    (call.parent.type === 'AwaitExpression' && isResultDiscarded(call)) ||
     [previous, next].some((link) => link?.type === 'CallExpression' && calledName(link) === calledName(call))
   );
 }
@@ -45,7 +49,7 @@ function returnsStoredValue({ node, enclosing }: ScannedCall): boolean {
   const [key, value] = [firstWord(node), node.arguments[1]];
   if (!fn || !isFunction(fn) || key === null || value?.type !== 'Identifier') return false;
   const readsIntoValue = (read: ScannedCall): boolean => {
-    const user = userOf(read.node);
+    const user = consumerOf(read.node);
     const target =
       user?.type === 'VariableDeclarator'
         ? user.id
