@@ -102,10 +102,11 @@ export class Activation {
     return (this.request === 'B' ? this.run.secondRequest?.receive(input) : undefined) ?? input;
   }
 
-  /** Notes where B writes to something that A can read. `entry` is the key in a Map or Set. */
-  noteWrite(targetId: string, value: Value, site: Node, entry?: Value): void {
-    if (this.request === 'B' && !targetId.includes(MARK_OF_B))
-      this.run.secondRequest?.sharedWrites.push({ site, value, entry });
+  /** In a run of two requests, notes a write that the other request may read. */
+  noteWrite(target: string, value: Value, site: Node, entry?: Value): void {
+    const second = this.run.secondRequest;
+    if (!second || target.includes(MARK_OF_B)) return;
+    (this.request === 'B' ? second.sharedWrites : second.writesOfA).push({ target, site, value, entry });
   }
 }
 

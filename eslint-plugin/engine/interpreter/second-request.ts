@@ -12,10 +12,20 @@ export const MARK_OF_B = '/B';
 /** The id that a value of B has in request A. */
 export const withoutMark = (id: string): string => id.replaceAll(MARK_OF_B, '');
 
+export interface Write {
+  /** The id of the object, or the call path of the variable's scope. */
+  readonly target: string;
+  readonly site: Node;
+  readonly value: Value;
+  /** The key in a Map or Set. */
+  readonly entry: Value | undefined;
+}
+
 export class SecondRequest {
   /** B's writes to variables and objects that it did not create. */
-  readonly sharedWrites: { readonly site: Node; readonly value: Value; readonly entry: Value | undefined }[] =
-    [];
+  readonly sharedWrites: Write[] = [];
+  /** A's writes, including those while modules load. */
+  readonly writesOfA: Write[] = [];
   /** True while B is called. Later calls inherit the request from their caller. */
   isStarting = false;
   /** The number of events when B was parked and A went on; null if B never started. */

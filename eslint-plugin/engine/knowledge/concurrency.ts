@@ -63,6 +63,9 @@ export const isSingletonDecorator = words('^(?:injectable|controller|service|pro
 /** An option of such a decorator, or an injected value, that gives each request its own instance. */
 export const isRequestScopeName = words('^request$');
 
+/** An option that gives each consumer its own instance. */
+export const isTransientScopeName = words('^transient$');
+
 /** The frameworks that instantiate the subclasses of their base classes for each request. */
 export const isPerRequestPackage = (source: string | null): boolean => /^(?:egg|thinkjs)$/.test(source ?? '');
 

@@ -96,6 +96,84 @@ test.each(['owner = randomUUID();', 'owner = make();'])(
   },
 );
 
+const PER_REQUEST = '@Injectable({ scope: Scope.REQUEST })';
+
+const dock = (state: string, stored: string, released = 'token'): string => `${state}
+${PER_REQUEST} export class Dock {
+  async board(id) {
+    const key = 'dock:lock:' + id, token = ${stored};
+    if (!(await redis.set(key, token, 'PX', 5000, 'NX'))) return;
+    try { await db.load(); } finally { await releaseLease(redis, key, ${released}); }
+  }
+}`;
+
+test.each<[string, string, string?]>([
+  ['let made; const owner = () => (made ??= randomUUID());', 'owner()'],
+  ['let made; function owner() { if (!made) made = randomUUID(); return made; }', 'owner()'],
+  [
+    'const once = (make) => { let v; return () => (v ??= make()); }, owner = once(() => randomUUID());',
+    'owner()',
+  ],
+  ['const state = {};', '(state.owner ??= randomUUID())'],
+  ['let current;', '(current = randomUUID())', 'current'],
+  ['', '(Dock.current = randomUUID())', 'Dock.current'],
+  [
+    'const held = new Map(), keep = (k, t) => { held.set(k, t); return t; };',
+    'keep(key, randomUUID())',
+    'held.get(key)',
+  ],
+])('an object for each request does not excuse a token that is kept outside it: %s %s', async (...parts) => {
+  expect(await locksOf(dock(...parts))).toMatchObject([{ verdict: 'wrong' }]);
+});
+
+test.each<[string, string, string?]>([
+  ['', '(this.owner ??= randomUUID())'],
+  ['let count = 0;', '(count++, this.owner = randomUUID())', 'this.owner'],
+])('an object for each request may keep its own token: %s %s', async (...parts) => {
+  expect(await locksOf(dock(...parts))).toMatchObject([{ verdict: 'pass' }]);
+});
+
+test('a token that is kept both in the object and in the module leaves the lock undecided', async () => {
+  const code = dock('let last;', '(last = this.owner = randomUUID())', 'this.owner');
+  expect(await locksOf(code)).toMatchObject([
+    { verdict: 'undecided', gaps: [{ kind: 'overlapNotFollowed' }] },
+  ]);
+});
+
+test.each([
+  ['wrong', 'let owner;', ''],
+  ['pass', '', 'let owner;'],
+  ['pass', 'let stop;', 'let owner; stop = () => owner;'],
+])(
+  'a closure for one key is %s with "%s" in its module and "%s" in itself',
+  async (verdict, outside, inside) => {
+    const code = `${outside} export function createLock(key) { ${inside} return { async run() { owner = randomUUID();
+    if (!(await redis.set(key, owner, 'PX', 5000, 'NX'))) return;
+    try { await db.load(); } finally { await releaseLease(redis, key, owner); } } }; }`;
+    expect(await locksOf(code)).toMatchObject([{ verdict }]);
+  },
+);
+
+test.each([
+  ['wrong', '@Injectable()'],
+  ['pass', PER_REQUEST],
+  ['pass', '@Injectable({ scope: Scope.TRANSIENT })'],
+])('an object for each request is %s if a dependency with %s keeps its token', async (verdict, decorator) => {
+  const code = `${decorator} class Locks {
+  async acquire(key) { this.owner = randomUUID(); return (await redis.set(key, this.owner, 'PX', 5000, 'NX')) === 'OK'; }
+  async release(key) { await releaseLease(redis, key, this.owner); }
+}
+${PER_REQUEST} export class Dock {
+  constructor(private locks: Locks) {}
+  async board(id) {
+    const key = 'dock:lock:' + id;
+    if (!(await this.locks.acquire(key))) return;
+    try { await db.load(); } finally { await this.locks.release(key); }
+  }
+}`;
+  expect(await locksOf(code)).toMatchObject([{ verdict }]);
+});
+
 const LEAVE = `export async function leave(key, token) { if (!(await redis.eval(UNLOCK, 1, key, token))) console.warn('lost'); }`;
 
 test.each([

@@ -1,24 +1,18 @@
 /** The run makes two requests overlap by force. This decides whether the program can do that by itself. */
 import { enclosingHandler } from '../../classify/behaviour.js';
-import { callStack, entryOf, initialValue, isAfterScan, type KeyContext } from '../../explore/key-context.js';
+import { callStack, entryOf, isAfterScan, type KeyContext } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
-import { bindingsIn } from '../../explore/prescan/module-bindings.js';
 import type { Trace } from '../../explore/trace.js';
-import { identifiersIn } from '../../interpreter/facts.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { isParameter, leavesOf, somePart, type Class, type Value } from '../../interpreter/values.js';
+import { isParameter, somePart, type Value } from '../../interpreter/values.js';
 import type { BasisName } from '../../knowledge/basis.js';
 import {
   isElectionName,
   isIterationName,
-  isPerRequestBase,
-  isPerRequestPackage,
-  isRequestScopeName,
-  isSingletonDecorator,
   isStartupHook,
   isStartupName,
 } from '../../knowledge/concurrency.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
+import type { Command } from '../../models/redis/server.js';
 import {
   ancestorsOf,
   boundNames,
@@ -29,35 +23,42 @@ import {
   isLoop,
   isResultDiscarded,
   lastName,
-  unwrapExpression,
-  type ClassNode,
   type Node,
 } from '../../syntax.js';
+import { classOf, findRequestScope, hasModuleInstance, hasSingletonDecorator } from './lifetimes.js';
 import { findLimiter } from './limiters.js';
-import type { OverlapResult } from './outcome.js';
+import type { Overlapping } from './outcome.js';
 import { isOnlyCalledDirectly, isStartedSideBySide } from './references.js';
 import { inputsOf, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
 import { isOpenLoop } from './schedulers.js';
+import { findSharedPlace, type SharedPlace } from './shared-place.js';
+
+/** What follows if each request has its own lock object. That does not help two requests that meet in a module's state. */
+const WITH_OWN_OBJECT: Readonly<Record<SharedPlace, BasisName | null>> = {
+  object: 'objectPerRequest',
+  either: 'overlapNotFollowed',
+  module: null,
+};
 
 /** The assumption or gap under which two calls do not share an object at the same time; null if they can. */
 export function findReasonNotToOverlap(
   lock: KeyContext,
   { repeats, call, isHandler }: RepeatedCall,
   release: Command | undefined,
-  { kind, trace, keyOfB, isInTable }: Exclude<OverlapResult, { kind: 'noOverlap' }>,
+  outcome: Overlapping,
 ): BasisName | null {
+  const { kind, trace, keyOfB, isInTable } = outcome;
   const { acquire, pattern, key } = lock.keyState;
   // A shutdown that scans for the keys of its process is no request's release.
   if (release && entryOf(release) !== entryOf(acquire) && isAfterScan(release, lock.baselineTrace))
     return 'forcedChange';
   if (release && isInTable && releasesWholeTable(release, acquire)) return 'forcedChange';
-  const owner = classOf(call);
+  const owner = classOf(call.self);
   const limiter = findLimiter(acquire, call, lock.baselineTrace);
   if (limiter || isHandler) return limiter;
-  // A new object for each request does not help a token that a module has made while it loaded.
-  const isOfModule = kind === 'sharedToken' && isMadeByModule(lock.keyState);
-  const scope = owner && !isOfModule && findRequestScope(owner);
-  if (scope) return scope;
+  const withOwnObject = WITH_OWN_OBJECT[findSharedPlace(outcome, call)];
+  const scope = owner && withOwnObject && findRequestScope(owner);
+  if (scope) return scope === 'objectPerRequest' ? withOwnObject : scope;
   // A leader holds its key beyond the call that acquires it.
   const outlivesCall =
     !release || 'step' in repeats || enclosingHandler(release) !== enclosingHandler(acquire);
@@ -73,13 +74,13 @@ export function findReasonNotToOverlap(
     (part) => isParameter(part) && (!!trace.run.secondRequest?.hasReceived(part) || isOwnParameter(part)),
     inputsOf,
   );
-  const isShared = owner ? decoratorsOf(owner.node).some(isSingleton) : isReturnedWrapper(call);
+  const isShared = owner ? hasSingletonDecorator(owner) : isReturnedWrapper(call);
   if (isKeyPassed && !('step' in repeats)) return null;
   if (isKeyPassed && 'step' in repeats) {
     // An object whose `release()` takes no key holds one lock at a time.
     const last = trace.plan.steps.at(-1);
     const remembersKey = !!last && 'entry' in last && last.entry.parameters.length === 0;
-    if (kind !== 'sharedToken' && remembersKey && !isShared) return 'objectPerRequest';
+    if (kind !== 'sharedToken' && remembersKey && !isShared && withOwnObject) return withOwnObject;
     if (acquiresTwice(lock, repeats.step)) return 'singleHolder';
     // `start` and `stop` may manage the life of a process, which then needs only one slot.
     return kind !== 'sharedToken' && isStartupName(call.fn && functionName(call.fn))
@@ -96,7 +97,7 @@ export function findReasonNotToOverlap(
   // A service that goes through a list of keys outlives a request; one that has a single key may not.
   if (!isShared && isService && !somePart(key, isListItem, inputsOf)) return 'overlapNotFollowed';
   const mayServeOne = isKeyCaptured || (owner && 'step' in repeats && !hasModuleInstance(owner));
-  if (!isShared && !isService && mayServeOne && !isOfModule) return 'objectPerRequest';
+  if (!isShared && !isService && mayServeOne && withOwnObject) return withOwnObject;
   // An acquire and a release in separate entries have no caller here that shows whether two requests overlap.
   if (release && 'step' in repeats && !acquiresTwice(lock, repeats.step)) return 'overlapNotFollowed';
   if (!outlivesCall && runsInPool(acquire)) return null;
@@ -114,11 +115,6 @@ function releasesWholeTable(release: Command, acquire: Command): boolean {
     entryOf(release) !== entryOf(acquire) &&
     release.callStack.some((call) => isIterationName(lastName(call)) || ancestorsOf(call).some(isLoop))
   );
-}
-
-function isMadeByModule(keyState: KeyState): boolean {
-  const inputs = leavesOf(initialValue(keyState)).filter(({ kind }) => kind !== 'constant');
-  return inputs.length > 0 && inputs.every((input) => input.kind === 'fresh' && input.isOfModule);
 }
 
 const runsCallersWork = ({ baselineTrace: { events } }: KeyContext): boolean =>
@@ -147,43 +143,6 @@ function acquiresTwice({ baselineTrace: { plan }, replay }: KeyContext, index: n
   const { stepResults } = replay({ steps: [...plan.steps.slice(0, index + 1), { by: index - 1, ...step }] });
   const [first, second] = stepResults.slice(index);
   return !!first && first.result.id === second?.result.id;
-}
-
-/** The class of a method's receiver. */
-function classOf({ self }: Activation): Class | null {
-  const owner =
-    self.kind === 'object' && self.proto?.kind === 'object' ? self.proto.properties.get('constructor') : null;
-  return owner?.kind === 'class' ? owner : null;
-}
-
-/** `export const lock = new Lock()` serves every request. */
-const hasModuleInstance = ({ node, scope }: Class): boolean =>
-  bindingsIn(scope.activation.module.program).some(({ value }) => {
-    const created = unwrapExpression(value);
-    return created.type === 'NewExpression' && lastName(created.callee) === node.id?.name;
-  });
-
-/** JavaScript-only parsers omit `decorators`. */
-const decoratorsOf = (node: Partial<Pick<ClassNode, 'decorators'>>): readonly Node[] => node.decorators ?? [];
-
-const isSingleton = (decorator: Node): boolean => [...identifiersIn(decorator)].some(isSingletonDecorator);
-
-/** Whether a framework creates an instance for each request. */
-function findRequestScope({ node, parent }: Class): BasisName | null {
-  const injections = node.body.body.flatMap((member) =>
-    member.type === 'MethodDefinition' && member.kind === 'constructor'
-      ? member.value.params.flatMap(decoratorsOf)
-      : [],
-  );
-  const decorators = [...decoratorsOf(node), ...injections];
-  if (decorators.some((decorator) => [...identifiersIn(decorator)].some(isRequestScopeName)))
-    return 'objectPerRequest';
-  if (decorators.some(isSingleton)) return null;
-  // Midway's `@Provide()` defaults to one instance per request.
-  if (decorators.some((decorator) => identifiersIn(decorator).has('Provide'))) return 'objectPerRequest';
-  if (parent?.kind !== 'unknown') return null;
-  if (isPerRequestPackage(parent.module)) return 'objectPerRequest';
-  return isPerRequestBase(parent.name) ? 'overlapNotFollowed' : null;
 }
 
 /** `return async (...args) => { … }`: a wrapper is made once and called many times. */

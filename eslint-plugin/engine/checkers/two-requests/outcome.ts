@@ -22,6 +22,8 @@ export type OverlapResult =
       readonly doubtfulCheck?: Command | undefined;
     };
 
+export type Overlapping = Exclude<OverlapResult, { kind: 'noOverlap' }>;
+
 /** Null if the two requests could not be made to overlap, or did not finish. */
 export function runTwoRequests(
   { keyState, uses, replay }: Pick<KeyContext, 'keyState' | 'uses' | 'replay'>,
