@@ -1,14 +1,26 @@
 /** Thousands of edits in one session must not grow the server. */
-import { readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { LanguageServer } from '../extension/support/language-server.js';
 import { createProject, wrongLock } from '../extension/support/project.js';
 
 const EDITS = 5_000;
+const ALLOWED_MB = 5;
+const ROUND = 1_000;
 /** V8 is still compiling and sizing its heap during these edits. */
 const SETTLING = 2_000;
-const COLLECTION_MS = 2_000;
+
+/** Runs in each thread of the server. It collects garbage, and logs what is left. */
+const PROBE = `import { appendFileSync } from 'node:fs';
+import { threadId } from 'node:worker_threads';
+setInterval(() => {
+  gc();
+  const { heapUsed, external } = process.memoryUsage();
+  appendFileSync(process.env.HEAP_LOG, threadId + ':' + (heapUsed + external) + ';');
+}, 2000).unref();`;
+
 /** Left alone, V8 optimizes code, resizes its heaps and piles up garbage for minutes, which moves the size by 25 MB. */
 const STEADY_V8 = [
   '--no-opt',
@@ -16,8 +28,6 @@ const STEADY_V8 = [
   '--no-memory-reducer',
   '--compact-on-every-full-gc',
   '--single-threaded-gc',
-  '--expose-gc',
-  `--import=data:text/javascript,setInterval(gc,${COLLECTION_MS}).unref()`,
 ];
 /** By default, glibc keeps freed memory in an arena for each thread, and raises the size at which it gives memory back. */
 const STEADY_MALLOC = {
@@ -28,34 +38,50 @@ const STEADY_MALLOC = {
 
 it('does not grow in 5,000 edits, once it has settled', async () => {
   const project = createProject();
+  const logs = mkdtempSync(join(tmpdir(), 'lockproof-heap-'));
+  const log = join(logs, 'heap.log');
   const server = await LanguageServer.start(project.folder, {
-    nodeArguments: STEADY_V8,
-    env: { ...process.env, ...STEADY_MALLOC },
+    nodeArguments: [
+      ...STEADY_V8,
+      '--expose-gc',
+      `--import=data:text/javascript,${encodeURIComponent(PROBE)}`,
+    ],
+    env: { ...process.env, ...STEADY_MALLOC, HEAP_LOG: log },
   });
   onTestFinished(async () => {
     await server.stop();
     project.remove();
+    rmSync(logs, { recursive: true });
   });
   const document = await server.open(project.folder, 'stock.ts', 'typescript', wrongLock);
-  const sizes: number[] = [];
+  const rounds: { live: number; resident: number }[] = [];
+  let resident = Infinity;
   for (let edit = 1; edit <= SETTLING + EDITS; edit++) {
     await document.change(`${wrongLock}export const edit${edit} = ${'1 + '.repeat(edit % 50)}1;\n`);
     expect(await document.diagnostics()).toHaveLength(2);
-    if (edit >= SETTLING && edit % 1_000 === 0) sizes.push(await sizeAtRest(server.process.pid ?? 0));
+    resident = Math.min(resident, residentSizeOf(server.process.pid ?? 0));
+    if (edit % ROUND !== 0) continue;
+    if (edit >= SETTLING) rounds.push({ live: liveSizeIn(log), resident });
+    resident = Infinity;
   }
-  expect(sizes).toHaveLength(EDITS / 1_000 + 1);
-  expect(Math.max(...sizes) - (sizes[0] ?? 0)).toBeLessThan(5);
+  expect(rounds).toHaveLength(EDITS / ROUND + 1);
+  const live = rounds.map((round) => round.live);
+  expect(Math.max(...live) - (live[0] ?? NaN)).toBeLessThan(ALLOWED_MB);
+  // Only the resident size shows a leak in the native parser. It also jumps when V8 takes or returns pages, but a leak raises every round.
+  const rises = rounds.slice(1).map((round, index) => round.resident - (rounds[index]?.resident ?? NaN));
+  expect(median(rises), rises.join()).toBeLessThan((ALLOWED_MB * ROUND) / EDITS);
 }, 900_000);
 
-/** The least resident size, in MB, during three collections without edits. Between edits, garbage adds up to 20 MB. */
-async function sizeAtRest(pid: number): Promise<number> {
-  const samples: number[] = [];
-  for (let waited = 0; waited < 3 * COLLECTION_MS; waited += 100) {
-    await sleep(100);
-    samples.push(memoryOf(pid));
-  }
-  return Math.min(...samples);
+const median = (values: number[]): number =>
+  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
+
+/** The sum of each thread's latest entry, in MB. */
+function liveSizeIn(log: string): number {
+  const entries = [...readFileSync(log, 'utf8').matchAll(/(\d+):(\d+);/g)];
+  const latest = new Map(entries.map(([, thread, bytes]) => [thread, Number(bytes)]));
+  return [...latest.values()].reduce((sum, bytes) => sum + bytes) / 2 ** 20;
 }
 
-const memoryOf = (pid: number): number =>
+/** In MB. */
+const residentSizeOf = (pid: number): number =>
   Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
