@@ -1,15 +1,18 @@
-/** Runs every case below `fixtures/fixes`. With `-u`, Vitest rewrites their expected results. */
+/** Runs the cases below `fixtures/fixes`. With `-u`, Vitest rewrites their expected results. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { isInShare } from '../../support/share.js';
-import { fixProject, isScript, type Fixed } from './fix-project.js';
-import { readCase, type Outcome } from './golden/case-file.js';
-import { printResult, printVerdict } from './golden/print-result.js';
-import { renameLocals } from './golden/rename-locals.js';
-import { listNewTypeErrors, type Versions } from './golden/type-errors.js';
+import { isInShare } from '../../../support/share.js';
+import { fixProject, isScript, type Fixed } from '../fix-project.js';
+import { readCase, type Outcome } from './case-file.js';
+import { printResult, printVerdict } from './print-result.js';
+import { renameLocals } from './rename-locals.js';
+import { listNewTypeErrors, type Versions } from './type-errors.js';
 
-const FOLDER = join(import.meta.dirname, '../fixtures/fixes');
+const FOLDER = join(import.meta.dirname, '../../fixtures/fixes');
+
+/** Vitest gives a file one worker, so the cases are dealt out to this many test files. */
+const PARTS = 4;
 
 const names = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' }).filter((name) =>
   name.endsWith('.txtar'),
@@ -30,14 +33,21 @@ const listOpenGaps = ({ locks }: Fixed): string[] =>
       gaps.filter(({ path }) => isScript(path)).map(({ kind, line }) => `${kind} on line ${line}`),
     );
 
-const changed = new Map<string, Versions>();
+export function testGoldenCases(part: 1 | 2 | 3 | 4): void {
+  const changed = new Map<string, Versions>();
 
-// One program for all cases, because most of the compiler's time goes into the libraries' declarations.
-afterAll(async () => {
-  expect(await listNewTypeErrors(changed), 'A fix adds no type error').toEqual([]);
-});
+  // One program for all cases, because most of the compiler's time goes into the libraries' declarations.
+  afterAll(async () => {
+    expect(await listNewTypeErrors(changed), 'A fix adds no type error').toEqual([]);
+  });
 
-test.each(names.sort())('%s', async (name) => {
+  test.each(names.toSorted().filter((_, index) => index % PARTS === part - 1))('%s', (name) =>
+    testCase(name, changed),
+  );
+}
+
+/** @param changed receives the files that the case's fixes have edited */
+async function testCase(name: string, changed: Map<string, Versions>): Promise<void> {
   const path = join(FOLDER, name);
   const { input, files, outcome, options, isSameInSteps, keepNames } = readCase(readFileSync(path, 'utf8'));
   const fixed = await fixProject(files, options);
@@ -70,4 +80,4 @@ test.each(names.sort())('%s', async (name) => {
   const again = await fixProject(renamed, options);
   const context = `With other local names:\n${Object.values(renamed).join('\n')}`;
   expect(listVerdicts(again), context).toEqual(listVerdicts(fixed));
-});
+}

@@ -1,0 +1,3 @@
+import { testGoldenCases } from './test-cases.js';
+
+testGoldenCases(3);
