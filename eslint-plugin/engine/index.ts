@@ -21,7 +21,6 @@ export type { ReplyComparison } from './explore/reply-flow.js';
 export { blameSite, localSite } from './explore/sites.js';
 export type { CrossFileFacts, Host, Trace } from './explore/trace.js';
 export type { SourceFile } from './interpreter/files.js';
-export { buildsSchema } from './interpreter/tables.js';
 export { BASES, type Basis, type BasisName } from './knowledge/basis.js';
 export {
   OBLIGATION_NAMES,

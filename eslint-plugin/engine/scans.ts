@@ -4,7 +4,7 @@
  * edit, the host runs the scan on the old and the new tree and compares.
  */
 import type { TSESTree } from '@typescript-eslint/utils';
-import { markRead, recall, remember, type Remembered } from './reads.js';
+import { recall, remember, type Remembered } from './reads.js';
 
 type Node = TSESTree.Node;
 
@@ -18,8 +18,6 @@ type Scan<Root, Answer> = (root: Root, argument: string, annotationAt?: Annotati
 export interface ScanObserver {
   /** Runs a scan, and returns a function that gives the answer and records its use. */
   readonly observe: <Answer>(id: string, argument: string, scan: () => Answer) => () => Answer;
-  /** The input that changes when a declaration is added or removed. */
-  readonly members: string;
 }
 
 const scans = new Map<string, Scan<never, unknown>>();
@@ -60,10 +58,4 @@ export function defineScan<Root extends Node, Answer>(
     if (!known) byRoot.set(root, (known = remember(() => run(root, argument, annotationAt), undefined)));
     return recall(known)();
   };
-}
-
-/** Generic walkers call this for a program or the body of a class or a type, whose result may change with any new declaration. */
-export function markWalked(node: Node): void {
-  const observer = scanObservers.get(node);
-  if (observer) markRead(observer.members);
 }

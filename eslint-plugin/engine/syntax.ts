@@ -1,7 +1,6 @@
 /** Queries on the syntax tree (ESTree with TypeScript). The host owns the tree, so the engine never modifies it. */
 import type { TSESTree } from '@typescript-eslint/utils';
 import { untracked } from './reads.js';
-import { markWalked } from './scans.js';
 
 export type { TSESTree };
 export type Node = TSESTree.Node;
@@ -165,12 +164,6 @@ export function childrenOf(node: Node): Node[] {
       return node.alternate ? [node.test, node.consequent, node.alternate] : [node.test, node.consequent];
     case 'ArrowFunctionExpression':
       return [...node.params, node.body];
-    case 'Program':
-    case 'ClassBody':
-    case 'TSEnumBody':
-    case 'TSInterfaceBody':
-      markWalked(node);
-      break;
     default:
   }
   const children: Node[] = [];

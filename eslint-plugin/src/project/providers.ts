@@ -15,7 +15,6 @@ import { readCallText, type CallText, type TextCall } from './call-text.js';
 import { listFlagHelpers } from './flag-helpers.js';
 import type { ProjectModel } from './model.js';
 import { defineQuery } from './queries.js';
-import { specifierOf } from './edits/names.js';
 
 /** The application files that mention a method and may send an acquire. */
 const listProviders = (model: ProjectModel, path: string, method: string): string[] =>
@@ -49,21 +48,11 @@ export function mayCallHelper(model: ProjectModel, caller: Caller): boolean {
   );
 }
 
-/** Also holds the imports that lead to helpers, since the outline of a file stays the same when it gains an import for new code. */
 const askReceived = defineQuery('received helpers', (model, path: string) => {
   const file = model.parse(path);
-  if (file instanceof Error) return { helpers: [] };
-  const { text, ast } = file.sourceCode;
-  const { index, resolver } = model.workspace;
-  const imports = ast.body.flatMap((node) => {
-    const specifier = node.type.startsWith('Export') ? null : specifierOf(node);
-    const module = specifier === null ? null : resolver.resolve(path, specifier);
-    return module !== null && model.helpers.exportedBy(module).length > 0 ? text.slice(...node.range) : [];
-  });
-  return {
-    imports,
-    helpers: listReceivedHelpers(model, { path, text, imports: index.importsIn(path, text) }),
-  };
+  if (file instanceof Error) return [];
+  const { text } = file.sourceCode;
+  return listReceivedHelpers(model, { path, text, imports: model.workspace.index.importsIn(path, text) });
 });
 
 const readReceived = once((model: ProjectModel) =>
@@ -83,7 +72,7 @@ export function helpersReceivedBy(model: ProjectModel, file: SourceFile | null):
   const saved = model.parse(file.path);
   // The verifier asks about a file with a fix in it.
   const isEdited = saved instanceof Error || saved.sourceCode.ast !== ast;
-  return isEdited ? readReceived(model)(ast) : askReceived(model, file.path).helpers;
+  return isEdited ? readReceived(model)(ast) : askReceived(model, file.path);
 }
 
 /** Empty unless one of them acquires. */

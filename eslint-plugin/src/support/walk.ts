@@ -1,5 +1,4 @@
 /** Walks a syntax tree with its type annotations, which the engine's `childrenOf` leaves out. */
-import { markWalked } from 'lockproof-engine/scans';
 import type { Node, SourceCode } from './types.js';
 
 /** Visits every node below `root` once, parents first; a visitor that returns `false` skips the node's children. */
@@ -11,7 +10,6 @@ export function walk(
   const stack: Node[] = [root];
   for (let node = stack.pop(); node; node = stack.pop()) {
     if (visit(node) === false) continue;
-    if (node === root || node.type === 'ClassBody' || node.type === 'TSInterfaceBody') markWalked(node);
     const keys = visitorKeys[node.type] ?? [];
     for (let i = keys.length - 1; i >= 0; i--) {
       const child = (node as unknown as Record<string, unknown>)[keys[i] ?? ''];

@@ -3,7 +3,6 @@
  * named by a string. Reads are recorded by `lockproof-engine/reads`; this module knows when each input last changed.
  */
 import type { Read } from 'lockproof-engine/reads';
-import { addTo } from '../support/groups.js';
 
 /** The input that stands for one fact or part of one file. */
 export const inputOfFact = (path: string, id: string): string => `${path}\0${id}`;
@@ -63,36 +62,19 @@ export function flatten(reads: Iterable<Read>, entersAnswers = false): (string |
 export const listInputs = (reads: Iterable<Read>): string[] =>
   flatten(reads, true).filter((read) => typeof read === 'string');
 
-interface PartialChange {
-  readonly revision: number;
-  readonly others: ReadonlySet<string>;
-}
-
 export class Inputs {
   revision = 0;
   /** Inputs that count as changed for now, but may come back as they were. A stored result that nothing asks for meanwhile survives. */
   readonly suspended = new Set<string>();
   private readonly changes = new Map<string, number>();
-  private readonly partialChanges = new Map<string, PartialChange[]>();
 
   markChanged(input: string): void {
     this.changes.set(input, ++this.revision);
   }
 
-  /** Records a change that concerns only the stored results which have read one of `others` too. */
-  markChangedBeside(input: string, others: ReadonlySet<string>): void {
-    addTo(this.partialChanges, input, { revision: ++this.revision, others });
-  }
-
-  /** True if an input has changed for a stored result with these reads. */
-  hasChangedFor(input: string, reads: readonly Read[], since: number): boolean {
-    const concerns = ({ revision, others }: PartialChange): boolean =>
-      revision > since && reads.some((read) => typeof read === 'string' && others.has(read));
-    return (
-      this.changedAt(input) > since ||
-      this.suspended.has(input) ||
-      !!this.partialChanges.get(input)?.some(concerns)
-    );
+  /** True if a stored result of that revision cannot rely on an input. */
+  isOutdated(input: string, since: number): boolean {
+    return this.changedAt(input) > since || this.suspended.has(input);
   }
 
   /** The revision of an input's last change; 0 if it has not changed. */

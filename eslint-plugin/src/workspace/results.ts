@@ -188,7 +188,7 @@ export class Results {
     for (const read of reads as readonly (string | Entry)[])
       if (typeof read !== 'string') {
         if (read.changedAt > revision) return read.key;
-      } else if (this.inputs.hasChangedFor(read, reads, revision) && !isPositions(read)) return read;
+      } else if (this.inputs.isOutdated(read, revision) && !isPositions(read)) return read;
     return null;
   }
 

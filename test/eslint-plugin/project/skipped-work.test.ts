@@ -228,7 +228,7 @@ test("the verdict of one caller needs no run of the helper's other callers", asy
 });
 
 test.each([
-  ['a new constant', (text: string) => `const depth = 1;\n\n${text}`],
+  ['a new comment', (text: string) => `// The cranes.\n\n${text}`],
   ['an edit of another function', (text: string) => text.replace("'dock'", "\n'the old dock'")],
 ])("the race at a helper's call outlives %s, and moves with its lines", async (_, edit) => {
   const caller = `import { lock, unlock } from './docks.js';

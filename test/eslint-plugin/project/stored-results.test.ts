@@ -6,6 +6,7 @@ import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { until } from '../../support/until.js';
 import { recordWork, sumWork } from '../../support/work.js';
+import { CHANGED_DECLARATIONS } from './changed-declarations.js';
 import {
   anyChange,
   anyEdit,
@@ -82,7 +83,11 @@ test.each([
         expect(await check(editor, root)).toEqual(cold);
       }
     }),
-    { numRuns: Number(process.env.PROGRAMS ?? 2), seed: Number(process.env.SEED ?? 1), endOnFailure: true },
+    {
+      numRuns: Number(process.env.PROGRAMS ?? (process.env.FULL ? 50 : 2)),
+      seed: Number(process.env.SEED ?? 1),
+      endOnFailure: true,
+    },
   );
 });
 
@@ -133,6 +138,16 @@ test.each([
     'console.log(load);\nreturn load;',
   ],
   ['a comment above the lock', 'crane.ts', 'export class', '// A remark.\nexport class'],
+  ['a comment between two methods', 'store.ts', '  async free', '  // A remark.\n  async free'],
+])('%s repeats no run', async (_, name, before, after) => {
+  const { root, run, runCold, listAnalysed } = setUpCached(LAYERED_FILES);
+  expect((await run()).locks.map(({ verdict }) => verdict)).toContain('pass');
+  applyChange(root, { name, edit: (text) => text.replace(before, after) });
+  expect(await listAnalysed()).toEqual([]);
+  expect(await run()).toEqual(await runCold());
+});
+
+test.each([
   ['a new method', 'store.ts', '  async take', '  rest() {\n return 1;\n }\n  async take'],
   [
     'a new import for other code',
@@ -154,15 +169,37 @@ test.each([
   ],
   ['a new field of a schema', 'schemas.ts', 'id: z.string()', 'id: z.string(),\n  note: z.string()'],
   ['a new line in the barrel', 'index.ts', 'export *', "export * from './units';\nexport *"],
-])('%s repeats no run', async (_, name, before, after) => {
+])('%s repeats no run of a lock that has not read the file', async (_, name, before, after) => {
   const { root, run, runCold, listAnalysed } = setUpCached(LAYERED_FILES);
-  expect((await run()).locks.map(({ verdict }) => verdict)).toContain('pass');
+  await run();
   applyChange(root, { name, edit: (text) => text.replace(before, after) });
-  expect(await listAnalysed()).toEqual([]);
+  const analysed = await listAnalysed();
+  expect(analysed).toContain(name === 'schemas.ts' ? 'orders.ts' : 'crane.ts');
+  expect(analysed).not.toContain('gate.ts');
   expect(await run()).toEqual(await runCold());
 });
 
-test('a module that is deleted together with its line in a barrel repeats no run', async () => {
+test.each(CHANGED_DECLARATIONS)(
+  'a cached run notices that $title',
+  async ({ files, edit, rule, isRepair = false }) => {
+    const { root, at, open, run } = setUpCached({ 'package.json': '{}', ...files });
+    const [options, paths] = [{ preset: 'strict' } as const, Object.keys(files).map(at)];
+    const isReported = ({ summaries }: Awaited<ReturnType<typeof run>>): boolean =>
+      summaries.some(({ findings }) => findings.some((each) => each.rule === `lockproof/${rule}`));
+    const editor = open(options);
+    await check(editor, root, paths);
+    expect(isReported(await run(options, paths))).toBe(isRepair);
+    const [name, from, to] = edit;
+    applyChange(root, { name, edit: (text) => text.replace(from, to) });
+    editor.invalidate();
+    const cold = await run({ ...options, cacheFolder: undefined }, paths);
+    expect(isReported(cold)).toBe(!isRepair);
+    expect(await run(options, paths)).toEqual(cold);
+    expect(await check(editor, root, paths)).toEqual(cold);
+  },
+);
+
+test('a module that is deleted together with its line in a barrel repeats only the readers of the barrel', async () => {
   const barrel = LAYERED_FILES['index.ts'];
   const { at, write, run, runCold, listAnalysed } = setUpCached({
     ...LAYERED_FILES,
@@ -172,19 +209,19 @@ test('a module that is deleted together with its line in a barrel repeats no run
   await run();
   rmSync(at('old.ts'));
   write('index.ts', barrel);
-  expect(await listAnalysed()).toEqual([]);
+  expect(await listAnalysed()).not.toContain('gate.ts');
   expect(await run()).toEqual(await runCold());
 });
 
-test('a new function in a module that the work calls repeats no run, but a purge of the key does', async () => {
-  const report = `${CLIENT}export const NAME = 'report';\nexport async function report(id) { await send(id); }\n`;
+test('an edit of another function in a module that the work calls repeats no run, but a purge of the key does', async () => {
+  const report = `${CLIENT}export function round(size) { return size; }\nexport async function report(id) { await send(id); }\n`;
   const { write, run, runCold, listAnalysed } = setUpCached({
     'package.json': '{}',
     'dock.js': `import { report } from './end.js';${CORRECT.replace('await work()', 'await report(id)')}`,
     'end.js': report,
   });
   await run();
-  write('end.js', `${report}export function round(size) { return Math.round(size); }`);
+  write('end.js', report.replace('return size', 'return Math.round(size)'));
   expect(await listAnalysed()).toEqual([]);
   write('end.js', report.replace('send(id)', "redis.del(await redis.keys('dock:*'))"));
   expect(await listAnalysed()).toContain('dock.js');

@@ -7,7 +7,7 @@
  * | has the tree                                              | its outline                  |
  * | reads the statements of a body, or asks about a node in it | that body                    |
  * | asks a scan (`lockproof-engine/scans`)                    | the answer                   |
- * | walks the whole program or a class                        | each body, and the members   |
+ * | walks the whole program or a class                        | each body                    |
  * | reads the text, the tokens or the list of all calls       | the whole file               |
  */
 import { collect, markRead, untracked, type Read } from 'lockproof-engine/reads';
@@ -25,7 +25,6 @@ import { loadVisitorKeys } from './source-code.js';
 const inputOfPart = (path: string, part: string): string => inputOfFact(path, `tree ${part}`);
 
 export const outlineOf = (path: string): string => inputOfPart(path, 'outline');
-export const membersOf = (path: string): string => inputOfPart(path, 'members');
 export const bodyOf = (path: string, name: string): string => inputOfPart(path, `body ${name}`);
 
 /** One use of a scan. */
@@ -112,7 +111,6 @@ function createObserver(path: string, root: string, lookups: Map<string, Lookup>
   const isCompared = (read: Read): boolean =>
     typeof read === 'string' && (read === path || read.startsWith(ownPart));
   return {
-    members: membersOf(path),
     observe(scan, argument, run) {
       const reads = new Set<Read>();
       const answer = collect(reads, run);

@@ -22,9 +22,8 @@ export interface Alignment {
   readonly segments: Segment[];
   /** The bodies that have the same name and text in both versions, as nodes of the old one. */
   readonly keptBodies: Set<Node>;
-  /** The declarations that one version has, and the other lacks or has with another outline. */
-  readonly removed: Node[];
-  readonly added: Node[];
+  /** False if a declaration was added, removed or moved, or has changed outside its bodies. */
+  hasSameOutline: boolean;
   /** The ranges that differ, in the old text and in the new. */
   readonly differences: (readonly [before: Range, after: Range])[];
 }
@@ -32,8 +31,7 @@ export interface Alignment {
 const emptyAlignment = (): Alignment => ({
   segments: [],
   keptBodies: new Set(),
-  removed: [],
-  added: [],
+  hasSameOutline: true,
   differences: [],
 });
 
@@ -122,10 +120,9 @@ function alignLists(
   for (const old of olds) {
     const [index, match] = candidates.get(one.outlineOf(old))?.find(([at]) => at >= next) ?? [];
     if (index === undefined || !match) {
-      alignment.removed.push(old);
+      alignment.hasSameOutline = false;
       continue;
     }
-    alignment.added.push(...news.slice(next, index));
     const extents = [extentOf(old), extentOf(match)] as const;
     alignText(
       one,
@@ -139,7 +136,7 @@ function alignLists(
     alignDeclarations(one, other, extents, alignment);
     [oldEnd, newEnd, next] = [extents[0][1], extents[1][1], index + 1];
   }
-  alignment.added.push(...news.slice(next));
+  if (olds.length !== news.length) alignment.hasSameOutline = false;
   alignText(
     one,
     other,

@@ -1,27 +1,26 @@
 /**
  * Tells which parts of a script an edit has changed. It keeps the text of each script whose tree was read, and after an edit parses
  * both versions. `frontends/parse/observed.ts` has the inputs that it marks as changed.
+ *
+ * A result outlives an edit only if what it has read was recorded and is the same. Reads of single declarations are not recorded, so
+ * a new, removed or changed declaration counts as a change for every result that has the file's tree.
  */
 import { untracked } from 'lockproof-engine/reads';
 import type { ParsedFile } from '../../frontends/parse/index.js';
-import { bodyOf, membersOf, observeFile, outlineOf, type Lookup } from '../../frontends/parse/observed.js';
-import { listParts, type Parts } from '../../frontends/parse/parts.js';
-import type { Node, Range } from '../../support/types.js';
+import { bodyOf, observeFile, outlineOf, type Lookup } from '../../frontends/parse/observed.js';
+import { listParts } from '../../frontends/parse/parts.js';
+import type { Range } from '../../support/types.js';
 import type { Moved } from '../../workspace/results.js';
-import { namesOwnModule } from '../../workspace/resolver.js';
 import { LAYOUT, textOf } from '../../workspace/store.js';
 import type { Workspace } from '../../workspace/workspace.js';
 import { align, type Alignment, type Version } from './align.js';
 import { compareAnswers } from './answers.js';
-import { listChangedNames, type ChangedName } from './declarations.js';
-import { listMentioningParts, type DividedText } from './mentions.js';
-import { namesDeclaredBy, specifierOf } from './names.js';
 import { moveResult } from './move.js';
 import { Shift } from './shift.js';
 
 interface Script {
   /** Null if results may stem from several texts. */
-  divided: DividedText | null;
+  text: string | null;
   /** By their input. */
   readonly lookups: Map<string, Lookup>;
 }
@@ -35,7 +34,10 @@ interface Edit {
 
 export type EditsState = ReadonlyMap<string, Script>;
 
-/** Each holds two texts. A result that no request has asked for during this many edits is computed again. */
+/**
+ * Limits memory, because each shift keeps both versions of its file. A result that no request has asked for during this many edits is
+ * computed again.
+ */
 const MAX_SHIFTS = 500;
 
 const DIRECTIVE = /lockproof|eslint/;
@@ -63,10 +65,8 @@ export class Edits {
     const { path, sourceCode } = parsed;
     const parts = untracked(() => listParts(sourceCode));
     let script = this.scripts.get(path);
-    if (!script)
-      this.scripts.set(path, (script = { divided: divide(sourceCode.text, parts), lookups: new Map() }));
-    else if (!this.isBehind(path))
-      script.divided = script.divided?.text === sourceCode.text ? divide(sourceCode.text, parts) : null;
+    if (!script) this.scripts.set(path, (script = { text: sourceCode.text, lookups: new Map() }));
+    else if (!this.isBehind(path) && script.text !== sourceCode.text) script.text = null;
     return observeFile(parsed, parts, script.lookups);
   }
 
@@ -104,8 +104,8 @@ export class Edits {
       if (!own) this.scripts.set(path, script);
       else {
         for (const [input, lookup] of script.lookups) own.lookups.set(input, lookup);
-        if (own.divided?.text === script.divided?.text) continue;
-        own.divided = null;
+        if (own.text === script.text) continue;
+        own.text = null;
         this.pending.add(path);
       }
     }
@@ -116,12 +116,12 @@ export class Edits {
     return this.pending.has(path) || this.workspace.inputs.changedAt(path) > this.revision;
   }
 
-  /** Nothing but marks is changed before the last step that may be interrupted. */
+  /** Parsing can be cancelled, so the stored texts change last. */
   private compareAll(keepsNothing: boolean): void {
     const { inputs, store } = this.workspace;
     const edits = new Map<string, Edit | null>();
     for (const path of this.pending) {
-      const [old, text] = [this.scripts.get(path)?.divided?.text, textOf(store.peek(path))];
+      const [old, text] = [this.scripts.get(path)?.text, textOf(store.peek(path))];
       inputs.suspended.delete(outlineOf(path));
       if (old === text) continue;
       const edit = keepsNothing ? null : this.readEdit(path, old ?? null, text);
@@ -134,13 +134,9 @@ export class Edits {
     for (const [path, edit] of edits) {
       const script = this.scripts.get(path);
       if (!script) continue;
-      if (!edit) {
-        // No result is left that has read this file, but a tree that was parsed since its change still adds to its lookups.
-        const text = textOf(store.peek(path));
-        script.divided = text === null ? null : { text, bodies: [] };
-        continue;
-      }
-      script.divided = divide(edit.after.text, edit.after.parts);
+      script.text = edit ? edit.after.text : textOf(store.peek(path));
+      // No result is left that has read this file, but a tree that was parsed since its change still adds to its lookups.
+      if (!edit) continue;
       // Even after other changes, an answer that is computed again may turn out the same but for its positions.
       this.shifts.push({ path, shift: edit.shift, revision: inputs.changedAt(path) });
     }
@@ -168,36 +164,16 @@ export class Edits {
 
   /** Returns false if every reader of the file may notice the edit. */
   private markParts(path: string, { before, after, alignment, shift }: Edit): boolean {
-    const { inputs, resolver } = this.workspace;
+    const { inputs } = this.workspace;
     const isNearDirective = ([old, fresh]: Alignment['differences'][number]): boolean =>
       DIRECTIVE.test(linesAround(before.text, old)) || DIRECTIVE.test(linesAround(after.text, fresh));
-    // A commit that removes an import often deletes its module too.
-    const isOwnModule = (specifier: string): boolean =>
-      namesOwnModule(specifier) || resolver.resolve(path, specifier) !== null;
-    const names = listChangedNames(alignment, isOwnModule);
-    if (!names || alignment.differences.some(isNearDirective)) return false;
-    const mentions = new Set(names.flatMap((name) => this.findMentions(path, name, alignment.removed)));
-    if (mentions.has(outlineOf(path))) return false;
-    if (mentions.size > 0) inputs.markChangedBeside(outlineOf(path), mentions);
-    if (alignment.added.length + alignment.removed.length > 0) inputs.markChanged(membersOf(path));
+    if (!alignment.hasSameOutline || alignment.differences.some(isNearDirective)) return false;
     for (const [body, name] of before.parts.bodies)
       if (!alignment.keptBodies.has(body)) inputs.markChanged(bodyOf(path, name));
     const isSame = compareAnswers(path, before, after, shift);
     for (const [input, lookup] of [...(this.scripts.get(path)?.lookups ?? [])])
       if (!isSame(lookup)) inputs.markChanged(input);
     return true;
-  }
-
-  /** The parts with a name, in the texts that the results have read. */
-  private findMentions(home: string, name: ChangedName, removed: readonly Node[]): string[] {
-    // A list of imports or exports that has been replaced may still have the name.
-    const gone = removed
-      .filter((node) => specifierOf(node) === null || namesDeclaredBy(node).includes(name.name))
-      .map(({ range }) => range);
-    return (name.kind === 'local' ? [home] : [...this.scripts.keys()]).flatMap((path) => {
-      const divided = this.scripts.get(path)?.divided;
-      return divided ? listMentioningParts(path, divided, name, path === home ? gone : []) : outlineOf(path);
-    });
   }
 }
 
@@ -206,11 +182,6 @@ function toVersion(parsed: ParsedFile | Error): Version | null {
   const { text, ast } = parsed.sourceCode;
   return { text, program: ast, parts: listParts(parsed.sourceCode) };
 }
-
-const divide = (text: string, { bodies }: Parts): DividedText => ({
-  text,
-  bodies: Array.from(bodies, ([{ range }, name]) => ({ name, range: [range[0], range[1]] })),
-});
 
 /** The whole lines of a range, and the line before them, whose comment may apply to the first. */
 function linesAround(text: string, [start, end]: Range): string {
