@@ -83,7 +83,7 @@ describe('Lua', () => {
     expect(document.textAt(finding.range)).toBe("redis.call('DEL', KEYS[1])");
     const [byHand, disable] = await document.codeActions(finding.range);
     expect(byHand?.title).toBe(
-      'Fix it by hand, because the callers have to pass the token: pass one new “randomUUID()” to the acquire and to its release',
+      'Fix it by hand, because the callers have to pass the token: give the release the random token that its acquire stored, and save that with the record if a later request releases',
     );
     if (!disable) throw new Error('there is no action');
     await document.apply(disable);

@@ -88,8 +88,8 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
       zh: '没有哪次运行走过加锁与释放之间的退出路径',
     },
     remedy: {
-      en: 'Release in the `finally` of a `try` that starts directly after the acquire',
-      zh: '请在加锁之后紧接着开始 `try`，并在它的 `finally` 中释放锁',
+      en: 'Start a `try` directly after the acquire. Release in its `finally`, or only in its `catch` if a later request releases the lock',
+      zh: '请在加锁之后紧接着开始 `try`，并在它的 `finally` 中释放锁；如果由之后的请求释放，则只在 `catch` 中释放',
     },
     refutedBy: ['exitsLocked', 'leavesLocked', 'neverReleased', 'throwsLocked'],
   },

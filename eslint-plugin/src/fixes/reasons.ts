@@ -21,8 +21,8 @@ export const REASONS = {
     zh: '其他调用方可能依赖它传入的 context 的时限',
   },
   callersToken: {
-    en: 'the callers have to pass the token: pass one new `randomUUID()` to the acquire and to its release',
-    zh: '令牌要由调用它的代码传入：请把同一个新生成的 `randomUUID()` 传给加锁和对应的释放',
+    en: 'the callers have to pass the token: give the release the random token that its acquire stored, and save that with the record if a later request releases',
+    zh: '令牌要由调用它的代码传入：请把加锁时存入的那个随机令牌传给释放；如果由之后的请求释放，请把它随记录一起保存',
   },
   cannotAwait: {
     en: 'the call cannot be awaited where it stands: move it into an async function, and make it return its promise',
@@ -151,8 +151,8 @@ export const REASONS = {
     zh: '对辅助函数的调用也可能执行另一个实现：请在那里也加上令牌参数',
   },
   otherReleaser: {
-    en: 'code that does not acquire the lock calls its helper too, and has no token to pass: hand it the token, or give it a forced release of its own',
-    zh: '没有加锁的代码也调用了它的辅助函数，没有令牌可传：请把令牌交给它，或为它单独写一个强制释放',
+    en: 'code that does not acquire the lock calls its helper too, and has no token to pass: save the token with the record or the job, or return it to the client, and pass it here',
+    zh: '没有加锁的代码也调用了它的辅助函数，没有令牌可传：请把令牌随记录或任务一起保存，或把它返回给客户端，再传到这里',
   },
   outOfScope: { en: 'a value is not available where the fix needs it', zh: '修复所需的值在该处还不可用' },
   outsideClass: {
@@ -280,8 +280,8 @@ export const REASONS = {
   },
   withoutNx: { en: 'the acquire has to use NX first', zh: '要先让加锁命令使用 NX' },
   workNotInTry: {
-    en: 'the work cannot be wrapped as it stands: put it in a `try`, and the release in its `finally`',
-    zh: '业务代码按现在的写法无法自动包裹：请把它放进 `try`，把释放锁放进 `finally`',
+    en: 'the work cannot be wrapped as it stands',
+    zh: '业务代码按现在的写法无法自动包裹',
   },
   yourData: { en: 'the right condition depends on your data', zh: '合适的条件取决于你的数据' },
 } satisfies Texts<string>;

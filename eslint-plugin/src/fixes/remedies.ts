@@ -14,8 +14,8 @@ const REMEDIES: readonly (Text & { readonly messageIds: readonly string[] })[] =
   },
   {
     messageIds: ['businessValue', 'fixedValue', 'lostRelease', 'sharedSlot', 'sharedToken', 'weakToken'],
-    en: 'store a new `randomUUID()` at each acquire, and pass it to the release',
-    zh: '请在每次加锁时存入新的 `randomUUID()`，并把它传给释放',
+    en: 'store a random token at each acquire and give the release that same token, saved with the record if a later request releases',
+    zh: '请在每次加锁时存入随机令牌，并把同一个令牌传给释放；如果由之后的请求释放，请把它随记录一起保存',
   },
   {
     messageIds: ['cancellableRelease', 'neverSent'],
@@ -59,8 +59,8 @@ const REMEDIES: readonly (Text & { readonly messageIds: readonly string[] })[] =
   },
   {
     messageIds: ['exitsLocked', 'leavesLocked', 'neverReleased', 'throwsLocked'],
-    en: 'release in a `finally` around the work',
-    zh: '请在包住工作的 `finally` 里释放',
+    en: 'release on this path too, unless it keeps the lock for a later request',
+    zh: '请在这条路径上也释放锁，除非它要把锁留给之后的请求',
   },
   {
     messageIds: ['failingRelease', 'floatingRelease', 'rejectingRelease'],

@@ -59,8 +59,8 @@ export default defineRule<
       zh: '从这里退出会跳过第 {{line}} 行对 {{key}} 的释放：{{consequence}}。',
     },
     neverReleased: {
-      en: 'This function waits for {{key}} but never releases it, as line {{line}} does: {{consequence}}. Release it in a `finally`.',
-      zh: '这个函数等待 {{key}}，却不像第 {{line}} 行那样释放它：{{consequence}}。请在 `finally` 中释放锁。',
+      en: 'This function waits for {{key}} but never releases it, as line {{line}} does: {{consequence}}. Release it when its work has ended.',
+      zh: '这个函数等待 {{key}}，却不像第 {{line}} 行那样释放它：{{consequence}}。请在它的工作结束后释放锁。',
     },
     neverSent: {
       en: 'This release of {{key}} never reaches Redis, because its context has ended by then: {{consequence}}.',
@@ -75,8 +75,8 @@ export default defineRule<
       zh: '对 {{key}} 的这次释放永远不会成功：它比较的是{{compared}}，而加锁时写入的是{{stored}}，因此{{consequence}}。',
     },
     throwsLocked: {
-      en: 'If line {{counterpart}} throws, the release of {{key}} on line {{line}} is skipped: {{consequence}}. Release in a `finally`.',
-      zh: '如果第 {{counterpart}} 行抛出异常，第 {{line}} 行对 {{key}} 的释放就不会执行：{{consequence}}。请在 `finally` 中释放锁。',
+      en: 'If line {{counterpart}} throws, the release of {{key}} on line {{line}} is skipped: {{consequence}}. Release after an error too.',
+      zh: '如果第 {{counterpart}} 行抛出异常，第 {{line}} 行对 {{key}} 的释放就不会执行：{{consequence}}。请在出错时也释放锁。',
     },
   },
   check({ locks, language, options, report }) {

@@ -211,6 +211,7 @@ const GENERAL = new Set<Reason>([
   'outOfScope',
   'tooLarge',
   'wholeLock',
+  'workNotInTry',
 ]);
 
 /** An obstacle without a place of its own is at the finding. */

@@ -1,13 +1,19 @@
 /** Wraps the work between an acquire and its only release in `try`, and the release in `finally`. */
 import { alwaysExits, contains, isJump } from 'lockproof-engine/syntax';
+import type { FileLock } from '../../../locks/index.js';
+import { descriptionOf } from '../../../project/description/lock.js';
+import { isPaired, withCallers } from '../../../project/description/sites/index.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { PROJECT } from '../../../semantic/reach.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { Node, TSESTree } from '../../../support/types.js';
-import type { Draft } from '../../plan/draft.js';
+import { catchObstacle, Obstacle, type Draft } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { indentRange, lines, prepend, replaceRange } from '../text/edits.js';
 
-export function releaseInFinally({ finding, lock }: FixRequest): Draft | null {
+export function releaseInFinally({ file, finding, lock }: FixRequest): Draft | null {
   const release = finding?.details?.release && statementOf(finding.details.release);
   if (!finding || !lock || !release?.parent || !canRunInFinally(release)) return null;
   const existing = tryThatOnlyRuns(release);
@@ -20,6 +26,7 @@ export function releaseInFinally({ finding, lock }: FixRequest): Draft | null {
     effect.kind === 'delete' ? command.callStack : [],
   );
   if (work.some((statement) => releases.some((call) => contains(statement, call)))) return null;
+  if (returnsEarly(work) && isReleasedByOtherRequest(file, lock)) return null;
   if (existing) return moveIntoTry(first, work, existing);
   const last = body.at(-1);
   // `return result` after the release moves into the block that declares `result`.
@@ -46,6 +53,22 @@ export function releaseInFinally({ finding, lock }: FixRequest): Draft | null {
     ],
     caveats: [{ change: 'releasesOnError' }],
   };
+}
+
+const returnsEarly = (work: readonly Node[]): boolean =>
+  work.some((statement) =>
+    nodesIn(statement).some(
+      (node) => node.type === 'ReturnStatement' && functionOf(node) === functionOf(statement),
+    ),
+  );
+
+/** A `return` may keep the lock for such a request, as a booking does until it is paid. A `finally` would end the lock at once. */
+function isReleasedByOtherRequest(file: OpenFile, lock: FileLock): boolean {
+  const sites = catchObstacle(() => descriptionOf(file, lock, PROJECT).all);
+  return (
+    !(sites instanceof Obstacle) &&
+    sites.some((site) => site.use.role === 'release' && !withCallers(site).every(isPaired))
+  );
 }
 
 /** A `catch` would swallow the errors of statements that move into the `try`, and other clean-up may depend on them. */
