@@ -3,36 +3,43 @@ import { Bag, type Entry } from './bag.js';
 import type { LeaseState } from './lease-state.js';
 
 const unindexed = new Bag<LeaseState>();
-const byToken = new Map<string, readonly LeaseState[]>();
+const byToken = new Map<string, Set<LeaseState>>();
+let leaseCount = 0;
 
 const MIN_SWEEP_SIZE = 256;
 let sweepSize = MIN_SWEEP_SIZE;
 
 /** @returns the handle for `unregisterLease` */
 export function registerLease(lease: LeaseState): Entry<LeaseState> {
-  if (unindexed.size + byToken.size >= sweepSize) sweep();
+  if (leaseCount >= sweepSize) sweep();
+  leaseCount += 1;
   return unindexed.add(lease);
 }
 
-/** An unreleased lease leaves by its timer, which a Cloudflare Worker drops when the request ends. */
+/** A lease that is left to expire has no timer to remove it, and a Cloudflare Worker drops all timers when the request ends. */
 function sweep(): void {
-  for (const lease of [unindexed.items(), ...byToken.values()].flat()) lease.detachIfOverdue();
-  sweepSize = Math.max(MIN_SWEEP_SIZE, 2 * (unindexed.size + byToken.size));
+  for (const leases of [unindexed.items(), ...byToken.values()])
+    for (const lease of leases) lease.detachIfOverdue();
+  sweepSize = Math.max(MIN_SWEEP_SIZE, 2 * leaseCount);
 }
 
 export function unregisterLease(entry: Entry<LeaseState>): void {
-  if (unindexed.remove(entry)) return;
-  const { token } = entry.item.owned;
-  const others = byToken.get(token)?.filter((lease) => lease !== entry.item);
-  if (others?.length) byToken.set(token, others);
-  else byToken.delete(token);
+  if (unindexed.remove(entry) || removeIndexed(entry.item)) leaseCount -= 1;
+}
+
+function removeIndexed(lease: LeaseState): boolean {
+  const { token } = lease.owned;
+  const leases = byToken.get(token);
+  if (!leases?.delete(lease)) return false;
+  if (leases.size === 0) byToken.delete(token);
+  return true;
 }
 
 /** `resume` can create several leases with one token. */
 export function findLeases(token: string): readonly LeaseState[] {
   for (const lease of unindexed.takeAll()) {
     const { token: own } = lease.owned;
-    byToken.set(own, [...(byToken.get(own) ?? []), lease]);
+    byToken.set(own, (byToken.get(own) ?? new Set()).add(lease));
   }
-  return byToken.get(token) ?? [];
+  return [...(byToken.get(token) ?? [])];
 }

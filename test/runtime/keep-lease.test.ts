@@ -3,7 +3,15 @@ import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomUUID } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { acquireLease, keepLease, LeaseLostError, releaseLease, trackLease } from 'lockproof';
+import {
+  acquireLease,
+  keepLease,
+  LeaseLostError,
+  LockLease,
+  releaseLease,
+  renewLease,
+  trackLease,
+} from 'lockproof';
 import { InMemoryRedis, VirtualClock } from 'lockproof/testing';
 import { createClient } from 'redis';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
@@ -12,6 +20,9 @@ import { ownRedis } from '../support/redis.js';
 import { until } from '../support/until.js';
 
 const { redis, server } = await ownRedis();
+
+setFlagsFromString('--expose-gc');
+const collect = runInNewContext('gc') as () => void;
 
 async function lock(key: string, ttlMs: number): Promise<string> {
   const token = randomUUID();
@@ -114,8 +125,6 @@ test("a SET that got another command's OK is found out by the next reply", async
 });
 
 test('a lease that is left to expire does not keep its request in memory', async () => {
-  setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as () => void;
   const token = await lock('request', 1_800_000);
   const storage = new AsyncLocalStorage<object>();
   const request = storage.run({}, () => {
@@ -131,6 +140,28 @@ test('a lease that is left to expire does not keep its request in memory', async
     },
     20_000,
   );
+});
+
+test('the runs of a poller with one token are forgotten after their TTL', async () => {
+  const clock = new VirtualClock();
+  const store = new InMemoryRedis({ clock });
+  const token = randomUUID();
+  const run = async (): Promise<WeakRef<object>> => {
+    trackLease(store, 'outbox', token, 30_000);
+    const lease = keepLease(token, 'outbox');
+    lease?.letExpire();
+    // A call by token moves the lease into the index.
+    await renewLease(store, 'another key', token, 30_000);
+    clock.standStill(30_000);
+    return new WeakRef((lease && LockLease.stateOf(lease)) ?? store);
+  };
+  hear('lost');
+  const first = await run();
+  await until('the first run is freed', async () => {
+    for (let runs = 0; runs < 300; runs++) await run();
+    collect();
+    return first.deref() === undefined;
+  });
 });
 
 test('a signal that is first read after letExpire still aborts at the deadline', async () => {
@@ -204,6 +235,64 @@ describe('locks that share a token, kept without their keys', () => {
     const lease = keepLease(token);
     await clock.advance(2 * TTL_MS);
     expect([lease?.held, await store.keys()]).toEqual([true, ['slow']]);
+  });
+
+  test('cost a sweep the same for each item, however many it has skipped', async () => {
+    const { clock, store, token, losses } = await setUp();
+    const startTimer = vi.spyOn(clock, 'startTimer');
+    const timerCounts: number[] = [];
+    for (let item = 0; item < 100; item++) {
+      startTimer.mockClear();
+      trackLease(store, `busy:${item}`, token, TTL_MS);
+      trackLease(store, `free:${item}`, token, TTL_MS);
+      await store.set(`free:${item}`, token, TTL_MS);
+      const lease = keepLease(token);
+      await clock.advance(1);
+      lease?.throwIfLost();
+      lease?.letExpire();
+      await releaseLease(store, `free:${item}`, token);
+      timerCounts.push(startTimer.mock.calls.length);
+    }
+    expect([timerCounts.at(-1), losses]).toEqual([timerCounts[10], []]);
+  });
+
+  test('wait for a caller whose SET is answered after many others have come and gone', async () => {
+    const { clock, store, token } = await setUp('slow');
+    for (let item = 0; item < 10; item++) {
+      trackLease(store, 'quick', token, TTL_MS);
+      await store.set('quick', token, TTL_MS);
+      keepLease(token)?.letExpire();
+      await releaseLease(store, 'quick', token);
+    }
+    const lease = keepLease(token);
+    await clock.advance(2 * TTL_MS);
+    expect([lease?.held, await store.keys()]).toEqual([true, ['slow']]);
+  });
+
+  test('let a sole caller release the one lock that it got', async () => {
+    const { store, token, losses } = await setUp('busy:1', 'free', 'busy:2');
+    const lease = keepLease(token);
+    expect([await lease?.release(), await lease?.release()]).toEqual(Array(2).fill({ released: true }));
+    expect([lease?.held, await store.keys(), losses]).toEqual([false, ['busy:1', 'busy:2'], []]);
+  });
+
+  test('let it release a key that was first refused to another client', async () => {
+    const other = redis.duplicate();
+    onTestFinished(() => {
+      other.disconnect();
+    });
+    trackLease(other, 'retried', 'mine', TTL_MS);
+    trackLease(redis, 'retried', 'mine', TTL_MS);
+    await redis.set('retried', 'mine', 'PX', TTL_MS, 'NX');
+    expect(await keepLease('mine', 'retried')?.release()).toEqual({ released: true });
+    expect(await redis.exists('retried')).toBe(0);
+  });
+
+  test.each([0, 1])("release no lock that may be another's, with %i more callers so far", async (others) => {
+    const { store, token } = await setUp('a', 'b');
+    const [lease] = Array.from({ length: 1 + others }, () => keepLease(token));
+    expect(await lease?.release()).toEqual({ released: false, reason: 'unconfirmed' });
+    expect(await store.keys()).toEqual(['a', 'b']);
   });
 
   test('may have one key on two servers', async () => {

@@ -1,8 +1,8 @@
 /** The SETs that `trackLease` has recorded. Nothing says whether one succeeded, until `keepLease` is called for it. */
-import { checkTtl, toRedisString, type LockKey } from '../arguments.js';
+import { checkKeys, checkTtl, toRedisString, type LockKey } from '../arguments.js';
 import { adapterOf, type RedisClient } from '../clients/index.js';
+import { resolveTarget } from '../keys.js';
 import type { Acquisition } from '../lease-state.js';
-import { resolveTokenCall } from '../token-calls.js';
 
 export interface Attempt {
   readonly client: RedisClient;
@@ -12,7 +12,7 @@ export interface Attempt {
   readonly sentAt: number;
 }
 
-/** Oldest first. A refused attempt is never taken out, so old ones are dropped. */
+/** Oldest first. Nobody comes for a refused attempt, so old ones are dropped. */
 const attempts = new Set<Attempt>();
 /** By token, and by token and key. */
 const attemptsById = new Map<string, Set<Attempt>>();
@@ -55,7 +55,7 @@ export function toAcquisition(
   { client, key, token, ttlMs, sentAt }: Attempt,
   maxHoldMs: number,
 ): Acquisition {
-  const { owned } = resolveTokenCall(adapterOf(client), key, token);
+  const owned = { token, ...resolveTarget(adapterOf(client), checkKeys(key)) };
   const now = owned.redis.clock.now();
   const start = now - (performance.now() - sentAt);
   return { owned, ttlMs: checkTtl(ttlMs), start, now, fence: 0, renew: true, maxHoldMs };

@@ -7,22 +7,44 @@
  * caller has lost its lease as soon as fewer locks are left than callers.
  */
 import type { ReleaseOutcome } from '../commands/release.js';
+import { sendRenew } from '../commands/renew.js';
 import { LeaseLostError } from '../errors.js';
 import type { LockEvent } from '../events/publish.js';
 import { createLeaseSignal, type LeaseSignal } from '../lease-signal.js';
 import { LeaseState } from '../lease-state.js';
 import { LockLease } from '../lease.js';
 import { announce } from '../losses.js';
+import type { SendAs } from '../scripts/run.js';
+import { releaseLease } from '../token-calls.js';
 import { findAttempts, forgetAttempt, toAcquisition, type Attempt } from './attempts.js';
 
 /** By the id of their attempts. A batch that has lost a lock takes no more callers. */
 const batches = new Map<string, Batch>();
+
+/** The attempts that finished batches have left for a late caller: the last lease of each, and how many batches have left it. */
+const leftovers = new WeakMap<Attempt, { lease: LeaseState; batchCount: number }>();
+
+/**
+ * A sweep leaves one attempt for each item that it skips, so Redis is asked about those that this many batches have left. On a
+ * connection pool, an earlier question could overtake a SET that is still under way.
+ */
+const ASK_AFTER_BATCHES = 3;
+
+const NOT_RELEASED: ReleaseOutcome = { released: false, reason: 'unconfirmed' };
 
 export const hasBatch = (id: string): boolean => batches.has(id);
 
 export function joinBatch(id: string, maxHoldMs: number): LockLease | null {
   const batch = batches.get(id) ?? new Batch(id);
   return batch.join(maxHoldMs);
+}
+
+/** Forgets the attempt, and returns false, if Redis says that its key lacks its token. A renewal by 0 ms changes nothing. */
+async function mayHold(attempt: Attempt, { owned }: LeaseState): Promise<boolean> {
+  if ((await sendRenew(owned, 0).catch(() => 'renewed')) === 'renewed') return true;
+  forgetAttempt(attempt);
+  leftovers.get(attempt)?.lease.end();
+  return false;
 }
 
 class Batch {
@@ -33,6 +55,7 @@ class Batch {
   readonly #id: string;
   /** How many attempts no caller has come for. Their SETs were refused, or are still under way. */
   #unclaimed = 0;
+  #joinCount = 0;
   #loss: LeaseLostError | null = null;
 
   constructor(id: string) {
@@ -49,10 +72,15 @@ class Batch {
         this.#observe(attempt, event);
       };
       latest = new LeaseState(acquisition, observe, () => undefined);
-      if (latest.checkHeld()) this.members.set(attempt, latest);
+      const leftover = leftovers.get(attempt);
+      leftover?.lease.end();
+      if (!latest.checkHeld()) continue;
+      this.members.set(attempt, latest);
+      if (leftover && leftover.batchCount % ASK_AFTER_BATCHES === 0) void this.#dropIfOver(attempt, latest);
     }
     if (!latest) return null;
     this.#unclaimed += added.length - 1;
+    this.#joinCount += 1;
     batches.set(this.#id, this);
     const lease = new BatchLease(latest, this);
     this.callers.set(lease, null);
@@ -66,7 +94,22 @@ class Batch {
     for (const [attempt, member] of this.members) {
       member.letExpire();
       if (this.#unclaimed <= 0) forgetAttempt(attempt);
+      leftovers.set(attempt, { lease: member, batchCount: (leftovers.get(attempt)?.batchCount ?? 0) + 1 });
     }
+  }
+
+  /** Releases the lock of a sole caller, if Redis shows that the other SETs were refused. Any other lock may still be in use. */
+  async release(caller: LockLease, throws: boolean): Promise<ReleaseOutcome> {
+    const isAlone = this.#joinCount === 1 && this.callers.has(caller) && !this.checkLoss();
+    caller.letExpire();
+    if (!isAlone) return NOT_RELEASED;
+    const members = [...this.members];
+    const answers = await Promise.all(members.map(([attempt, member]) => mayHold(attempt, member)));
+    const held = members.filter((_, index) => answers[index]);
+    const [attempt] = held.at(-1) ?? [];
+    const keys = new Set(held.map(([, { owned }]) => owned.redis.keyPrefix + owned.key));
+    if (!attempt || keys.size > 1 || hasBatch(this.#id)) return NOT_RELEASED;
+    return releaseLease(attempt.client, attempt.key, attempt.token, { throws });
   }
 
   checkLoss(): LeaseLostError | null {
@@ -85,6 +128,13 @@ class Batch {
     this.#lose(event.key, event.reason);
   }
 
+  async #dropIfOver(attempt: Attempt, member: LeaseState): Promise<void> {
+    if (await mayHold(attempt, member)) return;
+    member.end();
+    this.members.delete(attempt);
+    if (this.members.size < this.callers.size) this.#lose(member.owned.key, 'expired');
+  }
+
   #lose(key: string, reason: LeaseLostError['reason']): void {
     const detail = 'several locks have its token, so give keepLease the key to tell them apart';
     this.#loss ??= new LeaseLostError(key, reason, { detail });
@@ -97,10 +147,11 @@ class Batch {
   }
 }
 
-/** It shows the key of the latest attempt. As its own key is unknown, it cannot release a lock. */
+/** Its own key is unknown, so it shows that of the latest attempt. */
 class BatchLease extends LockLease {
   readonly #batch: Batch;
   #signal: LeaseSignal | undefined;
+  #outcome: Promise<ReleaseOutcome> | undefined;
 
   constructor(latest: LeaseState, batch: Batch) {
     super(latest);
@@ -131,9 +182,8 @@ class BatchLease extends LockLease {
   }
 
   /** @internal */
-  override releaseAs(): Promise<ReleaseOutcome> {
-    this.letExpire();
-    return Promise.resolve({ released: false, reason: 'unconfirmed' });
+  override releaseAs(_sendAs: SendAs, throws: boolean): Promise<ReleaseOutcome> {
+    return (this.#outcome ??= this.#batch.release(this, throws));
   }
 
   override letExpire(): void {
