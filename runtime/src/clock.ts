@@ -55,7 +55,16 @@ export function sleepProof({ monotonic, wall, uptime }: Sources): () => number {
   };
 }
 
-const os = builtin('node:os');
+/** Falls back to the monotonic clock outside Node, and in Deno without `--allow-sys`, where `os.uptime()` throws. */
+function chooseUptime(): Sources['uptime'] {
+  const os = builtin('node:os');
+  try {
+    if (os?.uptime() !== undefined) return () => os.uptime() * 1_000;
+  } catch {
+    // System sleep then goes uncounted.
+  }
+  return () => performance.now();
+}
 
 /** Lets the process exit before the timer fires. Runtimes with numeric timers have no `unref`. */
 export function unref(timer: NodeJS.Timeout | number): void {
@@ -80,7 +89,7 @@ export const systemClock: Clock = {
   now: sleepProof({
     monotonic: () => performance.now(),
     wall: () => Date.now(),
-    uptime: () => (os ? os.uptime() * 1_000 : performance.now()),
+    uptime: chooseUptime(),
   }),
   startTimer: (ms, fn, options) => new SystemTimer(ms, fn, options?.awaited ?? false),
 };

@@ -1,7 +1,9 @@
 /** Locks in a process that does more: requests beside each other, tests that fake the time, changes of the system time. */
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { execFile } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { createLocks, type LockLease } from 'lockproof';
 import { channelOf, type LockEvent } from 'lockproof/events';
@@ -136,6 +138,22 @@ describe('a change of the system time', () => {
     expect(pass({ monotonic: 10, wall: 60_010, uptime: 60_010 })).toBe(60_010);
     expect(pass({ monotonic: 10, wall: 10, uptime: 10 })).toBe(10);
   });
+});
+
+test('the package loads and locks where reading the uptime is forbidden, as in Deno', async () => {
+  const program = `
+    process.getBuiltinModule('node:os').uptime = () => { throw new Error('Requires sys access'); };
+    const { withLock } = await import('lockproof');
+    const redis = new (await import('ioredis')).Redis(process.argv[1]);
+    console.log(await withLock(redis, 'no-uptime', { ttlMs: 600_000 }, () => 'locked'));
+    redis.disconnect();`;
+  const { stdout } = await promisify(execFile)(process.execPath, [
+    '--input-type=module',
+    '-e',
+    program,
+    server.url,
+  ]);
+  expect(stdout.trim()).toBe('locked');
 });
 
 test('many waits under one signal are no leak', async () => {
