@@ -21,6 +21,8 @@ export {
   listKeyHolders,
   listTokenArguments,
   listTokenHolders,
+  traceNewToken,
   type TokenHolder,
+  type TokenStep,
 } from './token-holders.js';
 export { needsRenewalToWrite } from './unrenewed-lease.js';

@@ -1,6 +1,6 @@
 /** Where the function that acquires and releases a lock has the stored value, by the values of one run. */
 import { callStack } from '../explore/key-context.js';
-import type { Value } from '../interpreter/values.js';
+import { fresh, leavesOf, type Fresh, type Value } from '../interpreter/values.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
 import { callsBelow } from './ordering/section.js';
@@ -61,6 +61,46 @@ export const listTokenArguments = ({ keyState: { acquire, value: token } }: Held
     site?.type === 'CallExpression' ? site.arguments.filter((_, index) => args[index]?.id === token.id) : [],
   );
 
-/** True if the token differs between keys too, as a counter or a request's id need not. It then names the lock by itself. */
+/** True if a part of the token is random. A batch may still use it for several keys. */
 export const hasRandomToken = (keyState: KeyState): boolean =>
   (['unique', 'random'] as const).some((source) => tokenSourcesOf(keyState).has(source));
+
+/** A call on the way to a lock's SET. */
+export interface TokenStep {
+  readonly call: Node;
+  /** Where the function around that call generates the token, or calls what does. Null if it is given the token. */
+  readonly generatedAt: number | null;
+}
+
+/**
+ * Lists the calls from the SET up to the function that also releases. Null unless the token gets a random part while that function
+ * runs, and no other key of the run stores that part.
+ */
+export function traceNewToken(key: HeldKey): TokenStep[] | null {
+  const { keyState, baselineTrace } = key;
+  const { owner } = sectionOf(key);
+  if (!owner) return null;
+  const storedElsewhere = baselineTrace.server.keyStates
+    .filter(({ symbolicKey }) => symbolicKey !== keyState.symbolicKey)
+    .flatMap(({ value }) => leavesOf(value).map(({ id }) => id));
+  const part = leavesOf(keyState.value)
+    .filter(isNewAndRandom)
+    .find((leaf) => !storedElsewhere.includes(leaf.id) && offsetIn(owner.callPath, leaf) !== null);
+  if (!part) return null;
+  return [keyState.acquire, ...callsBelow(owner, keyState.acquire)].flatMap((step) => {
+    const caller = 'caller' in step ? step.caller : step.activation;
+    return step.site && caller ? { call: step.site, generatedAt: offsetIn(caller.callPath, part) } : [];
+  });
+}
+
+const isNewAndRandom = (leaf: Value): leaf is Fresh =>
+  leaf.kind === 'fresh' &&
+  (leaf.source === 'unique' || leaf.source === 'random') &&
+  leaf.approximation !== 'fallback';
+
+/** A generated value is identified by its call path, which has the offset of each call within its caller. */
+function offsetIn(callPath: string, { id, source, created, by }: Fresh): number | null {
+  const prefix = fresh(source, callPath, created, by).id;
+  const match = id.startsWith(prefix) ? /^[>@](\d+)/.exec(id.slice(prefix.length)) : null;
+  return match && Number(match[1]);
+}

@@ -1,13 +1,14 @@
 /** How the work names the value that its lock stores: by a variable, or by a property of its lock object or handle. */
 import {
-  hasRandomToken,
   listKeyHolders,
   listTokenArguments,
   listTokenHolders,
+  traceNewToken,
   type HeldKey,
   type TokenHolder,
+  type TokenStep,
 } from 'lockproof-engine';
-import { contains, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFunction, isLoop, propertyName } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import { calledOn, functionOf, objectProperty, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
@@ -16,7 +17,7 @@ import { resultsOf } from '../../../semantic/functions.js';
 import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
 import { isTypeScript, nodesIn, spanOf } from '../../../semantic/sources.js';
 import { resolve } from '../../../semantic/values.js';
-import { bindingOf } from '../../../semantic/variables.js';
+import { bindingOf, writesOf } from '../../../semantic/variables.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import { Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { findOwnShape, type Shape } from '../signature/shapes.js';
@@ -62,18 +63,42 @@ export function matchTokenName(section: WorkSection, place: Node): TokenName | O
 
 /**
  * The key, as the work's function passes it to the acquire or the release. Even a random token may serve several keys, as the id of
- * a batch does. Null for such a token if only a helper knows the key: the runtime then renews all locks with that token.
+ * a batch does. Null if only a helper knows the key and each acquire makes its own token, which then names the lock by itself.
  * @param operand the key of the SET
  */
 export function matchKeyName(section: WorkSection, operand: Node, place: Node): TokenName | Obstacle | null {
   const { key, acquire } = section;
   const node = liftToOwner(section, operand);
   if (node && isReadableAt(node, place)) return { node, property: null };
-  if (hasRandomToken(key.keyState)) return null;
+  if (traceNewToken(key)?.some(isRepeatedForOtherKeys) === false) return null;
   return (
     listKeyHolders(key).find((holder) => holder.property === null && isReadableAt(holder.node, place)) ??
     new Obstacle('keyOutOfReach', spanOf(acquire))
   );
+}
+
+/**
+ * True if a loop or a callback repeats the call with one token and other arguments. A retry passes the same ones.
+ *
+ *     for (const id of ids) if (await lock(id, runId)) …   // other keys
+ *     while (!(await lock(id, token))) await sleep(50);    // a retry
+ */
+function isRepeatedForOtherKeys({ call, generatedAt }: TokenStep): boolean {
+  const isCallback = (node: Node): boolean => isFunction(node) && node.parent.type === 'CallExpression';
+  const generates = ({ range: [start, end] }: Node): boolean =>
+    generatedAt !== null && start <= generatedAt && generatedAt < end;
+  const around = ancestorsOf(call).filter((node) => isLoop(node) || isFunction(node));
+  const end = around.findIndex((node) => generates(node) || !(isLoop(node) || isCallback(node)));
+  const repeater = (end < 0 ? around : around.slice(0, end)).at(-1);
+  if (!repeater || call.type !== 'CallExpression') return false;
+  return call.arguments
+    .filter((argument) => !isFunction(argument))
+    .flatMap((argument) => nodesIn(argument).flatMap((node) => bindingOf(node) ?? []))
+    .flatMap((variable) => [
+      ...variable.identifiers,
+      ...writesOf(variable).map(({ identifier }) => identifier),
+    ])
+    .some((definition) => contains(repeater, definition));
 }
 
 /** Lazily; first those that need no edit of the lock's helper. */
