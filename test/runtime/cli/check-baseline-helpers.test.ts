@@ -85,7 +85,7 @@ test("check fails on a helper's first caller", async () => {
   expect(await checkJson(folder, ...BASELINE)).toMatchObject({ code: 1, wrongFiles: ['ship.js'] });
 });
 
-test.each(['a620183', '7d99f4e', '3e93ae7', '57e6fa4', '52caca5', 'this version'])(
+test.each(['a620183', '7d99f4e', '3e93ae7', '57e6fa4', '52caca5', '69215ec', 'this version'])(
   'a baseline of %s holds before and after a safe fix',
   async (release) => {
     const folder = createShop(
@@ -124,8 +124,9 @@ test.each([
   ['7d99f4e', [], []],
   ['3e93ae7', [], []],
   ['57e6fa4', [], []],
-  // Only this one recorded callers, so only its baseline can tell a new one.
+  // Only these recorded callers, so only their baselines can tell a new one.
   ['52caca5', [], ['require-unique-token', 'no-blind-release']],
+  ['69215ec', [], ['require-unique-token', 'no-blind-release']],
 ])('a baseline of %s keeps covering the callers that omit a token', async (release, before, after) => {
   const folder = createShop(OPTIONAL, { 'known.json': written(`${release}-optional`) });
   const listRules = async () => [
@@ -153,24 +154,27 @@ describe("ESLint's bulk suppressions", () => {
     return { status, files: results.map(({ filePath }) => filePath.slice(cwd.length + 1)) };
   }
 
-  test('accept the recorded locks of a helper, also after a safe fix, and no others', async () => {
-    const folder = createShop(PLAIN, {
-      ...CONFIG,
-      'eslint-suppressions.json': written('52caca5-plain.eslint'),
-    });
-    expect(eslint(folder)).toEqual(PASSES);
-    eslint(folder, '--suppress-all');
-    write(folder, { ...BILL, 'locks.js': PLAIN + section('pack') });
-    expect(eslint(folder)).toEqual({ status: 1, files: ['bill.js', 'locks.js'] });
+  test.each(['52caca5', '69215ec'])(
+    'of %s accept the recorded locks of a helper, also after a safe fix, and no others',
+    async (release) => {
+      const folder = createShop(PLAIN, {
+        ...CONFIG,
+        'eslint-suppressions.json': written(`${release}-plain.eslint`),
+      });
+      expect(eslint(folder)).toEqual(PASSES);
+      eslint(folder, '--suppress-all');
+      write(folder, { ...BILL, 'locks.js': PLAIN + section('pack') });
+      expect(eslint(folder)).toEqual({ status: 1, files: ['bill.js', 'locks.js'] });
 
-    rmSync(join(folder, 'bill.js'));
-    write(folder, { 'locks.js': PLAIN });
-    await check(folder, '--fix');
-    expect(eslint(folder, '--prune-suppressions')).toEqual(PASSES);
-    rmSync(join(folder, 'jobs.js'));
-    write(folder, BILL);
-    expect(eslint(folder)).toEqual({ status: 1, files: ['bill.js'] });
-  });
+      rmSync(join(folder, 'bill.js'));
+      write(folder, { 'locks.js': PLAIN });
+      await check(folder, '--fix');
+      expect(eslint(folder, '--prune-suppressions')).toEqual(PASSES);
+      rmSync(join(folder, 'jobs.js'));
+      write(folder, BILL);
+      expect(eslint(folder)).toEqual({ status: 1, files: ['bill.js'] });
+    },
+  );
 
   test("do not spend a recorded call's count on a new finding", () => {
     const folder = project(LINTER, { ...CONFIG, 'locks.js': PLAIN, 'ship.js': CALLERS['ship.js'] });
@@ -186,6 +190,7 @@ describe("ESLint's bulk suppressions", () => {
   test.each([
     ['57e6fa4', PASSES],
     ['52caca5', { status: 1, files: ['bill.js'] }],
+    ['69215ec', { status: 1, files: ['bill.js'] }],
   ])('of %s keep covering the callers that omit a token', (release, result) => {
     const suppressions = written(`${release}-optional.eslint`);
     const folder = createShop(OPTIONAL, { ...CONFIG, ...BILL, 'eslint-suppressions.json': suppressions });

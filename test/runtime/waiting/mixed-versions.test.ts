@@ -13,6 +13,7 @@ const runtimes = {
   v3: loadReleasedRuntime(RELEASES.v3),
   plainSet: loadReleasedRuntime(RELEASES.plainSet),
   receipts: loadReleasedRuntime(RELEASES.receipts),
+  hiddenReceipts: loadReleasedRuntime(RELEASES.hiddenReceipts),
   current,
 };
 type Version = keyof typeof runtimes;
@@ -57,6 +58,7 @@ test.each<[string, Version[]]>([
   ['job:{3}', ['v3', 'v3', 'v3', 'current']],
   ['job:{4}', ['plainSet', 'plainSet', 'current', 'current']],
   ['job:{5}', ['receipts', 'receipts', 'current', 'current']],
+  ['job:{6}', ['hiddenReceipts', 'hiddenReceipts', 'current', 'current']],
   ['report', ['v2', 'current', 'current', 'current']],
 ])('%s is shared by %j', async (key, versions) => {
   const { errors, smallestShare } = await compete(key, versions);
@@ -70,6 +72,8 @@ test.each<[Version, Version]>([
   ['current', 'plainSet'],
   ['receipts', 'current'],
   ['current', 'receipts'],
+  ['hiddenReceipts', 'current'],
+  ['current', 'hiddenReceipts'],
 ])('without a fence, a lease of %s excludes %s, which can resume it', async (first, second) => {
   const create = (version: Version) => runtimes[version].createLocks(connect(), { ttlMs: OPTIONS.ttlMs });
   const [holder, other] = [create(first), create(second)];
@@ -115,6 +119,8 @@ test("a v1 waiter is woken by the release of an application's own token", async 
 test.each<[Version, Version]>([
   ['receipts', 'current'],
   ['current', 'receipts'],
+  ['hiddenReceipts', 'current'],
+  ['current', 'hiddenReceipts'],
 ])('the receipt of %s outlasts a turn of %s before the release is resent', async (first, second) => {
   const other = runtimes[second].createLocks(connect(), { ttlMs: OPTIONS.ttlMs });
   let beforeResend = (): Promise<unknown> => Promise.resolve();
