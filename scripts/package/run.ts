@@ -1,6 +1,6 @@
 /** `npm run package [FOLDER]`: packs the built npm packages and the VS Code extension, and prints how to install them. */
 import { mkdirSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { npm } from './npm.js';
 import { packTarball } from './tarball.js';
 
@@ -10,16 +10,18 @@ const destination = resolve(process.env.INIT_CWD ?? '.', process.argv[2] ?? join
 mkdirSync(destination, { recursive: true });
 const runtime = await packTarball('runtime', destination);
 const plugin = await packTarball('eslint-plugin', destination);
-console.log(`Packed ${runtime} and ${plugin}.`);
+// An install from this folder would record a path that no colleague and no CI runner has.
+console.log(`Packed the runtime and the ESLint plugin. Run in your project, and commit vendor/:
+  mkdir -p vendor && cp "${runtime}" "${plugin}" vendor/
+  npm install ./vendor/${basename(runtime)} && npm install --save-dev eslint ./vendor/${basename(plugin)}
+`);
 
 console.log('Packing the editor extension. The first time, this downloads its tools and can take minutes.');
 const extension = join(destination, 'lockproof.vsix');
 await npm(root, '--prefix', 'extension', 'run', 'package', '--', '--out', extension);
 const languageServer = await packTarball('extension/language-server', destination);
 
-console.log(`In your project:
-  npm install "${runtime}" && npm install --save-dev "${plugin}"
-For VS Code:
+console.log(`For VS Code:
   code --install-extension "${extension}"
 For other editors:
   npm install --global "${languageServer}"`);
