@@ -116,8 +116,6 @@ export default eslintConfig;
   await install(path, next);
   await install(path, packed([...packages, 'lockproof']));
   const init = join(path, 'node_modules/lockproof/bin/lockproof.js');
-  await expect(run(process.execPath, [init, 'init', '--yes'], { cwd: path })).rejects.toMatchObject({
-    code: 1,
-  });
+  await run(process.execPath, [init, 'init', '--yes'], { cwd: path });
   expect(await findings(path)).toEqual(FOUND);
 });

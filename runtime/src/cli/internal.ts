@@ -1,4 +1,6 @@
 /** The parts of the command line that the extension bundles. They are no public interface. */
+export { findDockerFaults } from './docker/faults.js';
+export { DOCKER_TEXTS } from './docker/texts.js';
 export {
   createConfigFinder,
   readLevels,
@@ -11,5 +13,5 @@ export { planTest } from './init-test/plan.js';
 export { linesOf, runsBetween } from './lines.js';
 export { addRuntime, findRuntimeSpec, manifestFor, parseManifest, removeRuntime } from './manifest.js';
 export { ancestorsOf, findRepository, readOrEmpty, relativePath } from './paths.js';
-export { findInstallRoot, installingAll } from './project.js';
+export { findInstallRoot, installingAll, listLockFiles } from './project.js';
 export { LANGUAGES } from './texts/index.js';

@@ -27,7 +27,7 @@ export const manifestFor = (file: string): string | null =>
  */
 export function findRuntimeSpec(manifest: string): string | null {
   for (const folder of ancestorsOf(dirname(manifest))) {
-    const spec = readRuntimeSpec(join(folder, 'package.json'));
+    const spec = readSpec(join(folder, 'package.json'), RUNTIME);
     if (spec === undefined) continue;
     const [, protocol = 'file:', path] = /^(?:(file:|link:|portal:)|(?=\.))(.+)/.exec(spec) ?? [];
     if (path === undefined || isAbsolute(path) || path.startsWith('~')) return spec;
@@ -36,13 +36,21 @@ export function findRuntimeSpec(manifest: string): string | null {
   return null;
 }
 
-function readRuntimeSpec(path: string): string | undefined {
+function readSpec(path: string, name: string): string | undefined {
   try {
     const manifest = parseManifest(readOrEmpty(path) || '{}');
-    return SECTIONS.map((section) => manifest[section]?.[RUNTIME]).find(Boolean);
+    return SECTIONS.map((section) => manifest[section]?.[name]).find(Boolean);
   } catch {
     return undefined;
   }
+}
+
+/** The local tarballs from which a package installs the runtime and the ESLint plugin. */
+export function listTarballs(manifest: string): string[] {
+  return [RUNTIME, `eslint-plugin-${RUNTIME}`].flatMap((name) => {
+    const [, path] = /^(?:file:|(?=\.))(.+\.tgz)$/.exec(readSpec(manifest, name) ?? '') ?? [];
+    return path === undefined ? [] : resolve(dirname(manifest), path);
+  });
 }
 
 /**

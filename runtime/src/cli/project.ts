@@ -56,6 +56,10 @@ export function findInstallRoot(folder: string): { root: string; files: string[]
   return { root, files: detectManager(folder).files.map((file) => join(root, file)) };
 }
 
+/** The lock files that cover a package, whether they exist or not. */
+export const listLockFiles = (manifest: string): string[] =>
+  findInstallRoot(dirname(manifest)).files.filter((path) => /lock[^\\/]*$/.test(path));
+
 /** The command that adds development dependencies. Not for Lockproof's own packages, which are not in the registry. */
 export function installing(packages: readonly string[], folder: string = process.cwd()): string {
   const { name, add, dev } = detectManager(folder);

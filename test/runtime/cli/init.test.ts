@@ -105,7 +105,10 @@ test('a project without ESLint gets lockproof.config.json, and the runtime as a 
     'a.js': WRONG,
   });
   const readJson = (file: string): unknown => JSON.parse(readFileSync(join(folder, file), 'utf8'));
-  expect(await lockproofHere(['init', '--yes'], { cwd: folder })).toMatchObject({ code: 1, stderr: '' });
+  const { code, stdout, stderr } = await lockproofHere(['init', '--ci', '--yes'], { cwd: folder });
+  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+  expect(stdout).toContain('Checked 1 file: 2 problems');
+  expect(stdout).toMatch(/To fail CI on a wrong lock, run there: .*lockproof\S* check$/m);
   expect(readJson('package.json')).toEqual({ dependencies: runtime, devDependencies: {} });
   const { $schema } = readJson('lockproof.config.json') as { $schema: string };
   expect(readJson($schema)).toHaveProperty('properties.exclude');
@@ -119,7 +122,7 @@ test('a project without a configuration gets one, and its first check', async ()
     '  + export default [lockproof.configs.typescript, lockproof.configs.recommended];',
   );
   expect(stdout).toContain('Checked 2 files: 2 problems');
-  expect(code).toBe(1);
+  expect(code).toBe(0);
   const again = await lockproofHere(['init', '--json'], { cwd: folder });
   expect(JSON.parse(again.stdout)).toMatchObject({ config: 'eslint.config.mjs', changed: false });
 
@@ -127,6 +130,49 @@ test('a project without a configuration gets one, and its first check', async ()
   await lockproofHere(['init', '--ci', '--yes'], { cwd: folder });
   const presets = readFileSync(join(folder, 'eslint.config.mjs'), 'utf8').match(/configs\.\w+/g);
   expect(presets).toEqual(['configs.typescript', 'configs.ci']);
+});
+
+describe('in a project with a Dockerfile', () => {
+  const VENDORED = {
+    dependencies: { lockproof: 'file:vendor/lockproof-1.0.0.tgz' },
+    devDependencies: { 'eslint-plugin-lockproof': 'file:vendor/eslint-plugin-lockproof-1.0.0.tgz' },
+  };
+  const COPY = 'COPY vendor/*lockproof*.tgz vendor/';
+
+  function init(manifest: object, copy: string, ...flags: string[]) {
+    const cwd = project([], {
+      'package.json': JSON.stringify(manifest),
+      Dockerfile: `FROM node:22\nWORKDIR /srv\nCOPY package*.json ./\n${copy}\nRUN npm ci\nCOPY . .\n`,
+      'a.js': WRONG,
+    });
+    return lockproofHere(['init', '--yes', ...flags], { cwd });
+  }
+
+  test('init ends with the line that copies both tarballs', async () => {
+    const { code, stdout } = await init(VENDORED, '');
+    expect(code).toBe(0);
+    expect(stdout.trimEnd().split('\n').at(-1)).toBe(
+      `Dockerfile:5 installs the dependencies without Lockproof's tarball. Add “${COPY}” above that line.`,
+    );
+  });
+
+  const MISSING = [{ kind: 'copy', path: 'Dockerfile', line: 5, remedy: COPY }];
+
+  test.each([
+    ['copies no tarball', VENDORED, '', MISSING],
+    ["copies only the runtime's", VENDORED, 'COPY vendor/lockproof-*.tgz vendor/', MISSING],
+    ['has the advised line', VENDORED, COPY, []],
+    ['copies the folder', VENDORED, 'COPY vendor ./vendor', []],
+    ['installs from git', { dependencies: { lockproof: 'git+https://example.com/lockproof.git' } }, '', []],
+    [
+      'has the tarball beside its manifest',
+      { dependencies: { lockproof: './lockproof-1.0.0.tgz' } },
+      '',
+      [{ ...MISSING[0], remedy: 'COPY ./lockproof-*.tgz ./' }],
+    ],
+  ])('--json lists the faults of a build that %s', async (_name, manifest, copy, docker) => {
+    expect(JSON.parse((await init(manifest, copy, '--json')).stdout)).toMatchObject({ docker });
+  });
 });
 
 const PLUGIN = "import lockproof from 'eslint-plugin-lockproof';\n";
@@ -144,7 +190,7 @@ test.each([
 ])('a project with TypeScript, whose configuration %s', async (_name, config, names) => {
   const folder = project(PACKAGES, { 'eslint.config.js': config, 'src/a.ts': WRONG });
   expect(await lockproofHere(['init', '--ci', '--yes'], { cwd: folder })).toMatchObject({
-    code: 1,
+    code: 0,
     stderr: '',
   });
   expect(readFileSync(join(folder, 'eslint.config.js'), 'utf8').match(/(?<=configs\.)\w+/g)).toEqual(names);

@@ -4,11 +4,10 @@ import { basename, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Explanation } from '../analysis/types.js';
 import { linkTo, MAX_PLACES } from '../answers/explanations.js';
-import { readOrEmpty } from '../cli.js';
+import { findDockerFaults, listLockFiles, readOrEmpty } from '../cli.js';
 import { textsIn, type Language } from '../texts.js';
-import { findDockerFaults } from './docker.js';
 import type { Vendored } from './install.js';
-import { listLockFiles, listsRuntime } from './manager.js';
+import { listsRuntime } from './manager.js';
 import { installTextsIn } from './texts.js';
 
 /** VS Code cuts a message off after one line unless it has a button. */
@@ -27,8 +26,12 @@ export async function listFollowUps(
   const lockFiles = [...new Set(manifests.flatMap(listLockFiles))].filter((path) => existsSync(path));
   const stale = lockFiles.filter((path) => !listsRuntime(readOrEmpty(path)));
   // An install at the root of a workspace covers all of its packages.
-  const rootManifest = join(tarball, '../../package.json');
-  const faults = await findDockerFaults(tarball, [...new Set([...manifests, rootManifest, ...lockFiles])]);
+  const root = join(tarball, '../..');
+  const faults = await findDockerFaults(
+    root,
+    [tarball],
+    [...new Set([...manifests, join(root, 'package.json'), ...lockFiles])],
+  );
   const docker = faults.map(({ kind, path, line, remedy }) => ({
     sentence: texts.docker[kind](`${nameOf(path)}:${line}`, remedy),
     link: linkTo({ uri: pathToFileURL(path).href, name: nameOf(path), line }, language),

@@ -1,10 +1,10 @@
 /** Installs the runtime, which is in no registry, from the tarball that ships with the server. */
 import { dirname } from 'node:path';
-import { findInstallRoot, findRuntimeSpec, installingAll, relativePath } from '../cli.js';
+import { findInstallRoot, findRuntimeSpec, installingAll, listLockFiles, relativePath } from '../cli.js';
 import { VERSION } from '../version.js';
 import type { Changes } from './changes.js';
 import { runCommand } from './command.js';
-import { isRuntimeInstalled, listLockFiles } from './manager.js';
+import { isRuntimeInstalled } from './manager.js';
 import { placeTarball, type Tarball } from './tarball.js';
 import type { InstallTexts } from './texts.js';
 

@@ -1,7 +1,7 @@
 /** What can be known of a package's manager without running it: whether it can run, and what it has installed. */
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, win32 } from 'node:path';
-import { ancestorsOf, findInstallRoot, installingAll, parseManifest, readOrEmpty } from '../cli.js';
+import { ancestorsOf, installingAll, parseManifest, readOrEmpty } from '../cli.js';
 
 const RUNTIME = 'lockproof';
 
@@ -37,10 +37,6 @@ export function listProgramPaths(name: string, { env, platform }: System): strin
     extensions.map((extension) => win32.join(folder.replaceAll('"', ''), name + extension)),
   );
 }
-
-/** The lock files that cover a package, whether they exist or not. */
-export const listLockFiles = (manifest: string): string[] =>
-  findInstallRoot(dirname(manifest)).files.filter((path) => /lock[^\\/]*$/.test(path));
 
 /** True if a lock file or Yarn's module map has an entry for the runtime, and not just for a name such as `eslint-plugin-lockproof`. */
 export const listsRuntime = (text: string): boolean => /(?<![\w-])lockproof(?!\w|-[a-z])/.test(text);

@@ -1,5 +1,6 @@
 /** The messages of the runtime's install. */
 import { localize, message, type Localized } from 'eslint-plugin-lockproof/text';
+import { DOCKER_TEXTS } from '../cli.js';
 import type { Language } from '../texts.js';
 
 const catalog = {
@@ -68,24 +69,7 @@ const catalog = {
       `${file} does not list the runtime, so an install from it will fail. Update it with your package manager.`,
     zh: (file) => `${file} 中没有运行时，按它安装会失败。请用包管理器更新它。`,
   }),
-  docker: {
-    copy: message({
-      en: (place: string, line: string) =>
-        `${place} installs the dependencies without the runtime's tarball. Add “${line}” above that line.`,
-      zh: (place, line) => `${place} 安装依赖时缺少运行时的压缩包。请在这一行上方添加“${line}”。`,
-    }),
-    ignored: message({
-      en: (place: string, line: string) =>
-        `${place} keeps the runtime's tarball out of the Docker build. Add “${line}” at the end of that file.`,
-      zh: (place, line) => `${place} 把运行时的压缩包排除在 Docker 构建之外。请在该文件末尾添加“${line}”。`,
-    }),
-    outside: message({
-      en: (place: string, tarball: string) =>
-        `${place} installs the dependencies, but ${tarball} is outside its build context. Build from a folder that contains it, and copy it above that line.`,
-      zh: (place, tarball) =>
-        `${place} 会安装依赖，但 ${tarball} 不在它的构建上下文中。请从包含该文件的文件夹构建，并在这一行上方复制它。`,
-    }),
-  },
+  docker: DOCKER_TEXTS,
 };
 
 const TEXTS = { en: localize(catalog, 'en'), zh: localize(catalog, 'zh') };

@@ -1,6 +1,6 @@
 /** `lockproof init`: configures the rules, makes the runtime a production dependency, and runs the first check. */
-import { rmSync, writeFileSync } from 'node:fs';
-import { dirname, resolve } from 'node:path';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { Discovery } from '../check/discover.js';
 import { planManifest, writeReplacements } from '../check/fix-plan.js';
 import { toJson } from '../check/formats/json.js';
@@ -10,12 +10,13 @@ import type { Session } from '../check/progress.js';
 import { exitCodeOf } from '../check/result.js';
 import { runCheck } from '../check/run.js';
 import { defineCommand, EXIT, limitArguments, Problem, type Call } from '../command.js';
+import { findDockerFaults, type DockerFault } from '../docker/faults.js';
 import { createEslint, describeConfigError, type ConfigKind } from '../eslint.js';
 import { formatCommand } from '../invocation.js';
-import { manifestFor } from '../manifest.js';
+import { listTarballs, manifestFor } from '../manifest.js';
 import { relativePath } from '../paths.js';
 import { loadModel } from '../plugin.js';
-import { installingAll } from '../project.js';
+import { findInstallRoot, installingAll, listLockFiles } from '../project.js';
 import type { Replacement } from '../replace-files.js';
 import type { Texts } from '../texts/index.js';
 import { listChangedLines } from './edits.js';
@@ -50,10 +51,31 @@ export const command = defineCommand(FLAGS, async (call) => {
     terminal.say(texts.init.offerCi(formatCommand('init', '--ci')));
   terminal.say(`${problem === null ? (changed ? written : configured)(config) : unconfigured}\n`);
   const run = await runCheck(model, readOptions([], { 'no-eslint-config': problem !== null }, texts), call);
-  if (terminal.json) terminal.result({ config, changed, problem, install, check: toJson(run) });
+  const docker = await checkDockerBuilds();
+  if (terminal.json) terminal.result({ config, changed, problem, install, docker, check: toJson(run) });
   else await printText(run);
-  return problem === null ? exitCodeOf(run.result, run.options) : EXIT.failed;
+  if (!plan.eslint) terminal.say(`\n${texts.init.runInCi(formatCommand('check'))}`);
+  for (const { kind, path, line, remedy } of docker)
+    terminal.say(`\n${terminal.styled('yellow', texts.init.docker[kind](`${path}:${line}`, remedy))}`);
+  // The findings of the first check are no failure of the set-up.
+  return problem === null && exitCodeOf(run.result, run.options) !== EXIT.failed ? EXIT.fine : EXIT.failed;
 });
+
+/** The paths are relative to the working directory. */
+async function checkDockerBuilds(): Promise<DockerFault[]> {
+  const manifest = manifestFor(resolve('package.json'));
+  if (manifest === null) return [];
+  const { root } = findInstallRoot(dirname(manifest));
+  // An install at the root of a workspace covers all of its packages.
+  const manifests = [...new Set([manifest, join(root, 'package.json')])];
+  const tarballs = manifests.flatMap(listTarballs);
+  if (tarballs.length === 0) return [];
+  const faults = await findDockerFaults(root, tarballs, [
+    ...manifests,
+    ...listLockFiles(manifest).filter(existsSync),
+  ]);
+  return faults.map((fault) => ({ ...fault, path: relativePath(fault.path) }));
+}
 
 async function confirm(
   changes: readonly (ConfigPlan | Replacement)[],

@@ -1,5 +1,6 @@
 /** The messages of `lockproof init`. */
 import { message } from 'eslint-plugin-lockproof/text';
+import { DOCKER_TEXTS } from '../docker/texts.js';
 
 export const catalog = {
   summary: { en: 'configure Lockproof, and run the first check', zh: '配置 Lockproof，并执行首次检查' },
@@ -32,6 +33,12 @@ export const catalog = {
     zh: (command) =>
       `有些会让 check 失败的问题，在 ESLint 中只是警告。要让 ESLint 同样失败，请运行：${command}`,
   }),
+  runInCi: message({
+    en: (command: string) =>
+      `This project does not use ESLint. To fail CI on a wrong lock, run there: ${command}`,
+    zh: (command) => `此项目没有使用 ESLint。要让 CI 在锁有错误时失败，请在 CI 中运行：${command}`,
+  }),
+  docker: DOCKER_TEXTS,
   cancelled: { en: 'Nothing was written.', zh: '没有写入任何内容。' },
   written: message({
     en: (file: string) => `Wrote ${file}. The first check:`,

@@ -1,9 +1,9 @@
-/** Finds the Docker builds that install a package's dependencies without the runtime's tarball. */
+/** Finds the Docker builds that install a package's dependencies without Lockproof's tarballs. */
 import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
-import { dirname, isAbsolute, join, posix } from 'node:path';
-import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../cli.js';
-import { listInstalls, matches, type Install } from './docker-build.js';
+import { basename, dirname, isAbsolute, join, posix } from 'node:path';
+import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../paths.js';
+import { listInstalls, matches, type Install } from './build.js';
 import { isDockerfile, readInstructions, type Instruction } from './dockerfile.js';
 
 const MAX_DEPTH = 5;
@@ -18,13 +18,32 @@ export interface DockerFault {
   readonly remedy: string;
 }
 
-/** @param readers the manifests and lock files from which an install needs the tarball */
-export async function findDockerFaults(tarball: string, readers: readonly string[]): Promise<DockerFault[]> {
-  const root = dirname(dirname(tarball));
+interface Vendored {
+  readonly tarball: string;
+  /** Matches its name in a remedy. */
+  readonly glob: string;
+  readonly readers: readonly string[];
+}
+
+/**
+ * @param root the folder in which the dependencies are installed
+ * @param readers the manifests and lock files from which an install needs the tarballs
+ */
+export async function findDockerFaults(
+  root: string,
+  tarballs: readonly string[],
+  readers: readonly string[],
+): Promise<DockerFault[]> {
   const top = findRepository(root) ?? root;
-  const faults = (await listDockerfiles(top)).flatMap((path) => checkBuild(path, top, tarball, readers));
-  // Several Dockerfiles may share one `.dockerignore`.
-  return [...new Map(faults.map((fault) => [`${fault.path}:${fault.line}`, fault])).values()];
+  // The pattern leaves the version open, so that the line survives an upgrade.
+  const glob = tarballs.every((path) => basename(path).startsWith('lockproof-'))
+    ? 'lockproof-*.tgz'
+    : '*lockproof*.tgz';
+  const faults = (await listDockerfiles(top)).flatMap((path) =>
+    tarballs.flatMap((tarball) => checkBuild(path, top, { tarball, glob, readers })),
+  );
+  // One line may mend both tarballs, and several Dockerfiles may share one `.dockerignore`.
+  return [...new Map(faults.map((fault) => [JSON.stringify(fault), fault])).values()];
 }
 
 async function listDockerfiles(folder: string, depth = 0): Promise<string[]> {
@@ -38,7 +57,7 @@ async function listDockerfiles(folder: string, depth = 0): Promise<string[]> {
   return found;
 }
 
-function checkBuild(path: string, top: string, tarball: string, readers: readonly string[]): DockerFault[] {
+function checkBuild(path: string, top: string, { tarball, glob, readers }: Vendored): DockerFault[] {
   const instructions = readInstructions(readOrEmpty(path));
   const context = guessContext(instructions, ancestorsOf(dirname(path), top)) ?? top;
   const inContext = [tarball, ...readers].flatMap((file): [string, string][] => {
@@ -53,12 +72,13 @@ function checkBuild(path: string, top: string, tarball: string, readers: readonl
     return installs
       .slice(0, 1)
       .map(({ line }) => ({ kind: 'outside', path, line, remedy: relativePath(tarball, top) }));
+  const pattern = `${posix.dirname(source)}/${glob}`;
   const missing = installs.flatMap((install): DockerFault | [] => {
     const folder = findMissingFolder(install, tarball);
-    const remedy = `COPY ${posix.dirname(source)}/lockproof-*.tgz ${folder ?? ''}/`;
-    return folder === null ? [] : { kind: 'copy', path, line: install.line, remedy };
+    if (folder === null) return [];
+    return { kind: 'copy', path, line: install.line, remedy: `COPY ${pattern} ${folder || '.'}/` };
   });
-  return installs.length > 0 ? [...missing, ...checkIgnoreFile(path, context, source)] : [];
+  return installs.length > 0 ? [...missing, ...checkIgnoreFile(path, context, source, pattern)] : [];
 }
 
 /** Heuristic: the build context, an argument of `docker build`, is the nearest folder that has most of the copied files. */
@@ -84,7 +104,12 @@ function findMissingFolder({ files, workdir }: Install, tarball: string): string
 }
 
 /** The last pattern that matches decides. A Dockerfile's own ignore file replaces that of the context. */
-function checkIgnoreFile(dockerfile: string, context: string, source: string): DockerFault[] {
+function checkIgnoreFile(
+  dockerfile: string,
+  context: string,
+  source: string,
+  pattern: string,
+): DockerFault[] {
   const path = [
     `${dockerfile}.dockerignore`,
     join(context, '.containerignore'),
@@ -99,5 +124,5 @@ function checkIgnoreFile(dockerfile: string, context: string, source: string): D
     (line) => !/^(?:#|$)/.test(line) && matches(line.replace(/^!/, ''), `/${source}`),
   );
   if (!path || index < 0 || lines[index]?.startsWith('!')) return [];
-  return [{ kind: 'ignored', path, line: index + 1, remedy: `!${posix.dirname(source)}/lockproof-*.tgz` }];
+  return [{ kind: 'ignored', path, line: index + 1, remedy: `!${pattern}` }];
 }

@@ -1,8 +1,8 @@
-/** Which Docker builds lack the runtime's tarball, and the line that mends each. */
+/** Which Docker builds lack Lockproof's tarball, and the line that mends each. */
 import { join, relative } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
-import { findDockerFaults } from '../../extension/src/server/install/docker.js';
-import { createProject } from './support/project.js';
+import { expect, it } from 'vitest';
+import { findDockerFaults } from '../../../runtime/src/cli/docker/faults.js';
+import { project } from './project.js';
 
 const FROM = 'FROM node:22\nWORKDIR /srv\n';
 const COPY = 'COPY vendor/lockproof-*.tgz vendor/';
@@ -12,14 +12,15 @@ async function check(
   manifest = 'package.json',
   root = '.',
 ): Promise<string[]> {
-  const { folder, write, remove } = createProject();
-  onTestFinished(remove);
   const readers = [manifest, join(root, 'package-lock.json')];
-  for (const name of [...readers, '.git/HEAD']) write(name, '{}');
-  for (const [name, text] of Object.entries(files)) write(name, text);
+  const folder = project([], {
+    ...Object.fromEntries([...readers, '.git/HEAD'].map((name) => [name, '{}'])),
+    ...files,
+  });
   const tarball = join(folder, root, 'vendor/lockproof-1.0.0.tgz');
   const faults = await findDockerFaults(
-    tarball,
+    join(folder, root),
+    [tarball],
     readers.map((name) => join(folder, name)),
   );
   return faults.map(({ kind, path, line, remedy }) => `${kind} ${relative(folder, path)}:${line} ${remedy}`);

@@ -1,6 +1,6 @@
 /** Follows a few files through a Docker build, to see which of them each install finds, and where. */
 import { posix } from 'node:path';
-import ignore from 'ignore';
+import picomatch from 'picomatch';
 import type { Copy, Instruction } from './dockerfile.js';
 
 /** By its absolute path in an image or in the build context, the path of each file on disk. */
@@ -16,10 +16,12 @@ export interface Install extends Omit<Stage, 'name'> {
   readonly line: number;
 }
 
-/** Docker's patterns are those of `.gitignore`, except that all of them start at the root. A match includes what is below it. */
+const DOCKER_GLOB = { dot: true, nobrace: true, noextglob: true };
+
+/** Docker's patterns are globs that start at the root. A match includes what is below it. */
 export function matches(pattern: string, path: string): boolean {
   const anchored = posix.resolve('/', pattern);
-  return anchored === '/' || ignore({ ignoreCase: false }).add(anchored).ignores(path.slice(1));
+  return anchored === '/' || picomatch([anchored, `${anchored}/**`], DOCKER_GLOB)(path);
 }
 
 /** The value of a variable is not known, but a path that starts with one is absolute as a rule. */
