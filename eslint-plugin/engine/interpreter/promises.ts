@@ -103,6 +103,7 @@ export function start(run: Run, flow: Flow, id: string, activation?: Activation)
       step = send();
     } catch (error) {
       if (!(error instanceof Thrown)) throw stopping(error);
+      if (activation) activation.error = error.value;
       reject(run, promise, error.value);
       return;
     }

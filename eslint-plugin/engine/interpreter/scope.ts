@@ -15,6 +15,8 @@ export class Activation {
   args: readonly Value[] = [];
   /** Undefined until the call returns. */
   result: Value | undefined;
+  /** What an async function has thrown. */
+  error: Value | undefined;
   /** The number of events when the call returned or threw, or its promise settled. */
   endedAt: number | null = null;
   /** The last `return` or `throw` that ran; null if the body ran to its end. */

@@ -7,6 +7,7 @@ import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, Ttl } from '../models/redis/server.js';
 import { childrenOf, type Node } from '../syntax.js';
 import { commonCall } from '../checkers/ordering/section.js';
+import { isInHandler, listOutcome, type Handler } from './handlers.js';
 
 export interface Difference {
   /** `effects`: other results, calls or errors. `lockState`: other keys or TTLs at some step. */
@@ -34,8 +35,17 @@ export class PathComparison {
   private readonly storesSameValue: boolean;
   private readonly before: Trace;
   private readonly after: Trace;
+  private readonly handler: Handler | null;
 
-  constructor(before: Trace, after: Trace, isChanged: (node: Node) => boolean, storesSameValue: boolean) {
+  /** @param handler the only request to look at; null compares the whole run */
+  constructor(
+    before: Trace,
+    after: Trace,
+    handler: Handler | null,
+    isChanged: (node: Node) => boolean,
+    storesSameValue: boolean,
+  ) {
+    this.handler = handler;
     this.storesSameValue = storesSameValue;
     this.before = before;
     this.after = after;
@@ -83,13 +93,13 @@ export class PathComparison {
     if (!fault?.interleaving) return false;
     const [work, usualWork] = [listCalls(refused), listCalls(alone)];
     if (work.length > 0 && haveSameEffects(work, usualWork)) return true;
-    const refusals = execute(context, { ...plan, ...fault }).commands.filter(({ effects }) =>
+    const refusals = this.listCommands(execute(context, { ...plan, ...fault })).filter(({ effects }) =>
       effects.some(({ kind }) => kind === 'refused'),
     );
     const isLoop = new Set(refusals.map(({ site }) => site)).size < refusals.length;
     return (
       isLoop ||
-      this.after.commands.some(
+      this.listCommands(this.after).some(
         (command) => this.isChanged(command.site) && command.effects.some(({ kind }) => kind === 'miss'),
       )
     );
@@ -99,7 +109,7 @@ export class PathComparison {
   private failsInNeedlessRelease(fault: Fault): boolean {
     const { context, plan } = this.before;
     if (!fault?.outage) return false;
-    const last = execute(context, { ...plan, ...fault }).commands.at(-1);
+    const last = this.listCommands(execute(context, { ...plan, ...fault })).at(-1);
     return !!last && last.number > fault.outage[0] && last.callStack.some(this.isChanged);
   }
 
@@ -122,13 +132,17 @@ export class PathComparison {
     );
   }
 
+  private listCommands({ commands }: Trace): Command[] {
+    return commands.filter(({ activation }) => isInHandler(activation, this.handler));
+  }
+
   private isOnLock({ site, args }: Command): boolean {
     return this.isChanged(site) || args.some((arg) => this.patterns.has(patternOf(arg)));
   }
 
   /** The lock is busy; Redis is down from the acquire, from the next command on the lock, or from the last one that the fix concerns. */
   private listFaults(trace: Trace): Fault[] {
-    const own = trace.commands.filter((command) => this.isOnLock(command));
+    const own = this.listCommands(trace).filter((command) => this.isOnLock(command));
     const keyState = own.flatMap(({ effects }) => effects).find(({ kind }) => kind === 'acquire')?.keyState;
     const acquire = keyState?.acquire;
     // After a check, a plain SET takes the place of the acquire.
@@ -151,8 +165,9 @@ export class PathComparison {
   }
 
   private observe(baseline: Trace, fault: Fault): Step[] {
-    const { events, commands } = fault ? execute(baseline.context, { ...baseline.plan, ...fault }) : baseline;
-    const own = commands.filter((command) => this.isOnLock(command));
+    const trace = fault ? execute(baseline.context, { ...baseline.plan, ...fault }) : baseline;
+    const events = [...trace.events, ...listOutcome(trace, this.handler)];
+    const own = this.listCommands(trace).filter((command) => this.isOnLock(command));
     const tokens = [...this.before.commands, ...this.after.commands].flatMap(({ effects }) =>
       effects.flatMap(({ kind, keyState }) =>
         kind === 'acquire' && keyState && hasFresh(keyState.value) ? keyState.value.id : [],
@@ -178,6 +193,7 @@ export class PathComparison {
           (kind === 'log' && (!!fault?.outage || (!fault && own.some(isFruitless)))));
       if (
         isPartOfFix ||
+        !isInHandler(scope.activation, this.handler) ||
         (kind !== 'return' && kind !== 'throw' && isInitialisation(scope.activation)) ||
         (id.startsWith('lost@') && !fault?.interleaving) ||
         own.some(({ eventIndex }) => eventIndex === index)

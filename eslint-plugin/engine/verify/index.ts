@@ -24,6 +24,7 @@ import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
 import { countHeld, PathComparison, type Difference } from './compare.js';
+import { listEditedHandlers } from './handlers.js';
 import {
   findGap,
   findLostObligation,
@@ -242,10 +243,12 @@ export class FixVerifier {
       .map(pinBranches)
       .flatMap((before) => {
         const after = this.replay(before);
-        return (
-          (after &&
-            new PathComparison(before, after, this.fixed.isChanged, storesSameValue).findDifference()) ??
-          []
+        if (!after) return [];
+        const { isBesideEdit, isChanged } = this.fixed;
+        const handlers = listEditedHandlers(before, isBesideEdit, isChanged).slice(0, MAX_COMPARED_PATHS);
+        return (handlers.length > 0 ? handlers : [null]).flatMap(
+          (handler) =>
+            new PathComparison(before, after, handler, isChanged, storesSameValue).findDifference() ?? [],
         );
       }));
   }

@@ -1,6 +1,6 @@
 /** Parses the files as a draft leaves them, checks their names, and has the engine run them. */
 import { FixVerifier, type Host, type ReceiverHost } from 'lockproof-engine';
-import { childrenOf } from 'lockproof-engine/syntax';
+import { ancestorsOf, childrenOf } from 'lockproof-engine/syntax';
 import { once } from '../../support/once.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { countRun } from '../../project/work.js';
@@ -49,8 +49,11 @@ export function createVerifiers(
     ) ||
     editsAt(node).some(({ range }) => range[0] <= node.range[0] && node.range[0] < range[1]);
   const isInEditedFunction = once((node: Node): boolean => {
-    const [start, end] = functionOf(node)?.range ?? [0, Infinity];
-    return editsAt(node).some(({ range }) => start <= range[1] && range[0] <= end);
+    const fn = functionOf(node);
+    if (fn) return editsAt(node).some(({ range }) => fn.range[0] <= range[1] && range[0] <= fn.range[1]);
+    // At the top level, each statement may register another request's handler. An import that is added in front is no edit of it.
+    const [start, end] = (ancestorsOf(node).at(-2) ?? node).range;
+    return editsAt(node).some(({ range }) => start < range[1] && range[0] < end);
   });
   const isBesideEdit = (node: Node): boolean =>
     moved

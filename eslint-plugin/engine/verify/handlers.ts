@@ -1,0 +1,65 @@
+/**
+ * One run may serve several requests: a set-up function registers its routes, listeners and jobs, and the interpreter calls them all.
+ * A fix changes the number of awaits in one of them, and with it their interleaving. So each handler is compared on its own.
+ */
+import { callStack } from '../explore/key-context.js';
+import type { Trace } from '../explore/trace.js';
+import type { TraceEvent } from '../interpreter/run.js';
+import { Scope, type Activation } from '../interpreter/scope.js';
+import { fingerprint, UNDEFINED } from '../interpreter/values.js';
+import type { Command } from '../models/redis/server.js';
+import type { Node } from '../syntax.js';
+
+/** The call path of a function that was given to external code and is called by it. It is the same before and after a fix. */
+export type Handler = string;
+
+const isHandler = ({ repeat, site }: Activation): boolean =>
+  !!repeat && (site?.type === 'CallExpression' || site?.type === 'NewExpression');
+
+const findCall = (activation: Activation, handler: Handler): Activation | undefined =>
+  callStack({ activation }).find(({ callPath }) => callPath === handler);
+
+/** The innermost handler around each lock that a fix edits. Empty if some edited command is in none, so that only the whole run shows it. */
+export function listEditedHandlers(
+  { commands, server }: Trace,
+  isBesideEdit: (node: Node) => boolean,
+  isChanged: (node: Node) => boolean,
+): Handler[] {
+  const handlers = server.acquired.flatMap((lock) => {
+    const own = commands.filter(({ effects }) => effects.some(({ keyState }) => keyState === lock));
+    const call = callStack(lock.acquire).find(
+      (one) => isHandler(one) && own.every((command) => callStack(command).includes(one)),
+    );
+    const isEdited = ({ callStack: calls }: Command): boolean =>
+      calls.slice(0, call?.site ? calls.indexOf(call.site) : undefined).some(isBesideEdit);
+    return own.some(isEdited) ? (call?.callPath ?? null) : [];
+  });
+  const found = [...new Set(handlers)].filter((handler) => handler !== null);
+  const isCovered = ({ activation, callStack: calls }: Command): boolean =>
+    !calls.some(isChanged) || found.some((handler) => findCall(activation, handler));
+  return !handlers.includes(null) && commands.every(isCovered) ? found : [];
+}
+
+export const isInHandler = (activation: Activation, handler: Handler | null): boolean =>
+  handler === null || !!findCall(activation, handler);
+
+/** What the external caller of a handler sees, in the form of the event that ends a step of a plan. */
+export function listOutcome({ events }: Trace, handler: Handler | null): TraceEvent[] {
+  const last = events.findLast(({ scope }) => handler !== null && findCall(scope.activation, handler));
+  const call = last && handler !== null && findCall(last.scope.activation, handler);
+  if (!call) return [];
+  const { result, error = UNDEFINED } = call;
+  const threw = !result || (result.kind === 'promise' && result.state === 'rejected');
+  const value = result?.kind === 'promise' ? result.value : (result ?? error);
+  return [
+    {
+      kind: threw ? 'throw' : 'return',
+      site: last.site,
+      name: '',
+      id: `${threw ? 'throws' : 'returns'} ${fingerprint(value)}`,
+      scope: new Scope(null, call),
+      values: [value],
+      self: null,
+    },
+  ];
+}
