@@ -146,6 +146,19 @@ export function isClientPackage(name: string): boolean {
   return library ? DIALECTS[library].own.includes(name) : name === 'redis-py';
 }
 
+/** Platforms whose Redis has no EVAL, by their packages. Reddit's Devvit offers only WATCH. */
+export const PLATFORMS_WITHOUT_SCRIPTS: readonly string[] = [
+  'devvit',
+  '@devvit/public-api',
+  '@devvit/redis',
+  '@devvit/web',
+];
+
+/** The packages that bring a client with a way to send scripts. */
+export const PACKAGES_WITH_SCRIPTS: readonly string[] = NAMES.filter((one) => DIALECTS[one].script).flatMap(
+  packagesOf,
+);
+
 /** Packages whose objects store values, perhaps in Redis, and are no client. */
 export const STORES: ReadonlySet<string> = new Set(['cache-manager', 'keyv', '@nestjs/cache-manager']);
 

@@ -58,6 +58,11 @@ export function installedMajor(filename: Filename, name: string): number | null 
   return null;
 }
 
+/** True if a package is installed for a file, or a manifest above it asks for any version of it. */
+export const dependsOn = (filename: Filename, name: string): boolean =>
+  installedVersion(filename, name) !== null ||
+  [...foldersAbove(filename)].some((folder) => rangeIn(jsonAt(`${folder}/package.json`), name) !== null);
+
 /** Packages that behave differently from each other, or from one major version to the next. */
 const VERSIONED = [
   'redis',

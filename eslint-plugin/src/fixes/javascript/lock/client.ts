@@ -1,7 +1,7 @@
 /** Identifies the Redis client behind a command, and how generated code can name it. */
 import { isWrittenAsRaw } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
-import { installedMajor } from '../../../workspace/packages.js';
+import { dependsOn, installedMajor } from '../../../workspace/packages.js';
 import { hasOwnShape, annotationOf } from '../../../semantic/type-annotations.js';
 import {
   calledOn,
@@ -32,6 +32,8 @@ import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { liftKey, liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import {
   packagesOf,
+  PACKAGES_WITH_SCRIPTS,
+  PLATFORMS_WITHOUT_SCRIPTS,
   type ClientLibrary,
   libraryOfSpelling,
   returnsPromises,
@@ -62,6 +64,7 @@ export function identifyClient(
   { call, receiver, queued, callback, keys, op, options }: RedisCommand,
   isBypassed = false,
 ): IdentifiedClient {
+  if (isOnPlatformWithoutScripts(receiver ?? call)) decline('noScripts', call);
   if (queued || (receiver && followsMulti(call, receiver))) decline('inPipeline', call);
   if (callback) decline('answersCallback', call);
   const isTaken = !!receiver && !calledOn(call);
@@ -83,6 +86,15 @@ export function identifyClient(
     ...settings.map((setting): Caveat => ({ change: 'customSetting', at: spanOf(setting) })),
   ];
   return doubts.length > 0 ? { ...client, certainty: 'guessed', doubts } : client;
+}
+
+/** On such a platform, any client that is not traced to a library is taken for the platform's own, however it is wrapped or typed. */
+function isOnPlatformWithoutScripts(client: Node): boolean {
+  const packages = valuesOf(client).flatMap((one) => (one.kind === 'package' ? one.name : []));
+  const isUsed = (platform: string): boolean =>
+    dependsOn(fileOf(client).path, platform) ||
+    packages.some((name) => name === platform || name.startsWith(`${platform}/`));
+  return PLATFORMS_WITHOUT_SCRIPTS.some(isUsed) && !libraryOf(client, PROJECT);
 }
 
 /** A container or a caller may supply the project's own object where a client is declared. */
@@ -123,8 +135,10 @@ function traceClient(receiver: Node, call: CallExpression): IdentifiedClient {
     !!library && packagesOf(library).some((name) => installedMajor(fileOf(call).path, name) !== null);
   const isKnown =
     !!traced || (!!provided && library === provided) || (isInstalled() && !isUnresolvedImport(receiver));
-  // An unknown client that gets its commands as words may be hand-written, and have no method for scripts.
-  if (!isKnown && isWrittenAsRaw(calleeName(call) ?? '')) decline('otherClient', call);
+  // A client that gets its commands as words may be hand-written, whatever else is installed. So is any in a project without a library.
+  if (!traced && isWrittenAsRaw(calleeName(call) ?? '')) decline('otherClient', call);
+  if (!isKnown && !PACKAGES_WITH_SCRIPTS.some((name) => dependsOn(fileOf(call).path, name)))
+    decline('otherClient', call);
   return isKnown && !valuesOf(receiver).some(isProxy)
     ? { library, certainty: traced ? 'traced' : 'inferred', doubts: [] }
     : { library, certainty: 'guessed', doubts: [{ change: 'unknownClient', at: spanOf(call) }] };

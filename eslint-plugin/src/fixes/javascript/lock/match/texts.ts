@@ -14,6 +14,10 @@ export const COMMAND_REASONS = {
     en: "the client's declared type lists only some commands: give it the type of the Redis client",
     zh: '客户端声明的类型只列出了部分命令：请改用 Redis 客户端自身的类型',
   },
+  noScripts: {
+    en: 'the Redis of this platform has no EVAL: WATCH the key, compare its value with the token, and change it in that transaction',
+    zh: '这个平台的 Redis 不支持 EVAL：请先 WATCH 这个键，把它的值与令牌比较，再在该事务中修改它',
+  },
   otherWrapper: {
     en: 'the call of the wrapper may also run this function, which the fix cannot adapt: give each implementation a sibling that compares a token, and call that',
     zh: '对封装函数的调用也可能执行这个函数，而修复无法改写它：请为每个实现添加一个比较令牌的函数，并改为调用它',
