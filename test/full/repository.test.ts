@@ -1,10 +1,10 @@
 /** The commands that the pages show for this repository, typed as they stand there, in their order. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { ofRepository } from './commands.js';
 import { root, run } from './support.js';
 
@@ -13,30 +13,29 @@ const continuous = readFileSync(join(root, '.ci/run'), 'utf8').split('\n');
 const isContinuous = (command: string): boolean =>
   continuous.some((line) => line === command || line.includes(` ${command} -- `));
 
-/** The same programs in less time. */
-const SHORTER: Readonly<Record<string, string>> = {
-  'npm run bench:runtime': 'npm run bench:runtime -- --quick --only lockproof',
-  'npm run bench:waiting': 'npm run bench:waiting -- --quick --only lockproof',
-  'npm run bench:faults': 'npm run bench:faults -- --scenarios silent,stall --only lockproof,redlock',
-  'npm run bench:soak': 'npm run bench:soak -- --acquisitions 5000',
-  'npm run bench:editor': 'npm run bench:editor -- --quick',
-};
-
 const steps = new Set(ofRepository.flatMap(({ command }) => command.split(' && ')));
-const commands = [...steps].filter((step) => !isContinuous(step)).map((step) => SHORTER[step] ?? step);
+const commands = [...steps].filter((step) => !isContinuous(step));
 const isForEditor = (command: string): boolean => command.startsWith('code ');
 const SLOW = 900_000;
 
-/** 1 is a verdict: files differ, or a figure missed its target on this machine. */
-const GOOD = [0, 1];
+/** `diff` finds that the two shops differ, and `check` finds the sample project's wrong lock. */
+const exitCodeOf = (command: string): number => (/^diff | check /.test(command) ? 1 : 0);
 /** What a server says when it is there; a later command ends it. */
 const SERVES = /http:\/\/(?:localhost|127\.0\.0\.1):\d+/;
+/** Outside of `test/`, whose files `check` would skip. */
+const yourProject = mkdtempSync(join(tmpdir(), 'lockproof-shop-'));
+cpSync(join(root, 'test/full/fixtures/shop'), yourProject, { recursive: true });
+afterAll(() => {
+  rmSync(yourProject, { recursive: true });
+});
 const servers: Promise<unknown>[] = [];
 
 test.each(commands.filter((command) => !isForEditor(command)))(
   '%s',
   async (command) => {
-    const [program = '', ...args] = command.replace('../your-project', 'test/full/fixtures/shop').split(' ');
+    const [program = '', ...args] = command
+      .split(' ')
+      .map((word) => (word === '../your-project' ? yourProject : word));
     const child = spawn(program, args, { cwd: root, env: { ...process.env, VITEST: undefined } });
     const said = { stdout: '', stderr: '' };
     const ended = once(child, 'close').then(([code]: unknown[]) => code);
@@ -50,7 +49,7 @@ test.each(commands.filter((command) => !isForEditor(command)))(
     });
     const outcome = await Promise.race([ended, serves]);
     if (outcome === 'serves') servers.push(ended);
-    else expect(GOOD).toContain(outcome);
+    else expect(outcome, said.stderr).toBe(exitCodeOf(command));
     expect(said.stdout).not.toBe('');
     expect(said.stderr).not.toMatch(/^ +at /m);
   },
@@ -75,5 +74,5 @@ test.each(commands.filter(isForEditor))(
 );
 
 test('what was started has ended', async () => {
-  for (const ended of servers) expect(GOOD).toContain(await ended);
+  for (const ended of servers) expect(await ended).toBe(0);
 });

@@ -10,14 +10,16 @@ test.each(['silence', 'refuse'] as const)(
   'whoever takes the lock after an outage (%s) finds that its last holder has stopped',
   async (fault) => {
     const redis = await faulty.connect();
-    const { signal } = await acquireLease(redis, 'outage', { ttlMs: 3_000, renew: true });
-    let heardAt = Infinity;
-    signal.addEventListener('abort', () => (heardAt = performance.now()));
+    const lease = await acquireLease(redis, 'outage', { ttlMs: 3_000, renew: true });
+    const { signal } = lease;
     faulty.proxy[fault]();
     while ((await faulty.direct.set('outage', 'somebody-else', 'PX', 5_000, 'NX')) !== 'OK') await sleep(2);
     expect(signal.aborted).toBe(true);
-    expect(heardAt).toBeLessThanOrEqual(performance.now());
     expect(signal.reason).toMatchObject({ reason: expect.stringMatching(/unreachable|stalled/) as string });
+    // The release is sent after the last renewal, so no event of this lease reaches the next test.
+    faulty.proxy.flow();
+    await lease.release();
+    expect(await faulty.direct.get('outage')).toBe('somebody-else');
   },
 );
 
@@ -31,8 +33,7 @@ test('an outage that is over before the TTL is costs nothing', async () => {
   faulty.proxy.flow();
   await until('it was renewed twice', () => renewed.length >= 2);
   expect(lease.held).toBe(true);
-  // The last renewal of the lease that the test before has lost may fail only now.
-  expect([...lost, ...failed].filter(({ key }) => key !== 'outage')).toEqual([]);
+  expect([...lost, ...failed]).toEqual([]);
   expect(await lease.release()).toEqual({ released: true });
 });
 
@@ -42,6 +43,8 @@ test('a manual renewal does not hang for the rest of a long TTL', async () => {
   faulty.proxy.silence();
   await expect(lease.renew()).rejects.toMatchObject({ code: 'LOCKPROOF_UNAVAILABLE' });
   expect(lease.held).toBe(true);
+  faulty.proxy.flow();
+  await lease.release();
 });
 
 test('a waiter continues when Redis is back, although the client rejected an attempt', async () => {
@@ -55,5 +58,5 @@ test('a waiter continues when Redis is back, although the client rejected an att
   );
   await holder.release();
   faulty.proxy.flow();
-  expect((await waiting).held).toBe(true);
+  expect(await (await waiting).release()).toEqual({ released: true });
 });
