@@ -32,7 +32,7 @@ test('a program that the gate closes on has no report when it is opened', () => 
       fc.pre(!mayContainLock(code));
       expect(reports(code, OPEN)).toEqual([]);
     }),
-    { numRuns: process.env.FULL ? 2_000 : 150 },
+    process.env.FULL ? { numRuns: 2_000 } : { numRuns: 150, seed: 1 },
   );
 });
 

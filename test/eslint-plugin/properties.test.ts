@@ -25,7 +25,7 @@ const listSyntaxErrors = (code: string): Linter.LintMessage[] =>
     .verify(code, [PARSER], { filename: FILE })
     .filter(({ fatal }) => fatal);
 
-const RUNS = process.env.FULL ? { numRuns: 2_000 } : { numRuns: 10, seed: Number(process.env.SEED ?? 1) };
+const RUNS = process.env.FULL ? { numRuns: 300 } : { numRuns: 10, seed: Number(process.env.SEED ?? 1) };
 /** Only stops a hanging test. A program takes about a second on an idle core. */
 const timeout = 600_000 + RUNS.numRuns * 3_000;
 

@@ -6,7 +6,7 @@ import { compared, KEYS, programOf, runForReal, simulate, type Step } from './ru
 
 const { redis } = await ownRedis();
 
-const RUNS = process.env.FULL ? 2_000 : 30;
+const RUNS = process.env.FULL ? { numRuns: 2_000 } : { numRuns: 30, seed: 1 };
 const LONG = 600_000;
 
 async function expectSame(steps: readonly Step[]): Promise<void> {
@@ -49,7 +49,7 @@ describe('the simulated Redis is like a real one', () => {
           maxLength: 10,
         },
       );
-      await fc.assert(fc.asyncProperty(steps, expectSame), { numRuns: RUNS });
+      await fc.assert(fc.asyncProperty(steps, expectSame), RUNS);
     },
     LONG,
   );
@@ -66,7 +66,7 @@ describe('the simulated Redis is like a real one', () => {
           ...between,
           { multi },
         ]);
-      await fc.assert(fc.asyncProperty(steps, expectSame), { numRuns: RUNS });
+      await fc.assert(fc.asyncProperty(steps, expectSame), RUNS);
     },
     LONG,
   );

@@ -6,7 +6,7 @@ import { compared, programOf, runForReal, simulate, type Step } from './run-both
 
 const { redis } = await ownRedis();
 
-const RUNS = process.env.FULL ? 1_000 : 25;
+const RUNS = process.env.FULL ? { numRuns: 1_000 } : { numRuns: 25, seed: 1 };
 const LONG = 600_000;
 
 const SCRIPTS = {
@@ -88,7 +88,7 @@ describe('lock scripts', () => {
         .map((parts) => parts.flat());
       await fc.assert(
         fc.asyncProperty(steps, (all) => expectSame(all)),
-        { numRuns: RUNS },
+        RUNS,
       );
     },
     LONG,

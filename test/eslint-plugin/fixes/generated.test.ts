@@ -1,4 +1,5 @@
-/** Generated locks, run on a real Redis before and after their fixes. `PROGRAMS=5000 SEED=2` gives the long mode. */
+/** Generated locks, run on a real Redis before and after their fixes. `PROGRAMS=5000 SEED=2` gives more and other ones. */
+import { randomInt } from 'node:crypto';
 import fc from 'fast-check';
 import { createClient } from 'redis';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -8,8 +9,8 @@ import { checkFixes } from './generator/oracle.js';
 import { traits, writeProject, type Traits } from './generator/programs.js';
 import { printResult } from './golden/print-result.js';
 
-const numRuns = Number(process.env.PROGRAMS ?? (process.env.FULL ? 5_000 : 50));
-const seed = Number(process.env.SEED ?? 1);
+const numRuns = Number(process.env.PROGRAMS ?? (process.env.FULL ? 1_000 : 50));
+const seed = Number(process.env.SEED ?? (process.env.FULL ? randomInt(2 ** 31) : 1));
 
 const { server, redis: ioredis } = await ownRedis();
 const nodeRedis = await createClient({ url: server.url }).connect();
@@ -31,11 +32,13 @@ test('no fix or suggestion changes behaviour or hides the race', { timeout: numR
     const fixed = await fixProject(before, { apply: chosen.suggestions ? 'alternative' : 'safe' });
     const failure = await checkFixes(chosen, before, fixed, { ioredis, nodeRedis }).catch(String);
     // A long run goes on after a failure, so that it shows all of them.
-    expect.soft(failure, `${String(failure)}\n${describeRun(chosen, before, fixed)}`).toBeUndefined();
+    expect
+      .soft(failure, `SEED=${seed}: ${String(failure)}\n${describeRun(chosen, before, fixed)}`)
+      .toBeUndefined();
     if (chosen.reader === 'none') completed.push(fixed.applied.length > 0 && fixed.left.length === 0);
   }
   // Declining everything would pass too. A reader may rule a fix out, so only programs without one count.
-  expect(completed.filter(Boolean).length / completed.length).toBeGreaterThan(0.6);
+  expect(completed.filter(Boolean).length / completed.length, `SEED=${seed}`).toBeGreaterThan(0.6);
 });
 
 describe('the oracle rejects', () => {

@@ -97,7 +97,7 @@ test.each(['recommended', 'ci'])(
     // Its report has a fix, and edits are not stored.
     expect(warm.stderr).toContain('dock.js');
     const sample = {
-      numRuns: Number(process.env.PROGRAMS ?? 2),
+      numRuns: Number(process.env.PROGRAMS ?? (process.env.FULL ? 50 : 2)),
       seed: Number(process.env.SEED ?? preset.length),
     };
     for (const change of fc.sample(anyChange, sample)) {
