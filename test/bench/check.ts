@@ -1,5 +1,5 @@
 /**
- * `npm run bench:check -- [--against CHECKOUT] [--rounds N] [--checkouts FOLDER] [--small] [PROJECT…]`
+ * `npm run bench -- check [--against CHECKOUT] [--rounds N] [--checkouts FOLDER] [--small] [PROJECT…]`
  *
  * Times `lockproof check` beside oxlint, and beside another built checkout of Lockproof. By default it fetches six large
  * projects with locks into `--checkouts`; with `--small`, ten labelled repositories. PROJECT is a folder, or part of a large project's name.
@@ -7,10 +7,11 @@
 import { cpSync, rmSync, symlinkSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
+import { median } from '../../scripts/median.mjs';
 import { checkOut } from '../../scripts/quality/checkout.js';
 import { readLabels } from '../../scripts/quality/sample.js';
 import { checkCommand, root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
-import { arePaths, CHECKOUTS_OPTION, checkOutProjects, median } from './large-projects.js';
+import { arePaths, CHECKOUTS_OPTION, checkOutProjects } from './large-projects.js';
 
 const REPOSITORIES = [
   'woruz/multi-tenant-backend',

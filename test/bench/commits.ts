@@ -1,14 +1,15 @@
 /**
- * `npm run bench:commits -- [--commits N] [--checkouts FOLDER] [PROJECT…]`
+ * `npm run bench -- commits [--commits N] [--checkouts FOLDER] [PROJECT…]`
  *
  * What a cached `lockproof check` costs on consecutive commits, as a share of the CPU time of a cold run. It fails if the last cached
  * run prints anything else than the cold one. PROJECT is a clone, or part of a large project's name.
  */
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { median } from '../../scripts/median.mjs';
 import { checkCommand, root, timeNode, withTemporaryFolder } from './check-timing.js';
 import { checkOutCommits, listHistories } from './history.js';
-import { CHECKOUTS_OPTION, median } from './large-projects.js';
+import { CHECKOUTS_OPTION } from './large-projects.js';
 
 const { values, positionals } = parseArgs({
   options: { commits: { type: 'string', default: '5' }, checkouts: CHECKOUTS_OPTION },

@@ -6,10 +6,11 @@ import { readFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CancellationTokenSource, DocumentDiagnosticRequest } from 'vscode-languageserver/node';
+import { median } from '../../scripts/median.mjs';
 import { LanguageServer } from '../extension/support/language-server.js';
 import { createProject } from '../extension/support/project.js';
 import { until } from '../support/until.js';
-import { cpuMsOf, median, parseMsOf, peakMemoryMbOf, untilIdle } from './editor/cpu.js';
+import { cpuMsOf, parseMsOf, peakMemoryMbOf, untilIdle } from './editor/cpu.js';
 import { writeServices } from './editor/services.js';
 
 /** V8 is still compiling both the parser and the analysis during these rounds. */

@@ -7,10 +7,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { median } from '../../scripts/median.mjs';
 import { isInstalled } from '../../extension/src/protocol/languages.js';
 import { ScanRequest, ScanUpdateNotification } from '../../extension/src/protocol/messages.js';
 import { LanguageServer } from '../extension/support/language-server.js';
-import { cpuMsOf, median, parseMsOf, peakMemoryMbOf, untilIdle } from './editor/cpu.js';
+import { cpuMsOf, parseMsOf, peakMemoryMbOf, untilIdle } from './editor/cpu.js';
 
 const WARM_UP = 9;
 const LOCK_KEYS = 5;

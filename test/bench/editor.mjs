@@ -5,11 +5,11 @@ import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { median } from '../../scripts/median.mjs';
 import { FILES, scanProject } from './editor/scan.mjs';
 import { startSession } from './editor/session.mjs';
 import { withLocks, withoutLocks } from './editor/texts.mjs';
 import { table } from './lib/table.mjs';
-import { median } from './measure.mjs';
 
 const ROUNDS = process.argv.includes('--quick') ? 3 : 7;
 const KEYSTROKES = 60;

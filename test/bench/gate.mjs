@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { LIMIT, measured, median, ruleRatio } from './measure.mjs';
+import { median } from '../../scripts/median.mjs';
+import { LIMIT, measured, ruleRatio } from './measure.mjs';
 
 const CORPUS = ['@redis/client', 'ioredis', 'eslint/lib'];
 const ROUNDS = 3;

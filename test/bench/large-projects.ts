@@ -41,9 +41,3 @@ export const checkOutProjects = (
     mkdirSync(join(folder, '.git'), { recursive: true });
     return { folder, lint: project.lint };
   });
-
-export function median(numbers: readonly number[]): number {
-  const sorted = numbers.toSorted((a, b) => a - b);
-  const middle = (sorted.length - 1) / 2;
-  return ((sorted[Math.floor(middle)] ?? NaN) + (sorted[Math.ceil(middle)] ?? NaN)) / 2;
-}

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:lint -- [--checkouts FOLDER] [PROJECT…]`
+ * `npm run bench -- lint [--checkouts FOLDER] [PROJECT…]`
  *
  * The CPU time of ESLint with `recommended` over that of ESLint with the parser alone, on large projects with locks. PROJECT
  * is a folder, or part of a large project's name.
@@ -7,8 +7,9 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { median } from '../../scripts/median.mjs';
 import { root, timeNode, withTemporaryFolder, type Timing } from './check-timing.js';
-import { arePaths, CHECKOUTS_OPTION, checkOutProjects, median } from './large-projects.js';
+import { arePaths, CHECKOUTS_OPTION, checkOutProjects } from './large-projects.js';
 
 const { values, positionals } = parseArgs({
   options: { checkouts: CHECKOUTS_OPTION },

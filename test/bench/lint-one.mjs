@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import tsParser from '@typescript-eslint/parser';
 import { Linter } from 'eslint';
 import { textMatters } from 'eslint-plugin-lockproof/gate';
+import { median } from '../../scripts/median.mjs';
 import { sources } from '../../scripts/npm-package.mjs';
-import { median } from './measure.mjs';
 
 const [name, ...folders] = process.argv.slice(2);
 

@@ -1,7 +1,8 @@
 // What the rules cost: rule time over parse time of our `recommended` beside others', each in processes of its own, interleaved;
 // what loading costs beyond ESLint; what a file costs that the gate keeps out; and how `--fix` grows with the number of files.
+import { median } from '../../scripts/median.mjs';
 import { unpacked } from '../../scripts/npm-package.mjs';
-import { LIMIT, measured, median, ruleRatio } from './measure.mjs';
+import { LIMIT, measured, ruleRatio } from './measure.mjs';
 
 const CORPORA = ['bullmq@6.7.0', '@directus/api@39.2.1'];
 const CONFIGS = ['parse-only', 'lockproof', 'typescript-eslint', 'unicorn', 'sonarjs'];

@@ -1,4 +1,4 @@
-// Runs measurements in processes of their own, and takes the middle of them.
+// Runs measurements in processes of their own.
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -10,8 +10,6 @@ export async function measured(script, args) {
   const { stdout } = await run(process.execPath, [join(import.meta.dirname, script), ...args]);
   return JSON.parse(stdout);
 }
-
-export const median = (values) => values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)];
 
 /** What the rules of `recommended` may cost, as a part of the parse time. */
 export const LIMIT = 0.08;

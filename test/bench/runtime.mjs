@@ -7,10 +7,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
+import { median } from '../../scripts/median.mjs';
 import { newToken } from '../../runtime/dist/cjs/token.js';
 import { load, OURS, RAW, RIVALS } from './adapters/index.mjs';
 import { connect } from './lib/clients.mjs';
-import { clock, median, quantile } from './lib/clock.mjs';
+import { clock, quantile } from './lib/clock.mjs';
 import { table } from './lib/table.mjs';
 import { pin, shuffled } from './lib/turns.mjs';
 

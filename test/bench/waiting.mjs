@@ -6,10 +6,11 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { startRedisServer } from 'lockproof/testing';
+import { median } from '../../scripts/median.mjs';
 import { load, RIVALS } from './adapters/index.mjs';
 import { startChild } from './lib/child.mjs';
 import { connect } from './lib/clients.mjs';
-import { median, quantile } from './lib/clock.mjs';
+import { quantile } from './lib/clock.mjs';
 import { table } from './lib/table.mjs';
 import { pin, shuffled } from './lib/turns.mjs';
 

@@ -1,5 +1,5 @@
 /**
- * `npm run bench:work -- [--commits N] [--checkouts FOLDER] [PROJECT…]`
+ * `npm run bench -- work [--commits N] [--checkouts FOLDER] [PROJECT…]`
  *
  * Counts the interpreter's steps and runs and the parsed files of a cold `lockproof check`, by purpose and by file. PROJECT is a
  * folder, or part of a large project's name.

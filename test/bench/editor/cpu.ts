@@ -2,6 +2,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import parser from '@typescript-eslint/parser';
+import { median } from '../../../scripts/median.mjs';
 
 /** Of all threads, so that compilation and garbage collection count. */
 export const cpuMsOf = (pid: number): number =>
@@ -11,9 +12,6 @@ export const cpuMsOf = (pid: number): number =>
 
 export const peakMemoryMbOf = (pid: number): number =>
   Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
-
-export const median = (samples: readonly number[]): number =>
-  [...samples].sort((a, b) => a - b)[samples.length >> 1] ?? NaN;
 
 /** Resolves once the process has done next to nothing for `quietMs`. */
 export async function untilIdle(pid: number, quietMs: number): Promise<void> {

@@ -5,5 +5,3 @@ export function quantile(values, part) {
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.floor(part * sorted.length))];
 }
-
-export const median = (values) => quantile(values, 0.5);

@@ -1,4 +1,4 @@
-/** Gates the work of `check` by counts, which are the same on every machine. `npm run bench:work` shows where work goes. */
+/** Gates the work of `check` by counts, which are the same on every machine. `npm run bench -- work` shows where work goes. */
 import { expect, test } from 'vitest';
 import { INITIAL_FILES } from '../../eslint-plugin/project/changing-project.js';
 import { blindLock, CLIENT } from '../../eslint-plugin/project/support.js';

@@ -1,8 +1,9 @@
-/** Thousands of edits in one session must not grow the server. */
+/** `npm run bench -- editor:soak`: how much the language server grows in thousands of edits. Exits with 1 above its limit. Linux only. */
+import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { median } from '../../scripts/median.mjs';
 import { LanguageServer } from '../extension/support/language-server.js';
 import { createProject, wrongLock } from '../extension/support/project.js';
 
@@ -36,44 +37,41 @@ const STEADY_MALLOC = {
   MALLOC_MMAP_THRESHOLD_: '65536',
 };
 
-it('does not grow in 5,000 edits, once it has settled', async () => {
-  const project = createProject();
-  const logs = mkdtempSync(join(tmpdir(), 'lockproof-heap-'));
-  const log = join(logs, 'heap.log');
-  const server = await LanguageServer.start(project.folder, {
-    nodeArguments: [
-      ...STEADY_V8,
-      '--expose-gc',
-      `--import=data:text/javascript,${encodeURIComponent(PROBE)}`,
-    ],
-    env: { ...process.env, ...STEADY_MALLOC, HEAP_LOG: log },
-  });
-  onTestFinished(async () => {
-    await server.stop();
-    project.remove();
-    rmSync(logs, { recursive: true });
-  });
+const project = createProject();
+const logs = mkdtempSync(join(tmpdir(), 'lockproof-heap-'));
+const log = join(logs, 'heap.log');
+const server = await LanguageServer.start(project.folder, {
+  nodeArguments: [...STEADY_V8, '--expose-gc', `--import=data:text/javascript,${encodeURIComponent(PROBE)}`],
+  env: { ...process.env, ...STEADY_MALLOC, HEAP_LOG: log },
+});
+const rounds: { live: number; resident: number }[] = [];
+try {
   const document = await server.open(project.folder, 'stock.ts', 'typescript', wrongLock);
-  const rounds: { live: number; resident: number }[] = [];
   let resident = Infinity;
   for (let edit = 1; edit <= SETTLING + EDITS; edit++) {
     await document.change(`${wrongLock}export const edit${edit} = ${'1 + '.repeat(edit % 50)}1;\n`);
-    expect(await document.diagnostics()).toHaveLength(2);
+    assert.equal((await document.diagnostics()).length, 2);
     resident = Math.min(resident, residentSizeOf(server.process.pid ?? 0));
     if (edit % ROUND !== 0) continue;
     if (edit >= SETTLING) rounds.push({ live: liveSizeIn(log), resident });
     resident = Infinity;
   }
-  expect(rounds).toHaveLength(EDITS / ROUND + 1);
-  const live = rounds.map((round) => round.live);
-  expect(Math.max(...live) - (live[0] ?? NaN)).toBeLessThan(ALLOWED_MB);
-  // Only the resident size shows a leak in the native parser. It also jumps when V8 takes or returns pages, but a leak raises every round.
-  const rises = rounds.slice(1).map((round, index) => round.resident - (rounds[index]?.resident ?? NaN));
-  expect(median(rises), rises.join()).toBeLessThan((ALLOWED_MB * ROUND) / EDITS);
-}, 900_000);
+} finally {
+  await server.stop();
+  project.remove();
+  rmSync(logs, { recursive: true });
+}
 
-const median = (values: number[]): number =>
-  values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
+const live = rounds.map((round) => round.live);
+// Only the resident size shows a leak in the native parser. It also jumps when V8 takes or returns pages, but a leak raises every round.
+const rises = rounds.slice(1).map((round, index) => round.resident - (rounds[index]?.resident ?? NaN));
+const growth = {
+  'live heap': Math.max(...live) - (live[0] ?? NaN),
+  'resident size': (median(rises) * EDITS) / ROUND,
+};
+for (const [name, megabytes] of Object.entries(growth))
+  console.log(`${name}: ${megabytes.toFixed(1)} MB more after ${EDITS} edits (limit ${ALLOWED_MB} MB)`);
+process.exitCode = Object.values(growth).every((megabytes) => megabytes < ALLOWED_MB) ? 0 : 1;
 
 /** The sum of each thread's latest entry, in MB. */
 function liveSizeIn(log: string): number {
@@ -83,5 +81,6 @@ function liveSizeIn(log: string): number {
 }
 
 /** In MB. */
-const residentSizeOf = (pid: number): number =>
-  Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+function residentSizeOf(pid: number): number {
+  return Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
+}

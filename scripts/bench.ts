@@ -1,0 +1,50 @@
+/** `npm run bench -- NAME [ARGUMENT…]`: builds, and runs one of the benchmarks that test/bench/README.md describes. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { npm } from './package/npm.js';
+
+interface Benchmark {
+  /** In `test/bench/`. */
+  readonly file: string;
+  /** True if it compares with other packages, which are kept out of the workspace. */
+  readonly needsRivals?: boolean;
+  /** True if it measures the build as it is, as CI has just made one. */
+  readonly skipsBuild?: boolean;
+}
+
+const BENCHMARKS = new Map<string, Benchmark>([
+  ['check', { file: 'check.ts' }],
+  ['check:scaling', { file: 'check-scaling.ts' }],
+  ['commits', { file: 'commits.ts' }],
+  ['work', { file: 'work.ts' }],
+  ['lint', { file: 'lint-large.ts' }],
+  ['lint:peers', { file: 'lint.mjs', needsRivals: true }],
+  ['lint:gate', { file: 'gate.mjs', skipsBuild: true }],
+  ['locks', { file: 'locks.mjs' }],
+  ['editor', { file: 'editor.mjs' }],
+  ['editor:soak', { file: 'editor-soak.ts' }],
+  ['runtime', { file: 'runtime.mjs', needsRivals: true }],
+  ['waiting', { file: 'waiting.mjs', needsRivals: true }],
+  ['faults', { file: 'faults.mjs', needsRivals: true }],
+  ['soak', { file: 'soak.mjs' }],
+]);
+
+const root = join(import.meta.dirname, '..');
+const [name = '', ...args] = process.argv.slice(2);
+const benchmark = BENCHMARKS.get(name);
+if (!benchmark) {
+  console.error(
+    `Usage: npm run bench -- NAME [ARGUMENT…]\nNAME is one of: ${[...BENCHMARKS.keys()].join(', ')}`,
+  );
+  process.exit(2);
+}
+
+const { file, needsRivals, skipsBuild } = benchmark;
+if (!skipsBuild) await npm(root, 'run', 'build');
+if (needsRivals) await npm(root, 'install', '--prefix', 'test/bench', '--omit=peer', '--no-package-lock');
+const loader = file.endsWith('.ts') ? ['--import', 'tsx'] : [];
+const { status } = spawnSync(process.execPath, [...loader, join('test/bench', file), ...args], {
+  cwd: root,
+  stdio: 'inherit',
+});
+process.exitCode = status ?? 1;
