@@ -1,5 +1,11 @@
 /** The functions that generate unique values. Each test takes a qualified name, such as `crypto.randomUUID` or `new bson.ObjectId`. */
 
+/** Called without an argument, each returns a new id as a string, and has no other effect. */
+export const ID_FUNCTIONS: ReadonlySet<string> = new Set(
+  `crypto.randomUUID crypto.webcrypto.randomUUID uuid uuid.v1 uuid.v4 uuid.v6 uuid.v7 uuid/v1 uuid/v4
+  nanoid.nanoid ulid.ulid cuid @paralleldrive/cuid2.createId shortid.generate`.split(/\s+/),
+);
+
 const GENERATOR_PACKAGE =
   /^(?:new )?(?:(?:node-|short-|@lukeed\/)?uuid|uuidv[47]|nanoid|ulidx?|cuid|@paralleldrive\/cuid2|ksuid|randomstring)(?:[./]|$)/;
 
@@ -13,6 +19,7 @@ const SUGGESTS_UNIQUE =
 
 /** `known` if each call returns a new value, and `guessed` if the name only suggests that. */
 export function uniquenessOf(path: string): 'known' | 'guessed' | null {
+  if (ID_FUNCTIONS.has(path)) return 'known';
   if (!SUGGESTS_UNIQUE.test(path)) return null;
   return GENERATOR_PACKAGE.test(path) || GENERATOR_FUNCTION.test(path) ? 'known' : 'guessed';
 }

@@ -1,5 +1,6 @@
 /** The functions of the platform and of id packages that have no side effect, with the types of their results. */
 import { calledOn, calleeName, stringValue, unwrap } from './ast.js';
+import { ID_FUNCTIONS } from 'lockproof-engine/generators';
 import { propertyName } from 'lockproof-engine/syntax';
 import { importOf } from './values.js';
 import type { CallExpression, Node } from '../support/types.js';
@@ -14,8 +15,7 @@ const tabulate = (names: Partial<Record<Result, string>>): ReadonlyMap<string, R
   );
 
 const FUNCTIONS = tabulate({
-  string: `String JSON.stringify encodeURIComponent btoa os.hostname crypto.randomUUID crypto.webcrypto.randomUUID
-    uuid uuid.v1 uuid.v4 uuid.v6 uuid.v7 uuid/v1 uuid/v4 nanoid.nanoid ulid.ulid cuid @paralleldrive/cuid2.createId shortid.generate`,
+  string: `String JSON.stringify encodeURIComponent btoa os.hostname ${[...ID_FUNCTIONS].join(' ')}`,
   number: `Number parseInt parseFloat Number.parseInt Number.parseFloat Date.now performance.now process.hrtime.bigint
     Math.abs Math.ceil Math.floor Math.max Math.min Math.pow Math.random Math.round Math.trunc crypto.randomInt`,
   bytes: 'Buffer.from crypto.randomBytes',

@@ -18,6 +18,7 @@ import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { isConcatenation } from '../../../semantic/trace.js';
+import { ID_FUNCTIONS } from 'lockproof-engine/generators';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import { isPure } from '../../../semantic/purity.js';
@@ -207,8 +208,6 @@ export function convertedBy(call: CallExpression): Node | null | undefined {
   return calleeName(call) === 'toString' && call.arguments.length === 0 ? calledOn(call) : null;
 }
 
-const RANDOM_IDS = /^(?:crypto\.(?:webcrypto\.)?randomUUID|uuid[./]v[1467]|nanoid\.nanoid|ulid\.ulid)$/;
-
 /** True for a name that holds the whole result of a function such as `randomUUID`, also in a template, or all digits of a random number. */
 export function isRandomId(value: Node): boolean {
   const made = soleValueOf(value);
@@ -253,7 +252,7 @@ export function isNeverEmpty(value: Node): boolean {
 const makesRandomId = (call: Node | null): boolean =>
   call?.type === 'CallExpression' &&
   call.arguments.length === 0 &&
-  RANDOM_IDS.test(qualifiedNameOf(call.callee) ?? '');
+  ID_FUNCTIONS.has(qualifiedNameOf(call.callee) ?? '');
 
 export const isRecord = (value: Node): boolean => !!findSerialised(value);
 
