@@ -18,6 +18,7 @@ export interface AcquireMethod {
 }
 
 export interface LockLibrary {
+  /** The package's name, or a word of it. A file that mentions it is analysed. */
   readonly name: string;
   /** The packages that it is imported from. */
   readonly packages: RegExp;
@@ -288,6 +289,14 @@ export const LIBRARIES: readonly LockLibrary[] = [
     throwOption: 'throws',
   },
 ];
+
+/** The source of a regular expression that matches the name of any library. */
+export const LIBRARY_NAMES: string = LIBRARIES.map(({ name }) => name.replaceAll('.', '\\.')).join('|');
+
+/** The packages whose behaviour depends on their major version. */
+export const VERSIONED_LIBRARIES: readonly string[] = LIBRARIES.flatMap(({ name, missing, replaces }) =>
+  Object.keys(missing).length + replaces.length > 0 ? name : [],
+);
 
 /** True for a modelled package, whose source is never read. */
 export const isLibrary = (source: string): boolean => LIBRARIES.some(({ packages }) => packages.test(source));

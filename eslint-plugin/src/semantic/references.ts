@@ -1,5 +1,6 @@
 /** Finds the references to a function or constant in the whole project: the text index proposes, points-to analysis decides. */
 import { propertyName } from 'lockproof-engine/syntax';
+import { LIBRARY_NAMES } from 'lockproof-engine/libraries';
 import { defineScan } from 'lockproof-engine/scans';
 import { groupBy } from '../support/groups.js';
 import { escapeRegExp } from '../support/regexp.js';
@@ -304,8 +305,9 @@ const isStaticAccess = ({ parent }: Node, owner: ClassNode | null): boolean =>
   !!owner && (parent?.type === 'MemberExpression' || parent?.type === 'TSTypeReference');
 
 /** Packages with an `acquire` or `release` of their own. Any other one may be a container that returns the project's service. */
-const HAS_OWN_LOCKS =
-  /(?:^|\/)(?:redlock|redis-semaphore|async-(?:lock|mutex|sema)|proper-lockfile|lockproof|generic-pool|pg|mysql2?|typeorm)(?:\/|$)/;
+const HAS_OWN_LOCKS = new RegExp(
+  `(?:^|/)(?:${LIBRARY_NAMES}|async-(?:lock|mutex|sema)|proper-lockfile|generic-pool|pg|mysql2?|typeorm)(?:/|$)`,
+);
 
 /** True for an object whose `acquire` and `release` are a package's. */
 export const hasOwnLocks = (object: Node, reach = PROJECT): boolean =>

@@ -3,6 +3,7 @@
  * Receivers are ignored, because `cache`, `kv` and `client` may all be Redis.
  */
 import { commandsOfKind } from 'lockproof-engine/commands';
+import { LIBRARY_NAMES } from 'lockproof-engine/libraries';
 import { defineFact } from './text-facts.js';
 
 /**
@@ -68,8 +69,7 @@ const mayAcquire = (text: string): boolean =>
   (CONDITIONAL.test(text) && !isClientAdapter(text)) ||
   (DELETE.test(text) && (guardsWithFlag(text) || COMPARED_THEN_DELETED.test(text)));
 
-const LIBRARY = 'redlock|redsync|redislock|ioredis-lock|ioredfour|redis-semaphore|redisson|lockproof';
-const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent|Missing)[(:<]|\W(?:nx\b|[hm]?setnx|onlyIfDoesNotExist|${LIBRARY})`;
+const CONDITIONAL_WRITE = String.raw`If(?:NotExists?|Absent|Missing)[(:<]|\W(?:nx\b|[hm]?setnx|onlyIfDoesNotExist|${LIBRARY_NAMES})`;
 
 /** Releases, renewals, and calls that can be wrong by themselves. */
 const OPERATION = new RegExp(
