@@ -160,12 +160,16 @@ describe('the fix rate', () => {
 });
 
 it('counts the mutants by kind, and only the repositories that have one', () => {
-  const mutant = { lockId: 'a', kind: 'has no NX', outcome: 'reported', diff: '' } as const;
+  const mutant = { lockId: 'a', kind: 'releases with a plain DEL', outcome: 'reported', diff: '' } as const;
   expect(
-    countMutants([[mutant, { ...mutant, kind: 'has no TTL', outcome: 'survived' }], [mutant], []]),
+    countMutants([
+      [mutant, { ...mutant, kind: 'leaves before the release', outcome: 'survived' }],
+      [mutant],
+      [],
+    ]),
   ).toEqual({
-    'has no NX': { repositories: 2, mutants: 2, reported: 2, undecided: 0, survived: 0 },
-    'has no TTL': { repositories: 1, mutants: 1, reported: 0, undecided: 0, survived: 1 },
+    'releases with a plain DEL': { repositories: 2, mutants: 2, reported: 2, undecided: 0, survived: 0 },
+    'leaves before the release': { repositories: 1, mutants: 1, reported: 0, undecided: 0, survived: 1 },
     all: { repositories: 2, mutants: 3, reported: 2, undecided: 0, survived: 1 },
   });
 });

@@ -1,7 +1,7 @@
 /**
  * Runs Lockproof on whole checkouts of public repositories, and prints the figures of docs/quality.md.
  *
- *   --measure NAME       accuracy (the default), fixes or mutants
+ *   --measure NAME       accuracy (the default), fixes, mutants or differential
  *   --sets NAME,NAME     use these JS/TS sets of sample.ts instead of each language's sample
  *   --languages go,java  measure only the samples of these languages
  *   --only TEXT          measure only the repositories with this text in their names
@@ -14,6 +14,10 @@
  *
  *   --results DIR        keep each repository's JSON output here, and reuse what is there
  *   --checks             instead, count the reports of each check, with `strict` on the wider set
+ *
+ * The differential test needs no checkouts. There, --only selects seeds, and --list prints each disagreement:
+ *
+ *   --count NUMBER       the number of mutants of each seed
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -21,6 +25,7 @@ import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { runCheck } from './check.js';
 import { checkOut, folderName } from './checkout.js';
+import { measureDifferences } from './differential/measure.js';
 import { computeFigures, computeFixRate, countByCheck, countMutants } from './figures.js';
 import { measureFixes, type FixResult } from './fix-rate.js';
 import { measureMutants, type MutantResult } from './mutants.js';
@@ -53,6 +58,7 @@ const { values: options } = parseArgs({
     repositories: { type: 'boolean' },
     results: { type: 'string' },
     checks: { type: 'boolean' },
+    count: { type: 'string', default: '200' },
     list: { type: 'boolean' },
   },
 });
@@ -150,6 +156,7 @@ const MEASURES = {
   accuracy: (groups) => printFigures(groups, scoreRepository, options.checks ? countByCheck : computeFigures),
   fixes: (groups) => printFigures(groups, fixRepository, computeFixRate),
   mutants: (groups) => printFigures(groups, mutateRepository, countMutants),
+  differential: () => measureDifferences(options),
 } satisfies Record<string, (groups: readonly Group[]) => Promise<void>>;
 
 const selected = selectGroups();
