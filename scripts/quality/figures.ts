@@ -1,4 +1,5 @@
 /** Sums the results of several repositories into the figures of docs/quality.md. */
+import { median } from '../median.mjs';
 import type { FixResult } from './fix-rate.js';
 import type { MutantResult } from './mutants.js';
 import type { Score } from './score.js';
@@ -6,12 +7,6 @@ import type { Score } from './score.js';
 function share(items: readonly string[], ...wanted: string[]): string {
   const count = items.filter((item) => wanted.includes(item)).length;
   return items.length === 0 ? '–' : `${(count / items.length).toFixed(2)} (${count}/${items.length})`;
-}
-
-function median(values: readonly number[]): number {
-  const sorted = values.toSorted((a, b) => a - b);
-  const middle = (sorted.length - 1) / 2;
-  return ((sorted[Math.floor(middle)] ?? 0) + (sorted[Math.ceil(middle)] ?? 0)) / 2;
 }
 
 /** A report without a label counts against `precision`, and is left out of `precision of labelled reports`. */
