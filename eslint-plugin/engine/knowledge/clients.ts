@@ -154,11 +154,6 @@ export const PLATFORMS_WITHOUT_SCRIPTS: readonly string[] = [
   '@devvit/web',
 ];
 
-/** The packages that bring a client with a way to send scripts. */
-export const PACKAGES_WITH_SCRIPTS: readonly string[] = NAMES.filter((one) => DIALECTS[one].script).flatMap(
-  packagesOf,
-);
-
 /** Packages whose objects store values, perhaps in Redis, and are no client. */
 export const STORES: ReadonlySet<string> = new Set(['cache-manager', 'keyv', '@nestjs/cache-manager']);
 

@@ -32,7 +32,6 @@ import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { liftKey, liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import {
   packagesOf,
-  PACKAGES_WITH_SCRIPTS,
   PLATFORMS_WITHOUT_SCRIPTS,
   type ClientLibrary,
   libraryOfSpelling,
@@ -135,10 +134,8 @@ function traceClient(receiver: Node, call: CallExpression): IdentifiedClient {
     !!library && packagesOf(library).some((name) => installedMajor(fileOf(call).path, name) !== null);
   const isKnown =
     !!traced || (!!provided && library === provided) || (isInstalled() && !isUnresolvedImport(receiver));
-  // A client that gets its commands as words may be hand-written, whatever else is installed. So is any in a project without a library.
+  // A client that gets its commands as words may be hand-written, whatever else is installed.
   if (!traced && isWrittenAsRaw(calleeName(call) ?? '')) decline('otherClient', call);
-  if (!isKnown && !PACKAGES_WITH_SCRIPTS.some((name) => dependsOn(fileOf(call).path, name)))
-    decline('otherClient', call);
   return isKnown && !valuesOf(receiver).some(isProxy)
     ? { library, certainty: traced ? 'traced' : 'inferred', doubts: [] }
     : { library, certainty: 'guessed', doubts: [{ change: 'unknownClient', at: spanOf(call) }] };
