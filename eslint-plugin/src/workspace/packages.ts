@@ -1,4 +1,5 @@
 /** Facts from the package manifests around a file. Unknown facts are null or false. */
+import { VERSIONED_LIBRARIES } from 'lockproof-engine/libraries';
 import { foldersAbove } from './files.js';
 import { DEPENDENCY_FIELDS, jsonAt, type JsonFile } from './json.js';
 
@@ -64,14 +65,7 @@ export const dependsOn = (filename: Filename, name: string): boolean =>
   [...foldersAbove(filename)].some((folder) => rangeIn(jsonAt(`${folder}/package.json`), name) !== null);
 
 /** Packages that behave differently from each other, or from one major version to the next. */
-const VERSIONED = [
-  'redis',
-  '@redis/client',
-  'ioredis',
-  '@upstash/redis',
-  'redlock',
-  '@sesamecare-oss/redlock',
-];
+const VERSIONED = ['redis', '@redis/client', 'ioredis', '@upstash/redis', ...VERSIONED_LIBRARIES];
 
 /** The known major versions of these packages. */
 export const majorsFor = (filename: Filename): Readonly<Record<string, number>> =>
