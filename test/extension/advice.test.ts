@@ -79,7 +79,7 @@ it('offers NX from the release, if the acquire lacks it', async () => {
   const document = await createWorkspace(server, { 'sweep.js': text }).open('sweep.js');
   const [action] = await document.codeActions(document.rangeOf('redis.del'));
   if (action) await document.apply(action);
-  expect(document.text).toContain("'NX'");
+  expect(document.text).toContain("tryAcquireLease(redis, 'sweep:lock'");
 });
 
 it('plans a declined fix again on save only after its lock or another file has changed', async () => {

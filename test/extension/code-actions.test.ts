@@ -1,5 +1,6 @@
 /** Code actions and edits, without a server. */
 import type { Edit } from 'eslint-plugin-lockproof/project';
+import { mapRange } from 'eslint-plugin-lockproof/project';
 import { describe, expect, it } from 'vitest';
 import { CodeActionTriggerKind, Range } from 'vscode-languageserver/node';
 import { isDroppedOnSave } from '../../extension/src/client/save-actions.js';
@@ -9,7 +10,7 @@ import {
   disableLine,
   findCommentStyle,
 } from '../../extension/src/server/analysis/comments.js';
-import { editsBetween, mapRange } from '../../extension/src/server/analysis/edits.js';
+import { editsBetween } from '../../extension/src/server/analysis/edits.js';
 import type { EditorFinding } from '../../extension/src/server/analysis/types.js';
 import {
   asksForFixAll,

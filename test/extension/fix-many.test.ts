@@ -17,7 +17,7 @@ import {
   type ScanUpdate,
 } from '../../extension/src/protocol/messages.js';
 import { createProject, repairedLock } from './support/project.js';
-import { createFillers, MUTEX, mutexCaller } from './support/samples.js';
+import { createFillers, HANDED_OVER, MUTEX, mutexCaller } from './support/samples.js';
 import { createWorkspace, shareServer } from './support/workspace.js';
 
 const trusted = await shareServer({ isExtension: true, trusted: true });
@@ -78,15 +78,9 @@ it.each([
   expect(workspace.read('ran')).toBe(String(isFormatted));
 });
 
-/** A lock that another request releases, so that the helper cannot require a token. */
-const HANDED_OVER = {
-  'export.js': "import { lock } from './mutex.js';\nexport const begin = () => lock('export:lock');\n",
-  'webhook.js': "import { unlock } from './mutex.js';\nexport const end = () => unlock('export:lock');\n",
-};
-
 it.each([
-  [{}, ['Fix this lock (2 files)', 'Fix all 2 locks (3 files)']],
-  [HANDED_OVER, ['Fix this lock (2 files)']],
+  [{}, ['Fix all 2 locks (3 files)', 'Fix this lock (2 files)']],
+  [HANDED_OVER, ['Fix all 2 locks', 'Fix this lock (2 files)']],
 ])('fixes only the lock of a caller: case %#', async (others, titles) => {
   const workspace = createWorkspace(trusted, { ...JOBS, ...others });
   const caller = await workspace.open('sweep.js');
@@ -94,7 +88,7 @@ it.each([
     title.startsWith('Fix'),
   );
   expect(fixes.map(({ title }) => title)).toEqual(titles);
-  expect(workspace.apply(fixes[0]?.edit).filter((name) => name in JOBS)).toEqual(['mutex.js', 'sweep.js']);
+  expect(workspace.apply(fixes[1]?.edit).filter((name) => name in JOBS)).toEqual(['mutex.js', 'sweep.js']);
 });
 
 it("fixes a helper's locks one after another, beside one that has no fix", async () => {
@@ -141,7 +135,7 @@ it('plans no fix for the menu of a large repository, but on a click', async () =
     FixesRequest.type,
     deferred?.command?.arguments?.[0] as FindingParams,
   );
-  expect(chosen.map(({ title }) => title)).toEqual(['Fix this lock (2 files)', 'Fix all 2 locks (3 files)']);
+  expect(chosen.map(({ title }) => title)).toEqual(['Fix all 2 locks (3 files)', 'Fix this lock (2 files)']);
   // VS Code also marks the request of a hover as invoked.
   expect((await caller.codeActions(range, undefined, CodeActionTriggerKind.Invoked))[0]).toEqual(deferred);
 });

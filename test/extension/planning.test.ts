@@ -151,7 +151,7 @@ it("replays the race of a caller's own lock on its fixed lines", async () => {
   const caller = await workspace.open('sweep.js');
   await connection.sendRequest(FixRequest.type, at(caller, CALL));
   const race = await connection.sendRequest(RaceRequest.type, at(caller, CALL));
-  expect(race).toMatchObject({ isPlanned: true, advice: 'Fix this lock' });
+  expect(race).toMatchObject({ isPlanned: true, advice: 'Fix all 2 locks' });
   expect(race?.fixed?.race?.steps.filter(({ code }) => code)).toMatchObject([
     { who: 'A', uri: caller.uri, code: "unlock('cron:sweep', token)", holder: 'B' },
   ]);

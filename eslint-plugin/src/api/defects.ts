@@ -25,6 +25,12 @@ const rankOf = ({ rule }: Finding): number => OWNERSHIP_RULES.indexOf(rule);
 const isAboutToken = (finding: Finding): boolean => rankOf(finding) === OWNERSHIP_RULES.length - 1;
 const idOf = (finding: Finding): string => `${idOfLocation(finding)} ${finding.messageId}`;
 
+export const isAboutOwnership = (finding: Finding): boolean => rankOf(finding) >= 0;
+
+/** True if the two findings are of the same fault, or of faults that one rewrite of a lock settles together. */
+export const isSameKind = (a: Finding, b: Finding): boolean =>
+  a.messageId === b.messageId || (isAboutOwnership(a) && isAboutOwnership(b));
+
 /** Two critical sections on one key are two places to change, so the acquire is part of the group. */
 function groupOf(finding: Finding): string {
   const { lockId, path, outline, messageId } = finding;

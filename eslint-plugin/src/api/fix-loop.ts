@@ -13,6 +13,11 @@ export interface FileToFix {
   readonly explicit: boolean;
 }
 
+export interface ProjectToFix {
+  readonly summarize: (file: FileToFix) => Promise<FileSummary>;
+  readonly setText: (path: string, text: string) => void;
+}
+
 /** Plans the fix to apply to a finding; null leaves it. */
 export type ChooseFix = (finding: Finding, summary: FileSummary) => Promise<Rewrite | null>;
 
@@ -23,10 +28,7 @@ export interface AppliedRewrite {
 
 /** Repeats while fixes apply, because a fix in one file can unblock one in an earlier file. */
 export async function* applyFixes(
-  project: {
-    summarize: (file: FileToFix) => Promise<FileSummary>;
-    setText: (path: string, text: string) => void;
-  },
+  project: ProjectToFix,
   files: readonly FileToFix[],
   choose: ChooseFix,
 ): AsyncGenerator<AppliedRewrite> {

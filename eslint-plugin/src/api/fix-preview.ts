@@ -3,7 +3,7 @@ import { applyEdits } from '../fixes/plan/apply.js';
 import type { Declined, FileChange, Fix, Rewrite } from '../fixes/result.js';
 import type { FileStore } from '../workspace/store.js';
 
-type StoredFix = Declined | (Omit<Rewrite, 'files'> & { files: Pick<FileChange, 'edits' | 'path'>[] });
+export type StoredFix = Declined | (Omit<Rewrite, 'files'> & { files: Pick<FileChange, 'edits' | 'path'>[] });
 
 export const withoutTexts = (fix: Fix): StoredFix =>
   fix.kind === 'declined' ? fix : { ...fix, files: fix.files.map(({ path, edits }) => ({ path, edits })) };

@@ -44,16 +44,28 @@ export class ProjectCache {
   /** For `import` in another thread; null if nothing is worth storing. */
   export(): Uint8Array | null {
     const { model } = this;
-    if (!this.file || !isWorthSaving(model.workspace, [model])) return null;
-    return takeSnapshot(model.workspace, [model], (): ConfiguredPaths =>
-      groupBy([...this.listConfigured()], (path) => this.describeConfig(path)),
-    );
+    return isWorthSaving(model.workspace, [model]) ? this.takeSnapshot() : null;
   }
 
   /** Adds the results of a project with the same options. */
   import(bytes: Uint8Array): void {
     this.restore(bytes);
     this.model.hasUnsavedWork = true;
+  }
+
+  /** For a task that changes texts and then restores them. The results that it outdates are valid again afterwards. */
+  async keepResultsAcross<T>(task: () => Promise<T>): Promise<T> {
+    const bytes = this.takeSnapshot();
+    const result = await task();
+    if (bytes) this.import(bytes);
+    return result;
+  }
+
+  private takeSnapshot(): Uint8Array | null {
+    if (!this.file) return null;
+    return takeSnapshot(this.model.workspace, [this.model], (): ConfiguredPaths =>
+      groupBy([...this.listConfigured()], (path) => this.describeConfig(path)),
+    );
   }
 
   private restore(bytes: Uint8Array | null): void {

@@ -12,7 +12,7 @@ import {
 } from '../fixes/index.js';
 import { findAffectedLocks, type AffectedLocks } from '../fixes/affected-locks.js';
 import { supportsRuntime } from '../fixes/manifest.js';
-import type { Declined, Fix } from '../fixes/result.js';
+import type { Declined, Fix, Rewrite } from '../fixes/result.js';
 import { REASONS } from '../fixes/reasons.js';
 import { groupBy } from '../support/groups.js';
 import installFolder from '../install-folder.cjs';
@@ -24,7 +24,8 @@ import { readSettings, type LockproofSettings, type Preset } from '../workspace/
 import type { Text } from '../support/text.js';
 import { CacheFile } from '../workspace/cache-file.js';
 import { CONFIG_FILE, type RuleEntries } from '../workspace/config.js';
-import { withoutTexts, withTexts } from './fix-preview.js';
+import { completeFix, type CompletionOptions } from './complete-fix.js';
+import { withoutTexts, withTexts, type StoredFix } from './fix-preview.js';
 import { ProjectCache } from './project-cache.js';
 import { respectDisableComments } from '../rules/disabled-code.js';
 import { describeChange } from '../project/dependents.js';
@@ -42,7 +43,7 @@ import { listReports, listUnreported, summarizeFile, type SummaryRequest } from 
 import { resolveRule } from '../rules/presets.js';
 import { Workspace } from '../workspace/workspace.js';
 import { buildConfigSchema } from '../rules/config-schema.js';
-import { inputOfSettings } from '../workspace/inputs.js';
+import { inputOfSettings, listInputs } from '../workspace/inputs.js';
 
 /** The part of a host's own configuration that applies to one file. */
 export interface HostConfig {
@@ -81,6 +82,14 @@ export interface RequestOptions {
   readonly reads?: Set<Read> | undefined;
 }
 
+interface EditOptions {
+  /** A fix that would update tests for which this is false only names them. It may still edit other such files. */
+  readonly mayEdit?: ((path: string) => boolean) | undefined;
+}
+
+/** A helper with many callers may take minutes to fix, which a check that only shows the fix must not spend. */
+const MAX_PREVIEW_PLANS = 16;
+
 type FindingId = Pick<Finding, 'messageId' | 'path' | 'range'>;
 
 const indexByOffset = once((reports: ReturnType<typeof listReports>) =>
@@ -101,6 +110,10 @@ class FrontendNeeded extends Interruption {
   }
 }
 
+class NotStored extends Interruption {}
+
+class TooManyPlans extends Interruption {}
+
 async function loadPackagedFrontend(language: FrontendId): Promise<object> {
   const { href } = pathToFileURL(join(installFolder.path, `${language}.js`));
   return ((await import(href)) as { default: object }).default;
@@ -114,6 +127,7 @@ export class Project {
   private readonly model: ProjectModel;
   private readonly frontends = new Map<FrontendId, Frontend>();
   private readonly hostConfigs = new Map<string, HostConfig | undefined>();
+  private readonly overlays = new Map<string, string>();
   private lastPath: string | undefined;
   private request: RequestOptions = {};
 
@@ -181,8 +195,69 @@ export class Project {
   }
 
   /** The best fix. The finding may come from another thread; one that is no longer reported is declined. */
-  planFix(finding: FindingId, options: RequestOptions & PlanOptions = {}): Promise<Fix> {
-    return this.run(finding.path, options, () => this.planBestFix(finding, options));
+  planFix(finding: FindingId, options: RequestOptions & PlanOptions & EditOptions = {}): Promise<Fix> {
+    const { mayEdit } = options;
+    return this.run(finding.path, options, () => {
+      const fix = this.planBestFix(finding, options);
+      return fix.kind !== 'declined' && mayEdit && !fix.files.every(({ path }) => mayEdit(path))
+        ? this.planBestFix(finding, { ...options, keepsTests: true })
+        : fix;
+    });
+  }
+
+  /**
+   * All that `applyFixes` does to the commands of a finding's lock, as one rewrite. For a helper, that covers all of its callers.
+   * Null if nothing changes. The project keeps its texts.
+   */
+  async completeFix(
+    finding: Finding,
+    options: RequestOptions & EditOptions & CompletionOptions = {},
+  ): Promise<Rewrite | null> {
+    const { isCancelled, reads, mayEdit = (path: string) => !this.isExcluded(path) } = options;
+    const request = { isCancelled, reads };
+    const originals = new Map<string, string | null>();
+    try {
+      return await completeFix(
+        {
+          mayEdit,
+          summarize: ({ path, explicit }) => this.summarize(path, { ...request, explicit }),
+          planFix: (each) => this.planFix(each, { ...request, mayEdit }),
+          listCallers: async (each) => (await this.affectedLocks(each, request)).paths,
+          setText: (path, text) => {
+            if (!originals.has(path)) originals.set(path, this.overlays.get(path) ?? null);
+            this.setText(path, text);
+          },
+        },
+        finding,
+        options,
+      );
+    } finally {
+      for (const [path, text] of originals) this.setText(path, text);
+    }
+  }
+
+  /** The result of `completeFix`, to show. It may come from an earlier run. Null also for a fix with too many steps. */
+  async previewCompleteFix(finding: Finding): Promise<Rewrite | null> {
+    const { path, messageId, range } = finding;
+    const derive = (compute: () => StoredFix | null): Promise<Rewrite | null> =>
+      this.run(path, {}, () => {
+        const stored = this.model.derive('preview', `${messageId} ${range[0]} ${path}`, compute);
+        const fix = stored && withTexts(stored, this.workspace.store);
+        return fix?.kind === 'declined' ? null : fix;
+      });
+    try {
+      return await derive(() => {
+        throw new NotStored();
+      });
+    } catch (error) {
+      if (!(error instanceof NotStored)) throw error;
+    }
+    const inputs = new Set([path]);
+    const fix = await this.cache.keepResultsAcross(() => this.planPreview(finding, inputs));
+    return derive(() => {
+      markRead(inputs);
+      return fix && withoutTexts(fix);
+    });
   }
 
   /** The fix that `planFix` would give, to describe or show. It may come from an earlier run, so it is not for applying. */
@@ -251,6 +326,8 @@ export class Project {
 
   /** Overlays a file with unsaved text; null returns to the text on disk. */
   setText(path: string, text: string | null): void {
+    if (text === null) this.overlays.delete(path);
+    else this.overlays.set(path, text);
     this.workspace.store.setText(path, text);
   }
 
@@ -284,6 +361,33 @@ export class Project {
 
   isExcluded(path: string): boolean {
     return this.workspace.configOf(path).excludes(path);
+  }
+
+  /** @param inputs collects what the steps read, and the files that they edit */
+  private async planPreview(finding: Finding, inputs: Set<string>): Promise<Rewrite | null> {
+    const reads = new Set<Read>();
+    let plans = 0;
+    // A query forgets what it has read when the next step makes it run again.
+    const noteInputs = (fix?: Fix): void => {
+      const edited = !fix || fix.kind === 'declined' ? [] : fix.files.map(({ path }) => path);
+      for (const input of [...listInputs(reads), ...edited]) inputs.add(input);
+      reads.clear();
+    };
+    const onPlan = (_: Finding, fix: Fix): void => {
+      noteInputs(fix);
+      if (++plans > MAX_PREVIEW_PLANS) throw new TooManyPlans();
+    };
+    try {
+      const planned = await this.previewFix(finding, { reads });
+      return planned.kind === 'declined' ? null : await this.completeFix(finding, { planned, reads, onPlan });
+    } catch (error) {
+      if (error instanceof TooManyPlans) return null;
+      throw error;
+    } finally {
+      noteInputs();
+      // The model has to notice the restored texts before it gets its earlier results back.
+      await this.run(finding.path, {}, () => undefined);
+    }
   }
 
   private planBestFix(finding: FindingId, options: PlanOptions): Fix {

@@ -103,7 +103,7 @@ function usesPrettier(folder: string): boolean {
 }
 
 /** One edit from the first to the last line that differs. */
-function editBetween(before: string, after: string): Edit {
+export function editBetween(before: string, after: string): Edit {
   const [old, fresh] = [before.split(/(?<=\n)/), after.split(/(?<=\n)/)];
   while (old.length > 0 && old.at(-1) === fresh.at(-1)) {
     old.pop();

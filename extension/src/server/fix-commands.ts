@@ -14,7 +14,7 @@ import {
 } from '../protocol/messages.js';
 import { ADD_RUNTIME, EXPLAIN, FIX_LOCKS } from '../protocol/names.js';
 import type { RunOptions } from './analysis/thread.js';
-import type { Explanation, FixAllResult } from './analysis/types.js';
+import type { EditOffer, Explanation, FixAllResult } from './analysis/types.js';
 import { toAction, withPreview } from './answers/code-actions.js';
 import { selectFinding } from './answers/diagnostics.js';
 import { explainRest, explainUnparsed } from './answers/explanations.js';
@@ -30,10 +30,10 @@ export function handleFixCommands(session: Session): void {
   connection.onRequest(FixesRequest.type, (params, token) => planActions(session, params, token));
   connection.onRequest(AddRuntimeRequest.type, (params, token) => addRuntime(session, params, token));
   connection.onRequest(FixWorkspaceRequest.type, async (token) => {
-    const edits = await fixMany(session, token, (options) =>
+    const { edits } = await fixMany(session, token, (options) =>
       threads.run('fixWorkspace', { targets: scan.listTargets() }, options),
     );
-    return toPreview(session, edits);
+    return toPreview(session, { title: textsIn(session.window.language).fixAll, caveats: [], edits });
   });
   connection.onExecuteCommand(async ({ command, arguments: args }, token) => {
     const argument: unknown = args?.[0];
@@ -87,15 +87,15 @@ async function addRuntimeAndFix(
 }
 
 /** Plans with progress, and says what is left. */
-async function fixMany(
+async function fixMany<Result extends FixAllResult>(
   session: Session,
   token: CancellationToken,
-  plan: (options: RunOptions) => Promise<FixAllResult>,
-): Promise<readonly TextDocumentEdit[]> {
+  plan: (options: RunOptions) => Promise<Result>,
+): Promise<Result> {
   const result = await withPlanProgress(session, token, plan);
   const rest = explainRest(result, session.window.language);
   if (rest) showMessage(session.connection, rest);
-  return result.edits;
+  return result;
 }
 
 const withoutPlan = ({ unparsed }: Report): FixAllResult => ({
@@ -104,37 +104,42 @@ const withoutPlan = ({ unparsed }: Report): FixAllResult => ({
   unparsed: unparsed ? [unparsed] : [],
 });
 
-const toPreview = ({ window }: Session, edits: readonly TextDocumentEdit[]): WorkspaceEdit | null =>
-  edits.length > 0
-    ? withPreview({ title: textsIn(window.language).fixAll, caveats: [], edits, raceTest: null }, window)
-    : null;
+const toPreview = (
+  { window }: Session,
+  fix: Pick<EditOffer, 'caveats' | 'edits' | 'title'>,
+): WorkspaceEdit | null => (fix.edits.length > 0 ? withPreview({ ...fix, raceTest: null }, window) : null);
 
-export const fixFile = (
+export async function fixFile(
   session: Session,
   uri: string,
   token: CancellationToken,
-): Promise<readonly TextDocumentEdit[]> =>
-  fixMany(session, token, async (options) => {
+): Promise<readonly TextDocumentEdit[]> {
+  const { edits } = await fixMany(session, token, async (options) => {
     const report = await reportOf(session, uri, token);
     const { target, findings } = report;
     return target && findings.length > 0
       ? session.threads.run('fixFile', target, options)
       : withoutPlan(report);
   });
+  return edits;
+}
 
 async function fixLocksOfHelper(
   session: Session,
   params: FindingParams,
   token: CancellationToken,
 ): Promise<void> {
-  const edits = await fixMany(session, token, async (options) => {
-    const report = await reportOf(session, params.textDocument.uri, token);
+  const { uri } = params.textDocument;
+  const fix = await fixMany(session, token, async (options) => {
+    const report = await reportOf(session, uri, token);
     const finding = selectFinding(report.findings, params);
-    return report.target && finding
-      ? session.threads.run('fixLocksOfHelper', { ...report.target, findingId: finding.id }, options)
-      : withoutPlan(report);
+    if (!report.target || !finding) return { ...withoutPlan(report), title: '', caveats: [] };
+    const target = { ...report.target, findingId: finding.id };
+    const { fixed, ...result } = await session.threads.run('fixLocksOfHelper', target, options);
+    if (fixed) session.replays.add(uri, finding, { advice: result.title, fixed });
+    return result;
   });
-  const edit = toPreview(session, edits);
+  const edit = toPreview(session, fix);
   // The answer comes only when the user closes the preview.
   if (edit) void session.connection.workspace.applyEdit(edit);
 }

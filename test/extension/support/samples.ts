@@ -60,3 +60,74 @@ export async function payOut(account, transfer) {
 /** Lock-free files that make a repository large. */
 export const createFillers = (count: number): Record<string, string> =>
   Object.fromEntries(Array.from({ length: count }, (_, index) => [`pages/${index}.js`, 'export {};\n']));
+
+/** A lock service behind an interface, whose fix takes several steps. Its own `guard` calls both helpers, and two other files call `guard`. */
+export const LOCK_SERVICE = {
+  'locker.ts': `export interface Locker {
+  take(name: string, seconds: number): Promise<boolean>;
+  free(name: string): Promise<void>;
+  guard<T>(name: string, work: () => Promise<T>): Promise<T>;
+}
+`,
+  'store.ts': `import { Redis } from 'ioredis';
+
+export class Store {
+  private readonly redis = new Redis();
+
+  async set(key: string, value: string, seconds: number, onlyIfNew = false): Promise<boolean> {
+    const options: (string | number)[] = ['EX', seconds];
+    if (onlyIfNew) options.push('NX');
+    return (await this.redis.set(key, value, ...(options as []))) === 'OK';
+  }
+
+  async delete(key: string): Promise<void> {
+    await this.redis.del(key);
+  }
+}
+`,
+  'redis-locker.ts': `import type { Locker } from './locker.js';
+import type { Store } from './store.js';
+
+export class RedisLocker implements Locker {
+  constructor(private readonly store: Store) {}
+
+  async take(name: string, seconds: number): Promise<boolean> {
+    return this.store.set(\`lock:\${name}\`, 'taken', seconds, true);
+  }
+
+  async free(name: string): Promise<void> {
+    await this.store.delete(\`lock:\${name}\`);
+  }
+
+  async guard<T>(name: string, work: () => Promise<T>): Promise<T> {
+    if (!(await this.take(name, 30))) throw new Error('busy');
+    try {
+      return await work();
+    } finally {
+      await this.free(name);
+    }
+  }
+}
+`,
+  'invoices.ts': serviceCaller('invoice'),
+  'refunds.ts': serviceCaller('refund'),
+};
+
+function serviceCaller(name: string): string {
+  return `import type { Locker } from './locker.js';
+
+export class Desk {
+  constructor(private readonly locker: Locker) {}
+
+  ${name}(id: string, work: () => Promise<void>): Promise<void> {
+    return this.locker.guard(\`${name}:\${id}\`, work);
+  }
+}
+`;
+}
+
+/** A lock of `MUTEX` that another request releases, so that the helper cannot require a token. */
+export const HANDED_OVER = {
+  'export.js': "import { lock } from './mutex.js';\nexport const begin = () => lock('export:lock');\n",
+  'webhook.js': "import { unlock } from './mutex.js';\nexport const end = () => unlock('export:lock');\n",
+};

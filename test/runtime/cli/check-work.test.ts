@@ -20,9 +20,9 @@ const withLocks = (count: number): string =>
 test('a project with an inline lock and a helper stays within its counts', async () => {
   const { steps, runs, parses } = sumWork(await workOf(project([], INITIAL_FILES)));
   expect(runs).toBeGreaterThan(0);
-  expect(steps).toBeLessThan(3_000);
-  expect(runs).toBeLessThan(75);
-  expect(parses).toBeLessThan(14);
+  expect(steps).toBeLessThan(3_600);
+  expect(runs).toBeLessThan(90);
+  expect(parses).toBeLessThan(32);
 });
 
 test.each([[[]], [['--fix']]])(

@@ -27,6 +27,20 @@ export function applyEdits(text: string, edits: readonly Edit[]): string {
   return result + text.slice(offset);
 }
 
+/** Maps a range to the edited text. A bound inside replaced code moves to the edge of the replacement. */
+export function mapRange([start, end]: Range, edits: readonly Edit[]): Range {
+  let [newStart, newEnd] = [start, end];
+  for (const {
+    range: [from, to],
+    text,
+  } of edits) {
+    if (to <= start) newStart += text.length - (to - from);
+    else if (from < start) newStart -= start - from;
+    if (from < end) newEnd += text.length - (Math.min(to, end) - from);
+  }
+  return [newStart, newEnd];
+}
+
 /** A range of the new text that differs from the old one. */
 interface Difference {
   readonly after: Range;

@@ -19,10 +19,9 @@ export async function describeFix(
   fix: Fix,
 ): Promise<EditOffer | Explanation> {
   const { language } = context.scope;
-  const { call, record } = described;
-  const word = (text: Declined['message']): string =>
-    toPlainText(call ? withFileName(text[language], record.path) : text[language]);
-  if (fix.kind === 'declined') return explainRefusal(context, described, word(fix.message), fix.blockedAt);
+  const { record } = described;
+  if (fix.kind === 'declined')
+    return explainRefusal(context, described, wordFor(context, described, fix.message), fix.blockedAt);
   const legacy = fix.files.find(({ path }) => hasLegacyEncoding(context, path));
   if (legacy) {
     const reason = textsIn(language).otherEncoding(basename(legacy.path));
@@ -31,7 +30,7 @@ export async function describeFix(
   return {
     title: fix.title[language],
     isSafe: fix.kind === 'safe',
-    caveats: [...fix.changes, ...fix.notes].map(word),
+    caveats: listCaveats(context, described, fix),
     edits: await Promise.all(fix.files.map((file) => toFormattedEdit(context, file))),
     // A widened helper still races for a caller without a token.
     raceTest:
@@ -40,6 +39,15 @@ export async function describeFix(
         : null,
   };
 }
+
+const wordFor = (
+  { scope: { language } }: Context,
+  { call, record }: Described,
+  text: Declined['message'],
+): string => toPlainText(call ? withFileName(text[language], record.path) : text[language]);
+
+export const listCaveats = (context: Context, described: Described, { changes, notes }: Rewrite): string[] =>
+  [...changes, ...notes].map((text) => wordFor(context, described, text));
 
 function explainRefusal(
   { scope, sources }: Context,
@@ -53,17 +61,24 @@ function explainRefusal(
   return { title, message: title, links: [...obstacle, { title: texts.showHow, uri: finding.page }] };
 }
 
-/** The texts after a finding's best fix, and the finding's race on them. */
+/**
+ * The texts after a fix, and the finding's race on them.
+ * @param step the finding's own plan, which ends the race
+ */
 export async function replayFix(
   context: Context,
   { racing, racingAtCall, call, lock, finding }: Described,
+  step: Rewrite,
   fix: Rewrite,
 ): Promise<FixableRace['fixed']> {
   const { project, sources, options } = context;
-  const caller = movesOneLock(fix) ? call : undefined;
-  const steps = await project.fixedRace(racing, { ...options, caller });
+  const caller = movesOneLock(step) ? call : undefined;
+  const steps = finding.race && (await project.fixedRace(racing, { ...options, caller }));
   const files = await Promise.all(
-    fix.files.map(async (file) => ({ ...file, formatted: await formatResult(context, file) })),
+    fix.files.map(async (file) => ({
+      ...(step.files.find(({ path }) => path === file.path) ?? { ...file, after: file.before, edits: [] }),
+      formatted: await formatResult(context, file),
+    })),
   );
   const replayed = caller ? racingAtCall : racing;
   const race =

@@ -11,17 +11,3 @@ export function editsBetween(before: string, after: string): Edit[] {
     text: newLines.slice(...run.after).join(''),
   }));
 }
-
-/** Maps a range to the edited text. A bound inside replaced code moves to the edge of the replacement. */
-export function mapRange([start, end]: Edit['range'], edits: readonly Edit[]): Edit['range'] {
-  let [newStart, newEnd] = [start, end];
-  for (const {
-    range: [from, to],
-    text,
-  } of edits) {
-    if (to <= start) newStart += text.length - (to - from);
-    else if (from < start) newStart -= start - from;
-    if (from < end) newEnd += text.length - (Math.min(to, end) - from);
-  }
-  return [newStart, newEnd];
-}

@@ -1,5 +1,5 @@
 /** Applies many safe fixes as one edit: those within a file, those of a file's locks, or those of the workspace. */
-import { basename, join, sep } from 'node:path';
+import { basename } from 'node:path';
 import {
   overlaps,
   type FileChange,
@@ -10,16 +10,18 @@ import {
 } from 'eslint-plugin-lockproof/project';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
 import { textsIn } from '../texts.js';
+import { completeFix, isEditable } from './complete-fix.js';
 import { fingerprintOf } from './declined-fixes.js';
+import { listCaveats, replayFix } from './describe-fix.js';
 import { editsBetween } from './edits.js';
-import { hasLegacyEncoding, toFormattedEdit } from './file-changes.js';
+import { toFormattedEdit } from './file-changes.js';
 import { describeFile, type Described } from './findings.js';
 import { Refusals } from './left-locks.js';
 import { reportProgress } from './progress.js';
 import type { Context, Projects } from './projects.js';
-import { movesOneLock } from './plan-finding.js';
+import { movesOneLock, planFinding } from './plan-finding.js';
 import type { Span } from './sources.js';
-import type { FindingTarget, FixAllResult, LeftLocks, Target } from './types.js';
+import type { FindingTarget, FixAllResult, HelperFixResult, LeftLocks, Target } from './types.js';
 
 /** A safe fix, the reason why there is none, or null for a finding that is not the run's concern. */
 type Choice = Rewrite | { readonly reason: string; readonly locks?: number } | null;
@@ -116,26 +118,37 @@ export const fixFileForMenu = (
 ): Promise<readonly TextDocumentEdit[] | 'costly'> =>
   projects.planIfCheap('file', target, async () => (await fixFile(projects, target)).edits);
 
-/** Gives each lock of a helper its token. */
-export async function fixLocksOfHelper(
-  projects: Projects,
-  { scope, path, findingId }: FindingTarget,
-): Promise<FixAllResult> {
-  const context = projects.openFresh(scope);
-  const { project, options } = context;
-  const record = (await describeFile(context, path)).described.find(
-    ({ finding }) => finding.id === findingId,
-  )?.record;
-  if (!record) return toResult(projects, context, NOTHING);
-  const { paths } = await project.affectedLocks(record, options);
-  const collected = await collectChanges(context, [...new Set([path, ...paths])], async (finding) => {
-    const isOfCaller = finding.cause?.path === path;
-    const isOfHelper =
-      finding.path === path && finding.rule === record.rule && finding.within === record.within;
-    const isFallback = finding.path === path && isUnusedFallback(finding);
-    return isOfCaller || isOfHelper || isFallback ? planSafeFix(context, finding) : null;
-  });
-  return toResult(projects, context, collected);
+/** Gives each lock of a helper its token. The fix is unsafe only if that of the chosen finding is. */
+export async function fixLocksOfHelper(projects: Projects, target: FindingTarget): Promise<HelperFixResult> {
+  const context = projects.openFresh(target.scope);
+  const plan = await planFinding(context, target);
+  const planned = plan?.step.kind === 'declined' ? undefined : plan?.step;
+  const refusals = new Refusals();
+  let left: readonly LeftLocks[] = [];
+  let fixes = 0;
+  const fix =
+    plan &&
+    (await completeFix(context, plan.record, {
+      planned,
+      onPlan(finding, next) {
+        reportProgress({ step: { fixes, path: finding.path } });
+        const choice = acceptIfSafe(context, next);
+        if (!('kind' in choice)) refusals.add({ finding, ...choice });
+      },
+      onStep() {
+        fixes++;
+        refusals.clear();
+      },
+      async onFixed() {
+        left = await refusals.describe(context);
+      },
+    }));
+  return {
+    ...(await toResult(projects, context, { changes: fix?.files ?? [], left })),
+    title: fix?.title[target.scope.language] ?? '',
+    caveats: fix ? listCaveats(context, plan.described, fix) : [],
+    fixed: fix && planned ? await replayFix(context, plan.described, planned, fix) : null,
+  };
 }
 
 /** Each file is fixed under its own settings, on the result of the fixes before it. */
@@ -154,7 +167,14 @@ export async function fixWorkspace(
 }
 
 const planSafeFix = async (context: Context, finding: Finding, caller?: Span): Promise<NonNullable<Choice>> =>
-  acceptIfSafe(context, await context.project.planFix(finding, { ...context.options, caller }));
+  acceptIfSafe(
+    context,
+    await context.project.planFix(finding, {
+      ...context.options,
+      caller,
+      mayEdit: (path) => isEditable(context, path),
+    }),
+  );
 
 function acceptIfSafe(context: Context, fix: Fix): NonNullable<Choice> {
   const { scope } = context;
@@ -163,20 +183,6 @@ function acceptIfSafe(context: Context, fix: Fix): NonNullable<Choice> {
   if (fix.kind === 'unsafe') return { reason: texts.needsReview };
   const foreign = fix.files.find(({ path }) => !isEditable(context, path));
   return foreign ? { reason: texts.editsForeignFile(basename(foreign.path)) } : fix;
-}
-
-/** A fix that reaches outside the window's folders is left to the menu, where the user chooses it by itself. */
-function isEditable(context: Context, path: string): boolean {
-  const {
-    project,
-    scope: { folders },
-    sources,
-  } = context;
-  const isInWindow =
-    folders.length === 0 ||
-    sources.isOpen(path) ||
-    folders.some((folder) => path.startsWith(join(folder, sep)));
-  return isInWindow && !project.isExcluded(path) && !hasLegacyEncoding(context, path);
 }
 
 /** Applies the chosen fixes in the project model, on top of `earlier`, and then returns the model to the editor's texts. */
@@ -192,6 +198,7 @@ async function collectChanges(
   const refusals = new Refusals();
   let fixes = 0;
   const choose = async (finding: Finding, summary: FileSummary): Promise<Rewrite | null> => {
+    if (!paths.includes(finding.path) && !isUnusedFallback(finding)) return null;
     reportProgress({ step: { fixes, path: finding.path } });
     const choice = await plan(finding, summary);
     if (!choice || 'kind' in choice) return choice;
@@ -204,8 +211,11 @@ async function collectChanges(
     for await (const { fix } of project.applyFixes(files, { ...options, choose })) {
       fixes++;
       refusals.clear();
-      for (const file of fix.files)
+      for (const file of fix.files) {
         changes.set(file.path, { ...(changes.get(file.path) ?? file), after: file.after });
+        // A wrapper between a caller and its helper gets a fallback too, which a later step removes.
+        if (!files.some(({ path }) => path === file.path)) files.push({ path: file.path, explicit: false });
+      }
     }
     return {
       changes: [...changes.values()]

@@ -8,7 +8,7 @@ import { describeFix, replayFix } from './describe-fix.js';
 import { describeFile, type Described } from './findings.js';
 import type { Context, Projects } from './projects.js';
 import { offerRuntime } from './runtime-offer.js';
-import { planFinding } from './plan-finding.js';
+import { listChoices, planFinding } from './plan-finding.js';
 import type { FindingTarget, Offers } from './types.js';
 
 /**
@@ -22,19 +22,20 @@ export async function listOffers(
   const context = projects.openFresh(target.scope);
   const planned = await planFinding(context, target);
   if (!planned) return offerUnparsed(projects, target);
-  const { described, fixes, locksToMove } = planned;
-  const [best] = fixes;
+  const { described, step, alternatives } = planned;
+  const { fixes, locksToMove, move } = await listChoices(context, planned);
   const title = locksToMove && textsIn(target.scope.language).fixAllLocks(locksToMove);
   const finding = toParams(context.sources.uriOf(target.path), described.finding);
   const offers = await Promise.all(fixes.map((fix) => describeFix(context, described, fix)));
-  // The planner's safe fix is the first of the moves.
-  const own = title
-    ? [{ title, command: FIX_LOCKS, finding }, ...offers.slice(best?.kind === 'safe' ? 1 : 0)]
-    : offers;
-  const canReplay = described.finding.race && best && best.kind !== 'declined';
-  const fixed = canReplay ? await replayFix(context, described, best) : null;
+  const own = title ? [{ title, command: FIX_LOCKS, finding }, ...offers] : offers;
+  const [best = step] = fixes;
+  const canReplay = described.finding.race && step.kind !== 'declined' && best.kind !== 'declined';
+  const fixed = canReplay ? await replayFix(context, described, move ?? step, best) : null;
   return {
-    fixes: [...own, ...(target.isBestOnly ? [] : await offerRuntime(projects, target, described, fixes))],
+    fixes: [
+      ...own,
+      ...(target.isBestOnly ? [] : await offerRuntime(projects, target, described, [step, ...alternatives])),
+    ],
     replay: { advice: own[0]?.title ?? '', fixed },
     ...offerDisabling(context, described),
   };

@@ -1,17 +1,36 @@
-/** Plans the fixes of a finding. For a helper that several locks share, that is one lock at a caller, or all of them at the helper. */
-import type { Fix } from 'eslint-plugin-lockproof/project';
+/** Plans the fixes of a finding. The first gives the code of `check --fix`. A call of a shared helper can also fix its own lock alone. */
+import {
+  overlaps,
+  type CompletionOptions,
+  type Finding,
+  type Fix,
+  type Rewrite,
+} from 'eslint-plugin-lockproof/project';
 import { withoutPrefix } from '../../protocol/names.js';
 import { textsIn } from '../texts.js';
+import { completeFix } from './complete-fix.js';
 import { describeFile, type Described } from './findings.js';
 import { reportProgress } from './progress.js';
 import type { Context } from './projects.js';
 import type { FindingTarget } from './types.js';
 
 interface Planned {
+  readonly described: Described;
+  /** The finding that `step` belongs to. While the lock's acquire lacks NX, that is the acquire's. */
+  readonly record: Finding;
+  /** The best plan, which further steps may have to follow. */
+  readonly step: Fix;
+  /** Other ways to write the lock. */
+  readonly alternatives: readonly Fix[];
+}
+
+interface Choices {
   /** Best first. */
   readonly fixes: readonly Fix[];
-  /** The number of locks that can only be fixed one after another, which takes too long for a menu. */
+  /** The number of locks that can only be fixed one after another. That takes too long for a menu, so a command stands before `fixes`. */
   readonly locksToMove?: number;
+  /** At a call of a shared helper: the step that gives this call's lock its token. */
+  readonly move?: Rewrite;
 }
 
 /** True for a fix that gives one lock its token, and leaves the helper's other locks as they are. */
@@ -20,56 +39,81 @@ export const movesOneLock = (fix: Fix): boolean => fix.kind !== 'declined' && fi
 const retitle = (fix: Fix, choose: (texts: ReturnType<typeof textsIn>) => string): Fix =>
   fix.kind === 'declined' ? fix : { ...fix, title: { en: choose(textsIn('en')), zh: choose(textsIn('zh')) } };
 
-const asThisLock = (fix: Fix): Fix => (movesOneLock(fix) ? retitle(fix, (texts) => texts.fixThisLock) : fix);
+const asThisLock = (fix: Fix): Fix => retitle(fix, (texts) => texts.fixThisLock);
 
-/** Null if the finding is gone. While the lock's acquire lacks NX, the acquire's fix stands in for the finding's own. */
+/** Null if the finding is gone. */
 export async function planFinding(
   context: Context,
   { path, findingId }: FindingTarget,
-): Promise<(Planned & { described: Described }) | null> {
+): Promise<Planned | null> {
   const { project, options } = context;
   const all = (await describeFile(context, path)).described;
   const described = all.find(({ finding }) => finding.id === findingId);
   if (!described) return null;
-  reportProgress({ files: [described.record.path] });
-  const planned = await planFixesOf(context, described);
-  const { fixes } = planned;
-  if (fixes[0]?.kind !== 'declined' || fixes[0].reason !== 'withoutNx') return { ...planned, described };
-  const acquire = all.find(
-    ({ record }) =>
-      record.lockId === described.record.lockId && withoutPrefix(record.rule) === 'no-unchecked-acquire',
-  );
-  const first = acquire && (await project.planFix(acquire.record, options));
-  return { described, fixes: first && first.kind !== 'declined' ? [first] : fixes };
+  const { record, call } = described;
+  reportProgress({ files: [record.path] });
+  const [best, ...alternatives] = await project.planFixes(record, { ...options, fallbackCaller: call });
+  if (!best) return null;
+  // The planner's own choice may be the lock of another caller.
+  const isForOthers = call && !record.cause && (best.kind === 'declined' || movesOneLock(best));
+  const step = isForOthers ? await planForCall(context, described) : best;
+  if (step.kind === 'declined' && step.reason === 'withoutNx') {
+    const acquire = all.find(
+      (other) =>
+        other.record.lockId === record.lockId && withoutPrefix(other.record.rule) === 'no-unchecked-acquire',
+    )?.record;
+    const first = acquire && (await project.planFix(acquire, options));
+    if (first && first.kind !== 'declined')
+      return { described, record: acquire, step: first, alternatives: [] };
+  }
+  return { described, record, step, alternatives: isForOthers ? [] : alternatives };
 }
 
-export async function planFixesOf(
-  { project, options }: Context,
-  { record, call }: Described,
-): Promise<Planned> {
-  const fixes = await project.planFixes(record, { ...options, fallbackCaller: call });
-  const [best, ...others] = fixes;
-  if (!best || record.cause) return { fixes: fixes.map(asThisLock) };
-  const planForCall = async (): Promise<Fix> => {
-    // In a large project, the helper's plan may have used most of the thread's CPU limit.
-    reportProgress();
-    return asThisLock(await project.planFix(record, { ...options, caller: call }));
-  };
-  const isWhole = best.kind !== 'declined' && !movesOneLock(best);
-  // The planner's own choice may be the lock of another caller.
-  if (call && !isWhole) return { fixes: [await planForCall()] };
-  if (isWhole && best.files.length === 1) return { fixes };
+function planForCall({ project, options }: Context, { record, call }: Described): Promise<Fix> {
+  // In a large project, the helper's plan may have used most of the thread's CPU limit.
+  reportProgress();
+  return project.planFix(record, { ...options, caller: call });
+}
 
-  const { count, paths } = await project.affectedLocks(record, options);
-  if (count < 2) return { fixes };
-  if (isWhole) {
-    const own = call ? [await planForCall()].filter(movesOneLock) : [];
-    return { fixes: [...own, retitle(best, (texts) => texts.fixAllLocks(count)), ...others] };
+export async function listChoices(context: Context, planned: Planned): Promise<Choices> {
+  const { described, record, step, alternatives } = planned;
+  const isAtCaller = !!(described.call ?? record.cause);
+  if (step.kind === 'declined') {
+    const locksToMove = isAtCaller ? 0 : await countMovableLocks(context, record);
+    return { fixes: [step], ...(locksToMove > 1 && { locksToMove }) };
   }
-  if (best.kind === 'safe') return { fixes, locksToMove: count };
-  // A helper that already takes a token has no fix of its own, but its callers have.
+  const isLocal = step.files.length === 1 && !movesOneLock(step);
+  const count = isLocal ? 1 : await countLocks(context, record);
+  const complete = async (first: Rewrite, options: CompletionOptions = {}): Promise<Rewrite> =>
+    (await completeFix(context, record, { ...options, planned: first })) ?? first;
+  if (count < 2) {
+    const fix = await complete(step);
+    return { fixes: [isAtCaller && movesOneLock(step) ? asThisLock(fix) : fix, ...alternatives] };
+  }
+  const move = described.call && !movesOneLock(step) ? await planForCall(context, described) : step;
+  const own =
+    isAtCaller && move.kind !== 'declined' && movesOneLock(move)
+      ? { move, fixes: [asThisLock(await complete(move, { leavesOtherCallers: true }))] }
+      : { fixes: [] };
+  const others = [...own.fixes, ...alternatives];
+  if (movesOneLock(step)) return { ...own, fixes: others, locksToMove: count };
+  return { ...own, fixes: [retitle(await complete(step), (texts) => texts.fixAllLocks(count)), ...others] };
+}
+
+/** The locks that race because of the helper which has the finding, or which causes it. */
+async function countLocks({ project, options }: Context, record: Finding): Promise<number> {
+  const { cause } = record;
+  const ofHelper = cause
+    ? (await project.summarize(cause.path, options)).findings.find((finding) => overlaps(finding, cause))
+    : record;
+  return ofHelper ? (await project.affectedLocks(ofHelper, options)).count : 1;
+}
+
+/** A helper that already takes a token has no fix of its own, but its callers may have. */
+async function countMovableLocks({ project, options }: Context, record: Finding): Promise<number> {
+  const { count, paths } = await project.affectedLocks(record, options);
   for (const path of paths)
     if ((await project.summarize(path, options)).findings.some(({ cause }) => cause?.path === record.path))
-      return { fixes, locksToMove: count };
-  return { fixes };
+      return count;
+  return 0;
 }

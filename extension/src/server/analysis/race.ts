@@ -1,16 +1,17 @@
 /** Words the steps of a race and locates them, also in other files. */
 import type { LockRace } from 'eslint-plugin-lockproof';
-import type { FileChange, Finding, Lock } from 'eslint-plugin-lockproof/project';
+import { mapRange, type FileChange, type Finding, type Lock } from 'eslint-plugin-lockproof/project';
 import { durationIn } from '../../protocol/duration.js';
 import type { RaceStep } from '../../protocol/messages.js';
 import { raceTextsIn } from '../answers/race-texts.js';
-import { editsBetween, mapRange } from './edits.js';
+import { editsBetween } from './edits.js';
 import type { Context } from './projects.js';
 import type { Span } from './sources.js';
 import type { EditorFinding } from './types.js';
 
 const MAX_CODE_LENGTH = 80;
 
+/** The change of a fix's first step, with the text after all steps and the formatter. */
 type FormattedChange = FileChange & { readonly formatted: string };
 
 /**

@@ -7,10 +7,11 @@ import { installingAll, manifestFor } from '../cli.js';
 import { findInstallObstacle } from '../install/manager.js';
 import { textsIn } from '../texts.js';
 import { addRuntimeTo, runtimeStateOf } from './additions.js';
+import { completeFix } from './complete-fix.js';
 import { describeFix } from './describe-fix.js';
 import type { Described } from './findings.js';
 import type { Context, Projects } from './projects.js';
-import { planFinding, planFixesOf } from './plan-finding.js';
+import { planFinding } from './plan-finding.js';
 import type { FindingTarget, Offers, Place, Scope } from './types.js';
 
 /** True for a fix that writes out Lua which the runtime would provide. */
@@ -30,7 +31,7 @@ export async function offerRuntime(
 ): Promise<Offers['fixes']> {
   const state = fixes.some(inlinesScript) ? runtimeStateOf(described.record.path) : null;
   if (state === 'missing') return offerInstall(projects, target, described);
-  return state === 'declared' ? offerDependency(projects, target, described) : [];
+  return state === 'declared' ? offerDependency(projects, target) : [];
 }
 
 async function offerInstall(
@@ -49,17 +50,15 @@ async function offerInstall(
   return [{ title, command: ADD_RUNTIME, finding: toParams(sources.uriOf(target.path), finding) }];
 }
 
-async function offerDependency(
-  projects: Projects,
-  { scope }: FindingTarget,
-  described: Described,
-): Promise<Offers['fixes']> {
+async function offerDependency(projects: Projects, target: FindingTarget): Promise<Offers['fixes']> {
+  const { scope } = target;
   const texts = textsIn(scope.language);
   const context = openWithRuntime(projects, scope);
-  const [fix] = (await planFixesOf(context, described)).fixes;
-  if (!fix) return [];
-  const manifests = fix.kind === 'declined' ? [] : addRuntimeTo(fix.needsRuntime, context.sources);
-  const offer = await describeFix(context, described, fix);
+  const plan = await planFinding(context, target);
+  if (!plan || plan.step.kind === 'declined') return [];
+  const fix = (await completeFix(context, plan.record, { planned: plan.step })) ?? plan.step;
+  const manifests = addRuntimeTo(fix.needsRuntime, context.sources);
+  const offer = await describeFix(context, plan.described, fix);
   if (manifests.length === 0 || !('edits' in offer)) return [];
   const caveats = [...offer.caveats, texts.runInstall];
   return [{ ...offer, title: texts.fixWithRuntime, caveats, edits: [...offer.edits, ...manifests] }];
@@ -70,7 +69,7 @@ export async function listRuntimeUsers(
   projects: Projects,
   target: FindingTarget,
 ): Promise<{ manifests: string[]; unparsed: Place[] }> {
-  const fix = (await planFinding(openWithRuntime(projects, target.scope), target))?.fixes[0];
+  const fix = (await planFinding(openWithRuntime(projects, target.scope), target))?.step;
   const paths = !fix || fix.kind === 'declined' ? [] : fix.needsRuntime;
   return {
     manifests: [...new Set(paths.flatMap((path) => manifestFor(path) ?? []))],

@@ -137,3 +137,6 @@ export interface FixAllResult {
   /** The syntax errors that may have hidden locks from the plan. */
   readonly unparsed: readonly Place[];
 }
+
+export interface HelperFixResult
+  extends FixAllResult, Pick<EditOffer, 'caveats' | 'title'>, Pick<Replay, 'fixed'> {}

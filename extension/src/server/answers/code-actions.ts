@@ -8,7 +8,7 @@ import {
   type TextDocumentEdit,
   type WorkspaceEdit,
 } from 'vscode-languageserver/node';
-import { EXPLAIN, FIX_ALL, SHOW_RACE, withoutPrefix } from '../../protocol/names.js';
+import { EXPLAIN, FIX_ALL, FIX_LOCKS, SHOW_RACE, withoutPrefix } from '../../protocol/names.js';
 import type { EditOffer, EditorFinding, Offers } from '../analysis/types.js';
 import { textsIn } from '../texts.js';
 import type { Window } from '../window.js';
@@ -65,7 +65,8 @@ export function listQuickFixes(uri: string, offers: readonly MenuOffers[], clien
     ...editActions(texts.disableLine(rule), disableLine),
     ...editActions(texts.disableFile(rule), disableFile),
   ]);
-  const rank = ({ isPreferred, edit }: CodeAction): number => (isPreferred ? 0 : edit ? 1 : 2);
+  const rank = ({ isPreferred, edit, command }: CodeAction): number =>
+    isPreferred || command?.command === FIX_LOCKS ? 0 : edit ? 1 : 2;
   return omitRepeats([...fixes.sort((a, b) => rank(a) - rank(b)), ...races, ...disables]);
 }
 

@@ -24,15 +24,12 @@ export class Fixer {
   ): Promise<void> {
     const { project } = this.#analyzer;
     const positions = new Map(files.map(({ path }, index) => [path, index]));
+    const mayEdit = (path: string): boolean => !this.#isExcluded(path);
     const choose = async (finding: Finding): Promise<Rewrite | null> => {
       await progress.step(positions.get(finding.path) ?? 0, files.length, finding.path);
-      // The lock is also fixed if its tests are excluded. The fix then only names them.
-      for (const keepsTests of [false, true]) {
-        const fix = await project.planFix(finding, { keepsTests });
-        if (fix.kind === 'declined' || !kinds.includes(fix.kind)) break;
-        if (!fix.files.some(({ path }) => this.#isExcluded(path))) return fix;
-      }
-      return null;
+      const fix = await project.planFix(finding, { mayEdit });
+      if (fix.kind === 'declined' || !kinds.includes(fix.kind)) return null;
+      return fix.files.every(({ path }) => mayEdit(path)) ? fix : null;
     };
     for await (const { fix, finding } of project.applyFixes(files, { choose })) this.#record(fix, finding);
   }

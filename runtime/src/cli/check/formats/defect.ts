@@ -101,8 +101,8 @@ function formatFix(finding: ReportedFinding, run: Run): string[] {
 }
 
 async function formatPreview({ findings }: Entry, run: Run): Promise<string[]> {
-  const fix = await run.analyzer.project.previewFix(findings[0]);
-  return fix.kind === 'declined' ? [] : drawPreview(fix, findings, run);
+  const fix = await run.analyzer.project.previewCompleteFix(findings[0]);
+  return fix ? drawPreview(fix, findings, run) : [];
 }
 
 /** The steps of a race that the finding's one sentence cannot spell out. */

@@ -1,0 +1,43 @@
+/** Follows a fix to its end, within the files that the editor may change. */
+import { join, sep } from 'node:path';
+import type { CompletionOptions, Finding, Rewrite } from 'eslint-plugin-lockproof/project';
+import { editsBetween } from './edits.js';
+import { hasLegacyEncoding } from './file-changes.js';
+import { reportProgress } from './progress.js';
+import type { Context } from './projects.js';
+
+export async function completeFix(
+  context: Context,
+  record: Finding,
+  options: CompletionOptions,
+): Promise<Rewrite | null> {
+  const fix = await context.project.completeFix(record, {
+    ...context.options,
+    ...options,
+    mayEdit: (path) => isEditable(context, path),
+    onPlan(finding, planned) {
+      reportProgress({ files: [finding.path] });
+      options.onPlan?.(finding, planned);
+    },
+  });
+  return (
+    fix && {
+      ...fix,
+      files: fix.files.map((file) => ({ ...file, edits: editsBetween(file.before, file.after) })),
+    }
+  );
+}
+
+/** A fix that reaches outside the window's folders is left to the menu, where the user chooses it by itself. */
+export function isEditable(context: Context, path: string): boolean {
+  const {
+    project,
+    scope: { folders },
+    sources,
+  } = context;
+  const isInWindow =
+    folders.length === 0 ||
+    sources.isOpen(path) ||
+    folders.some((folder) => path.startsWith(join(folder, sep)));
+  return isInWindow && !project.isExcluded(path) && !hasLegacyEncoding(context, path);
+}

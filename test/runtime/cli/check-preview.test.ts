@@ -1,0 +1,48 @@
+/** The lines that `check` prints under a finding are those that `--fix` writes, also if it takes several steps. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { HANDED_OVER, LOCK_SERVICE, MUTEX, mutexCaller } from '../../extension/support/samples.js';
+import { recordWork, sumWork } from '../../support/work.js';
+import { check } from './lockproof.js';
+import { project } from './project.js';
+
+const listAdded = (output: string): string[] =>
+  Array.from(output.matchAll(/^ +\+ \| (.*?)…?$/gm), ([, line = '']) => line.trim());
+
+test('a preview shows the required token, not the optional one of the first step', async () => {
+  const cwd = project([], LOCK_SERVICE);
+  const added = listAdded((await check(cwd)).stdout);
+  expect(added.join('\n')).toContain('token: string');
+  await check(cwd, '--fix');
+  const fixed = readFileSync(join(cwd, 'redis-locker.ts'), 'utf8');
+  for (const line of added) expect(fixed).toContain(line);
+});
+
+test('a second run analyses nothing for the preview, and a new caller changes it', async () => {
+  const cwd = project([], { ...LOCK_SERVICE, 'node_modules/.keep': '' });
+  const { stdout } = await check(cwd);
+  const work = await recordWork(async () => {
+    expect((await check(cwd)).stdout).toBe(stdout);
+  });
+  expect(sumWork(work).runs).toBe(0);
+
+  writeFileSync(
+    join(cwd, 'webhook.ts'),
+    "import type { Locker } from './locker.js';\nexport const end = (locker: Locker, id: string) => locker.free(`invoice:${id}`);\n",
+  );
+  const cold = (await check(cwd, '--no-cache')).stdout;
+  expect(listAdded(cold)).not.toEqual(listAdded(stdout));
+  expect(listAdded((await check(cwd)).stdout)).toEqual(listAdded(cold));
+});
+
+test('a fix with very many steps gets no preview', async () => {
+  const callers = Array.from({ length: 20 }, (_, index): [string, string] => [
+    `job${index}.js`,
+    mutexCaller(`job${index}x`),
+  ]);
+  const cwd = project([], { 'mutex.js': MUTEX, ...HANDED_OVER, ...Object.fromEntries(callers) });
+  const { stdout } = await check(cwd);
+  expect(stdout).toContain('Fix with --fix');
+  expect(listAdded(stdout)).toEqual([]);
+});
