@@ -1,5 +1,5 @@
 /** Bounded loop unrolling. */
-import type { Node, TSESTree } from '../syntax.js';
+import { childrenOf, isFunction, lastName, type Node, type TSESTree } from '../syntax.js';
 import { makeError } from './built-in/errors.js';
 import { evaluate } from './expressions.js';
 import { containsAwait, identifiersIn, writtenIn } from './facts.js';
@@ -54,7 +54,8 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
           // A polling loop with no bound of its own never exits: `while (!(await redis.set(…, 'NX'))) await sleep(10)`.
           const isBound =
             open ||
-            run.branches.length > branchCount ||
+            (run.branches.length > branchCount &&
+              !(sentCommand(run.events, eventCount) && testsReply(node, test))) ||
             !(containsAwait(node) || sentCommand(run.events, eventCount));
           if (!isBound && run.events.length > eventCount && isInvariant(test, last, scope))
             yield pending('for ever');
@@ -125,6 +126,27 @@ const valuesIn = (node: Loop, scope: Scope): Map<string, Value> =>
 /** True if a command was sent. Go, Java and Python block without an `await`. */
 const sentCommand = (events: readonly TraceEvent[], from: number): boolean =>
   events.slice(from).some(({ kind }) => kind === 'command');
+
+/**
+ * True if only an awaited reply ends the loop, so that no branch of its body can: `while (!(await tryLock()))`, or `while (!isHeld)`
+ * where every assignment of `isHeld` awaits.
+ */
+function testsReply({ body }: Loop, test: Node): boolean {
+  if (test.type !== 'UnaryExpression' && test.type !== 'BinaryExpression') return false;
+  if (hasJump(body)) return false;
+  const tested = identifiersIn(test);
+  const listAssigned = (node: Node): Node[] => [
+    ...(node.type === 'AssignmentExpression' && tested.has(lastName(node.left)) ? [node.right] : []),
+    ...childrenOf(node).flatMap(listAssigned),
+  ];
+  const assigned = listAssigned(body);
+  return containsAwait(test) || (assigned.length > 0 && assigned.every(containsAwait));
+}
+
+const JUMPS: ReadonlySet<string> = new Set(['BreakStatement', 'ReturnStatement', 'ThrowStatement']);
+
+const hasJump = (node: Node): boolean =>
+  JUMPS.has(node.type) || (!isFunction(node) && childrenOf(node).some(hasJump));
 
 /** True if the last iteration changed no variable of the condition. */
 function isInvariant(test: Node, last: ReadonlyMap<string, Value>, scope: Scope): boolean {
