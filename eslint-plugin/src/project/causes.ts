@@ -46,8 +46,28 @@ const ofValue =
     const { acquire, [part]: value } = finding.keyState;
     const written = findFile(acquire.site)?.facts().commandOf.get(acquire.site);
     const own = part === 'key' ? written?.keys[0] : written?.value;
-    return listSources([...(own ? [own] : []), ...listArguments(acquire, ({ id }) => id === value.id)]);
+    const given = listArguments(acquire, (argument) => isPassedOnAs(argument, value));
+    // The helpers below the outermost of these calls only pass the value on.
+    return listSources(given.length > 0 ? given.slice(-1) : own ? [own] : []);
   };
+
+/** True if an argument becomes the value as it is, as text or as JSON. */
+function isPassedOnAs(argument: Value, value: Value): boolean {
+  if (argument.id === value.id) return true;
+  if (value.kind === 'constant')
+    return (
+      argument.kind === 'constant' &&
+      typeof argument.value === 'string' &&
+      value.value === JSON.stringify(argument.value)
+    );
+  const [only, another] =
+    value.kind === 'template'
+      ? value.parts
+      : value.kind === 'unknown' && value.origin === 'computed'
+        ? value.from
+        : [];
+  return !!only && !another && isPassedOnAs(argument, only);
+}
 
 /** A function that only returns a new token is not at fault if its caller keeps that. */
 const ofSharing: FindCauses = ({ finding }) => {

@@ -80,6 +80,19 @@ describe('the file that breaks the lock of another', () => {
     );
 
   test.each([
+    "typeof value === 'object' ? JSON.stringify(value) : value",
+    'JSON.stringify(value)',
+    'String(value)',
+  ])('is not a wrapper that only passes the value on, as %s', async (text) => {
+    const files = {
+      'dock.js': using("redis.set(key, token, 'PX', 8000, 'NX')", "part.add(key, 'busy')"),
+      'part.js': `${CLIENT}export const part = { add(key, value) { const text = ${text}; return redis.set(key, text, 'PX', 8000, 'NX'); } };`,
+    };
+    expect(await rulesIn(files, 'dock.js')).toContain('require-unique-token');
+    expect(await rulesIn(files)).toEqual([]);
+  });
+
+  test.each([
     ['a weak token', TOKEN, PID, 'require-unique-token'],
     [
       'a constant',
