@@ -16,6 +16,7 @@ import { argumentFor, defaultOf, inputOf, isSameInput, type Input } from './inpu
 import { isLogCall } from './logging.js';
 import { conditionsOf, isEquality, splitCondition } from './reply-uses.js';
 import { fileOf, nodesIn, textOf } from './sources.js';
+import { targetsOf } from './targets.js';
 import { resolve } from './values.js';
 
 interface TokenBranch {
@@ -109,14 +110,36 @@ export function fallbackOf(value: Node): Node {
 export function findOptionalToken(call: Node): Input | null {
   const branch = findTokenBranch(call);
   if (branch) return branch.input;
-  const command = fileOf(call).facts().commandOf.get(call);
-  // A wrapper takes the value where SET does.
-  const isWrapped =
-    !command && call.type === 'CallExpression' && !!commandSpec(commandName(calleeName(call) ?? ''));
-  const value = isWrapped ? call.arguments[1] : command?.value;
-  const read = value && findPreferredRead(value);
-  const input = read && (read !== resolve(value) || defaultOf(read)) ? inputOf(read) : null;
+  const value = findStoredValue(call);
+  const read = value && findDefaultedRead(value);
+  const input = read && inputOf(read);
   return input && contains(input.fn, call) ? input : null;
+}
+
+/** The read of an input for which another value stands in if it is missing. */
+function findDefaultedRead(value: Node): Node | null {
+  const read = findPreferredRead(value);
+  return read && (read !== resolve(value) || defaultOf(read)) ? read : null;
+}
+
+const MAX_HELPER_DEPTH = 3;
+
+/** The argument that a call stores: that of a command, or the one that a helper hands on to its command. */
+function findStoredValue(call: Node, depth = 0): Node | null {
+  const command = fileOf(call).facts().commandOf.get(call);
+  if (command || call.type !== 'CallExpression') return command?.value ?? null;
+  // A wrapper takes the value where SET does.
+  if (commandSpec(commandName(calleeName(call) ?? ''))) return call.arguments[1] ?? null;
+  // Finding the callee takes a search, which only a call with an optional argument is worth.
+  if (depth === MAX_HELPER_DEPTH || (depth === 0 && !call.arguments.some(findDefaultedRead))) return null;
+  const stored = targetsOf(call).functions.flatMap((fn) =>
+    nodesIn(fn.body).flatMap((inner) => {
+      const value = inner.type === 'CallExpression' ? findStoredValue(inner, depth + 1) : null;
+      const input = value && inputOf(value);
+      return input?.fn === fn ? argumentFor(input, call) : [];
+    }),
+  );
+  return stored.find((argument) => typeof argument !== 'string') ?? null;
 }
 
 /** The caller's own input, if the call only hands that on. */
