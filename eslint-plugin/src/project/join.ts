@@ -145,13 +145,20 @@ function inheritFromHelpers(
   return {
     findings: helpers.flatMap(({ findings }) => findings.filter(harms)),
     suppressed: helpers.flatMap(({ suppressed }) => suppressed.filter(harms)),
-    gaps: helpers.flatMap(({ gaps }) => gaps.filter((gap) => isInheritable(gap, { defects }))),
+    gaps: helpers.flatMap(({ gaps }) => gaps.filter((gap) => isInheritable(gap, { defects, uses }))),
   };
 }
 
 /** A helper's own run does not know its arguments, so a lock that was run as a whole replaces the gaps of that run by its own. */
-const isInheritable = ({ kind }: Gap, { defects }: Pick<LockFragment, 'defects'>): boolean =>
-  !isAdvisory(kind) && !(defects && (kind in BASES || kind === 'notShown'));
+function isInheritable(gap: Gap, { defects, uses }: Pick<LockFragment, 'defects' | 'uses'>): boolean {
+  const { kind } = gap;
+  // A wrapper of EVAL gets its script from the caller, whose own run has a gap if it could not read it either.
+  if (kind === 'scriptNotRead')
+    return !uses.some(
+      (use) => use.path !== gap.path && use.callStack.map(idOfLocation).includes(idOfLocation(gap)),
+    );
+  return !isAdvisory(kind) && !(defects && (kind in BASES || kind === 'notShown'));
+}
 
 /** A file reports a call once, under one lock, although other locks with their own acquires release or renew through it too. */
 const findAtSharedCalls = (

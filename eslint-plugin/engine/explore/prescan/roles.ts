@@ -3,7 +3,13 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { commandsOfKind, commandSpec } from '../../knowledge/commands.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
-import { hasLockWord, isClientName, isWrapperAcquireName, OWNER_SUFFIX } from '../../knowledge/vocabulary.js';
+import {
+  hasLockWord,
+  isClientName,
+  isWrapperAcquireName,
+  OWNER_SUFFIX,
+  words,
+} from '../../knowledge/vocabulary.js';
 import { delegatedMethod } from '../../models/redis/arguments.js';
 import type { Wrapper } from '../../models/wrappers.js';
 import {
@@ -67,9 +73,26 @@ export function roleOfCall(
   if (canonicalName(name) === 'hdel' && setsFieldOnce(program)) return 'release';
   return (
     roleOfCommand(call, name, own) ??
-    (!ignoresKey(name) && receivesLockKey(call, keys) ? 'receivesKey' : null)
+    (ignoresKey(name)
+      ? null
+      : passesScript(call)
+        ? 'release'
+        : receivesLockKey(call, keys)
+          ? 'receivesKey'
+          : null)
   );
 }
+
+/** Heuristic: a wrapper of EVAL under any name, as in `run(RELEASE, [key], [token])` and `execute(unlockScript, key, token)`. */
+function passesScript({ arguments: [script, ...operands] }: TSESTree.CallExpression): boolean {
+  if (!script || operands.length < 2) return false;
+  const [keys, args] = operands;
+  return (
+    (keys?.type === 'ArrayExpression' && args?.type === 'ArrayExpression') || isScriptName(lastName(script))
+  );
+}
+
+const isScriptName = words('lua|script');
 
 /** Only beside HSETNX can an HDEL release a lock. */
 const setsFieldOnce = (program: Program): boolean =>
@@ -94,8 +117,8 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
   if (word && namesCommand(isRawMethod(name) ? word.toUpperCase() : word, name))
     return roleOfName(word) ?? 'release';
   // `put(key, value, 'NX')`: SET under another name
-  const words = call.arguments.map((arg) => (arg.type === 'Literal' ? arg.value : null));
-  if (words.includes('NX', 2) && !words.includes('SET') && !/add|expire/i.test(name)) return 'acquire';
+  const literals = call.arguments.map((arg) => (arg.type === 'Literal' ? arg.value : null));
+  if (literals.includes('NX', 2) && !literals.includes('SET') && !/add|expire/i.test(name)) return 'acquire';
   // `listener.call(this, error)` calls a function; a command has its name first.
   if (name === 'call' && first?.type !== 'SpreadElement' && first?.type !== 'Literal') return null;
   if (isRawMethod(name)) return plain !== 'send' && plain !== 'command' ? 'acquire' : null;
