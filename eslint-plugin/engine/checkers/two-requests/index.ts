@@ -60,20 +60,31 @@ function withoutCallersOfClosed(keys: readonly ClassifiedKey[]): ClassifiedKey[]
 function selectCallers(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
   const released = keys.filter(releaseOf);
   const releasedSites = new Set(released.map(({ keyState }) => localSite(keyState.acquire)));
-  const helpers = new Set<Node | null | undefined>(
+  const helpers = new Set(
     released
       .filter((key) => key.baselineTrace.plan.steps.length === 1 && !startsInConstructor(key))
       .flatMap((key) =>
-        callStack(key.keyState.acquire).flatMap(({ fn }) => (fn && fn !== entryFunctionOf(key) ? fn : [])),
+        callStack(key.keyState.acquire).flatMap(({ fn }) =>
+          fn && fn !== entryFunctionOf(key) ? idOfHelper(fn, key) : [],
+        ),
       ),
   );
   const callers = new Map<string, ClassifiedKey>();
   for (const key of keys) {
     const { acquire, value, pattern } = key.keyState;
-    if (releaseOf(key) ? helpers.has(entryFunctionOf(key)) : releasedSites.has(localSite(acquire))) continue;
+    if (
+      releaseOf(key)
+        ? helpers.has(idOfHelper(entryFunctionOf(key), key))
+        : releasedSites.has(localSite(acquire))
+    )
+      continue;
     const id = [...acquire.callStack, ...(releaseOf(key)?.callStack ?? [])].map(({ range }) => range[0]);
     const signature = [...id, pattern, value.id].join();
     if (!callers.has(signature)) callers.set(signature, key);
   }
   return [...callers.values()];
 }
+
+/** A function that is a helper of one acquire may be the outermost request of another. */
+const idOfHelper = (fn: Node | null | undefined, { keyState }: ClassifiedKey): string =>
+  `${fn?.range.join() ?? ''} ${keyState.acquire.site.range.join()}`;
