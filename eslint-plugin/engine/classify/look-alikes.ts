@@ -22,7 +22,7 @@ import { hasLockWord, isLockedState, isSendName, isTokenName } from '../knowledg
 import { isImmediate } from '../models/redis/commands.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { isResultDiscarded, lastName } from '../syntax.js';
+import { isResultDiscarded, lastName, type Node } from '../syntax.js';
 import { hasCall, pollsKey, releasesWithToken } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { hasLockingCaller } from './names.js';
@@ -259,6 +259,39 @@ export function isInitialValue(facts: Facts): boolean {
   if (creation !== 'acquire' || storesOwner(keyState)) return false;
   const isDiscarded = !keyState.expiry && !names.lock && isResultDiscarded(keyState.acquire.site);
   return (isDiscarded && !storesFlag(keyState)) || isReadBackByScript(facts);
+}
+
+/**
+ * The key records when something was first seen: `(await redis.set(key, now, 'NX')) ? now : Number(await redis.get(key))`. No request
+ * is refused, because a later one reads that time and uses it just as the first one uses its own.
+ */
+export function isFirstTimestamp(facts: Facts): boolean {
+  const { baselineTrace, keyState, creation } = facts;
+  const parts = leavesOf(initialValue(keyState)).filter(({ kind }) => kind !== 'constant');
+  const isTime = parts.length > 0 && parts.every((part) => part.kind === 'fresh' && part.source === 'clock');
+  if (creation !== 'acquire' || !isTime || facts.contended.skipsWork || facts.comparesOwner) return false;
+  const { trace } = facts.contended;
+  const step = stepIndexOf(baselineTrace, keyState.acquire);
+  const stored = trace.commands.find(
+    (command) => stepIndexOf(trace, command) === step && readsValue(command) && readsKey(command, keyState),
+  )?.reply;
+  if (!stored) return false;
+  const usual = parts.flatMap((part) => listPlacesOfUse(part, baselineTrace, step));
+  return listPlacesOfUse(stored, trace, step).some((place) => usual.includes(place));
+}
+
+/** The conditions and calls of a trace that depend on a value, and the step's result if that does. */
+function listPlacesOfUse(
+  value: Value,
+  { run, events, stepResults }: Trace,
+  step: number,
+): (Node | 'result')[] {
+  const isUsed = (user: Value | undefined): boolean => !!user && derivesFrom(user, value);
+  return [
+    ...run.branches.flatMap(({ site, condition }) => (site && isUsed(condition) ? site : [])),
+    ...events.flatMap(({ kind, site, values }) => (kind === 'call' && values.some(isUsed) ? site : [])),
+    ...(isUsed(stepResults[step]?.result) ? (['result'] as const) : []),
+  ];
 }
 
 /** The script goes on with whatever the key holds, and replies the same whether or not it has set it. */

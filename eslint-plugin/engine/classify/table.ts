@@ -65,6 +65,7 @@ import {
 import {
   isCounter,
   isDocument,
+  isFirstTimestamp,
   isForAnotherKey,
   isInitialValue,
   isOneTimeCode,
@@ -116,6 +117,7 @@ const PAIRED: readonly Row[] = [
   ['notALock', 'counter', isCounter],
   ['notALock', 'storesData', isInitialValue],
   ['notALock', 'storesData', isTimedRecord],
+  ['notALock', 'storesData', isFirstTimestamp],
   ['confirmed', 'ownerCompared', isOwnedByRequest],
   ['confirmed', 'ownerCompared', isOwnedClaim],
   ['confirmed', 'releasedByHolder', isShortClaim],
