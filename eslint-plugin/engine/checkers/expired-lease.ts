@@ -5,6 +5,7 @@
 import { hasCall } from '../classify/behaviour.js';
 import { isDeliberateRelease } from '../classify/deliberate-release.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
+import { tracesWithKey } from '../classify/trace-index.js';
 import { guardsCommand, readsValue } from '../explore/control-dependence.js';
 import {
   callStack,
@@ -15,7 +16,9 @@ import {
   entryOf,
   hasEffect,
   isPartOfAcquire,
+  recordsResult,
   stepIndexOf,
+  usesOf,
   type KeyContext,
   type KeyUse,
   type Report,
@@ -36,7 +39,14 @@ import { ancestorsOf, isLoop, type Node } from '../syntax.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report, restOn } = lock;
-  const later = uses.filter((use) => !isPartOfAcquire(use, keyState) && !isImmediateExpire(use, lock));
+  const results = listResultWrites(lock);
+  for (const site of results) restOn('forcedChange', site);
+  const later = uses.filter(
+    (use) =>
+      !isPartOfAcquire(use, keyState) &&
+      !isImmediateExpire(use, lock) &&
+      !results.includes(localSite(use.command)),
+  );
   const [next] = later;
   if (!next) return;
   const from = next.command.number;
@@ -45,7 +55,8 @@ export function checkExpiredLease(lock: KeyContext): void {
   for (const use of harmful) {
     const exemption = findExemption(use, early, lock);
     if (exemption) restOn(exemption, localSite(use.command));
-    else if (!isRepeatedAcquire(use, keyState)) reportDamage(use, early, from, lock);
+    else if (!isRepeatedAcquire(use, keyState) && !results.includes(localSite(use.command)))
+      reportDamage(use, early, from, lock);
   }
   // A second DEL after the release deletes the next holder's lock.
   for (const use of later) {
@@ -73,7 +84,8 @@ export function checkExpiredLease(lock: KeyContext): void {
       !hasEffect(use, 'delete', 'extend', 'write')
     )
       continue;
-    const late = replay({ interleaving: { at: command.number, when: 'expiredAndTaken' } });
+    const at = findLateWatch(command, later, lock)?.number ?? command.number;
+    const late = replay({ interleaving: { at, when: 'expiredAndTaken' } });
     const [harm] = damageToCompetitor(late, command.number, keyState);
     if (harm?.command.site !== command.site) continue;
     const step = stepIndexOf(late, command);
@@ -96,6 +108,27 @@ export function checkExpiredLease(lock: KeyContext): void {
     }
     report(describeClientCheck(harm, ownerRead.command, late, blameSite(command, effect.key)));
   }
+}
+
+/** A result is valid whoever has claimed its key since. The path that stores it may be another than the one that releases. */
+const listResultWrites = ({ baselineTrace, keyState, traces }: KeyContext): Node[] =>
+  [baselineTrace, ...tracesWithKey(traces, keyState.pattern)].flatMap((trace) =>
+    trace.server.acquired
+      .filter(({ acquire }) => acquire.site === keyState.acquire.site)
+      .flatMap((held) => usesOf(trace, held).filter((use) => recordsResult(use, held, trace)))
+      .map(({ command }) => localSite(command)),
+  );
+
+/** A WATCH that follows the owner check does not notice that B has acquired in between. */
+function findLateWatch(
+  command: Command,
+  uses: readonly KeyUse[],
+  { baselineTrace }: KeyContext,
+): Command | undefined {
+  const read = uses.findLast((use) => hasEffect(use, 'read') && use.command.number < command.number)?.command;
+  return (
+    read && baselineTrace.commands.slice(read.number, command.number).find(({ name }) => name === 'watch')
+  );
 }
 
 /** The finding for a change of B's lock that follows an owner check in the client. */

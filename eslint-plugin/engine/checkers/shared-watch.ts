@@ -21,6 +21,8 @@ export function checkSharedWatch({
         stepIndexOf(baselineTrace, other) === stepIndexOf(baselineTrace, command) &&
         other.args.some((key) => symbolicKeyOf(key) === keyState.symbolicKey),
     );
+    // Devvit's `watch` returns a transaction, which no other request has.
+    if (watch?.reply && watch.reply === command.receiver) continue;
     const sent = watch && baselineTrace.events[watch.eventIndex];
     if (sent && isShared(sent)) report({ defect: 'sharedWatch', site: command.site, related: watch });
   }

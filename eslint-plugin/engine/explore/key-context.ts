@@ -1,9 +1,10 @@
 /** The view of one key on one path that the classifier and the checkers share, and queries on it. */
 import type { Activation } from '../interpreter/scope.js';
-import type { Value } from '../interpreter/values.js';
+import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import type { BasisName } from '../knowledge/basis.js';
 import { commandSpec } from '../knowledge/commands.js';
 import type { ComparedValues, Defect, DefectDetails } from '../knowledge/defects.js';
+import type { Lifetime } from '../knowledge/lifetimes.js';
 import { isForceFlag } from '../knowledge/vocabulary.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, Effect, EffectKind, KeyState } from '../models/redis/server.js';
@@ -26,6 +27,7 @@ export interface KeyContext {
   readonly uses: readonly KeyUse[];
   /** All single-entry traces of the file. */
   readonly traces: readonly Trace[];
+  readonly lifetime: Lifetime;
   /** Defects that the caller does not need. Checkers skip the replays for them. */
   readonly skips: ReadonlySet<Defect>;
   readonly replay: (change: Partial<Plan>) => Trace;
@@ -61,12 +63,38 @@ export interface Report {
   readonly isLikely?: boolean;
 }
 
-export const usesOf = (trace: Trace, keyState: KeyState): KeyUse[] =>
-  trace.commands
+/** Once a result has replaced the token, a compare-and-delete has nothing left to release. */
+export function usesOf(trace: Trace, keyState: KeyState): KeyUse[] {
+  const uses = trace.commands
     .filter(({ number }) => number > keyState.acquire.number)
     .flatMap((command) =>
       command.effects.filter((effect) => effect.keyState === keyState).map((effect) => ({ command, effect })),
     );
+  const end = uses.find((use) => recordsResult(use, keyState, trace))?.command.number ?? Infinity;
+  return uses.filter(({ command }) => command.number <= end || !comparesToken(command));
+}
+
+/** True for the SET by which the holder of an idempotency key replaces its claim with the result of its work. That ends the lock. */
+export function recordsResult({ command, effect }: KeyUse, keyState: KeyState, trace: Trace): boolean {
+  const { acquire } = keyState;
+  const value = effect.kind === 'write' && !effect.range && valueArgument(command);
+  if (!value || !effect.ttl || creationKind(keyState) !== 'acquire' || command.activation.background)
+    return false;
+  const claim = leavesOf(initialValue(keyState)).filter(({ kind }) => kind === 'fresh');
+  const isDeletedLater = trace.commands.some(
+    (other) =>
+      other.number > command.number &&
+      !comparesToken(other) &&
+      other.effects.some((each) => each.kind === 'delete' && each.keyState === keyState),
+  );
+  return (
+    !isDeletedLater &&
+    !claim.some((part) => derivesFrom(value, part)) &&
+    trace.events
+      .slice(acquire.eventIndex, command.eventIndex)
+      .some(({ kind, result }) => kind === 'call' && !!result && derivesFrom(value, result))
+  );
+}
 
 /** The step that a command belongs to. */
 export const stepIndexOf = ({ stepResults }: Trace, { number }: Command): number =>

@@ -5,6 +5,7 @@ import { fulfilled, rejected } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import { Scope, type Activation } from '../../interpreter/scope.js';
 import { fingerprint, listOf, NULL, TRUE, UNDEFINED, unknown, type Value } from '../../interpreter/values.js';
+import { libraryOfPackage } from '../../knowledge/clients.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { isModelledCommand } from '../../knowledge/commands.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
@@ -101,7 +102,8 @@ export class Clients {
       const isPlain = call.self !== null && /^set(?:nx)?$/i.test(name);
       if (!callback && isPlain && returnsSynchronously(this.kindOf(call.self)))
         return this.sendAtOnce(sender);
-      return deliverReply(sender, callback, call);
+      const opensTransaction = !batch && !callback && canonicalName(name) === 'watch';
+      return deliverReply(opensTransaction ? () => this.watch(sender, call) : sender, callback, call);
     }
     batch.queued.push(() => {
       const reply = sender();
@@ -183,6 +185,17 @@ export class Clients {
         batch.queued.push(this.prepare(String(command.value), opened, rest, call) ?? (() => NULL));
     }
     return opened;
+  }
+
+  /** Devvit's `watch` returns the transaction, on which `multi`, the commands and `exec` are then called. */
+  private watch(send: Send, call: ExternalCall): Value {
+    const reply = send();
+    if (libraryOfPackage(packageOf(call.self) ?? '') !== null) return reply;
+    const transaction = this.open(call, []);
+    this.batches.set(transaction.id, { queued: [], atomic: true, isWatching: true });
+    const command = this.server.commands.at(-1);
+    if (command) command.reply = transaction;
+    return transaction;
   }
 
   private exec({ queued, atomic }: Batch, callback: Value | undefined, call: ExternalCall): Value {
