@@ -8,6 +8,7 @@ import { findOwnRuns } from './closed-functions.js';
 import { FindingCollector } from './collector.js';
 import type { AnalysisResult } from './findings.js';
 import { checkCallerOfClosed, runCheckers } from './index.js';
+import { decideLifetimes } from './lifetime/index.js';
 import { checkOrdering } from './ordering/index.js';
 import { checkOwnReleases } from './own-release/index.js';
 import { describeLocks, describeOtherKeys, summarizeFile } from './summary.js';
@@ -25,7 +26,8 @@ export function checkPaths(
   { known, skips }: Assumptions,
 ): AnalysisResult {
   const keys = classifyKeys(context, paths, known);
-  const collector = new FindingCollector(context.program, skips);
+  const lifeOf = decideLifetimes(keys);
+  const collector = new FindingCollector(context.program, skips, lifeOf);
   const ownRuns = findOwnRuns(keys.filter(isLock));
   for (const key of keys.filter(isLock))
     withLockBudget(context, key.keyState, () => {
@@ -35,20 +37,19 @@ export function checkPaths(
   const contextFor = (key: ClassifiedKey): KeyContext => collector.contextFor(key);
   const traces = paths.single.map(({ trace }) => trace);
   const allKeys = checkOwnReleases(traces, keys, contextFor);
-  const locks = describeLocks([
-    ...allKeys.filter(isLock),
-    ...checkTwoRequests(keys, contextFor),
-    ...checkOrdering(keys, contextFor),
-  ]);
+  const locks = describeLocks(
+    [...allKeys.filter(isLock), ...checkTwoRequests(keys, contextFor), ...checkOrdering(keys, contextFor)],
+    lifeOf,
+  );
 
   return {
     findings: collector.findings(locks),
     sightings: collector.sightings,
     locks,
     bases: collector.bases,
-    ...describeOtherKeys(allKeys),
+    ...describeOtherKeys(allKeys, lifeOf),
     gaps: [],
-    summary: summarizeFile(traces, keys),
+    summary: summarizeFile(traces, keys, lifeOf),
     traces,
   };
 }

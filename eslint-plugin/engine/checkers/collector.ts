@@ -3,9 +3,11 @@ import type { ClassifiedKey } from '../classify/index.js';
 import { callStack, type KeyContext, type Report } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
 import type { Defect } from '../knowledge/defects.js';
+import { ONLY_OF_SECTIONS } from '../knowledge/lifetimes.js';
 import { contains, type Program } from '../syntax.js';
 import type { AnalysisResult, Finding, LockOnPath, Sighting } from './findings.js';
 import { findHandWrittenLocks } from './hand-written.js';
+import type { LifeOf } from './lifetime/index.js';
 import { isTokenAdvice } from './token-sources.js';
 
 /** A defect is dropped where the same site has one of these more specific ones. */
@@ -28,21 +30,25 @@ export class FindingCollector {
   readonly sightings: Sighting[] = [];
   private readonly program: Program;
   private readonly skips: KeyContext['skips'];
+  private readonly lifeOf: LifeOf;
   private readonly reported = new Map<string, Finding>();
   private readonly cleared = new Set<string>();
 
-  constructor(program: Program, skips: KeyContext['skips']) {
+  constructor(program: Program, skips: KeyContext['skips'], lifeOf: LifeOf) {
     this.program = program;
     this.skips = skips;
+    this.lifeOf = lifeOf;
   }
 
   contextFor(key: ClassifiedKey): KeyContext {
     const restOn: KeyContext['restOn'] = (name, site = localSite(key.keyState.acquire)) => {
       this.bases.push({ name, site, keyState: key.keyState });
     };
+    const { lifetime } = this.lifeOf(key);
     return {
       ...key,
-      skips: this.skips,
+      lifetime,
+      skips: lifetime === 'section' ? this.skips : new Set([...this.skips, ...ONLY_OF_SECTIONS]),
       report: (report) => {
         this.add(report, key);
       },

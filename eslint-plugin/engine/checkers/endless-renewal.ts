@@ -1,4 +1,5 @@
 /** Reports a renewal timer that keeps running after the lock is released or lost. */
+import { runsAtExit } from '../classify/behaviour.js';
 import { callStack, hasEffect, isSharedTask, stepIndexOf, type LockContext } from '../explore/key-context.js';
 import type { Activation } from '../interpreter/scope.js';
 import type { Command } from '../models/redis/server.js';
@@ -7,6 +8,8 @@ export function checkEndlessRenewal({ baselineTrace, keyState, uses, replay, rep
   const release = uses.find((use) => hasEffect(use, 'delete'))?.command;
   if (!release || stepIndexOf(baselineTrace, release) !== stepIndexOf(baselineTrace, keyState.acquire))
     return;
+  // The timer of a process ends with it.
+  if (runsAtExit(release)) return;
   for (const use of uses) {
     const { command } = use;
     const timer = hasEffect(use, 'extend') && timerAround(command, keyState.acquire);

@@ -8,6 +8,7 @@ import type { Basis } from '../knowledge/basis.js';
 import type { ComparedValues, Defect, DefectDetails } from '../knowledge/defects.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
+import type { Life } from './lifetime/index.js';
 
 export interface Finding {
   readonly defect: Defect;
@@ -48,7 +49,7 @@ export interface TimeToLive {
 }
 
 /** A lock on one explored path. */
-export interface LockOnPath {
+export interface LockOnPath extends Life {
   readonly confidence: Confidence;
   /** The deciding reason comes first. */
   readonly evidence: readonly Evidence[];

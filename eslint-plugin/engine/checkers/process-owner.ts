@@ -1,25 +1,19 @@
 /** Recognises locks whose owner is a process and not a request, so that an id of the process is the right value. */
-import { isSameRequest } from '../classify/behaviour.js';
 import { eventIds, runContended } from '../explore/contended-run.js';
 import { callStack, hasEffect, type KeyContext } from '../explore/key-context.js';
-import { callerNames } from '../explore/names.js';
-import { isElectionName } from '../knowledge/concurrency.js';
 import { tokenSourcesOf } from './token-sources.js';
-import { findKeptLease, isMainLoop, runsInPool } from './two-requests/concurrency.js';
+import { isMainLoop, runsInPool } from './two-requests/concurrency.js';
 
 /** The host name identifies a process together with its id, or with the time at which it started. */
 export function isOwnedByProcess(lock: KeyContext): boolean {
-  const { keyState, uses } = lock;
-  const { acquire, pattern } = keyState;
+  const { keyState, uses, lifetime } = lock;
+  const { acquire } = keyState;
   const sources = tokenSourcesOf(keyState);
   if (!sources.has('host') || !(sources.has('pid') || sources.has('clock'))) return false;
   const release = uses.find((use) => hasEffect(use, 'delete'))?.command;
   const entry = callStack(acquire).findLast(({ fn }) => fn);
-  // A job that takes and frees the key in each run may overlap its own next run, whatever the key is called.
-  const outlivesRequest =
-    !release || !isSameRequest(release, acquire, lock.baselineTrace) || !!findKeptLease(lock);
   return (
-    (outlivesRequest && [pattern, ...callerNames(acquire)].some(isElectionName)) ||
+    lifetime === 'leadership' ||
     (!!release && !!entry && isMainLoop(acquire, release, entry) && !runsInPool(acquire)) ||
     onlyRegistersOwner(lock)
   );

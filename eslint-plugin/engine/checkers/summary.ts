@@ -7,18 +7,20 @@ import type { Trace } from '../explore/trace.js';
 import { isSpecificPattern } from '../models/redis/keys.js';
 import type { Node } from '../syntax.js';
 import type { AnalysisResult, FileSummary, LockOnPath } from './findings.js';
+import type { LifeOf } from './lifetime/index.js';
 import { timeToLive } from './time-to-live.js';
 
-export function describeLocks(keys: readonly ClassifiedKey[]): LockOnPath[] {
+export function describeLocks(keys: readonly ClassifiedKey[], lifeOf: LifeOf): LockOnPath[] {
   const renewed = new Set(keys.filter(isRenewed).map(({ keyState }) => keyState.acquire.site));
-  return keys.map(({ baselineTrace, keyState, uses, verdict, evidence }) => ({
-    keyState,
-    uses,
-    baselineTrace,
+  return keys.map(({ verdict, evidence, ...key }) => ({
+    ...lifeOf(key),
+    keyState: key.keyState,
+    uses: key.uses,
+    baselineTrace: key.baselineTrace,
     confidence: verdict === 'notALock' ? 'undecided' : verdict,
     evidence,
-    ttl: timeToLive(baselineTrace, keyState),
-    renewed: renewed.has(keyState.acquire.site),
+    ttl: timeToLive(key.baselineTrace, key.keyState),
+    renewed: renewed.has(key.keyState.acquire.site),
   }));
 }
 
@@ -28,6 +30,7 @@ const isRenewed = (key: ClassifiedKey): boolean =>
 /** Lists each call once, under the first verdict that it got, unless it belongs to a lock. */
 export function describeOtherKeys(
   keys: readonly ClassifiedKey[],
+  lifeOf: LifeOf,
 ): Pick<AnalysisResult, 'undecided' | 'rejected'> {
   const lockSites = sitesOf(keys.filter(isLock), localSite);
   const unlisted = keys.filter(({ keyState }) => !lockSites.has(localSite(keyState.acquire)));
@@ -37,7 +40,10 @@ export function describeOtherKeys(
     ...unlisted,
   ]);
   return {
-    undecided: describeLocks(others.filter(({ verdict }) => verdict === 'undecided')),
+    undecided: describeLocks(
+      others.filter(({ verdict }) => verdict === 'undecided'),
+      lifeOf,
+    ),
     rejected: others
       .filter(({ verdict }) => verdict === 'notALock')
       .map(({ keyState, evidence }) => ({ keyState, evidence })),
@@ -45,7 +51,11 @@ export function describeOtherKeys(
 }
 
 /** Collects the keys that this file only acquires or only deletes. Together with another file they may form a lock. */
-export function summarizeFile(traces: readonly Trace[], keys: readonly ClassifiedKey[]): FileSummary {
+export function summarizeFile(
+  traces: readonly Trace[],
+  keys: readonly ClassifiedKey[],
+  lifeOf: LifeOf,
+): FileSummary {
   const settled = sitesOf(
     keys.filter((key) => isLock(key) || isExcluded(key)),
     ({ site }) => site,
@@ -63,7 +73,10 @@ export function summarizeFile(traces: readonly Trace[], keys: readonly Classifie
         !settled.has(site) && effects.some(({ kind, keyState }) => kind === 'miss' && !keyState),
     );
   return {
-    acquiredOnly: describeLocks(uniqueBySite(acquired).map((key) => ({ ...key, uses: [] }))),
+    acquiredOnly: describeLocks(
+      uniqueBySite(acquired).map((key) => ({ ...key, uses: [] })),
+      lifeOf,
+    ),
     deletedOnly: [...new Map(deleted.map((command) => [command.site, command])).values()],
   };
 }

@@ -45,6 +45,7 @@ const ignore = (): void => undefined;
 export const sectionOf = ({ baselineTrace, keyState }: HeldKey, traces: readonly Trace[] = []): Section =>
   openSection({
     ...keyOnPath(baselineTrace, keyState, traces),
+    lifetime: 'section',
     skips: new Set(),
     report: ignore,
     clear: ignore,

@@ -2,7 +2,6 @@
 import { isSameRequest } from '../classify/behaviour.js';
 import { isDeliberateTakeover } from '../classify/deliberate-release.js';
 import { keyOnPath } from '../classify/key-on-path.js';
-import { isRead } from '../classify/stored-value.js';
 import {
   comparesToken,
   creationKind,
@@ -17,16 +16,16 @@ import { scanOf } from '../explore/prescan/scanned-files.js';
 import type { Trace } from '../explore/trace.js';
 import { derivesFrom, isParameter, leavesOf, type Value } from '../interpreter/values.js';
 import type { BasisName } from '../knowledge/basis.js';
-import type { Defect } from '../knowledge/defects.js';
 import { isOwnerName } from '../knowledge/vocabulary.js';
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
+import { storesOwnerId } from './lifetime/hold.js';
 import { isReentry } from './non-atomic-acquire.js';
 import { isOwnedByProcess } from './process-owner.js';
 import { findTokenSite } from './token-site.js';
-import { isProcessProperty, tokenOf, tokenSourcesOf, valueDefectOf } from './token-sources.js';
+import { tokenOf, valueDefectOf } from './token-sources.js';
 
 export function checkUniqueToken(lock: KeyContext): void {
   const defect = valueDefectOf(lock.keyState);
@@ -55,7 +54,7 @@ export function reportToken(lock: KeyContext, report: Omit<Report, 'site'>): voi
 
 /** The assumption or gap under which this lock does not need a token for each acquisition, if there is one. */
 export function findTokenExemption(lock: KeyContext): BasisName | null {
-  const { baselineTrace, keyState, uses } = lock;
+  const { baselineTrace, keyState, uses, lifetime } = lock;
   const releases = uses.filter((use) => hasEffect(use, 'delete'));
   if (isDeliberateTakeover(lock)) return 'forcedChange';
   if (releases.length > 0 && releases.every((use) => isGuardedByDeadline(use, keyState, baselineTrace)))
@@ -64,7 +63,7 @@ export function findTokenExemption(lock: KeyContext): BasisName | null {
   if (isOwnedByProcess(lock)) return 'singleHolder';
   const isOwnersWrite = creationKind(keyState) === 'write' && (isReentry(lock) || isCopied(keyState.value));
   if (isOwnersWrite) return 'stableOwner';
-  if (!needsStableOwner(lock, valueDefectOf(keyState))) return null;
+  if (lifetime !== 'hold' || !storesOwnerId(keyState, [lock])) return null;
   // All competitors for a key are the same owner if the key names it.
   return tokenOf(keyState).followsFromKey ? 'overlapNotFollowed' : 'stableOwner';
 }
@@ -107,42 +106,9 @@ function cannotGetToken({ command }: KeyUse, { keyState, baselineTrace }: KeyCon
   );
 }
 
-/** If one request acquires and another releases, the owner has to be a stable id. */
-function needsStableOwner(lock: KeyContext, defect: Defect | null): boolean {
-  const { baselineTrace, keyState, uses } = lock;
-  const inOneRequest = uses.some(
-    (use) =>
-      !hasEffect(use, 'read', 'refused') &&
-      !isPartOfAcquire(use, keyState) &&
-      isSameRequest(use.command, keyState.acquire, baselineTrace),
-  );
-  if (!defect || inOneRequest) return false;
-  const sources = tokenSourcesOf(keyState);
-  const isOwnerRead = uses.some((use) => comparesToken(use.command) || hasEffect(use, 'read'));
-  // A timestamp beside that id does no harm.
-  if ((isOwnerRead || hasOwnerField(lock)) && sources.has('id') && sources.has('clock')) return true;
-  return (
-    defect === 'businessValue' &&
-    !isProcessProperty(keyState.value) &&
-    ((isOwnerRead && !returnsHandle(baselineTrace)) || !repeatsOtherArguments(keyState))
-  );
-}
-
-/** True if the path ends in a closure or method that an earlier call returned, which could carry a token. */
-const returnsHandle = ({ plan }: Trace): boolean => plan.steps.some((step) => 'returned' in step);
-
 /** `JSON.stringify({ ...lock, expiresAt })` keeps the token that was there. */
 const isCopied = (value: Value): boolean =>
   value.kind === 'unknown' && value.from.some((part) => part.kind === 'object' && part.spread);
-
-/** True for `JSON.stringify({ userId, lockedAt })`, if the value is read back. */
-const hasOwnerField = ({ keyState: { key, value, pattern }, traces }: KeyContext): boolean =>
-  value.kind === 'unknown' &&
-  value.name === 'JSON.stringify' &&
-  leavesOf(value).some(
-    (leaf) => leaf.kind === 'unknown' && /id$/i.test(leaf.name) && !derivesFrom(key, leaf),
-  ) &&
-  isRead(pattern, traces);
 
 /** The other calls with which a refused request retries, storing the same value. */
 function findRetries({ keyState, replay }: KeyContext): Command[] {
@@ -160,13 +126,4 @@ function findRetries({ keyState, replay }: KeyContext): Command[] {
         ({ kind, keyState: theirs }) => kind === 'acquire' && theirs?.symbolicKey === keyState.symbolicKey,
       ),
   );
-}
-
-/** True if the value only repeats other arguments, as in `set(key, key, …)`. */
-function repeatsOtherArguments({ acquire: { name, args }, value }: KeyState): boolean {
-  if (name !== 'set' && name !== 'setnx') return false;
-  const otherParts = new Set(
-    args.flatMap((arg, index) => (index === 1 ? [] : leavesOf(arg))).map(({ id }) => id),
-  );
-  return leavesOf(value).every(({ kind, id }) => kind === 'constant' || otherParts.has(id));
 }

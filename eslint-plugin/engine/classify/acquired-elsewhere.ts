@@ -3,11 +3,11 @@ import { isDeclaredLock } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import { branchesToFlip } from '../explore/flips.js';
-import { creationKind, entryOf, hasEffect, usesOf } from '../explore/key-context.js';
+import { callStack, creationKind, entryOf, hasEffect, usesOf, type KeyUse } from '../explore/key-context.js';
 import { callerNames, entryNames, wordsOf } from '../explore/names.js';
-import { lastSegment } from '../explore/path.js';
+import { lastSegment, unreachedBy } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
-import { blameSite } from '../explore/sites.js';
+import { blameSite, localSite } from '../explore/sites.js';
 import { execute, flipBranch, type Trace } from '../explore/trace.js';
 import { type Value } from '../interpreter/values.js';
 import {
@@ -21,6 +21,8 @@ import {
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import { nodesWithin } from '../syntax.js';
+import { enclosingHandler } from './behaviour.js';
 import { isHold, isOwnerCheck } from './holds.js';
 import { mutationsOf, type KeyOnPath } from './key-on-path.js';
 import { isSetByLockFunction } from './names.js';
@@ -51,6 +53,7 @@ export function* findPreheldKeys(
   for (const trace of traces) {
     const released = findReleasedHold(trace, traces);
     if (released) yield released;
+    yield* findRenewalsAfterRefusal(trace, traces);
     const isUnlock = isUnlockFunction(trace, traces);
     if ((trace.plan.branchOverrides && !isUnlock) || trace.plan.steps.length > 1) continue;
     const accesses = foreignAccesses(trace).filter(
@@ -90,6 +93,30 @@ function findReleasedHold(trace: Trace, traces: readonly Trace[]): HeldKey | nul
   );
   const held = isTakenHere ? replayAsHolder(trace, read) : null;
   return held && isMutated(held) ? held : null;
+}
+
+/**
+ * A leader's own key refuses its next acquire, after which it goes on to renew. A pair of entries shows that for a function, but a
+ * handler runs only once, so it is replayed with the key already held.
+ */
+function findRenewalsAfterRefusal(trace: Trace, traces: readonly Trace[]): HeldKey[] {
+  const { plan, server, context } = trace;
+  if (plan.branchOverrides || plan.goal) return [];
+  return server.acquired.flatMap((keyState) => {
+    const { acquire, key } = keyState;
+    if (creationKind(keyState) !== 'acquire' || !enclosingHandler(acquire)) return [];
+    const calls = callStack(acquire).flatMap(({ fn }) =>
+      fn ? nodesWithin(fn, scanOf(context).releaseCalls) : [],
+    );
+    const unreached = unreachedBy(
+      traces.map((each) => ({ trace: each })),
+      calls,
+    );
+    const held = unreached.length > 0 ? replayAsHolder(trace, { command: acquire, key }) : null;
+    const isNewRenewal = (use: KeyUse): boolean =>
+      hasEffect(use, 'extend') && unreached.includes(localSite(use.command));
+    return held?.uses.some(isNewRenewal) ? held : [];
+  });
 }
 
 /** A `releaseLock(key)` in a file with an acquiring function: whatever it deletes is that lock. */

@@ -17,7 +17,7 @@ import type { TraceEvent } from '../interpreter/run.js';
 import type { Activation } from '../interpreter/scope.js';
 import { derivesFrom, hasFresh } from '../interpreter/values.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { routeOf } from '../syntax.js';
+import { receiverName, routeOf } from '../syntax.js';
 import type { Facts } from './facts.js';
 import { keyOnPath, type KeyOnPath } from './key-on-path.js';
 import { storesFlag } from './stored-value.js';
@@ -45,6 +45,12 @@ export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activatio
           routeOf(site) !== null &&
           site.parent.type !== 'AwaitExpression')),
   ) ?? routeHandlerOf(inside.activation);
+
+/** True in a handler such as `process.on('SIGTERM', …)` or Fastify's `onClose`. It belongs to no request, even if a request has registered it. */
+export function runsAtExit(command: Command): boolean {
+  const site = enclosingHandler(command)?.site;
+  return site?.type === 'CallExpression' && (receiverName(site) === 'process' || routeOf(site) === 'onClose');
+}
 
 /** True if the command compares the owner, or is a GET whose reply keeps the request from changing a competitor's key. */
 export function comparesOwner(

@@ -1,8 +1,8 @@
 /** A file's locks and unpaired commands as plain data, to be paired with those of other files. */
-import { isDeliberateRelease, isHold, isOwnerCheck } from 'lockproof-engine';
+import { comparesToken, isDeliberateRelease, isHold, isOwnerCheck } from 'lockproof-engine';
 import type { CommandGroup, GroupedCommand } from './pairing.js';
 import type { Range } from '../support/types.js';
-import type { LockCall, Locks } from './index.js';
+import type { FileLock, LockCall, Locks } from './index.js';
 
 /** @param reports the reported ranges of the file */
 export function groupCommands(
@@ -21,42 +21,63 @@ export function groupCommands(
   const describeUnpaired = (
     role: GroupedCommand['role'],
     lockCall: LockCall,
-    isOfHold: boolean,
+    more: Pick<GroupedCommand, 'isOfHold' | 'keptAs'>,
     ttlMs?: number,
   ): CommandGroup => ({
     isLock: false,
     pattern: lockCall.pattern,
-    acts: [{ ...describe(role, lockCall, ttlMs), ...(isOfHold && { isOfHold }) }],
+    acts: [{ ...describe(role, lockCall, ttlMs), ...more }],
   });
   const holds = analysis.summary.acquiredOnly.filter(
     ({ keyState, baselineTrace }) => !baselineTrace.context.hasThreads && isHold(keyState),
   );
   return [
-    ...locks.map(({ acquire, releases, renewals, ttl }) => ({
+    ...locks.map(({ acquire, releases, renewals, ttl, ...life }) => ({
       isLock: true,
       pattern: (acquire ?? releases[0] ?? renewals[0])?.pattern ?? null,
       acts: [
-        ...(acquire ? [describe('acquire', acquire, ttl?.ms)] : []),
+        ...(acquire
+          ? [
+              {
+                ...describe('acquire', acquire, ttl?.ms),
+                ...describeLife(life),
+                ...(life.isKept && { isOfHold: true }),
+              },
+            ]
+          : []),
         ...releases.map((release) => describe('release', release)),
         ...renewals.map((renewal) => describe('renewal', renewal)),
       ],
     })),
-    ...unpaired.acquires.map(({ lockCall, ttl }) =>
+    ...unpaired.acquires.map(({ lockCall, ttl, ...life }) =>
       describeUnpaired(
         'acquire',
         lockCall,
-        holds.some(({ keyState }) => keyState.acquire.callStack.includes(lockCall.call)),
+        {
+          ...describeLife(life),
+          ...(holds.some(({ keyState }) => keyState.acquire.callStack.includes(lockCall.call)) && {
+            isOfHold: true,
+          }),
+        },
         ttl?.ms,
       ),
     ),
     ...unpaired.deletes
       .filter(({ command, trace }) => !isDeliberateRelease(command, trace, analysis.traces))
-      .map(({ lockCall, effect, trace }) =>
+      .map(({ lockCall, command, effect, trace }) =>
         describeUnpaired(
           'release',
           lockCall,
-          trace.commands.some((read) => isOwnerCheck(read, effect.key)),
+          comparesToken(command) || trace.commands.some((read) => isOwnerCheck(read, effect.key))
+            ? { isOfHold: true }
+            : {},
         ),
       ),
   ];
 }
+
+const describeLife = ({
+  lifetime,
+  isKept,
+}: Pick<FileLock, 'isKept' | 'lifetime'>): Pick<GroupedCommand, 'keptAs'> =>
+  isKept ? { keptAs: 'hold' } : lifetime === 'leadership' ? { keptAs: lifetime } : {};

@@ -20,6 +20,7 @@ import {
   type TimeToLive,
 } from 'lockproof-engine';
 import { addTo, groupBy } from '../support/groups.js';
+import { joinLifetimes, type Lifetime } from 'lockproof-engine/lifetimes';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileFacts } from '../semantic/file.js';
 import type { Node } from '../support/types.js';
@@ -43,6 +44,9 @@ export interface FileLock {
   readonly evidence: readonly Evidence[];
   /** Null if another file acquires it. */
   readonly acquire: LockCall | null;
+  readonly lifetime: Lifetime;
+  /** True if its request keeps the key for a later one, whether or not that one's release was found. */
+  readonly isKept: boolean;
   readonly token: LockToken;
   /** What the absence of a finding rests on. */
   readonly bases: readonly Basis[];
@@ -81,7 +85,10 @@ export interface Locks extends Pick<CallDescriber, 'libraryAt'> {
   readonly undecided: readonly FileLock[];
   /** Keys that are only acquired or only deleted here. With another file they may be a lock. */
   readonly unpaired: {
-    readonly acquires: readonly { readonly lockCall: LockCall; readonly ttl: TimeToLive | null }[];
+    readonly acquires: readonly ({ readonly lockCall: LockCall } & Pick<
+      FileLock,
+      'isKept' | 'lifetime' | 'ttl'
+    >)[];
     readonly deletes: readonly (TracedCommand & { readonly lockCall: LockCall })[];
   };
   /** Every traced command, on any key. */
@@ -137,10 +144,14 @@ export function findLocks(file: FileFacts, host: Host): Locks {
     locks,
     undecided: groupPaths(analysis.undecided).map(merge),
     unpaired: {
-      acquires: analysis.summary.acquiredOnly.map(({ keyState: { acquire, key }, ttl }) => ({
-        lockCall: calls.describeCommand(acquire, blameSite(acquire, key)),
-        ttl,
-      })),
+      acquires: analysis.summary.acquiredOnly.map(
+        ({ keyState: { acquire, key }, ttl, lifetime, isKept }) => ({
+          lockCall: calls.describeCommand(acquire, blameSite(acquire, key)),
+          ttl,
+          lifetime,
+          isKept,
+        }),
+      ),
       deletes: analysis.summary.deletedOnly
         .flatMap((command) => byCommand.get(command)?.[0] ?? [])
         .map((traced) => ({ ...traced, lockCall: calls.describeCommand(traced.command) })),
@@ -218,6 +229,10 @@ function mergePaths(
     confidence,
     evidence,
     acquire,
+    lifetime: joinLifetimes(
+      paths.map(({ lifetime, keyState }) => ({ lifetime, depth: keyState.acquire.callStack.length })),
+    ),
+    isKept: paths.some(({ isKept }) => isKept),
     token: describeToken(keyState, findings, bases),
     bases,
     ttl,

@@ -1,4 +1,5 @@
 /** Pairs an acquire in one file with a release of the same key in another. */
+import type { Lifetime } from 'lockproof-engine/lifetimes';
 import { hasLockWord, isAcquireName, isMarkerWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import type { Partners } from '../workspace/settings.js';
 
@@ -22,8 +23,10 @@ export interface GroupedCommand<Range = Offsets> {
   readonly isUnsafe: boolean;
   /** True if it compares the owner atomically. */
   readonly compares: boolean;
-  /** True for an acquire that stores its owner's id, and for a delete that follows a comparison of it in the client. */
+  /** True for an acquire that stores its owner's id, and for a delete that compares it. */
   readonly isOfHold?: boolean;
+  /** For an acquire whose request keeps the key: its lifetime, given that another request releases it. */
+  readonly keptAs?: Exclude<Lifetime, 'section'>;
   /** The enclosing functions, innermost first. */
   readonly names: readonly string[];
   /** The names and strings that the key is made of. */
@@ -55,8 +58,13 @@ export function pairGroups(
   for (const group of groups) {
     const { pattern, acts } = group;
     const acquires = acts.some(isAcquire);
-    if (pattern === null || (acquires && !acts.every(isAcquire))) continue;
-    const partner = findPartner(group, candidatesFor(pattern, group));
+    const isWhole = acquires && !acts.every(isAcquire);
+    // A request that only rolls its hold back is half a lock, too. The release of a whole lock is not the other half.
+    if (pattern === null || (isWhole && acts[0]?.keptAs !== 'hold')) continue;
+    const candidates = candidatesFor(pattern, group).filter(
+      (other) => !isWhole || !other.acts.some(isAcquire),
+    );
+    const partner = findPartner(group, candidates);
     if (partner) (acquires ? released : taken).set(pattern, partner.file);
   }
   if (taken.size + released.size === 0) return null;

@@ -9,6 +9,7 @@ import {
   localSite,
   roleOf,
 } from 'lockproof-engine';
+import { joinLifetimes } from 'lockproof-engine/lifetimes';
 import { distinct } from '../support/groups.js';
 import type { FileLock, TracedCommand } from '../locks/index.js';
 import { once } from '../support/once.js';
@@ -93,6 +94,7 @@ export const describeLock = (file: OpenFile, lock: FileLock): LockFragment =>
     keyPattern: firstCall(lock)?.pattern ?? null,
     key: firstCall(lock)?.key ?? '',
     ttlMs: lock.ttl?.ms ?? null,
+    lifetime: lock.confidence === 'undecided' ? 'section' : lock.lifetime,
     confidence: lock.confidence,
     evidence: lock.evidence.map(({ name, site }) => ({
       name,
@@ -121,6 +123,9 @@ export const compareLocations = (a: Location, b: Location): number =>
 
 const CONFIDENCES: readonly Confidence[] = ['confirmed', 'likely', 'undecided'];
 
+const depthOfAcquire = ({ uses }: LockFragment): number =>
+  Math.max(0, ...uses.flatMap(({ role, callStack }) => (role === 'acquire' ? callStack.length : [])));
+
 /** Joins fragments of one lock. The most confident ones supply the evidence. */
 export function mergeFragments(first: LockFragment, others: readonly LockFragment[] = []): LockFragment {
   const all = [first, ...others];
@@ -134,6 +139,7 @@ export function mergeFragments(first: LockFragment, others: readonly LockFragmen
   return {
     ...first,
     ttlMs: all.find(({ ttlMs }) => ttlMs !== null)?.ttlMs ?? null,
+    lifetime: joinLifetimes(all.map((each) => ({ lifetime: each.lifetime, depth: depthOfAcquire(each) }))),
     confidence,
     defects: all.some(({ defects }) => defects)
       ? [...new Set(all.flatMap(({ defects }) => defects ?? []))]

@@ -38,8 +38,10 @@ function findPartners(model: ProjectModel, file: OpenFile): Partners | null {
   const complete = new Set(
     file
       .localLocks()
-      .locks.flatMap(({ confidence, acquire, releases }) =>
-        confidence === 'confirmed' && acquire && releases.length > 0 ? [acquire.pattern] : [],
+      .locks.flatMap(({ confidence, acquire, releases, lifetime, isKept }) =>
+        confidence === 'confirmed' && acquire && releases.length > 0 && (!isKept || lifetime === 'hold')
+          ? [acquire.pattern]
+          : [],
       ),
   );
   return pairGroups(groups, (pattern, group) =>

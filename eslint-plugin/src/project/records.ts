@@ -1,11 +1,12 @@
 /** The results of the project model. All of them are plain data, so they can be cached and sent between threads. */
 import type { Obligation } from 'lockproof-engine';
+import type { Lifetime } from 'lockproof-engine/lifetimes';
 import type { LockOutline } from '../locks/outline-steps.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import type { Location } from '../frontends/parse/lines.js';
 import type { Span } from '../support/types.js';
 
-export type { Location, Obligation };
+export type { Lifetime, Location, Obligation };
 
 export type SkipReason = 'excluded' | 'generated' | 'test' | 'unsupported';
 export type FailureReason = 'encoding' | 'internal' | 'syntax' | 'tooLarge' | 'unreadable';
@@ -156,6 +157,8 @@ export interface LockFragment {
   /** The key expression as written. */
   readonly key: string;
   readonly ttlMs: number | null;
+  /** Whether one request holds it, a later request ends it, or a process keeps it. */
+  readonly lifetime: Lifetime;
   readonly confidence: Confidence;
   readonly evidence: readonly Evidence[];
   /** Acquires first. */

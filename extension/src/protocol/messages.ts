@@ -114,7 +114,7 @@ export interface HelperDefect extends MainFinding {
   readonly label: string;
 }
 
-export interface LockEntry extends Pick<Lock, 'confidence' | 'ttlMs'> {
+export interface LockEntry extends Pick<Lock, 'confidence' | 'lifetime' | 'ttlMs'> {
   /** `warning`: none of its findings is an error. `suppressed`: disable comments hide all of them. */
   readonly verdict: Lock['verdict'] | 'suppressed' | 'warning';
   /** Unique in the window. */

@@ -644,15 +644,15 @@ describe('a lock without a defect of its token rests on', () => {
     ],
   };
 
-  test('a request that is only named as an election, and leaks its lock', () => {
-    const { bases } = judged(`${START} const ME = randomUUID();
+  test('a request that is only named as an election, and leaks its lock, is a section and shares its token', () => {
+    const { findings } = judged(`${START} const ME = randomUUID();
       export async function setLeader(team) {
         if (!(await redis.set('leader:' + team, ME, 'EX', 9, 'NX'))) return;
         if (await isArchived(team)) return;
         await save(team);
         if (!(await redis.eval(UNLOCK, 1, 'leader:' + team, ME))) console.warn('lost');
       }`);
-    expect(bases.map(({ name }) => name)).toContain('overlapNotFollowed');
+    expect(findings.map(({ defect }) => defect)).toContain('sharedToken');
   });
 
   test.each(Object.entries(CASES))('%s', (_, [code, ...expected]) => {

@@ -136,6 +136,19 @@ test('--locks and --json list every lock with its evidence', async () => {
   ]);
 });
 
+test('--locks and --json name the lifetime of a hold', async () => {
+  const hold = `import { Redis } from 'ioredis';
+const redis = new Redis();
+export const hold = (seat, userId) => redis.set('seat:lock:' + seat, userId, 'EX', 600, 'NX');
+export const cancel = (seat, userId) => redis.call('DELIFEQ', 'seat:lock:' + seat, userId);
+`;
+  const folder = project([...LINTER, 'lockproof'], { 'hold.js': hold, 'passing.js': PASSING });
+  expect((await check(folder, '--locks')).stdout).toContain(
+    'TTL 600000 ms, a hold that a later request ends',
+  );
+  expect((await checkJson(folder)).locks).toMatchObject([{ lifetime: 'hold' }, { lifetime: 'section' }]);
+});
+
 test('an undecided lock fails only on request, and shows the comment that settles it', async () => {
   const folder = project(LINTER, { 'a.js': UNDECIDED });
   expect(await check(folder)).toMatchObject({ code: 0 });

@@ -1,11 +1,10 @@
 /** Reports a `return`, `throw`, failing call or process exit that skips the release which other paths perform. */
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { isHeartbeat } from '../../classify/behaviour.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
 import { withLockBudget } from '../../explore/budget.js';
 import { runContended } from '../../explore/contended-run.js';
 import { catchAround } from '../../explore/failures.js';
-import { callStack, hasEffect, usesOf } from '../../explore/key-context.js';
+import { callStack, hasEffect } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { withoutConversions } from '../../interpreter/operators.js';
@@ -15,7 +14,6 @@ import type { BasisName } from '../../knowledge/basis.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, contains, isLoop, type Node } from '../../syntax.js';
 import { takesRefusedSide } from '../opaque-guards.js';
-import { makerOf } from '../token-sources.js';
 import { isAlwaysReleasedAfter } from './certain-release.js';
 import { isInErrorHandler, listFallibleCalls, replayWithFailure } from './failing-work.js';
 import { isOwnershipPassedOn } from './handover.js';
@@ -33,6 +31,11 @@ export function checkLockLeaks(sections: readonly Section[]): void {
   );
   for (const section of sections) {
     const { baselineTrace, keyState, owner, release } = section;
+    // A hold and a leadership outlive their request, so no exit has to release them.
+    if (section.lifetime !== 'section') {
+      section.show(owner?.fn && release ? 'keptOnPurpose' : 'callerReleases');
+      continue;
+    }
     if (released.has(keyState.acquire.site)) checkExit(section);
     if (!owner?.fn || !release) noteOpenSection(section, released.has(keyState.acquire.site));
     else if (baselineTrace.plan.failingCall) section.show('keptOnPurpose');
@@ -122,12 +125,7 @@ function findExcuse(
   exit: Node | undefined,
   section: Section,
 ): BasisName | null {
-  if (
-    (exit && isKeptOnSuccess(trace, exit, section)) ||
-    storesResult(trace, held) ||
-    isKeptByLeader(trace, held)
-  )
-    return 'keptOnPurpose';
+  if ((exit && isKeptOnSuccess(trace, exit, section)) || storesResult(trace, held)) return 'keptOnPurpose';
   return isLeftToCaller(trace, held, section) ? 'callerReleases' : null;
 }
 
@@ -169,10 +167,6 @@ const isKeptOnSuccess = ({ run }: Trace, exit: Node, { baselineTrace, owner }: S
   exit.type === 'ReturnStatement' &&
   exit.parent === owner.fn?.body &&
   run.settledAt.size > baselineTrace.run.settledAt.size;
-
-/** A leader keeps the lease of its process between requests, and a heartbeat renews it. */
-const isKeptByLeader = (trace: Trace, held: KeyState): boolean =>
-  makerOf(held) === 'process' && usesOf(trace, held).some(isHeartbeat);
 
 /** An idempotency key stops being a lock when a result replaces its token. A script that does not renew it may do that too. */
 const storesResult = ({ commands }: Trace, held: KeyState): boolean =>
@@ -240,7 +234,6 @@ function checkFailingWork(section: Section, owner: Activation): void {
       uses.some((use) => hasEffect(use, 'delete')) ||
       storesResult(faultTrace, held) ||
       setsCooldown(failed, section) ||
-      isKeptByLeader(faultTrace, held) ||
       isOwnershipPassedOn(faultTrace, held) ||
       !excludesOthers(section)
     )

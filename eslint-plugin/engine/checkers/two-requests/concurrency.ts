@@ -1,17 +1,10 @@
 /** The run makes two requests overlap by force. This decides whether the program can do that by itself. */
 import { enclosingHandler } from '../../classify/behaviour.js';
 import { callStack, entryOf, isAfterScan, type KeyContext } from '../../explore/key-context.js';
-import { callerNames } from '../../explore/names.js';
-import type { Trace } from '../../explore/trace.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { isParameter, somePart, type Value } from '../../interpreter/values.js';
 import type { BasisName } from '../../knowledge/basis.js';
-import {
-  isElectionName,
-  isIterationName,
-  isStartupHook,
-  isStartupName,
-} from '../../knowledge/concurrency.js';
+import { isIterationName, isStartupHook, isStartupName } from '../../knowledge/concurrency.js';
 import type { Command } from '../../models/redis/server.js';
 import {
   ancestorsOf,
@@ -48,7 +41,7 @@ export function findReasonNotToOverlap(
   outcome: Overlapping,
 ): BasisName | null {
   const { kind, trace, keyOfB, isInTable } = outcome;
-  const { acquire, pattern, key } = lock.keyState;
+  const { acquire, key } = lock.keyState;
   // A shutdown that scans for the keys of its process is no request's release.
   if (release && entryOf(release) !== entryOf(acquire) && isAfterScan(release, lock.baselineTrace))
     return 'forcedChange';
@@ -59,13 +52,9 @@ export function findReasonNotToOverlap(
   const withOwnObject = WITH_OWN_OBJECT[findSharedPlace(outcome, call)];
   const scope = owner && withOwnObject && findRequestScope(owner);
   if (scope) return scope === 'objectPerRequest' ? withOwnObject : scope;
-  // A leader holds its key beyond the call that acquires it.
+  if (lock.lifetime === 'leadership') return 'singleHolder';
   const outlivesCall =
     !release || 'step' in repeats || enclosingHandler(release) !== enclosingHandler(acquire);
-  const leadership =
-    [pattern, ...callerNames(acquire)].some(isElectionName) &&
-    (outlivesCall ? 'singleHolder' : findKeptLease(lock));
-  if (leadership) return leadership;
   // An object that A cached for this argument has A's copy of it.
   const isOwnParameter = (part: Value): boolean =>
     part.kind === 'unknown' && !!call.fn?.params.flatMap(boundNames).includes(part.name);
@@ -121,20 +110,6 @@ const runsCallersWork = ({ baselineTrace: { events } }: KeyContext): boolean =>
   events.some(({ callee }) => isParameter(callee));
 
 const isListItem = ({ id }: Value): boolean => /\[\d+\]›$/.test(id);
-
-/** A candidate may step down at once on one path, and keep the key on another. A path that also skips work may just leak it. */
-export function findKeptLease({ traces, keyState, baselineTrace }: KeyContext): BasisName | null {
-  const kept = traces.filter(
-    ({ server, stepResults }) =>
-      stepResults.every(({ threw }) => !threw) &&
-      server.keyStates.some(({ acquire }) => acquire.site === keyState.acquire.site),
-  );
-  if (kept.length === 0) return null;
-  const countCalls = ({ events }: Trace): number => events.filter(({ kind }) => kind === 'call').length;
-  return kept.some((trace) => countCalls(trace) >= countCalls(baselineTrace))
-    ? 'singleHolder'
-    : 'overlapNotFollowed';
-}
 
 /** If a second acquire gives the same result while the key is held, the process is the owner and not a request. */
 function acquiresTwice({ baselineTrace: { plan }, replay }: KeyContext, index: number): boolean {

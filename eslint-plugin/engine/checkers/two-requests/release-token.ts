@@ -9,7 +9,10 @@ import type { Command } from '../../models/redis/server.js';
 import { isCutFromParts } from '../token-sources.js';
 
 /** True if the release gets neither the part of the value that identifies this acquisition, nor a token from its own caller. */
-export function comparesUntracedValue({ keyState, baselineTrace }: KeyContext, release: Command): boolean {
+export function comparesUntracedValue(
+  { keyState, baselineTrace, lifetime }: KeyContext,
+  release: Command,
+): boolean {
   if (!comparesToken(release) || release.library === OPAQUE_WRAPPER) return false;
   const { key, acquire } = keyState;
   const varying = leavesOf(initialValue(keyState)).filter(
@@ -22,19 +25,30 @@ export function comparesUntracedValue({ keyState, baselineTrace }: KeyContext, r
     arg.id !== whole.id && isCutFromParts(arg) && !isCutFromParts(whole);
   const offered = release.args.filter((arg) => !isPiece(arg)).flatMap(leavesOf);
   if (own.length === 0 || offered.some((arg) => own.some((part) => derivesFrom(arg, part)))) return false;
+  const isBrought = (arg: Value): boolean =>
+    dependsOnInput(arg) || (lifetime === 'hold' && isFromRecord(arg));
   return (
     isSameRequest(release, acquire, baselineTrace) ||
-    !offered.some((arg) => dependsOnInput(arg) && !derivesFrom(key, arg))
+    !offered.some((arg) => isBrought(arg) && !derivesFrom(key, arg))
   );
 }
 
+/** The later request of a hold reads its token from a record, such as the row that a query returns. */
+const isFromRecord = (value: Value): boolean =>
+  value.kind === 'unknown' &&
+  (value.origin === 'result' || (value.origin === 'member' && value.from.some(isFromRecord)));
+
 /** True if the release takes its token from a variable, a table or a call that was not read, rather than from its caller. */
-export const comparesKeptValue = ({ keyState, baselineTrace }: KeyContext, release: Command): boolean =>
+export const comparesKeptValue = (
+  { keyState, baselineTrace, lifetime }: KeyContext,
+  release: Command,
+): boolean =>
   !baselineTrace.context.hasThreads &&
   release.library !== OPAQUE_WRAPPER &&
   comparesToken(release) &&
   release.args
     .slice(release.args.findIndex(({ id }) => id === keyState.key.id) + 1)
+    .filter((arg) => lifetime !== 'hold' || !isFromRecord(arg))
     .some((arg) =>
       arg.kind === 'unknown' ? arg.origin === 'state' || arg.origin === 'result' : arg.kind === 'promise',
     );

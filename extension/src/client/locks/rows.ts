@@ -88,6 +88,13 @@ function createDefectRow(defect: HelperDefect, locks: readonly LockEntry[]): Row
   };
 }
 
+/** Most locks are sections, which need no label. */
+const LIFETIMES: Readonly<Record<LockEntry['lifetime'], readonly string[]>> = {
+  section: [],
+  hold: [l10n.t('hold')],
+  leadership: [l10n.t('leadership')],
+};
+
 function createLockRow(lock: LockEntry): Row {
   const { id, label, verdict, confidence, ttlMs, uses, otherFindings, mainFinding, basis, gaps, evidence } =
     lock;
@@ -98,6 +105,7 @@ function createLockRow(lock: LockEntry): Row {
   const files = new Set(uses.map(({ uri }) => uri)).size;
   const facts = [
     basis.some(({ isAssumption }) => isAssumption) ? l10n.t('passed on an assumption') : verdictLabel,
+    ...LIFETIMES[lock.lifetime],
     ...(ttlMs === null ? [] : [durationIn(env.language, ttlMs)]),
     ...(files > 1 ? [l10n.t('{0} files', files)] : []),
   ];

@@ -60,7 +60,7 @@ const isPartOf = (defect: Defect | undefined, finding: Finding): boolean =>
 
 /** @param shared the defects of helpers that several locks go through */
 function describeLock({ lock, context: { sources, scope } }: Joined, shared: readonly Defect[]): LockEntry {
-  const { id, confidence, ttlMs, findings } = lock;
+  const { id, confidence, lifetime, ttlMs, findings } = lock;
   const toProblem = (finding: Finding): Problem => ({
     ...sources.locate(finding),
     severity: finding.severity,
@@ -86,6 +86,7 @@ function describeLock({ lock, context: { sources, scope } }: Joined, shared: rea
     label: chooseLabel(lock),
     verdict,
     confidence,
+    lifetime,
     ttlMs,
     evidence: lock.evidence.map(({ message }) => toPlainText(message)),
     uses: lock.uses.map((use) => ({

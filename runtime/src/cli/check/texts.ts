@@ -93,6 +93,10 @@ export const catalog = {
     zh: (line) => `（第 ${line} 行）`,
   }),
   unknownTtl: { en: 'no known TTL', zh: 'TTL 未知' },
+  lifetimes: {
+    hold: { en: 'a hold that a later request ends', zh: '预占，由后续请求结束' },
+    leadership: { en: 'the leadership of a process', zh: '进程的主节点身份' },
+  },
   roles: {
     acquire: { en: 'acquire', zh: '加锁' },
     compareOwner: { en: 'owner check', zh: '校验持有者' },

@@ -67,7 +67,7 @@ function toFinding(finding: ReportedFinding, { model, analyzer, texts }: Run) {
 }
 
 function toLock(lock: Lock, indexes: ReadonlyMap<string, number>, run: Run) {
-  const { id, key, keyPattern, ttlMs, verdict, confidence } = lock;
+  const { id, key, keyPattern, ttlMs, lifetime, verdict, confidence } = lock;
   const toIndexes = (findings: Lock['findings']): number[] =>
     findings.flatMap((finding) => indexes.get(findingId(finding)) ?? []);
   return {
@@ -75,6 +75,7 @@ function toLock(lock: Lock, indexes: ReadonlyMap<string, number>, run: Run) {
     key,
     keyPattern,
     ttlMs,
+    lifetime,
     verdict: verdictOf(lock, run.options),
     confidence,
     uses: lock.uses.map((use) => ({

@@ -19,10 +19,11 @@ export function formatLock(lock: Lock, run: Run): string {
     terminal,
     texts: { check },
   } = run;
-  const { ttlMs, confidence, uses } = lock;
+  const { ttlMs, lifetime, confidence, uses } = lock;
   const verdict = verdictOf(lock, run.options);
   const facts = [
     ttlMs === null ? check.unknownTtl : `TTL ${ttlMs} ms`,
+    lifetime !== 'section' && check.lifetimes[lifetime],
     confidence !== 'confirmed' &&
       (verdict !== 'wrong' || confidence === 'likely') &&
       check.confidence[confidence],

@@ -1,0 +1,70 @@
+/** How the request that acquires a key ends: with the key kept, released, or only rolled back. */
+import { isSameRequest, runsAtExit } from '../../classify/behaviour.js';
+import type { KeyOnPath } from '../../classify/key-on-path.js';
+import { stepIndexOf, triesToRelease } from '../../explore/key-context.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import { symbolicKeyOf } from '../../models/redis/keys.js';
+import type { Command } from '../../models/redis/server.js';
+import { contains } from '../../syntax.js';
+
+/** One path of the acquiring request. */
+export interface Course {
+  readonly path: KeyOnPath;
+  /** The request's own release, whether or not it succeeds. */
+  readonly release: Command | undefined;
+  /** Its external calls and its commands on other keys, from the acquire to the release or the end. */
+  readonly work: readonly TraceEvent[];
+  readonly hasFailed: boolean;
+}
+
+export function describeCourse(path: KeyOnPath): Course {
+  const { baselineTrace, keyState, uses } = path;
+  const { acquire, symbolicKey } = keyState;
+  const { events, commands, stepResults, plan } = baselineTrace;
+  const step = stepResults[stepIndexOf(baselineTrace, acquire)];
+  const release = uses.find(
+    (use) =>
+      triesToRelease(use) && isSameRequest(use.command, acquire, baselineTrace) && !runsAtExit(use.command),
+  )?.command;
+  const onKey = new Set(
+    commands
+      .filter(({ effects }) => effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey))
+      .map(({ eventIndex }) => events[eventIndex]),
+  );
+  const work = events
+    .slice(acquire.eventIndex + 1, release?.eventIndex ?? step?.events[1])
+    .filter((event) => (event.kind === 'call' || event.kind === 'command') && !onKey.has(event));
+  return { path, release, work, hasFailed: !!plan.failingCall || !!step?.threw };
+}
+
+/**
+ * The path on which the request succeeds and keeps its key, if each path that releases is a rollback. A path that keeps the key
+ * but does less than one that releases is a leak, as with an early `return`.
+ */
+export function findKeepingCourse(courses: readonly Course[]): Course | undefined {
+  const releasing = courses.filter(({ release }) => release);
+  return courses
+    .filter(({ release, hasFailed, path }) => !release && !hasFailed && !path.baselineTrace.stopped)
+    .toSorted((a, b) => countWork(b) - countWork(a))
+    .find((kept) => releasing.every((course) => isRollback(course, kept)));
+}
+
+/** A rollback follows a failure, comes before the end of the work, or depends on its result, as in `if (!row) await release()`. */
+function isRollback(course: Course, kept: Course): boolean {
+  const [done, whole] = [countWork(course), countWork(kept)];
+  return course.hasFailed || done < whole || (done === whole && releasesOnCondition(course));
+}
+
+/** True if a condition after the acquire has chosen the release. An early `return` before it only skips the release. */
+const releasesOnCondition = ({ path: { baselineTrace, keyState }, release }: Course): boolean =>
+  baselineTrace.run.branches.some(({ site, eventIndex }) => {
+    const choice = site?.type === 'IfStatement' || site?.type === 'SwitchCase' ? site : site?.parent;
+    return (
+      !!choice &&
+      eventIndex > keyState.acquire.eventIndex &&
+      !!release?.callStack.some((call) => contains(choice, call))
+    );
+  });
+
+/** Counts call sites, so that a retry or a longer loop is not more work. */
+const countWork = ({ work }: Course): number => new Set(work.map(({ site }) => site)).size;

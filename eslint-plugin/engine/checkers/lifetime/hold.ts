@@ -1,0 +1,98 @@
+/** Recognises a hold: a request keeps its key, and a later request ends it. */
+import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
+import { isSameRequest } from '../../classify/behaviour.js';
+import type { KeyOnPath } from '../../classify/key-on-path.js';
+import { isRead } from '../../classify/stored-value.js';
+import { callStack, comparesToken, hasEffect, triesToRelease } from '../../explore/key-context.js';
+import { routeHandlerOf } from '../../interpreter/external-calls.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import { derivesFrom, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { contains } from '../../syntax.js';
+import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../token-sources.js';
+import type { Course } from './course.js';
+
+/**
+ * An `acquire(key)` helper returns with its key held too, but its caller goes on to work and release. A whole request answers a
+ * route, awaits work of its own, or stores the id of an owner who can come back.
+ */
+export function isKeptForLater({ path, work }: Course, onKey: readonly KeyOnPath[]): boolean {
+  const { baselineTrace, keyState } = path;
+  const isAwaited = ({ result, callee }: TraceEvent): boolean =>
+    !isParameter(callee) && baselineTrace.run.settledAt.has(result?.id ?? '');
+  return (
+    !!routeHandlerOf(keyState.acquire.activation) ||
+    work.some(isAwaited) ||
+    storesOwnerId(keyState, [path, ...onKey])
+  );
+}
+
+/** True if another request releases the key, or the work is given the key to release it. */
+export function isEndedLater(kept: Course, courses: readonly Course[], onKey: readonly KeyOnPath[]): boolean {
+  const { baselineTrace, keyState } = kept.path;
+  const { crossFile, referencesTo, program } = baselineTrace.context;
+  if (fileWithPattern(crossFile?.released, keyState.pattern) !== null) return true;
+  const rollbacks = courses.flatMap(({ release }) => (release ? callStack(release) : []));
+  // The helper of a rollback is an entry too, but is no request unless another file calls it.
+  const isRequest = (release: Command): boolean => {
+    const entry = callStack(release).findLast(({ fn }) => fn)?.fn;
+    if (!entry || rollbacks.every(({ fn }) => fn !== entry)) return true;
+    return !!referencesTo?.(entry)?.some((reference) => !contains(program, reference));
+  };
+  return (
+    onKey.flatMap(listLaterReleases).some(isRequest) ||
+    kept.work.some((event) => passesOn(event, keyState.key) && passesOn(event, keyState.value))
+  );
+}
+
+/** The closure or method that an acquire returns belongs to the same request. */
+const listLaterReleases = ({ baselineTrace, keyState: { acquire }, uses }: KeyOnPath): Command[] =>
+  uses
+    .filter(triesToRelease)
+    .map(({ command }) => command)
+    .filter((release) => acquire.number < 0 || !isSameRequest(release, acquire, baselineTrace))
+    .filter((release) => !acquire.activation.fn || acquire.number < 0 || !isInClosureOf(acquire, release));
+
+const isInClosureOf = ({ activation: { fn } }: Command, release: Command): boolean =>
+  callStack(release).some((call) => !!fn && !!call.fn && call.fn !== fn && contains(fn, call.fn));
+
+const passesOn = ({ kind, callee, values }: TraceEvent, value: Value): boolean =>
+  kind === 'call' && !isParameter(callee) && values.some((given) => derivesFrom(given, value));
+
+/**
+ * True if the value is an id such as a user's, by which a later request proves that it owns the key.
+ * @param paths the paths on which the key is used
+ */
+export function storesOwnerId(keyState: KeyState, paths: readonly KeyOnPath[]): boolean {
+  const defect = valueDefectOf(keyState);
+  if (!defect) return false;
+  const sources = tokenSourcesOf(keyState);
+  const isOwnerRead = paths.some(({ uses }) =>
+    uses.some((use) => comparesToken(use.command) || hasEffect(use, 'read')),
+  );
+  // A timestamp beside that id does no harm.
+  if (sources.has('id') && sources.has('clock')) return isOwnerRead || hasOwnerField(keyState, paths);
+  return (
+    defect === 'businessValue' &&
+    !isProcessProperty(keyState.value) &&
+    (isOwnerRead || !repeatsOtherArguments(keyState))
+  );
+}
+
+/** True for `JSON.stringify({ userId, lockedAt })`, if the value is read back. */
+const hasOwnerField = ({ key, value, pattern }: KeyState, [path]: readonly KeyOnPath[]): boolean =>
+  value.kind === 'unknown' &&
+  value.name === 'JSON.stringify' &&
+  leavesOf(value).some(
+    (leaf) => leaf.kind === 'unknown' && /id$/i.test(leaf.name) && !derivesFrom(key, leaf),
+  ) &&
+  isRead(pattern, path?.traces ?? []);
+
+/** True if the value only repeats other arguments, as in `set(key, key, …)`. */
+function repeatsOtherArguments({ acquire: { name, args }, value }: KeyState): boolean {
+  if (name !== 'set' && name !== 'setnx') return false;
+  const otherParts = new Set(
+    args.flatMap((arg, index) => (index === 1 ? [] : leavesOf(arg))).map(({ id }) => id),
+  );
+  return leavesOf(value).every(({ kind, id }) => kind === 'constant' || otherParts.has(id));
+}

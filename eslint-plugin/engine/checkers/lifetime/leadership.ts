@@ -1,0 +1,68 @@
+/** Recognises a leadership: a process keeps its key beyond the call that acquires it, and renews it by itself. */
+import { isHeartbeat } from '../../classify/behaviour.js';
+import { mutationsOf, type KeyOnPath } from '../../classify/key-on-path.js';
+import { callStack, entryOf, hasEffect } from '../../explore/key-context.js';
+import { callerNames } from '../../explore/names.js';
+import { isElectionName } from '../../knowledge/concurrency.js';
+import { dependsOnInput } from '../../models/redis/keys.js';
+import type { Command } from '../../models/redis/server.js';
+import { ancestorsOf, contains, type Node } from '../../syntax.js';
+import { makerOf } from '../token-sources.js';
+import { isOpenLoop } from '../two-requests/schedulers.js';
+import type { Course } from './course.js';
+
+interface Paths {
+  readonly courses: readonly Course[];
+  readonly kept: Course | undefined;
+  /** The paths of all functions that use the key. */
+  readonly onKey: readonly KeyOnPath[];
+}
+
+export function isLeadership({ keyState }: KeyOnPath, { courses, kept, onKey }: Paths): boolean {
+  const { acquire, key, pattern } = keyState;
+  const renewals = [...courses.map(({ path }) => path), ...onKey]
+    .flatMap(mutationsOf)
+    .filter((use) => hasEffect(use, 'extend'));
+  const [hasProcessId, hasOneKey] = [makerOf(keyState) === 'process', !dependsOnInput(key)];
+  if (hasProcessId && renewals.some(({ command }) => isRenewedInTerms(acquire, command))) return true;
+  const isKeptAlive = hasProcessId && hasOneKey && renewals.some(isHeartbeat);
+  if (isKeptAlive && courses.every(leavesTimerRunning)) return true;
+  // A call that never ends keeps its key too.
+  if (!kept && courses.some(({ release, path }) => release ?? !path.baselineTrace.stopped)) return false;
+  // `acquire`, `renew` and `release` without a caller may be a mutex as well. Only their names tell.
+  if ([pattern, ...callerNames(acquire)].some(isElectionName)) return true;
+  const isRenewedByCandidate = renewals.some(({ command }) => shareFunction(command, acquire));
+  return isKeptAlive || ((hasProcessId || hasOneKey) && isRenewedByCandidate);
+}
+
+/** A section stops its renewals when its work is over. */
+function leavesTimerRunning({ path: { baselineTrace, keyState, uses } }: Course): boolean {
+  const around = callStack(keyState.acquire).map(({ site }) => site);
+  return uses
+    .filter(isHeartbeat)
+    .flatMap(({ command }) => callStack(command))
+    .some(({ site }) => site && !around.includes(site) && baselineTrace.run.activeIntervals.has(site));
+}
+
+/** True for a `tick` that acquires the key in one call and renews it in the next. */
+function shareFunction(renewal: Command, acquire: Command): boolean {
+  const callers = callStack(acquire);
+  return callStack(renewal).some(
+    (call) =>
+      call.fn &&
+      callers.some(
+        (other) => other.fn === call.fn && (other !== call || entryOf(renewal) !== entryOf(acquire)),
+      ),
+  );
+}
+
+/** True for `while (running) { if (await acquire()) while (await renew()) await lead(); }`, whose terms follow each other. */
+function isRenewedInTerms(acquire: Command, renewal: Command): boolean {
+  const loopsAround = ({ callStack: calls }: Command): Node[] =>
+    calls.flatMap(ancestorsOf).filter(isOpenLoop);
+  const [campaigns, around] = [loopsAround(acquire), loopsAround(renewal)];
+  return (
+    campaigns.some((loop) => around.includes(loop)) &&
+    around.some((loop) => !acquire.callStack.some((call) => contains(loop, call)))
+  );
+}
