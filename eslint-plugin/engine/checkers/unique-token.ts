@@ -63,7 +63,7 @@ export function findTokenExemption(lock: KeyContext): BasisName | null {
   if (isOwnedByProcess(lock)) return 'singleHolder';
   const isOwnersWrite = creationKind(keyState) === 'write' && (isReentry(lock) || isCopied(keyState.value));
   if (isOwnersWrite) return 'stableOwner';
-  if (lifetime !== 'hold' || !storesOwnerId(keyState, [lock])) return null;
+  if (lifetime === 'section' || !storesOwnerId(keyState, [lock])) return null;
   // All competitors for a key are the same owner if the key names it.
   return tokenOf(keyState).followsFromKey ? 'overlapNotFollowed' : 'stableOwner';
 }

@@ -9,8 +9,8 @@ import type { Defect } from './defects.js';
  */
 export type Lifetime = 'section' | 'hold' | 'leadership';
 
-/** It is normal for a hold to have expired before its release, and a leader learns of a loss when it renews. */
-export const ONLY_OF_SECTIONS: readonly Defect[] = ['uncheckedRelease'];
+/** It is normal for a hold to have expired, and its TTL is not meant to bound any work. A leader learns of a loss when it renews. */
+export const ONLY_OF_SECTIONS: readonly Defect[] = ['uncheckedRelease', 'unrenewedLease'];
 
 /** What one acquire shows, with the number of calls that lead to it. */
 export interface LifetimeAtDepth {

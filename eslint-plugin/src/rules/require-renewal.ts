@@ -34,7 +34,8 @@ export default defineRule<'uncheckedWrite' | 'unrenewedLease'>({
     for (const section of listUnreportedSections(locks)) {
       const { acquire: node, lock, renewal } = section;
       const write = findUncheckedWrite(section);
-      if (!write) continue;
+      // The TTL of a hold runs until a later request, and is not meant to bound this work.
+      if (!write || lock.lifetime === 'hold') continue;
       if (renewal)
         report({ node, lock, messageId: 'uncheckedWrite', data: { place: describeSite(write, sourceCode) } });
       // The engine has judged unknown work, such as a callback, by its run.

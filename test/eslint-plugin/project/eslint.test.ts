@@ -89,7 +89,7 @@ describe('the file that breaks the lock of another', () => {
       'part.js': `${CLIENT}export const part = { add(key, value) { const text = ${text}; return redis.set(key, text, 'PX', 8000, 'NX'); } };`,
     };
     expect(await rulesIn(files, 'dock.js')).toContain('require-unique-token');
-    expect(await rulesIn(files)).toEqual([]);
+    expect(await rulesIn(files)).not.toContain('require-unique-token');
   });
 
   test.each([

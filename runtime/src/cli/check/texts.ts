@@ -94,7 +94,7 @@ export const catalog = {
   }),
   unknownTtl: { en: 'no known TTL', zh: 'TTL 未知' },
   lifetimes: {
-    hold: { en: 'a hold that a later request ends', zh: '预占，由后续请求结束' },
+    hold: { en: 'a hold that a later request ends', zh: '占位，由后续请求结束' },
     leadership: { en: 'the leadership of a process', zh: '进程的主节点身份' },
   },
   roles: {
