@@ -19,6 +19,7 @@ import type { Classification } from './evidence.js';
 import { collectFacts } from './facts.js';
 import { keyOnPath, mutationsOf, type KeyOnPath } from './key-on-path.js';
 import { classify } from './table.js';
+import { isWaiterNote } from './waiter-note.js';
 
 export interface ClassifiedKey extends KeyOnPath, Classification {}
 
@@ -48,7 +49,9 @@ export function classifyKeys(
 ): ClassifiedKey[] {
   const traces = paths.single.map(({ trace }) => trace);
   const keysOn = (trace: Trace): KeyOnPath[] =>
-    [...new Set(trace.commands.flatMap(keysSetBy))].map((keyState) => keyOnPath(trace, keyState, traces));
+    [...new Set(trace.commands.flatMap(keysSetBy))]
+      .map((keyState) => keyOnPath(trace, keyState, traces))
+      .filter((key) => !isWaiterNote(key));
   const keys = traces.flatMap(keysOn);
   const paired = classifyPaired(
     [...keys, ...[...keys.flatMap(failurePaths), ...paths.pairs()].flatMap(keysOn)],

@@ -2,7 +2,7 @@
 import { NotConcrete } from '../interpreter/built-in/regexp.js';
 import { constant, unknown, unwrapTemplate, type Value } from '../interpreter/values.js';
 import { memoizeByNode } from '../memoize.js';
-import { nodesIn, rangeOf, type lua } from './ast.js';
+import { nodesIn, rangeOf, stringValue, type lua } from './ast.js';
 import { callValue } from './interpreter/calls.js';
 import { LuaError, RuntimeError, TooLong } from './interpreter/errors.js';
 import { runBody } from './interpreter/execute.js';
@@ -35,7 +35,13 @@ export function runScript(
   }
   const given = [...keys, ...args].map(asArgument);
   const ids = given.map(({ id }) => id);
-  const run = new Script({ host, holes: source.holes, calls: callsIn(parse.chunk), given: new Set(ids) });
+  const run = new Script({
+    host,
+    holes: source.holes,
+    calls: callsIn(parse.chunk),
+    lockWrites: lockWritesIn(parse.chunk),
+    given: new Set(ids),
+  });
   const reply = runChunk(
     parse.chunk,
     run,
@@ -104,3 +110,25 @@ const asArgument = (value: Value): Value =>
 export const callsIn = memoizeByNode(({ body }: lua.Chunk): readonly number[] =>
   nodesIn(body).flatMap((node) => (node.type.endsWith('CallExpression') ? rangeOf(node)[0] : [])),
 );
+
+/** The offsets of the calls that set or delete the key which a script names first. That key is taken to be its lock. */
+const lockWritesIn = memoizeByNode(({ body }: lua.Chunk): readonly number[] => {
+  const commands = nodesIn(body)
+    .flatMap((node) => {
+      const [name, key] = node.type === 'CallExpression' ? node.arguments : [];
+      return name?.type === 'StringLiteral' && key
+        ? { at: rangeOf(node)[0], name: stringValue(name), key: spell(key) }
+        : [];
+    })
+    .sort((a, b) => a.at - b.at);
+  return commands
+    .filter(({ name, key }) => key === commands[0]?.key && /^(?:set|p?setex|del|unlink)$/i.test(name))
+    .map(({ at }) => at);
+});
+
+/** Equal for two mentions of one variable, or of one item such as `KEYS[1]`. */
+function spell(node: lua.Expression): string {
+  if (node.type === 'IndexExpression') return `${spell(node.base)}[${spell(node.index)}]`;
+  if (node.type === 'Identifier') return node.name;
+  return 'raw' in node ? node.raw : rangeOf(node).join();
+}

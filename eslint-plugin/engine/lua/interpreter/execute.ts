@@ -160,8 +160,8 @@ function holds(node: lua.Expression, scope: Scope, byDefault: boolean): boolean 
 }
 
 /**
- * By default a guard clause is passed, unless it contains more of the script than follows it: `if owner == token then
- * return redis.call('DEL', key) end return 0`.
+ * At a guard clause, the default is the only side that writes the lock, or else the side with more of the script: `if owner == token
+ * then return redis.call('PEXPIRE', key, ttl) end return 0`.
  */
 function defaultBranch(
   clause: lua.IfClause | lua.ElseifClause,
@@ -172,10 +172,14 @@ function defaultBranch(
   const leaves = last?.type === 'ReturnStatement' || last?.type === 'BreakStatement';
   if (!leaves || frame.prefersExit) return true;
   const [start, end] = rangeOf(clause);
-  const callsIn = (from: number, to: number): number =>
-    frame.script.calls.filter((position) => position >= from && position < to).length;
   const condition = rangeOf(clause.condition)[1];
-  const [inside, after] = [callsIn(condition, end), callsIn(end, frame.end)];
+  const countOnBothSides = (calls: readonly number[]): [number, number] => [
+    calls.filter((at) => at >= condition && at < end).length,
+    calls.filter((at) => at >= end && at < frame.end).length,
+  ];
+  const [writesInside, writesAfter] = countOnBothSides(frame.script.lockWrites);
+  if (writesInside > 0 !== writesAfter > 0) return writesInside > 0;
+  const [inside, after] = countOnBothSides(frame.script.calls);
   return inside === after ? end - start > frame.end - rangeOf(node)[1] : inside > after;
 }
 

@@ -38,6 +38,8 @@ export class Script {
   readonly host: ScriptHost;
   /** The offsets of the script's calls. */
   readonly calls: readonly number[];
+  /** The offsets of those that set or delete its lock. */
+  readonly lockWrites: readonly number[];
   /** The values that JavaScript interpolates, by placeholder. */
   readonly holes: ReadonlyMap<string, Value>;
   /** The number of unknown conditions so far. */
@@ -54,7 +56,13 @@ export class Script {
   /** The ids of the caller's keys and arguments, which are never nil. */
   private readonly given: ReadonlySet<string>;
 
-  constructor(options: Pick<Script, 'host' | 'calls' | 'holes'> & { given: ReadonlySet<string> }) {
+  constructor(
+    options: Pick<Script, 'host' | 'calls' | 'holes'> & {
+      given: ReadonlySet<string>;
+      lockWrites?: readonly number[];
+    },
+  ) {
+    this.lockWrites = options.lockWrites ?? [];
     ({ host: this.host, calls: this.calls, holes: this.holes, given: this.given } = options);
   }
 
