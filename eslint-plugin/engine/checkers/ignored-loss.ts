@@ -11,19 +11,23 @@ import {
   stepIndexOf,
   wasRefused,
   type KeyContext,
+  type KeyUse,
 } from '../explore/key-context.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
 import { callsReturningReply, replySites } from '../explore/reply-flow.js';
 import { localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { Activation } from '../interpreter/scope.js';
-import { leavesOf } from '../interpreter/values.js';
+import { leavesOf, somePart, type Value } from '../interpreter/values.js';
 import { LIBRARIES } from '../knowledge/libraries.js';
 import { outlineScript } from '../lua/standalone/outline.js';
+import { msOfTtl } from '../models/redis/commands.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { backsOut, isBestEffort, isReleasedWithoutWork } from './inconsequential-loss.js';
 import { hasOpaqueTest } from './opaque-guards.js';
+import { commonCall } from './ordering/section.js';
 
 export function checkIgnoredLoss(lock: KeyContext): void {
   const { baselineTrace, keyState, uses, traces, replay, report, clear } = lock;
@@ -33,7 +37,7 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     if (!comparesToken(command) || !hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState))
       continue;
     const renews = hasEffect(use, 'extend') && !isCountedRelease(command, traces);
-    if (!renews && !needsResult(command, lock)) continue;
+    if (renews ? startsCooldown(use, lock) : !needsResult(command, lock)) continue;
     // A loop or a timer repeats a renewal, and reacts to a loss in the same way each time.
     const place = command.callStack.map(({ range }) => range[0]).join();
     if (renews && noticed.has(place)) continue;
@@ -92,6 +96,25 @@ const needsResult = (release: Command, { baselineTrace, keyState, skips, traces 
   !backsOut(baselineTrace, keyState, release) &&
   !undoesAcquire(release, keyState, traces);
 
+/** True if the holder sets the last TTL of a key that it leaves to expire, as a pause after a failure. No work is left to stop. */
+function startsCooldown({ command, effect }: KeyUse, { baselineTrace, keyState, uses }: KeyContext): boolean {
+  const { acquire, ttl } = keyState;
+  const holder = acquire.number >= 0 && !command.activation.background && commonCall(acquire, command);
+  const isOver = !!baselineTrace.plan.failingCall || msOfTtl(effect.ttl) !== msOfTtl(ttl);
+  return (
+    !!holder &&
+    !!holder.fn &&
+    isOver &&
+    uses.at(-1)?.command === command &&
+    baselineTrace.events.some(
+      ({ kind }, index) => kind === 'call' && index > acquire.eventIndex && index < command.eventIndex,
+    ) &&
+    !baselineTrace.events
+      .slice(command.eventIndex + 1)
+      .some(({ kind, scope }) => (kind === 'call' || kind === 'command') && callStack(scope).includes(holder))
+  );
+}
+
 /** True if a timer renews the lock and reacts when that is refused, so the loss is on record before the release. */
 function isNoticedByRenewal({ baselineTrace, uses, replay }: KeyContext): boolean {
   const renewal = uses.find((use) => isHeartbeat(use) && comparesToken(use.command))?.command;
@@ -140,10 +163,28 @@ const isLogged = (baselineTrace: Trace, lost: Trace, { library }: Command): bool
   return [...(after ?? [])].some((id) => !id.startsWith('lost') && !before?.has(id));
 };
 
+/** An event's id covers only the top of its values, but a response may hold the result at any depth. */
+function contentsOf({ values }: TraceEvent): string {
+  const ids: string[] = [];
+  const note = (part: Value): boolean => {
+    if (part.kind === 'constant' || part.kind === 'reply') ids.push(part.id);
+    return false;
+  };
+  for (const value of values) somePart(value, note, listContents);
+  return ids.join();
+}
+
+function listContents(value: Value): Iterable<Value> | null {
+  if (value.kind === 'object') return value.properties.values();
+  if (value.kind === 'list') return value.items;
+  if (value.kind === 'collection') return [...value.entries.values()].flat();
+  return value.kind === 'unknown' && value.origin === 'computed' ? value.from : null;
+}
+
 /** Logs count: after a release, there is no work left to stop. */
 const haveSameEvents = (baselineTrace: Trace, lost: Trace): boolean => {
   const [before, after] = [baselineTrace, lost].map(({ events }) =>
-    events.map(({ kind, id }) => `${kind} ${id}`).join(),
+    events.map((event) => `${event.kind} ${event.id} ${contentsOf(event)}`).join(),
   );
   return before === after;
 };
@@ -164,9 +205,15 @@ function throwsOnLoss({ commands }: Trace, acquire: Command): boolean {
   );
 }
 
+/** True if the program calls `process.exit` only after a loss. That is no event either. */
+const exitsOnLoss = (baselineTrace: Trace, lost: Trace, renewal: Command): boolean =>
+  scanOf(renewal.activation.module)
+    .exitCalls.concat(scanOf(lost.context).exitCalls)
+    .some((call) => lost.run.reachedCalls.has(call) && !baselineTrace.run.reachedCalls.has(call));
+
 /** True if the loss adds no event, skips no call and makes the holder throw no error. */
 function ignoresLoss(baselineTrace: Trace, lost: Trace, renewal: Command, { acquire }: KeyState): boolean {
-  if (throwsOnLoss(lost, acquire)) return false;
+  if (throwsOnLoss(lost, acquire) || exitsOnLoss(baselineTrace, lost, renewal)) return false;
   const step = stepIndexOf(baselineTrace, renewal);
   const lateEvents = eventsOfLateRenewal(baselineTrace, renewal, acquire);
   const before = countEvents(

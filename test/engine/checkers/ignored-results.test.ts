@@ -112,3 +112,20 @@ expectMarked(['droppedRenewal'], {
   "a worker's handler fails its job after a loss": inWorker("if (isLost) throw new Error('lost');"),
   'or never looks at the flag': inWorker('', '// ! droppedRenewal'),
 });
+
+const freeingAll = (collect: string, marker = ''): string => `${START}
+  export const take = (id, token) => redis.set('bay:lock:' + id, token, 'PX', 8000, 'NX');
+  export async function freeAll(ids, token) {
+    const bays = [], byId = new Map();
+    for (const id of ids) {
+      const freed = await redis.eval(UNLOCK, 1, 'bay:lock:' + id, token); ${marker}
+      ${collect};
+    }
+    return { data: { bays, byId } };
+  }`;
+
+expectMarked(['uncheckedRelease'], {
+  'the response has each result in a record': freeingAll('bays.push({ id, status: { freed } })'),
+  'the response has each result in a map': freeingAll('byId.set(id, freed === 1)'),
+  'the response has only the ids': freeingAll('bays.push({ id })', '// ! uncheckedRelease'),
+});
