@@ -215,6 +215,11 @@ export const BASES = {
     'The options of this command are not known here, so its NX and TTL were not checked',
     '无法确定这条命令的选项，因此未检查 NX 和 TTL',
   ),
+  optionsUnsure: gap(
+    ['excludes', 'ends'],
+    'This client, or some version of it, does not read these options, so the SET may lack its NX or its TTL',
+    '这个客户端（或它的某些版本）不识别这些选项，因此 SET 可能没有 NX 或 TTL',
+  ),
   mixedDialects: gap(
     ['releases'],
     'This command and the acquire pass their arguments as two different clients do, so one of them may fail',

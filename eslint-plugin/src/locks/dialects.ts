@@ -5,7 +5,6 @@ import {
   type ClientLibrary,
   type ScriptForm,
   libraryOfScriptForm,
-  returnsPromises,
   libraryOfSpelling,
 } from 'lockproof-engine/clients';
 import { defineScan } from 'lockproof-engine/scans';
@@ -14,7 +13,7 @@ import type { NewExpression, Node, Variable, Program } from '../support/types.js
 import { installedMajor } from '../workspace/packages.js';
 import { annotationOf } from '../semantic/type-annotations.js';
 import { calleeName, unwrap } from '../semantic/ast.js';
-import { libraryOf } from '../semantic/clients.js';
+import { isConnectedByCall, libraryOf } from '../semantic/clients.js';
 import { startsWithCount, type RedisCommand } from '../semantic/commands.js';
 import type { FileFacts } from '../semantic/file.js';
 import { importOf, resolve } from '../semantic/values.js';
@@ -35,12 +34,19 @@ export function forgottenKeys(
   if (call.arguments.some((a) => a.type === 'SpreadElement' || a.type === 'ArrayExpression' || isFunction(a)))
     return null;
   if (libraryOf(receiver, FILE) !== 'node-redis') return null;
-  const major = nodeRedisMajor(filename);
-  return major !== null && major >= 4 ? { library: `node-redis ${String(major)}`, first } : null;
+  const library = nameModernNodeRedis(filename, receiver);
+  return library ? { library, first } : null;
 }
 
-const nodeRedisMajor = (filename: string): number | null =>
+export const nodeRedisMajor = (filename: string): number | null =>
   installedMajor(filename, 'redis') ?? installedMajor(filename, '@redis/client');
+
+/** Null unless the client is of version 4 or later. Where no manifest says so, `connect()` does: version 3 has no such method. */
+function nameModernNodeRedis(filename: string, client: Node): string | null {
+  const major = nodeRedisMajor(filename);
+  if (major === null) return isConnectedByCall(client) ? 'node-redis 4+' : null;
+  return major >= 4 ? `node-redis ${String(major)}` : null;
+}
 
 export interface Mismatch {
   library: string;
@@ -79,7 +85,7 @@ export function mismatchOf(
     (spelling === 'positional' ? onlyInstalledLibrary(filename, receiver) : null)
   ) {
     case 'node-redis':
-      return nodeRedisMismatch(filename, spelling);
+      return nodeRedisMismatch(filename, receiver, spelling);
     case 'ioredis':
       return spelling === 'positional' || spelling === 'none'
         ? null
@@ -152,8 +158,8 @@ export function foreignScriptCall(
   if (!written || !command.receiver) return null;
   const library = locks.libraryAt(command.call);
   if (!library || !SCRIPT_CALLS[library]) return null;
-  if (!returnsPromises(library, nodeRedisMajor(filename) ?? 0)) return null;
-  return written === library ? null : library;
+  if (written === library) return null;
+  return library !== 'node-redis' || nameModernNodeRedis(filename, command.receiver) ? library : null;
 }
 
 const libraryByForm = (command: RedisCommand): ClientLibrary | null =>
@@ -226,14 +232,13 @@ function onlyInstalledLibrary(filename: string, receiver: Node): ClientLibrary |
   return isPlain && isOnly && nodeRedisMajor(filename) !== null ? 'node-redis' : null;
 }
 
-function nodeRedisMismatch(filename: string, spelling: string): Mismatch | null {
-  const major = nodeRedisMajor(filename);
-  if (major === null || major < 4) return null;
-  const library = `node-redis ${String(major)}`;
+function nodeRedisMismatch(filename: string, client: Node, spelling: string): Mismatch | null {
+  const library = nameModernNodeRedis(filename, client);
+  if (!library) return null;
   if (spelling === 'positional' || spelling === 'lower') {
     return { library, spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'upper' };
   }
-  return spelling === 'condition' && major === 4
+  return spelling === 'condition' && nodeRedisMajor(filename) === 4
     ? { library, spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'upper' }
     : null;
 }

@@ -3,6 +3,7 @@ import { BASES, obligationRefutedBy, type BasisName, type Sighting } from 'lockp
 import { contains } from 'lockproof-engine/syntax';
 import { distinct } from '../support/groups.js';
 import type { FileLock } from '../locks/index.js';
+import { hasUnsureOptions } from '../locks/unsure-options.js';
 import type { Text } from '../support/text.js';
 import { findAnnotation } from '../semantic/annotations.js';
 import { locate } from '../semantic/sources.js';
@@ -29,8 +30,19 @@ const STAND_INS: Readonly<Partial<Record<BasisName, BasisName>>> = {
   leftToExpire: 'released',
 };
 
+/** The engine's bases, and the gaps that follow from the client's definitions or from the lock's evidence. */
+function basesOf({ acquire, bases, commands, confidence, evidence }: FileLock): FileLock['bases'] {
+  if (!acquire) return bases;
+  const gaps: BasisName[] = [];
+  if (commands.some(({ command, effect }) => effect.kind === 'acquire' && hasUnsureOptions(command)))
+    gaps.push('optionsUnsure');
+  // Such a key has no release, and is taken for a lock only because it fails open. That must not earn it a pass.
+  if (confidence === 'likely' && evidence[0]?.name === 'excludesCompetitor') gaps.push('failureIgnored');
+  return [...bases, ...gaps.map((name) => ({ name, site: acquire.call }))];
+}
+
 export const describeBases = (lock: FileLock, language: keyof Text): Basis[] =>
-  lock.bases.flatMap(({ name, site }) => {
+  basesOf(lock).flatMap(({ name, site }) => {
     const isShown = lock.bases.some((other) => other.name === STAND_INS[name]);
     const location = !isGap(lock, name) && !isShown && locate(site);
     return location ? createBasis(name, location, language) : [];
@@ -59,7 +71,7 @@ export function sortSightings(file: OpenFile, lock: FileLock): Pick<LockFragment
 }
 
 export const listUnfollowed = (lock: FileLock, language: keyof Text): Gap[] =>
-  lock.bases.flatMap(({ name, site }) => {
+  basesOf(lock).flatMap(({ name, site }) => {
     const location = isGap(lock, name) && locate(site);
     return location ? { ...location, kind: name, message: BASES[name][language] } : [];
   });

@@ -8,12 +8,13 @@ import {
 } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../support/types.js';
-import { calledOn, calleeName, objectProperty, unwrap } from './ast.js';
+import { calledOn, calleeName, objectProperty, unwrap, wrapped } from './ast.js';
 import { declaredLibrary } from './declared.js';
 import { instantiate, valuesOf, type Definition } from './definitions.js';
 import { isInvocation } from './functions.js';
 import { injectedTokenOf, providedFor } from './injection.js';
 import { FILE, IMPORTS, type Reach } from './reach.js';
+import { referencesTo } from './references.js';
 import { annotationOf, namedType } from './type-annotations.js';
 import { resolve } from './values.js';
 
@@ -36,15 +37,35 @@ export function clientOf(receiver: Node, reach: Reach): Client {
 
 /** Nothing checks the type of `@Inject(TOKEN) redis: Redis` against its providers, so they decide, if they agree on a library. */
 function findProvidedLibrary(receiver: Node, reach: Reach): ClientLibrary | null {
-  const type = reach === FILE ? null : (annotationOf(unwrap(receiver)) ?? annotationOf(resolve(receiver)));
-  const token = type?.parent.parent && injectedTokenOf(type.parent.parent);
   const [only, another] = new Set(
-    (token ? providedFor(token, IMPORTS) : []).flatMap((one) =>
+    (reach === FILE ? [] : listProvided(receiver)).flatMap((one) =>
       one.kind === 'package' ? clientsOf(one, IMPORTS) : [],
     ),
   );
   return !only || another || only === 'adapter' || only === 'lookAlike' ? null : only;
 }
+
+function listProvided(receiver: Node): readonly Definition[] {
+  const type = annotationOf(unwrap(receiver)) ?? annotationOf(resolve(receiver));
+  const token = type?.parent.parent && injectedTokenOf(type.parent.parent);
+  return token ? providedFor(token, IMPORTS) : [];
+}
+
+/** True if the program calls `connect()` on the client, or on the one that a provider makes for it. */
+export const isConnectedByCall = (receiver: Node): boolean =>
+  [...listProvided(receiver), ...valuesOf(receiver, IMPORTS)].some(
+    ({ kind, node }) => kind === 'package' && !!node && (followsConnect(node) || leadsToConnect(node)),
+  );
+
+/** `createClient().connect()` */
+const followsConnect = (made: Node | null): boolean =>
+  made?.type === 'CallExpression' && (calleeName(made) === 'connect' || followsConnect(calledOn(made)));
+
+const leadsToConnect = (made: Node): boolean =>
+  [made, ...referencesTo(made, FILE)].some((use) => {
+    const { parent } = wrapped(use);
+    return parent?.type === 'MemberExpression' && propertyName(parent) === 'connect';
+  });
 
 /** True if a client is declared with another library's type than that of its providers. No spelling of a command suits both. */
 export function hasWrongType(receiver: Node): boolean {
