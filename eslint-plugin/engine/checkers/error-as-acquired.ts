@@ -1,4 +1,5 @@
 /** Reports a handler that turns a Redis error at the acquire into the result of a successful one. */
+import { listGuardedCalls } from '../explore/contended-run.js';
 import { catchAround } from '../explore/failures.js';
 import { callStack, type LockContext } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
@@ -31,10 +32,7 @@ export function checkErrorAsAcquired(lock: LockContext): void {
     );
     return result && fingerprint(result);
   };
-  const guarded = contended.eventsIfAcquired.filter(
-    ({ kind, id }) => kind === 'call' && !contended.eventsIfRefused.some((event) => event.id === id),
-  );
-  const ownWork = guarded.filter(({ site: call }) => !isDetached(call));
+  const ownWork = listGuardedCalls(contended).filter(({ site: call }) => !isDetached(call));
   const looksAcquired =
     ownWork.length > 0
       ? ownWork.every(({ id }) => failed.events.some((event) => event.id === id))

@@ -60,6 +60,12 @@ export function runContended({
   };
 }
 
+/** The external calls that only the holder makes. */
+export const listGuardedCalls = ({ eventsIfAcquired, eventsIfRefused }: ContendedRun): TraceEvent[] =>
+  eventsIfAcquired.filter(
+    ({ kind, id }) => kind === 'call' && !eventsIfRefused.some((event) => event.id === id),
+  );
+
 /** True if an external function is the command's callback, or a method of a promise that wraps it. */
 const receivesReply = ({ kind, site, self }: TraceEvent, acquire: Command): boolean =>
   kind === 'call' &&

@@ -1,0 +1,16 @@
+/** Recognises a lock without a release by what it does when Redis fails. */
+import { listGuardedCalls } from '../explore/contended-run.js';
+import { catchAround } from '../explore/failures.js';
+import { localSite } from '../explore/sites.js';
+import type { Facts } from './facts.js';
+import { hasLockingCaller } from './names.js';
+
+/** A named lock that keeps a refused request from the work, but not one whose acquire has failed. No release could mend that. */
+export function worksWhenRedisFails(facts: Facts): boolean {
+  const { baselineTrace, keyState, names, replay } = facts;
+  const { acquire } = keyState;
+  if (baselineTrace.context.hasThreads || !catchAround(localSite(acquire))) return false;
+  if (!(names.lockKey || hasLockingCaller(keyState)) || !facts.contended.skipsWork) return false;
+  const { events } = replay({ outage: [acquire.number, acquire.number + 1] });
+  return listGuardedCalls(facts.contended).every(({ id }) => events.some((event) => event.id === id));
+}
