@@ -1,5 +1,7 @@
 /** Goal-directed search for the calls that the default and flipped paths did not reach. */
-import { ancestorsOf, contains, isFunction, nodesWithin, type Node } from '../syntax.js';
+import { identifiersIn } from '../interpreter/facts.js';
+import type { Branch } from '../interpreter/run.js';
+import { ancestorsOf, contains, isFunction, isJump, nodesWithin, type Node } from '../syntax.js';
 import { lastCallCaughtBy } from './failures.js';
 import { isLockCandidate, reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
 import { scanOf } from './prescan/scanned-files.js';
@@ -88,7 +90,7 @@ function steerToProcessExit(goal: Node, basePlan: Plan, context: AnalysisContext
 
 const namesLock = (call: Node): boolean => call.type === 'CallExpression' && receivesLockKey(call, new Set());
 
-/** Steers straight to a call, then retries with one of the last branches flipped. */
+/** Steers straight to a call, then retries with other choices at the branches that may have been in the way. */
 function steerTo(goal: Node, basePlan: Plan, context: AnalysisContext): Trace | null {
   for (const { plan, commands } of attemptsFor(goal, basePlan, context))
     if (commands.some((command) => localSite(command) === goal))
@@ -109,10 +111,30 @@ function* attemptsFor(goal: Node, basePlan: Plan, context: AnalysisContext): Gen
     return;
   const failing = failTo(goal, straight, context);
   if (failing) yield failing;
-  const branches = straight.run.branches.filter(({ loading }) => !loading);
   const detours = Math.min(MAX_DETOURS, Math.ceil(STEPS_FOR_DETOURS / straight.run.steps));
-  for (const branch of branches.slice(-detours).reverse())
+  const latest = straight.run.branches.filter(({ loading }) => !loading).slice(-detours);
+  const earlier = listGuessesBehindExit(goal, straight).slice(-detours);
+  for (const branch of new Set([...latest.reverse(), ...earlier.reverse()]))
     yield execute(context, flipBranch(straight.plan, branch));
+  // A validation that collects its complaints fails until all of them are skipped, so no single flip gets past it.
+  if (latest.some(({ value }) => value)) yield execute(context, { ...straight.plan, skipsOptional: true });
+}
+
+/**
+ * The guesses about the variables of the guard clause by which a run has left the goal's function. After `if (!kind && !tag) return`,
+ * the guess that only `tag` is given makes every run take a later `if (!kind) return …`.
+ */
+function listGuessesBehindExit(goal: Node, { run }: Trace): Branch[] {
+  const exit = [...run.reachedStatements.keys()].findLast(
+    (node) => isJump(node) && isInSameFunction(node, goal),
+  );
+  const guard = exit && ancestorsOf(exit).find(({ type }) => type === 'IfStatement');
+  if (guard?.type !== 'IfStatement') return [];
+  const names = [...identifiersIn(guard.test)];
+  return run.branches.slice(0, run.reachedStatements.get(guard) ?? 0).filter(({ site }) => {
+    const test = site?.type === 'IfStatement' ? site.test : site;
+    return !!test && isInSameFunction(test, goal) && names.some((name) => identifiersIn(test).has(name));
+  });
 }
 
 const isInSameFunction = (a: Node, b: Node): boolean =>

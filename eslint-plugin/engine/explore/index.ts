@@ -6,6 +6,7 @@ import { flippedPaths } from './flips.js';
 import { pathsToExits, pathsToUnreached } from './goals.js';
 import { blockEntries, enclosingLockMethods } from './inner-entries.js';
 import { callStack } from './key-context.js';
+import { supplyOmittedTokens } from './omitted-tokens.js';
 import { explorePairs } from './pairs.js';
 import { unreachedBy, type Path } from './path.js';
 import { scanOf } from './prescan/scanned-files.js';
@@ -51,7 +52,8 @@ export function explore(context: AnalysisContext): Paths {
     blockEntries(unreachedBy(finished, acquireCalls), releaseCalls),
     (node) => nodesWithin(node, lockCalls).length > 0,
   );
-  return { single, pairs: () => explorePairs(context, single) };
+  const completed = supplyOmittedTokens(single, context);
+  return { single: completed, pairs: () => explorePairs(context, completed) };
 }
 
 /** The default path through an entry, and through the functions that it returns. */

@@ -121,6 +121,8 @@ export interface CrossFileFacts {
   readonly released: ReadonlyMap<string, string>;
   /** The patterns in `taken` whose holders all release the lock themselves, without the help of this file. */
   readonly selfReleased?: ReadonlySet<string>;
+  /** The patterns in `taken` whose key outlives the request that acquires it. */
+  readonly lifetimes?: ReadonlyMap<string, 'hold' | 'leadership'>;
 }
 
 export function createContext(program: Program, host: Host): AnalysisContext {
@@ -186,7 +188,10 @@ const isSamePlan = (a: Plan, b: Plan): boolean =>
   a.meanwhile?.acquire === b.meanwhile?.acquire &&
   a.goal === b.goal &&
   a.exit === b.exit &&
-  a.until === b.until;
+  a.until === b.until &&
+  a.skipsOptional === b.skipsOptional &&
+  a.completedCall === b.completedCall &&
+  a.earlyDelay === b.earlyDelay;
 
 const originOf = (step: Step | undefined): object | undefined =>
   step && 'entry' in step ? step.entry : step;

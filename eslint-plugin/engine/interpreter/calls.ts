@@ -14,6 +14,7 @@ import { finish, pending, start } from './promises.js';
 import { Activation, Scope } from './scope.js';
 import { dependencyOf, injectLazily, packageOfType } from './services.js';
 import { runBlock } from './statements.js';
+import { OMITTED } from './steering.js';
 import {
   isUndefined,
   listOf,
@@ -73,7 +74,7 @@ export function callFunction(
 
 function* bodyOf(fn: Function, args: readonly Value[], scope: Scope, fromOutside: boolean): Flow {
   const { params, body } = fn.node;
-  const { callPath } = scope.activation;
+  const { callPath, site, run } = scope.activation;
   if (fn.node.type !== 'ArrowFunctionExpression' && hoistedIn(body).has('arguments'))
     scope.declare('arguments', listOf(`arguments:${callPath}`, args));
   for (const [index, param] of params.entries()) {
@@ -86,6 +87,10 @@ function* bodyOf(fn: Function, args: readonly Value[], scope: Scope, fromOutside
       value = inject();
     }
     value ??= UNDEFINED;
+    if (param.type === 'Identifier' && isUndefined(value) && site && run.externals.reachesLock(fn)) {
+      run.incompleteCalls.add(site);
+      if (site === run.steering.completedCall) value = OMITTED;
+    }
     if (param.type === 'Identifier') scope.declare(param.name, value);
     else yield* bind(param, value, scope, 'declare');
   }

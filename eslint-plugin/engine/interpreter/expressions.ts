@@ -14,7 +14,7 @@ import { asNumber, asString, binary, unary } from './operators.js';
 import { bind, readVariable, referTo } from './patterns.js';
 import type { Scope } from './scope.js';
 import { functionValue } from './statements.js';
-import { defaultArm, hasTokenFallback, isEmptyFallback } from './steering.js';
+import { defaultArm, defaultConjunct, hasTokenFallback, isEmptyFallback } from './steering.js';
 import { buildsSchema, literalEntriesOf } from './tables.js';
 import { concat, constant, listOf, plainObject, TRUE, UNDEFINED, unknown, type Value } from './values.js';
 
@@ -247,7 +247,7 @@ const EVALUATORS: Evaluators = {
         : approximateFallback(value, yield* evaluate(right, scope));
     if (operator !== '&&' && initialisesGlobal(value, right)) return yield* evaluate(right, scope);
     // In `body.id || ''`, the value is present by default.
-    const byDefault = operator === '&&' || isEmptyFallback(right);
+    const byDefault = operator === '&&' ? defaultConjunct(left, scope) : isEmptyFallback(right);
     if (!needsRight(operator, value, left, scope, byDefault)) return value;
     const second = yield* evaluate(right, scope);
     return operator === '&&' ? second : approximateFallback(value, second);

@@ -141,6 +141,8 @@ export class Run extends PathCondition {
   exit: Marker | null = null;
   /** The call expressions that were evaluated. */
   readonly reachedCalls: Set<Node> = new Set<Node>();
+  /** The calls that leave a parameter of a lock's function undefined. */
+  readonly incompleteCalls: Set<Node> = new Set<Node>();
   /** The jumps and compound statements that were started, each with the number of branches before its first start. */
   readonly reachedStatements: Map<Node, number> = new Map<Node, number>();
   /** The calls and array literals with a spread of unknown length. They may have more items than the run saw. */

@@ -18,8 +18,9 @@ import { isArgument } from './approximations.js';
 import { declaredBy } from './definitions.js';
 import { identifiersIn } from './facts.js';
 import { readVariable } from './patterns.js';
+import type { Run } from './run.js';
 import type { Scope } from './scope.js';
-import { hasFresh, isNullish, leavesOf, type Value } from './values.js';
+import { hasFresh, isNullish, leavesOf, unknown, type Value } from './values.js';
 
 /** The part of a plan that selects the path. */
 export interface Steering {
@@ -33,7 +34,16 @@ export interface Steering {
   readonly until?: Node | undefined;
   /** The ordinal, from 1, of the external call that fails. */
   readonly failingCall?: number;
+  /** Until the goal is reached, an `if` without `else` is skipped by default, such as `if (!name) errors.push(…)`. */
+  readonly skipsOptional?: boolean;
+  /** A call whose missing arguments are replaced by `OMITTED`. */
+  readonly completedCall?: Node;
+  /** The index, among the run's delays, of a timer that fires before any other. */
+  readonly earlyDelay?: number;
 }
+
+/** Stands for an argument that the program does not pass. */
+export const OMITTED = unknown('omitted argument', 'parameter', { name: 'token' });
 
 /** A value parsed or computed from the competitor's token is truthy, as the token is. Null for any other value. */
 export function truthFromCompetitor(value: Value): boolean | null {
@@ -68,7 +78,18 @@ export function defaultBranch(node: TSESTree.IfStatement, scope: Scope): boolean
     return true;
   if (!alternate && onlyWarns(consequent)) return false;
   if (externals.prefersBranch(consequent, scope)) return true;
+  if (!alternate && isSkipping(scope.run)) return false;
   return !exitsBlock(consequent) && !(alternate && externals.prefersBranch(alternate, scope));
+}
+
+const isSkipping = ({ steering: { skipsOptional, goal }, reachedCalls }: Run): boolean =>
+  !!skipsOptional && !!goal && !reachedCalls.has(goal);
+
+/** The default for the left side of `&&`. It holds, unless the run means to skip the `if` whose test it is part of. */
+export function defaultConjunct(left: Node, { run }: Scope): boolean {
+  if (!isSkipping(run)) return true;
+  const user = ancestorsOf(left).find(({ type }) => type !== 'LogicalExpression');
+  return user?.type !== 'IfStatement' || !!user.alternate || contains(user, run.steering.goal ?? left);
 }
 
 const returnsFalsy = (statement: Node | undefined): boolean =>

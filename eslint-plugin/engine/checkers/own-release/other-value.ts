@@ -7,6 +7,7 @@ import { callStack, triesToRelease, usesOf, type Report } from '../../explore/ke
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import type { Trace } from '../../explore/trace.js';
 import { isSameText } from '../../interpreter/spelling.js';
+import { OMITTED } from '../../interpreter/steering.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import { dialectOf, libraryOfPackage } from '../../knowledge/clients.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
@@ -82,6 +83,7 @@ export function offersStoredValue({ command, checks }: GuardedRelease, trace: Tr
 
 function judgeCheck(check: OwnerCheck, release: Command, trace: Trace): boolean | null {
   const { stored, offered } = check;
+  if (derivesFrom(offered, OMITTED)) return false;
   const isOneRequest = isSameRequest(release, check.keyState.acquire, trace);
   const isSame = isSameText(stored, offered, symbolicKeyOf);
   if (isSame) return true;
@@ -131,6 +133,7 @@ const isHandedOut = (part: Value, { events }: Trace): boolean =>
 /** The finding stands where the wrong value enters: at the outermost call that passes it on unchanged. */
 export function describeOtherValue({ command, checks }: GuardedRelease, held: KeyState): Report {
   const check = checks.at(-1);
+  const { completedCall } = command.activation.run.steering;
   const owner = commonCall(held.acquire, command);
   const outermost = siteIn(owner, command);
   const compared = check && findOutermostArgument(command, check.offered, outermost);
@@ -139,14 +142,15 @@ export function describeOtherValue({ command, checks }: GuardedRelease, held: Ke
   const read =
     test && (command.callStack.find((call) => functionAround(call) === functionAround(test)) ?? command.site);
   const operand = read && test.type === 'BinaryExpression' ? findOffered(test, read) : null;
-  const site = read ?? compared?.call ?? (isOmitted ? outermost : command.site);
+  const incomplete = check && derivesFrom(check.offered, OMITTED) ? completedCall : undefined;
+  const site = incomplete ?? read ?? compared?.call ?? (isOmitted ? outermost : command.site);
   return {
     defect: 'otherValueCompared',
     site,
     details: { acquire: siteIn(owner, held.acquire), release: outermost },
     values: {
       stored: findOutermostArgument(held.acquire, held.value, siteIn(owner, held.acquire))?.argument ?? null,
-      compared: operand ?? compared?.argument ?? null,
+      compared: incomplete ? null : (operand ?? compared?.argument ?? null),
     },
   };
 }
