@@ -300,7 +300,8 @@ export function unary(operator: TSESTree.UnaryExpression['operator'], value: Val
       return typeOf(is);
     default: {
       const number = asConstant(is, scope);
-      if (!number) return unknown(`${operator}${is.id}`, 'computed', { from: [is] });
+      if (!number)
+        return unknown(`${operator}${is.id}`, 'computed', { name: `unary ${operator}`, from: [is] });
       if (operator === '+') return asNumber(number, scope);
       return calculate(operator === '-' ? (_, b: number) => -b : (_, b: number) => ~b, number, number, scope);
     }

@@ -15,6 +15,7 @@ type Trait =
 
 /** Named as the messages of the rules are. */
 const DEFECTS = {
+  abandonedWait: ['keepsExclusion', 'followUp'],
   blindDelete: ['ofCommand'],
   blindRenew: ['ofCommand'],
   businessValue: ['token'],
@@ -63,6 +64,7 @@ const DEFECTS = {
   staleRead: ['followUp'],
   swallowedLoss: [],
   throwsLocked: ['keepsExclusion', 'followUp'],
+  timestampTtl: ['keepsExclusion', 'followUp'],
   unawaitedWork: [],
   uncheckedAcquire: [],
   uncheckedRelease: ['ofCommand', 'keepsExclusion', 'followUp'],

@@ -54,7 +54,7 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
       en: 'Give the SET a TTL, and write its options in the call itself',
       zh: '请给 SET 加上 TTL，并把选项直接写在调用中',
     },
-    refutedBy: ['endlessRenewal', 'missingExpiry', 'nonAtomicExpiry', 'refusedTtl'],
+    refutedBy: ['endlessRenewal', 'missingExpiry', 'nonAtomicExpiry', 'refusedTtl', 'timestampTtl'],
   },
   releases: {
     title: { en: 'Its own release succeeds', zh: '自己的释放能成功' },
@@ -91,7 +91,7 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
       en: 'Start a `try` directly after the acquire. Release in its `finally`, or only in its `catch` if a later request releases the lock',
       zh: '请在加锁之后紧接着开始 `try`，并在它的 `finally` 中释放锁；如果由之后的请求释放，则只在 `catch` 中释放',
     },
-    refutedBy: ['exitsLocked', 'leavesLocked', 'neverReleased', 'throwsLocked'],
+    refutedBy: ['abandonedWait', 'exitsLocked', 'leavesLocked', 'neverReleased', 'throwsLocked'],
   },
   sparesSuccessor: {
     title: { en: 'It spares the next holder', zh: '不会破坏下一个持有者的锁' },

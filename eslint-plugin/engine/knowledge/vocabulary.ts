@@ -209,3 +209,13 @@ export const isSecretName: NameTest = words('code|pin|secret|token|state|challen
 export const isSendingName = words(
   'add|enqueue|send|publish|dispatch|schedule|produce|trigger|[lr]? ?push|xadd',
 );
+
+/** True for a function that counts, such as `countUsers`, `estimatedSize` or Redis's `llen`. */
+export const isCountName: NameTest = words('^count', '(?:count|length|size|total|[hlx]len|[sz]card)$');
+
+/** True for a function whose product outlives the call, such as `enqueue`, `createSandbox` or `startSession`. */
+export const createsLastingThing: NameTest = words(
+  '^(?:add|set)$',
+  '^(?:create|launch|provision|start)',
+  'enqueue\\w*|schedule\\w*',
+);

@@ -6,8 +6,8 @@ import { functionsIn } from '../interpreter/external-calls.js';
 import { raise } from '../interpreter/flow.js';
 import { setProperty } from '../interpreter/members.js';
 import { bind } from '../interpreter/patterns.js';
-import { finish } from '../interpreter/promises.js';
-import type { ExternalCall } from '../interpreter/run.js';
+import { finish, pending, resolve } from '../interpreter/promises.js';
+import type { ExternalCall, Run } from '../interpreter/run.js';
 import type { Timer } from '../interpreter/scheduler.js';
 import {
   boundedId,
@@ -188,8 +188,7 @@ export class Platform {
         site,
         scope,
       );
-    if (waits && functionsIn(args).length === 0)
-      return recordDelay(call, args[0], unknown(activation.idAt(site), 'result', { name, from: args }));
+    if (waits && functionsIn(args).length === 0) return recordDelay(call, args[0], sleep(call));
     if ((isPure || derives) && functionsIn(args).length === 0) {
       const from = isPure && call.self && call.self.kind !== 'constant' ? [call.self, ...args] : args;
       const result = unknown(
@@ -227,6 +226,7 @@ export class Platform {
         return timer;
       }
     }
+    const isEarly = name === 'setTimeout' && isEarlyDelay(run);
     if (name === 'setTimeout') recordDelay({ site, scope }, delay, timer);
     const action = (): void => {
       run.markSettled(timer);
@@ -234,7 +234,9 @@ export class Platform {
     };
     // A timer started at load time matters only while there is a lock to renew.
     const isDue = run.loading ? this.isLocked : undefined;
-    const { cancel } = run.scheduler.timer(ms, name === 'setInterval', reachesLock, action, isDue);
+    const { cancel } = isEarly
+      ? run.scheduler.timer(0, false, true, action)
+      : run.scheduler.timer(ms, name === 'setInterval', reachesLock, action, isDue);
     if (name === 'setInterval') run.activeIntervals.add(site);
     this.timers.set(timer.id, {
       cancel: () => {
@@ -290,6 +292,20 @@ export function platformMember(of: Unknown, name: string): Value | undefined {
   if (path === 'process.threadId') return fresh('counter', 'thread', 'perRequest');
   if (path.startsWith('process.env.')) return unknown(path, 'global', { name, path: [...of.path, name] });
   return undefined;
+}
+
+/** True if the plan lets the next delay end before any other. */
+const isEarlyDelay = ({ delays, loading, steering }: Run): boolean =>
+  !loading && delays.length === steering.earlyDelay;
+
+/** A sleep takes as long as other external work, unless the plan ends it early. */
+function sleep({ scope: { run, activation }, site, name, args }: ExternalCall): Value {
+  if (!isEarlyDelay(run)) return unknown(activation.idAt(site), 'result', { name, from: args });
+  const promise = pending(activation.idAt(site));
+  run.scheduler.timer(0, false, true, () => {
+    resolve(run, promise, args[1] ?? UNDEFINED);
+  });
+  return promise;
 }
 
 /** @returns `handle`, which ends the delay when it is marked as settled */

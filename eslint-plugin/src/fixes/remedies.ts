@@ -8,6 +8,11 @@ const REMEDIES: readonly (Text & { readonly messageIds: readonly string[] })[] =
     zh: '请用脚本释放，只在键仍保存着自己的令牌时删除',
   },
   {
+    messageIds: ['abandonedWait'],
+    en: 'test a deadline before each retry, instead of rejecting from a timer',
+    zh: '请在每次重试之前检查截止时间，而不是在定时器里 reject',
+  },
+  {
     messageIds: ['blindRenew', 'compareThenRenew'],
     en: 'renew by a script that compares the token first',
     zh: '请用先比较令牌的脚本续期',
@@ -124,6 +129,11 @@ const REMEDIES: readonly (Text & { readonly messageIds: readonly string[] })[] =
     messageIds: ['purgedLock'],
     en: "give the lock's key a prefix that the pattern does not match",
     zh: '请给锁的键换一个不会被该模式匹配的前缀',
+  },
+  {
+    messageIds: ['timestampTtl'],
+    en: 'pass the duration alone, or send the time with EXAT, PXAT or EXPIREAT',
+    zh: '请只传入时长，或者用 EXAT、PXAT、EXPIREAT 发送时间点',
   },
   {
     messageIds: ['refusedTtl'],

@@ -90,6 +90,14 @@ const OUTLIVES = step('outlives', null, 'works past the TTL', '执行时间超�
 const SCRIPT_FAILS = harm('throws', 'site', 'runs the script, which fails', '执行脚本失败');
 
 const SCENARIOS = {
+  abandonedWait: {
+    steps: [
+      STEPS_OF_B.isRefused,
+      step('leaves', 'site', 'gives up at this timeout', '在这里超时，放弃等待'),
+      harm('takes', 'acquire', 'retries all the same, and acquires the lock', '仍然继续重试，并且加锁成功'),
+    ],
+    ...STAYS_HELD,
+  },
   cancellableRelease: {
     steps: [
       ACQUIRE,
@@ -135,6 +143,14 @@ const SCENARIOS = {
       'lockedUntilExpiry',
       'If A crashes, no request gets the lock until it expires.',
       '如果 A 崩溃，锁过期之前其他请求都无法加锁。',
+    ),
+  },
+  timestampTtl: {
+    steps: [harm('takes', 'site', 'sends a point in time as the TTL', '把一个时间点当作 TTL 发送')],
+    ...costs(
+      'lockedUntilExpiry',
+      'If A crashes, no request gets the lock for decades.',
+      '如果 A 崩溃，其他请求几十年内都无法加锁。',
     ),
   },
   tooShort: expiresEarly('is still working when the TTL ends', '还在执行，TTL 已到期'),

@@ -11,7 +11,7 @@ import type { Node } from '../support/types.js';
 import { orderingProblems } from './ordering.js';
 
 export default defineRule<
-  'wrongUnit' | 'refusedTtl' | 'shorterThanLimit' | 'tooLong' | 'tooShort' | 'waitExceedsTtl'
+  'wrongUnit' | 'refusedTtl' | 'shorterThanLimit' | 'timestampTtl' | 'tooLong' | 'tooShort' | 'waitExceedsTtl'
 >({
   name: 'no-guessed-ttl',
   description: {
@@ -66,6 +66,10 @@ export default defineRule<
       en: '`maxDuration` lets this route run for {{limit}} ms, but {{key}} expires after {{ms}} ms and is not renewed: B can acquire it while A still works.',
       zh: '`maxDuration` 允许这个路由运行 {{limit}} 毫秒，而 {{key}} 在 {{ms}} 毫秒后过期且没有续期：A 还在执行时，B 就能加锁。',
     },
+    timestampTtl: {
+      en: 'This TTL of {{key}} is a point in time, but Redis reads it as a duration: if the holder crashes, the key stays for decades.',
+      zh: '{{key}} 的这个 TTL 是一个时间点，Redis 却把它当作时长：持有者一旦崩溃，这个键会保留几十年。',
+    },
     waitExceedsTtl: {
       en: 'With this call the request can wait {{ms}} ms, but {{key}} expires after {{ttl}} ms and is not renewed: B can acquire it while A still works.',
       zh: '算上这次调用，请求可能等待 {{ms}} 毫秒，而 {{key}} 在 {{ttl}} 毫秒后过期且没有续期：A 还在执行时，B 就能加锁。',
@@ -99,6 +103,7 @@ export default defineRule<
     }
     for (const problem of orderingProblems(locks, 'refusedTtl'))
       report({ ...problem, data: describeRefusedTtl(sourceCode.getText(problem.node), problem.finding) });
+    orderingProblems(locks, 'timestampTtl').forEach(report);
     const p99 = Number(options.p99Ms);
     const readsLimit = !language && (options.checkLongTtl === true || options.checkMaxDuration === true);
     const limitOf = lazy(() => (readsLimit ? maxDurationMsOf(sourceCode.ast) : null));

@@ -6,6 +6,7 @@ import { quote } from './messages.js';
 import { orderingProblems } from './ordering.js';
 
 export default defineRule<
+  | 'abandonedWait'
   | 'cancellableRelease'
   | 'exitsLocked'
   | 'floatingRelease'
@@ -42,6 +43,10 @@ export default defineRule<
     },
   },
   messages: {
+    abandonedWait: {
+      en: 'This timeout ends the wait for {{key}}, but not the retries. A later one acquires it, and nothing releases it: {{consequence}}.',
+      zh: '这个超时结束了对 {{key}} 的等待，却没有停止重试。之后的某次重试会加锁成功，而没有代码释放它：{{consequence}}。',
+    },
     cancellableRelease: {
       en: 'This release of {{key}} uses a context that can be cancelled: {{consequence}}. Use `context.WithoutCancel`.',
       zh: '释放 {{key}} 所用的 context 可能在执行期间被取消，届时命令不会发到 Redis，{{consequence}}。请使用 `context.WithoutCancel`。',
@@ -82,6 +87,7 @@ export default defineRule<
   check({ locks, language, options, report }) {
     const leaks = orderingProblems(
       locks,
+      'abandonedWait',
       'cancellableRelease',
       'exitsLocked',
       'leavesLocked',

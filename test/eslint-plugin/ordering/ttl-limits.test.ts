@@ -50,6 +50,65 @@ expectReports('no-guessed-ttl', {
   ]),
 });
 
+const TIMESTAMP = '// ! timestampTtl';
+
+expectReports('no-guessed-ttl', {
+  'a deadline that a wrapper passes on': `
+    await locked(key, Date.now() + 8000, () => wallets.charge(id)); ${TIMESTAMP}`,
+  'a deadline in a renewal': `
+    const token = randomUUID();
+    if (!(await redis.set(key, token, 'EX', 20, 'NX'))) return;
+    try {
+      await wallets.charge(id);
+      await redis.pexpire(key, Date.now() + 20_000); ${TIMESTAMP}
+    } finally { await redis.eval(UNLOCK, 1, key, token); }`,
+  ...each(
+    [
+      "'PX', Date.now() + amount",
+      "'PX', new Date().getTime() + 8000",
+      "'PX', +new Date() + 8000",
+      "'PX', new Date(Date.now() + 8000).getTime()",
+      "'EX', Math.ceil((Date.now() + amount) / 1000)",
+      "'EX', String(Math.round(Date.now() / 1000) + amount + 1)",
+    ],
+    TIMESTAMP,
+  ),
+  ...each([
+    "'PXAT', Date.now() + amount",
+    "'EXAT', Math.floor(Date.now() / 1000) + 20",
+    "'PX', amount.endsAt - Date.now()",
+    "'PX', Date.now() + 8000 - amount.startedAt",
+    "'PX', Date.now() + 8000 + -amount.startedAt",
+    "'PX', 8000 + (Date.now() % 1000)",
+    "'PX', Math.min(Date.now() + amount, 8000)",
+    "'PX', Math.ceil(performance.now()) + 8000",
+    "'PX', (await redis.pttl(id)) + 8000",
+    "'EX', (Math.floor(Date.now() / 60_000) + 1) * 60 - Math.floor(Date.now() / 1000)",
+  ]),
+});
+
+expectReports('no-guessed-ttl', {
+  ...each(
+    ["'EX', Math.max((await wallets.countEntries(id)) / 1000, 90)", "'EX', 20 + (await redis.llen(id)) / 50"],
+    REFUSED,
+  ),
+  ...each([
+    "'EX', Math.ceil((await wallets.countEntries(id)) / 1000)",
+    "'EX', (await wallets.leaseMs(id)) / 1000",
+    "'EX', amount.batchSize / 10",
+  ]),
+});
+
+expectReports('no-guessed-ttl', {
+  'the lifetime of a sandbox': `await locked(key, 8000, () => pool.sandboxes.create(id, { timeoutMs: 600_000 }));`,
+  'the lifetime of a session': `await locked(key, 8000, () => pool.startSession({ timeout: 600_000 }));`,
+  'the limit of a request that is named create': `import OpenAI from 'openai';
+    const ai = new OpenAI();
+    export async function answer(key, input) {
+      await locked(key, 8000, () => ai.responses.create({ input }, { timeout: 600_000 })); // ! waitExceedsTtl
+    }`,
+});
+
 const HELPER = `${CLIENT}
 export async function enter(key, ms = 20_000) {
   const token = crypto.randomUUID();

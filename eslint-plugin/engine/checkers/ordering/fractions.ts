@@ -4,7 +4,9 @@
  * The number is read as a sum of terms. Counts and times take every integer value, so `items.length / 50` is a fraction 49 times in
  * 50. Any other unknown is taken to be a round number, so `ttlMs / 1000` is whole.
  */
+import type { Run } from '../../interpreter/run.js';
 import { derivesFrom, unwrapTemplate, type Unknown, type Value } from '../../interpreter/values.js';
+import { isCountName } from '../../knowledge/vocabulary.js';
 import { lastName, receiverName } from '../../syntax.js';
 
 interface Term {
@@ -15,8 +17,8 @@ interface Term {
 }
 
 /** From 0 for a number that is always whole, or of which nothing is known, to 1 for one that never is. */
-export function shareOfFractions(value: Value): number {
-  const terms = termsOf(value, MAX_DEPTH);
+export function shareOfFractions(value: Value, run: Run): number {
+  const terms = termsOf(value, run, MAX_DEPTH);
   if (value.kind === 'constant') return terms.some(({ factor }) => factor % 1 !== 0) ? 1 : 0;
   // In `now - now % 1000`, an operation that was not followed makes the count or time round.
   const isCancelled = (term: Term): boolean =>
@@ -48,19 +50,22 @@ function shareOfTerm({ kind, factor }: Term): number {
 /** Allows for the rounding errors of this estimate. */
 const isWhole = (amount: number): boolean => !(Math.abs(amount - Math.round(amount)) > 1e-9);
 
-function termsOf(given: Value, depth: number): Term[] {
+function termsOf(given: Value, run: Run, depth: number): Term[] {
   const value = unwrapTemplate(given);
   if (value.kind === 'constant' && Number.isFinite(Number(value.value)))
     return [{ kind: 'one', value, factor: Number(value.value) }];
+  if (isFetchedCount(value, run)) return [{ kind: 'integer', value, factor: 1 }];
   const isComputed = value.kind === 'unknown' && value.origin === 'computed' && depth > 0;
   return (
-    (isComputed ? termsOfOperation(value, depth - 1) : null) ?? [{ kind: kindOf(value), value, factor: 1 }]
+    (isComputed ? termsOfOperation(value, run, depth - 1) : null) ?? [
+      { kind: kindOf(value), value, factor: 1 },
+    ]
   );
 }
 
 /** Null for an operation that is not followed, such as rounding. */
-function termsOfOperation(value: Unknown, depth: number): Term[] | null {
-  const operands = value.from.map((operand) => termsOf(operand, depth));
+function termsOfOperation(value: Unknown, run: Run, depth: number): Term[] | null {
+  const operands = value.from.map((operand) => termsOf(operand, run, depth));
   const [left = [], right = []] = operands;
   const [a, b] = [constantOf(left), constantOf(right)];
   const isReal = operands.flat().some(({ kind }) => kind === 'real');
@@ -97,6 +102,10 @@ const constantOf = ([only, another]: readonly Term[]): number | null =>
 
 const scale = (terms: readonly Term[], by: number): Term[] =>
   terms.map((term) => ({ ...term, factor: term.factor * by }));
+
+/** `await countRows()`. A size that is not fetched is usually a setting, and so a round number. */
+const isFetchedCount = ({ id }: Value, { settledAt, events }: Run): boolean =>
+  settledAt.has(id) && events.some(({ result, site }) => result?.id === id && isCountName(lastName(site)));
 
 function kindOf(value: Value): Term['kind'] {
   if (value.kind === 'unknown')

@@ -5,11 +5,13 @@
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { isLock, type ClassifiedKey } from '../../classify/index.js';
 import { keyOnPath } from '../../classify/key-on-path.js';
+import { isWaiterNote } from '../../classify/waiter-note.js';
 import { annotationOf, matchesSetting } from '../../explore/candidates.js';
 import type { KeyContext } from '../../explore/key-context.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { sharedPattern } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
+import { checkAbandonedWait } from './abandoned-wait.js';
 import { exploreErrorHandlers } from './failing-work.js';
 import { checkFloatingRelease } from './floating-release.js';
 import { checkLockLeaks } from './lock-leak.js';
@@ -22,13 +24,22 @@ import { checkRefusedTtl } from './refused-ttl.js';
 import { checkReleaseBeforeCommit } from './release-before-commit.js';
 import { openSection } from './section.js';
 import { checkStaleRead } from './stale-read.js';
+import { checkTimestampTtl } from './timestamp-ttl.js';
 import { checkTtlUnit } from './ttl-unit.js';
 import { checkUnawaitedWork } from './unawaited-work.js';
 
 const FOR_ANY_LOCK = [checkPrivateKey, checkReleaseBeforeCommit, checkStaleRead, checkUnawaitedWork];
 
 /** These need to know how the lock refuses, expires and fails, which an unreadable wrapper hides. */
-const FOR_READABLE_LOCK = [checkFloatingRelease, checkLongWait, checkPurge, checkRefusedTtl, checkTtlUnit];
+const FOR_READABLE_LOCK = [
+  checkAbandonedWait,
+  checkFloatingRelease,
+  checkLongWait,
+  checkPurge,
+  checkRefusedTtl,
+  checkTimestampTtl,
+  checkTtlUnit,
+];
 
 /** @returns the locks that have a finding and are not among `keys` */
 export function checkOrdering(
@@ -76,7 +87,8 @@ export function findOtherPaths(
       if (!lock || classified.has(keyState)) return [];
       const isExcluded =
         annotationOf(acquire, trace) === 'not-a-lock' || matchesSetting(key, 'ignoreKeys', trace);
-      return isExcluded ? [] : { ...lock, ...keyOnPath(trace, keyState, traces) };
+      const path = keyOnPath(trace, keyState, traces);
+      return isExcluded || isWaiterNote(path) ? [] : { ...lock, ...path };
     }),
   );
 }

@@ -4,6 +4,7 @@ import { localSite } from '../../explore/sites.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { Run, TraceEvent } from '../../interpreter/run.js';
 import type { Value } from '../../interpreter/values.js';
+import { createsLastingThing } from '../../knowledge/vocabulary.js';
 import { propertyIn } from '../../models/databases/updates.js';
 import { ancestorsOf, boundNames, contains, isFunction, lastName, type Node } from '../../syntax.js';
 import { timeToLive } from '../time-to-live.js';
@@ -110,9 +111,21 @@ const isConcurrent = ({ owner }: Section, wait: Located): boolean =>
       (call !== wait.site && promiseUseOf(call) === 'kept'),
   );
 
-/** The timeout of a queued job or a cache entry does not bound the call that creates it. */
-function timeoutsOf({ kind, name, site, values, self }: TraceEvent): readonly Value[] {
-  if (kind !== 'call' || /^new |(?:\b(?:add|set)|enqueue\w*|schedule\w*)$/i.test(name)) return [];
+/** The SDKs in which `create` is the request itself, and `timeout` always its limit. */
+const REQUEST_SDKS: ReadonlySet<string | null> = new Set([
+  '@anthropic-ai/sdk',
+  'groq-sdk',
+  'openai',
+  'stripe',
+]);
+
+const boundsEveryRequest = (callee: Value | undefined): boolean =>
+  callee?.kind === 'unknown' && REQUEST_SDKS.has(callee.module);
+
+/** The timeout of a queued job, a cache entry or a sandbox does not bound the call that creates it. */
+function timeoutsOf({ kind, name, site, values, self, callee }: TraceEvent): readonly Value[] {
+  if (kind !== 'call' || name.startsWith('new ')) return [];
+  if (createsLastingThing(lastName(site)) && !boundsEveryRequest(callee)) return [];
   if (name === 'AbortSignal.timeout' || name === 'context.WithTimeout') return values.slice(-1);
   if (/^(?:p|with)Timeout$/.test(lastName(site)))
     return values.slice(1, 2).map((limit) => propertyIn(limit, 'milliseconds') ?? limit);

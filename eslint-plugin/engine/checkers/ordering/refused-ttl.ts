@@ -1,5 +1,5 @@
 /** Reports a TTL that Redis refuses, because it is no positive integer. */
-import { callStack, hasEffect } from '../../explore/key-context.js';
+import { callStack } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { derivesFrom, somePart, type Value } from '../../interpreter/values.js';
@@ -8,22 +8,18 @@ import type { Command, Ttl } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { shareOfFractions } from './fractions.js';
 import { reportOrder, type Section } from './section.js';
-import { findTtlArguments } from './ttl-arguments.js';
+import { findTtlArguments, listTtls } from './ttl-arguments.js';
 
 /** A TTL that is a fraction less often than this, such as `items.length / 2`, is only a likely defect. */
 const NEARLY_ALWAYS = 0.8;
 
 export function checkRefusedTtl(section: Section): void {
-  const { baselineTrace, keyState, uses } = section;
+  const { baselineTrace } = section;
   // In Go and Java, the quotient of two integers is an integer.
   if (baselineTrace.context.hasThreads) return;
-  const renewals = uses.filter((use) => hasEffect(use, 'extend') && use.command !== keyState.expiry);
-  for (const [command, ttl] of [
-    [keyState.expiry, keyState.ttl] as const,
-    ...renewals.map(({ command, effect }) => [command, effect.ttl] as const),
-  ]) {
-    if (!command || !ttl || !TTL_OPTIONS.has(ttl.unit) || mayBeConverted(command)) continue;
-    const share = isAlwaysInvalid(command, section) ? 1 : shareOfFractions(ttl.value);
+  for (const { command, ttl } of listTtls(section)) {
+    if (!TTL_OPTIONS.has(ttl.unit) || mayBeConverted(command)) continue;
+    const share = isAlwaysInvalid(command, section) ? 1 : shareOfFractions(ttl.value, baselineTrace.run);
     const site = share > 0 && !isTestedForFraction(ttl.value, baselineTrace) && findSite(command, ttl);
     if (site)
       reportOrder(section, { defect: 'refusedTtl', site, related: command, isLikely: share < NEARLY_ALWAYS });
@@ -77,7 +73,7 @@ function findSite(command: Command, ttl: Ttl): Node | null {
   const isCause = (arg: Value): boolean =>
     ttl.value.kind === 'constant'
       ? arg.kind === 'constant' && typeof arg.value === 'number'
-      : derivesFrom(ttl.value, arg) && shareOfFractions(arg) > 0;
+      : derivesFrom(ttl.value, arg) && shareOfFractions(arg, command.activation.run) > 0;
   const helper = callStack(command).find((call) => call.site === site);
   return site === command.site || helper?.args.some(isCause) ? site : null;
 }

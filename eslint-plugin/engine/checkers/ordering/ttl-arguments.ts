@@ -1,10 +1,10 @@
 /** Follows a lock's TTL from its command back through the wrappers that pass it on or convert it. */
 import { argumentNode } from '../../explore/arguments.js';
-import { callStack } from '../../explore/key-context.js';
+import { callStack, hasEffect, type KeyContext } from '../../explore/key-context.js';
 import { unwrapTemplate, type Value } from '../../interpreter/values.js';
 import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
+import type { Command, KeyState, Ttl } from '../../models/redis/server.js';
 import { childrenOf, lastName, propertyName, type Node } from '../../syntax.js';
 
 interface Duration {
@@ -18,6 +18,15 @@ export interface TtlArgument extends Pick<Duration, 'msPerUnit'> {
   /** NaN unless it is a constant. */
   readonly amount: number;
 }
+
+/** The lock's first TTL and those of its renewals, each with the command that sends it. */
+export const listTtls = ({ keyState, uses }: KeyContext): { command: Command; ttl: Ttl }[] =>
+  [
+    { command: keyState.expiry, ttl: keyState.ttl },
+    ...uses
+      .filter((use) => hasEffect(use, 'extend') && use.command !== keyState.expiry)
+      .map(({ command, effect }) => ({ command, ttl: effect.ttl })),
+  ].flatMap(({ command, ttl }) => (command && ttl ? { command, ttl } : []));
 
 /** The expressions of the analysed file that supply the TTL, outermost first. */
 export function findTtlArguments({ expiry, ttl }: Pick<KeyState, 'expiry' | 'ttl'>): TtlArgument[] {

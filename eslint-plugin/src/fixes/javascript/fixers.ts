@@ -108,6 +108,7 @@ const checkAcquire = ({ reportedCall, file, lock }: Located): Candidate =>
 const WHOLE_LOCK: Fixer = { rewritesLock: true, offersWithLock: true };
 
 const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
+  abandonedWait: null,
   blindDelete: WHOLE_LOCK,
   blindRenew: {
     ...WHOLE_LOCK,
@@ -197,6 +198,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   staleRead: { otherwise: 'yourData' },
   swallowedLoss: { write: inTrace(({ reportedCall }) => rethrowLoss(reportedCall.call)) },
   throwsLocked: { write: releaseInFinally, otherwise: 'workNotInTry' },
+  timestampTtl: null,
   tooLong: { otherwise: 'unknownDuration' },
   tooShort: { otherwise: 'unknownDuration' },
   unawaitedWork: {
