@@ -12,6 +12,6 @@ export { createEslint } from './eslint.js';
 export { planTest } from './init-test/plan.js';
 export { linesOf, runsBetween } from './lines.js';
 export { addRuntime, findRuntimeSpec, manifestFor, parseManifest, removeRuntime } from './manifest.js';
-export { ancestorsOf, findRepository, readOrEmpty, relativePath } from './paths.js';
+export { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
 export { findInstallRoot, installingAll, listLockFiles } from './project.js';
 export { LANGUAGES } from './texts/index.js';
