@@ -77,6 +77,7 @@ import {
   isWrittenUnderLock,
 } from './look-alikes.js';
 import { hasLockingCaller, isSetNxWrapper } from './names.js';
+import { worksWhenRedisFails } from './redis-failure.js';
 import { storesFlag, storesHeartbeat } from './stored-value.js';
 import {
   hasOnlyFailingPaths,
@@ -223,6 +224,7 @@ const ACQUIRE_ONLY: Section = {
     ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
     ['undecided', 'noReleaseFound', hasSignOfRelease],
     ['notALock', 'leftToExpire', isCooldownThroughHelper],
+    ['likely', 'excludesCompetitor', worksWhenRedisFails],
     ['undecided', 'noReleaseFound', hasAnySignOfLock],
   ],
   otherwise: ['notALock', 'leftToExpire'],
