@@ -17,7 +17,7 @@ import type { Trace } from '../explore/trace.js';
 import { derivesFrom, isParameter, leavesOf, type Value } from '../interpreter/values.js';
 import type { BasisName } from '../knowledge/basis.js';
 import { isOwnerName } from '../knowledge/vocabulary.js';
-import { patternOf } from '../models/redis/keys.js';
+import { dependsOnInput, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
@@ -25,7 +25,7 @@ import { storesOwnerId } from './lifetime/hold.js';
 import { isReentry } from './non-atomic-acquire.js';
 import { isOwnedByProcess } from './process-owner.js';
 import { findTokenSite } from './token-site.js';
-import { tokenOf, valueDefectOf } from './token-sources.js';
+import { makerOf, tokenOf, valueDefectOf } from './token-sources.js';
 
 export function checkUniqueToken(lock: KeyContext): void {
   const defect = valueDefectOf(lock.keyState);
@@ -63,6 +63,9 @@ export function findTokenExemption(lock: KeyContext): BasisName | null {
   if (isOwnedByProcess(lock)) return 'singleHolder';
   const isOwnersWrite = creationKind(keyState) === 'write' && (isReentry(lock) || isCopied(keyState.value));
   if (isOwnersWrite) return 'stableOwner';
+  // What a hold gets from its request, as by `getUserId(request)`, is right both as a token and as the id of its owner.
+  if (lifetime === 'hold' && makerOf(keyState) === 'unknown' && dependsOnInput(keyState.value))
+    return 'stableOwner';
   if (lifetime === 'section' || !storesOwnerId(keyState, [lock])) return null;
   // All competitors for a key are the same owner if the key names it.
   return tokenOf(keyState).followsFromKey ? 'overlapNotFollowed' : 'stableOwner';

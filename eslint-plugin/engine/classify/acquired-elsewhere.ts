@@ -54,6 +54,7 @@ export function* findPreheldKeys(
     const released = findReleasedHold(trace, traces);
     if (released) yield released;
     yield* findRenewalsAfterRefusal(trace, traces);
+    yield* findRenewalOnOtherBranch(trace, isKnownLock);
     const isUnlock = isUnlockFunction(trace, traces);
     if ((trace.plan.branchOverrides && !isUnlock) || trace.plan.steps.length > 1) continue;
     const accesses = foreignAccesses(trace).filter(
@@ -117,6 +118,14 @@ function findRenewalsAfterRefusal(trace: Trace, traces: readonly Trace[]): HeldK
       hasEffect(use, 'extend') && unreached.includes(localSite(use.command));
     return held?.uses.some(isNewRenewal) ? held : [];
   });
+}
+
+/** A leader's `tick` renews in place of acquiring if it believes that it leads, which a run cannot know. */
+function findRenewalOnOtherBranch(trace: Trace, isKnownLock: (pattern: string) => boolean): HeldKey[] {
+  if (!trace.plan.branchOverrides || trace.server.acquired.length > 0 || trace.context.hasThreads) return [];
+  const access = foreignAccesses(trace).find(({ key }) => isKnownLock(patternOf(key)));
+  const held = access && replayAsHolder(trace, access);
+  return held?.uses.some((use) => hasEffect(use, 'extend')) ? [held] : [];
 }
 
 /** A `releaseLock(key)` in a file with an acquiring function: whatever it deletes is that lock. */

@@ -4,6 +4,7 @@ import {
   calledName,
   contains,
   functionName,
+  isFunction,
   isPromiseMethod,
   lastName,
   propertyName,
@@ -105,11 +106,14 @@ function callAll(callbacks: readonly Function[], call: ExternalCall): Value[] {
   return [];
 }
 
-/** `router.post('/orders', handler)`. The middleware of `use` is part of other routes' requests. */
-const isRoute = (site: Node): boolean =>
-  site.type === 'CallExpression' &&
-  !!routeOf(site)?.startsWith('/') &&
-  /^(?:get|post|put|patch|delete)$/.test(calledName(site));
+/** `router.post('/orders', handler)`, or tRPC's `{ order: procedure.mutation(handler) }`. The middleware of `use` is part of other routes' requests. */
+function isRoute(site: Node): boolean {
+  if (site.type !== 'CallExpression') return false;
+  const name = calledName(site);
+  return name === 'mutation' || name === 'query'
+    ? site.parent.type === 'Property' && site.arguments.every(isFunction)
+    : !!routeOf(site)?.startsWith('/') && /^(?:get|post|put|patch|delete)$/.test(name);
+}
 
 /** The running handler of a route. It is the last argument, after any middleware. */
 export function routeHandlerOf(call: Activation): Activation | undefined {

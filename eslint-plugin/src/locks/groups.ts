@@ -1,5 +1,5 @@
 /** A file's locks and unpaired commands as plain data, to be paired with those of other files. */
-import { comparesToken, isDeliberateRelease, isHold, isOwnerCheck } from 'lockproof-engine';
+import { comparesToken, isDeliberateRelease, isHold, isOwnerCheck, tokenOf } from 'lockproof-engine';
 import type { CommandGroup, GroupedCommand } from './pairing.js';
 import type { Range } from '../support/types.js';
 import type { FileLock, LockCall, Locks } from './index.js';
@@ -29,7 +29,8 @@ export function groupCommands(
     acts: [{ ...describe(role, lockCall, ttlMs), ...more }],
   });
   const holds = analysis.summary.acquiredOnly.filter(
-    ({ keyState, baselineTrace }) => !baselineTrace.context.hasThreads && isHold(keyState),
+    ({ keyState, baselineTrace, isKept }) =>
+      !baselineTrace.context.hasThreads && (isHold(keyState) || (isKept && tokenOf(keyState).isUnique)),
   );
   return [
     ...locks.map(({ acquire, releases, renewals, ttl, ...life }) => ({

@@ -24,6 +24,15 @@ export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFi
   return {
     taken: new Map(Object.entries(partners.taken)),
     released: new Map(Object.entries(partners.released)),
+    lifetimes: new Map(
+      settings.imports
+        ? Object.entries(partners.taken).flatMap(([pattern, taker]) =>
+            readGroups(model, taker).flatMap(({ pattern: other, acts: [first] }) =>
+              other === pattern && first?.keptAs ? [[pattern, first.keptAs] as const] : [],
+            ),
+          )
+        : [],
+    ),
     selfReleased: new Set(
       settings.imports
         ? Object.keys(partners.taken).filter((pattern) => isSelfReleased(model, pattern, path))

@@ -26,12 +26,13 @@ export function decideLifetimes(keys: readonly KeyOnPath[]): LifeOf {
     decided.set(id, life);
     return life;
   };
-  /** A release or a renewal by itself has the lifetime of its acquires. */
-  const ofRelease: LifeOf = ({ keyState }) => {
+  /** A release or a renewal by itself has the lifetime of its acquires, in this file or another. */
+  const ofRelease: LifeOf = ({ baselineTrace, keyState }) => {
     const acquires = keys
       .filter((other) => !isAcquiredElsewhere(other.keyState) && isSameKey(other.keyState, keyState))
       .map((other) => ({ ...ofAcquire(other), depth: other.keyState.acquire.callStack.length }));
-    return { lifetime: joinLifetimes(acquires), isKept: false };
+    const elsewhere = baselineTrace.context.crossFile?.lifetimes?.get(sharedPattern(keyState.pattern) ?? '');
+    return { lifetime: elsewhere ?? joinLifetimes(acquires), isKept: false };
   };
   return (key) => (isAcquiredElsewhere(key.keyState) ? ofRelease(key) : ofAcquire(key));
 }

@@ -6,9 +6,8 @@ import { callerNames } from '../../explore/names.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
-import { ancestorsOf, contains, type Node } from '../../syntax.js';
 import { makerOf } from '../token-sources.js';
-import { isOpenLoop } from '../two-requests/schedulers.js';
+import { isMainLoop, runsInPool } from '../two-requests/concurrency.js';
 import type { Course } from './course.js';
 
 interface Paths {
@@ -24,15 +23,17 @@ export function isLeadership({ keyState }: KeyOnPath, { courses, kept, onKey }: 
     .flatMap(mutationsOf)
     .filter((use) => hasEffect(use, 'extend'));
   const [hasProcessId, hasOneKey] = [makerOf(keyState) === 'process', !dependsOnInput(key)];
-  if (hasProcessId && renewals.some(({ command }) => isRenewedInTerms(acquire, command))) return true;
+  if (hasProcessId && hasOneKey && renewals.some(({ command }) => isRenewedInTerms(acquire, command)))
+    return true;
   const isKeptAlive = hasProcessId && hasOneKey && renewals.some(isHeartbeat);
   if (isKeptAlive && courses.every(leavesTimerRunning)) return true;
   // A call that never ends keeps its key too.
   if (!kept && courses.some(({ release, path }) => release ?? !path.baselineTrace.stopped)) return false;
   // `acquire`, `renew` and `release` without a caller may be a mutex as well. Only their names tell.
   if ([pattern, ...callerNames(acquire)].some(isElectionName)) return true;
-  const isRenewedByCandidate = renewals.some(({ command }) => shareFunction(command, acquire));
-  return isKeptAlive || ((hasProcessId || hasOneKey) && isRenewedByCandidate);
+  const ownRenewals = renewals.filter(({ command }) => shareFunction(command, acquire));
+  // The owner of a hold may come back to extend it too, but not from a timer.
+  return isKeptAlive || ownRenewals.some((use) => hasProcessId || hasOneKey || isHeartbeat(use));
 }
 
 /** A section stops its renewals when its work is over. */
@@ -56,13 +57,8 @@ function shareFunction(renewal: Command, acquire: Command): boolean {
   );
 }
 
-/** True for `while (running) { if (await acquire()) while (await renew()) await lead(); }`, whose terms follow each other. */
+/** True for `while (running) { if (await acquire()) await leadAndRenew(); }`, whose terms follow each other. */
 function isRenewedInTerms(acquire: Command, renewal: Command): boolean {
-  const loopsAround = ({ callStack: calls }: Command): Node[] =>
-    calls.flatMap(ancestorsOf).filter(isOpenLoop);
-  const [campaigns, around] = [loopsAround(acquire), loopsAround(renewal)];
-  return (
-    campaigns.some((loop) => around.includes(loop)) &&
-    around.some((loop) => !acquire.callStack.some((call) => contains(loop, call)))
-  );
+  const entry = callStack(acquire).findLast(({ fn }) => fn);
+  return !!entry && isMainLoop(acquire, renewal, entry) && !runsInPool(acquire);
 }

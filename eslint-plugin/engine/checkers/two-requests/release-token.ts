@@ -25,12 +25,13 @@ export function comparesUntracedValue(
     arg.id !== whole.id && isCutFromParts(arg) && !isCutFromParts(whole);
   const offered = release.args.filter((arg) => !isPiece(arg)).flatMap(leavesOf);
   if (own.length === 0 || offered.some((arg) => own.some((part) => derivesFrom(arg, part)))) return false;
-  const isBrought = (arg: Value): boolean =>
-    dependsOnInput(arg) || (lifetime === 'hold' && isFromRecord(arg));
-  return (
-    isSameRequest(release, acquire, baselineTrace) ||
-    !offered.some((arg) => isBrought(arg) && !derivesFrom(key, arg))
-  );
+  if (isSameRequest(release, acquire, baselineTrace)) return true;
+  if (lifetime !== 'hold') return !offered.some((arg) => dependsOnInput(arg) && !derivesFrom(key, arg));
+  const named = release.effects.map((effect) => effect.key.id);
+  return !release.args
+    .filter(({ id }) => !named.includes(id))
+    .flatMap(leavesOf)
+    .some((arg) => dependsOnInput(arg) || isFromRecord(arg));
 }
 
 /** The later request of a hold reads its token from a record, such as the row that a query returns. */

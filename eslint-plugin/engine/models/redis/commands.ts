@@ -118,7 +118,8 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
       range,
       options.expiry,
     );
-    keyState.value = stored(value);
+    // `SET key token IFEQ token` stores what is there, which the run may know better than the caller's token.
+    if (options.expected?.id !== value.id) keyState.value = stored(value);
     keyState.holder = command.activation.request;
     if (options.expiry?.unit !== 'KEEPTTL') keyState.expires = false;
     if (options.expiry && options.expiry.unit !== 'KEEPTTL') server.expire(keyState, command, options.expiry);
