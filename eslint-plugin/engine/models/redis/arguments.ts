@@ -82,6 +82,8 @@ function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
 
 /** `{ type: 'PX', value: ms }`, `{ type: TimeUnit.Milliseconds, count: ms }` or a number. */
 function expiryWords(value: Value): Value[] {
+  // Devvit takes the time at which the key expires.
+  if (value.kind === 'unknown' && value.name === 'new Date') return [word('PXAT'), value];
   if (value.kind !== 'object') return [word('EX'), value];
   const type = value.properties.get('type');
   const amount = value.properties.get('value') ?? value.properties.get('count') ?? word('?');

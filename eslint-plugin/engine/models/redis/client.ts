@@ -5,10 +5,18 @@ import { fulfilled, rejected } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import { Scope, type Activation } from '../../interpreter/scope.js';
 import { fingerprint, listOf, NULL, TRUE, UNDEFINED, unknown, type Value } from '../../interpreter/values.js';
-import { libraryOfPackage } from '../../knowledge/clients.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { isModelledCommand } from '../../knowledge/commands.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
+import {
+  ancestorsOf,
+  calledName,
+  childrenOf,
+  inferredName,
+  isFunction,
+  receiverName,
+  type Node,
+} from '../../syntax.js';
 import { calleePath } from '../platform.js';
 import {
   delegatedMethod,
@@ -102,7 +110,7 @@ export class Clients {
       const isPlain = call.self !== null && /^set(?:nx)?$/i.test(name);
       if (!callback && isPlain && returnsSynchronously(this.kindOf(call.self)))
         return this.sendAtOnce(sender);
-      const opensTransaction = !batch && !callback && canonicalName(name) === 'watch';
+      const opensTransaction = !batch && canonicalName(name) === 'watch' && isUsedAsTransaction(call.site);
       return deliverReply(opensTransaction ? () => this.watch(sender, call) : sender, callback, call);
     }
     batch.queued.push(() => {
@@ -189,8 +197,7 @@ export class Clients {
 
   /** Devvit's `watch` returns the transaction, on which `multi`, the commands and `exec` are then called. */
   private watch(send: Send, call: ExternalCall): Value {
-    const reply = send();
-    if (libraryOfPackage(packageOf(call.self) ?? '') !== null) return reply;
+    send();
     const transaction = this.open(call, []);
     this.batches.set(transaction.id, { queued: [], atomic: true, isWatching: true });
     const command = this.server.commands.at(-1);
@@ -296,6 +303,17 @@ export class Clients {
     );
     return (command.reply = replyOf(command, raw, this.kindOf(call.self)));
   }
+}
+
+/** True for the `watch` of `const transaction = await redis.watch(key)`, if `transaction.multi()` follows. */
+function isUsedAsTransaction(watch: Node): boolean {
+  const { parent } = watch;
+  const name = parent?.type === 'AwaitExpression' && inferredName(parent.parent, parent);
+  const callsMulti = (node: Node): boolean =>
+    (node.type === 'CallExpression' && calledName(node) === 'multi' && receiverName(node) === name) ||
+    childrenOf(node).some(callsMulti);
+  const fn = name && ancestorsOf(watch).find(isFunction);
+  return !!fn && callsMulti(fn);
 }
 
 /** An unmodelled command in a batch counts as external work and keeps its position among the replies. */
