@@ -109,6 +109,24 @@ expectReports('no-guessed-ttl', {
     }`,
 });
 
+const withOptions = (options: string, marker = ''): string =>
+  withTtl('TTL', marker).replace(
+    "redis.set(key, token, TTL, 'NX')",
+    `pool.redis.set(key, token, ${options})`,
+  );
+
+expectReports('no-guessed-ttl', {
+  'a deadline in the option PX': withOptions('{ NX: true, PX: Date.now() + 8000 }', TIMESTAMP),
+  'a deadline of the type PX': withOptions(
+    "{ condition: 'NX', expiration: { type: 'PX', value: Date.now() + 8000 } }",
+    TIMESTAMP,
+  ),
+  'a deadline of the type PXAT': withOptions(
+    "{ condition: 'NX', expiration: { type: 'PXAT', value: Date.now() + 8000 } }",
+  ),
+  "a deadline in a wrapper's own option": withOptions('{ nx: true, expiresAt: Date.now() + 8000 }'),
+});
+
 const HELPER = `${CLIENT}
 export async function enter(key, ms = 20_000) {
   const token = crypto.randomUUID();

@@ -1,6 +1,7 @@
 /** Reports a point in time that is sent as a duration, as in `EX (now + 60)`. The key then outlives a dead holder by decades. */
 import { unwrapTemplate, type Fresh, type Value } from '../../interpreter/values.js';
 import { MS_PER_UNIT } from '../../knowledge/durations.js';
+import type { Command } from '../../models/redis/server.js';
 import { lastName, receiverName } from '../../syntax.js';
 import { reportOrder, type Section } from './section.js';
 import { findTtlArguments, listTtls } from './ttl-arguments.js';
@@ -8,11 +9,24 @@ import { findTtlArguments, listTtls } from './ttl-arguments.js';
 export function checkTimestampTtl(section: Section): void {
   if (section.baselineTrace.context.hasThreads) return;
   for (const { command, ttl } of listTtls(section)) {
-    if (!(ttl.unit in MS_PER_UNIT) || !(weightOfNow(ttl.value) >= 1 / 1000)) continue;
+    if (!(ttl.unit in MS_PER_UNIT) || hasGuessedUnit(command) || !(weightOfNow(ttl.value) >= 1 / 1000))
+      continue;
     // A helper of another file that adds the time by itself is reported in that file.
     const site = findTtlArguments({ expiry: command, ttl })[0]?.site ?? command.site;
     reportOrder(section, { defect: 'timestampTtl', site, related: command });
   }
+}
+
+/** The model takes any option such as `expiresAt` or `{ type: 'PXAT' }` for a duration. Only EX and PX surely are one. */
+function hasGuessedUnit({ name, library, written }: Command): boolean {
+  const options =
+    name === 'eval' || library ? undefined : written.slice(2).find(({ kind }) => kind === 'object');
+  const namesDuration = (value: Value): boolean =>
+    value.kind === 'constant'
+      ? String(value.value) in MS_PER_UNIT
+      : value.kind === 'object' &&
+        [...value.properties].some(([key, item]) => key.toUpperCase() in MS_PER_UNIT || namesDuration(item));
+  return !!options && !namesDuration(options);
 }
 
 /** Operations that convert or round a time, and leave it one. */
