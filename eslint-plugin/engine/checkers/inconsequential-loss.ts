@@ -1,9 +1,12 @@
-/** Recognises releases whose result the program may ignore. */
+/** Recognises releases and renewals whose result the program may ignore. */
+import { hasCall } from '../classify/behaviour.js';
+import { isInCatch } from '../classify/success-path.js';
 import { catchAround } from '../explore/failures.js';
-import { callStack, stepIndexOf } from '../explore/key-context.js';
+import { callStack, hasEffect, stepIndexOf, type KeyContext, type KeyUse } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import type { Branch } from '../interpreter/run.js';
 import { isWrite, queriesOf } from '../models/databases/queries.js';
+import { msOfTtl } from '../models/redis/commands.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import {
   ancestorsOf,
@@ -59,6 +62,24 @@ function listChosenSides(
       side && contains(side, call) ? [[side]] : [],
     );
   });
+}
+
+/** True if the holder sets the last TTL of a key that it leaves to expire, as a pause after a failure. No work is left to stop. */
+export function startsCooldown(
+  { command, effect }: KeyUse,
+  { baselineTrace, keyState, uses }: KeyContext,
+): boolean {
+  const { acquire, ttl } = keyState;
+  const { events, plan } = baselineTrace;
+  const holder = acquire.number >= 0 && !command.activation.background && commonCall(acquire, command);
+  if (!holder || !holder.fn || uses.findLast((use) => !hasEffect(use, 'refused'))?.command !== command)
+    return false;
+  const hasFailed = !!plan.failingCall || command.callStack.some(isInCatch);
+  const hasWorked = hasCall(events.slice(acquire.eventIndex, command.eventIndex));
+  const goesOn = events
+    .slice(command.eventIndex + 1)
+    .some(({ kind, scope }) => (kind === 'call' || kind === 'command') && callStack(scope).includes(holder));
+  return !goesOn && (hasFailed || (hasWorked && msOfTtl(effect.ttl) !== msOfTtl(ttl)));
 }
 
 /**

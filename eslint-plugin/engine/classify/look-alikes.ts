@@ -269,30 +269,39 @@ export function isFirstTimestamp(facts: Facts): boolean {
   const { baselineTrace, keyState, creation } = facts;
   const parts = leavesOf(initialValue(keyState)).filter(({ kind }) => kind !== 'constant');
   const isTime = parts.length > 0 && parts.every((part) => part.kind === 'fresh' && part.source === 'clock');
-  if (creation !== 'acquire' || !isTime || facts.contended.skipsWork || facts.comparesOwner) return false;
-  const { trace } = facts.contended;
+  if (creation !== 'acquire' || !isTime) return false;
+  const { trace, skipsWork } = facts.contended;
   const step = stepIndexOf(baselineTrace, keyState.acquire);
-  const stored = trace.commands.find(
+  const read = trace.commands.find(
     (command) => stepIndexOf(trace, command) === step && readsValue(command) && readsKey(command, keyState),
-  )?.reply;
+  );
+  const stored = read?.reply;
   if (!stored) return false;
-  const usual = parts.flatMap((part) => listPlacesOfUse(part, baselineTrace, step));
-  return listPlacesOfUse(stored, trace, step).some((place) => usual.includes(place));
+  const returnsTime = (command: Command): boolean =>
+    [stored, ...parts].some((time) => returns(command, time));
+  if (read.activation.fn === keyState.acquire.activation.fn && returnsTime(read))
+    return returnsTime(keyState.acquire);
+  const usual = parts.flatMap((part) => listPlacesOfUse(part, baselineTrace));
+  return (
+    !skipsWork &&
+    !facts.comparesOwner &&
+    listPlacesOfUse(stored, trace).some((place) => usual.includes(place))
+  );
 }
 
-/** The conditions and calls of a trace that depend on a value, and the step's result if that does. */
-function listPlacesOfUse(
-  value: Value,
-  { run, events, stepResults }: Trace,
-  step: number,
-): (Node | 'result')[] {
-  const isUsed = (user: Value | undefined): boolean => !!user && derivesFrom(user, value);
-  return [
-    ...run.branches.flatMap(({ site, condition }) => (site && isUsed(condition) ? site : [])),
-    ...events.flatMap(({ kind, site, values }) => (kind === 'call' && values.some(isUsed) ? site : [])),
-    ...(isUsed(stepResults[step]?.result) ? (['result'] as const) : []),
-  ];
+/** True if the function that sends a command returns a number or text that is made from a value. */
+function returns({ activation: { result } }: Command, value: Value): boolean {
+  const given = result?.kind === 'promise' ? result.value : result;
+  return !!given && given.kind !== 'object' && derivesFrom(given, value);
 }
+
+/** The conditions and calls of a trace that depend on a value. */
+const listPlacesOfUse = (value: Value, { run, events }: Trace): Node[] => [
+  ...run.branches.flatMap(({ site, condition }) => (site && derivesFrom(condition, value) ? site : [])),
+  ...events.flatMap(({ kind, site, values }) =>
+    kind === 'call' && values.some((given) => derivesFrom(given, value)) ? site : [],
+  ),
+];
 
 /** The script goes on with whatever the key holds, and replies the same whether or not it has set it. */
 function isReadBackByScript(facts: Facts): boolean {

@@ -1,7 +1,7 @@
 /** What a request sends for a key in a run of two, and which token A presents once B holds it. */
 import { runsAtExit } from '../../classify/behaviour.js';
 import { readsValue } from '../../explore/control-dependence.js';
-import { comparesToken, isSharedTask } from '../../explore/key-context.js';
+import { callStack, comparesToken, isSharedTask } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Value } from '../../interpreter/values.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
@@ -23,10 +23,24 @@ function actsForAll(command: Command, { acquire: ofB }: KeyState, { commands, pl
   );
 }
 
+/** True in a later call of the acquiring function, such as a timer's next tick, which has a token of its own. */
+function isOfLaterAcquire(command: Command, { commands, plan }: Trace): boolean {
+  const first = commands[plan.overlap?.acquire ?? -1];
+  if (!first) return false;
+  const own = callStack(command).filter((call) => !callStack(first).includes(call));
+  return commands.some(
+    (other) =>
+      other !== first && other.site === first.site && callStack(other).some((call) => own.includes(call)),
+  );
+}
+
 /** True if A compares B's key with such a token, in Redis or after a GET. */
 export function presentsToken(isForeign: (value: Value) => boolean, keyOfB: KeyState, trace: Trace): boolean {
   const late = commandsOf('A', keyOfB, trace).filter(
-    (command) => command.number > keyOfB.acquire.number && !actsForAll(command, keyOfB, trace),
+    (command) =>
+      command.number > keyOfB.acquire.number &&
+      !actsForAll(command, keyOfB, trace) &&
+      !isOfLaterAcquire(command, trace),
   );
   const read = late.find(readsValue);
   if (!read) return late.some((command) => comparesToken(command) && command.args.some(isForeign));

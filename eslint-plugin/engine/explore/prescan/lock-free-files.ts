@@ -21,6 +21,7 @@ import {
   receiverName,
   type Node,
   type Program,
+  type TSESTree,
 } from '../../syntax.js';
 import type { Host } from '../trace.js';
 import { linkFile } from './imported-helpers.js';
@@ -39,10 +40,20 @@ function isForwarded(call: Node): boolean {
   const sent = canonicalName(isNamed ? word : name);
   const ownName = enclosingName(call);
   if ((isRawMethod(name) && !isNamed) || sent.startsWith('eval'))
-    return /command|eval|exec|script/i.test(ownName);
+    return /command|eval|exec|script/i.test(ownName) && (isRawMethod(name) || passesOwnParameter(call));
   const isLocking = LIBRARY_ACQUIRES.has(name) || LIBRARY_RELEASES.has(name) || isWrapperAcquireName(name);
   const isSetNx = sent === 'set' && canonicalName(ownName) === 'setnx' && call.arguments.some(mentionsNx);
   return isBareRelease(name, call) || isSetNx || (!isLocking && canonicalName(ownName) === sent);
+}
+
+/** An adapter gets its script from its caller. The `execute` of a use case sends one of its own. */
+function passesOwnParameter({ arguments: [script] }: TSESTree.CallExpression): boolean {
+  const parameters = script
+    ? ancestorsOf(script)
+        .filter(isFunction)
+        .flatMap(({ params }) => params.flatMap(boundNames))
+    : [];
+  return !script || parameters.some((name) => identifiersIn(script).has(name));
 }
 
 const enclosingName = (call: Node): string =>
