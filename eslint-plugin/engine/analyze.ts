@@ -1,5 +1,5 @@
 /** The pipeline: prescan, explore paths, classify the keys on them, check each lock under injected faults. */
-import { checkPaths } from './checkers/check-paths.js';
+import { checkPaths } from './check-paths.js';
 import type { AnalysisResult } from './checkers/findings.js';
 import { findGaps } from './explore/gaps.js';
 import { explore } from './explore/index.js';

@@ -1,7 +1,7 @@
 /** Finds a refused request that stops although nothing has tested the reply of its acquire. Such a run does not show that the lock excludes. */
 import { eventIds } from '../explore/contended-run.js';
 import { readsKey, type LockContext } from '../explore/key-context.js';
-import { isWork } from './critical-section.js';
+import { isWork } from './work.js';
 
 export function isStoppedByAccident(lock: LockContext): boolean {
   const { baselineTrace, contended } = lock;

@@ -2,9 +2,12 @@
 import type { ClassifiedKey } from '../classify/index.js';
 import { callStack, type KeyContext, type Report } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
+import type { BasisName } from '../knowledge/basis.js';
 import type { Defect } from '../knowledge/defects.js';
 import { ONLY_OF_SECTIONS } from '../knowledge/lifetimes.js';
-import { contains, type Program } from '../syntax.js';
+import type { KeyState } from '../models/redis/server.js';
+import { contains, type Node, type Program } from '../syntax.js';
 import type { AnalysisResult, Finding, LockOnPath, Sighting } from './findings.js';
 import { findHandWrittenLocks } from './hand-written.js';
 import type { LifeOf } from './lifetime/index.js';
@@ -28,6 +31,7 @@ const NO_DETAILS = { part: null, range: null, related: null, compared: null, fau
 export class FindingCollector {
   readonly bases: AnalysisResult['bases'][number][] = [];
   readonly sightings: Sighting[] = [];
+  readonly overlaps = new Map<KeyState, Trace>();
   private readonly program: Program;
   private readonly skips: KeyContext['skips'];
   private readonly lifeOf: LifeOf;
@@ -41,8 +45,8 @@ export class FindingCollector {
   }
 
   contextFor(key: ClassifiedKey): KeyContext {
-    const restOn: KeyContext['restOn'] = (name, site = localSite(key.keyState.acquire)) => {
-      this.bases.push({ name, site, keyState: key.keyState });
+    const restOn: KeyContext['restOn'] = (name, site) => {
+      this.addBasis(name, key.keyState, site);
     };
     const { lifetime } = this.lifeOf(key);
     return {
@@ -54,8 +58,13 @@ export class FindingCollector {
       },
       clear: (report) => this.cleared.add(idOf(report)),
       restOn,
+      submitOverlap: (trace) => this.overlaps.set(key.keyState, trace),
       show: key.baselineTrace.context.hasThreads ? () => undefined : restOn,
     };
+  }
+
+  addBasis(name: BasisName, keyState: KeyState, site: Node = localSite(keyState.acquire)): void {
+    this.bases.push({ name, site, keyState });
   }
 
   /** Returns the findings in source order. */

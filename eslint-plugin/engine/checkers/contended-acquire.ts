@@ -17,11 +17,10 @@ import { replySites } from '../explore/reply-flow.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import { flipBranch, type Trace } from '../explore/trace.js';
 import { derivesFrom } from '../interpreter/values.js';
-import type { BasisName } from '../knowledge/basis.js';
+import type { Caveat } from '../knowledge/basis.js';
 import { errorAt } from '../models/libraries/lease.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { contains, isInFinally } from '../syntax.js';
-import { isStoppedByAccident } from './accidental-stop.js';
 import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
 import { worksWithoutLock } from './critical-section.js';
 import { failsOpen } from './fail-open.js';
@@ -79,7 +78,6 @@ export function checkContendedAcquire(lock: LockContext): void {
   if (excuse) restOn(excuse);
   const isWorking = works && !excuse;
   const throwingRelease = findThrowingRelease(lock);
-  if (!works) noteRefusal(lock);
   if (!isWorking && damage.length === 0 && !throwingRelease) return;
   if (
     isTestedExternally(lock) ||
@@ -130,16 +128,8 @@ function awaitsImpossibleRefusal({ baselineTrace, keyState, uses, contended }: L
   );
 }
 
-/** Records what a refused request that does not do all the work shows. One that behaves as the holder does shows nothing. */
-export function noteRefusal(lock: LockContext): void {
-  const { contended, show, restOn } = lock;
-  if (isStoppedByAccident(lock)) restOn('refusalNotTested');
-  else if (contended.skipsWork) show('refusalStops');
-  else if (contended.changesBehaviour) show('callerStops');
-}
-
 /** What keeps the run from showing how a refusal is handled, if anything does. */
-function findUnknownPart(lock: LockContext): BasisName | null {
+function findUnknownPart(lock: LockContext): Caveat | null {
   const { acquire } = lock.keyState;
   if (spreadsUnknownOptions(acquire)) return 'optionsNotRead';
   const { trace } = lock.contended;
@@ -155,7 +145,7 @@ function findUnknownPart(lock: LockContext): BasisName | null {
 }
 
 /** The assumption or gap under which a refused request may do the work. */
-function findExcuseForWork(lock: LockContext): BasisName | null {
+function findExcuseForWork(lock: LockContext): Caveat | null {
   if (branchesOnHolder(lock)) return 'refusalHandled';
   if (fallsBackAfterCacheMiss(lock)) return 'fallbackIntended';
   if (failsOpen(lock)) return 'refusalOnlyLogged';

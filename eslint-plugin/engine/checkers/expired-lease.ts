@@ -26,7 +26,7 @@ import {
 import { callerNames, findForceTest } from '../explore/names.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
-import type { BasisName } from '../knowledge/basis.js';
+import type { Caveat } from '../knowledge/basis.js';
 import { commandSpec } from '../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isGenericName, isTakeoverName } from '../knowledge/vocabulary.js';
 import { analyzeScript } from '../lua/standalone/analyze.js';
@@ -145,7 +145,7 @@ export const describeClientCheck = (
 });
 
 /** The assumption under which a command that changes B's lock is no defect. */
-function findExemption(use: KeyUse, faultTrace: Trace, { keyState, traces }: KeyContext): BasisName | null {
+function findExemption(use: KeyUse, faultTrace: Trace, { keyState, traces }: KeyContext): Caveat | null {
   if (isTakeover(use, keyState) || isDeliberateRelease(use.command, faultTrace, traces))
     return 'forcedChange';
   if (isGenericDelete(use, keyState, traces)) return 'otherKeys';

@@ -12,10 +12,8 @@ export function checkExpiry(lock: KeyContext): void {
   const { keyState, uses, report, restOn, show } = lock;
   const { acquire, expiry } = keyState;
   if (acquire.library === OPAQUE_WRAPPER) return;
-  if (expiry === acquire || (acquire.transaction !== null && expiry?.transaction === acquire.transaction)) {
-    show('expires');
+  if (expiry === acquire || (acquire.transaction !== null && expiry?.transaction === acquire.transaction))
     return;
-  }
   const isLate = expiry !== null && entryOf(expiry) === entryOf(acquire);
   if (!expiry && mayCarryExpiry(keyState)) restOn('optionsNotRead');
   // A key that is never released may be meant to stay.

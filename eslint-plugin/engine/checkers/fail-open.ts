@@ -5,7 +5,7 @@ import type { TraceEvent } from '../interpreter/run.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { ancestorsOf, contains } from '../syntax.js';
-import { findReplyConsumer } from './critical-section.js';
+import { findReplyConsumer } from './refusal.js';
 
 /**
  * True if a refused request logs that before the work, and skips the release after it. A release that only the holder can reach

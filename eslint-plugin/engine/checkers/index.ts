@@ -12,7 +12,7 @@ import {
 } from '../explore/key-context.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { checkAbortedRelease } from './aborted-release.js';
-import { checkContendedAcquire, noteRefusal } from './contended-acquire.js';
+import { checkContendedAcquire } from './contended-acquire.js';
 import { checkEndlessRenewal } from './endless-renewal.js';
 import { checkErrorAsAcquired } from './error-as-acquired.js';
 import { checkExpiredLease } from './expired-lease.js';
@@ -89,8 +89,7 @@ function checkAcquireOnly(lock: LockContext): void {
     checkNonAtomicAcquire(lock);
     return;
   }
-  if (keyState.acquire.library) noteRefusal(lock);
-  else checkContendedAcquire(lock);
+  if (!keyState.acquire.library) checkContendedAcquire(lock);
   checkExpiry(lock);
   checkErrorAsAcquired(lock);
   // A fixed value is harmless in a lock that is left to expire.

@@ -51,6 +51,7 @@ export const sectionOf = ({ baselineTrace, keyState }: HeldKey, traces: readonly
     clear: ignore,
     restOn: ignore,
     show: ignore,
+    submitOverlap: ignore,
   });
 
 /** The call that leads to the acquire, in the function that also releases. Null on a path without a release. */

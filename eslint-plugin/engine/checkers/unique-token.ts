@@ -15,7 +15,7 @@ import {
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import type { Trace } from '../explore/trace.js';
 import { derivesFrom, isParameter, leavesOf, type Value } from '../interpreter/values.js';
-import type { BasisName } from '../knowledge/basis.js';
+import type { Caveat } from '../knowledge/basis.js';
 import { isOwnerName } from '../knowledge/vocabulary.js';
 import { dependsOnInput, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
@@ -53,7 +53,7 @@ export function reportToken(lock: KeyContext, report: Omit<Report, 'site'>): voi
 }
 
 /** The assumption or gap under which this lock does not need a token for each acquisition, if there is one. */
-export function findTokenExemption(lock: KeyContext): BasisName | null {
+export function findTokenExemption(lock: KeyContext): Caveat | null {
   const { baselineTrace, keyState, uses, lifetime } = lock;
   const releases = uses.filter((use) => hasEffect(use, 'delete'));
   if (isDeliberateTakeover(lock)) return 'forcedChange';

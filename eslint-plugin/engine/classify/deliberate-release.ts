@@ -36,7 +36,7 @@ import { tracesWithKey } from './trace-index.js';
 /** @param traces the file's other paths, which show how the lock is normally released */
 export function isDeliberateRelease(command: Command, trace: Trace, traces: readonly Trace[]): boolean {
   if (isForcedOnRequest(command, trace)) return true;
-  if (isSentByHolder(command, trace)) return false;
+  if (isSentByHolder(command, trace) || followsOwnerCheck(command, trace)) return false;
   const names = callerNames(command);
   if (names.some(isTakeoverName) || isOperatorScript(command, trace, traces)) return true;
   if (trace.commands.some((read) => guardsCommand(read, command, trace))) return false;
@@ -48,6 +48,18 @@ export function isDeliberateRelease(command: Command, trace: Trace, traces: read
     (isBreakName(names.at(-1)) && hasOtherGuardedRelease(command, traces))
   );
 }
+
+/** True if the same call has sent its token to a release of the key. It then means to remove only its own lock, whatever its name. */
+const followsOwnerCheck = (command: Command, trace: Trace): boolean =>
+  trace.commands.some(
+    (other) =>
+      other.number < command.number &&
+      other.activation === command.activation &&
+      comparesToken(other) &&
+      other.effects.some(
+        ({ key, kind }) => kind !== 'acquire' && command.effects.some((effect) => effect.key.id === key.id),
+      ),
+  );
 
 /** True if a function such as `forceLock` overwrites the key. A request that goes on to release it is an ordinary holder. */
 export const isDeliberateTakeover = ({ keyState, uses, baselineTrace }: KeyOnPath): boolean =>

@@ -12,7 +12,7 @@ import { isModelledCommand } from '../knowledge/commands.js';
 import { hasLockWord, isGenericName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState } from '../models/redis/server.js';
-import { ancestorsOf, isFunction, nodesWithin, type Node } from '../syntax.js';
+import { nodesWithin, type Node } from '../syntax.js';
 import { fileWithPattern, findPreheldKeys } from './acquired-elsewhere.js';
 import { isDeliberateRelease } from './deliberate-release.js';
 import type { Classification } from './evidence.js';
@@ -180,18 +180,15 @@ function classifyAcquireOnly(
   });
 }
 
-/** True if a caller names a key of its own, and goes on to a release that no run has paired with it. It must stay on the list. */
+/** True if a caller names a key of its own, and no run has paired that call with a release. It must stay on the list. */
 function isOtherLockOfHelper(
-  { baselineTrace, keyState: { acquire, pattern } }: KeyOnPath,
+  { keyState: { acquire, pattern } }: KeyOnPath,
   paired: readonly ClassifiedKey[],
 ): boolean {
   const call = localSite(acquire);
-  const caller = ancestorsOf(call).find(isFunction);
-  const releases = caller ? nodesWithin(caller, scanOf(baselineTrace.context).releaseCalls) : [];
   return (
     call !== acquire.site &&
     isSpecificPattern(pattern) &&
-    releases.some(({ range }) => range[0] > call.range[1]) &&
     paired.every(({ keyState }) => localSite(keyState.acquire) !== call)
   );
 }

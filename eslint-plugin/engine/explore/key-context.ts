@@ -1,7 +1,7 @@
 /** The view of one key on one path that the classifier and the checkers share, and queries on it. */
 import type { Activation } from '../interpreter/scope.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
-import type { BasisName } from '../knowledge/basis.js';
+import type { Caveat } from '../knowledge/basis.js';
 import { commandSpec } from '../knowledge/commands.js';
 import type { ComparedValues, Defect, DefectDetails } from '../knowledge/defects.js';
 import type { Lifetime } from '../knowledge/lifetimes.js';
@@ -34,10 +34,12 @@ export interface KeyContext {
   readonly report: (finding: Report) => void;
   /** Suppresses a defect at a site, whatever other paths report. */
   readonly clear: (finding: Report) => void;
-  /** Records what a verdict without a finding rests on. The site defaults to the acquire. */
-  readonly restOn: (basis: BasisName, site?: Node) => void;
-  /** Records a basis that only JavaScript needs. Go, Java and Python are not held to the obligations. */
-  readonly show: (basis: BasisName, site?: Node) => void;
+  /** Records an assumption or a gap that a verdict without a finding rests on. The site defaults to the acquire. */
+  readonly restOn: (basis: Caveat, site?: Node) => void;
+  /** Records one that only JavaScript needs. Go, Java and Python are not held to the obligations. */
+  readonly show: (basis: Caveat, site?: Node) => void;
+  /** Hands the monitor a run of two requests in which the checker has found no defect. */
+  readonly submitOverlap: (trace: Trace) => void;
 }
 
 /** A lock that this file acquires. */
@@ -139,6 +141,11 @@ export function callStack({ activation }: Pick<Command, 'activation'>): Activati
   for (let at: Activation | null = activation; at; at = at.caller) calls.push(at);
   return calls;
 }
+
+/** True if the same calls have led to two commands, in one run or in two. */
+export const hasSameCalls = (a: Command, b: Command): boolean =>
+  a.callStack.length === b.callStack.length &&
+  a.callStack.every((call, depth) => call === b.callStack[depth]);
 
 export const readsKey = ({ effects }: Command, { symbolicKey }: Pick<KeyState, 'symbolicKey'>): boolean =>
   effects.some(({ kind, key }) => kind === 'read' && symbolicKeyOf(key) === symbolicKey);

@@ -204,7 +204,7 @@ const faultSignature = memoizeByNode(
       interleaving?.stores?.id,
       interleaving?.isAlike,
       overlap?.acquire,
-      overlap && JSON.stringify(overlap.repeats),
+      overlap && JSON.stringify([overlap.repeats, ...overlap.distinct]),
       preheld?.at,
       preheld?.key.id,
       failingCall,

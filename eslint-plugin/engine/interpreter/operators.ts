@@ -28,7 +28,7 @@ import {
 
 type Compute = (left: never, right: never) => Primitive;
 
-const ON_CONSTANTS: Readonly<Record<string, Compute>> = {
+export const ON_CONSTANTS: Readonly<Record<string, Compute>> = {
   '+': (a: string, b: string) => a + b,
   '-': (a: number, b: number) => a - b,
   '*': (a: number, b: number) => a * b,
@@ -202,6 +202,7 @@ function asConstant(value: Value, scope: Scope): Constant | null {
     return string.kind === 'constant' ? string : null;
   }
   if (value.kind !== 'reply') return null;
+  if (value.variants.length === 1) return constant(value.variants[0]);
   const numbers = new Set(value.variants.map(Number));
   const [only] = numbers;
   return numbers.size === 1 && only !== undefined && !Number.isNaN(only) ? constant(only) : null;

@@ -19,13 +19,16 @@ const MAX_PARTS = 64;
 /** Longer strings become unknown. */
 export const MAX_STRING_LENGTH = 10_000;
 
-/** Shortens a long id to its start and an FNV-1a hash. */
-export function boundedId(id: string): string {
-  if (id.length <= MAX_ID_LENGTH) return id;
+/** The 32-bit FNV-1a hash. */
+export function hashOf(text: string): number {
   let hash = 0x811c9dc5;
-  for (let i = 0; i < id.length; i++) hash = Math.imul(hash ^ id.charCodeAt(i), 0x01000193);
-  return `${id.slice(0, MAX_ID_LENGTH / 2)}…${(hash >>> 0).toString(36)}`;
+  for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
+  return hash >>> 0;
 }
+
+/** Shortens a long id to its start and a hash. */
+export const boundedId = (id: string): string =>
+  id.length <= MAX_ID_LENGTH ? id : `${id.slice(0, MAX_ID_LENGTH / 2)}…${hashOf(id).toString(36)}`;
 
 export const constant = (value: Primitive): Constant => ({
   kind: 'constant',

@@ -2,29 +2,31 @@
 import type { Node } from '../syntax.js';
 import type { Obligation } from './obligations.js';
 
-interface BasisSpec {
-  /** A `gap` makes the lock undecided. */
-  readonly kind: 'run' | 'assumption' | 'gap';
+/** A `gap` makes the lock undecided. */
+type BasisKind = 'run' | 'assumption' | 'gap';
+
+interface BasisSpec<Kind extends BasisKind = BasisKind> {
+  readonly kind: Kind;
   readonly obligations: readonly Obligation[];
   readonly en: string;
   readonly zh: string;
 }
 
-const run = (obligations: readonly Obligation[], en: string, zh: string): BasisSpec => ({
+const run = (obligations: readonly Obligation[], en: string, zh: string): BasisSpec<'run'> => ({
   kind: 'run',
   obligations,
   en,
   zh,
 });
 
-const gap = (obligations: readonly Obligation[], en: string, zh: string): BasisSpec => ({
+const gap = (obligations: readonly Obligation[], en: string, zh: string): BasisSpec<'gap'> => ({
   kind: 'gap',
   obligations,
   en,
   zh,
 });
 
-const assumption = (obligations: readonly Obligation[], en: string, zh: string): BasisSpec => ({
+const assumption = (obligations: readonly Obligation[], en: string, zh: string): BasisSpec<'assumption'> => ({
   kind: 'assumption',
   obligations,
   en: `Assumed: ${en}`,
@@ -34,10 +36,10 @@ const assumption = (obligations: readonly Obligation[], en: string, zh: string):
 export const BASES = {
   refusalStops: run(
     ['excludes'],
-    'A request was run while another held the key, and it did not start the work',
-    '已在另一个请求持有该键时运行一次，它没有执行业务',
+    'The work ran while the key was held, and a request that was refused the key did not start it',
+    '业务在持有该键期间执行，加锁失败的请求没有执行业务',
   ),
-  expires: run(['ends'], 'The acquire gives the key a TTL', '加锁时为该键设置了 TTL'),
+  expires: run(['ends'], 'The key had a TTL after every command', '每条命令执行之后，该键都有 TTL'),
   released: run(
     ['releases'],
     'In a run without faults, the release removed the key',
@@ -57,6 +59,11 @@ export const BASES = {
     ['sparesSuccessor'],
     'Two requests were run, and the second did not reach Redis while the first worked',
     '已运行两个请求，第一个执行期间，第二个不会访问 Redis',
+  ),
+  ownToken: run(
+    ['sparesSuccessor'],
+    "The request makes its own token, and after a takeover it left the next holder's key alone",
+    '请求自己生成令牌，锁被接管之后，它没有改动下一个持有者的键',
   ),
   callerStops: assumption(
     ['excludes'],
@@ -92,6 +99,11 @@ export const BASES = {
     ['exits'],
     'after a failure, the lock is left to expire so that it delays the retry',
     '失败后这把锁留待自然过期，以推迟重试',
+  ),
+  sideTask: assumption(
+    ['excludes'],
+    'the task that is left running at the release needs no lock',
+    '释放锁时仍在运行的任务不需要锁的保护',
   ),
   accepted: assumption(
     [],
@@ -280,9 +292,70 @@ export const BASES = {
     'The source of the token could not be followed, so two requests may store the same value',
     '无法追踪令牌的来源，两个请求可能写入同一个值',
   ),
+  workOutsideLock: gap(
+    ['excludes'],
+    'In a run, the request did this work while it did not hold the key',
+    '在某次运行中，请求执行这项业务时并未持有该键',
+  ),
+  workNotAwaited: gap(
+    ['excludes'],
+    'Nothing waits for this work before the release, so it may still run when the next request gets the lock',
+    '释放锁之前没有等待这项业务结束，下一个请求拿到锁时它可能仍在执行',
+  ),
+  refusedRequestWorks: gap(
+    ['excludes'],
+    'In a run in which another request held the key, the refused request did this work',
+    '在另一个请求持有该键的那次运行中，加锁失败的请求执行了这项业务',
+  ),
+  acquireMissesKey: gap(
+    ['releases'],
+    'This command should store the token, but in a run it did not set the key that the release names',
+    '这条命令本应写入令牌，但在运行中它没有写入释放操作所用的键',
+  ),
+  heldWithoutTtl: gap(
+    ['ends'],
+    'After this command, the key was held and had no TTL',
+    '这条命令执行之后，该键仍被持有，却没有 TTL',
+  ),
+  ttlNotAccepted: gap(
+    ['ends'],
+    'In every run, this command had a TTL that is no positive integer, which Redis refuses',
+    '在每次运行中，这条命令的 TTL 都不是正整数，Redis 会拒绝执行',
+  ),
+  releaseDisturbed: gap(
+    ['releases'],
+    'When a second request ran during the work, it changed state that this release reads, and the key stayed held',
+    '业务执行期间运行的第二个请求改动了这次释放所依赖的状态，该键因此没有被释放',
+  ),
+  endsHeld: gap(
+    ['exits'],
+    'The lock has a release, but in a run this request ended with the key held and had passed its token to nobody',
+    '这把锁有释放操作，但在某次运行中，请求结束时仍持有该键，也没有把令牌交给其他代码',
+  ),
+  tokensMayCollide: gap(
+    ['sparesSuccessor'],
+    'The token is made from a random value, but when it was computed for several requests, some got the same',
+    '令牌由随机值计算而来，但为多个请求分别计算时，出现了相同的结果',
+  ),
+  successorChanged: gap(
+    ['sparesSuccessor'],
+    "In a run in which the lock had expired, this command changed the next holder's key",
+    '在锁已过期的那次运行中，这条命令改动了下一个持有者的键',
+  ),
 } as const satisfies Record<string, BasisSpec>;
 
 export type BasisName = keyof typeof BASES;
+
+type NameOf<Kind extends BasisKind> = {
+  [Name in BasisName]: (typeof BASES)[Name]['kind'] extends Kind ? Name : never;
+}[BasisName];
+
+export type RunName = NameOf<'run'>;
+export type AssumptionName = NameOf<'assumption'>;
+export type GapName = NameOf<'gap'>;
+
+/** All that a checker may record. Only the monitor records a run. */
+export type Caveat = AssumptionName | GapName;
 
 export interface Basis {
   readonly name: BasisName;

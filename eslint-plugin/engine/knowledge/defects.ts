@@ -22,6 +22,7 @@ const DEFECTS = {
   cancellableRelease: ['followUp'],
   cannotFail: [],
   checkThenSet: [],
+  clearedExpiry: [],
   compareInClient: ['ofCommand'],
   compareThenRenew: ['ofCommand'],
   deafLoop: ['keepsExclusion', 'followUp'],
@@ -34,6 +35,7 @@ const DEFECTS = {
   fixedValue: ['token'],
   floatingRelease: ['keepsExclusion', 'followUp'],
   handWritten: ['followUp'],
+  invertedCheck: [],
   invertedReply: [],
   leavesLocked: ['keepsExclusion', 'followUp'],
   lockOrder: ['followUp'],
@@ -73,6 +75,7 @@ const DEFECTS = {
   unrenewedLease: ['ofSection', 'keepsExclusion', 'followUp'],
   waitExceedsTtl: ['followUp'],
   weakToken: ['token'],
+  workOutsideLock: [],
   wrongUnit: ['keepsExclusion', 'followUp'],
 } as const satisfies Record<string, readonly Trait[]>;
 

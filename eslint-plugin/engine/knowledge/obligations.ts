@@ -19,7 +19,8 @@ interface ObligationSpec {
 }
 
 /** The messages that a rule reports from the syntax, without a run. */
-type MessageOfRule = 'builtKey' | 'missingArgument' | 'otherScriptKeys' | 'syntax' | 'undefinedVariable';
+type MessageOfRule =
+  'builtKey' | 'earlyRelease' | 'missingArgument' | 'otherScriptKeys' | 'syntax' | 'undefinedVariable';
 
 export type Obligation = 'excludes' | 'ends' | 'releases' | 'exits' | 'sparesSuccessor';
 
@@ -39,11 +40,15 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
     refutedBy: [
       'cannotFail',
       'checkThenSet',
+      'earlyRelease',
+      'invertedCheck',
       'invertedReply',
       'privateKey',
       'purgedLock',
       'setWithoutNx',
+      'unawaitedWork',
       'uncheckedAcquire',
+      'workOutsideLock',
     ],
   },
   ends: {
@@ -54,7 +59,14 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
       en: 'Give the SET a TTL, and write its options in the call itself',
       zh: '请给 SET 加上 TTL，并把选项直接写在调用中',
     },
-    refutedBy: ['endlessRenewal', 'missingExpiry', 'nonAtomicExpiry', 'refusedTtl', 'timestampTtl'],
+    refutedBy: [
+      'clearedExpiry',
+      'endlessRenewal',
+      'missingExpiry',
+      'nonAtomicExpiry',
+      'refusedTtl',
+      'timestampTtl',
+    ],
   },
   releases: {
     title: { en: 'Its own release succeeds', zh: '自己的释放能成功' },

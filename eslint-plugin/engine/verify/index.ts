@@ -1,5 +1,5 @@
 /** Verifies a fix by running the fixed program: is the race gone, and is everything else as it was? */
-import { checkPaths } from '../checkers/check-paths.js';
+import { checkPaths } from '../check-paths.js';
 import { listFaultyCommands } from '../checkers/faulty-commands.js';
 import type { AnalysisResult, Finding, LockOnPath } from '../checkers/findings.js';
 import { isTokenAdvice } from '../checkers/token-sources.js';
@@ -160,7 +160,7 @@ export class FixVerifier {
 
   /** The defect or gap that the fix gives a lock which had neither, and whose commands go through an edited function. */
   findWorsenedLock(): Objection | null {
-    const objected = listObjections(this.analysis);
+    const objected = listObjections(this.analysis, this.analysis);
     const sound = this.analysis.locks.filter(
       ({ keyState, uses }) =>
         !objected.has(idOfLock(keyState)) &&
@@ -171,7 +171,7 @@ export class FixVerifier {
     if (sound.length === 0) return null;
     const paths = [...new Set(sound.map(({ baselineTrace }) => baselineTrace))];
     const checked = this.checkAgain(paths, new Set(defectsWith('followUp')));
-    const after = listObjections(withoutKnownDefects(checked, this.analysis));
+    const after = listObjections(withoutKnownDefects(checked, this.analysis), this.analysis);
     return sound.map(({ keyState }) => after.get(idOfLock(keyState))).find(Boolean) ?? null;
   }
 

@@ -1,7 +1,7 @@
 /** Holds a fixed lock to the table of obligations: it has to show all that it showed before, and to spare its successor. */
 import type { AnalysisResult, Sighting } from '../checkers/findings.js';
 import { localSite } from '../explore/sites.js';
-import { BASES } from '../knowledge/basis.js';
+import { BASES, type BasisName } from '../knowledge/basis.js';
 import type { Defect } from '../knowledge/defects.js';
 import { OBLIGATION_NAMES, obligationRefutedBy, type Obligation } from '../knowledge/obligations.js';
 import type { KeyState } from '../models/redis/server.js';
@@ -23,15 +23,26 @@ const isRefuted = ({ sightings }: AnalysisResult, isOwn: IsOwn, obligation: Obli
 const hasKind = (bases: AnalysisResult['bases'], kind: 'gap' | 'run'): boolean =>
   bases.some(({ name }) => BASES[name].kind === kind);
 
+/** These say where the work runs. They were there before the fix, unless `findLostObligation` finds them. */
+const ABOUT_WORK: ReadonlySet<BasisName> = new Set(['workNotAwaited', 'workOutsideLock']);
+
 /** A gap that may hide a race. An exit that was not followed can only keep the lock for too long. */
 export const findGap = ({ bases }: AnalysisResult, isOwn: IsOwn): Node | null =>
   bases.find((one) => {
     const { kind, obligations } = BASES[one.name];
-    return isOwn(one) && kind === 'gap' && obligations.some((name) => name !== 'exits');
+    return (
+      isOwn(one) &&
+      kind === 'gap' &&
+      !ABOUT_WORK.has(one.name) &&
+      obligations.some((name) => name !== 'exits')
+    );
   })?.site ?? null;
 
 /** The place of an obligation that runs showed before the fix, and no longer show. A refuted one is the caller's to judge. */
 export function findLostObligation(before: AnalysisResult, after: AnalysisResult, isOwn: IsOwn): Node | null {
+  // A key that nothing releases is a mere cooldown once its acquire is right.
+  const isCooldown = listBases(before, isOwn, 'releases').every(({ name }) => name === 'leftToExpire');
+  if (isCooldown && !after.locks.some(isOwn)) return null;
   for (const obligation of OBLIGATION_NAMES.filter((name) => !isRefuted(after, isOwn, name))) {
     const [old, now] = [listBases(before, isOwn, obligation), listBases(after, isOwn, obligation)];
     const [first] = old;
@@ -54,11 +65,25 @@ export interface Objection {
   readonly site: Node;
 }
 
-/** By the id of each lock whose runs have refuted an obligation or left a gap. */
-export const listObjections = ({ sightings, bases }: AnalysisResult): Map<string, Objection> =>
+/** A lock with only these gaps still keeps its token from others, so a fix can make it worse. */
+const ABOUT_FLOW: ReadonlySet<BasisName> = new Set([...ABOUT_WORK, 'endsHeld']);
+
+/**
+ * By the id of each lock whose runs have refuted an obligation or left a gap.
+ * @param before the analysis of the original program, whose gaps about the flow of a request do not count
+ */
+export const listObjections = (
+  { sightings, bases }: AnalysisResult,
+  before: AnalysisResult,
+): Map<string, Objection> =>
   new Map<string, Objection>([
     ...bases
       .filter(({ name }) => BASES[name].kind === 'gap')
+      .filter(
+        ({ name, keyState }) =>
+          !ABOUT_FLOW.has(name) ||
+          !before.bases.some((old) => old.name === name && idOfLock(old.keyState) === idOfLock(keyState)),
+      )
       .map(({ keyState, site }) => [idOfLock(keyState), { defect: null, site }] as const),
     ...sightings
       .filter(({ defect, confidence }) => confidence === 'confirmed' && obligationRefutedBy(defect))

@@ -28,7 +28,7 @@ const REMEDIES: readonly (Text & { readonly messageIds: readonly string[] })[] =
     zh: '请用仍然有效的 context 或 signal 释放',
   },
   {
-    messageIds: ['cannotFail', 'invertedReply', 'uncheckedAcquire'],
+    messageIds: ['cannotFail', 'invertedCheck', 'invertedReply', 'uncheckedAcquire'],
     en: 'test the reply of the acquire, and stop if it was refused',
     zh: '请检查加锁的返回值，被拒绝时停止执行',
   },
@@ -36,6 +36,11 @@ const REMEDIES: readonly (Text & { readonly messageIds: readonly string[] })[] =
     messageIds: ['checkThenSet', 'missingExpiry', 'nonAtomicExpiry', 'setWithoutNx'],
     en: 'acquire with one SET that has NX and a TTL',
     zh: '请用一条带 NX 和 TTL 的 SET 加锁',
+  },
+  {
+    messageIds: ['clearedExpiry'],
+    en: 'give this write a TTL, or keep the old one with KEEPTTL',
+    zh: '请给这次写入加上 TTL，或者用 KEEPTTL 保留原来的 TTL',
   },
   {
     messageIds: ['deafLoop', 'droppedRenewal', 'swallowedLoss'],
@@ -48,7 +53,7 @@ const REMEDIES: readonly (Text & { readonly messageIds: readonly string[] })[] =
     zh: '请删掉这次重复的释放',
   },
   {
-    messageIds: ['earlyRelease', 'unawaitedWork'],
+    messageIds: ['earlyRelease', 'unawaitedWork', 'workOutsideLock'],
     en: 'await the work before the release',
     zh: '请在释放之前等待工作完成',
   },

@@ -178,6 +178,15 @@ const SCENARIOS = {
     ],
     ...BOTH_WORK,
   },
+  workOutsideLock: {
+    steps: [
+      ACQUIRE,
+      RELEASE,
+      rival('release', 'takes'),
+      harm('writes', 'site', 'works without the lock', '没有持锁，却在执行业务'),
+    ],
+    ...BOTH_WORK,
+  },
   unguardedWrite: {
     steps: [
       ACQUIRE,

@@ -90,10 +90,14 @@ const ABOUT_CALLERS: ReadonlySet<string> = new Set([
   'tokenNotShared',
 ]);
 
+/** One file may assume these. They are false if any file releases the lock. */
+const WITHOUT_RELEASE: ReadonlySet<string> = new Set<BasisName>(['leftToExpire', 'notReleased']);
+
 const isSamePlace = (a: Location, b: Location): boolean => a.path === b.path && a.range[0] === b.range[0];
 
 /** Lists each kind once, runs first. */
 export function mergeBases(bases: readonly Basis[], uses: readonly Use[]): Basis[] {
+  const hasRelease = uses.some(({ role }) => role === 'release');
   const isReplaced = (basis: Basis): boolean =>
     basis.kind === 'releaseOnly'
       ? bases.some(({ kind }) => kind !== basis.kind)
@@ -105,7 +109,7 @@ export function mergeBases(bases: readonly Basis[], uses: readonly Use[]): Basis
             bases.some((other) => other.path === path),
         );
   return distinct(
-    bases.filter((basis) => !isReplaced(basis)),
+    bases.filter((basis) => !isReplaced(basis) && !(hasRelease && WITHOUT_RELEASE.has(basis.kind))),
     ({ kind }) => kind,
   ).sort((a, b) => Number(a.isAssumption) - Number(b.isAssumption));
 }

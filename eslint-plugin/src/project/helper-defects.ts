@@ -19,7 +19,9 @@ import type { OpenFile } from './open-file.js';
 const INSIDE_HELPERS: ReadonlySet<Sighting['defect']> = new Set([
   'blindDelete',
   'cannotFail',
+  'clearedExpiry',
   'compareInClient',
+  'invertedCheck',
   'invertedReply',
   'missingExpiry',
   'otherValueCompared',

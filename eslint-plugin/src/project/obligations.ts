@@ -111,6 +111,12 @@ function judgeObligation(
   );
 }
 
+/** The defects that only an option reports, each with what is assumed while that option is off. */
+const OPTIONAL_DEFECTS: Readonly<Record<string, BasisName>> = {
+  throwsLocked: 'retryDelay',
+  unawaitedWork: 'sideTask',
+};
+
 /** A defect that the lock's own runs show, and that has no finding, must have been accepted by the user. Otherwise it is a gap. */
 function explainUnreported(
   name: Obligation,
@@ -121,7 +127,7 @@ function explainUnreported(
   if (disabled) return { basis: [createBasis('accepted', disabled, language)], gaps: [] };
   const own = refutations.filter(({ defect }) => obligationRefutedBy(defect) === name);
   const excuseOf = ({ defect, isRuleOff }: Refutation): BasisName | null =>
-    defect === 'throwsLocked' ? 'retryDelay' : isRuleOff ? 'accepted' : null;
+    OPTIONAL_DEFECTS[defect] ?? (isRuleOff ? 'accepted' : null);
   return {
     basis: own.flatMap((each) => {
       const excuse = excuseOf(each);

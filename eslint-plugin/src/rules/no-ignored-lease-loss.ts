@@ -5,7 +5,13 @@ import type { Node } from '../support/types.js';
 import { orderingProblems } from './ordering.js';
 
 type MessageId =
-  'droppedRenewal' | 'earlyRelease' | 'endlessRenewal' | 'swallowedLoss' | 'deafLoop' | 'unawaitedWork';
+  | 'droppedRenewal'
+  | 'earlyRelease'
+  | 'endlessRenewal'
+  | 'swallowedLoss'
+  | 'deafLoop'
+  | 'unawaitedWork'
+  | 'workOutsideLock';
 
 export default defineRule<MessageId>({
   name: 'no-ignored-lease-loss',
@@ -51,6 +57,10 @@ export default defineRule<MessageId>({
       en: 'Nothing waits for this work before {{key}} is released on line {{line}}: B can acquire the lock while it still runs.',
       zh: '第 {{line}} 行释放 {{key}} 之前，没有等待这项任务结束：它还在执行时，请求 B 就能加锁。',
     },
+    workOutsideLock: {
+      en: 'This work runs without {{key}}, which line {{line}} releases before any work is done: B can acquire the lock and work at the same time.',
+      zh: '第 {{line}} 行在任何业务完成之前就释放了 {{key}}，这项任务不受锁的保护：请求 B 可以拿到锁，同时执行。',
+    },
     swallowedLoss: {
       en: 'The error that reports the loss of {{key}} is only logged: request A keeps working while B holds the lock.',
       zh: '{{key}} 丢失的错误只写进了日志：请求 A 继续执行，而锁已被请求 B 持有。',
@@ -79,15 +89,19 @@ export default defineRule<MessageId>({
     }
     // Types and syntax also show asynchronous work that no explored path reaches.
     const reported = new Set<Node>(unawaited.map(({ node }) => node));
+    const explained = new Set(unawaited.map(({ lock }) => lock));
     for (const lock of locks.locks)
       for (const release of lock.releases)
         for (const work of workLeftBehind(sourceCode, release.call)) {
           // One `finally` may contain two releases.
           if (reported.has(work)) continue;
           reported.add(work);
+          explained.add(lock);
           const data = { line: lineOf(release.call) };
           report({ node: work, lock, messageId: 'earlyRelease', data });
         }
+    for (const problem of orderingProblems(locks, 'workOutsideLock'))
+      if (!explained.has(problem.lock)) report(problem);
     if (options.checkLoops !== true) return;
     for (const { reportedCall, lock, finding } of locks.findingsOf('deafLoop')) {
       const data = { line: lineOf(reportedCall.call) };

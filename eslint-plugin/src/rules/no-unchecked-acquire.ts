@@ -5,7 +5,14 @@ import type { LockCall } from '../locks/index.js';
 import type { Text } from '../support/text.js';
 import { orderingProblems } from './ordering.js';
 
-const DEFECTS = ['uncheckedAcquire', 'cannotFail', 'checkThenSet', 'invertedReply', 'setWithoutNx'] as const;
+const DEFECTS = [
+  'uncheckedAcquire',
+  'cannotFail',
+  'checkThenSet',
+  'invertedCheck',
+  'invertedReply',
+  'setWithoutNx',
+] as const;
 
 type MessageId = (typeof DEFECTS)[number] | 'errorCountsAsAcquired';
 
@@ -43,6 +50,10 @@ export default defineRule<MessageId>({
     checkThenSet: {
       en: 'Two requests can both find {{key}} free on line {{line}} before one of them sets it here: then both hold the lock. Use SET with NX.',
       zh: '两个请求可能都在第 {{line}} 行看到 {{key}} 空闲，然后都在这里写入：这样两个都拿到了锁。请使用带 NX 的 SET。',
+    },
+    invertedCheck: {
+      en: 'The check of this acquire of {{key}} is the wrong way round: the request that gets the lock does nothing, and those that are refused do the work.',
+      zh: '对 {{key}} 加锁结果的判断写反了：拿到锁的请求什么也不做，加锁失败的请求却在执行业务。',
     },
     invertedReply: {
       en: "With the GET option, this acquire of {{key}} returns null on success and the holder's value on failure: the check lets the wrong request in.",

@@ -1,7 +1,7 @@
 import { defineRule } from './define-rule.js';
 import { lineOf } from './messages.js';
 
-export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
+export default defineRule<'clearedExpiry' | 'missingExpiry' | 'nonAtomicExpiry'>({
   name: 'require-expiry',
   description: {
     en: 'require a TTL on each lock, set by the command that acquires it',
@@ -10,6 +10,10 @@ export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
   preset: 'recommended',
   fix: 'fix',
   messages: {
+    clearedExpiry: {
+      en: 'This command removes the TTL of {{key}} while the lock is held: if the process crashes before the release, the lock is held forever.',
+      zh: '这条命令在持锁期间去掉了 {{key}} 的 TTL：进程如果在释放之前崩溃，这把锁就永远不会释放。',
+    },
     missingExpiry: {
       en: '{{key}} is locked without a TTL: if the process crashes before the release, the lock is held forever.',
       zh: '{{key}} 加锁时没有设置 TTL：进程如果在释放之前崩溃，这把锁就永远不会释放。',
@@ -21,6 +25,7 @@ export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
   },
   check({ locks, report }) {
     for (const { defect, reportedCall, lock, relatedSite, finding, cause } of locks.findingsOf(
+      'clearedExpiry',
       'missingExpiry',
       'nonAtomicExpiry',
     )) {
@@ -28,7 +33,7 @@ export default defineRule<'missingExpiry' | 'nonAtomicExpiry'>({
         node: reportedCall.call,
         lock,
         range: [reportedCall.call.range[0], Math.max(reportedCall.call.range[1], relatedSite?.range[1] ?? 0)],
-        messageId: defect === 'nonAtomicExpiry' ? 'nonAtomicExpiry' : 'missingExpiry',
+        messageId: defect,
         data: { line: lineOf(relatedSite ?? reportedCall.call) },
         finding,
         cause,

@@ -280,6 +280,7 @@ describe('a lock without a defect of its token rests on', () => {
     'refusalStops',
     'released',
     'releaseOnly',
+    'workNotAwaited',
   ]);
   const CASES: Readonly<Record<string, readonly [code: string, ...bases: string[]]>> = {
     'a token for each call': [

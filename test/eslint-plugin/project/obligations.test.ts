@@ -1,57 +1,7 @@
 /** Each of a lock's five obligations is shown, assumed, refuted or not shown, and only a lock without the last two passes. */
 import { describe, expect, test } from 'vitest';
+import { ACQUIRE, HELPERS, judge, judgeEach, project, START, WORK, type Files } from './judge.js';
 import { CLIENT, setUp } from './support.js';
-
-type Files = Readonly<Record<string, string>>;
-
-const START = `${CLIENT}const UNLOCK = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
-`;
-
-const HELPERS = `${START}export async function take(key, token) { return (await redis.set(key, token, 'PX', 8000, 'NX')) === 'OK'; }
-export async function free(key, token) { if (!(await redis.eval(UNLOCK, 1, key, token))) console.warn('lost'); }
-`;
-
-const ACQUIRE = `const key = 'dock:lock:' + id, token = crypto.randomUUID();
-  if (!(await take(key, token))) return;`;
-const WORK = 'try { await load(id); } finally { await free(key, token); }';
-
-/** A caller whose statements after the acquire start on line 5, and its helpers. */
-const project = (rest = WORK, helpers = HELPERS, acquire = ACQUIRE): Files => ({
-  'locks.js': helpers,
-  'ship.js': `import { take, free } from './locks.js';
-export async function ship(id, order) {
-  ${acquire}
-  ${rest}
-}`,
-});
-
-/** The verdict of the caller's lock, its obligations that are not shown outright, and its findings. */
-async function judge(files: Files): Promise<string> {
-  const { locks, place } = setUp(files);
-  const lock = (await locks()).find(({ keyPattern }) => keyPattern?.startsWith('dock:'));
-  const open = (lock?.obligations ?? []).filter(({ status }) => status !== 'shown');
-  return [
-    lock?.verdict ?? 'no lock',
-    ...open.flatMap(({ name, status, findings, gaps, basis }) => {
-      if (status === 'assumed')
-        return `${name} assumes ${basis
-          .filter((one) => one.isAssumption)
-          .map(({ kind }) => kind)
-          .join()}`;
-      const reasons = [
-        ...findings.map((one) => `${one.messageId} ${place(one)}`),
-        ...gaps.map((gap) => `${gap.kind} ${place(gap)}`),
-      ];
-      return reasons.length > 0 ? `${name} ${status} by ${reasons.join()}` : [];
-    }),
-  ].join('; ');
-}
-
-const judgeEach = (cases: Readonly<Record<string, readonly [Files, string | RegExp]>>): void => {
-  test.each(Object.entries(cases))('%s', async (_, [files, expected]) => {
-    expect(await judge(files)).toMatch(typeof expected === 'string' ? new RegExp(`^${expected}$`) : expected);
-  });
-};
 
 test('a well-formed lock shows all five, each by a run', async () => {
   const [lock] = await setUp(project()).locks();

@@ -10,7 +10,7 @@ import { isMethodOfReply } from '../opaque-guards.js';
 import { promiseUseOf } from './promise-use.js';
 import { acquireSite, callsBelow, isUnderLock, locateEvent, openSection, type Section } from './section.js';
 
-/** The calls under the lock that can fail, except for those of the lock's own helpers and of clean-up code. */
+/** The calls under the lock that can fail, except for those of the lock's own helpers. */
 export function listFallibleCalls(section: Section): TraceEvent[] {
   const { baselineTrace, keyState, owner, release, start, end } = section;
   if (!release || baselineTrace.context.throws === false || baselineTrace.plan.failingCall) return [];
@@ -26,12 +26,13 @@ export function listFallibleCalls(section: Section): TraceEvent[] {
         mayFail(event) &&
         !isMethodOfReply(event, keyState.acquire) &&
         isUnderLock(section, locateEvent(event), start + offset) &&
-        !isInErrorHandler(event.site) &&
-        !callsBelow(owner, locateEvent(event)).some(
-          (call) => helpers.has(call) || isInErrorHandler(call.here),
-        ),
+        !callsBelow(owner, locateEvent(event)).some((call) => helpers.has(call)),
     );
 }
+
+/** True for a call that a `catch` or `finally` makes, itself or through other functions. */
+export const isInCleanUp = (event: TraceEvent, { owner }: Section): boolean =>
+  [event.site, ...callsBelow(owner, locateEvent(event)).map(({ here }) => here)].some(isInErrorHandler);
 
 /** Heuristic: awaited calls do I/O. Java and Python calls are all lowered as awaited, so accessors and timers are left out. */
 function mayFail(event: TraceEvent): boolean {
@@ -65,7 +66,7 @@ export function exploreErrorHandlers(sections: readonly Section[]): Section[] {
   return sections.flatMap((section) =>
     listFallibleCalls(section).flatMap((call) => {
       const handler = catchAround(call.site);
-      if (!handler || visited.has(handler)) return [];
+      if (!handler || visited.has(handler) || isInCleanUp(call, section)) return [];
       visited.add(handler);
       if (![...identifiersIn(handler)].some((name) => names.has(name))) return [];
       return (

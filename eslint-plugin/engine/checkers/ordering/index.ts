@@ -14,10 +14,11 @@ import type { KeyState } from '../../models/redis/server.js';
 import { checkAbandonedWait } from './abandoned-wait.js';
 import { exploreErrorHandlers } from './failing-work.js';
 import { checkFloatingRelease } from './floating-release.js';
-import { checkLockLeaks } from './lock-leak.js';
+import { checkProcessExits } from './lock-leak.js';
 import { checkLockOrder } from './lock-order.js';
 import { checkLongWait } from './long-wait.js';
 import { checkNestedAcquire } from './nested-acquire.js';
+import { checkNeverReleased } from './never-released.js';
 import { checkPrivateKey } from './private-key.js';
 import { checkPurge } from './purge.js';
 import { checkRefusedTtl } from './refused-ttl.js';
@@ -62,7 +63,8 @@ export function checkOrdering(
   for (const check of FOR_READABLE_LOCK) readable.forEach(check);
   const withFailures = [...readable, ...exploreErrorHandlers(readable)];
   withFailures.forEach(checkNestedAcquire);
-  checkLockLeaks(withFailures);
+  checkNeverReleased(withFailures);
+  checkProcessExits(withFailures);
   checkLockOrder(sections);
   return others.filter((key) => reported.has(key));
 }

@@ -127,14 +127,17 @@ export const queriesUnderLock = (section: Section): Query[] =>
     isUnderLock(section, locateEvent(event), index),
   );
 
-export function reportOrder(
-  { keyState, release, owner, report }: Section,
+/** Completes a finding with the calls through which its request acquires and releases. */
+export const describeOrder = (
+  { keyState, release, owner }: Section,
   finding: Report,
   details: Partial<DefectDetails> = {},
-): void {
-  report({
-    related: release,
-    ...finding,
-    details: { acquire: acquireSite(keyState), release: release && siteIn(owner, release), ...details },
-  });
+): Report => ({
+  related: release,
+  ...finding,
+  details: { acquire: acquireSite(keyState), release: release && siteIn(owner, release), ...details },
+});
+
+export function reportOrder(section: Section, finding: Report, details?: Partial<DefectDetails>): void {
+  section.report(describeOrder(section, finding, details));
 }

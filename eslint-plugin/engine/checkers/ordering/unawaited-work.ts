@@ -57,8 +57,10 @@ export function checkUnawaitedWork(section: Section): void {
       : [query];
     const isOnlyWork =
       finished.length === 0 && release.number === keyState.acquire.number + 1 && isDetached(site);
-    if (isOnlyWork || isProtectedWork(site, work, finished))
-      reportOrder(section, { defect: 'unawaitedWork', site });
+    if (!isOnlyWork && !isProtectedWork(site, work, finished)) continue;
+    reportOrder(section, { defect: 'unawaitedWork', site });
+    // The finding needs an option. Without it, only code that handles the promise shows that the work is meant to go on.
+    if (promiseUseOf(site) === 'dropped') section.show('workNotAwaited', site);
   }
 }
 

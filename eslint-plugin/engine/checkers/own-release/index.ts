@@ -1,4 +1,4 @@
-/** Shows or refutes that a lock's own release succeeds: in a run without faults, it removes the key that the acquire has set. */
+/** Reports a release that cannot succeed, because it names another key or compares another value than the acquire has stored. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { isSameRequest } from '../../classify/behaviour.js';
 import { isLock, type ClassifiedKey } from '../../classify/index.js';
@@ -19,7 +19,7 @@ import { callerNames } from '../../explore/names.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
-import { patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
+import { patternOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { describeOtherKey, findMisdirectedRelease } from './other-key.js';
 import {
@@ -65,7 +65,6 @@ export function checkOwnReleases(
     if (release) misdirected.push(release);
     const report = release ? describeOtherKey(release, held) : otherValue;
     const known = locks.get(held);
-    if (known && !report) noteRelease(contextFor(known));
     if (!report) continue;
     const id = `${localSite(held.acquire).range[0]} ${held.pattern}`;
     if (!known && added.has(id)) continue;
@@ -133,28 +132,4 @@ function findOtherValue(hold: Hold, succeeding: ReadonlySet<string>, isKnownLock
     ? listFailingReleases(hold).find(({ command }) => !succeeding.has(idOfRelease(hold, command)))
     : undefined;
   return failing ? describeOtherValue(failing, held) : null;
-}
-
-/** Records what a path without a finding shows about the release. */
-function noteRelease({ baselineTrace, keyState, uses, show }: KeyContext): void {
-  const { acquire, key, value } = keyState;
-  const release = uses.find((use) => hasEffect(use, 'delete'));
-  if (!release) {
-    // The request has sent its token to a release, so the lock is not meant to expire.
-    const failed = baselineTrace.commands.find(
-      (command) =>
-        isSameRequest(command, acquire, baselineTrace) &&
-        command.effects.some(({ attempted }) => attempted === 'delete') &&
-        containsFreshRandom(value) &&
-        command.args.some(({ id }) => id === value.id),
-    );
-    if (failed) show('releaseFailed', localSite(failed));
-    return;
-  }
-  const { command, effect } = release;
-  const guarded = listGuardedReleases(baselineTrace, keyState).find((each) => each.command === command);
-  const isSameValue = !guarded || offersStoredValue(guarded, baselineTrace);
-  if (isSameValue && symbolicKeyOf(effect.key) === symbolicKeyOf(key)) show('released', localSite(command));
-  else if (isSameRequest(command, acquire, baselineTrace)) show('releaseNotFollowed', localSite(command));
-  else show('callerReleases', localSite(command));
 }

@@ -3,7 +3,7 @@ import { enclosingHandler } from '../../classify/behaviour.js';
 import { callStack, entryOf, isAfterScan, type KeyContext } from '../../explore/key-context.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { isParameter, somePart, type Value } from '../../interpreter/values.js';
-import type { BasisName } from '../../knowledge/basis.js';
+import type { Caveat } from '../../knowledge/basis.js';
 import { isIterationName, isStartupHook, isStartupName } from '../../knowledge/concurrency.js';
 import type { Command } from '../../models/redis/server.js';
 import {
@@ -27,7 +27,7 @@ import { isOpenLoop } from './schedulers.js';
 import { findSharedPlace, type SharedPlace } from './shared-place.js';
 
 /** What follows if each request has its own lock object. That does not help two requests that meet in a module's state. */
-const WITH_OWN_OBJECT: Readonly<Record<SharedPlace, BasisName | null>> = {
+const WITH_OWN_OBJECT: Readonly<Record<SharedPlace, Caveat | null>> = {
   object: 'objectPerRequest',
   either: 'overlapNotFollowed',
   module: null,
@@ -39,7 +39,7 @@ export function findReasonNotToOverlap(
   { repeats, call, isHandler }: RepeatedCall,
   release: Command | undefined,
   outcome: Overlapping,
-): BasisName | null {
+): Caveat | null {
   const { kind, trace, keyOfB, isInTable } = outcome;
   const { acquire, key } = lock.keyState;
   // A shutdown that scans for the keys of its process is no request's release.
@@ -125,7 +125,7 @@ const isReturnedWrapper = ({ fn }: Activation): boolean =>
   !!fn && (fn.parent.type === 'ReturnStatement' || isFunction(fn.parent));
 
 /** Whether a call happens once in the life of a process. */
-function findSingleCall(call: Activation): BasisName | null {
+function findSingleCall(call: Activation): Caveat | null {
   const { fn, site, module } = call;
   if (mayBeRegistered(call)) return 'overlapNotFollowed';
   // `await connect(async () => { … })` as a statement

@@ -2,7 +2,7 @@
 import { bindingsIn } from '../../explore/prescan/module-bindings.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { Class, Value } from '../../interpreter/values.js';
-import type { BasisName } from '../../knowledge/basis.js';
+import type { Caveat } from '../../knowledge/basis.js';
 import {
   isPerRequestBase,
   isPerRequestPackage,
@@ -43,7 +43,7 @@ export function isSingletonService(service: Value): boolean {
 }
 
 /** Whether a framework creates an instance for each request. */
-export function findRequestScope({ node, parent }: Class): BasisName | null {
+export function findRequestScope({ node, parent }: Class): Caveat | null {
   const injections = node.body.body.flatMap((member) =>
     member.type === 'MethodDefinition' && member.kind === 'constructor'
       ? member.value.params.flatMap(decoratorsOf)

@@ -5,13 +5,13 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { derivesFrom, type Unknown, type Value } from '../../interpreter/values.js';
-import type { BasisName } from '../../knowledge/basis.js';
+import type { Caveat } from '../../knowledge/basis.js';
 import { isMutexName, isQueueName, LIMIT_OPTIONS, LIMITERS } from '../../knowledge/concurrency.js';
 import { optionOf } from '../../models/libraries/lease.js';
 import type { Command } from '../../models/redis/server.js';
 
 /** @param call the call that request B repeats */
-export function findLimiter(acquire: Command, call: Activation, { events }: Trace): BasisName | null {
+export function findLimiter(acquire: Command, call: Activation, { events }: Trace): Caveat | null {
   const before = events.slice(0, acquire.eventIndex).filter(({ scope }) => callStack(scope).includes(call));
   const bases = before.flatMap((event) =>
     event.kind === 'call' && !isPrivate(event.self ?? event.callee, before)
@@ -28,7 +28,7 @@ const isPrivate = (limiter: Value | undefined, events: readonly TraceEvent[]): b
   events.some(({ result }) => result?.id === limiter.id) &&
   !events.some(({ values }) => values.some((value) => derivesFrom(value, limiter)));
 
-function judgeCall({ self, callee, name, site }: TraceEvent, acquire: Command): BasisName | null {
+function judgeCall({ self, callee, name, site }: TraceEvent, acquire: Command): Caveat | null {
   if (site.type !== 'CallExpression') return null;
   const limiter = self ?? callee;
   if (limiter?.kind === 'unknown' && LIMITERS.has(limiter.module)) {

@@ -1,7 +1,7 @@
 /** Checks that a release offers the token of its own acquire. The run assumes that a comparison with an unknown value holds for A only. */
 import { isSameRequest } from '../../classify/behaviour.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
-import { comparesToken, initialValue, type KeyContext } from '../../explore/key-context.js';
+import { comparesToken, entryOf, initialValue, type KeyContext } from '../../explore/key-context.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
@@ -65,3 +65,19 @@ export const isKeptInSharedSlot = ({ keyState, baselineTrace }: KeyContext, rele
       value?.id === initialValue(keyState).id &&
       containsFreshRandom(value),
   );
+
+/** True if one request generates the token, presents it at its release, and stores it nowhere for another request to find. */
+export function keepsTokenToItself({ keyState, baselineTrace }: KeyContext, release: Command): boolean {
+  const { acquire } = keyState;
+  const generated = leavesOf(initialValue(keyState)).filter(
+    (part) => containsFreshRandom(part) && part.id.includes(entryOf(acquire)),
+  );
+  return (
+    generated.length > 0 &&
+    isSameRequest(release, acquire, baselineTrace) &&
+    !baselineTrace.events.some(
+      ({ kind, values }) =>
+        kind === 'write' && values.some((value) => generated.some((part) => derivesFrom(value, part))),
+    )
+  );
+}

@@ -13,7 +13,7 @@ import { localSite } from '../../explore/sites.js';
 import { assignmentsTo } from '../../interpreter/facts.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { hasFresh, leavesOf } from '../../interpreter/values.js';
-import type { BasisName } from '../../knowledge/basis.js';
+import type { Caveat } from '../../knowledge/basis.js';
 import { leavesTokenToProgram } from '../../knowledge/libraries.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
@@ -23,7 +23,12 @@ import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../token
 import { checkUniqueToken, findTokenExemption, isInputOfWork, reportToken } from '../unique-token.js';
 import { findReasonNotToOverlap } from './concurrency.js';
 import { runTwoRequests, type OverlapResult } from './outcome.js';
-import { comparesKeptValue, comparesUntracedValue, isKeptInSharedSlot } from './release-token.js';
+import {
+  comparesKeptValue,
+  comparesUntracedValue,
+  isKeptInSharedSlot,
+  keepsTokenToItself,
+} from './release-token.js';
 import { findRepeatedCall, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
 import { isCalledInTurn } from './schedulers.js';
 
@@ -77,13 +82,17 @@ export function judge(lock: KeyContext): boolean {
   if (run) return judgeRun(lock, run) || (!!release && judgeErrorHandlers(lock, release));
   // A token generated once but stored under keys from callers is shared by all requests, even without a run.
   const isShared = defect && release && isSameRequest(release, acquire, baselineTrace);
-  if (isShared) reportToken(lock, { defect, origin: findOrigin(lock) });
-  else restOn(hasThreads || !release ? WITHOUT_RUN[makerOf(keyState)] : basisWithoutRun(lock, release));
-  return !!isShared;
+  if (isShared) {
+    reportToken(lock, { defect, origin: findOrigin(lock) });
+    return true;
+  }
+  const caveat = hasThreads || !release ? WITHOUT_RUN[makerOf(keyState)] : caveatWithoutRun(lock, release);
+  if (caveat) restOn(caveat);
+  return false;
 }
 
-/** An assumption stands in for the run, unless the code gives a reason to doubt it. */
-function basisWithoutRun(lock: KeyContext, release: Command): BasisName {
+/** An assumption stands in for the run, unless the code gives a reason to doubt it. Null if the monitor can do without that run. */
+function caveatWithoutRun(lock: KeyContext, release: Command): Caveat | null {
   const maker = makerOf(lock.keyState);
   if (isKeptInSharedSlot(lock, release)) return 'releaseNotFollowed';
   const repeated = findRepeatedCall(lock, release);
@@ -93,7 +102,8 @@ function basisWithoutRun(lock: KeyContext, release: Command): BasisName {
     (maker === 'request'
       ? isMadeOutside(repeated.call, lock.keyState)
       : maker === 'process' && repeated.isHandler);
-  return outlivesCall ? 'overlapNotFollowed' : WITHOUT_RUN[maker];
+  if (outlivesCall) return 'overlapNotFollowed';
+  return maker === 'request' && keepsTokenToItself(lock, release) ? null : WITHOUT_RUN[maker];
 }
 
 /** True if the value has generated parts, and this call generates none of them. */
@@ -135,7 +145,9 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
   const { keyState, baselineTrace, restOn } = lock;
   const maker = makerOf(keyState);
   if (outcome.kind === 'noOverlap' || outcome.kind === 'separate') {
-    for (const basis of basesOfRun(outcome, keyState)) restOn(basis);
+    lock.submitOverlap(outcome.trace);
+    const caveat = caveatOfRun(outcome, keyState);
+    if (caveat) restOn(caveat);
     if (outcome.kind === 'separate' && outcome.doubtfulCheck)
       restOn('releaseNotFollowed', localSite(outcome.doubtfulCheck));
     const callback = outcome.kind === 'separate' ? findCallbackAfterToken(lock, repeated) : null;
@@ -164,8 +176,8 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
 function deferToCallers(
   lock: KeyContext,
   { isHandler, call, repeats }: RepeatedCall,
-  reason: BasisName | null,
-): BasisName | null {
+  reason: Caveat | null,
+): Caveat | null {
   const { keyState, baselineTrace } = lock;
   const { referencesTo } = baselineTrace.context;
   const isOpen = !isHandler && 'depth' in repeats && (reason === null || reason === 'overlapNotFollowed');
@@ -188,7 +200,7 @@ function listHolders(lock: KeyContext, repeated: Activation): FunctionNode[] {
     .flatMap(({ fn }) => fn ?? []);
 }
 
-const WITHOUT_RUN: Readonly<Record<TokenMaker, BasisName>> = {
+const WITHOUT_RUN: Readonly<Record<TokenMaker, Caveat>> = {
   request: 'tokenNotShared',
   caller: 'callerToken',
   process: 'singleHolder',
@@ -197,14 +209,13 @@ const WITHOUT_RUN: Readonly<Record<TokenMaker, BasisName>> = {
 };
 
 /** B received another value than A for each input of the token, so the run shows nothing about those inputs. */
-function basesOfRun({ kind }: OverlapResult, keyState: KeyState): BasisName[] {
-  const run = kind === 'noOverlap' ? 'noOverlap' : 'twoRequests';
+function caveatOfRun({ kind }: OverlapResult, keyState: KeyState): Caveat | null {
   const maker = makerOf(keyState);
-  if (maker === 'request') return [run];
+  if (maker === 'request') return null;
   // State that differs for two requests is a counter, which repeats in the next process unless a generated part precedes it.
   if (maker === 'process' && kind === 'separate')
-    return [hasFresh(initialValue(keyState)) ? run : 'tokenNotFollowed'];
-  return kind === 'noOverlap' || maker === 'caller' ? [run, WITHOUT_RUN[maker]] : [WITHOUT_RUN[maker]];
+    return hasFresh(initialValue(keyState)) ? null : 'tokenNotFollowed';
+  return WITHOUT_RUN[maker];
 }
 
 /** The callback that holds the lock, if the token is made outside it. */

@@ -104,6 +104,12 @@ export function readEval([script, second, ...rest]: readonly Value[]): ScriptCal
   return { script, ...readKeys(second, rest) };
 }
 
+/** node-redis spreads `arguments`, so of a token without brackets the script gets one character at a time. */
+const spreadIfText = (value: Value | undefined): Value | undefined =>
+  value?.kind === 'fresh' || value?.kind === 'template'
+    ? unknown(`${value.id}[0]`, 'member', { name: '0', from: [value] })
+    : value;
+
 /** @param first the number of keys, the keys, or an object with keys and arguments */
 export function readKeys(first: Value, rest: readonly Value[]): Pick<ScriptCall, 'keys' | 'args'> {
   const itemsOf = (value: Value | undefined): readonly Value[] =>
@@ -112,7 +118,9 @@ export function readKeys(first: Value, rest: readonly Value[]): Pick<ScriptCall,
     const { properties } = first;
     return {
       keys: itemsOf(properties.get('keys') ?? properties.get('KEYS')),
-      args: itemsOf(properties.get('arguments') ?? properties.get('args') ?? properties.get('argv')),
+      args: itemsOf(
+        spreadIfText(properties.get('arguments')) ?? properties.get('args') ?? properties.get('argv'),
+      ),
     };
   }
   if (first.kind === 'list') {

@@ -125,6 +125,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
     ),
     otherwise: 'checkApart',
   },
+  clearedExpiry: null,
   compareInClient: WHOLE_LOCK,
   compareThenRenew: WHOLE_LOCK,
   deafLoop: {
@@ -149,6 +150,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
     write: inTrace(({ file, lock }) => swapInRuntime(file, lock, 'useLease')),
     offersWithLock: true,
   },
+  invertedCheck: null,
   invertedReply: { otherwise: 'whenBusy' },
   leavesLocked: { write: releaseInFinally, otherwise: 'workNotInTry' },
   lockOrder: null,
@@ -213,6 +215,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   unusedFallback: { write: tightenToken },
   waitExceedsTtl: { write: rewriteAsWithLock, otherwise: 'unknownDuration' },
   weakToken: WHOLE_LOCK,
+  workOutsideLock: null,
   wrongUnit: { write: correctUnit },
 };
 

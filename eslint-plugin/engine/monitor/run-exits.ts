@@ -1,14 +1,15 @@
 /** Collects a run for each way in which a request can leave a critical section without passing its release. */
-import { localSite } from '../../explore/sites.js';
-import { execute, flipBranch, type Trace } from '../../explore/trace.js';
-import { derivesFrom, leavesOf } from '../../interpreter/values.js';
-import { contains, type Node } from '../../syntax.js';
-import { listOpenExits, listStretches, type Stretch } from './exits.js';
-import type { Section } from './section.js';
+import { localSite } from '../explore/sites.js';
+import { execute, flipBranch, type Trace } from '../explore/trace.js';
+import { derivesFrom, leavesOf } from '../interpreter/values.js';
+import { contains, type Node } from '../syntax.js';
+import { listOpenExits, listStretches, type Stretch } from './open-exits.js';
+import type { Section } from '../checkers/ordering/section.js';
 import { enclosingStatements, steerToExit } from './steer-to-exit.js';
 
 export interface ExitRun {
-  readonly trace: Trace;
+  /** Null if no run could be steered to the exit. */
+  readonly trace: Trace | null;
   /** The jump that the run was steered to. */
   readonly exit?: Node;
   /** The condition around the release that the run has flipped. */
@@ -23,8 +24,7 @@ export function runExits(section: Section, known: readonly Trace[]): ExitRun[] {
     for (const exit of listOpenExits(stretch).filter((jump) => !endsErrorHandler(jump))) {
       const found =
         known.find((trace) => takesExit(trace, exit, section)) ?? steerToExit(exit, stretch, section);
-      if (found === 'notFollowed') section.show('exitNotFollowed', localSiteOf(exit, section));
-      else if (found !== 'unreachable') runs.push({ trace: found, exit });
+      if (found !== 'unreachable') runs.push({ trace: found === 'notFollowed' ? null : found, exit });
     }
     runs.push(...skipRelease(stretch, section));
   }

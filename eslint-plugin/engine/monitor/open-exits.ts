@@ -10,10 +10,10 @@ import {
   type FunctionNode,
   type Node,
   type TSESTree,
-} from '../../syntax.js';
-import type { Activation } from '../../interpreter/scope.js';
-import { memoizeByNode } from '../../memoize.js';
-import { callsBelow, type Located, type Section } from './section.js';
+} from '../syntax.js';
+import type { Activation } from '../interpreter/scope.js';
+import { memoizeByNode } from '../memoize.js';
+import { callsBelow, type Located, type Section } from '../checkers/ordering/section.js';
 
 /** A function whose own statements run between the acquire and the release, with its call that leads to the release. */
 export interface Stretch {

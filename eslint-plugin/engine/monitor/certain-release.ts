@@ -1,7 +1,7 @@
 /** Recognises a release that no failure can skip, so that no failure has to be replayed. */
-import { identifiersIn, writtenIn } from '../../interpreter/facts.js';
-import { contains, type Node, type TSESTree } from '../../syntax.js';
-import { callsBelow, siteIn, type Section } from './section.js';
+import { identifiersIn, writtenIn } from '../interpreter/facts.js';
+import { contains, type Node, type TSESTree } from '../syntax.js';
+import { callsBelow, siteIn, type Section } from '../checkers/ordering/section.js';
 
 /**
  * True if a place in the lock's owner lies in a `try` whose `finally` starts with the release, and that release reads nothing which

@@ -1,12 +1,12 @@
 /** Finds a run in which a request takes a given exit while it holds the lock. */
-import { runContended } from '../../explore/contended-run.js';
-import { lastCallCaughtBy } from '../../explore/failures.js';
-import { execute, flipBranch, type Plan, type Trace } from '../../explore/trace.js';
-import { identifiersIn } from '../../interpreter/facts.js';
-import type { Branch } from '../../interpreter/run.js';
-import { ancestorsOf, contains, isFunction, type Node } from '../../syntax.js';
-import { isProtectedBy, listFinalizedTries, type Stretch } from './exits.js';
-import type { Section } from './section.js';
+import { runContended } from '../explore/contended-run.js';
+import { lastCallCaughtBy } from '../explore/failures.js';
+import { execute, flipBranch, type Plan, type Trace } from '../explore/trace.js';
+import { identifiersIn } from '../interpreter/facts.js';
+import type { Branch } from '../interpreter/run.js';
+import { ancestorsOf, contains, isFunction, type Node } from '../syntax.js';
+import { isProtectedBy, listFinalizedTries, type Stretch } from './open-exits.js';
+import type { Section } from '../checkers/ordering/section.js';
 
 const MAX_RUNS = 6;
 

@@ -1,0 +1,55 @@
+/** Classifies each key on the explored paths, and runs the checkers and then the monitor on those that are locks. */
+import { classifyKeys, isLock, type ClassifiedKey } from './classify/index.js';
+import { withLockBudget } from './explore/budget.js';
+import type { Paths } from './explore/index.js';
+import type { KeyContext } from './explore/key-context.js';
+import type { AnalysisContext } from './explore/trace.js';
+import { findOwnRuns } from './checkers/closed-functions.js';
+import { FindingCollector } from './checkers/collector.js';
+import type { AnalysisResult } from './checkers/findings.js';
+import { checkCallerOfClosed, runCheckers } from './checkers/index.js';
+import { decideLifetimes } from './checkers/lifetime/index.js';
+import { checkOrdering } from './checkers/ordering/index.js';
+import { checkOwnReleases } from './checkers/own-release/index.js';
+import { describeLocks, describeOtherKeys, summarizeFile } from './checkers/summary.js';
+import { checkTwoRequests } from './checkers/two-requests/index.js';
+import { monitorLocks } from './monitor/index.js';
+
+/** What the verification of a fix takes over from the original program. */
+interface Assumptions extends Pick<KeyContext, 'skips'> {
+  /** The patterns of keys that are locks. */
+  readonly known: ReadonlySet<string>;
+}
+
+export function checkPaths(
+  context: AnalysisContext,
+  paths: Paths,
+  { known, skips }: Assumptions,
+): AnalysisResult {
+  const keys = classifyKeys(context, paths, known);
+  const lifeOf = decideLifetimes(keys);
+  const collector = new FindingCollector(context.program, skips, lifeOf);
+  const ownRuns = findOwnRuns(keys.filter(isLock));
+  for (const key of keys.filter(isLock))
+    withLockBudget(context, key.keyState, () => {
+      if (ownRuns.get(key)?.verdict === 'confirmed') checkCallerOfClosed(collector.contextFor(key));
+      else runCheckers(collector.contextFor(key), key.evidence);
+    });
+  const contextFor = (key: ClassifiedKey): KeyContext => collector.contextFor(key);
+  const traces = paths.single.map(({ trace }) => trace);
+  const allKeys = checkOwnReleases(traces, keys, contextFor);
+  const reported = [...checkTwoRequests(keys, contextFor), ...checkOrdering(keys, contextFor)];
+  const violated = monitorLocks(allKeys, collector);
+  const locks = describeLocks([...allKeys.filter(isLock), ...reported, ...violated], lifeOf);
+
+  return {
+    findings: collector.findings(locks),
+    sightings: collector.sightings,
+    locks,
+    bases: collector.bases,
+    ...describeOtherKeys(allKeys, lifeOf),
+    gaps: [],
+    summary: summarizeFile(traces, keys, lifeOf),
+    traces,
+  };
+}

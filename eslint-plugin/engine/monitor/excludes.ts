@@ -1,0 +1,170 @@
+/** It excludes other requests: the work ends while the key is held, and a refused request does none of it. */
+import { isStoppedByAccident } from '../checkers/accidental-stop.js';
+import { promiseUseOf } from '../checkers/ordering/promise-use.js';
+import { callsBelow, commonCall, describeOrder, type Section } from '../checkers/ordering/section.js';
+import { compareWithRefusal, isAwaitedChange, isWhileHeld, type Refusal } from '../checkers/refusal.js';
+import { isExternal, isGivenCallback, isInHelper, listWork, type Work } from '../checkers/work.js';
+import { enclosingHandler, rejectsCompetitor } from '../classify/behaviour.js';
+import { runContended } from '../explore/contended-run.js';
+import {
+  callStack,
+  comparesToken,
+  hasSameCalls,
+  stepIndexOf,
+  type LockContext,
+} from '../explore/key-context.js';
+import { blameSite, localSite } from '../explore/sites.js';
+import { truth } from '../interpreter/values.js';
+import type { AssumptionName } from '../knowledge/basis.js';
+import type { Command } from '../models/redis/server.js';
+import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
+
+/** A flipped branch may skip the work or back out, so one path that works under the lock, or keeps it, is enough. */
+export const workEndsUnderLock: Invariant = ({ paths }) => {
+  const violations = paths
+    .filter(({ baselineTrace }) => !baselineTrace.plan.failingCall)
+    .map(findWorkOutside);
+  const [first] = violations;
+  if (!first || violations.includes(null)) return [];
+  return [violations.every((each) => each?.report) ? first : { ...first, report: undefined }];
+};
+
+function findWorkOutside(path: Section): Violation | null {
+  const { baselineTrace: trace, keyState, release, owner, start, end } = path;
+  const { acquire } = keyState;
+  // A release in an event handler, such as that of a response's `finish`, waits for work that the run cannot see.
+  if (!release || trace.stopped || enclosingHandler(release) !== enclosingHandler(acquire)) return null;
+  const all = listWork(trace, acquire, keyState).filter(({ isInBackground }) => !isInBackground);
+  const own = all.filter((work) => !isInHelper(work, owner, [acquire, release]));
+  const isUnderLock = (work: Work): boolean => start < work.start && work.start <= end;
+  const isOver = (work: Work): boolean =>
+    isUnderLock(work) && ((work.end ?? Infinity) <= end || waitsFor(release, work));
+  // A helper may record its holder with a command of its own.
+  const done = all.filter(
+    (work) => isOver(work) && (own.includes(work) || (isExternal(work) && work.kind !== 'command')),
+  );
+  if (done.some(({ kind }) => kind !== 'write')) return findRepetition(done, own, path);
+  const started = own.filter((work) => isUnderLock(work) && !isOver(work) && work.kind !== 'sleep');
+  if (done.length > 0 && started.length === 0) return null;
+  const outside = own
+    .filter((work) => work.end !== null && isExternal(work) && !isUnderOtherHold(work, path))
+    .filter((work) => work.start > start || !all.some(isUnderLock));
+  const late =
+    outside.find(isUnderLock) ?? started[0] ?? outside.find((work) => work.start > end) ?? outside[0];
+  if (!late) return null;
+  // Only an `await` shows that a call is asynchronous.
+  if (isUnderLock(late) && promiseUseOf(late.site) !== 'awaited')
+    return { gap: 'workNotAwaited', path, site: localSite(late) };
+  const isOfOwner = !!owner && callStack(late).includes(owner);
+  const isSectionEmpty = !all.some(isUnderLock) && !logsUnderLock(path);
+  const isCertain =
+    isUnderLock(late) ||
+    (isOfOwner && (isGivenCallback(late, owner) || (isSectionEmpty && late.start > end)));
+  // The file of a `withLock` sees by itself that it calls its callback too late.
+  const site =
+    isOfOwner && !isUnderLock(late) ? (callsBelow(owner, late).at(-1)?.site ?? late.site) : localSite(late);
+  return {
+    gap: 'workOutsideLock',
+    path,
+    site: localSite(late),
+    report: isCertain ? describeOrder(path, { defect: 'workOutsideLock', site }) : undefined,
+  };
+}
+
+/** True if the release is sent from a callback of the work, as in `save(order, () => release())`. */
+const waitsFor = (release: Command, { site }: Work): boolean => release.callStack.includes(site);
+
+const logsUnderLock = (path: Section): boolean =>
+  path.baselineTrace.events
+    .slice(path.start, path.end)
+    .some(({ kind, scope }) => kind === 'log' && scope.activation === path.owner);
+
+/** True if the request has taken the same key again, or that of its next item. */
+const isUnderOtherHold = (work: Work, { baselineTrace: trace, keyState }: Section): boolean =>
+  trace.server.acquired.some(
+    (other) =>
+      other !== keyState &&
+      (other.symbolicKey === keyState.symbolicKey || hasSameCalls(other.acquire, keyState.acquire)) &&
+      isWhileHeld(work, other, trace),
+  );
+
+/** Finds work that the function which has done it under the lock does once more without it. */
+function findRepetition(done: readonly Work[], own: readonly Work[], path: Section): Violation | null {
+  const { keyState, owner, end } = path;
+  const again = own.find(
+    (work) =>
+      work.start > end &&
+      isAwaitedChange(work) &&
+      commonCall(keyState.acquire, work) === owner &&
+      done.some(({ id }) => id === work.id) &&
+      !isUnderOtherHold(work, path),
+  );
+  return again ? { gap: 'workOutsideLock', path, site: localSite(again) } : null;
+}
+
+const EXCUSES: readonly AssumptionName[] = [
+  'fallbackIntended',
+  'ownerReenters',
+  'refusalHandled',
+  'underOtherLock',
+];
+
+export const refusalStopsWork: Invariant = (request) => {
+  if (isRepeated(request)) return [];
+  // The main path may back out before the work.
+  const main = [request.main, ...request.paths].find(hasWork) ?? request.main;
+  const lock = { ...main, contended: runContended(main) };
+  const refusal = compareWithRefusal(lock);
+  if (!refusal) return [];
+  const { guarded, omitted, repeated } = refusal;
+  if (isStoppedByAccident(lock)) return [{ gap: 'refusalNotTested', path: main }];
+  if (guarded.length === 0) return judgeWithoutWork(refusal, lock);
+  // Without a release, the end of the protected work is not known, so the request may go on to other things either way.
+  const isBounded = main.lifetime === 'section' && !!main.release;
+  const shared = omitted.length === 0 ? guarded[0] : isBounded ? repeated.find(isAwaitedChange) : undefined;
+  if (!shared) return [{ basis: 'refusalStops', path: main }];
+  // A candidate goes on whether or not it leads, and a helper may count its attempts. Both still tell their callers.
+  if (main.lifetime === 'leadership' || (!isBounded && !isAwaitedChange(shared)))
+    return judgeWithoutWork(refusal, lock);
+  return [{ gap: 'refusedRequestWorks', path: main, site: localSite(shared), excuses: EXCUSES }];
+};
+
+const hasWork = ({ baselineTrace: trace, keyState }: Section): boolean =>
+  !trace.plan.failingCall &&
+  listWork(trace, keyState.acquire, keyState).some(
+    (work) => isAwaitedChange(work) && isWhileHeld(work, keyState, trace),
+  );
+
+/** A holder without work of its own is a helper, whose caller has to learn that it got the lock. */
+function judgeWithoutWork({ attempt, instead }: Refusal, lock: LockContext & Section): Outcome[] {
+  const { baselineTrace, keyState, contended, release } = lock;
+  const { trace } = contended;
+  const held = baselineTrace.stepResults[stepIndexOf(baselineTrace, keyState.acquire)];
+  const refused = trace.stepResults[stepIndexOf(trace, attempt)];
+  const signalsSuccess =
+    !!held &&
+    !held.threw &&
+    (!refused || refused.threw || (truth(held.result) !== false && held.result.id !== refused.result.id));
+  const releasesAfter = ({ start }: Work): boolean =>
+    trace.commands
+      .slice(...(refused?.commands ?? []))
+      .some(
+        (command) =>
+          command.eventIndex > start &&
+          command.site !== attempt.site &&
+          comparesToken(command) &&
+          command.effects.some(({ holder }) => holder === 'B'),
+      );
+  const certain = instead.find((work) => work.kind === 'callback' || releasesAfter(work));
+  const work = release ? undefined : signalsSuccess ? instead.find(releasesAfter) : (certain ?? instead[0]);
+  if (work) {
+    const site = blameSite(keyState.acquire, keyState.key);
+    const report = certain && { defect: 'invertedCheck' as const, site, faultTrace: trace };
+    return [{ gap: 'refusedRequestWorks', path: lock, site: localSite(work), excuses: EXCUSES, report }];
+  }
+  const isTold =
+    release || lock.lifetime === 'leadership'
+      ? contended.changesBehaviour
+      : !refused || rejectsCompetitor(contended);
+  return isTold ? [{ basis: 'callerStops', path: lock }] : [];
+}

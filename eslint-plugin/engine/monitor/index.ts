@@ -1,0 +1,133 @@
+/**
+ * Checks the five obligations as invariants over whole traces. The monitor knows no kinds of fault, and it alone marks an obligation
+ * as shown. A violation that no checker has named is a finding if it is certain, and a gap otherwise.
+ */
+import type { FindingCollector } from '../checkers/collector.js';
+import { findOtherPaths } from '../checkers/ordering/index.js';
+import { openSection, siteIn, type Section } from '../checkers/ordering/section.js';
+import { isTokenAdvice } from '../checkers/token-sources.js';
+import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
+import { isLock, type ClassifiedKey } from '../classify/index.js';
+import { withLockBudget } from '../explore/budget.js';
+import { localSite } from '../explore/sites.js';
+import { BASES } from '../knowledge/basis.js';
+import { obligationRefutedBy } from '../knowledge/obligations.js';
+import type { KeyState } from '../models/redis/server.js';
+import { heldKeyHasTtl } from './ends.js';
+import { refusalStopsWork, workEndsUnderLock } from './excludes.js';
+import { everyExitReleases } from './exits.js';
+import { acquireIsElsewhere } from './halves.js';
+import type { Invariant, Outcome, Request, Violation } from './invariant.js';
+import { releaseRemovesKey, releaseSurvivesNeighbour } from './releases.js';
+import { overlappingTokensDiffer, takeoverIsSpared, tokenStaysRandom } from './spares-successor.js';
+
+const OF_WHOLE_LOCK: readonly Invariant[] = [
+  workEndsUnderLock,
+  refusalStopsWork,
+  heldKeyHasTtl,
+  releaseRemovesKey,
+  releaseSurvivesNeighbour,
+  everyExitReleases,
+  overlappingTokensDiffer,
+  tokenStaysRandom,
+  takeoverIsSpared,
+];
+
+const OF_RELEASE_ALONE: readonly Invariant[] = [acquireIsElsewhere, takeoverIsSpared];
+
+/** Go, Java and Python are not held to the obligations, so only the findings of these count, and the run of two requests. */
+const OF_PREVIEWS: readonly Invariant[] = [everyExitReleases, overlappingTokensDiffer];
+
+/** @returns the locks that have a violation and are not among `keys` */
+export function monitorLocks(keys: readonly ClassifiedKey[], collector: FindingCollector): ClassifiedKey[] {
+  const locks = keys.filter(isLock);
+  const acquired = locks.filter(({ keyState }) => !isAcquiredElsewhere(keyState));
+  const others = findOtherPaths(acquired, new Set(keys.map(({ keyState }) => keyState)));
+  const outcomes = groupByRequest([...locks, ...others], collector)
+    .flatMap(checkInvariants)
+    .filter((outcome) => 'basis' in outcome || !isExplained(outcome, collector));
+  for (const outcome of outcomes) record(outcome, collector);
+  const violated = new Set(outcomes.flatMap((outcome) => ('gap' in outcome ? outcome.path.keyState : [])));
+  return others.filter(({ keyState }) => violated.has(keyState));
+}
+
+function checkInvariants(request: Request): Outcome[] {
+  const { baselineTrace, keyState } = request.main;
+  const { context } = baselineTrace;
+  const isAlone = isAcquiredElsewhere(keyState);
+  const invariants = context.hasThreads
+    ? isAlone
+      ? []
+      : OF_PREVIEWS
+    : isAlone
+      ? OF_RELEASE_ALONE
+      : OF_WHOLE_LOCK;
+  const outcomes =
+    withLockBudget(context, keyState, () => invariants.flatMap((check) => check(request))) ?? [];
+  const countsInPreview = (outcome: Outcome): boolean =>
+    'gap' in outcome ? !!outcome.report : BASES[outcome.basis].obligations.includes('sparesSuccessor');
+  return context.hasThreads ? outcomes.filter(countsInPreview) : outcomes;
+}
+
+function record(outcome: Outcome, collector: FindingCollector): void {
+  const { path, site } = outcome;
+  if ('basis' in outcome) collector.addBasis(outcome.basis, path.keyState, site);
+  else if (outcome.report) path.report(outcome.report);
+  else path.restOn(outcome.gap, site);
+}
+
+function groupByRequest(keys: readonly ClassifiedKey[], collector: FindingCollector): Request[] {
+  const neighbours = keys.map((key) => openSection(collector.contextFor(key)));
+  const groups = new Map<string, [Section, ...Section[]]>();
+  for (const path of neighbours) {
+    const { acquire, pattern } = path.keyState;
+    const id = [acquire.number < 0, pattern, ...acquire.callStack.map(({ range }) => range.join())].join();
+    groups.set(id, [...(groups.get(id) ?? []), path] as [Section, ...Section[]]);
+  }
+  const overlapped = new Set([...collector.overlaps.keys()].map(({ acquire }) => localSite(acquire)));
+  const seen = new Set<string>();
+  const isNew = ({ owner, release, keyState: { acquire } }: Section): boolean => {
+    if (!owner?.fn || !release) return false;
+    const sites = [localSite(acquire), siteIn(owner, acquire), siteIn(owner, release)];
+    return seen.size < seen.add(sites.map(({ range }) => range.join()).join()).size;
+  };
+  return [...groups.values()].map((paths) => {
+    const usual = paths.filter(({ baselineTrace }) => !baselineTrace.plan.failingCall);
+    return {
+      main: usual.find(({ release }) => release) ?? usual[0] ?? paths[0],
+      paths,
+      overlaps: paths.flatMap(({ keyState }) => collector.overlaps.get(keyState) ?? []),
+      isOverlapped: overlapped.has(localSite(paths[0].keyState.acquire)),
+      distinctSections: usual.filter(isNew),
+      neighbours,
+    };
+  });
+}
+
+/** True if a checker has named a defect or a gap of the same obligation, or has accepted this kind of violation. */
+function isExplained(
+  { gap, path, report, excuses = [] }: Violation,
+  { sightings, bases }: FindingCollector,
+): boolean {
+  // Each exit is a finding of its own.
+  if (report && gap === 'endsHeld') return false;
+  const { obligations } = BASES[gap];
+  const isOfLock = ({ keyState }: { readonly keyState: KeyState }): boolean =>
+    localSite(keyState.acquire) === localSite(path.keyState.acquire);
+  return (
+    sightings.filter(isOfLock).some(
+      ({ defect, keyState }) =>
+        !isTokenAdvice(defect, keyState) &&
+        // Its option may be off, whereas work that is all outside the lock is always reported.
+        defect !== 'unawaitedWork' &&
+        obligations.some((name) => name === obligationRefutedBy(defect)),
+    ) ||
+    bases
+      .filter((basis) => isOfLock(basis) && basis.name !== 'workNotAwaited')
+      .some(
+        ({ name }) =>
+          excuses.some((excuse) => excuse === name) ||
+          (BASES[name].kind === 'gap' && BASES[name].obligations.some((each) => obligations.includes(each))),
+      )
+  );
+}

@@ -1,0 +1,48 @@
+/** What an invariant reads, and what it answers. */
+import type { Section } from '../checkers/ordering/section.js';
+import type { Report } from '../explore/key-context.js';
+import type { Trace } from '../explore/trace.js';
+import type { AssumptionName, Caveat, GapName, RunName } from '../knowledge/basis.js';
+import type { Node } from '../syntax.js';
+
+/** One way in which the program reaches an acquire: the same calls, with the same key. */
+export interface Request {
+  /** The path on which faults are injected. It has a release if any path does. */
+  readonly main: Section;
+  /** All explored paths, the main one included. */
+  readonly paths: readonly Section[];
+  /** The runs in which request B overlaps one of these paths. */
+  readonly overlaps: readonly Trace[];
+  /** True if two requests were run on this lock, from here or from one of its callers. */
+  readonly isOverlapped: boolean;
+  /**
+   * One path for each way in which a function acquires and releases, unless an earlier request has gone that way. So the faults of a
+   * `withLock` are injected once, and not again for each caller.
+   */
+  readonly distinctSections: readonly Section[];
+  /** The paths of all locks in the file. */
+  readonly neighbours: readonly Section[];
+}
+
+/** True if the faults of the main path have been injected for another caller of the same function. */
+export const isRepeated = ({ main, distinctSections }: Request): boolean =>
+  !!main.owner?.fn && !main.baselineTrace.plan.failingCall && !distinctSections.includes(main);
+
+interface OnPath {
+  readonly path: Section;
+  /** By default the acquire. */
+  readonly site?: Node;
+}
+
+export interface Violation extends OnPath {
+  readonly gap: GapName;
+  /** The finding, if the violation is certain. */
+  readonly report?: Report | undefined;
+  /** The assumptions under which a checker may have accepted it, and the gaps that say as much. */
+  readonly excuses?: readonly Caveat[];
+}
+
+export type Outcome = Violation | (OnPath & { readonly basis: AssumptionName | RunName });
+
+/** It answers nothing if the runs of a request do not bear on it. */
+export type Invariant = (request: Request) => Outcome[];

@@ -1,0 +1,91 @@
+/** It spares the next holder: two requests store different values, and a late one changes nothing in the other's key. */
+import { comparesWithOwnRead } from '../checkers/expired-lease.js';
+import type { Section } from '../checkers/ordering/section.js';
+import { findTokenSite } from '../checkers/token-site.js';
+import { makerOf } from '../checkers/token-sources.js';
+import { keepsTokenToItself } from '../checkers/two-requests/release-token.js';
+import { containsFreshRandom } from '../classify/stored-value.js';
+import {
+  comparesToken,
+  damageToCompetitor,
+  hasEffect,
+  initialValue,
+  isPartOfAcquire,
+  type KeyUse,
+} from '../explore/key-context.js';
+import { keyOfRequest } from '../explore/overlap.js';
+import { localSite } from '../explore/sites.js';
+import type { Trace } from '../explore/trace.js';
+import { hasFresh, somePart, type Value } from '../interpreter/values.js';
+import type { AssumptionName } from '../knowledge/basis.js';
+import { isRepeated, type Invariant, type Outcome } from './invariant.js';
+import { compareTokens } from './token-samples.js';
+
+export const overlappingTokensDiffer: Invariant = ({ main, overlaps }) =>
+  overlaps.flatMap((trace) => judgeOverlap(trace, main));
+
+function judgeOverlap({ plan, server, run }: Trace, path: Section): Outcome[] {
+  const [ofA, ofB] = (['A', 'B'] as const).map(
+    (request) => plan.overlap && keyOfRequest(server, plan.overlap, request),
+  );
+  if (!ofA) return [];
+  if (!ofB || ofB.acquire.eventIndex >= (run.secondRequest?.parkedAt ?? 0))
+    return [{ basis: 'noOverlap', path }];
+  // B was given another value than A for each input of the token, so only a generated part or an argument counts.
+  const maker = makerOf(ofA);
+  const differs =
+    maker === 'process' ? hasFresh(initialValue(ofA)) : maker === 'request' || maker === 'caller';
+  return differs ? [{ basis: 'twoRequests', path }] : [];
+}
+
+export const tokenStaysRandom: Invariant = ({ main }) => {
+  const { baselineTrace, keyState, uses } = main;
+  const token = initialValue(keyState);
+  const isCompared = uses.some(({ command }) => comparesToken(command));
+  if (keyState.acquire.library !== null || !isCompared || !hasRandomInput(token)) return [];
+  const result = compareTokens(token);
+  if (result === 'distinct') return [];
+  const place = findTokenSite(keyState, baselineTrace.context.program);
+  const report = result === 'constant' ? { defect: 'fixedValue' as const, ...place } : undefined;
+  return [{ gap: 'tokensMayCollide', path: main, report }];
+};
+
+/** Unlike the leaves of a value, this includes what a property such as `length` is read from. */
+const hasRandomInput = (token: Value): boolean =>
+  somePart(token, containsFreshRandom, (part) =>
+    part.kind === 'template'
+      ? part.parts
+      : part.kind === 'unknown' && part.origin !== 'result'
+        ? part.from
+        : null,
+  );
+
+const EXCUSES: readonly AssumptionName[] = ['forcedChange', 'otherKeys', 'releasedInTime'];
+
+/** The lock expires before A's next command on it, and again before each command that does not compare the token itself. */
+export const takeoverIsSpared: Invariant = (request) => {
+  const { main, isOverlapped } = request;
+  const { keyState, uses, release, replay } = main;
+  const later = isRepeated(request) ? [] : uses.filter((use) => mayComeLate(use, main));
+  const points = later.filter(
+    (use, index) =>
+      index === 0 || (hasEffect(use, 'delete', 'extend', 'write') && !comparesToken(use.command)),
+  );
+  for (const { command } of points) {
+    const trace = replay({ interleaving: { at: command.number, when: 'expiredAndTaken' } });
+    // A script that is sent the value just read carries out an owner check of the client, which the run has only guessed.
+    const harm = damageToCompetitor(trace, command.number, keyState).find(
+      (use) => !comparesWithOwnRead(use.command, trace),
+    );
+    if (harm)
+      return [{ gap: 'successorChanged', path: main, site: localSite(harm.command), excuses: EXCUSES }];
+  }
+  // Without a run of two requests, this one is enough for a token that no other request can get hold of.
+  const isOwn = !!release && !keyState.acquire.library && keepsTokenToItself(main, release);
+  return points.length > 0 && !isOverlapped && isOwn ? [{ basis: 'ownToken', path: main }] : [];
+};
+
+/** The key cannot expire between the acquire and a command that follows it at once. */
+const mayComeLate = (use: KeyUse, { keyState, start }: Section): boolean =>
+  !isPartOfAcquire(use, keyState) &&
+  (keyState.acquire.number < 0 || !hasEffect(use, 'extend') || use.command.eventIndex > start + 1);

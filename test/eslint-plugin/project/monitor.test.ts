@@ -1,0 +1,274 @@
+/** Each invariant of the monitor, with faults that no checker names and with right code that looks like them. */
+import { readFileSync } from 'node:fs';
+import { BASES } from 'lockproof-engine';
+import { describe, expect, test } from 'vitest';
+import { ACQUIRE, HELPERS, judge, judgeEach, project, START, WORK, type Files } from './judge.js';
+import { setUp } from './support.js';
+
+const FREE = 'await free(key, token);';
+
+/** A `withLock` in its own file, whose statements after the acquire are on line 6, and a caller with asynchronous work. */
+const wrapper = (rest: string): Files => ({
+  'locks.js': `${HELPERS}export async function withLock(key, job) { const token = crypto.randomUUID(); if (!(await take(key, token))) return;
+  ${rest} }`,
+  'ship.js': `import { withLock } from './locks.js';
+export const ship = (id) => withLock('dock:lock:' + id, async () => { await load(id); });`,
+});
+
+/** One file with a right lock, in which one text is replaced. Its acquire is on line 5 and its section on line 6. */
+const inline = (from: string, to: string, head = ''): Files => ({
+  'ship.js': `${START}${head} export async function ship(id, job) {
+  const key = 'dock:lock:' + id; const token = crypto.randomUUID();
+  const reply = await redis.set(key, token, 'PX', 8000, 'NX'); if (reply !== 'OK') return;
+  try { await load(id); } finally { if (!(await redis.eval(UNLOCK, 1, key, token))) console.warn('lost'); }
+}`.replace(from, () => to),
+});
+
+const withToken = (token: string): Files => inline('crypto.randomUUID()', token);
+
+describe('the work ends while the key is held', () => {
+  judgeEach({
+    'a release before the work': [
+      project(`${FREE} await load(id);`),
+      'wrong; excludes refuted by workOutsideLock ship.js:5',
+    ],
+    'a release before the work, and the usual one after it': [project(`${FREE} ${WORK}`), /workOutsideLock/],
+    'a release before a callback': [
+      wrapper(`console.log('locked'); ${FREE} return job();`),
+      /^wrong; excludes refuted by workOutsideLock locks.js:6/,
+    ],
+    'an asynchronous callback that nothing awaits': [
+      wrapper(`try { job(); } finally { ${FREE} }`),
+      /^wrong; excludes refuted by workOutsideLock ship.js:2/,
+    ],
+    'a helper that records its holder does no work': [
+      project(
+        `${FREE} await load(id);`,
+        HELPERS.replace(
+          '{ if (!(await redis.eval',
+          "{ await redis.hdel('holders', token); if (!(await redis.eval",
+        ),
+      ),
+      /excludes (?:notShown|refuted) by workOutsideLock ship.js:5/,
+    ],
+    'an unread call that nothing awaits may be synchronous': [
+      project(`try { load(id); } finally { ${FREE} }`),
+      'undecided; excludes notShown by workNotAwaited ship.js:5',
+    ],
+    'a write that nothing awaits, after a read': [
+      project(`try { await db.dock.findFirst(id); db.dock.update(id); } finally { ${FREE} }`),
+      /^undecided; excludes notShown by workNotAwaited ship.js:5/,
+    ],
+    'work before the acquire': [
+      project(FREE, HELPERS, `await load(id); ${ACQUIRE}`),
+      'undecided; excludes notShown by workOutsideLock ship.js:3',
+    ],
+    'the same work again after the release': [
+      project(`${WORK} await load(id);`),
+      'undecided; excludes notShown by workOutsideLock ship.js:5',
+    ],
+    'other work after the release': [project(`${WORK} await announce(id);`), 'pass'],
+    'a function that works and then releases': [
+      project(
+        `await unload(id, key, token); await announce(id); } async function unload(id, key, token) { ${WORK}`,
+      ),
+      'pass',
+    ],
+    'work that ends by a callback': [
+      project(
+        `try { await new Promise((done) => cranes.lift(id, done)); } finally { ${FREE} } await announce(id);`,
+      ),
+      'pass',
+    ],
+    'work that is a change of state': [
+      project(
+        `try { stock = stock - order.size; } finally { ${FREE} } await announce(id); } let stock = 9; {`,
+      ),
+      'pass',
+    ],
+  });
+
+  test('the finding has the race as its explanation', async () => {
+    const [lock] = await setUp(project(`${FREE} await load(id);`)).locks();
+    expect(lock?.findings[0]?.race?.steps.map(({ who, deed }) => `${who} ${deed}`)).toEqual([
+      'A takes',
+      'A deletes',
+      'B takes',
+      'A writes',
+    ]);
+  });
+});
+
+describe('a refused request does none of the work', () => {
+  judgeEach({
+    'a test that is the wrong way round': [
+      project(WORK, HELPERS, ACQUIRE.replace('!(await take(key, token))', 'await take(key, token)')),
+      /^wrong; excludes refuted by invertedCheck/,
+    ],
+    'a comparison that never holds': [inline("reply !== 'OK'", "reply < 'OK'"), /^wrong; excludes refuted/],
+    'a callback that is also called without the lock': [
+      inline('return;\n  try { await load(id);', 'return job();\n  try { await prepare(id); await job();'),
+      'undecided; excludes notShown by refusedRequestWorks ship.js:6',
+    ],
+    'only a counter is skipped': [
+      inline("if (reply !== 'OK') return;", "if (reply === 'OK') gauge.raise();"),
+      /^undecided; excludes notShown by refusedRequestWorks ship.js:6/,
+    ],
+    'a refused request answers, or takes another way': [
+      inline(
+        'return;\n  try { await load(id);',
+        'return tx.commit(await queue(id));\n  try { await load(id); await tx.commit();',
+      ),
+      'pass',
+    ],
+    'the reply is kept in a field': [
+      inline(
+        "if (reply !== 'OK') return;",
+        "state.last = reply; if (reply !== 'OK') return;",
+        'const state = {};',
+      ),
+      'pass',
+    ],
+  });
+
+  test('each lock of a helper stays on the list', async () => {
+    const files = project(
+      `try { const other = await take('yard:lock', token); if (other) try { await load(id); } finally { await free('yard:lock', token); } } finally {}`,
+    );
+    const locks = await setUp(files).locks();
+    expect(locks.map(({ keyPattern, verdict }) => `${keyPattern} ${verdict}`).sort()).toEqual([
+      'dock:lock:* undecided',
+      'yard:lock pass',
+    ]);
+  });
+});
+
+describe('a held key has a TTL', () => {
+  const guarded = (command: string): string =>
+    `await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call(${command}) end return 0", 1, key, token) || stop(); await load(id);`;
+  judgeEach({
+    'a plain SET': [
+      inline('await load(id);', 'await redis.set(key, token); await load(id);'),
+      /ends refuted by clearedExpiry ship.js:6/,
+    ],
+    'a guarded PERSIST': [
+      inline('await load(id);', guarded("'persist', KEYS[1]")),
+      /ends refuted by clearedExpiry/,
+    ],
+    'a guarded SET without a TTL': [
+      inline('await load(id);', guarded("'set', KEYS[1], ARGV[1]")),
+      /ends refuted by clearedExpiry/,
+    ],
+    'a TTL that does not exist': [
+      inline("'PX', 8000", "'PX', LIMITS.ttl", 'const LIMITS = { ttlMs: 8000 };'),
+      /ends (?:notShown by ttlNotAccepted|refuted)/,
+    ],
+  });
+
+  test('a write that keeps the TTL leaves it shown', async () => {
+    expect(
+      await judge(inline('await load(id);', guarded("'set', KEYS[1], ARGV[1], 'KEEPTTL'"))),
+    ).not.toContain('ends');
+  });
+});
+
+describe('the release removes the key', () => {
+  judgeEach({
+    'a script that deletes another key': [inline("'del', KEYS[1]", "'del', ARGV[1]"), /^(?:undecided|wrong)/],
+    'a key that requests share': [
+      inline('const key =', 'key =', 'let key;'),
+      'undecided; releases notShown by releaseDisturbed ship.js:6',
+    ],
+    'a flag that requests share': [
+      project(
+        `try { await load(id); } finally { if (held) ${FREE} } } let held; {`,
+        HELPERS,
+        ACQUIRE.replace('await take', 'held = await take'),
+      ),
+      /^(?:undecided; releases notShown by releaseDisturbed|wrong)/,
+    ],
+    'an acquire that needs the key to exist': [inline("'NX'", "'XX'"), /^(?:undecided|wrong|no lock)/],
+    'an acquire of another key': [
+      inline('redis.set(key,', 'redis.set(job,'),
+      /^(?:undecided; releases notShown by acquireMissesKey ship.js:5|wrong)/,
+    ],
+  });
+});
+
+describe('every exit releases, unless the lock has no release', () => {
+  judgeEach({
+    'a release after a failure only': [
+      project(
+        `try { if (!id) throw new Error('no dock'); await load(id); } catch (error) { ${FREE} throw error; }`,
+      ),
+      /^undecided; exits notShown by endsHeld/,
+    ],
+    'a release that nothing can give the token': [
+      inline(
+        "finally { if (!(await redis.eval(UNLOCK, 1, key, token))) console.warn('lost'); }",
+        "finally { await unlock; } } async function unlock(id, token) { return redis.eval(UNLOCK, 1, 'dock:lock:' + id, token);",
+      ),
+      /^undecided;.* exits notShown by endsHeld/,
+    ],
+    'a failure whose release misses the key': [
+      project(`try { await load(id); } catch (error) { await free(token, key); throw error; } ${FREE}`),
+      /^(?:undecided; releases notShown by releaseFailed|wrong)/,
+    ],
+    'work in the `finally`, ahead of the release': [
+      project(`try {} finally { await load(id); ${FREE} }`),
+      /exits (?:assumes retryDelay|refuted by throwsLocked)/,
+    ],
+    'clean-up ahead of the release': [
+      project(`try { await load(id); } finally { await cranes.park(); ${FREE} }`),
+      'pass',
+    ],
+  });
+});
+
+describe('two requests store different tokens', () => {
+  test.each([
+    'String(Math.floor(Math.random()) * 1e15)',
+    'String(Math.random() * 0)',
+    'String(Math.random() | 0)',
+    'crypto.randomUUID().slice(14, 15)',
+    'crypto.randomUUID().slice(36)',
+  ])('%s is constant', async (token) => {
+    expect(await judge(withToken(token))).toBe('wrong; sparesSuccessor refuted by fixedValue ship.js:5');
+  });
+
+  test.each(['String(Math.floor(Math.random() * 10))', 'crypto.randomUUID().slice(0, 1)'])(
+    '%s collides',
+    async (token) => {
+      expect(await judge(withToken(token))).toBe(
+        'undecided; sparesSuccessor notShown by tokensMayCollide ship.js:5',
+      );
+    },
+  );
+
+  test.each([
+    'String(Math.floor(Math.random() * 1e15))',
+    'Math.random().toString(36).slice(2)',
+    'crypto.randomUUID().slice(0, 8)',
+    "crypto.randomUUID().replaceAll('-', '')",
+    '`${process.pid}:${Date.now()}:${Math.random()}`',
+  ])('%s stays random', async (token) => {
+    expect(await judge(withToken(token))).toBe('pass');
+  });
+});
+
+test('a plain DEL after a failed owner check is no forced release, whatever its function is called', async () => {
+  const files = {
+    'ship.js': `${START}export async function reserve(id, truck) { if (await redis.set('dock:lock:' + id, truck, 'EX', 30, 'NX')) await load(id); }
+export async function cancel(id, truck) { await deleteIfOwner('dock:lock:' + id, truck); }
+async function deleteIfOwner(key, owner) { return (await redis.eval(UNLOCK, 1, key, owner)) || redis.del(key); }`,
+  };
+  expect(await judge(files)).toMatch(/sparesSuccessor refuted by deleteAfterLost ship.js:5/);
+});
+
+test.each(['docs/verdicts.md', 'docs/verdicts.zh-CN.md'])('%s lists every assumption', (path) => {
+  const page = readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
+  const assumptions = Object.entries(BASES).flatMap(([name, { kind }]) =>
+    kind === 'assumption' ? name : [],
+  );
+  expect(assumptions.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
+});
