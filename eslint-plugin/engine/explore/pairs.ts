@@ -1,5 +1,5 @@
 /** Runs two entries in sequence, for locks that one function acquires and another releases. */
-import type { Value } from '../interpreter/values.js';
+import { isParameter, type Value } from '../interpreter/values.js';
 import {
   hasLockWord,
   isAcquireName,
@@ -178,7 +178,7 @@ function partnersOf({ entry, trace }: Path, single: readonly Path[]): Partner[] 
   return single.flatMap((path): Partner[] => {
     const { steps, branchOverrides } = path.trace.plan;
     const last = steps.at(-1);
-    if (!last) return [];
+    if (!last || path.trace.commands.some(sendsCallersScript)) return [];
     const name = nameOf(path);
     const partner = {
       id: `${name}@${path.entry.node.range[0]}${[...(branchOverrides?.keys() ?? [])].join()}`,
@@ -197,6 +197,10 @@ function partnersOf({ entry, trace }: Path, single: readonly Path[]): Partner[] 
       : [];
   });
 }
+
+/** A general wrapper of EVAL is no release. Its callers are, if their script is one. */
+const sendsCallersScript = ({ name, written: [script] }: Command): boolean =>
+  name === 'eval' && isParameter(script);
 
 const nameOf = ({ entry, trace }: Path): string =>
   [entry.name, ...trace.plan.steps.flatMap((step) => ('returned' in step ? [step.returned ?? ''] : []))].join(

@@ -20,7 +20,8 @@ const SUGGESTS_UNIQUE =
 /** `known` if each call returns a new value, and `guessed` if the name only suggests that. */
 export function uniquenessOf(path: string): 'known' | 'guessed' | null {
   if (ID_FUNCTIONS.has(path)) return 'known';
-  if (!SUGGESTS_UNIQUE.test(path)) return null;
+  // `objectId.toString()` spells an id that exists already.
+  if (!SUGGESTS_UNIQUE.test(path) || /\.to(?:Hex)?String$/.test(path)) return null;
   return GENERATOR_PACKAGE.test(path) || GENERATOR_FUNCTION.test(path) ? 'known' : 'guessed';
 }
 

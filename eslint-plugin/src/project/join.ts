@@ -175,6 +175,10 @@ const findAtSharedCalls = (
       ),
     );
 
+/** True for the record of a general wrapper of EVAL. */
+const sendsCallersScripts = (lock: Lock): boolean =>
+  listAcquires(lock).length === 0 && lock.gaps.some(({ kind }) => kind === 'scriptNotRead');
+
 const listCalls = ({ uses }: Lock): Location[] => uses.flatMap(({ callStack }) => callStack);
 const listAcquires = ({ uses }: Lock): Use[] => uses.filter(({ role }) => role === 'acquire');
 
@@ -192,7 +196,7 @@ export function omitHelpers(locks: readonly Lock[]): Lock[] {
     const covers = ({ lock: other }: { lock: Lock }): boolean =>
       other !== lock &&
       kept.has(other) &&
-      (other.keyPattern !== null || lock.verdict !== 'undecided') &&
+      (other.keyPattern !== null || lock.verdict !== 'undecided' || sendsCallersScripts(lock)) &&
       (lock.keyPattern === null ||
         other.uses.some(({ path }) => calls.every((call) => call.path !== path))) &&
       lock.gaps.every(

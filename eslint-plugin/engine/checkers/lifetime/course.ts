@@ -1,10 +1,11 @@
 /** How the request that acquires a key ends: with the key kept, released, or only rolled back. */
 import { isSameRequest, runsAtExit } from '../../classify/behaviour.js';
 import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { stepIndexOf, triesToRelease } from '../../explore/key-context.js';
+import { containsFreshRandom } from '../../classify/stored-value.js';
+import { comparesToken, stepIndexOf, triesToRelease } from '../../explore/key-context.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
 
 /** One path of the acquiring request. */
@@ -22,10 +23,15 @@ export function describeCourse(path: KeyOnPath): Course {
   const { acquire, symbolicKey } = keyState;
   const { events, commands, stepResults, plan } = baselineTrace;
   const step = stepResults[stepIndexOf(baselineTrace, acquire)];
-  const release = uses.find(
-    (use) =>
-      triesToRelease(use) && isSameRequest(use.command, acquire, baselineTrace) && !runsAtExit(use.command),
-  )?.command;
+  // A release that is given the token counts even if it names another key, so that such a mistake makes no hold.
+  const release = commands.find(
+    (command) =>
+      command.number > acquire.number &&
+      (uses.some((use) => use.command === command && triesToRelease(use)) ||
+        missesWithToken(command, keyState)) &&
+      isSameRequest(command, acquire, baselineTrace) &&
+      !runsAtExit(command),
+  );
   const onKey = new Set(
     commands
       .filter(({ effects }) => effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey))
@@ -36,6 +42,13 @@ export function describeCourse(path: KeyOnPath): Course {
     .filter((event) => (event.kind === 'call' || event.kind === 'command') && !onKey.has(event));
   return { path, release, work, hasFailed: !!plan.failingCall || !!step?.threw };
 }
+
+const missesWithToken = (command: Command, { value }: KeyState): boolean =>
+  containsFreshRandom(value) &&
+  comparesToken(command) &&
+  command.args.some(({ id }) => id === value.id) &&
+  command.effects.length > 0 &&
+  command.effects.every(({ keyState }) => !keyState);
 
 /**
  * The path on which the request succeeds and keeps its key, if each path that releases is a rollback. A path that keeps the key

@@ -55,7 +55,11 @@ export const comparesKeptValue = (
     );
 
 /** True if a request stores its token in a variable or field that outlives it. Only a second request shows whether the release reads it there. */
-export const isKeptInSharedSlot = ({ keyState, baselineTrace }: KeyContext, release: Command): boolean =>
+export const isKeptInSharedSlot = (
+  { keyState, baselineTrace, lifetime }: KeyContext,
+  release: Command,
+): boolean =>
+  lifetime !== 'leadership' &&
   comparesToken(release) &&
   isSameRequest(release, keyState.acquire, baselineTrace) &&
   baselineTrace.events.some(
