@@ -1,8 +1,10 @@
 /**
- * Prints each stage of planning the fixes of one line: what is known of the lock, the form or obstacle of each attempt, its edits, and
- * the verifier's answer.
+ * Prints each stage of planning the fixes of one line: what is known of the lock, the strategy of each attempt, its form or obstacle,
+ * its edits, and the verifier's answer.
  *
- *   npm run explain-fix -- FILE:LINE
+ *   npm run explain-fix -- FILE:LINE [--eslint]
+ *
+ * With `--eslint`, a fix may edit only the reported file.
  */
 import { subscribe } from 'node:diagnostics_channel';
 import { readFileSync } from 'node:fs';
@@ -34,6 +36,6 @@ subscribe('lockproof:fix', (message) => {
 });
 for (const finding of reported) {
   console.log(`# ${finding.rule}: ${finding.headline}`);
-  const fix = await project.planFix(finding);
+  const fix = await project.planFix(finding, { singleFile: process.argv.includes('--eslint') });
   console.log(`# ${fix.kind}: ${(fix.kind === 'declined' ? fix.message : fix.title).en}\n`);
 }

@@ -53,7 +53,7 @@ export class PathComparison {
     this.stolenKeys = listStolenKeys(before.commands);
     const keys = [before, after].flatMap(({ commands }) =>
       commands.flatMap(({ effects, site }) =>
-        effects.filter(({ kind }) => kind === 'acquire' || isChanged(site)),
+        effects.filter(({ kind }) => kind === 'acquire' || this.isRewritten(site)),
       ),
     );
     this.patterns = new Set(keys.map(({ key }) => patternOf(key)));
@@ -134,6 +134,12 @@ export class PathComparison {
 
   private listCommands({ commands }: Trace): Command[] {
     return commands.filter(({ activation }) => isInHandler(activation, this.handler));
+  }
+
+  /** A command with a callback keeps its receiver, and only its method changes. */
+  private isRewritten(site: Node): boolean {
+    const callee = site.type === 'CallExpression' ? site.callee : null;
+    return this.isChanged(site) || (callee?.type === 'MemberExpression' && this.isChanged(callee.property));
   }
 
   private isOnLock({ site, args }: Command): boolean {

@@ -79,14 +79,17 @@ export class FixVerifier {
     if (original) this.context.files.compareWith(original.context.files);
   }
 
-  /** Holds the lock of a finding to the obligations, after the fix of that finding. */
-  judgeFix(finding: Finding): FixJudgement {
+  /**
+   * Holds the lock of a finding to the obligations, after the fix of that finding.
+   * @param options.mayRevealToken true if the fix leaves the token as it is, so that a defect of it was there before
+   */
+  judgeFix(finding: Finding, { mayRevealToken = false } = {}): FixJudgement {
     const after = this.recheck(finding);
     const isOwn: IsOwn = ({ keyState }) => keyState.pattern === finding.keyState.pattern;
     const release = this.judgeRelease(finding);
     return {
       refuted:
-        this.findRemainingDefect(finding) ??
+        this.findRemainingDefect(finding, mayRevealToken) ??
         (release?.defect ? { ...release, defect: release.defect } : null),
       notShown: release?.site ?? findLostObligation(this.analysis, after, isOwn),
       isReported: after.findings.some((one) => isOwn(one) && one.confidence === 'confirmed'),
@@ -95,7 +98,7 @@ export class FixVerifier {
   }
 
   /** The finding's own defect if the checkers, with their competing request, still find it, or else a new one. */
-  private findRemainingDefect(finding: Finding): Finding | null {
+  private findRemainingDefect(finding: Finding, mayRevealToken: boolean): Finding | null {
     const { findings } = this.recheck(finding);
     const growth = (one: Finding): number =>
       findings.filter(isLike(one)).length - this.analysis.findings.filter(isLike(one)).length;
@@ -103,6 +106,7 @@ export class FixVerifier {
     const added = findings.find(
       (one) =>
         growth(one) > 0 &&
+        !(mayRevealToken && isTokenDefect(one.defect)) &&
         (one.keyState.pattern === finding.keyState.pattern ||
           (!hasTrait(one.defect, 'followUp') && this.touchesKey(one))),
     );

@@ -21,7 +21,7 @@ import { withRepairs } from './repairs.js';
 import { reflow } from '../javascript/text/reflow.js';
 import { TEST_CHANGES } from '../javascript/tests/texts.js';
 import type { Span } from '../../support/types.js';
-import { findUndecidedRest } from './undecided.js';
+import { findGapInEdits, findUndecidedRest } from './undecided.js';
 import { createVerifiers, spanBeforeFix, type Verifiers } from './verify.js';
 
 const MAX_HEADER_CHARS = 500;
@@ -49,7 +49,8 @@ export function assessDraft(
   for (const { path, before } of files)
     if (isGeneratorOutput(before)) caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
   if (file.settings.fixes === 'suggest-only') caveats.push({ change: 'suggestOnly' });
-  if (request.lock && request.lock.confidence !== 'confirmed') caveats.push({ change: 'unconfirmed' });
+  if (request.lock && request.lock.confidence !== 'confirmed' && !draft.onlyNarrows)
+    caveats.push({ change: 'unconfirmed' });
   const changes = [...groupBy(caveats, ({ change }) => change).values()].map(([{ change, at }]) =>
     withLocation(CHANGES[change], file, at),
   );
@@ -145,8 +146,10 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
   if (!finding) return [];
   const [own] = verifiers.changed;
   if (!own) throw new Obstacle('defectRemains', spanOf(request.node));
-  const judgement = own.judgeFix(finding);
+  const judgement = own.judgeFix(finding, { mayRevealToken: !!draft.onlyNarrows });
   declineIfRefuted(judgement.refuted);
+  if (draft.onlyNarrows)
+    return [...findGapInEdits(request, files, judgement), ...compareBehaviour(file, draft, verifiers)];
   if (!own.separatesTokens(finding)) verifyCallers(request, verifiers, files, own.reportsToken(finding));
   return [
     ...findUndecidedRest(request, files, judgement),

@@ -1,4 +1,4 @@
-/** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the first reason. */
+/** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the best reason. */
 import type { Span } from '../../support/types.js';
 import { listAlternatives, listCandidates } from '../javascript/index.js';
 import type { FixingLanguage, FixRequest } from '../request.js';
@@ -7,6 +7,7 @@ import { REASONS } from '../reasons.js';
 import { assessDraft, declineFix } from './assess.js';
 import { catchObstacle, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.js';
 import { fixerOf } from '../javascript/fixers.js';
+import type { StrategyName } from '../javascript/strategies.js';
 import { assessFirstStep } from './first-step.js';
 import { publishStage } from './stages.js';
 import { planTokenFirst } from './token-first.js';
@@ -48,25 +49,46 @@ export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[]
 
 export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix; draft: Draft | null } {
   let unsafe: { fix: Rewrite; draft: Draft } | undefined;
-  let obstacle: Obstacle | undefined;
+  let refusal: Refusal | undefined;
   const { caller, fallbackCaller } = options;
-  for (const draft of candidatesFor({ ...request, caller, fallbackCaller })) {
-    if (draft instanceof Obstacle) publishStage('match', () => draft);
-    else if (draft) publishStage('write', () => ({ ...draft, moved: undefined }));
+  for (const [strategy, draft] of candidatesFor({ ...request, caller, fallbackCaller })) {
+    if (draft instanceof Obstacle)
+      publishStage('match', () => ({ strategy, reason: draft.reason, at: draft.at }));
+    else if (draft) publishStage('write', () => ({ strategy, ...draft, moved: undefined }));
     if (unsafe && !mayImprove(draft, unsafe.draft)) continue;
     const fix = assess(request, draft, options);
     if (fix && fix !== draft)
       publishStage('verify', () =>
         fix instanceof Obstacle ? fix : [fix.kind, ...fix.changes.map(({ en }) => en)],
       );
-    if (fix instanceof Obstacle) obstacle ??= fix;
+    if (fix instanceof Obstacle) refusal = preferRefusal(refusal, { strategy, obstacle: fix });
     else if (!fix || !draft || draft instanceof Obstacle) continue;
     else if (fix.kind === 'safe') return { fix, draft };
     else if (!unsafe || breaksFewerCallers(draft, unsafe.draft)) unsafe = { fix, draft };
   }
   if (unsafe) return unsafe;
-  obstacle ??= new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
+  const obstacle = refusal?.obstacle ?? new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
   return { fix: declineFix(request, obstacle), draft: null };
+}
+
+interface Refusal {
+  /** Null outside JavaScript, and if no strategy is tried. */
+  readonly strategy: StrategyName | null;
+  readonly obstacle: Obstacle;
+}
+
+/** Users see the refusal that matches the earliest row, and of several such the first. */
+const REFUSAL_RANKS: readonly ((refusal: Refusal) => boolean)[] = [
+  // An atomic check needs the least, so what stops it stops any fix.
+  ({ strategy }) => strategy === 'atomicCheck' || strategy === 'parsedCheck',
+  // The move of a single request says more exactly why a caller cannot pass a token.
+  ({ strategy, obstacle }) => strategy !== 'wholeLock' || obstacle.reason !== 'callersToken',
+  () => true,
+];
+
+function preferRefusal(earlier: Refusal | undefined, later: Refusal): Refusal {
+  const rankOf = (refusal: Refusal): number => REFUSAL_RANKS.findIndex((matches) => matches(refusal));
+  return earlier && rankOf(earlier) <= rankOf(later) ? earlier : later;
 }
 
 const breaksFewerCallers = (draft: Draft, other: Draft): boolean =>
@@ -79,15 +101,15 @@ const mayImprove = (draft: Candidate, unsafe: Draft): boolean =>
 /** Each fix is verified on a new parse of its file, so the cost of all grows with the square of its locks. The reason has the number too. */
 const MAX_LOCKS_PER_FILE = 200;
 
-function candidatesFor(request: FixRequest): Iterable<Candidate> {
+function candidatesFor(request: FixRequest): Iterable<[StrategyName | null, Candidate]> {
   const { file, lock, finding } = request;
-  if (file.settings.fixes === 'none') return [new Obstacle('disabled')];
-  if (file.locks().locks.length > MAX_LOCKS_PER_FILE) return [new Obstacle('tooManyLocks')];
+  if (file.settings.fixes === 'none') return [[null, new Obstacle('disabled')]];
+  if (file.locks().locks.length > MAX_LOCKS_PER_FILE) return [[null, new Obstacle('tooManyLocks')]];
   if (!file.language) return listCandidates(request);
   const candidates =
     (lock && finding && (file.language as FixingLanguage).fix({ file, lock, finding })) ?? [];
   // Frontends are bundled separately, with their own copy of the class.
-  return candidates.map((one) => (one && 'reason' in one ? new Obstacle(one.reason, one.at) : one));
+  return candidates.map((one) => [null, one && 'reason' in one ? new Obstacle(one.reason, one.at) : one]);
 }
 
 function assess(

@@ -3,7 +3,7 @@ import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
 import type { OpenFile } from '../open-file.js';
 import { isTokenJudgedAtCallers } from '../token-callers.js';
-import { PROJECT, type Reach } from '../../semantic/reach.js';
+import type { Reach } from '../../semantic/reach.js';
 import { once } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
 import type { Search } from './sites/callers.js';
@@ -12,7 +12,7 @@ import { RouteRecord } from './sites/record.js';
 import { findRequests } from './sites/requests.js';
 import { isPaired, type Site } from './sites/index.js';
 import { outlivesRequest } from './sites/shared-state.js';
-import { findUses, type KeyUses, type JavaScriptUse } from './uses/index.js';
+import { findUses, type KeyUses } from './uses/index.js';
 
 /** What is known about a lock before any finding is looked at. */
 export interface LockDescription extends KeyUses {
@@ -51,10 +51,6 @@ export function descriptionOf(file: OpenFile, lock: FileLock, reach: Reach): Loc
 /** Under these, two requests would share the token if they overlapped in one object. */
 const RESTS_ON_NO_OVERLAP: readonly BasisName[] = ['objectPerRequest', 'overlapNotFollowed'];
 const ASSUMES_OWN_TOKEN: readonly BasisName[] = ['calledOnce', 'callerToken', 'tokenNotShared'];
-/** The `isShared` of the facts, for a fix that needs no others. */
-export const isValueShared = (file: OpenFile, lock: FileLock, uses: readonly JavaScriptUse[]): boolean =>
-  lock.bases.some(({ name }) => RESTS_ON_NO_OVERLAP.includes(name) || ASSUMES_OWN_TOKEN.includes(name)) &&
-  describeValue(file, lock, findRequests(uses, { reach: PROJECT, record: new RouteRecord(file) })).isShared;
 
 const SLOT_DEFECTS: ReadonlySet<Defect> = new Set(['lostRelease', 'sharedSlot']);
 

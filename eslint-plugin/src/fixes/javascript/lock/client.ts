@@ -55,36 +55,52 @@ interface IdentifiedClient {
   readonly doubts: readonly Caveat[];
 }
 
-/**
- * Declines unless the command is a plain promise call on a real client.
- * @param isBypassed true if the command is a wrapper's, and the fix passes one key to the client itself
- */
-export function identifyClient(
-  { call, receiver, queued, callback, keys, op, options }: RedisCommand,
-  isBypassed = false,
-): IdentifiedClient {
-  if (isOnPlatformWithoutScripts(receiver ?? call)) decline('noScripts', call);
-  if (queued || (receiver && followsMulti(call, receiver))) decline('inPipeline', call);
+/** Declines unless the command is a plain promise call on a real client. For a fix that sends a script, `channelOf` knows more ways. */
+export function identifyClient(command: RedisCommand): IdentifiedClient {
+  const { call, receiver, callback } = command;
+  assertSentAlone(command, false);
   if (callback) decline('answersCallback', call);
   const isTaken = !!receiver && !calledOn(call);
   if (isTaken && !isBoundToPromiseClient(call, receiver)) decline('takenMethod', call);
   if (!receiver) decline('sentElsewhere', call);
   if (!isTaken && calleeName(call)?.endsWith('Async')) decline('takenMethod', call);
+  const client = withSettings(traceClient(receiver, call), receiver, call);
+  if (!hasPromises(call, client.library)) decline('answersCallback', call);
+  return client.settings[0] ? decline('customClient', client.settings[0]) : client;
+}
+
+/** Where the version of node-redis is unknown, a callback shows that it is an old one. */
+export const hasPromises = (call: Node, library: ClientLibrary | null, isNodeStyle = false): boolean =>
+  returnsPromises(library, installedMajor(fileOf(call).path, 'redis') ?? (isNodeStyle ? 0 : null));
+
+/** Declines a command that is queued or names several keys, and any on a platform without scripts. */
+export function assertSentAlone(
+  { call, receiver, queued, keys, op, options }: RedisCommand,
+  allowsSpread: boolean,
+): void {
+  if (isOnPlatformWithoutScripts(receiver ?? call)) decline('noScripts', call);
+  if (queued || (receiver && followsMulti(call, receiver))) decline('inPipeline', call);
   const spreadsKnownOptions = op === 'set' && !options.hidden && options.nx;
-  if (keys.length !== 1 || (!isBypassed && !spreadsKnownOptions && hasSpread(call)))
+  if (keys.length !== 1 || (!allowsSpread && !spreadsKnownOptions && hasSpread(call)))
     decline('severalKeys', call);
-  const client = traceClient(receiver, call);
-  if (!returnsPromises(client.library, installedMajor(fileOf(call).path, 'redis')))
-    decline('answersCallback', call);
-  const settings = listCustomSettings(call);
-  const own = settings.find((setting) => !isOfOtherClient(setting, receiver));
-  if (own) decline('customClient', own);
+}
+
+/** Adds the settings that change this client's values or replies. Those of another client are a doubt. */
+export function withSettings(
+  client: IdentifiedClient,
+  receiver: Node,
+  call: CallExpression,
+): IdentifiedClient & { readonly settings: readonly Node[] } {
+  const all = listCustomSettings(call);
+  const settings = all.filter((setting) => !isOfOtherClient(setting, receiver));
   const doubts = [
     ...client.doubts,
     ...(client.doubts.length === 0 ? findStandIn(call) : []),
-    ...settings.map((setting): Caveat => ({ change: 'customSetting', at: spanOf(setting) })),
+    ...all.flatMap((one): Caveat | [] =>
+      settings.includes(one) ? [] : { change: 'customSetting', at: spanOf(one) },
+    ),
   ];
-  return doubts.length > 0 ? { ...client, certainty: 'guessed', doubts } : client;
+  return { ...client, certainty: doubts.length > 0 ? 'guessed' : client.certainty, doubts, settings };
 }
 
 /** On such a platform, any client that is not traced to a library is taken for the platform's own, however it is wrapped or typed. */
@@ -106,13 +122,9 @@ export function assertDeclaredAsProvided(receiver: Node | null): void {
   if (receiver && hasWrongType(receiver)) decline('wrongClientType', receiver);
 }
 
-function traceClient(receiver: Node, call: CallExpression): IdentifiedClient {
-  const traced = clientOf(receiver, PROJECT);
-  assertDeclaredAsProvided(receiver);
-  if (hasOwnShape(receiver)) decline('narrowClientType', call);
-  if (traced === 'adapter' || traced === 'lookAlike' || traced === 'redis-mock')
-    return findClientBesideStub(receiver) ?? decline('otherClient', call);
-  const spelled = fileOf(call)
+/** The library that reads the options of this client's SET NX as its file spells them. */
+export function findSpelledLibrary(receiver: Node): ClientLibrary | null {
+  const acquire = fileOf(receiver)
     .facts()
     .commands.find(
       (other) =>
@@ -121,6 +133,16 @@ function traceClient(receiver: Node, call: CallExpression): IdentifiedClient {
         other.receiver &&
         textOf(unwrap(other.receiver)) === textOf(unwrap(receiver)),
     );
+  return libraryOfSpelling(acquire?.options.spelling ?? 'none');
+}
+
+/** @param isNodeStyle true if the command answers a callback, as those of an old node-redis do */
+export function traceClient(receiver: Node, call: CallExpression, isNodeStyle = false): IdentifiedClient {
+  const traced = clientOf(receiver, PROJECT);
+  assertDeclaredAsProvided(receiver);
+  if (hasOwnShape(receiver)) decline('narrowClientType', call);
+  if (traced === 'adapter' || traced === 'lookAlike' || traced === 'redis-mock')
+    return findClientBesideStub(receiver) ?? decline('otherClient', call);
   // What looks like a command is then a method of the project's own object.
   if (
     !traced &&
@@ -129,9 +151,15 @@ function traceClient(receiver: Node, call: CallExpression): IdentifiedClient {
   )
     decline('sentElsewhere', call);
   const provided = traced ? null : libraryOfFramework(receiver);
-  const library = traced ?? libraryOfSpelling(spelled?.options.spelling ?? 'none') ?? provided;
+  const { path } = fileOf(call);
+  const isOldNodeRedis =
+    isNodeStyle &&
+    !dependsOn(path, 'ioredis') &&
+    dependsOn(path, 'redis') &&
+    !hasPromises(call, 'node-redis', true);
+  const library = traced ?? (isOldNodeRedis ? 'node-redis' : findSpelledLibrary(receiver)) ?? provided;
   const isInstalled = (): boolean =>
-    !!library && packagesOf(library).some((name) => installedMajor(fileOf(call).path, name) !== null);
+    isOldNodeRedis || (!!library && packagesOf(library).some((name) => installedMajor(path, name) !== null));
   const isKnown =
     !!traced || (!!provided && library === provided) || (isInstalled() && !isUnresolvedImport(receiver));
   // A client that gets its commands as words may be hand-written, whatever else is installed.
@@ -178,7 +206,7 @@ const losesItsType = (stub: Node): boolean =>
  * True for the call of `promisify(redis.del).bind(redis)`, if `redis` still names that client there. Only ioredis answers both with
  * a callback and with a promise.
  */
-function isBoundToPromiseClient(call: CallExpression, receiver: Node): boolean {
+export function isBoundToPromiseClient(call: CallExpression, receiver: Node): boolean {
   const client = bindingOf(receiver);
   const [bind, another] = nodesIn(resolve(call.callee))
     .filter((node) => node.type === 'CallExpression')
@@ -242,6 +270,7 @@ export function findClientText(use: JavaScriptUse): string | null {
   if (
     !receiver ||
     !fn ||
+    !(calledOn(command.call) ?? isBoundToPromiseClient(command.call, receiver)) ||
     wrappers.length > 1 ||
     isOptionalChain(call) ||
     !key ||
@@ -301,5 +330,7 @@ function testsForKeys(test: Node): boolean {
 }
 
 /** True for clients that turn the 1 and 0 of EXPIRE and SETNX into booleans. */
-export const repliesWithBooleans = (command: RedisCommand): boolean =>
-  !!hasBooleanFlags(identifyClient(command).library, installedMajor(fileOf(command.call).path, 'redis'));
+export const repliesWithBooleans = (
+  command: RedisCommand,
+  library = identifyClient(command).library,
+): boolean => !!hasBooleanFlags(library, installedMajor(fileOf(command.call).path, 'redis'));

@@ -1,5 +1,8 @@
 /** The key and the TTL of a command, as far as a rewritten command depends on them. */
-import { calledOn, calleeName, unwrap } from '../../../semantic/ast.js';
+import { isWrittenAsRaw } from 'lockproof-engine';
+import { calledOn, calleeName, stringValue, unwrap } from '../../../semantic/ast.js';
+import { commandName, takenMethod } from '../../../semantic/commands.js';
+import { resolve } from '../../../semantic/values.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { isTypeScript, textOf } from '../../../semantic/sources.js';
@@ -39,14 +42,23 @@ export interface Ttl {
   readonly suitsLease: boolean;
 }
 
+/** The method that a call names, also through `promisify`, or the first word of a raw command. */
+function sentNameOf(call: CallExpression): string {
+  const [name, made] = [calleeName(call) ?? '', resolve(call.callee)];
+  const [first] = call.arguments;
+  if (isWrittenAsRaw(name))
+    return stringValue(first?.type === 'ArrayExpression' ? first.elements[0] : first) ?? '';
+  return (made.type === 'CallExpression' ? takenMethod(made)?.method : null) ?? name;
+}
+
 /** The TTL that an acquire or renewal sets; null for a deadline, and for an EXPIRE that is conditional or deletes. */
 export function ttlOf({
   command: { options, args, call },
   wrappers,
 }: Pick<JavaScriptUse, 'command' | 'wrappers'>): Ttl | null {
-  const method = /^(p?)expire$/i.exec(calleeName(call) ?? '');
+  const method = /^(p?)expire$/.exec(commandName(sentNameOf(call)));
   const unit = method ? (method[1] ? 'ms' : 's') : options.ttl?.unit;
-  const node = liftOperand(method ? call.arguments[1] : options.ttl?.node, wrappers);
+  const node = liftOperand(method ? args[0] : options.ttl?.node, wrappers);
   if (!node || options.hidden || (unit !== 's' && unit !== 'ms') || args.length > 1) return null;
   const identity = identityOf(evaluateString(node));
   const ms = Number(identity) * (unit === 's' ? 1000 : 1);

@@ -44,6 +44,9 @@ const listSettings = (settings: Settings, from: Node): Node[] =>
 
 export const listCustomSettings = (from: Node): Node[] => listSettings(SCRIPT_SETTINGS, from);
 
+/** True for the settings that only turn a number in a reply into text. Both are options of a client. */
+export const repliesNumbersAsText = (setting: Node): boolean => setting.type === 'Property';
+
 /** True for an option in a `new` that, as far as it can be followed, does not make this client. */
 export function isOfOtherClient(setting: Node, client: Node): boolean {
   const made = setting.parent?.parent;
@@ -53,9 +56,11 @@ export function isOfOtherClient(setting: Node, client: Node): boolean {
   );
 }
 
+export const mayConvertText = (from: Node): boolean => listSettings(REPLY_SETTINGS, from).length > 0;
+
 /** False for the list of an MGET, the bytes of `getBuffer`, a raw command, whose reply has no known type, and a client that may convert it. */
-export const repliesWithText = ({ op, call }: RedisCommand): boolean =>
+export const repliesWithText = ({ op, call, callback }: RedisCommand): boolean =>
   op === 'get' &&
-  call.arguments.length === 1 &&
+  call.arguments.length === (callback ? 2 : 1) &&
   /^get(?:Async)?$/i.test(calleeName(call) ?? '') &&
-  listSettings(REPLY_SETTINGS, call).length === 0;
+  !mayConvertText(call);

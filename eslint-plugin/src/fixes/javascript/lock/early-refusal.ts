@@ -8,7 +8,7 @@ import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
 import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';
-import { identifyClient } from './client.js';
+import { channelOf } from './channel.js';
 import { readsRawText } from './kept-value.js';
 import { describeReader } from '../../../project/description/uses/readers.js';
 import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.js';
@@ -67,8 +67,7 @@ function refuseByUses(file: OpenFile, lock: FileLock, reported: Node): null {
   const { uses } = findUses(file, lock);
   refuseOverwrite(uses);
   const own = uses.find(({ call, role, isAtomic }) => call === reported && role === 'release' && !isAtomic);
-  if (own?.wrappers.length === 0)
-    identifyClient({ ...own.command, queued: false, callback: null, keys: [own.key] }, true);
+  if (own?.wrappers.length === 0) channelOf({ ...own.command, queued: false, keys: [own.key] }, true);
   return null;
 }
 

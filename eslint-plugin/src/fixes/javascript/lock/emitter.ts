@@ -65,6 +65,11 @@ import { cleanUp } from '../clean-up/index.js';
 
 type Way = Carrier | Form;
 
+function isTraced({ command }: JavaScriptUse): boolean {
+  const client = catchObstacle(() => identifyClient(command));
+  return !(client instanceof Obstacle) && client.certainty === 'traced';
+}
+
 export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, TokenPlan, Way>, LockContext {
   /** The commands that have to change together. Other requests on the same key keep their own value, and get their own fix. */
   readonly sites: readonly Site[];
@@ -232,7 +237,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
       !section ||
       this.needs.keepsValue ||
       section.release.isAtomic ||
-      identifyClient(section.acquire.command).certainty !== 'traced' ||
+      !isTraced(section.acquire) ||
       isErrorHandled(section.acquire.call) ||
       mayReplaceClient([section.acquire.call, section.release.call]) ||
       this.all.some((site) => !isPaired(site) && mayBeShutdownHook(site)) ||

@@ -26,7 +26,8 @@ const PASSES_PROMISE = new Set(['ArrowFunctionExpression', 'AwaitExpression', 'R
 
 /** True for an awaited or returned GET whose reply is the stored text. Upstash parses it. */
 export function readsRawText({ call, command, wrappers, role }: JavaScriptUse): boolean {
-  if (wrappers.length > 0 || role === 'testExists' || !repliesWithText(command)) return false;
+  if (wrappers.length > 0 || role === 'testExists' || command.callback || !repliesWithText(command))
+    return false;
   const client = catchObstacle(() => identifyClient(command));
   return (
     PASSES_PROMISE.has(call.parent.type) && !(client instanceof Obstacle) && client.library !== 'upstash'

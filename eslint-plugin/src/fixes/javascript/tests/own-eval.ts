@@ -6,13 +6,12 @@
  *     +   return (await this.del(key)) ?? 1;
  *     + },
  */
-import { dialectOf, type ScriptForm } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
 import { calleeName } from '../../../semantic/ast.js';
 import { fileOf } from '../../../semantic/sources.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
-import { identifyClient } from '../lock/client.js';
+import { channelOf, type ArgumentForm } from '../lock/channel.js';
 import { hasStore, isOwnerCheckReplayable } from './answering.js';
 import type { ChangedUse } from './change.js';
 import { addMethod, type NewMethod } from './new-members.js';
@@ -27,7 +26,7 @@ interface Signature {
 const SCRIPT = ['_script', 'string'] as const;
 
 /** How each client passes a script's operands. The others have no `eval`. */
-const SIGNATURES: Partial<Record<ScriptForm, Signature>> = {
+const SIGNATURES: Partial<Record<ArgumentForm, Signature>> = {
   count: {
     parameters: [SCRIPT, ['_count', 'number'], ['key', 'string'], ['token', 'string'], ['ttlMs', 'number']],
     operands: ['key', 'token', 'ttlMs'],
@@ -45,8 +44,8 @@ const SIGNATURES: Partial<Record<ScriptForm, Signature>> = {
 /** Null unless the fix itself sends the script, through the client's `eval`. */
 function signatureOf({ command }: ChangedUse): Signature | null {
   if (mayImportRuntime(fileOf(command.call))) return null;
-  const client = catchObstacle(() => identifyClient(command, true));
-  const form = client instanceof Obstacle || !client.library ? null : dialectOf(client.library).script;
+  const channel = catchObstacle(() => channelOf(command, true));
+  const form = channel instanceof Obstacle || !channel.suitsRuntime ? null : channel.form;
   return (form && SIGNATURES[form]) ?? null;
 }
 

@@ -8,7 +8,6 @@ import { nodesIn, sourceOf } from '../../../../semantic/sources.js';
 import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../../semantic/statements.js';
 import { bindingOf, writesOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
-import { decline } from '../../../plan/draft.js';
 import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
@@ -27,7 +26,7 @@ export interface JoinedCheck {
   readonly statement: Node;
 }
 
-/** Null if both paths do the same apart from the command. Declines a renewal after which the code would act as the holder. */
+/** Null if both paths do the same apart from the command, or if the other one cannot be taken. The loss is then only logged. */
 export function matchKeptCheck(
   { call, role }: JavaScriptUse,
   read: CallExpression,
@@ -55,7 +54,7 @@ export function matchKeptCheck(
   const isStale = other.some((one) => returnsStaleValue(one, read));
   if (role === 'release' || !(differs || isStale)) return null;
   const mayJoin = statement && own.find(hasEffect) === statement && !isStale;
-  return mayJoin ? { kind: 'joinsCheck', branch, isPositive, statement } : decline('renewalApart', call);
+  return mayJoin ? { kind: 'joinsCheck', branch, isPositive, statement } : null;
 }
 
 /** The statements that run for one result of the test, up to the first exit. */

@@ -39,6 +39,8 @@ export function matchLocalHelper(
   const [name, isPlain] = script.ttl
     ? [`renew${OWNER_SUFFIX}`, isPlainRenewal]
     : [`delete${OWNER_SUFFIX}`, isPlainRelease];
+  const { callee, reply } = script.channel;
+  if (callee.kind !== 'method' || callee.lacking || reply !== 'promise') return null;
   if (!client || !isPlain(use) || nodesIn(client).some(({ type }) => type === 'Super')) return null;
   const takesClient = isLocal(client);
   if (isTypeScript(call) && (takesClient || !hasType(key, 'string') || !isAlwaysSet(unwrap(client))))

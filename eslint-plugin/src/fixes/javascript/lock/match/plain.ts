@@ -7,6 +7,7 @@ import { isDropped } from '../../../../semantic/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, Node, Span } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
+import { channelOf } from '../channel.js';
 import { findClientText, repliesWithBooleans } from '../client.js';
 import { ttlOf } from '../command-operands.js';
 import type { Guard } from '../../../../project/description/uses/guard.js';
@@ -37,8 +38,10 @@ export interface LockContext {
   readonly all: readonly Site[];
   /** Makes each release reject when Redis fails, as DEL did, even where no handler is in sight. */
   readonly keepsRedisErrors: boolean;
-  /** The GET of a check that stays, if the use has no guard. */
-  readonly read?: JavaScriptUse;
+  /** True if the token is a record, which only the client's own `eval` serialises. */
+  readonly needsScript?: boolean;
+  /** The GET of a check that stays, or the call of its helper, if the use has no guard. */
+  readonly read?: CallExpression;
   /** The functions whose parameters or result change. */
   readonly signatures?: readonly Span[];
   /** Set for the command within the copy of a wrapper, whose callers are among those of the original. */
@@ -87,7 +90,7 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   const held = site ? matchHeldFlagAt(site) : null;
   const placement = matchPlacement(use, {
     site,
-    read: (guard?.read ?? context.read)?.call,
+    read: guard?.read.call ?? context.read,
     isUnread,
     isConditional: !!held || sender.requires.length > 0,
     reply: replyOf(sender),
@@ -96,7 +99,9 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     kind: 'plain',
     sender,
     ...placement,
-    success: command.value ? 'OK' : (command.op === 'expire' && repliesWithBooleans(command)) || 1,
+    success: command.value
+      ? 'OK'
+      : (command.op === 'expire' && repliesWithBooleans(command, channelOf(command).library)) || 1,
     held,
     refusedCallers: site && !token.isNullable ? matchRefusedCallers(site) : [],
     caught: guard && sender.kind !== 'copy' ? findCaughtCommand(guard) : null,
@@ -142,7 +147,7 @@ function matchWrapperSender(
   const requires = token.isNullable ? ['token' as const] : [];
   const release = token.isLease ? null : matchOwnRelease(use);
   if (release && isDropped(use.call)) return { kind: 'own', release, requires, doubts: [] };
-  if (findClientText(use) !== null) return null;
+  if (use.wrappers.length === 0 || findClientText(use) !== null) return null;
   const family = matchWrapperFamily(use, site);
   const inner = new Map(
     family.senders.map((copy) => [
@@ -157,13 +162,14 @@ function matchWrapperSender(
 function matchClientSender(
   use: JavaScriptUse,
   token: TokenRef,
-  { all, within }: LockContext,
+  { all, within, needsScript }: LockContext,
   throws: boolean,
 ): PlainCommand['sender'] {
   const sender = matchSender(use, token, {
     throws: throws && !findEmptyCatch(use.call),
     keepsTtl: hasOneTtl(all),
     isPerKey: !!within?.oneKey,
+    needsScript,
   });
   const { requires, doubts } = sender;
   const mayShare =

@@ -1,5 +1,5 @@
 /** Decides how a compare-and-delete or compare-and-expire is sent: by the runtime, or by the client's own `eval`. */
-import { dialectOf, type ClientLibrary, type ScriptForm } from 'lockproof-engine/clients';
+import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { contains } from 'lockproof-engine/syntax';
 import { calleeName, functionOf, isOptionalChain } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
@@ -9,15 +9,16 @@ import { hasType, mayHaveType } from '../../../../semantic/types.js';
 import type { Node } from '../../../../support/types.js';
 import { mayImportRuntime } from '../../../manifest.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
-import { clientText, identifyClient } from '../client.js';
+import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
+import { clientText } from '../client.js';
 import { mayBeList, suitsRuntime, ttlOf, type Ttl } from '../command-operands.js';
 import type { TokenRef } from '../token.js';
 import { mayRejectUnhandled } from '../unhandled.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 export interface Script {
-  readonly library: ClientLibrary;
-  readonly form: ScriptForm;
+  readonly channel: Channel;
+  readonly form: ArgumentForm;
   /** Null for a release. */
   readonly ttl: Ttl | null;
   /** The value that a SET stores in place of the old one. */
@@ -47,18 +48,20 @@ interface Needs {
   readonly keepsTtl?: boolean;
   /** True if the command names a list of keys, and the new one gets them one by one. */
   readonly isPerKey?: boolean | undefined;
+  readonly needsScript?: boolean | undefined;
 }
 
 export function matchSender(
   use: JavaScriptUse,
   token: TokenRef,
-  { throws, keepsTtl, isPerKey = false }: Needs,
+  { throws, keepsTtl, isPerKey = false, needsScript }: Needs,
 ): DirectSender {
   const { call, command, key, role } = use;
-  const { library, doubts: ofClient } = identifyClient(command, use.wrappers.length > 0 || isPerKey);
-  const doubts = [...ofClient];
+  const channel = channelOf(command, use.wrappers.length > 0 || isPerKey);
+  const [{ library }, doubts] = [channel, [...channel.doubts]];
+  if (channel.reply === 'callback') decline('answersCallback', call);
   if (!isPerKey && mayBeList(key)) decline('severalKeys', call);
-  const client = matchClient(use);
+  const client = command.receiver ? matchClient(use) : '';
   const newValue = role === 'overwrite' ? matchNewValue(use) : null;
   const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('unreadTtl', call));
   const requires: DirectSender['requires'][number][] = isOptionalChain(call) ? ['client'] : [];
@@ -69,11 +72,11 @@ export function matchSender(
   const prefersRuntime =
     !mayBeStub && mayImportRuntime(fileOf(call)) && (isPerKey || suitsRuntime(key)) && !mayCrash();
   // The runtime stores no new value, but only it can tell how an unidentified client spells `eval`.
-  if (newValue || (library && !token.isLease && !prefersRuntime)) {
+  if (newValue || needsScript || !channel.suitsRuntime || (library && !token.isLease && !prefersRuntime)) {
     if (token.isNullable && !newValue) requires.push('token');
     return {
       kind: 'script',
-      script: { ...matchScript(library, call), ttl, newValue },
+      script: { ...matchScript(channel, call), ttl, newValue },
       client,
       requires,
       doubts,
@@ -95,10 +98,12 @@ export function matchSender(
 }
 
 /** The script of a release. */
-export function matchScript(library: ClientLibrary | null, at: Node): Script {
-  const { script: form } = dialectOf(library);
-  return library && form ? { library, form, ttl: null, newValue: null } : decline('otherClient', at);
-}
+export const matchScript = (channel: Channel, at: Node): Script => ({
+  channel,
+  form: channel.form ?? decline('otherClient', at),
+  ttl: null,
+  newValue: null,
+});
 
 /** The client of `client?.del(key)` is tested and then used, so one that a call or an index yields goes into a constant first. */
 function matchClient(use: JavaScriptUse): DirectSender['client'] {

@@ -26,10 +26,6 @@ export const COMMAND_REASONS = {
     en: 'the value that was read is not available at the command: store it in a constant above the check',
     zh: '读到的值在命令处不可用：请在检查之前把它存入一个常量',
   },
-  renewalApart: {
-    en: 'the code would go on as the holder after a failed renewal: test the reply of this command, and treat a failure as another holder',
-    zh: '续期失败后代码仍会以持有者身份继续：请检查这条命令的返回值，失败时按锁属于他人处理',
-  },
   unreadScript: {
     en: 'the script or its arguments cannot be edited as they are written: pass it the token, and compare that with GET before its DEL',
     zh: '脚本或其参数按现在的写法无法修改：请把令牌传给脚本，并在 DEL 之前与 GET 的结果比较',

@@ -4,12 +4,23 @@
  *     redis.del(key)        releaseLease(redis, key, token)
  *                           redis.eval(RELEASE_LOCK_SCRIPT, 1, key, token)
  */
-import { dialectOf, type ScriptForm } from 'lockproof-engine/clients';
+import { dialectOf } from 'lockproof-engine/clients';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
 import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
-import { writeCall, insertBefore, operandText, stringLiteral } from '../../text/edits.js';
-import type { Names } from '../../text/names.js';
+import {
+  append,
+  editRange,
+  insertAfter,
+  insertBefore,
+  operandText,
+  replace,
+  stringLiteral,
+  writeCall,
+} from '../../text/edits.js';
+import type { Declaration, Names } from '../../text/names.js';
+import { EVAL_SIGNATURES, type ArgumentForm, type Shape } from '../channel.js';
 import type { DirectSender, Script } from '../match/sender.js';
 import type { TokenRef } from '../token.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
@@ -41,17 +52,64 @@ export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCal
   const { client, edits } = nameClient(sender, target.names);
   const operands = { client, token: target.token.text };
   const isRuntime = sender.kind === 'runtime';
-  const [callee, ...args] = isRuntime
+  const [name, ...args] = isRuntime
     ? writeRuntimeCall(sender, client, target)
     : writeScriptCall(sender.script, target);
+  const callee = isRuntime ? { name, edits: [] } : declareCallee(sender.script, `${client}.${name}`, target);
+  const isText = !isRuntime && sender.script.channel.reply === 'text';
   return {
-    code: writeCall(isRuntime ? callee : `${client}.${callee}`, args),
+    code: writeCall(callee.name, args) + (isText ? '.then(Number)' : ''),
     outcome: isRuntime && !sender.ttl ? '.released' : '',
     recordsLoss: isRuntime,
     isBoolean: isRuntime,
     precondition: sender.requires.map((operand) => operands[operand]).join(' && ') || null,
-    edits,
+    edits: [...edits, ...callee.edits],
   };
+}
+
+/** What sends the script, with the declaration that it needs. @param method the client's method, as it is called here */
+function declareCallee(
+  { channel: { callee }, form }: Script,
+  method: string,
+  { names }: Target,
+): Declaration {
+  if (callee.kind === 'function') return { name: callee.text, edits: [] };
+  if (callee.kind === 'method') {
+    const { lacking } = callee;
+    const shared =
+      lacking && names.share(lacking, () => ({ name: 'eval', edits: declareEval(lacking, form) }));
+    return { name: method, edits: shared?.edits ?? [] };
+  }
+  const { id, init, parent: statement } = callee.declarator;
+  const write = (name: string): string =>
+    editRange(
+      statement,
+      [id.range[0], (init ?? id).range[1]],
+      [replace(id, name), replace(callee.method, 'eval')],
+    );
+  const known = statementsIn(statement.parent)
+    ?.flatMap((one) => (one.type === 'VariableDeclaration' ? one.declarations : []))
+    .find((one) => textOf(one) === write(textOf(one.id)));
+  if (known) return { name: textOf(known.id), edits: [] };
+  return names.share(
+    statement.parent,
+    () => {
+      const name = names.declare(statement.parent, 'evalAsync');
+      return { name, edits: [insertAfter(statement, `${statement.kind} ${write(name)};`)] };
+    },
+    write(''),
+  );
+}
+
+function declareEval(shape: Shape, form: ArgumentForm): DraftEdit[] {
+  const signature = `eval(script: string, ${EVAL_SIGNATURES[form] ?? ''}): Promise<unknown>`;
+  return (shape.type === 'TSTypeLiteral' ? shape.members : shape.body)
+    .slice(-1)
+    .map((last) =>
+      last.loc.end.line === shape.loc.end.line
+        ? append(last, `${/[,;]$/.test(textOf(last)) ? '' : ';'} ${signature}`)
+        : insertAfter(last, `${signature};`),
+    );
 }
 
 /** The call of a function of the project that takes the token after its own arguments, and records a lost lease. */
@@ -112,16 +170,18 @@ export function writeScriptCall(script: Script, target: Target): Call {
   const [name, values] = [declareScript(script, target), writeScriptArguments(script, target)];
   const [command, raw] = [
     stringLiteral(use.call, 'EVAL'),
-    [name, stringLiteral(use.call, '1'), key, ...values].join(', '),
+    [name, stringLiteral(use.call, '1'), key, ...values],
   ];
-  const forms: Record<ScriptForm, Call> = {
-    count: ['eval', name, '1', key, ...values],
-    object: ['eval', name, [`keys: [${key}]`, `arguments: [${values.join(', ')}]`]],
-    lists: ['eval', name, `[${key}]`, `[${values.join(', ')}]`],
-    customCommand: ['customCommand', `[${command}, ${raw}]`],
-    send: ['send', command, `[${raw}]`],
+  const forms: Record<ArgumentForm, (string | string[])[]> = {
+    count: [name, '1', key, ...values],
+    object: [name, [`keys: [${key}]`, `arguments: [${values.join(', ')}]`]],
+    lists: [name, `[${key}]`, `[${values.join(', ')}]`],
+    customCommand: [`[${[command, ...raw].join(', ')}]`],
+    send: [command, `[${raw.join(', ')}]`],
+    words: [command, ...raw],
   };
-  return forms[script.form];
+  const { callee } = script.channel;
+  return [callee.kind === 'method' ? callee.name : 'eval', ...forms[script.form]];
 }
 
 function declareScript({ ttl, newValue }: Script, { names, use: { call }, token }: Target): string {
@@ -145,7 +205,7 @@ const ifOwner = (command: string, mayBeMissing = false): string[] => [
 ];
 
 function writeScriptArguments(
-  { library, ttl, newValue }: Script,
+  { channel: { library }, ttl, newValue }: Script,
   { use: { call }, token }: Target,
 ): string[] {
   const { converts } = dialectOf(library);

@@ -7,8 +7,8 @@
 import { alwaysExits } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../../semantic/commands.js';
 import { widenTest, type Test } from '../../../../semantic/reply-uses.js';
-import { isTypeScript, textOf } from '../../../../semantic/sources.js';
-import { onlyStatementOf } from '../../../../semantic/statements.js';
+import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
+import { onlyStatementOf, statementsIn } from '../../../../semantic/statements.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { removeWithComments } from '../../text/comments.js';
@@ -81,16 +81,18 @@ function branchOnOutcome(rewriting: Rewriting, guard: Guard, statement: Node): D
   return [...head, tested, ...[own, ...(exit && !isAlone ? [exit] : [])].map((one) => removeStatement(one))];
 }
 
-/** Removes the owner's branch of an `if … else`, if it has only this statement. The test then has to hold for another holder. */
+/** Removes the owner's branch of an `if … else`, if it has only this statement and no comment. The test then has to hold for another holder. */
 function removeOwnBranch(branch: Node, isPositive: boolean, statement: Node): DraftEdit | null {
   if (branch.type !== 'IfStatement' || !branch.alternate) return null;
   const { consequent, alternate } = branch;
   if (onlyStatementOf(isPositive ? consequent : alternate) !== statement) return null;
-  return replaceRange(
-    branch,
-    isPositive ? [consequent.range[0], alternate.range[0]] : [consequent.range[1], branch.range[1]],
-    '',
-  );
+  const [start, end] = isPositive
+    ? [consequent.range[0], alternate.range[0]]
+    : [consequent.range[1], branch.range[1]];
+  const hasComment = sourceOf(branch)
+    .getCommentsInside(branch)
+    .some(({ range }) => start <= range[0] && range[1] <= end);
+  return hasComment && statementsIn(statement.parent) ? null : replaceRange(branch, [start, end], '');
 }
 
 /**

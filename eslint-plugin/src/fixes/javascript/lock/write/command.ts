@@ -6,6 +6,7 @@ import { newlineOf } from '../../import/text.js';
 import { removeNotesOfRace } from '../../text/comments.js';
 import {
   block,
+  ifStatement,
   writeCall,
   insertArgument,
   insertIntoList,
@@ -14,6 +15,7 @@ import {
   replace,
   replaceKeepingComments,
   replaceRange,
+  stringLiteral,
 } from '../../text/edits.js';
 import type { CommandForm } from '../match/command.js';
 import type { OwnScript } from '../match/own-script.js';
@@ -45,10 +47,8 @@ export function writeCommand(form: CommandForm, target: Target): DraftEdit[] {
         ...mergeOptionalCheck(writeRelease(form.sender, target, branch), form.check),
       ];
     }
-    case 'callback': {
-      const [name, ...args] = writeScriptCall(form.script, target);
-      return [replaceRange(use.call, [form.method.range[0], use.key.range[1]], `${name}(${args.join(', ')}`)];
-    }
+    case 'callback':
+      return writeWithCallback(form, target);
     case 'queued': {
       const [{ method }, [name, ...args]] = [form, writeScriptCall(form.script, target)];
       // A check in front of a batch may decide about its other commands too, so it stays.
@@ -58,6 +58,26 @@ export function writeCommand(form: CommandForm, target: Target): DraftEdit[] {
       ];
     }
   }
+}
+
+function writeWithCallback(
+  { method, last, script, hasCallback }: Extract<CommandForm, { kind: 'callback' }>,
+  target: Target,
+): DraftEdit[] {
+  const { names, token, use } = target;
+  const { call, key } = use;
+  // A check may pass for a missing key, and a client rejects null.
+  const text = token.isNullable ? `${token.text} || ${stringLiteral(call, '')}` : token.text;
+  const [name, ...args] = writeScriptCall(script, { ...target, token: { ...token, text } });
+  if (!hasCallback) {
+    const [flag, action] = script.ttl
+      ? (['renewed', 'renewal'] as const)
+      : (['released', 'release'] as const);
+    const [error, reply] = [names.declare(call, '_error'), names.declare(call, flag)];
+    const warning = ifStatement(call, `!${reply}`, writeLossWarning(call, key, action), 1);
+    args.push(block(`(${error}, ${reply}) =>`, warning));
+  }
+  return [replaceRange(call, [method.range[0], last.range[1]], `${name}(${args.join(', ')}`)];
 }
 
 function writeRelease(sender: DirectSender, target: Target, at: Node): OutcomeContext {

@@ -1,0 +1,219 @@
+/**
+ * Describes how a project sends a command, so that the script which replaces it goes the same way.
+ *
+ *     redis.del(key)                        redis.eval(SCRIPT, 1, key, token), or the runtime
+ *     redis.del(key, callback)              redis.eval(SCRIPT, 1, key, token, callback)
+ *     delAsync(key)                         evalAsync(SCRIPT, 1, key, token), which is promisified like `delAsync`
+ *     wire.sendCommand(['DEL', key])        wire.sendCommand(['EVAL', SCRIPT, '1', key, token])
+ *     command('DEL', key)                   command('EVAL', SCRIPT, '1', key, token)
+ */
+import { isWrittenAsRaw } from 'lockproof-engine';
+import { dialectOf, type ClientLibrary, type ScriptForm } from 'lockproof-engine/clients';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
+import { calledOn, calleeName, stringValue } from '../../../semantic/ast.js';
+import { clientsOf, libraryOf } from '../../../semantic/clients.js';
+import type { RedisCommand } from '../../../semantic/commands.js';
+import { valuesOf } from '../../../semantic/definitions.js';
+import { invocationOf } from '../../../semantic/functions.js';
+import { DECLARED, DISPATCH, PROJECT } from '../../../semantic/reach.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
+import { nodesIn, searchPrograms, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { statementsIn } from '../../../semantic/statements.js';
+import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import { decline, type Caveat } from '../../plan/draft.js';
+import {
+  assertSentAlone,
+  findSpelledLibrary,
+  hasPromises,
+  isBoundToPromiseClient,
+  traceClient,
+  withSettings,
+} from './client.js';
+import { repliesNumbersAsText } from './custom-client.js';
+
+/** `words` is `send('EVAL', S, '1', key)`. The two other raw forms have the list of their namesakes. */
+export type ArgumentForm = ScriptForm | 'words';
+
+export type Shape = TSESTree.TSInterfaceBody | TSESTree.TSTypeLiteral;
+
+type Callee =
+  /** `lacking` is the project's own type of the client, if that has yet to declare the method. */
+  | { readonly kind: 'method'; readonly name: string; readonly lacking?: Shape }
+  | { readonly kind: 'function'; readonly text: string }
+  /** The declaration of the command's function, and the name of the method in it. */
+  | { readonly kind: 'promisified'; readonly declarator: TSESTree.VariableDeclarator; readonly method: Node };
+
+export interface Channel {
+  readonly library: ClientLibrary | null;
+  /** Null for an unidentified client, whose spelling only the runtime can find out. */
+  readonly form: ArgumentForm | null;
+  readonly callee: Callee;
+  /** Where the reply arrives. With `text`, a failure is the truthy `'0'`. */
+  readonly reply: 'callback' | 'promise' | 'text';
+  /** True if the runtime accepts the client, by its behaviour and by its type. */
+  readonly suitsRuntime: boolean;
+  readonly doubts: readonly Caveat[];
+}
+
+/**
+ * @param isBypassed true if the command is a wrapper's, and the fix passes one key to the client itself
+ * @throws {Obstacle} unless there is a way to send a script in the command's place
+ */
+export function channelOf(command: RedisCommand, isBypassed = false): Channel {
+  const { call, receiver } = command;
+  assertSentAlone(command, isBypassed);
+  const isRaw = isWrittenAsRaw(calleeName(call) ?? '');
+  if (!receiver) return isRaw ? describeRaw(call) : decline('sentElsewhere', call);
+  const shape = findShape(receiver);
+  if (isRaw && (shape || !libraryOf(receiver, PROJECT))) return describeRaw(call);
+  if (shape) return describeShape(shape, receiver, call);
+  const promisified = findPromisified(call, receiver);
+  const isNodeStyle = !!promisified || !!findCallback(call);
+  const client = traceClient(receiver, call, isNodeStyle);
+  const isOld = !hasPromises(call, client.library, isNodeStyle);
+  if (isNodeStyle && !isOld && !dialectOf(client.library).takesCallbacks)
+    decline(promisified ? 'takenMethod' : 'answersCallback', call);
+  const byCallback = !promisified && (isOld || isNodeStyle);
+  const { library, doubts, settings } = withSettings(client, receiver, call);
+  // Only a reply that the code drops or awaits can be converted.
+  const custom = settings.find((one) => !repliesNumbersAsText(one) || byCallback || !isDropped(call));
+  if (custom) decline('customClient', custom);
+  const form = isOld ? 'count' : (dialectOf(library).script ?? null);
+  return {
+    library,
+    form,
+    callee: promisified ?? methodFor(form),
+    reply: byCallback ? 'callback' : settings.length > 0 ? 'text' : 'promise',
+    suitsRuntime: !isOld && !isNodeStyle,
+    doubts,
+  };
+}
+
+const methodFor = (form: ArgumentForm | null): Callee => ({
+  kind: 'method',
+  name: form === 'customCommand' || form === 'send' ? form : 'eval',
+});
+
+/** A function that takes commands as words may know only some of them. */
+function describeRaw(call: CallExpression): Channel {
+  const [first, second, third] = call.arguments;
+  const isList = (node: Node | undefined): boolean => node?.type === 'ArrayExpression';
+  if (isList(first) ? second : !stringValue(first) || (isList(second) && third)) decline('otherClient', call);
+  const { callee, typeArguments } = call;
+  const textFrom = (start: Node): string =>
+    sourceOf(call).text.slice(start.range[0], (typeArguments ?? callee).range[1]);
+  if (callee.type === 'MemberExpression' && callee.computed) decline('otherClient', call);
+  return {
+    library: null,
+    form: isList(first) ? 'customCommand' : isList(second) ? 'send' : 'words',
+    callee:
+      callee.type === 'MemberExpression'
+        ? { kind: 'method', name: textFrom(callee.property) }
+        : { kind: 'function', text: textFrom(callee) },
+    reply: findCallback(call) ? 'callback' : 'promise',
+    suitsRuntime: false,
+    doubts: [{ change: 'unknownClient', at: spanOf(call) }],
+  };
+}
+
+/** The project's own type of a client, which lists only some commands. */
+function findShape(receiver: Node): Shape | null {
+  const [only, another] = valuesOf(receiver, DECLARED);
+  return only?.kind === 'shape' && !another && clientsOf(only, PROJECT).length > 0 ? only.node : null;
+}
+
+/** Such a type decides what compiles, and the library behind it how a script is spelled. */
+function describeShape(shape: Shape, receiver: Node, call: CallExpression): Channel {
+  const values = valuesOf(receiver, DISPATCH).filter(({ kind }) => kind !== 'shape');
+  const [traced, another] = new Set(
+    values.flatMap((one) => (one.kind === 'package' ? clientsOf(one, PROJECT) : [])),
+  );
+  const stubs = values.flatMap(({ kind, node }) => (kind !== 'package' && node ? node : []));
+  const members = shape.type === 'TSTypeLiteral' ? shape.members : shape.body;
+  const declared = (name: string): Node | undefined =>
+    members.find((one) => 'key' in one && propertyName(one.key) === name);
+  if (another || traced === 'adapter' || traced === 'lookAlike') decline('otherClient', call);
+  if (!traced && stubs.length > 0) decline('otherClient', call);
+  const library = traced ?? findSpelledLibrary(receiver) ?? decline('narrowClientType', call);
+  const { script: form = null } = dialectOf(library);
+  const own = withSettings({ library, certainty: 'traced', doubts: [] }, receiver, call);
+  if (own.settings[0]) decline('customClient', own.settings[0]);
+  if (findCallback(call) || !hasPromises(call, library)) decline('answersCallback', call);
+  const doubts: Caveat[] = [
+    ...own.doubts,
+    ...stubs.map((stub): Caveat => ({ change: 'stubClient', at: spanOf(stub) })),
+    ...(traced ? [] : [{ change: 'unknownClient' as const, at: spanOf(call) }]),
+  ];
+  const channel = { library, form, reply: 'promise', suitsRuntime: false, doubts } as const;
+  const script = declared('eval');
+  if (script && formOfSignature(script) === form) return { ...channel, callee: methodFor(form) };
+  if (declared('sendCommand') && traced === 'node-redis')
+    return { ...channel, form: 'customCommand', callee: { kind: 'method', name: 'sendCommand' } };
+  // A stand-in would no longer compile.
+  if (script || !traced || stubs.length > 0 || !form || !(form in EVAL_SIGNATURES))
+    decline('narrowClientType', call);
+  return {
+    ...channel,
+    callee: { kind: 'method', name: 'eval', lacking: shape },
+    doubts: [...doubts, { change: 'widerInterface', at: spanOf(shape) }],
+  };
+}
+
+/** The parameters of `eval` after the script, as each library accepts them. */
+export const EVAL_SIGNATURES: Partial<Record<ArgumentForm, string>> = {
+  count: 'keyCount: number, ...args: (string | number)[]',
+  lists: 'keys: string[], args: unknown[]',
+  object: 'options: { keys: string[]; arguments: string[] }',
+};
+
+/** By the type of the parameter after the script. */
+function formOfSignature(member: Node): ScriptForm | null {
+  const signature = nodesIn(member).find(
+    (node) => node.type === 'TSMethodSignature' || node.type === 'TSFunctionType',
+  );
+  const [, second] = signature?.params ?? [];
+  const type = second?.type === 'Identifier' ? second.typeAnnotation?.typeAnnotation.type : null;
+  if (type === 'TSNumberKeyword') return 'count';
+  return type === 'TSArrayType' ? 'lists' : type === 'TSTypeLiteral' ? 'object' : null;
+}
+
+/** Null for a call of the client's own method, and where that can take the place of a promisified one. */
+function findPromisified(call: CallExpression, receiver: Node): Callee | null {
+  if (calledOn(call)) {
+    if (!calleeName(call)?.endsWith('Async')) return null;
+    const isGenerated = searchPrograms(call, 'promisifyAll').length > 0;
+    return isGenerated ? { kind: 'method', name: 'evalAsync' } : decline('takenMethod', call);
+  }
+  if (isBoundToPromiseClient(call, receiver)) return null;
+  const variable = bindingOf(call.callee);
+  const declarator: Node | undefined = variable?.defs[0]?.node;
+  const calls = declarator ? nodesIn(declarator).filter((node) => node.type === 'CallExpression') : [];
+  const taken = receiver.parent;
+  const isPlain =
+    declarator?.type === 'VariableDeclarator' &&
+    !!statementsIn(declarator.parent.parent) &&
+    !!variable &&
+    !isReassigned(variable) &&
+    calls.some((one) => calleeName(one) === 'promisify') &&
+    calls.every((one) =>
+      calleeName(one) === 'bind'
+        ? one.arguments.map(textOf).join() === textOf(receiver)
+        : calleeName(one) === 'promisify',
+    );
+  return isPlain && taken?.type === 'MemberExpression' && !taken.computed
+    ? { kind: 'promisified', declarator, method: taken.property }
+    : decline('takenMethod', call);
+}
+
+/** The last argument, if it is a function: one that is written in place, or a name that is called elsewhere. */
+export function findCallback({ arguments: args }: CallExpression): Node | null {
+  const last = args.length > 1 ? args.at(-1) : undefined;
+  const variable = last && bindingOf(last);
+  const isCallback =
+    !!last &&
+    (isFunction(last) ||
+      valuesOf(last).some(({ node }) => !!node && isFunction(node)) ||
+      (!!variable && readsOf(variable).some(invocationOf)));
+  return isCallback ? last : null;
+}

@@ -1,0 +1,115 @@
+/** The kinds of fix for JavaScript and TypeScript, in the order in which they are tried. `explain-fix` prints their names. */
+import type { FileLock } from '../../locks/index.js';
+import { unguardedEffects } from '../../locks/scripts.js';
+import { findFallbackUser } from '../../project/fallback-users.js';
+import { fileOf, spanOf } from '../../semantic/sources.js';
+import { lazy } from '../../support/once.js';
+import type { Node } from '../../support/types.js';
+import type { Change } from '../changes.js';
+import { catchObstacle, mayBreakCallers, Obstacle, type Candidate } from '../plan/draft.js';
+import type { FixRequest } from '../request.js';
+import { fixerOf, locateFinding } from './fixers.js';
+import type { Check } from './lock/checked-value.js';
+import { findCheck, listCheckFixes, parsesValue } from './lock/compare-read.js';
+import { fixOwnership } from './lock/index.js';
+import { carryInHandle, listMoves, servesSeveralLocks } from './lock/move/index.js';
+import { noteUncheckedChanges } from './lock/unchecked-changes.js';
+import { listRenewals } from './renewal/index.js';
+import { noteBrokenTests } from './tests/index.js';
+
+/** What the strategies that rewrite a lock share. */
+interface LockAttempt {
+  readonly request: FixRequest & { readonly lock: FileLock };
+  /** The client-side check in front of the reported command. */
+  readonly check: () => Check | null;
+  /** A call that passes no token to a helper that takes an optional one. */
+  readonly fallbackUser: () => Node | null;
+  /** Set once a fix of the whole lock has met a release outside any request. */
+  hasOtherReleaser: boolean;
+}
+
+type Strategy = (request: FixRequest, lock: LockAttempt | null) => Iterable<Candidate>;
+
+const onLock =
+  (list: (attempt: LockAttempt) => Iterable<Candidate>): Strategy =>
+  (_, lock) =>
+    lock ? list(lock) : [];
+
+const STRATEGIES = [
+  // Renews a lease that already has a token.
+  ['renewal', listRenewals],
+  // Puts a token into the object that the acquire returns, which changes no caller.
+  ['tokenInHandle', onLock(listHandleFixes)],
+  // Makes a check atomic that has to stay, because it parses the value.
+  ['parsedCheck', onLock(({ check }) => listChecks(check(), true))],
+  // Gives all requests a token at once: one that they have, a lease, a field or a parameter. See `planLock`.
+  ['wholeLock', onLock(listWholeRewrites)],
+  // Makes any other check atomic, and leaves the stored value as it is.
+  ['atomicCheck', onLock(({ check }) => listChecks(check(), false))],
+  // Moves the requests to a token one by one. It stays optional until the last has moved.
+  ['oneRequest', onLock(listSingleMoves)],
+  // Edits only the code around the finding. See `fixers.ts`.
+  ['local', listLocalFixes],
+] as const satisfies readonly (readonly [string, Strategy])[];
+
+export type StrategyName = (typeof STRATEGIES)[number][0];
+
+export function* tryStrategies(request: FixRequest): Generator<[StrategyName, Candidate]> {
+  const { lock } = request;
+  const attempt = lock && fixerOf(request).rewritesLock ? startAttempt({ ...request, lock }) : null;
+  for (const [name, list] of STRATEGIES as readonly (readonly [StrategyName, Strategy])[])
+    for (const candidate of list(request, attempt)) yield [name, candidate];
+}
+
+function startAttempt(request: LockAttempt['request']): LockAttempt {
+  const { file, lock, node, finding, messageId, cause, caller } = request;
+  const check = lazy(() => {
+    const located = messageId.startsWith('compare') && !(cause ?? caller) ? locateFinding(request) : null;
+    return located?.relatedCall
+      ? findCheck(file, lock, node, located.relatedCall.call, located.finding)
+      : null;
+  });
+  const fallbackUser = lazy(() => (finding && !caller ? findFallbackUser(file, finding) : null) ?? null);
+  return { request, check, fallbackUser, hasOtherReleaser: false };
+}
+
+function* listHandleFixes({ request, fallbackUser }: LockAttempt): Generator<Candidate> {
+  const user = fallbackUser();
+  if (user && fileOf(user).path !== request.file.path) yield new Obstacle('callersToken', spanOf(user));
+  yield carryInHandle(request);
+}
+
+const listChecks = (check: Check | null, isParsed: boolean): Iterable<Candidate> =>
+  check && parsesValue(check) === isParsed ? listCheckFixes(check) : [];
+
+/** Code outside any request releases the lock too. Only a move of all requests deals with that. */
+const OTHER_RELEASERS = new Set<Change>(['keepsForcedRelease', 'shutdownKeepsLock']);
+
+function* listWholeRewrites(attempt: LockAttempt): Generator<Candidate> {
+  const { file, messageId, node, lock, cause, caller } = attempt.request;
+  if (cause ?? caller) return;
+  const script =
+    messageId === 'unguardedScript'
+      ? unguardedEffects(file.facts(), file.locks()).find((one) => one.node === node)
+      : null;
+  for (const found of fixOwnership(file, lock, script?.command.call ?? node)) {
+    const candidate = noteUncheckedChanges(file, lock, found);
+    const caveats = candidate instanceof Obstacle ? [] : (candidate?.caveats ?? []);
+    // Once a helper takes an optional token, nothing is gained by breaking a call that may pass none.
+    if (attempt.fallbackUser() && mayBreakCallers({ caveats })) continue;
+    attempt.hasOtherReleaser ||= caveats.some(({ change }) => OTHER_RELEASERS.has(change));
+    yield candidate;
+  }
+}
+
+/** Moving the only lock would leave its race with a release outside any request. */
+function listSingleMoves({ request, hasOtherReleaser }: LockAttempt): Iterable<Candidate> {
+  return !hasOtherReleaser || servesSeveralLocks(request)
+    ? listMoves({ ...request, caller: request.caller ?? request.fallbackCaller })
+    : [];
+}
+
+function listLocalFixes(request: FixRequest): Candidate[] {
+  const { write } = fixerOf(request);
+  return write ? [catchObstacle(() => noteBrokenTests(request.file, write(request)))] : [];
+}
