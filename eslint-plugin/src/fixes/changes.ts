@@ -71,8 +71,8 @@ export const CHANGES = {
     zh: '有一处调用可能还会收到其他键，而它现在只修改保存着这个令牌的键',
   },
   ownerAssumed: {
-    en: 'The lock is released only if this parameter gets the value that the acquire stored',
-    zh: '只有这个参数收到加锁时写入的值，锁才会被释放',
+    en: 'The lock is released only if this parameter or field has the value that the acquire stored',
+    zh: '只有这个参数或字段收到加锁时写入的值，锁才会被释放',
   },
   partialSearch: {
     en: 'Not all files could be searched for readers of the value',
@@ -141,10 +141,6 @@ export const CHANGES = {
   },
   stopsWhenBusy: { en: 'The work no longer runs while the lock is busy', zh: '锁被占用时不再执行工作' },
   stopsWhenLost: { en: 'The work now fails when the lease is lost', zh: '租约丢失时工作会失败' },
-  tokenUnproven: {
-    en: 'The value could not be shown to differ between requests; if two share it, the race remains',
-    zh: '无法确认各个请求的值互不相同；如果两个请求共用同一个值，竞态依然存在',
-  },
   unresolvedCall: {
     en: 'A call that could not be resolved may reach a helper, and would have to pass the token',
     zh: '有一处无法解析的调用可能会执行辅助函数，那样它也需要传入令牌',

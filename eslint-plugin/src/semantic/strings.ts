@@ -8,7 +8,7 @@ import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
 import { parametersOf, resultsOf, type Invocation } from './functions.js';
 import { storedIn } from './members.js';
 import { fileOf, textOf } from './sources.js';
-import { bindingOf, isReassigned } from './variables.js';
+import { bindingOf, isReassigned, readsOf } from './variables.js';
 import { PROJECT, type Reach } from './reach.js';
 
 /** Literal text with the node that spells it, or a hole for a run-time value. Holes with equal ids hold equal values. */
@@ -89,7 +89,11 @@ function listElements(list: Node, stack: CallStack, reach: Reach): Source[] | nu
         (node.type === 'SpreadElement' ? listElements(node.argument, stack, reach) : null) ?? { node, stack }
       );
     });
-  const rest = bindingOf(list)?.identifiers[0]?.parent;
+  const variable = bindingOf(list);
+  // A second read could add an element.
+  const value = variable && readsOf(variable).length === 1 ? soleValueOf(list) : null;
+  if (value?.type === 'ArrayExpression') return listElements(value, stack, reach);
+  const rest = variable?.identifiers[0]?.parent;
   const fn = rest?.type === 'RestElement' && isFunction(rest.parent) ? rest.parent : null;
   const level = fn ? stack.findIndex((call) => enters(call, fn, reach)) : -1;
   const collected = fn && stack[level]?.arguments.slice(parametersOf(fn).length - 1);

@@ -140,6 +140,24 @@ export class Mutex {
 }`,
       // A token from the caller would leave `isMine` comparing the field, so that every release throws.
       errors: [{ messageId: 'compareInClient', line: 9, suggestions: 0 }],
+      output: `import type Redis from 'ioredis';
+const RELEASE_LOCK_SCRIPT = \`
+  if redis.call('get', KEYS[1]) == ARGV[1] then
+    return redis.call('del', KEYS[1])
+  end
+  return 0\`;
+
+export class Mutex {
+  private readonly token = crypto.randomUUID();
+  constructor(private readonly redis: Redis, private readonly key: string) {}
+  lock() { return this.redis.set(this.key, this.token, 'PX', 8000, 'NX'); }
+  private async isMine() { return (await this.redis.get(this.key)) === this.token; }
+  async unlock() {
+    if (!(await this.isMine())) throw new Error('lost');
+    const released = await this.redis.eval(RELEASE_LOCK_SCRIPT, 1, this.key, this.token);
+    if (!released) console.warn(\`Lock \${this.key} expired before release\`);
+  }
+}`,
     },
     {
       name: 'many keys through a pipeline',

@@ -35,7 +35,37 @@ b\`;
   await redis.eval(${COMPARE_AND_DELETE}, 1, key, token);
   return sql.length;
 }`,
-      errors: [{ messageId: 'throwsLocked', line: 4 }],
+      errors: [
+        {
+          messageId: 'throwsLocked',
+          line: 4,
+          suggestions: [
+            {
+              messageId: 'releaseInFinally',
+              output: `import { redis } from './redis';
+export async function run(key: string, work: (sql: string) => Promise<void>) {
+  const token = crypto.randomUUID();
+  if ((await redis.set(key, token, 'PX', 8000, 'NX')) !== 'OK') return;
+  // the work
+  try {
+    const sql = \`a
+b\`;
+
+    await work(sql);
+    return sql.length;
+  } finally {
+    await redis.eval(
+      ${COMPARE_AND_DELETE},
+      1,
+      key,
+      token,
+    );
+  }
+}`,
+            },
+          ],
+        },
+      ],
     },
     {
       name: 'repaired by a `finally`; templates keep their text',

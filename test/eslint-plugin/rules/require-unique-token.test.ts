@@ -206,7 +206,7 @@ const del = promisify(client.del).bind(client);
 async function lockRoom(room) { return setnx(\`lock:\${room}\`, 3000); }
 async function unlockRoom(room) { await del(\`lock:\${room}\`); }
 module.exports = { lockRoom, unlockRoom };`,
-      errors: [reported('fixedValue', 5)],
+      errors: [reported('fixedValue', 5, 1)],
     },
     {
       name: 'a raw command',

@@ -6,6 +6,8 @@ import { parseLua } from '../parse.js';
 export interface ScriptOutline {
   /** The kind of each `redis.call`, in source order; null for a command that is unknown or computed. */
   readonly commands: readonly (CommandKind | null)[];
+  /** The kinds of the commands on one of KEYS. Null if the script also uses that key in another way. */
+  readonly commandsOnKey: (position: number) => readonly (CommandKind | null)[] | null;
   readonly strings: readonly string[];
   /** Equal for scripts that differ only in layout, quotes, the case of commands, or an `else` around the last `return`. */
   readonly shape: string;
@@ -48,6 +50,14 @@ export function outlineScript(text: string): ScriptOutline | null {
       : statement?.type === 'ReturnStatement' && results[0];
   return {
     commands: calls.map(kindOf),
+    commandsOnKey: (position) => {
+      const positions = nodes.flatMap((node) => positionIn('KEYS', node) ?? []);
+      const own = calls.filter(({ arguments: [, key] }) => key && positionIn('KEYS', key) === position);
+      const isPlain =
+        positions.length === nodes.filter((node) => isNamed(node, 'KEYS')).length &&
+        positions.filter((one) => one === position).length === own.length;
+      return isPlain && own.length > 0 ? own.map(kindOf) : null;
+    },
     strings: nodes.flatMap((node) => (node.type === 'StringLiteral' ? stringValue(node) : [])),
     isWhole:
       nodes.some((node) => isNamed(node, 'KEYS')) &&

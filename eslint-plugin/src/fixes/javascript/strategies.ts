@@ -13,6 +13,7 @@ import type { Check } from './lock/checked-value.js';
 import { findCheck, listCheckFixes, parsesValue } from './lock/compare-read.js';
 import { fixOwnership } from './lock/index.js';
 import { carryInHandle, listMoves, servesSeveralLocks } from './lock/move/index.js';
+import { compareStoredOwner } from './lock/stored-owner.js';
 import { noteUncheckedChanges } from './lock/unchecked-changes.js';
 import { listRenewals } from './renewal/index.js';
 import { noteBrokenTests } from './tests/index.js';
@@ -48,6 +49,8 @@ const STRATEGIES = [
   ['atomicCheck', onLock(({ check }) => listChecks(check(), false))],
   // Moves the requests to a token one by one. It stays optional until the last has moved.
   ['oneRequest', onLock(listSingleMoves)],
+  // Lets a later request compare the owner that a hold stores.
+  ['storedOwner', onLock(listOwnerComparisons)],
   // Edits only the code around the finding. See `fixers.ts`.
   ['local', listLocalFixes],
 ] as const satisfies readonly (readonly [string, Strategy])[];
@@ -100,6 +103,12 @@ function* listWholeRewrites(attempt: LockAttempt): Generator<Candidate> {
     attempt.hasOtherReleaser ||= caveats.some(({ change }) => OTHER_RELEASERS.has(change));
     yield candidate;
   }
+}
+
+function listOwnerComparisons({ request: { file, lock, node, messageId } }: LockAttempt): Candidate[] {
+  return messageId === 'blindDelete' || messageId === 'blindRenew'
+    ? [catchObstacle(() => compareStoredOwner(file, lock, node))]
+    : [];
 }
 
 /** Moving the only lock would leave its race with a release outside any request. */

@@ -21,7 +21,7 @@ import { withRepairs } from './repairs.js';
 import { reflow } from '../javascript/text/reflow.js';
 import { TEST_CHANGES } from '../javascript/tests/texts.js';
 import type { Span } from '../../support/types.js';
-import { findGapInEdits, findUndecidedRest } from './undecided.js';
+import { findUndecidedRest } from './undecided.js';
 import { createVerifiers, spanBeforeFix, type Verifiers } from './verify.js';
 
 const MAX_HEADER_CHARS = 500;
@@ -149,7 +149,7 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
   const judgement = own.judgeFix(finding, { mayRevealToken: !!draft.onlyNarrows });
   declineIfRefuted(judgement.refuted);
   if (draft.onlyNarrows)
-    return [...findGapInEdits(request, files, judgement), ...compareBehaviour(file, draft, verifiers)];
+    return [...findUndecidedRest(request, files, judgement), ...compareBehaviour(file, draft, verifiers)];
   if (!own.separatesTokens(finding)) verifyCallers(request, verifiers, files, own.reportsToken(finding));
   return [
     ...findUndecidedRest(request, files, judgement),

@@ -46,7 +46,7 @@ export interface Draft {
   readonly caveats?: readonly Caveat[];
   /** True if the difference in behaviour is the very defect, as with a call that always threw. */
   readonly isCorrection?: boolean;
-  /** True if the fix only keeps a command from acting where its check no longer holds. No doubt about the rest of the lock concerns it. */
+  /** True if the fix only keeps a command from acting where its check no longer holds. Other uses of the key do not concern it. */
   readonly onlyNarrows?: boolean;
   /** Functions whose parameters or result change. */
   readonly signatures?: readonly Span[];

@@ -36,12 +36,3 @@ export function findUndecidedRest(
   const at = (isAccepted(lock) ? null : spanBeforeFix(gap)) ?? lasting;
   return at ? [{ change: 'leavesUndecided', at }] : [];
 }
-
-/** Only the gap of a new command itself, which may compare a value that the next holder shares. The lock had any other before. */
-export const findGapInEdits: typeof findUndecidedRest = (request, files, judgement) =>
-  findUndecidedRest(request, files, judgement).filter(({ at }) =>
-    files.some(
-      ({ path, edits }) =>
-        path === at?.path && edits.some(({ range }) => range[0] <= at.range[0] && at.range[0] < range[1]),
-    ),
-  );

@@ -148,7 +148,18 @@ function traceWiderKeys(from: Node, own: string): Flow[] {
       .filter((node) => isWider(node, own)),
   );
   // A generic wrapper may put a prefix in front.
-  return traceValue([...starts], (built) => built.stack.length > 0 || starts.has(built.node));
+  const flows = traceValue([...starts], (built) => built.stack.length > 0 || starts.has(built.node));
+  return flows.filter((flow) => !isBuiltForOtherKeys(flow, own));
+}
+
+/** One function may build the lock's key and those of a cache. Its result reaches both, but each call has its own arguments. */
+function isBuiltForOtherKeys({ node, stack, source }: Flow, own: string): boolean {
+  const builds = (part: Part): boolean => part.node === source.node || part.node.parent === source.node;
+  return (
+    !isGlob(source.node) &&
+    evaluateString(node, stack).some(builds) &&
+    !listPatterns(node, stack).some((one) => mayOverlap(own, one) || isStemOf(own, one) || one.endsWith(own))
+  );
 }
 
 const isStemOf = (own: string, other: string): boolean => own !== other && own.startsWith(other);
@@ -175,6 +186,7 @@ function isWider(node: Node, own: string): boolean {
   const local = keyPatternOf(evaluateString(node, [], IMPORTS));
   return (
     (fits(own, local) || wordsOf(local).length === 0) &&
-    listPatterns(node).some((one) => fits(own, one) && !addsSuffix(own, one))
+    // The name `stats:*` is not the key that a lock makes of it by putting its prefix in front.
+    listPatterns(node).some((one) => fits(own, one) && !addsSuffix(own, one) && own !== `*${one}`)
   );
 }

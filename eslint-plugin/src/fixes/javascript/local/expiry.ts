@@ -72,11 +72,14 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
     return null;
   // An EXPIRE under another condition than success may be skipped on purpose.
   const tests = testsOf(acquire.call).map(({ node }) => node);
+  const onlyTestsReply = (node: Node): boolean =>
+    tests.includes(node) ||
+    (node.type === 'LogicalExpression' && [node.left, node.right].every(onlyTestsReply));
   const others = [statement, ...ancestorsOf(statement)]
     .flatMap(conditionsOf)
     .filter(([condition]) => condition.range[1] >= acquire.call.range[1])
     .flatMap(splitCondition)
-    .filter(([condition]) => !tests.includes(condition));
+    .filter(([condition]) => !onlyTestsReply(condition));
   // Without a test of the reply, the EXPIRE also renews the lock when its holder enters again.
   const hasSucceeded = outcomeAt(statement, acquire.call) === true;
   if (!others.every((other) => hasSucceeded && confirmsValue(other, acquire))) return null;

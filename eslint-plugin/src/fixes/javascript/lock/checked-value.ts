@@ -68,7 +68,10 @@ function mergeOwner({ use, acquires }: Check): CheckedValue | null {
   return owner && { source: 'merged', token: asStored(existingRef(owner, use.call), [use, ...acquires]) };
 }
 
-function nameReply({ use, read, acquires }: Check, plan: TokenPlan): CheckedValue {
+function nameReply(check: Check, plan: TokenPlan): CheckedValue | null {
+  const { use, read, acquires } = check;
+  // The analysis can follow a plain owner to its origin, and so tell whether the next holder shares it.
+  if (use.guard?.removable && nameOwner(check)) return null;
   if (!repliesWithText(read.command) || !returnsRawValue(read)) decline('convertedReply', read.call);
   const isParsed = dialectOf(channelOf(read.command).library).converts === 'json';
   // Upstash parses the reply and serialises the script's argument, which restores the text of a record.

@@ -1,7 +1,7 @@
 /** Finds the errors that no code may receive. In Node.js, a rejection without a handler ends the process. */
-import { ancestorsOf, contains, isFunction, isPromiseMethod } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, functionOf, parentOf, wrapped } from '../../../semantic/ast.js';
-import { targetOf } from '../../../semantic/definitions.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import {
   activationOf,
   chainedCall,
@@ -10,9 +10,10 @@ import {
   patternOf,
 } from '../../../semantic/functions.js';
 import { callersOf, isForeignCall } from '../../../semantic/references.js';
-import { nodesIn } from '../../../semantic/sources.js';
+import { fileOf, nodesIn } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
+import { installedMajor } from '../../../workspace/packages.js';
 
 /** A handler that sees an error, or the place where its promise is dropped. */
 export interface ErrorStop {
@@ -75,6 +76,7 @@ function* followFunction(reference: Node, seen: Set<object>): Generator<ErrorSto
   const value = wrapped(bound && method === 'bind' ? bound : reference);
   const user = parentOf(value);
   // A library gets the function as an option, as in `new CronJob({ onTick })`.
+  if (handlesRejection(user?.type === 'Property' ? user.parent.parent : user)) return;
   if (user?.type === 'Property' && isForeignCall(user.parent.parent)) yield { kind: 'unhandled', node: user };
   if (!isInvocation(user)) return;
   const name = user.type === 'CallExpression' ? calleeName(user) : null;
@@ -97,6 +99,33 @@ function* followFunction(reference: Node, seen: Set<object>): Generator<ErrorSto
   seen.add(parameter);
   const variable = bindingOf(patternOf(parameter));
   for (const read of variable ? readsOf(variable) : []) yield* followFunction(read, seen);
+}
+
+/** Frameworks that turn a handler's rejection into a failed job or an error response, each from this major version on. */
+const HANDLE_REJECTIONS: ReadonlyMap<string, number> = new Map([
+  ['@hapi/hapi', 0],
+  ['@koa/router', 0],
+  ['bull', 0],
+  ['bullmq', 0],
+  ['express', 5],
+  ['fastify', 0],
+  ['hono', 0],
+  ['koa-router', 0],
+]);
+
+/** Their events and callbacks, such as that of `listen`, are no handlers. */
+const REGISTERS_HANDLER = /^(?:all|delete|get|patch|post|process|put|route|use)$/;
+
+function handlesRejection(call: Node | null | undefined): boolean {
+  if (!call || !isInvocation(call)) return false;
+  const isRegistration =
+    call.type === 'NewExpression'
+      ? propertyName(call.callee) === 'Worker'
+      : REGISTERS_HANDLER.test(calleeName(call) ?? '');
+  const values = isRegistration ? valuesOf(call.callee) : [];
+  const handles = (name: string): boolean =>
+    (installedMajor(fileOf(call).path, name) ?? 0) >= (HANDLE_REJECTIONS.get(name) ?? Infinity);
+  return values.length > 0 && values.every((one) => one.kind === 'package' && handles(one.name));
 }
 
 const rethrows = (handler: Node): boolean => nodesIn(handler).some(({ type }) => type === 'ThrowStatement');

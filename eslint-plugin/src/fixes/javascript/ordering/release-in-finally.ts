@@ -1,19 +1,18 @@
-/** Wraps the work between an acquire and its only release in `try`, and the release in `finally`. */
-import { alwaysExits, contains, isJump } from 'lockproof-engine/syntax';
-import type { FileLock } from '../../../locks/index.js';
-import { descriptionOf } from '../../../project/description/lock.js';
-import { isPaired, withCallers } from '../../../project/description/sites/index.js';
-import type { OpenFile } from '../../../project/open-file.js';
-import { functionOf } from '../../../semantic/ast.js';
-import { PROJECT } from '../../../semantic/reach.js';
+/** Wraps the work between an acquire and its release in `try`, and the release in `finally`. */
+import { contains, isJump } from 'lockproof-engine/syntax';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { Node, TSESTree } from '../../../support/types.js';
-import { catchObstacle, Obstacle, type Draft } from '../../plan/draft.js';
+import type { Draft } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { indentRange, lines, prepend, replaceRange } from '../text/edits.js';
+import { joinReleases } from './join-releases.js';
+import { findStartOfWork, mayKeepForLaterRequest, referencesTo } from './work.js';
 
-export function releaseInFinally({ file, finding, lock }: FixRequest): Draft | null {
+export const releaseInFinally = (request: FixRequest): Draft | null =>
+  wrapOnlyRelease(request) ?? joinReleases(request);
+
+function wrapOnlyRelease({ file, finding, lock }: FixRequest): Draft | null {
   const release = finding?.details?.release && statementOf(finding.details.release);
   if (!finding || !lock || !release?.parent || !canRunInFinally(release)) return null;
   const existing = tryThatOnlyRuns(release);
@@ -26,7 +25,7 @@ export function releaseInFinally({ file, finding, lock }: FixRequest): Draft | n
     effect.kind === 'delete' ? command.callStack : [],
   );
   if (work.some((statement) => releases.some((call) => contains(statement, call)))) return null;
-  if (returnsEarly(work) && isReleasedByOtherRequest(file, lock)) return null;
+  if (mayKeepForLaterRequest(work, file, lock)) return null;
   if (existing) return moveIntoTry(first, work, existing);
   const last = body.at(-1);
   // `return result` after the release moves into the block that declares `result`.
@@ -53,22 +52,6 @@ export function releaseInFinally({ file, finding, lock }: FixRequest): Draft | n
     ],
     caveats: [{ change: 'releasesOnError' }],
   };
-}
-
-const returnsEarly = (work: readonly Node[]): boolean =>
-  work.some((statement) =>
-    nodesIn(statement).some(
-      (node) => node.type === 'ReturnStatement' && functionOf(node) === functionOf(statement),
-    ),
-  );
-
-/** A `return` may keep the lock for such a request, as a booking does until it is paid. A `finally` would end the lock at once. */
-function isReleasedByOtherRequest(file: OpenFile, lock: FileLock): boolean {
-  const sites = catchObstacle(() => descriptionOf(file, lock, PROJECT).all);
-  return (
-    !(sites instanceof Obstacle) &&
-    sites.some((site) => site.use.role === 'release' && !withCallers(site).every(isPaired))
-  );
 }
 
 /** A `catch` would swallow the errors of statements that move into the `try`, and other clean-up may depend on them. */
@@ -116,32 +99,3 @@ const returnsVariable = (statement: Node): boolean =>
 /** A jump out of `finally` would discard the work's result or error. */
 const canRunInFinally = (statement: Node): boolean =>
   /^(?:Expression|If)Statement$/.test(statement.type) && !nodesIn(statement).some(isJump);
-
-const referencesTo = (statements: readonly Node[]): Node[] =>
-  statements
-    .flatMap((node) => sourceOf(node).getDeclaredVariables(node))
-    .flatMap(({ references }) => references.map(({ identifier }) => identifier));
-
-/** The index after the acquire and after the test of its result; past the end if the `finally` could run without the lock. */
-function findStartOfWork(body: readonly Node[], acquires: readonly Node[]): number {
-  const start = body.findIndex((statement) => acquires.some((call) => contains(statement, call)));
-  const acquire = body[start];
-  if (!acquire) return body.length;
-  const results = referencesTo([acquire]);
-  const isTest = (node: Node): boolean =>
-    node.type === 'IfStatement' &&
-    [...acquires, ...results].some((part) => contains(node.test, part)) &&
-    alwaysExits(node.consequent);
-  const test = body.findLastIndex(isTest);
-  if (test >= 0) return test + 1;
-  // Without a test, the acquire has to throw when it is refused.
-  const isPlain =
-    acquire.type === 'VariableDeclaration' ||
-    (acquire.type === 'ExpressionStatement' && acquire.expression.type === 'AwaitExpression');
-  return isPlain &&
-    results.every(({ parent }) =>
-      /^(?:VariableDeclarator|MemberExpression|CallExpression)$/.test(parent?.type ?? ''),
-    )
-    ? start + 1
-    : body.length;
-}

@@ -36,6 +36,7 @@ interface Description {
 export function describeCommand(
   command: RedisCommand,
   call: CallExpression,
+  key: Node,
   executed: { lockCall: LockCall; lock: FileLock } | undefined,
 ): Description {
   const role = roleOfCommand(command);
@@ -52,7 +53,7 @@ export function describeCommand(
     case 'delex':
       return { role, value: command.args.at(-1), isAtomic: true };
     case 'script':
-      return describeScript(command, executed);
+      return describeScript(command, key, executed);
     // A lease brings its own token, and depends only on whether the key exists.
     case 'releaseLease':
     case 'renewLease': {
@@ -158,14 +159,19 @@ function deletesByExpiry({ args: [ttl, option] }: RedisCommand): boolean {
 
 function describeScript(
   command: RedisCommand,
+  key: Node,
   executed: { lockCall: LockCall; lock: FileLock } | undefined,
 ): Description {
   const { args, call } = command;
   const outline = outlineScript(scriptTextOf(command));
+  const onKey = outline?.commandsOnKey(command.keys.indexOf(key) + 1);
+  if (onKey?.every((kind) => kind === 'exists')) return { role: 'testExists' };
   if (outline && executed && executed.lockCall === executed.lock.acquire) {
     const position = findStoredArgument(executed.lock, call, args.length);
     const isOnlyStored = outline.argumentReads.filter((read) => read === position).length === 1;
-    return isOnlyStored && !outline.inspectsValue
+    const ignoresValue =
+      !outline.inspectsValue || onKey?.every((kind) => kind === 'exists' || kind === 'write');
+    return isOnlyStored && ignoresValue
       ? { role: 'acquire', value: args[position - 1] }
       : { role: 'unknown' };
   }
@@ -207,7 +213,7 @@ export function findOwnDelete(command: RedisCommand, key: Node | null): BlindDel
 /** The position in ARGV of the value that a script has stored when it acquired the lock; 0 if it stores none of them as it is. */
 function findStoredArgument({ commands }: FileLock, call: Node, count: number): number {
   const { command, effect } =
-    commands.find((one) => one.command.site === call && one.effect.kind === 'acquire') ?? {};
+    commands.find((one) => one.command.site === call && ['acquire', 'write'].includes(one.effect.kind)) ?? {};
   const stored = command?.args.slice(-count).filter(({ id }) => id === effect?.keyState?.value.id) ?? [];
   return command && stored[0] && stored.length === 1 ? command.args.slice(-count).indexOf(stored[0]) + 1 : 0;
 }

@@ -129,7 +129,7 @@ export function readSink(
     isAtomic = false,
   } = (sent === 'acquire' || (lockCall && lockCall === lock.acquire)) && command.op !== 'script'
     ? { role: 'acquire' as const, value: command.value }
-    : describeCommand(command, call, lockCall && { lockCall, lock });
+    : describeCommand(command, call, key, lockCall && { lockCall, lock });
   return {
     ...spanOf(call),
     role,

@@ -74,7 +74,12 @@ export function listCompareAndDeletes({
     const fn = functionOf(script.call);
     if (script.op !== 'script' || fn?.params.length !== 2 || clientOf(script.receiver) !== clientOf(receiver))
       return [];
-    const { role, value, isAtomic } = describeCommand(script, script.call, undefined);
+    const { role, value, isAtomic } = describeCommand(
+      script,
+      script.call,
+      script.keys[0] ?? script.call,
+      undefined,
+    );
     const comparesParameter = role === 'release' && isAtomic && value && asParameter(value)?.index === 1;
     const doesNoMore =
       outlineScript(scriptTextOf(script))?.commands.length === 2 &&

@@ -1,0 +1,161 @@
+/**
+ * Replaces the releases at a request's exits by one in a `finally` around all of its work.
+ *
+ *                                     try {
+ *     const order = await load();       const order = await load();
+ *     if (!order) {                     if (!order) {
+ *       await unlock(key);
+ *       return null;                      return null;
+ *     }                                 }
+ *     await ship(order);                await ship(order);
+ *                                     } finally {
+ *     await unlock(key);                await unlock(key);
+ *                                     }
+ */
+import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
+import { functionOf } from '../../../semantic/ast.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import { outcomeAt } from '../../../semantic/reply-uses.js';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../semantic/statements.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import type { Draft, DraftEdit } from '../../plan/draft.js';
+import type { FixRequest } from '../../request.js';
+import { dropComments, removeWithComments } from '../text/comments.js';
+import {
+  append,
+  asCode,
+  block,
+  indentRange,
+  insertAfter,
+  lines,
+  prepend,
+  removeLines,
+  replaceRange,
+} from '../text/edits.js';
+import { findStartOfWork, mayKeepForLaterRequest, referencesTo } from './work.js';
+
+export function joinReleases({ file, finding, lock }: FixRequest): Draft | null {
+  const model = finding?.details?.release && statementOf(finding.details.release);
+  const fn = model && functionOf(model);
+  if (!finding || !lock || !fn || model.type !== 'ExpressionStatement') return null;
+  const acquire = finding.keyState.acquire.callStack.find((call) => functionOf(call) === fn);
+  const releases = nodesIn(fn.body).filter(
+    (node) => node.type === model.type && textOf(node) === textOf(model),
+  );
+  const sent = lock.commands.flatMap(({ command, effect }) =>
+    effect.kind === 'delete' ? command.callStack : [],
+  );
+  const areAlike = sent.every(
+    (call) => !contains(fn.body, call) || releases.some((one) => contains(one, call)),
+  );
+  const work = acquire?.type === 'CallExpression' && areAlike ? findWork(acquire, model, releases) : [];
+  const [first, last] = [work[0], work.at(-1)];
+  if (!first?.parent || !last || first.loc.start.line === first.parent.loc.start.line) return null;
+  if (!releases.every((release) => functionOf(release) === fn && mayBeJoined(release, work))) return null;
+  if (mayKeepForLaterRequest(work, file, lock)) return null;
+  const removals = releases.map(removeRelease);
+  if (!removals.every((edit) => edit !== null)) return null;
+  const isKept = ({ range: [at] }: DraftEdit): boolean =>
+    !removals.some(({ range }) => range[0] <= at && at < range[1]);
+  const finalizer = block('finally', asCode(textOf(model), model));
+  const wrapping =
+    first === last && first.type === 'TryStatement' && !first.finalizer
+      ? [append(first, ` ${finalizer}`)]
+      : [
+          prepend(first, lines('try {', '\t')),
+          ...indentRange(first.parent, [first.range[0], last.range[1]]).filter(isKept),
+          insertAfter(last, `} ${finalizer}`),
+        ];
+  return {
+    title: 'releaseInFinally',
+    edits: [...wrapping, ...removals],
+    caveats: [{ change: 'releasesOnError' }],
+  };
+}
+
+/** The statements from the successful acquire to the last release. Empty unless their normal end releases the lock. */
+function findWork(acquire: CallExpression, release: Node, releases: readonly Node[]): Node[] {
+  const own = statementOf(acquire)?.parent;
+  // Work that stands in `if (acquired) { … }` has a block of its own.
+  const branch = [release, ...releases]
+    .flatMap(ancestorsOf)
+    .findLast(
+      (node) =>
+        node.type === 'BlockStatement' &&
+        node.parent.type === 'IfStatement' &&
+        node.parent.parent === own &&
+        outcomeAt(node.parent, acquire) === null &&
+        outcomeAt(node, acquire) === true,
+    );
+  const body = statementsIn(branch ?? own) ?? [];
+  const rest = body.slice(branch ? 0 : findStartOfWork(body, [acquire]));
+  const end = rest.findLastIndex((statement) => releases.some((one) => contains(statement, one)));
+  const [closing, tail] = [rest[end], rest.slice(end + 1)];
+  if (!closing || !alwaysReleases(closing, releases)) return [];
+  const work = rest.slice(0, end + 1);
+  const isUsedOutside = (statements: readonly Node[]): boolean =>
+    referencesTo(statements).some((name) => !statements.some((one) => contains(one, name)));
+  // The code after the release moves into the `try` if it reads the work's variables.
+  const wrapped = isUsedOutside(work) ? [...work, ...tail] : work;
+  const isDeclaredInside = referencesTo(wrapped).some((name) => contains(release, name));
+  if (isUsedOutside(wrapped) || isDeclaredInside) return [];
+  return releases.includes(closing) && wrapped === work ? work.slice(0, -1) : wrapped;
+}
+
+function alwaysReleases(statement: Node | null | undefined, releases: readonly Node[]): boolean {
+  const holds = (part: Node | null | undefined): boolean => alwaysReleases(part, releases);
+  switch (statement?.type) {
+    case 'BlockStatement':
+      return statement.body.some(holds);
+    case 'IfStatement':
+      return holds(statement.consequent) && holds(statement.alternate);
+    case 'TryStatement':
+      return holds(statement.finalizer) || holds(statement.block);
+    default:
+      return !!statement && releases.includes(statement);
+  }
+}
+
+/** True if the release would move past no code that waits or may acquire again, or if the new `finally` runs before it. */
+function mayBeJoined(release: Node, work: readonly Node[]): boolean {
+  const isInWork = (node: Node): boolean => work.some((statement) => contains(statement, node));
+  const [last] = work.slice(-1);
+  if (!statementsIn(release.parent) || !last) return false;
+  if (!isInWork(release)) {
+    const handled = release.parent?.parent;
+    return (
+      statementsAfter(last)[0] === release ||
+      (handled?.type === 'CatchClause' && contains(handled.parent.block, last))
+    );
+  }
+  const following = upToExit(statementsAfter(release)).filter(isInWork);
+  const leaves = /^(?:Return|Throw)Statement$/.test(following.at(-1)?.type ?? '');
+  const mayWait = (node: Node): boolean =>
+    node.type === 'AwaitExpression' || (node.type === 'CallExpression' && !!targetOf(node.callee)?.async);
+  return (
+    (leaves || !ancestorsOf(release).filter(isInWork).some(isLoop)) &&
+    !following.flatMap(nodesIn).some(mayWait)
+  );
+}
+
+/** Heuristic for a comment that would be untrue without the release below it. */
+const NAMES_RELEASE = /releas|unlock|释放|解锁/i;
+
+/** Null if it would leave an empty block. */
+function removeRelease(release: Node): DraftEdit | null {
+  const { parent } = release;
+  const [comment, another] = sourceOf(release).getCommentsBefore(release);
+  const isAbove =
+    comment?.type === 'Line' &&
+    !another &&
+    sourceOf(release).lines[comment.loc.start.line - 1]?.trim().startsWith('//');
+  if (statementsIn(parent)?.length !== 1)
+    return isAbove && NAMES_RELEASE.test(comment.value)
+      ? dropComments(removeLines(release, comment.range[0]))
+      : removeWithComments(release);
+  const region = parent?.parent;
+  return region?.type === 'TryStatement' && region.finalizer === parent && region.handler
+    ? replaceRange(region, [region.handler.range[1], region.range[1]], '')
+    : null;
+}
