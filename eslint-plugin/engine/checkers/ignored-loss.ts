@@ -11,7 +11,6 @@ import {
   stepIndexOf,
   wasRefused,
   type KeyContext,
-  type KeyUse,
 } from '../explore/key-context.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import { callsReturningReply, replySites } from '../explore/reply-flow.js';
@@ -22,12 +21,10 @@ import { Activation } from '../interpreter/scope.js';
 import { leavesOf, somePart, type Value } from '../interpreter/values.js';
 import { LIBRARIES } from '../knowledge/libraries.js';
 import { outlineScript } from '../lua/standalone/outline.js';
-import { msOfTtl } from '../models/redis/commands.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { backsOut, isBestEffort, isReleasedWithoutWork } from './inconsequential-loss.js';
+import { backsOut, isBestEffort, isReleasedWithoutWork, startsCooldown } from './inconsequential-loss.js';
 import { hasOpaqueTest } from './opaque-guards.js';
-import { commonCall } from './ordering/section.js';
 
 export function checkIgnoredLoss(lock: KeyContext): void {
   const { baselineTrace, keyState, uses, traces, replay, report, clear } = lock;
@@ -95,25 +92,6 @@ const needsResult = (release: Command, { baselineTrace, keyState, skips, traces 
   !isReleasedWithoutWork(baselineTrace, keyState, release) &&
   !backsOut(baselineTrace, keyState, release) &&
   !undoesAcquire(release, keyState, traces);
-
-/** True if the holder sets the last TTL of a key that it leaves to expire, as a pause after a failure. No work is left to stop. */
-function startsCooldown({ command, effect }: KeyUse, { baselineTrace, keyState, uses }: KeyContext): boolean {
-  const { acquire, ttl } = keyState;
-  const holder = acquire.number >= 0 && !command.activation.background && commonCall(acquire, command);
-  const isOver = !!baselineTrace.plan.failingCall || msOfTtl(effect.ttl) !== msOfTtl(ttl);
-  return (
-    !!holder &&
-    !!holder.fn &&
-    isOver &&
-    uses.at(-1)?.command === command &&
-    baselineTrace.events.some(
-      ({ kind }, index) => kind === 'call' && index > acquire.eventIndex && index < command.eventIndex,
-    ) &&
-    !baselineTrace.events
-      .slice(command.eventIndex + 1)
-      .some(({ kind, scope }) => (kind === 'call' || kind === 'command') && callStack(scope).includes(holder))
-  );
-}
 
 /** True if a timer renews the lock and reacts when that is refused, so the loss is on record before the release. */
 function isNoticedByRenewal({ baselineTrace, uses, replay }: KeyContext): boolean {
