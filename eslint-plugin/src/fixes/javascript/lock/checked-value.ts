@@ -33,7 +33,7 @@ import { insertBefore, operandText, replaceRange, withParentheses } from '../tex
 import { channelOf } from './channel.js';
 import { mayConvertText, repliesWithText } from './custom-client.js';
 import { asStored, hasTextValue } from './stored-value.js';
-import { existingRef, stringRef, type TokenPlan, type TokenRef } from './token.js';
+import { existingRef, isRecord, stringRef, type TokenPlan, type TokenRef } from './token.js';
 
 export interface Check {
   /** The release or renewal. */
@@ -87,11 +87,21 @@ function storesRecord({ value }: JavaScriptUse): boolean {
 }
 
 /** For a check that has to stay, and whose reply cannot be passed on. */
-function nameOwner({ use, acquires }: Check): CheckedValue | null {
+function nameOwner({ use, read, acquires }: Check): CheckedValue | null {
   const { guard, call } = use;
-  if (!guard?.owner || !isPure(guard.owner) || !hasTextValue([use, ...acquires])) return null;
-  const token = asStored(existingRef(guard.owner, call), [use, ...acquires]);
-  return restoresString(guard.read, token.parsed ? 'json' : 'text') ? { source: 'owner', token } : null;
+  // A command in a callback, such as that of a transaction, has no guard in its own function.
+  const owner = guard?.owner ?? listEqualOwners(call, read).find((one) => isSameAt(call, one));
+  const compared = [{ ...use, value: owner ?? null }, ...acquires];
+  if (!owner || !isPure(owner) || !hasTextValue(compared)) return null;
+  if (!guard && acquires.some(({ value }) => value && isRecord(value))) return null;
+  const token = asStored(existingRef(owner, call), [use, ...acquires]);
+  return restoresString(read, token.parsed ? 'json' : 'text') ? { source: 'owner', token } : null;
+}
+
+/** True if the expression starts with a constant that has the same name at this place. */
+function isSameAt(place: Node, expression: Node): boolean {
+  const variable = bindingOf(rootOf(expression));
+  return !!variable && !isReassigned(variable) && variableNamed(place, variable.name) === variable;
 }
 
 /**
@@ -107,12 +117,8 @@ function nameOwnerOfHelper({ use, read, acquires, calls }: Check): CheckedValue 
   if (!call || !reply || another || !isEquality(test) || test.operator !== '===') return null;
   if (!returnsRawValue(read) || !isOnlyResult(test, call) || outcomeAt(use.call, call) !== true) return null;
   const compared = otherOperand(test, reply);
-  const isSameThere = (node: Node): boolean =>
-    rootOf(node).type === 'ThisExpression'
-      ? calledOn(call)?.type === 'ThisExpression'
-      : !!bindingOf(rootOf(node)) &&
-        variableNamed(use.call, textOf(rootOf(node))) === bindingOf(rootOf(node));
-  const owner = liftOperand(compared, [call]) ?? (isSameThere(compared) ? compared : null);
+  const isOnThis = rootOf(compared).type === 'ThisExpression' && calledOn(call)?.type === 'ThisExpression';
+  const owner = liftOperand(compared, [call]) ?? (isOnThis || isSameAt(use.call, compared) ? compared : null);
   const isText = hasTextValue([{ ...use, value: compared }, ...acquires]);
   return owner && isText && isPure(owner)
     ? { source: 'owner', token: existingRef(owner, use.call), helperCall: call }
@@ -230,20 +236,22 @@ function nameValueRead(plan: TokenPlan, call: CallExpression, read: JavaScriptUs
 }
 
 /** True behind `if (value === owner)`, if the owner is never missing. TypeScript has to know that too. */
-function equalsOwner(place: Node, read: JavaScriptUse): boolean {
-  return listReads(read).some((reply) => {
+const equalsOwner = (place: Node, read: JavaScriptUse): boolean =>
+  listEqualOwners(place, read).some((owner) =>
+    isTypeScript(owner) ? hasType(owner, 'string') : !mayHaveType(owner, 'empty'),
+  );
+
+/** The expressions that the branches around a place have found equal to the reply of a GET. */
+const listEqualOwners = (place: Node, read: JavaScriptUse): Node[] =>
+  listReads(read).flatMap((reply) => {
     const test = reply.parent;
-    if (!isEquality(test)) return false;
-    const [owner, direct] = [otherOperand(test, reply), widenTest(test, test.operator.startsWith('='))];
+    if (!isEquality(test)) return [];
+    const direct = widenTest(test, test.operator.startsWith('='));
     const flag = holderOf(direct.node);
     const tests =
       flag && !isReassigned(flag) ? readsOf(flag).map((one) => widenTest(one, direct.isPositive)) : [direct];
-    return (
-      outcomeAt(place, read.call, tests) === true &&
-      (isTypeScript(owner) ? hasType(owner, 'string') : !mayHaveType(owner, 'empty'))
-    );
+    return outcomeAt(place, read.call, tests) === true ? otherOperand(test, reply) : [];
   });
-}
 
 /** True behind `if (raw?.startsWith(owner))`, which fails for a missing key. */
 function isNarrowedByChain(place: Node, get: CallExpression): boolean {
