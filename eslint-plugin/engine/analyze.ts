@@ -1,6 +1,6 @@
 /** The pipeline: prescan, explore paths, classify the keys on them, check each lock under injected faults. */
 import { checkPaths } from './check-paths.js';
-import type { AnalysisResult } from './checkers/findings.js';
+import type { AnalysisResult } from './checkers/result/findings.js';
 import { findGaps } from './explore/gaps.js';
 import { explore } from './explore/index.js';
 import { isLockFree } from './explore/prescan/lock-free-files.js';

@@ -1,18 +1,18 @@
 /** Classifies each key on the explored paths, and runs the checkers and then the monitor on those that are locks. */
+import { findOwnRuns } from './checkers/closed-functions.js';
+import { checkOrdering } from './checkers/every-path.js';
+import { checkCallerOfClosed, runCheckers } from './checkers/index.js';
+import { decideLifetimes } from './checkers/lifetime/index.js';
+import { checkOwnReleases } from './checkers/releases/own-release.js';
+import { FindingCollector } from './checkers/result/collector.js';
+import type { AnalysisResult } from './checkers/result/findings.js';
+import { describeLocks, describeOtherKeys, summarizeFile } from './checkers/result/summary.js';
+import { checkTwoRequests } from './checkers/spares-successor/two-requests/index.js';
 import { classifyKeys, isLock, type ClassifiedKey } from './classify/index.js';
 import { withLockBudget } from './explore/budget.js';
 import type { Paths } from './explore/index.js';
 import type { KeyContext } from './explore/key-context.js';
 import type { AnalysisContext } from './explore/trace.js';
-import { findOwnRuns } from './checkers/closed-functions.js';
-import { FindingCollector } from './checkers/collector.js';
-import type { AnalysisResult } from './checkers/findings.js';
-import { checkCallerOfClosed, runCheckers } from './checkers/index.js';
-import { decideLifetimes } from './checkers/lifetime/index.js';
-import { checkOrdering } from './checkers/ordering/index.js';
-import { checkOwnReleases } from './checkers/own-release/index.js';
-import { describeLocks, describeOtherKeys, summarizeFile } from './checkers/summary.js';
-import { checkTwoRequests } from './checkers/two-requests/index.js';
 import { monitorLocks } from './monitor/index.js';
 
 /** What the verification of a fix takes over from the original program. */

@@ -1,11 +1,17 @@
 /** Finds Redis lock defects by bounded symbolic execution with fault injection. */
 export { analyze } from './analyze.js';
-export type { AnalysisResult, Finding, LockOnPath, Sighting, TimeToLive } from './checkers/findings.js';
-export { isBlindDefect, listFaultyCommands } from './checkers/faulty-commands.js';
-export { callsBelow, commonCall } from './checkers/ordering/section.js';
+export type {
+  AnalysisResult,
+  Finding,
+  LockOnPath,
+  Sighting,
+  TimeToLive,
+} from './checkers/result/findings.js';
+export { isBlindDefect, listFaultyCommands } from './checkers/result/faulty-commands.js';
+export { callsBelow, commonCall } from './checkers/section/section.js';
 export * from './checkers/public.js';
-export { storesArgumentOf } from './checkers/token-site.js';
-export { isTokenAdvice, tokenOf, type Token } from './checkers/token-sources.js';
+export { storesArgumentOf } from './checkers/spares-successor/token-site.js';
+export { isTokenAdvice, tokenOf, type Token } from './checkers/spares-successor/token-sources.js';
 export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewhere.js';
 export * from './classify/public.js';
 export { keyNamesOf, type KeyNames } from './classify/key-names.js';

@@ -1,4 +1,4 @@
-/** Selects the checkers for a lock. A new checker is a file beside this one and an entry in the list. */
+/** Selects the checkers for a lock. A new checker is a file in the folder of its obligation, and an entry in the list here or in every-path.ts. */
 import { fileWithPattern, isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import type { Evidence } from '../classify/evidence.js';
 import { mutationsOf } from '../classify/key-on-path.js';
@@ -11,28 +11,28 @@ import {
   type LockContext,
 } from '../explore/key-context.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
-import { checkAbortedRelease } from './aborted-release.js';
-import { checkContendedAcquire } from './contended-acquire.js';
-import { checkEndlessRenewal } from './endless-renewal.js';
-import { checkErrorAsAcquired } from './error-as-acquired.js';
-import { checkExpiredLease } from './expired-lease.js';
-import { checkExpiry } from './expiry.js';
-import { checkIgnoredFailure } from './ignored-failure.js';
-import { checkIgnoredLoss } from './ignored-loss.js';
-import { checkKeptKey } from './kept-key.js';
-import { checkLoggedToken } from './logged-token.js';
-import { checkLoopIgnoresLoss } from './loop-ignores-loss.js';
-import { checkMissingMethod } from './missing-method.js';
-import { checkMixedDialects } from './mixed-dialects.js';
-import { checkNonAtomicAcquire } from './non-atomic-acquire.js';
-import { checkRejectingRelease } from './rejecting-release.js';
-import { checkReleaseAfterFailure } from './release-after-failure.js';
-import { checkSharedWatch } from './shared-watch.js';
-import { checkStaleHandle } from './stale-handle.js';
-import { checkTakeover } from './takeover.js';
-import { checkUnguardedWrite } from './unguarded-write.js';
-import { checkUniqueToken } from './unique-token.js';
-import { checkUnrenewedLease } from './unrenewed-lease.js';
+import { checkEndlessRenewal } from './ends/endless-renewal.js';
+import { checkExpiry } from './ends/expiry.js';
+import { checkContendedAcquire } from './excludes/contended-acquire.js';
+import { checkErrorAsAcquired } from './excludes/error-as-acquired.js';
+import { checkIgnoredFailure } from './excludes/ignored-failure.js';
+import { checkNonAtomicAcquire } from './excludes/non-atomic-acquire.js';
+import { checkIgnoredLoss } from './protection/ignored-loss.js';
+import { checkLoopIgnoresLoss } from './protection/loop-ignores-loss.js';
+import { checkUnguardedWrite } from './protection/unguarded-write.js';
+import { checkUnrenewedLease } from './protection/unrenewed-lease.js';
+import { checkAbortedRelease } from './releases/aborted-release.js';
+import { checkMissingMethod } from './releases/missing-method.js';
+import { checkMixedDialects } from './releases/mixed-dialects.js';
+import { checkRejectingRelease } from './releases/rejecting-release.js';
+import { checkStaleHandle } from './releases/stale-handle.js';
+import { checkExpiredLease } from './spares-successor/expired-lease.js';
+import { checkKeptKey } from './spares-successor/kept-key.js';
+import { checkLoggedToken } from './spares-successor/logged-token.js';
+import { checkReleaseAfterFailure } from './spares-successor/release-after-failure.js';
+import { checkSharedWatch } from './spares-successor/shared-watch.js';
+import { checkTakeover } from './spares-successor/takeover.js';
+import { checkUniqueToken } from './spares-successor/unique-token.js';
 
 const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkExpiredLease,

@@ -1,7 +1,7 @@
 export type { DefectDetails } from '../knowledge/defects.js';
-export { findTtlArguments } from './ordering/ttl-arguments.js';
-export { SHORTEST_TTL_MS } from './ordering/ttl-unit.js';
-export { isInErrorHandler } from './ordering/failing-work.js';
+export { findTtlArguments } from './ends/ttl-arguments.js';
+export { SHORTEST_TTL_MS } from './ends/ttl-unit.js';
+export { isInErrorHandler } from './section/failing-work.js';
 export { callStack } from '../explore/key-context.js';
 export { isBookkeepingName, operationOfMethod, operationOfSql } from '../knowledge/orms.js';
 export { isNamedWrite, isResponseName, mayWrite } from '../knowledge/writes.js';
@@ -11,11 +11,11 @@ export {
   traceWork,
   type HeldKey,
   type TracedWork,
-} from './traced-work.js';
-export { runRival } from './two-requests/rival.js';
-export { isStartedSideBySide } from './two-requests/references.js';
-export { isTokenAdvice } from './token-sources.js';
-export { replayWithEqualValue } from './unique-token.js';
+} from './section/traced-work.js';
+export { runRival } from './spares-successor/two-requests/rival.js';
+export { isStartedSideBySide } from './spares-successor/two-requests/references.js';
+export { isTokenAdvice } from './spares-successor/token-sources.js';
+export { replayWithEqualValue } from './spares-successor/unique-token.js';
 export {
   hasRandomToken,
   listKeyHolders,
@@ -24,5 +24,5 @@ export {
   traceNewToken,
   type TokenHolder,
   type TokenStep,
-} from './token-holders.js';
-export { needsRenewalToWrite } from './unrenewed-lease.js';
+} from './spares-successor/token-holders.js';
+export { needsRenewalToWrite } from './protection/unrenewed-lease.js';

@@ -36,8 +36,8 @@ export interface KeyContext {
   readonly clear: (finding: Report) => void;
   /** Records an assumption or a gap that a verdict without a finding rests on. The site defaults to the acquire. */
   readonly restOn: (basis: Caveat, site?: Node) => void;
-  /** Records one that only JavaScript needs. Go, Java and Python are not held to the obligations. */
-  readonly show: (basis: Caveat, site?: Node) => void;
+  /** As `restOn`, but only for the table of obligations, which Go, Java and Python do not have. */
+  readonly restOnInTable: (basis: Caveat, site?: Node) => void;
   /** Hands the monitor a run of two requests in which the checker has found no defect. */
   readonly submitOverlap: (trace: Trace) => void;
 }

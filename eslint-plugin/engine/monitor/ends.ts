@@ -1,5 +1,5 @@
 /** It ends if its holder dies: after every command, a key that is held has a TTL which Redis accepts. */
-import type { Section } from '../checkers/ordering/section.js';
+import type { Section } from '../checkers/section/section.js';
 import { isSameRequest } from '../classify/behaviour.js';
 import { hasEffect } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';

@@ -1,9 +1,14 @@
 /** It excludes other requests: the work ends while the key is held, and a refused request does none of it. */
-import { isStoppedByAccident } from '../checkers/accidental-stop.js';
-import { promiseUseOf } from '../checkers/ordering/promise-use.js';
-import { callsBelow, commonCall, describeOrder, type Section } from '../checkers/ordering/section.js';
-import { compareWithRefusal, isAwaitedChange, isWhileHeld, type Refusal } from '../checkers/refusal.js';
-import { isExternal, isGivenCallback, isInHelper, listWork, type Work } from '../checkers/work.js';
+import { isStoppedByAccident } from '../checkers/excludes/accidental-stop.js';
+import {
+  compareWithRefusal,
+  isAwaitedChange,
+  isWhileHeld,
+  type Refusal,
+} from '../checkers/excludes/refusal.js';
+import { promiseUseOf } from '../checkers/section/promise-use.js';
+import { callsBelow, commonCall, describeOrder, type Section } from '../checkers/section/section.js';
+import { isExternal, isGivenCallback, isInHelper, listWork, type Work } from '../checkers/section/work.js';
 import { enclosingHandler, rejectsCompetitor } from '../classify/behaviour.js';
 import { runContended } from '../explore/contended-run.js';
 import {

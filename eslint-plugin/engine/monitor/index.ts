@@ -2,10 +2,10 @@
  * Checks the five obligations as invariants over whole traces. The monitor knows no kinds of fault, and it alone marks an obligation
  * as shown. A violation that no checker has named is a finding if it is certain, and a gap otherwise.
  */
-import type { FindingCollector } from '../checkers/collector.js';
-import { findOtherPaths } from '../checkers/ordering/index.js';
-import { openSection, siteIn, type Section } from '../checkers/ordering/section.js';
-import { isTokenAdvice } from '../checkers/token-sources.js';
+import { findOtherPaths } from '../checkers/every-path.js';
+import type { FindingCollector } from '../checkers/result/collector.js';
+import { openSection, siteIn, type Section } from '../checkers/section/section.js';
+import { isTokenAdvice } from '../checkers/spares-successor/token-sources.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { isLock, type ClassifiedKey } from '../classify/index.js';
 import { withLockBudget } from '../explore/budget.js';
@@ -15,7 +15,7 @@ import { obligationRefutedBy } from '../knowledge/obligations.js';
 import type { KeyState } from '../models/redis/server.js';
 import { heldKeyHasTtl } from './ends.js';
 import { refusalStopsWork, workEndsUnderLock } from './excludes.js';
-import { everyExitReleases } from './exits.js';
+import { everyExitReleases } from './exits/index.js';
 import { acquireIsElsewhere } from './halves.js';
 import type { Invariant, Outcome, Request, Violation } from './invariant.js';
 import { releaseRemovesKey, releaseSurvivesNeighbour } from './releases.js';

@@ -1,5 +1,5 @@
 /** What an invariant reads, and what it answers. */
-import type { Section } from '../checkers/ordering/section.js';
+import type { Section } from '../checkers/section/section.js';
 import type { Report } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import type { AssumptionName, Caveat, GapName, RunName } from '../knowledge/basis.js';

@@ -1,7 +1,7 @@
 /** Its own release succeeds: without faults it removes the key that the acquire has set, also while other requests run. */
-import type { Section } from '../checkers/ordering/section.js';
-import { listGuardedReleases, offersStoredValue } from '../checkers/own-release/other-value.js';
-import { findRepeatedCall } from '../checkers/two-requests/repeated-call.js';
+import { listGuardedReleases, offersStoredValue } from '../checkers/releases/other-value.js';
+import type { Section } from '../checkers/section/section.js';
+import { findRepeatedCall } from '../checkers/spares-successor/two-requests/repeated-call.js';
 import { isSameRequest } from '../classify/behaviour.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
 import { hasEffect, initialValue, stepIndexOf } from '../explore/key-context.js';

@@ -1,9 +1,9 @@
 /** It spares the next holder: two requests store different values, and a late one changes nothing in the other's key. */
-import { comparesWithOwnRead } from '../checkers/expired-lease.js';
-import type { Section } from '../checkers/ordering/section.js';
-import { findTokenSite } from '../checkers/token-site.js';
-import { makerOf } from '../checkers/token-sources.js';
-import { keepsTokenToItself } from '../checkers/two-requests/release-token.js';
+import type { Section } from '../checkers/section/section.js';
+import { comparesWithOwnRead } from '../checkers/spares-successor/expired-lease.js';
+import { findTokenSite } from '../checkers/spares-successor/token-site.js';
+import { makerOf } from '../checkers/spares-successor/token-sources.js';
+import { keepsTokenToItself } from '../checkers/spares-successor/two-requests/release-token.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
 import {
   comparesToken,

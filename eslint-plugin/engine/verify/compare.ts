@@ -1,4 +1,5 @@
 /** Compares a path before and after a fix: alone, contended, with Redis down, and as three requests of one process. */
+import { commonCall } from '../checkers/section/section.js';
 import { callStack, isPartOfAcquire, stepIndexOf } from '../explore/key-context.js';
 import { execute, type Plan, type Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
@@ -6,7 +7,6 @@ import { hasFresh, leavesOf } from '../interpreter/values.js';
 import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, Ttl } from '../models/redis/server.js';
 import { childrenOf, type Node } from '../syntax.js';
-import { commonCall } from '../checkers/ordering/section.js';
 import { isInHandler, listOutcome, type Handler } from './handlers.js';
 
 export interface Difference {

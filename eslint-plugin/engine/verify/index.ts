@@ -1,9 +1,9 @@
 /** Verifies a fix by running the fixed program: is the race gone, and is everything else as it was? */
 import { checkPaths } from '../check-paths.js';
-import { listFaultyCommands } from '../checkers/faulty-commands.js';
-import type { AnalysisResult, Finding, LockOnPath } from '../checkers/findings.js';
-import { isTokenAdvice } from '../checkers/token-sources.js';
-import { replayTwoRequests } from '../checkers/two-requests/index.js';
+import { listFaultyCommands } from '../checkers/result/faulty-commands.js';
+import type { AnalysisResult, Finding, LockOnPath } from '../checkers/result/findings.js';
+import { isTokenAdvice } from '../checkers/spares-successor/token-sources.js';
+import { replayTwoRequests } from '../checkers/spares-successor/two-requests/index.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { keyOnPath } from '../classify/key-on-path.js';
 import type { Entry } from '../explore/entries.js';

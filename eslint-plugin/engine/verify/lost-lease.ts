@@ -1,6 +1,6 @@
 /** Verifies a renewal fix on one path of the fixed program: with the lease held, with the acquire refused, and with the lease lost. */
-import type { Section } from '../checkers/ordering/section.js';
-import { expressionAt, sectionOf } from '../checkers/traced-work.js';
+import type { Section } from '../checkers/section/section.js';
+import { expressionAt, sectionOf } from '../checkers/section/traced-work.js';
 import { runContended } from '../explore/contended-run.js';
 import { callStack } from '../explore/key-context.js';
 import { runSteps } from '../explore/steps.js';

@@ -1,5 +1,5 @@
 /** Holds a fixed lock to the table of obligations: it has to show all that it showed before, and to spare its successor. */
-import type { AnalysisResult, Sighting } from '../checkers/findings.js';
+import type { AnalysisResult, Sighting } from '../checkers/result/findings.js';
 import { localSite } from '../explore/sites.js';
 import { BASES, type BasisName } from '../knowledge/basis.js';
 import type { Defect } from '../knowledge/defects.js';

@@ -9,7 +9,7 @@ import type { TraceEvent } from '../../interpreter/run.js';
 import { derivesFrom, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
-import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../token-sources.js';
+import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../spares-successor/token-sources.js';
 import type { Course } from './course.js';
 
 /**

@@ -6,8 +6,8 @@ import { callerNames } from '../../explore/names.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
-import { makerOf } from '../token-sources.js';
-import { isMainLoop, runsInPool } from '../two-requests/concurrency.js';
+import { makerOf } from '../spares-successor/token-sources.js';
+import { isMainLoop, runsInPool } from '../spares-successor/two-requests/concurrency.js';
 import type { Course } from './course.js';
 
 interface Paths {

@@ -1,0 +1,69 @@
+/** Reports a lock that never expires if its holder crashes: it has no TTL, or gets one in a second command. */
+import { entryOf, hasEffect, type KeyContext } from '../../explore/key-context.js';
+import { blameSite } from '../../explore/sites.js';
+import { flipBranch, type Trace } from '../../explore/trace.js';
+import { hasIdentifierLike } from '../../interpreter/facts.js';
+import { leavesOf, type Value } from '../../interpreter/values.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
+import { lastName } from '../../syntax.js';
+
+export function checkExpiry(lock: KeyContext): void {
+  const { keyState, uses, report, restOn, restOnInTable } = lock;
+  const { acquire, expiry } = keyState;
+  if (acquire.library === OPAQUE_WRAPPER) return;
+  if (expiry === acquire || (acquire.transaction !== null && expiry?.transaction === acquire.transaction))
+    return;
+  const isLate = expiry !== null && entryOf(expiry) === entryOf(acquire);
+  if (!expiry && mayCarryExpiry(keyState)) restOn('optionsNotRead');
+  // A key that is never released may be meant to stay.
+  const isMissing = !mayCarryExpiry(keyState) && uses.some((use) => hasEffect(use, 'delete'));
+  if (!(isLate || isMissing)) return;
+  if (recoversStaleLock(lock)) {
+    restOnInTable('recoveredByNext');
+    return;
+  }
+  if (isMissing && isReapedByAge(lock)) {
+    restOn('reapedByAge');
+    return;
+  }
+  const site = blameSite(acquire, keyState.key);
+  report(isLate ? { defect: 'nonAtomicExpiry', site, related: expiry } : { defect: 'missingExpiry', site });
+}
+
+/** Options that can't be read may hold a TTL. */
+const mayCarryExpiry = ({ acquire }: KeyContext['keyState']): boolean =>
+  acquire.args.slice(2).some((arg) => arg.kind === 'unknown' || (arg.kind === 'object' && arg.open));
+
+/** A field that stores its time, in a hash that the file also reads as a whole. Fields had no TTL before Redis 7.4. */
+const isReapedByAge = ({ keyState, baselineTrace }: KeyContext): boolean =>
+  lastName(keyState.acquire.site).toLowerCase() === 'hsetnx' &&
+  leavesOf(keyState.value).some(isTime) &&
+  hasIdentifierLike(baselineTrace.context.program, /^h(?:getall|scan\w*|vals)$/);
+
+/** `Date.now()`, or the `now()` of a utility library. */
+const isTime = (value: Value): boolean =>
+  value.kind === 'fresh' ? value.source === 'clock' : value.kind === 'unknown' && value.name === 'now';
+
+const MAX_FLIPS = 4;
+
+/** True if a refused request recovers a crashed holder's lock, by adding the missing TTL or by GETSET. */
+function recoversStaleLock({ keyState, replay }: KeyContext): boolean {
+  const interleaving = { at: keyState.acquire.number, when: 'heldWithoutTtl' } as const;
+  const recovers = ({ commands }: Trace): boolean => {
+    const ttlRead = commands.findIndex(
+      ({ name, number }) => number > interleaving.at && commandSpec(name)?.kind === 'ttl',
+    );
+    return commands.some(
+      ({ name, number, effects }) =>
+        (name === 'getset' && effects.some(({ kind }) => kind === 'write')) ||
+        (ttlRead >= 0 &&
+          number > ttlRead &&
+          effects.some(({ kind, holder }) => kind === 'extend' && holder === 'B')),
+    );
+  };
+  const refused = replay({ interleaving });
+  const attempt = refused.commands[interleaving.at]?.eventIndex ?? 0;
+  const branches = refused.run.branches.filter(({ eventIndex }) => eventIndex > attempt).slice(0, MAX_FLIPS);
+  return recovers(refused) || branches.some((branch) => recovers(replay(flipBranch(refused.plan, branch))));
+}

@@ -1,0 +1,106 @@
+/** Reports a TTL that a lock reads in another unit than was meant. The evidence is the TTL's name or its size. */
+import { creationKind, hasEffect, type KeyUse } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import { unitInName } from '../../knowledge/durations.js';
+import { contains, lastName, type Node } from '../../syntax.js';
+import { reportOrder, type Section } from '../section/section.js';
+import { sourcesOf } from '../section/sources.js';
+import { timeToLive } from './time-to-live.js';
+import { findTtlArguments, type TtlArgument } from './ttl-arguments.js';
+
+/** No work fits into a shorter TTL. */
+export const SHORTEST_TTL_MS = 100;
+const HOUR_S = 3600;
+const DAY_S = 24 * HOUR_S;
+
+export function checkTtlUnit(section: Section): void {
+  const { keyState, uses } = section;
+  const found = findTtlArguments(keyState);
+  // Overwriting a key with a TTL of 1 ms is a way to release it, and so is shortening its TTL.
+  if (found[0]?.amount !== 1 || creationKind(keyState) === 'acquire')
+    checkArguments(section, found, found[0] ?? readFromCommand(section));
+  for (const use of uses) {
+    if (!hasEffect(use, 'extend') || use.command === keyState.expiry) continue;
+    const renewal = findTtlArguments({ expiry: use.command, ttl: ttlOfRenewal(use) });
+    if (renewal[0]?.amount !== 1) checkArguments(section, renewal, renewal[0]);
+  }
+}
+
+/** redlock's `extend` takes milliseconds as its last argument. */
+function ttlOfRenewal({ command, effect }: KeyUse): KeyUse['effect']['ttl'] {
+  const value = command.library?.endsWith('redlock') ? command.written.at(-1) : undefined;
+  return value ? { value, unit: 'PX' } : effect.ttl;
+}
+
+function checkArguments(
+  section: Section,
+  found: readonly TtlArgument[],
+  outermost: TtlArgument | undefined,
+): void {
+  const { keyState, clear } = section;
+  const misnamed = found.filter(({ site, msPerUnit }) => (namedUnitOf(site) ?? msPerUnit) !== msPerUnit);
+  // A caller that passes 30000 as `ttlSeconds` to PX shows that only the name is wrong.
+  for (const { site } of misnamed.filter(isOnlyMisnamed)) clear({ defect: 'wrongUnit', site });
+  const wrong =
+    misnamed.findLast((argument) => !isOnlyMisnamed(argument)) ??
+    (outermost && hasWrongSize(outermost) ? outermost : null);
+  if (!wrong) return;
+  // The wrappers in between only pass the mistake on.
+  for (const inner of found.slice(found.indexOf(wrong) + 1)) clear({ defect: 'wrongUnit', site: inner.site });
+  const { site, amount, msPerUnit } = wrong;
+  const meant = misnamed.includes(wrong) ? namedUnitOf(site) : undefined;
+  reportOrder(
+    section,
+    { defect: 'wrongUnit', site, related: keyState.expiry },
+    {
+      msPerUnit,
+      meantMsPerUnit: meant ?? 1000 / msPerUnit,
+      ...(amount > 0 && { ttlMs: amount * msPerUnit }),
+    },
+  );
+}
+
+/** For a TTL that is no argument of the acquire, such as an option of a library's constructor. */
+function readFromCommand({ baselineTrace, keyState }: Section): TtlArgument | undefined {
+  const ttl = timeToLive(baselineTrace, keyState);
+  if (!ttl || !contains(localSite(keyState.expiry ?? keyState.acquire), ttl.site)) return undefined;
+  return { site: ttl.site, amount: ttl.amount, msPerUnit: ttl.ms / ttl.amount };
+}
+
+/** The length in milliseconds of the unit that a TTL, or else the constant behind it, is named after. */
+const namedUnitOf = (site: Node): number | undefined =>
+  sourcesOf(site)
+    .map((node) => (node.type === 'CallExpression' ? undefined : unitInName(lastName(node))))
+    .find(Boolean);
+
+/** Few minutes look like few seconds, so there the amount has to be a whole number of the named unit, and large or a product. */
+function isOnlyMisnamed(argument: TtlArgument): boolean {
+  const { site, amount, msPerUnit } = argument;
+  const named = namedUnitOf(site) ?? msPerUnit;
+  if (named <= 1000) return fitsUnit(argument);
+  const isProduct = sourcesOf(site).some(({ type }) => type === 'BinaryExpression');
+  if (Number.isNaN(amount)) return isProduct;
+  return (amount * msPerUnit) % named === 0 && (isProduct || amount >= 300);
+}
+
+/** True if the amount is typical of the unit that it is read in. */
+const fitsUnit = ({ amount, msPerUnit }: TtlArgument): boolean =>
+  msPerUnit === 1 ? amount >= 1000 && amount % 500 === 0 : amount < 500;
+
+/** `PX 30` expires at once, and `EX 30000` lasts for hours. Whole hours and days are meant as written. */
+function hasWrongSize(argument: TtlArgument): boolean {
+  const { amount, msPerUnit } = argument;
+  if (msPerUnit === 1) return amount > 0 && (amount < SHORTEST_TTL_MS || countsSeconds(argument));
+  return amount >= 5000 && amount % 1000 === 0 && amount % (amount < DAY_S ? HOUR_S : DAY_S) !== 0;
+}
+
+/** `5 * 60`, and the seconds of an hour or a day. */
+const countsSeconds = (argument: TtlArgument): boolean =>
+  [HOUR_S, DAY_S].includes(argument.amount) ||
+  (!fitsUnit(argument) &&
+    sourcesOf(argument.site).some(
+      (node) =>
+        node.type === 'BinaryExpression' &&
+        node.operator === '*' &&
+        [node.left, node.right].some((factor) => factor.type === 'Literal' && factor.value === 60),
+    ));

@@ -1,0 +1,96 @@
+/**
+ * Checks whether a lock protects its work. Each checker is a condition on the order of one trace's events. The work differs
+ * between the callers of a wrapper, so these checkers see every path, not one per lock.
+ */
+import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
+import { isLock, type ClassifiedKey } from '../classify/index.js';
+import { keyOnPath } from '../classify/key-on-path.js';
+import { isWaiterNote } from '../classify/waiter-note.js';
+import { annotationOf, matchesSetting } from '../explore/candidates.js';
+import type { KeyContext } from '../explore/key-context.js';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
+import { sharedPattern } from '../models/redis/keys.js';
+import type { KeyState } from '../models/redis/server.js';
+import { checkRefusedTtl } from './ends/refused-ttl.js';
+import { checkTimestampTtl } from './ends/timestamp-ttl.js';
+import { checkTtlUnit } from './ends/ttl-unit.js';
+import { checkPrivateKey } from './excludes/private-key.js';
+import { checkPurge } from './excludes/purge.js';
+import { checkUnawaitedWork } from './excludes/unawaited-work.js';
+import { checkAbandonedWait } from './exits/abandoned-wait.js';
+import { checkProcessExits } from './exits/lock-leak.js';
+import { checkNeverReleased } from './exits/never-released.js';
+import { checkLockOrder } from './protection/lock-order.js';
+import { checkLongWait } from './protection/long-wait.js';
+import { checkNestedAcquire } from './protection/nested-acquire.js';
+import { checkReleaseBeforeCommit } from './protection/release-before-commit.js';
+import { checkStaleRead } from './protection/stale-read.js';
+import { checkFloatingRelease } from './releases/floating-release.js';
+import { exploreErrorHandlers } from './section/failing-work.js';
+import { openSection } from './section/section.js';
+
+const FOR_ANY_LOCK = [checkPrivateKey, checkReleaseBeforeCommit, checkStaleRead, checkUnawaitedWork];
+
+/** These need to know how the lock refuses, expires and fails, which an unreadable wrapper hides. */
+const FOR_READABLE_LOCK = [
+  checkAbandonedWait,
+  checkFloatingRelease,
+  checkLongWait,
+  checkPurge,
+  checkRefusedTtl,
+  checkTimestampTtl,
+  checkTtlUnit,
+];
+
+/** @returns the locks that have a finding and are not among `keys` */
+export function checkOrdering(
+  keys: readonly ClassifiedKey[],
+  contextFor: (key: ClassifiedKey) => KeyContext,
+): ClassifiedKey[] {
+  const locks = keys.filter((key) => isLock(key) && !isAcquiredElsewhere(key.keyState));
+  const others = findOtherPaths(locks, new Set(keys.map(({ keyState }) => keyState)));
+  const reported = new Set<ClassifiedKey>();
+  const sections = [...locks, ...others].map((key) => {
+    const context = contextFor(key);
+    const report: KeyContext['report'] = (finding) => {
+      reported.add(key);
+      context.report(finding);
+    };
+    return openSection({ ...context, report });
+  });
+  const readable = sections.filter(({ keyState }) => keyState.acquire.library !== OPAQUE_WRAPPER);
+  for (const check of FOR_ANY_LOCK) sections.forEach(check);
+  for (const check of FOR_READABLE_LOCK) readable.forEach(check);
+  const withFailures = [...readable, ...exploreErrorHandlers(readable)];
+  withFailures.forEach(checkNestedAcquire);
+  checkNeverReleased(withFailures);
+  checkProcessExits(withFailures);
+  checkLockOrder(sections);
+  return others.filter((key) => reported.has(key));
+}
+
+/** The classifier skips a path that repeats a lock's call sites. Such a path shares that lock's verdict. */
+export function findOtherPaths(
+  locks: readonly ClassifiedKey[],
+  classified: ReadonlySet<KeyState>,
+): ClassifiedKey[] {
+  const idOf = ({ acquire, pattern }: KeyState): string =>
+    `${acquire.site.range[0]} ${sharedPattern(pattern) ?? pattern}`;
+  const byKey = new Map(locks.map((lock) => [idOf(lock.keyState), lock]));
+  const bySite = new Map(locks.map((lock) => [lock.keyState.acquire.site, lock]));
+  const traces = locks[0]?.traces ?? [];
+  return traces.flatMap((trace) =>
+    trace.server.acquired.flatMap((keyState) => {
+      const { acquire, key } = keyState;
+      // A key that stays set may be a marker that shares the lock's helper, unless the path never ends.
+      const isLockLike =
+        !trace.server.keyStates.includes(keyState) || (!!trace.stopped && !trace.run.isTruncated);
+      const lock = byKey.get(idOf(keyState)) ?? (isLockLike ? bySite.get(acquire.site) : undefined);
+      if (!lock || classified.has(keyState)) return [];
+      const isExcluded =
+        annotationOf(acquire, trace) === 'not-a-lock' || matchesSetting(key, 'ignoreKeys', trace);
+      const path = keyOnPath(trace, keyState, traces);
+      return isExcluded || isWaiterNote(path) ? [] : { ...lock, ...path };
+    }),
+  );
+}

@@ -1,0 +1,252 @@
+/** Replays the path with B already holding the lock. Reports work, a release or a renewal that A performs despite the refusal. */
+import { isSameRequest } from '../../classify/behaviour.js';
+import { readsReply } from '../../explore/candidates.js';
+import { contentionPoint, runContended } from '../../explore/contended-run.js';
+import { guardsCommand } from '../../explore/control-dependence.js';
+import {
+  damageToCompetitor,
+  entryOf,
+  hasEffect,
+  isCompareAndDelete,
+  readBeforeAcquire,
+  readsKey,
+  type KeyUse,
+  type LockContext,
+} from '../../explore/key-context.js';
+import { replySites } from '../../explore/reply-flow.js';
+import { blameSite, localSite } from '../../explore/sites.js';
+import { flipBranch, type Trace } from '../../explore/trace.js';
+import { derivesFrom } from '../../interpreter/values.js';
+import type { Caveat } from '../../knowledge/basis.js';
+import { errorAt } from '../../models/libraries/lease.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { contains, isInFinally } from '../../syntax.js';
+import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
+import { worksWithoutLock } from './critical-section.js';
+import { failsOpen } from './fail-open.js';
+import { isReentry } from './non-atomic-acquire.js';
+import {
+  hasOpaqueTest,
+  isCalledExternally,
+  isMethodOfReply,
+  isTestedExternally,
+  isWokenExternally,
+  mayBeStopped,
+  mayThrowPastRelease,
+  passesReplyOn,
+  testsWrappedOutcome,
+} from './opaque-guards.js';
+import { findBrokenReplyTest } from './reply-tests.js';
+
+export function checkContendedAcquire(lock: LockContext): void {
+  const { keyState, contended, report, restOn, restOnInTable } = lock;
+  if (isReentry(lock)) {
+    restOnInTable('ownerReenters');
+    return;
+  }
+  if (awaitsImpossibleRefusal(lock)) {
+    report({
+      defect: 'setWithoutNx',
+      site: blameSite(keyState.acquire, keyState.key),
+      faultTrace: contended.trace,
+    });
+    return;
+  }
+  const unknown = findUnknownPart(lock);
+  if (unknown) {
+    restOn(unknown);
+    return;
+  }
+  const { acquire } = keyState;
+  const isPlain = acquire.effects.some(({ kind, range }) => kind === 'write' && !range);
+  const broken = findBrokenReplyTest(lock);
+  if (broken) {
+    report(
+      isPlain
+        ? { defect: 'setWithoutNx', site: blameSite(acquire, keyState.key), faultTrace: contended.trace }
+        : broken,
+    );
+    return;
+  }
+  const changes = findDamage(lock);
+  // A request that judges the holder, removes its lock and acquires again means to take over. `checkTakeover` looks for a race in that.
+  const takesOver = changes.length > 0 && acquiresLater(lock) && branchesOnHolder(lock);
+  if (takesOver) restOn('forcedChange');
+  const damage = takesOver ? [] : changes;
+  const works = worksWithoutLock(lock) && !acquiresLater(lock);
+  const excuse = works ? findExcuseForWork(lock) : null;
+  if (excuse) restOn(excuse);
+  const isWorking = works && !excuse;
+  const throwingRelease = findThrowingRelease(lock);
+  if (!isWorking && damage.length === 0 && !throwingRelease) return;
+  if (
+    isTestedExternally(lock) ||
+    testsWrappedOutcome(lock) ||
+    (isWorking ? mayBeStopped(contended) : dependsOnGuess(lock, hasDefect)) ||
+    (isWorking || throwingRelease ? passesReplyOn(contended) : mayThrowPastRelease(contended))
+  ) {
+    restOn('refusalHandled');
+    return;
+  }
+  const faultTrace = contended.trace;
+  if (isWorking) {
+    const refused = faultTrace.commands[acquire.number];
+    // A helper may return the refusal to a caller that ignores it.
+    const calls = refused ? replySites(acquire, refused).slice(1) : [];
+    const ignored = calls.findLast((site) => site.type === 'CallExpression');
+    if (isPlain) report({ defect: 'setWithoutNx', site: blameSite(acquire, keyState.key), faultTrace });
+    else
+      report({ defect: 'uncheckedAcquire', site: ignored ?? blameSite(acquire, keyState.key), faultTrace });
+    return;
+  }
+  if (throwingRelease)
+    report({ defect: 'releaseOfNothing', site: blameSite(throwingRelease, keyState.key), faultTrace });
+  for (const use of damage) {
+    const site = blameSite(use.command, use.effect.key);
+    const { range } = use.effect;
+    if (range) report({ defect: 'unguardedScript', site, range, faultTrace });
+    else if (hasEffect(use, 'delete')) {
+      // The caller is at fault for calling another file's release after a refusal.
+      const place = contains(faultTrace.context.program, site) ? site : localSite(use.command);
+      const isInsideHelper = place !== site && place === localSite(acquire);
+      if (!isInsideHelper) report({ defect: 'releaseWithoutAcquire', site: place, faultTrace });
+    } else if (hasEffect(use, 'extend')) report({ defect: 'blindRenew', site, faultTrace });
+  }
+}
+
+/** True if the code tests the reply of a SET that nothing can refuse, and later removes the key by comparing its value. */
+function awaitsImpossibleRefusal({ baselineTrace, keyState, uses, contended }: LockContext): boolean {
+  return (
+    contended.overwrites &&
+    !contended.changesBehaviour &&
+    readsReply(keyState) &&
+    keyState.acquire.name === 'set' &&
+    keyState.acquire.args.slice(2).every((arg, index) => arg.kind === 'constant' || index === 1) &&
+    !spreadsUnknownOptions(keyState.acquire) &&
+    !readBeforeAcquire(baselineTrace, keyState) &&
+    uses.some(isCompareAndDelete)
+  );
+}
+
+/** What keeps the run from showing how a refusal is handled, if anything does. */
+function findUnknownPart(lock: LockContext): Caveat | null {
+  const { acquire } = lock.keyState;
+  if (spreadsUnknownOptions(acquire)) return 'optionsNotRead';
+  const { trace } = lock.contended;
+  const refused = trace.commands[acquire.number];
+  const isHandledElsewhere =
+    lock.contended.replyEscapes ||
+    isCalledExternally(acquire) ||
+    isWokenExternally(lock) ||
+    hasOpaqueTest(acquire, lock.baselineTrace) ||
+    (!!refused && hasOpaqueTest(refused, trace)) ||
+    lock.contended.eventsIfAcquired.some((event) => isMethodOfReply(event, acquire));
+  return isHandledElsewhere ? 'refusalHandled' : null;
+}
+
+/** The assumption or gap under which a refused request may do the work. */
+function findExcuseForWork(lock: LockContext): Caveat | null {
+  if (branchesOnHolder(lock)) return 'refusalHandled';
+  if (fallsBackAfterCacheMiss(lock)) return 'fallbackIntended';
+  if (failsOpen(lock)) return 'refusalOnlyLogged';
+  return dependsOnGuess(lock, worksWithoutLock) ? 'refusalHandled' : null;
+}
+
+/** True if A goes on to acquire the next item's lock, or takes this one over. */
+function acquiresLater({ baselineTrace, keyState, contended: { trace } }: LockContext): boolean {
+  const later = ({ server }: Trace): KeyState[] =>
+    server.acquired.filter(({ acquire }) => acquire.number > keyState.acquire.number);
+  const usual = new Set(later(baselineTrace).map(({ symbolicKey }) => symbolicKey));
+  return later(trace).some(
+    ({ symbolicKey, acquire }) =>
+      !usual.has(symbolicKey) &&
+      (symbolicKey === keyState.symbolicKey || acquire.site === keyState.acquire.site),
+  );
+}
+
+/** Finds a library release that throws because the request never held the lock. */
+function findThrowingRelease({ keyState, contended: { trace } }: LockContext): Command | undefined {
+  const attempt = trace.commands[keyState.acquire.number] ?? keyState.acquire;
+  const errors = new Set(trace.stepResults.flatMap(({ threw, result }) => (threw ? [result.id] : [])));
+  return trace.commands.find(
+    ({ library, site, effects, activation }) =>
+      library !== null &&
+      entryOf({ activation }) === entryOf(attempt) &&
+      errors.has(errorAt(site).id) &&
+      effects.some(({ kind, holder }) => kind === 'miss' && holder === 'B'),
+  );
+}
+
+/** True if the holder's stored value decides whether A works, in a way that cannot be evaluated. */
+function branchesOnHolder({ baselineTrace, uses, keyState, contended: { trace } }: LockContext): boolean {
+  // The owner check of a release comes after the work.
+  const releasing = new Set(
+    uses
+      .filter((use) => hasEffect(use, 'delete', 'extend'))
+      .flatMap(({ command }) => [
+        command,
+        ...baselineTrace.commands.filter((read) => guardsCommand(read, command, baselineTrace)),
+      ])
+      .map(({ site }) => site),
+  );
+  const isAfterWork = ({ site, callStack }: Command): boolean =>
+    releasing.has(site) ||
+    callStack.some((call) => isInFinally(call) && !keyState.acquire.callStack.includes(call));
+  // Earlier reads did not see B's value.
+  const attempt = contentionPoint(baselineTrace, keyState);
+  const stored = trace.commands.flatMap((command) =>
+    command.reply && command.number >= attempt && readsKey(command, keyState) && !isAfterWork(command)
+      ? [command.reply]
+      : [],
+  );
+  return trace.run.branches.some(({ condition }) => stored.some((value) => derivesFrom(condition, value)));
+}
+
+/** What the refused request does to B's lock. */
+function findDamage({ baselineTrace, keyState, contended: { trace } }: LockContext): KeyUse[] {
+  const attempt = trace.commands[contentionPoint(baselineTrace, keyState)];
+  return damageToCompetitor(trace, keyState.acquire.number, keyState).filter(
+    ({ command }) =>
+      !attempt || (entryOf(command) === entryOf(attempt) && isSameRequest(command, attempt, trace)),
+  );
+}
+
+const hasDefect = (lock: LockContext): boolean =>
+  worksWithoutLock(lock) || findDamage(lock).length > 0 || !!findThrowingRelease(lock);
+
+/** From each end of the run: a polling loop may put many conditions before the one that decides. */
+const MAX_FLIPS = 4;
+
+/** True if the defect disappears when a condition that only refused requests meet, such as `if (offline)`, is flipped. */
+function dependsOnGuess(lock: LockContext, isWrong: (other: LockContext) => boolean): boolean {
+  const { baselineTrace, keyState, contended, replay } = lock;
+  const known = new Set(baselineTrace.run.branches.map(({ id }) => id));
+  const replies = contended.trace.commands.flatMap(({ reply }) => reply ?? []);
+  const guessed = contended.trace.run.branches.filter(
+    // A condition on a Redis reply can really go both ways.
+    ({ id, loading, condition }) =>
+      !loading && !known.has(id) && !replies.some((reply) => derivesFrom(condition, reply)),
+  );
+  return [...guessed.slice(0, MAX_FLIPS), ...guessed.slice(MAX_FLIPS).slice(-MAX_FLIPS)].some((branch) => {
+    const plan = flipBranch(baselineTrace.plan, branch);
+    const other = {
+      ...lock,
+      contended: runContended({
+        baselineTrace,
+        keyState,
+        replay: (change) => replay({ ...plan, ...change }),
+      }),
+    };
+    // A cache miss is no guess: it is as real as a hit.
+    return !isWrong(other) && !(isWrong === hasDefect && isCacheHit(branch, other.contended.trace));
+  });
+}
+
+/** The options in `set(key, token, ...OPTIONS)` may include NX. */
+const spreadsUnknownOptions = ({ site, args, effects }: Command): boolean =>
+  site.type === 'CallExpression' &&
+  site.arguments.at(-1)?.type === 'SpreadElement' &&
+  args.at(-1)?.kind === 'unknown' &&
+  // Directly after the value, no option has been spelt yet.
+  (site.arguments.length <= 3 || args.at(-2)?.kind !== 'constant') &&
+  effects.some(({ kind }) => kind === 'write');

@@ -1,0 +1,60 @@
+/** Decides whether a refused request certainly goes on as if it held the lock. */
+import { enclosingHandler, isSameRequest } from '../../classify/behaviour.js';
+import { containsFreshRandom } from '../../classify/stored-value.js';
+import { eventIds } from '../../explore/contended-run.js';
+import { comparesToken, isPartOfAcquire, type LockContext } from '../../explore/key-context.js';
+import { callerNames } from '../../explore/names.js';
+import { callsReturningReply } from '../../explore/reply-flow.js';
+import { canonicalName } from '../../knowledge/command-aliases.js';
+import { isModelledCommand } from '../../knowledge/commands.js';
+import { isAcquireName, isRenewName, isTakeoverName } from '../../knowledge/vocabulary.js';
+import { ancestorsOf } from '../../syntax.js';
+import { compareWithRefusal } from './refusal.js';
+
+/** True if a refused request does all the work or, where no work is visible, hides the refusal from its caller. */
+export function worksWithoutLock(lock: LockContext): boolean {
+  const { baselineTrace, contended } = lock;
+  const refusal = compareWithRefusal(lock);
+  if (!refusal) return false;
+  if (refusal.isIgnored) return releasesInRequest(lock) || !tellsCaller(lock);
+  // Two branches may end in the same release.
+  const [first, second] = [baselineTrace, contended.trace].map(
+    ({ commands }) => commands.at(-1)?.activation.callPath,
+  );
+  return !contended.changesBehaviour && first === second && (hidesRefusal(lock) || sendsMoreCommands(lock));
+}
+
+const sendsMoreCommands = ({ keyState, contended }: LockContext): boolean =>
+  contended.eventsIfAcquired.some(
+    ({ kind, scope }) => kind === 'command' && enclosingHandler(scope) === enclosingHandler(keyState.acquire),
+  );
+
+const releasesInRequest = ({ baselineTrace, keyState, uses }: LockContext): boolean =>
+  uses.some(
+    (use) => !isPartOfAcquire(use, keyState) && isSameRequest(use.command, keyState.acquire, baselineTrace),
+  );
+
+/** True if the two requests return or store something else, so that the caller can tell them apart. */
+function tellsCaller({ contended: { eventsIfAcquired, eventsIfRefused } }: LockContext): boolean {
+  const [held, refused] = [eventsIfAcquired, eventsIfRefused].map((events) =>
+    eventIds(events.filter(({ kind }) => kind !== 'call' && kind !== 'command')).join(),
+  );
+  return held !== refused;
+}
+
+/** True for a `lock(key)` function that returns the same whether or not it acquired. */
+function hidesRefusal({ keyState: { acquire, value }, contended }: LockContext): boolean {
+  const refused = contended.trace.commands[acquire.number];
+  if (refused && callsReturningReply(acquire, refused).length > 0) return false;
+  const name = callerNames(acquire).find((each) => !isModelledCommand(canonicalName(each)));
+  const isReturned =
+    ancestorsOf(acquire.site).find((node) => node.type.endsWith('Statement'))?.type === 'ReturnStatement';
+  const isPlain = acquire.effects.some(({ kind }) => kind === 'write');
+  return (
+    !comparesToken(acquire) &&
+    (isPlain || containsFreshRandom(value) || isReturned) &&
+    isAcquireName(name) &&
+    !isTakeoverName(name) &&
+    !isRenewName(name)
+  );
+}

@@ -1,0 +1,67 @@
+/** Reports a handler that turns a Redis error at the acquire into the result of a successful one. */
+import { listGuardedCalls } from '../../explore/contended-run.js';
+import { catchAround } from '../../explore/failures.js';
+import { callStack, type LockContext } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import { fingerprint } from '../../interpreter/values.js';
+import type { Command } from '../../models/redis/server.js';
+import { ancestorsOf, boundNames, childrenOf, endsWithThrow, isFunction, type Node } from '../../syntax.js';
+import { settledResult } from '../releases/rejecting-release.js';
+import { isDetached } from '../section/promise-use.js';
+
+export function checkErrorAsAcquired(lock: LockContext): void {
+  const {
+    keyState: { acquire },
+    baselineTrace,
+    contended,
+    skips,
+    replay,
+    report,
+  } = lock;
+  const site = localSite(acquire);
+  const handler = catchAround(site);
+  if (!handler || skips.has('errorCountsAsAcquired') || baselineTrace.context.hasThreads) return;
+  if (!contended.changesBehaviour || alwaysThrows(handler) || isLeftToCaller(handler)) return;
+  const failed = replay({ outage: [acquire.number, acquire.number + 1] });
+  const attempt = failed.commands[acquire.number];
+  const isRetried = failed.server.acquired.some((held) => held.acquire.site === acquire.site);
+  if (!attempt || failed.stopped || isRetried) return;
+  const outcomeOf = (command: Command | undefined): string | undefined => {
+    const result = settledResult(
+      command && callStack(command).find(({ fn }) => fn === ancestorsOf(handler).find(isFunction)),
+    );
+    return result && fingerprint(result);
+  };
+  const ownWork = listGuardedCalls(contended).filter(({ site: call }) => !isDetached(call));
+  const looksAcquired =
+    ownWork.length > 0
+      ? ownWork.every(({ id }) => failed.events.some((event) => event.id === id))
+      : outcomeOf(acquire) !== outcomeOf(contended.trace.commands[acquire.number]);
+  // Where a helper in another file has caught the error, this handler has not run.
+  const isCaughtBelow = acquire.callStack.slice(0, acquire.callStack.indexOf(site)).some(catchAround);
+  if (looksAcquired && !isCaughtBelow && outcomeOf(attempt) === outcomeOf(acquire))
+    report({
+      defect: 'errorCountsAsAcquired',
+      site,
+      details: { acquire: site, release: null, counterpart: handler },
+    });
+}
+
+const alwaysThrows = (handler: Node): boolean =>
+  handler.type === 'CatchClause' && endsWithThrow(handler.body);
+
+/** True if the handler tests or returns an option, as in `if (!failOpen) throw error`. The choice is then deliberate. */
+function isLeftToCaller(handler: Node): boolean {
+  const parameters = ancestorsOf(handler)
+    .filter(isFunction)
+    .flatMap(({ params }) => params.flatMap(boundNames));
+  const readsOption = (node: Node): boolean =>
+    node.type === 'ThisExpression' ||
+    (node.type === 'Identifier' && parameters.includes(node.name)) ||
+    childrenOf(node).some(readsOption);
+  const asksOption = (node: Node): boolean =>
+    (node.type === 'IfStatement' && readsOption(node.test)) ||
+    (node.type === 'ReturnStatement' && readsOption(node)) ||
+    childrenOf(node).some(asksOption);
+  return asksOption(handler);
+}

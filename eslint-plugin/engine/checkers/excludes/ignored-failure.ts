@@ -1,0 +1,26 @@
+/** Finds a helper that catches a Redis error and says so in its result, which its caller drops. */
+import { catchAround } from '../../explore/failures.js';
+import { callStack, hasEffect, type LockContext } from '../../explore/key-context.js';
+import { callsReturningReply } from '../../explore/reply-flow.js';
+import { isResultDiscarded } from '../../syntax.js';
+
+/** Working without the lock while Redis is down may be intended, so the lock is left undecided. */
+export function checkIgnoredFailure({
+  keyState: { acquire },
+  contended,
+  uses,
+  replay,
+  restOn,
+}: LockContext): void {
+  const helpers = callStack(acquire).filter(
+    (call) => !uses.some((use) => hasEffect(use, 'delete') && callStack(use.command).includes(call)),
+  );
+  if (!catchAround(acquire.site) || !helpers.some(({ site }) => site && isResultDiscarded(site))) return;
+  const { commands, events } = replay({ outage: [acquire.number, acquire.number + 1] });
+  const failed = commands[acquire.number];
+  const site = failed && callsReturningReply(acquire, failed).at(-1)?.site;
+  if (!site || !isResultDiscarded(site)) return;
+  const work = contended.eventsIfAcquired.filter(({ kind }) => kind === 'call');
+  if (work.length > 0 && work.every(({ id }) => events.some((event) => event.id === id)))
+    restOn('failureIgnored');
+}

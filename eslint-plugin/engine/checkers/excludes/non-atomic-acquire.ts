@@ -1,0 +1,65 @@
+/** Reports a read followed by a plain SET: two requests can both find the key free. */
+import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
+import { callStack, readsBeforeAcquire, type LockContext } from '../../explore/key-context.js';
+import { blameSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import { isWithLockName } from '../../knowledge/vocabulary.js';
+import type { Command } from '../../models/redis/server.js';
+import { calledName } from '../../syntax.js';
+
+export function checkNonAtomicAcquire(lock: LockContext): void {
+  const { baselineTrace, keyState, contended, report, restOn } = lock;
+  const { acquire } = keyState;
+  const write = acquire.effects.find((effect) => effect.keyState === keyState);
+  // A script is atomic, and so is a transaction that watches the key.
+  const isWatched =
+    acquire.transaction !== null && baselineTrace.commands.some(({ name }) => name === 'watch');
+  if (write?.kind !== 'write' || write.range || isWatched) return;
+  const reads = readsBeforeAcquire(baselineTrace, keyState);
+  // A takeover reads the key too, but finds it held.
+  const read = reads.find((one) => findsFree(one, baselineTrace, contended.overwrites));
+  if (!read) return;
+  if (isUnderLock(acquire)) restOn('underOtherLock');
+  else if (isDeliberateTakeover(lock)) restOn('forcedChange');
+  else report({ defect: 'checkThenSet', site: blameSite(acquire, keyState.key), related: read });
+}
+
+/** Inside `withLock(key, async () => { … })`, another lock makes the two commands atomic. */
+const isUnderLock = (acquire: Command): boolean =>
+  callStack(acquire).some(
+    ({ fn }) => fn?.parent.type === 'CallExpression' && isWithLockName(calledName(fn.parent)),
+  );
+
+/** True on the path through `if (stored === userId) …`, where the current owner acquires again. */
+export function isReentry({
+  baselineTrace,
+  keyState,
+}: Pick<LockContext, 'baselineTrace' | 'keyState'>): boolean {
+  const replies = readsBeforeAcquire(baselineTrace, keyState).flatMap(({ reply }) => reply ?? []);
+  const holdsSame = (condition: Value, holds: boolean): boolean => {
+    const predicate = condition.kind === 'unknown' ? condition.predicate : undefined;
+    if (predicate?.kind === 'not') return holdsSame(predicate.of, !holds);
+    return !!predicate && holds && [predicate.left, predicate.right].every(({ kind }) => kind !== 'constant');
+  };
+  return baselineTrace.run.branches.some(
+    ({ condition, value }) =>
+      holdsSame(condition, value) && replies.some((reply) => derivesFrom(condition, reply)),
+  );
+}
+
+/** True for `if (stored) return` and `if (stored === 'running') return`, but not for a comparison with an owner. */
+function findsFree({ name, reply, effects }: Command, { run }: Trace, overwrites: boolean): boolean {
+  if (!reply) return false;
+  // The TTL of a missing key is -2.
+  if (commandSpec(name)?.kind === 'ttl') return effects.every(({ keyState }) => !keyState);
+  const exists = name === 'mget' ? null : run.truthOf(reply);
+  if (exists !== null) return !exists;
+  const comparesOwner = run.branches.some(
+    ({ condition }) =>
+      derivesFrom(condition, reply) &&
+      leavesOf(condition).some((part) => part.kind === 'unknown' && !derivesFrom(part, reply)),
+  );
+  return !overwrites && !comparesOwner;
+}

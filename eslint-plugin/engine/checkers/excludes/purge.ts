@@ -1,0 +1,44 @@
+/** Reports work that deletes every key of a pattern, such as `product:7:*`, which also matches its own lock. */
+import { damageToCompetitor, hasEffect, readsKey } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import { derivesFrom } from '../../interpreter/values.js';
+import { mayShareKeys } from '../../models/redis/connections.js';
+import { matchesGlob } from '../../models/redis/keys.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { isUnderLock, reportOrder, type Section } from '../section/section.js';
+
+export function checkPurge(section: Section): void {
+  const { baselineTrace, keyState, replay } = section;
+  const scans = baselineTrace.commands.filter(
+    (command) =>
+      command.globs?.some((glob) => matchesGlob(glob, keyState.key)) &&
+      isUnderLock(section, command, command.eventIndex) &&
+      mayShareKeys(command.receiver, keyState.acquire.receiver),
+  );
+  for (const scan of scans) {
+    // The model's scans list a lock's key only if B has just taken it over.
+    const faultTrace = replay({ interleaving: { at: scan.number, when: 'expiredAndTaken' } });
+    const purge = damageToCompetitor(faultTrace, scan.number, keyState).find(
+      (use) => hasEffect(use, 'delete') && !isOwnRelease(use.command, section),
+    )?.command;
+    if (purge && !mayBeFilteredOut(keyState, scan, purge, faultTrace))
+      reportOrder(section, { defect: 'purgedLock', site: localSite(purge) });
+  }
+}
+
+const isOwnRelease = ({ callStack }: Command, { uses }: Section): boolean =>
+  uses.some(({ command }) => command.callStack.every((call, depth) => call === callStack[depth]));
+
+/** True if the work reads the key before the delete, or tests its name in a way that could not be evaluated. */
+function mayBeFilteredOut(lock: KeyState, scan: Command, purge: Command, { run, commands }: Trace): boolean {
+  // The branches of a script come after its event.
+  const end = purge.eventIndex + (purge.name === 'eval' ? 1 : 0);
+  return (
+    commands.slice(scan.number, purge.number + 1).some((command) => readsKey(command, lock)) ||
+    run.branches.some(
+      ({ condition, eventIndex }) =>
+        eventIndex > scan.eventIndex && eventIndex <= end && derivesFrom(condition, lock.key),
+    )
+  );
+}

@@ -1,0 +1,137 @@
+/** Compares the work of a request that holds a lock with that of a request which is refused it. */
+import { contentionPoint } from '../../explore/contended-run.js';
+import {
+  callStack,
+  hasEffect,
+  isPartOfAcquire,
+  stepIndexOf,
+  usesOf,
+  type LockContext,
+} from '../../explore/key-context.js';
+import { callsReturningReply } from '../../explore/reply-flow.js';
+import type { Trace } from '../../explore/trace.js';
+import type { Activation } from '../../interpreter/scope.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { commonCall } from '../section/section.js';
+import { isExternal, isInHelper, listWork, type Work } from '../section/work.js';
+
+export interface Refusal {
+  /** The refused command. */
+  readonly attempt: Command;
+  /** What the holder does under the lock. */
+  readonly guarded: readonly Work[];
+  /** The part of it that the refused request leaves out, however it would have been called. */
+  readonly omitted: readonly Work[];
+  /** The part of it that the refused request does too: the caller's callback, or the same call with the same arguments. */
+  readonly repeated: readonly Work[];
+  /** True if the refused request repeats all that the holder does under the lock, however minor. */
+  readonly isIgnored: boolean;
+  /** What only the refused request does, apart from waiting for its next attempt. */
+  readonly instead: readonly Work[];
+}
+
+type Runs = Pick<LockContext, 'baselineTrace' | 'contended' | 'keyState' | 'uses'>;
+
+/** Null if the refused run does not reach the acquire. */
+export function compareWithRefusal(runs: Runs): Refusal | null {
+  const { baselineTrace, keyState } = runs;
+  const { trace } = runs.contended;
+  const point = contentionPoint(baselineTrace, keyState);
+  const [acquire, attempt] = [baselineTrace.commands[point], trace.commands[point]];
+  if (!acquire || !attempt) return null;
+  const after = (command: Command, run: Trace): Work[] =>
+    listWork(run, command, keyState).filter(({ start }) => start > command.eventIndex);
+  const ofHolder = after(acquire, baselineTrace);
+  const substitutes = listSubstitutes(keyState, baselineTrace, trace);
+  const ofRefused = after(attempt, trace).filter(
+    (work) => !substitutes.some((other) => isWhileHeld(work, other, trace)),
+  );
+  const underLock = selectOwn(
+    ofHolder.filter((work) => isWhileHeld(work, keyState, baselineTrace)),
+    runs,
+  );
+  const guarded = selectEssential(underLock);
+  // Work is counted, because the next item of a loop repeats it under its own lock.
+  const isDone = (isSame: (other: Work) => boolean): boolean =>
+    ofRefused.filter(isSame).length >= ofHolder.filter(isSame).length;
+  const isOmitted = (work: Work): boolean => !isDone(({ target }) => target === work.target);
+  const isRepeated = (work: Work): boolean =>
+    !isOmitted(work) &&
+    isDone(({ id, site }) => id === work.id && (work.kind === 'callback' || site === work.site));
+  const visible = underLock.filter((work) => !work.isInBackground && isExternal(work));
+  const lastAttempt =
+    trace.commands.findLast(
+      (other) => other.site === attempt.site && stepIndexOf(trace, other) === stepIndexOf(trace, attempt),
+    ) ?? attempt;
+  const waiting = ofRefused.filter(({ start }) => start <= lastAttempt.eventIndex);
+  return {
+    attempt,
+    guarded,
+    omitted: guarded.filter(isOmitted),
+    repeated: guarded.filter(isRepeated),
+    isIgnored: visible.length > 0 && visible.every(isRepeated),
+    instead: ofRefused.filter(
+      (work) =>
+        isAwaitedChange(work) && [...ofHolder, ...waiting].every(({ target }) => target !== work.target),
+    ),
+  };
+}
+
+/** One step may run several jobs, of which only the one that receives the reply depends on this lock. Its helpers do no work. */
+function selectOwn(work: readonly Work[], { baselineTrace, keyState, uses, contended }: Runs): Work[] {
+  const { acquire } = keyState;
+  const step = stepIndexOf(baselineTrace, acquire);
+  const later = uses
+    .filter((use) => hasEffect(use, 'delete', 'extend', 'miss') && !isPartOfAcquire(use, keyState))
+    .map(({ command }) => command)
+    .filter((command) => stepIndexOf(baselineTrace, command) === step);
+  const release = later.findLast(({ effects }) => effects.every(({ kind }) => kind !== 'extend'));
+  const owner = (release && commonCall(acquire, release)) ?? findReplyConsumer(acquire, contended.trace);
+  const isOwn = (each: Work): boolean => !isInHelper(each, owner, [acquire, ...later]);
+  const ofOwner = work.filter((each) => callStack(each).includes(owner));
+  // A function that renews or releases may do the work as well.
+  const ofHelpers = ofOwner.filter((each) => each.kind === 'call' && isAwaitedChange(each));
+  return [ofOwner.filter(isOwn), ofHelpers].find(({ length }) => length > 0) ?? work.filter(isOwn);
+}
+
+/** The call that receives the acquire's reply and does not return it. */
+export function findReplyConsumer(acquire: Command, refused: Trace): Activation {
+  const refusedAcquire = refused.commands[acquire.number];
+  const last = refusedAcquire && callsReturningReply(acquire, refusedAcquire).at(-1);
+  return last?.caller ?? acquire.activation;
+}
+
+/** The keys that only the refused request acquires: the same one after a takeover, or the next slot that it tries. */
+function listSubstitutes(lock: KeyState, holder: Trace, refused: Trace): KeyState[] {
+  const later = ({ server }: Trace): KeyState[] =>
+    server.acquired.filter(({ acquire }) => acquire.number > lock.acquire.number);
+  const usual = new Set(later(holder).map(({ symbolicKey }) => symbolicKey));
+  return later(refused).filter(
+    ({ symbolicKey, acquire }) =>
+      !usual.has(symbolicKey) && (symbolicKey === lock.symbolicKey || acquire.site === lock.acquire.site),
+  );
+}
+
+/** True if the work starts between the acquire of a key and its release, or the end of the request. */
+export function isWhileHeld({ start }: Work, held: KeyState, trace: Trace): boolean {
+  const step = stepIndexOf(trace, held.acquire);
+  const release = usesOf(trace, held).find(
+    (use) => hasEffect(use, 'delete') && stepIndexOf(trace, use.command) === step,
+  );
+  return held.acquire.eventIndex < start && start <= (release?.command.eventIndex ?? Infinity);
+}
+
+/** True for work that the request waits for, and that may change something outside the process. */
+export const isAwaitedChange = ({ end, isInBackground, isRead, kind }: Work): boolean =>
+  end !== null && !isInBackground && !isRead && kind !== 'write';
+
+/** From the work that a lock is most surely there for, down to any. */
+const RANKS: readonly ((work: Work) => boolean)[] = [
+  isAwaitedChange,
+  ({ isInBackground, kind }) => !isInBackground && kind !== 'write',
+  () => true,
+];
+
+/** A holder also counts, logs and answers. A refused request that omits only that has not stayed out of the work. */
+const selectEssential = (work: readonly Work[]): Work[] =>
+  RANKS.map((isOfRank) => work.filter(isOfRank)).find(({ length }) => length > 0) ?? [];

@@ -1,0 +1,101 @@
+/**
+ * Reports a timeout that ends the waiting for a lock but not the retries. A later retry takes the lock for a request that has gone.
+ *
+ * B holds the key for the first attempt only. Each timer that is pending before the retry then gets a run in which it fires first.
+ */
+import { withLockBudget } from '../../explore/budget.js';
+import { runContended } from '../../explore/contended-run.js';
+import { stepIndexOf, usesOf } from '../../explore/key-context.js';
+import type { Trace } from '../../explore/trace.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import type { KeyState } from '../../models/redis/server.js';
+import { commonCall, locateEvent, reportOrder, siteIn, type Section } from '../section/section.js';
+import { isOwnershipPassedOn } from './handover.js';
+
+export function checkAbandonedWait(section: Section): void {
+  const { baselineTrace, keyState, skips } = section;
+  const { context, plan } = baselineTrace;
+  if (context.hasThreads || skips.has('abandonedWait') || keyState.acquire.library || plan.failingCall)
+    return;
+  withLockBudget(context, keyState, () => {
+    const step = stepIndexOf(baselineTrace, keyState.acquire);
+    const refused = runContended(section).trace;
+    if (refused.run.delays.length === 0) return;
+    const interleaving = { at: keyState.acquire.number, when: 'heldBriefly' } as const;
+    const usual = section.replay({ interleaving });
+    const retry = findRetry(usual, section)?.acquire;
+    if (!retry) return;
+    const orders = usual.run.delays.flatMap((timer, earlyDelay) => {
+      const isPending = timer.eventIndex <= retry.eventIndex && (timer.endedAt ?? Infinity) > section.start;
+      // Retries that give up by themselves need no timeout to stop them.
+      const endsFirst = endOf(refused, step) < (refused.run.delays[earlyDelay]?.endedAt ?? Infinity);
+      if (!isPending || endsFirst) return [];
+      const trace = section.replay({ interleaving, earlyDelay, steps: plan.steps.slice(0, step + 1) });
+      return { timer, trace, firedAt: trace.run.delays[earlyDelay]?.endedAt ?? Infinity };
+    });
+    // If the key is orphaned in every order, no timeout is to blame.
+    if ([usual, ...orders.map(({ trace }) => trace)].every((trace) => isOrphaned(trace, step, section)))
+      return;
+    for (const { timer, trace: faultTrace, firedAt } of orders) {
+      const late = findRetry(faultTrace, section);
+      if (!late || firedAt > late.acquire.eventIndex || !isOrphaned(faultTrace, step, section)) continue;
+      if (mayStopRetries(faultTrace, firedAt, late, section)) continue;
+      // A helper of another file that has both the timeout and the retries is reported in that file.
+      const waiter = commonCall(locateEvent(timer), keyState.acquire);
+      const site = waiter?.module.tag ? timer.site : siteIn(waiter, locateEvent(timer));
+      reportOrder(section, { defect: 'abandonedWait', site, faultTrace });
+    }
+  });
+}
+
+const findRetry = ({ server }: Trace, { keyState }: Section): KeyState | undefined =>
+  server.acquired.find(
+    ({ symbolicKey, acquire }) =>
+      symbolicKey === keyState.symbolicKey && acquire.number > keyState.acquire.number,
+  );
+
+/** The index of the event by which a step returns or throws. */
+function endOf({ events, stepResults }: Trace, step: number): number {
+  const [start, end] = stepResults[step]?.events ?? [0, 0];
+  const offset = events.slice(start, end).findIndex(({ kind }) => kind === 'return' || kind === 'throw');
+  return offset < 0 ? Infinity : start + offset;
+}
+
+/** True if the key stays, and no code learns that it holds it. A process that goes on campaigning to be the leader does learn it. */
+function isOrphaned(trace: Trace, step: number, section: Section): boolean {
+  const { baselineTrace, keyState, release } = section;
+  const late = findRetry(trace, section);
+  if (!late || trace.stopped || usesOf(trace, late).some(({ effect }) => effect.kind === 'delete'))
+    return false;
+  const { eventIndex } = late.acquire;
+  const isNotice = ({ kind }: TraceEvent): boolean => kind === 'call' || (kind === 'write' && !release);
+  const ofHolder = new Set(
+    baselineTrace.events
+      .slice(keyState.acquire.eventIndex)
+      .filter(isNotice)
+      .map(({ site }) => site),
+  );
+  if (trace.events.slice(eventIndex).some(({ site }) => ofHolder.has(site))) return false;
+  return !!release || (endOf(trace, step) < eventIndex && !isOwnershipPassedOn(trace, late));
+}
+
+/** True if the retries also watch the clock, or the timeout calls code that was not read, as in `controller.abort()`. */
+function mayStopRetries({ run, events }: Trace, firedAt: number, late: KeyState, section: Section): boolean {
+  const { eventIndex } = late.acquire;
+  const conditions = run.branches.flatMap((branch) =>
+    branch.eventIndex <= eventIndex ? branch.condition : [],
+  );
+  const watchesClock = run.branches.some(
+    (branch) =>
+      branch.eventIndex > section.start &&
+      branch.eventIndex <= eventIndex &&
+      leavesOf(branch.condition).some((leaf) => leaf.kind === 'fresh' && leaf.source === 'clock'),
+  );
+  const cancels = ({ kind, scope, self, name }: TraceEvent): boolean =>
+    kind === 'call' &&
+    (scope.activation.background ||
+      name.endsWith('abort') ||
+      (!!self && conditions.some((value) => derivesFrom(value, self))));
+  return watchesClock || events.slice(firedAt, eventIndex).some(cancels);
+}

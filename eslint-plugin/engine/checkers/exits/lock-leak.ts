@@ -1,0 +1,87 @@
+/** Names the `return`, `throw`, failing call or process exit by which a request skips its release. */
+import { runContended } from '../../explore/contended-run.js';
+import { callStack, type Report } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import type { Activation } from '../../interpreter/scope.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
+import { isInErrorHandler } from '../section/failing-work.js';
+import { describeOrder, isUnderLock, locateEvent, siteIn, type Section } from '../section/section.js';
+import { isWaitedFor } from '../section/waiting.js';
+
+/** Reports a request that ends the process while it holds a lock which other paths release. */
+export function checkProcessExits(sections: readonly Section[]): void {
+  const released = new Set(
+    sections.flatMap(({ release, keyState }) => (release ? keyState.acquire.site : [])),
+  );
+  for (const section of sections) {
+    const report =
+      section.lifetime === 'section' &&
+      released.has(section.keyState.acquire.site) &&
+      describeProcessExit(section);
+    if (report) section.report(report);
+  }
+}
+
+/** The interpreter unwinds after `process.exit`, so the trace shows the release that a real process skips. */
+function describeProcessExit(section: Section): Report | undefined {
+  const { exit } = section.baselineTrace.run;
+  return exit && isUnderLock(section, locateEvent(exit), exit.eventIndex)
+    ? describeOrder(section, { defect: 'exitsLocked', site: localSite(locateEvent(exit)) })
+    : undefined;
+}
+
+export const describeEarlyExit = (site: Node, faultTrace: Trace, section: Section): Report | undefined =>
+  excludesOthers(section) ? describeOrder(section, { defect: 'leavesLocked', site, faultTrace }) : undefined;
+
+/** @param failed the section in the run in which `call` fails */
+export function describeFailure(call: TraceEvent, failed: Section, section: Section): Report | undefined {
+  const { baselineTrace: faultTrace, keyState: held } = failed;
+  const { owner, keyState } = section;
+  if (faultTrace.run.exit) return describeProcessExit(failed);
+  if (!excludesOthers(section)) return undefined;
+  const exit = matchingCall(owner, held.acquire)?.exit;
+  const leak =
+    exit?.type === 'ReturnStatement' && isInErrorHandler(exit)
+      ? { defect: 'leavesLocked' as const, site: exit }
+      : { defect: 'throwsLocked' as const, site: siteIn(owner, keyState.acquire) };
+  const details = { counterpart: siteIn(owner, locateEvent(call)), isWaitedFor: isWaitedFor(section) };
+  return describeOrder(section, { ...leak, faultTrace }, details);
+}
+
+/** The statement by which a path leaves the owner, or its loop, other than the releasing path does. */
+export function findOtherExit(
+  { run, stepResults }: Trace,
+  { acquire }: KeyState,
+  { owner }: Section,
+): Node | undefined {
+  const call = matchingCall(owner, acquire);
+  if (!call) return undefined;
+  if (call.exit && call.exit !== owner?.exit) return call.exit;
+  const taken = run.branches
+    .flatMap(({ site, value, eventIndex }) =>
+      site?.type === 'IfStatement' && value && eventIndex > acquire.eventIndex ? site.consequent : [],
+    )
+    .flatMap((branch) => (branch.type === 'BlockStatement' ? branch.body : branch));
+  const last = taken.at(-1);
+  // The `throw` of a function that the owner calls.
+  if (last?.type === 'ThrowStatement' && !call.exit && stepResults.at(-1)?.threw) return last;
+  const site = siteIn(call, acquire);
+  return taken.find(
+    (jump) =>
+      /^(?:Break|Continue)Statement$/.test(jump.type) &&
+      jump.range[0] > site.range[1] &&
+      loopAround(jump) === loopAround(site),
+  );
+}
+
+const loopAround = (node: Node): Node | undefined => ancestorsOf(node).find(isLoop);
+
+/** The same call in another run. */
+const matchingCall = (call: Activation | null, inside: Command): Activation | undefined =>
+  callStack(inside).find(({ callPath }) => callPath === call?.callPath);
+
+/** A leak blocks no request if the acquire cannot refuse, or its refusal is ignored. */
+const excludesOthers = (section: Section): boolean => runContended(section).changesBehaviour;

@@ -1,0 +1,220 @@
+/** Makes a guarded release or renewal return "lock lost", and reports it if the program behaves the same. */
+import { isHeartbeat } from '../../classify/behaviour.js';
+import { isToken } from '../../explore/candidates.js';
+import { eventIds } from '../../explore/contended-run.js';
+import {
+  callStack,
+  comparesToken,
+  countOccurrences,
+  hasEffect,
+  isPartOfAcquire,
+  stepIndexOf,
+  wasRefused,
+  type KeyContext,
+} from '../../explore/key-context.js';
+import { scanOf } from '../../explore/prescan/scanned-files.js';
+import { callsReturningReply, replySites } from '../../explore/reply-flow.js';
+import { localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import { Activation } from '../../interpreter/scope.js';
+import { leavesOf, somePart, type Value } from '../../interpreter/values.js';
+import { LIBRARIES } from '../../knowledge/libraries.js';
+import { outlineScript } from '../../lua/standalone/outline.js';
+import { symbolicKeyOf } from '../../models/redis/keys.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { hasOpaqueTest } from '../excludes/opaque-guards.js';
+import { backsOut, isBestEffort, isReleasedWithoutWork, startsCooldown } from './inconsequential-loss.js';
+
+export function checkIgnoredLoss(lock: KeyContext): void {
+  const { baselineTrace, keyState, uses, traces, replay, report, clear } = lock;
+  const noticed = new Set<string>();
+  for (const use of uses) {
+    const { command } = use;
+    if (!comparesToken(command) || !hasEffect(use, 'delete', 'extend') || isPartOfAcquire(use, keyState))
+      continue;
+    const renews = hasEffect(use, 'extend') && !isCountedRelease(command, traces);
+    if (renews ? startsCooldown(use, lock) : !needsResult(command, lock)) continue;
+    // A loop or a timer repeats a renewal, and reacts to a loss in the same way each time.
+    const place = command.callStack.map(({ range }) => range[0]).join();
+    if (renews && noticed.has(place)) continue;
+    const lost = replay({ interleaving: { at: command.number, when: 'reportedLost' } });
+    const refused = lost.commands[command.number];
+    if (!refused || !wasRefused(refused)) continue;
+    const isIgnored = renews
+      ? ignoresLoss(baselineTrace, lost, command, keyState) && !stopsCommands(baselineTrace, lost, keyState)
+      : haveSameEvents(baselineTrace, lost);
+    const sites = replySites(command, refused);
+    if (!isIgnored) {
+      noticed.add(place);
+      for (const site of sites) clear({ defect: 'droppedRenewal', site });
+      continue;
+    }
+    // The result is dropped at the outermost call that still returns it.
+    const site = sites.at(-1) ?? command.site;
+    // A run records a condition once, so an earlier command with the same reply may hide the test in one of the two.
+    if (
+      hasOpaqueTest(command, baselineTrace) ||
+      hasOpaqueTest(refused, lost) ||
+      callsReturningReply(command, refused).some(isHookOfUnreadCode)
+    ) {
+      lock.restOn('lossHandled', localSite(command));
+      continue;
+    }
+    if (!renews && isNoticedByRenewal(lock)) continue;
+    if (!renews && site !== command.site && isBestEffort(site)) {
+      lock.restOn('lossAccepted', localSite(command));
+      continue;
+    }
+    report({
+      defect: !renews
+        ? 'uncheckedRelease'
+        : isLogged(baselineTrace, lost, command)
+          ? 'swallowedLoss'
+          : 'droppedRenewal',
+      site,
+      faultTrace: lost,
+    });
+  }
+}
+
+/** True for `renew` in `process({ renew: () => lock.extend() })`. Code that was not read gets the reply, and may act on it. */
+const isHookOfUnreadCode = ({ fn, site, repeat, background }: Activation): boolean =>
+  !!repeat &&
+  !background &&
+  site?.type === 'CallExpression' &&
+  (fn?.parent.type === 'Property' || site.arguments.findIndex((given) => given === fn) > 0);
+
+/** After failed work, or none, a loss has no consequence. */
+const needsResult = (release: Command, { baselineTrace, keyState, skips, traces }: KeyContext): boolean =>
+  !skips.has('uncheckedRelease') &&
+  !baselineTrace.plan.failingCall &&
+  !isReleasedWithoutWork(baselineTrace, keyState, release) &&
+  !backsOut(baselineTrace, keyState, release) &&
+  !undoesAcquire(release, keyState, traces);
+
+/** True if a timer renews the lock and reacts when that is refused, so the loss is on record before the release. */
+function isNoticedByRenewal({ baselineTrace, uses, replay }: KeyContext): boolean {
+  const renewal = uses.find((use) => isHeartbeat(use) && comparesToken(use.command))?.command;
+  if (!renewal) return false;
+  // A call that merely receives another reply is no reaction, and neither is a variable that holds it.
+  const idOf = ({ kind, site, values: [value] }: TraceEvent): string =>
+    `${kind} ${site.range[0]} ${kind === 'write' && value?.kind === 'constant' ? value.id : ''}`;
+  const usual = new Set(baselineTrace.events.map(idOf));
+  const { events } = replay({ interleaving: { at: renewal.number, when: 'reportedLost' } });
+  return events.some((event) => event.kind !== 'return' && !usual.has(idOf(event)));
+}
+
+/** The release script of a re-entrant lock renews the key while holds remain, and deletes it on another path. */
+const isCountedRelease = ({ name, site, written: [script] }: Command, traces: readonly Trace[]): boolean =>
+  name === 'eval' &&
+  script?.kind === 'constant' &&
+  !!outlineScript(String(script.value))?.strings.some((text) => text.toLowerCase() === 'hincrby') &&
+  traces.some(({ commands }) =>
+    commands.some((other) => other.site === site && other.effects.some(({ kind }) => kind === 'delete')),
+  );
+
+/** An acquiring function that normally returns its token releases only to abandon the attempt, before any work. */
+export const undoesAcquire = (release: Command, { acquire }: KeyState, traces: readonly Trace[]): boolean =>
+  callStack(release).includes(acquire.activation) &&
+  traces.some(({ server, stepResults }) =>
+    server.keyStates.some(
+      (held) =>
+        held.acquire.site === acquire.site &&
+        isToken(held.value) &&
+        stepResults.some(({ result }) => leavesOf(result).some(({ id }) => id === held.value.id)),
+    ),
+  );
+
+/** A call such as `getRedis()` is not work. */
+const fetchesClient = ({ kind, name }: TraceEvent): boolean =>
+  kind === 'call' && /\bget\w*(?:redis|client)$/i.test(name);
+
+const isObservable = (event: TraceEvent): boolean => event.kind !== 'log' && !fetchesClient(event);
+
+/** True if a library throws on the loss and the error is only logged. */
+const isLogged = (baselineTrace: Trace, lost: Trace, { library }: Command): boolean => {
+  if (!LIBRARIES.some(({ name, lost: how }) => name === library && how === 'throws')) return false;
+  const [before, after] = [baselineTrace, lost].map(
+    ({ events }) => new Set(events.flatMap(({ kind, id }) => (kind === 'log' ? [id] : []))),
+  );
+  return [...(after ?? [])].some((id) => !id.startsWith('lost') && !before?.has(id));
+};
+
+/** An event's id covers only the top of its values, but a response may hold the result at any depth. */
+function contentsOf({ values }: TraceEvent): string {
+  const ids: string[] = [];
+  const note = (part: Value): boolean => {
+    if (part.kind === 'constant' || part.kind === 'reply') ids.push(part.id);
+    return false;
+  };
+  for (const value of values) somePart(value, note, listContents);
+  return ids.join();
+}
+
+function listContents(value: Value): Iterable<Value> | null {
+  if (value.kind === 'object') return value.properties.values();
+  if (value.kind === 'list') return value.items;
+  if (value.kind === 'collection') return [...value.entries.values()].flat();
+  return value.kind === 'unknown' && value.origin === 'computed' ? value.from : null;
+}
+
+/** Logs count: after a release, there is no work left to stop. */
+const haveSameEvents = (baselineTrace: Trace, lost: Trace): boolean => {
+  const [before, after] = [baselineTrace, lost].map(({ events }) =>
+    events.map((event) => `${event.kind} ${event.id} ${contentsOf(event)}`).join(),
+  );
+  return before === after;
+};
+
+/** Commands on other keys count as work. */
+function stopsCommands(baselineTrace: Trace, lost: Trace, { symbolicKey }: KeyState): boolean {
+  const isWork = ({ activation, effects }: Command): boolean =>
+    !activation.background && effects.every(({ key }) => symbolicKeyOf(key) !== symbolicKey);
+  return lost.commands.filter(isWork).length < baselineTrace.commands.filter(isWork).length;
+}
+
+/** The holder's `throw` is no event if it is a handler, such as a worker's, whose caller is external. */
+function throwsOnLoss({ commands }: Trace, acquire: Command): boolean {
+  const usual = callStack(acquire);
+  const again = commands[acquire.number];
+  return (again ? callStack(again) : []).some(
+    ({ exit }, depth) => exit?.type === 'ThrowStatement' && exit !== usual[depth]?.exit,
+  );
+}
+
+/** True if the program calls `process.exit` only after a loss. That is no event either. */
+const exitsOnLoss = (baselineTrace: Trace, lost: Trace, renewal: Command): boolean =>
+  scanOf(renewal.activation.module)
+    .exitCalls.concat(scanOf(lost.context).exitCalls)
+    .some((call) => lost.run.reachedCalls.has(call) && !baselineTrace.run.reachedCalls.has(call));
+
+/** True if the loss adds no event, skips no call and makes the holder throw no error. */
+function ignoresLoss(baselineTrace: Trace, lost: Trace, renewal: Command, { acquire }: KeyState): boolean {
+  if (throwsOnLoss(lost, acquire) || exitsOnLoss(baselineTrace, lost, renewal)) return false;
+  const step = stepIndexOf(baselineTrace, renewal);
+  const lateEvents = eventsOfLateRenewal(baselineTrace, renewal, acquire);
+  const before = countEvents(
+    eventsOfStep(baselineTrace, step).filter((event) => !lateEvents.includes(event)),
+  );
+  const after = countEvents(eventsOfStep(lost, step));
+  for (const [id, times] of after) if ((before.get(id) ?? 0) < times) return false;
+  for (const [id, times] of before) if (id.startsWith('call') && (after.get(id) ?? 0) < times) return false;
+  return true;
+}
+
+/** A renewal task that fires once more after the release is refused too, and reacts as it would to a loss. */
+function eventsOfLateRenewal({ commands, events }: Trace, renewal: Command, acquire: Command): TraceEvent[] {
+  const late = commands.find((command) => command.site === renewal.site && wasRefused(command));
+  const task = late && callStack(late).findLast((call) => !callStack(acquire).includes(call));
+  if (!task) return [];
+  const after = events.slice(late.eventIndex + 1);
+  const isRequestRunning = after.some(({ kind }) => kind === 'return' || kind === 'throw');
+  return isRequestRunning ? after.filter(({ scope }) => callStack(scope).includes(task)) : after;
+}
+
+const eventsOfStep = ({ events, stepResults }: Trace, step: number): TraceEvent[] =>
+  events.slice(...(stepResults[step]?.events ?? []));
+
+const countEvents = (events: readonly TraceEvent[]): Map<string, number> =>
+  countOccurrences(eventIds(events.filter(isObservable)));

@@ -1,0 +1,112 @@
+/** Recognises releases and renewals whose result the program may ignore. */
+import { hasCall } from '../../classify/behaviour.js';
+import { isInCatch } from '../../classify/success-path.js';
+import { catchAround } from '../../explore/failures.js';
+import {
+  callStack,
+  hasEffect,
+  stepIndexOf,
+  type KeyContext,
+  type KeyUse,
+} from '../../explore/key-context.js';
+import type { Trace } from '../../explore/trace.js';
+import type { Branch } from '../../interpreter/run.js';
+import { isWrite, queriesOf } from '../../models/databases/queries.js';
+import { msOfTtl } from '../../models/redis/commands.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import {
+  ancestorsOf,
+  boundNames,
+  childrenOf,
+  contains,
+  exitsBlock,
+  isFunction,
+  protectedBlockOf,
+  type FunctionNode,
+  type Node,
+  type TSESTree,
+} from '../../syntax.js';
+import { commonCall } from '../section/section.js';
+
+export const isReleasedWithoutWork = (trace: Trace, { acquire }: KeyState, release: Command): boolean =>
+  stepIndexOf(trace, acquire) === stepIndexOf(trace, release) &&
+  !trace.events
+    .slice(acquire.eventIndex + 1, release.eventIndex)
+    .some(({ kind, site }) => kind === 'call' || (kind === 'command' && site !== acquire.site));
+
+/** True for `if (await isDone()) { await release(); return; }` under the lock, before anything is written. */
+export function backsOut({ run, commands, events }: Trace, { acquire }: KeyState, release: Command): boolean {
+  const owner = acquire.number >= 0 && commonCall(acquire, release);
+  if (!owner) return false;
+  const isBetween = (index: number): boolean => acquire.eventIndex < index && index < release.eventIndex;
+  const hasWritten =
+    queriesOf(run).some((query) => isBetween(query.index) && isWrite(query)) ||
+    commands.some(
+      ({ eventIndex, effects }) => isBetween(eventIndex) && effects.some(({ kind }) => kind === 'write'),
+    );
+  const call = callStack(release).find(({ caller }) => caller === owner)?.site ?? release.site;
+  const hasCalled = events.some(({ kind }, index) => kind === 'call' && isBetween(index));
+  const sides = listChosenSides(call, acquire.callStack, run.branches);
+  // A call may be the work, unless the branch then exits.
+  return !hasWritten && sides.some((side) => !hasCalled || side.some(exitsBlock));
+}
+
+/** The branches and cases around a call, except those that hold the acquire too or that its reply has settled, as in `if (acquired)`. */
+function listChosenSides(
+  call: Node,
+  acquireCalls: readonly Node[],
+  branches: readonly Branch[],
+): TSESTree.Statement[][] {
+  const around = ancestorsOf(call);
+  const isChosen = (choice: Node, test: Node | null): boolean =>
+    branches.some(({ site }) => site && (site === choice || (!!test && contains(test, site)))) &&
+    !acquireCalls.some((acquire) => contains(choice, acquire));
+  return around.slice(0, around.findIndex(isFunction)).flatMap((node) => {
+    if (node.type === 'SwitchCase') return isChosen(node, node.test) ? [node.consequent] : [];
+    if (node.type !== 'IfStatement' || !isChosen(node, node.test)) return [];
+    return [node.consequent, node.alternate].flatMap((side) =>
+      side && contains(side, call) ? [[side]] : [],
+    );
+  });
+}
+
+/** True if the holder sets the last TTL of a key that it leaves to expire, as a pause after a failure. No work is left to stop. */
+export function startsCooldown(
+  { command, effect }: KeyUse,
+  { baselineTrace, keyState, uses }: KeyContext,
+): boolean {
+  const { acquire, ttl } = keyState;
+  const { events, plan } = baselineTrace;
+  const holder = acquire.number >= 0 && !command.activation.background && commonCall(acquire, command);
+  if (!holder || !holder.fn || uses.findLast((use) => !hasEffect(use, 'refused'))?.command !== command)
+    return false;
+  const hasFailed = !!plan.failingCall || command.callStack.some(isInCatch);
+  const hasWorked = hasCall(events.slice(acquire.eventIndex, command.eventIndex));
+  const goesOn = events
+    .slice(command.eventIndex + 1)
+    .some(({ kind, scope }) => (kind === 'call' || kind === 'command') && callStack(scope).includes(holder));
+  return !goesOn && (hasFailed || (hasWorked && msOfTtl(effect.ttl) !== msOfTtl(ttl)));
+}
+
+/**
+ * True if a helper's call has an error handler of its own, as in `await unlock(key, token).catch(log)`. Such a caller treats
+ * the release as best effort, and leaves it to the helper to record a loss. A wrapper that runs its callers' work is that helper.
+ */
+export function isBestEffort(call: Node): boolean {
+  if (ancestorsOf(call).filter(isFunction).some(callsParameter)) return false;
+  const handler = catchAround(call);
+  const covered = handler && protectedBlockOf(handler);
+  if (covered?.type !== 'BlockStatement') return !!covered && covered === call.parent;
+  const statement = ancestorsOf(call).find(({ type }) => type.endsWith('Statement'));
+  return covered.body.every((each) => each === statement);
+}
+
+function callsParameter({ params, body }: FunctionNode): boolean {
+  const names = params.flatMap(boundNames);
+  const calls = (node: Node): boolean =>
+    (node.type === 'CallExpression' &&
+      node.callee.type === 'Identifier' &&
+      names.includes(node.callee.name)) ||
+    childrenOf(node).some(calls);
+  return calls(body);
+}

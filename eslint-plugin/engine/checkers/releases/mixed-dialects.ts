@@ -1,0 +1,24 @@
+/** Withholds the pass from a lock whose commands no single client accepts. With a known client, a rule names the wrong one. */
+import type { LockContext } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import type { Command } from '../../models/redis/server.js';
+import { calledName } from '../../syntax.js';
+
+export function checkMixedDialects({
+  keyState: { acquire },
+  uses,
+  baselineTrace,
+  restOn,
+}: LockContext): void {
+  if (acquire.client !== null || acquire.library !== null || baselineTrace.context.hasThreads) return;
+  const dialect = dialectOf(acquire);
+  const other = uses.find(({ command }) => ![null, dialect].includes(dialectOf(command)));
+  if (dialect && other) restOn('mixedDialects', localSite(other.command));
+}
+
+/** How a SET passes its NX, or an EVAL its keys. Null for any other call. */
+function dialectOf({ site, written }: Command): 'options' | 'words' | null {
+  const method = site.type === 'CallExpression' ? calledName(site) : '';
+  const given = method === 'set' ? written[2] : method === 'eval' ? written[1] : undefined;
+  return given?.kind === 'object' ? 'options' : given?.kind === 'constant' ? 'words' : null;
+}

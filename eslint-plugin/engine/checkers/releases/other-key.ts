@@ -1,0 +1,116 @@
+/** Finds a release whose key is a misspelling of the acquired one, such as `id` for `order:${id}`. The lock then stays held. */
+import { isSameRequest } from '../../classify/behaviour.js';
+import { comparesToken, creationKind, usesOf, type KeyUse, type Report } from '../../explore/key-context.js';
+import { callerNames } from '../../explore/names.js';
+import type { Trace } from '../../explore/trace.js';
+import { isSameText } from '../../interpreter/spelling.js';
+import { derivesFrom, type Value } from '../../interpreter/values.js';
+import { hasLockWord, isReleaseName, namesLockKey } from '../../knowledge/vocabulary.js';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
+import { dependsOnInput, isSuffixOf, patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { isInFinally, receiverName } from '../../syntax.js';
+import { callsBelow, commonCall, siteIn } from '../section/section.js';
+
+/** @param acquired the patterns of all keys that the file acquires. A release of one of those serves another acquire. */
+export function findMisdirectedRelease(
+  held: KeyState,
+  trace: Trace,
+  acquired: ReadonlySet<string>,
+): Command | undefined {
+  if (creationKind(held) !== 'acquire' || held.acquire.library === OPAQUE_WRAPPER) return undefined;
+  return trace.server.keyStates.includes(held)
+    ? trace.commands.find((command) => isMeantFor(held, command, trace))
+    : usesOf(trace, held).find(
+        (use) => isRespelt(use, held, trace) && !acquired.has(patternOf(use.effect.key)),
+      )?.command;
+}
+
+export function describeOtherKey(release: Command, { acquire }: KeyState): Report {
+  const owner = commonCall(acquire, release);
+  // A `withLock` of another file is reported there, so its callers' locks only record the defect.
+  const isForeign = !!owner?.fn && owner.module.tag !== '';
+  const site = isForeign ? (callsBelow(owner, release).at(-1)?.site ?? release.site) : siteIn(owner, release);
+  return { defect: 'otherKeyReleased', site, details: { acquire: siteIn(owner, acquire), release: site } };
+}
+
+/**
+ * Between two entries, the model lets a key without a literal part stand for any key. This sees through that where the release
+ * adds text to the very inputs of the acquire's key. A bare parameter may instead be the whole key, which the acquire has returned.
+ */
+function isRespelt({ command, effect }: KeyUse, { key }: KeyState, { plan }: Trace): boolean {
+  const isClosure = plan.steps.some((step) => 'returned' in step);
+  // In `trySet(fullKey)` and `release(name)`, the parameters are only taken to be the same.
+  const names = new Set(
+    plan.steps.flatMap((step) => ('entry' in step ? step.entry.parameters.slice(0, 1) : [])),
+  );
+  return (
+    names.size <= 1 &&
+    effect.kind === 'delete' &&
+    comparesToken(command) &&
+    (effect.key.kind === 'template' || isClosure) &&
+    inputsOf(key).length > 0 &&
+    inputsOf(key).join() === inputsOf(effect.key).join() &&
+    isSameText(key, effect.key, symbolicKeyOf) === false
+  );
+}
+
+function isMeantFor(held: KeyState, command: Command, trace: Trace): boolean {
+  const { acquire, key, value } = held;
+  const [effect] = command.effects;
+  if (!effect || command.number < acquire.number || command.effects.some(({ keyState }) => keyState))
+    return false;
+  if (!triesToDelete(command) || (acquire.library !== null && !comparesToken(command))) return false;
+  // Another receiver may be a wrapper that adds the missing prefix.
+  const mayAddPrefix =
+    receiverOf(command) !== receiverOf(acquire) &&
+    (!command.receiver || command.receiver.id !== acquire.receiver?.id);
+  if (mayAddPrefix && (!comparesToken(command) || isSuffixOf(effect.key, key) || isSuffixOf(key, effect.key)))
+    return false;
+  if (comparesToken(command))
+    return (
+      value.kind !== 'constant' &&
+      command.args.some(({ id }) => id === value.id) &&
+      (differsInSpelling(key, effect.key) ||
+        (isSameRequest(command, acquire, trace) && isOtherKey(key, effect.key)))
+    );
+  // A plain DEL of a similar key may also clear the cache entry that the lock protects.
+  return (
+    !trace.stopped &&
+    differsInSpelling(key, effect.key) &&
+    isSameRequest(command, acquire, trace) &&
+    (isSuffixOf(effect.key, key) || isSuffixOf(key, effect.key) || namesLockKey(patternOf(effect.key))) &&
+    hasLockWord([held.pattern, ...callerNames(acquire)].join(' ')) &&
+    (callerNames(command).some(isReleaseName) || command.callStack.some(isInFinally)) &&
+    trace.commands.at(-1)?.site === command.site &&
+    !trace.events
+      .slice(acquire.eventIndex)
+      .some(({ kind, values }) => kind === 'call' && values.some((given) => derivesFrom(given, key)))
+  );
+}
+
+const triesToDelete = ({ effects }: Command): boolean =>
+  effects.some(({ attempted }) => attempted === 'delete');
+
+/** True if two keys of one request never match, or match for one input only. */
+const isOtherKey = (a: Value, b: Value): boolean =>
+  isSameText(a, b, symbolicKeyOf) === false || (b.kind === 'constant' && dependsOnInput(a));
+
+const receiverOf = ({ site }: Command): string => (site.type === 'CallExpression' ? receiverName(site) : '');
+
+const partsOf = (key: Value): readonly Value[] => (key.kind === 'template' ? key.parts : [key]);
+
+const inputsOf = (key: Value): string[] =>
+  partsOf(key).flatMap((part) => (part.kind === 'constant' ? [] : symbolicKeyOf(part)));
+
+/** True if one key is made of the other's inputs, and their literal texts differ. An unknown part cannot make up for that. */
+function differsInSpelling(a: Value, b: Value): boolean {
+  const literalOf = (key: Value): string =>
+    partsOf(key)
+      .map((part) => (part.kind === 'constant' ? String(part.value) : ''))
+      .join('');
+  const isShortened = (short: Value, long: Value): boolean =>
+    inputsOf(short).every((id) => inputsOf(long).includes(id)) &&
+    (inputsOf(short).length === inputsOf(long).length || literalOf(short).length < literalOf(long).length);
+  return literalOf(a) !== literalOf(b) && (isShortened(a, b) || isShortened(b, a));
+}

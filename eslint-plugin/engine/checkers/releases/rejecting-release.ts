@@ -1,0 +1,112 @@
+/** Reports a release whose error replaces the work's result. Libraries such as redlock reject if the lock is gone; any release may fail. */
+import { catchAround } from '../../explore/failures.js';
+import { callStack, stepIndexOf, type LockContext } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import type { Activation } from '../../interpreter/scope.js';
+import { fingerprint, type Value } from '../../interpreter/values.js';
+import { LIBRARIES } from '../../knowledge/libraries.js';
+import { someInput } from '../../models/databases/queries.js';
+import { errorAt } from '../../models/libraries/lease.js';
+import type { Command } from '../../models/redis/server.js';
+import { ancestorsOf, contains, isInFinally, protectedBlockOf, type Node } from '../../syntax.js';
+import { promiseUseOf } from '../section/promise-use.js';
+import {
+  callsBelow,
+  locateEvent,
+  openSection,
+  queriesUnderLock,
+  reportOrder,
+  siteIn,
+  type Section,
+} from '../section/section.js';
+
+export function checkRejectingRelease(lock: LockContext): void {
+  const section = openSection(lock);
+  const { release, owner, baselineTrace } = section;
+  // A wrapper in another file is reported there, not at each of its callers.
+  if (!release || !owner?.fn || owner.module.tag !== '') return;
+  if (!release.library && !baselineTrace.context.hasThreads && failsOutOfFinally(section, release))
+    reportOrder(section, { defect: 'failingRelease', site: siteIn(owner, release) });
+  if (!rejectsWhenLost(release)) return;
+  checkSecondRelease(section, release);
+  if (baselineTrace.plan.failingCall || isSkippedWhenExpired(section, release)) return;
+  if (replacesResult(section, release, owner))
+    reportOrder(section, { defect: 'rejectingRelease', site: ownSite(section, release) });
+}
+
+/** True if the holder awaits the release in a `finally`, and no call on the way catches its error. */
+function failsOutOfFinally(section: Section, release: Command): boolean {
+  const calls = [release.site, ...callsBelow(section.owner, release).map(({ here }) => here)];
+  return (
+    calls.some(isInFinally) &&
+    calls.every((call) => !catchAround(call) && ['awaited', 'returned'].includes(promiseUseOf(call))) &&
+    queriesUnderLock(section).length > 0 &&
+    !isPassedToUnreadCode(release, section)
+  );
+}
+
+const rejectsWhenLost = ({ library, name: method }: Command): boolean =>
+  LIBRARIES.some(
+    ({ name, lost, releases }) => name === library && lost === 'throws' && releases.includes(method),
+  );
+
+/** The library's call or, if another file makes it, the call that leads there. */
+const ownSite = ({ owner }: Section, release: Command): Node =>
+  localSite(release) === release.site ? release.site : siteIn(owner, release);
+
+/** The first release has removed the key, so the second one always fails. */
+function checkSecondRelease(section: Section, first: Command): void {
+  const { baselineTrace, owner } = section;
+  const second = baselineTrace.commands.find(
+    (command) =>
+      command.number > first.number &&
+      rejectsWhenLost(command) &&
+      stepIndexOf(baselineTrace, command) === stepIndexOf(baselineTrace, first) &&
+      command.effects.some(({ kind, key }) => kind === 'miss' && key.id === section.keyState.key.id),
+  );
+  if (second) reportOrder(section, { defect: 'releasedTwice', site: siteIn(owner, second) });
+}
+
+/** True inside `if (lock.expiration > Date.now())`. */
+const isSkippedWhenExpired = ({ baselineTrace }: Section, release: Command): boolean =>
+  baselineTrace.run.branches.some(
+    ({ condition, eventIndex }) =>
+      eventIndex === release.eventIndex &&
+      someInput(condition, (part) => (part.kind === 'fresh' ? part.source === 'clock' : isExpiration(part))),
+  );
+
+const isExpiration = (value: Value): boolean => value.kind === 'unknown' && value.name === 'expiration';
+
+/** True if the rejection leaves the function that holds the lock, or ends in the handler for a failure of the work. */
+function replacesResult(section: Section, release: Command, owner: Activation): boolean {
+  const work = queriesUnderLock(section).map(({ event }) => siteIn(owner, locateEvent(event)));
+  if (work.length === 0 || isPassedToUnreadCode(release, section)) return false;
+  const lost = section.replay({ interleaving: { at: release.number, when: 'reportedLost' } });
+  const refused = lost.commands[release.number];
+  const usual = settledResult(owner);
+  // A loop that goes on to its next acquire has survived the rejection.
+  const goesOn = lost.commands
+    .slice(release.number)
+    .some(({ site }) => site === section.keyState.acquire.site);
+  if (!refused || !usual || lost.stopped || goesOn) return false;
+  const result = settledResult(callStack(refused).find(({ callPath }) => callPath === owner.callPath));
+  if (!result || result.id === errorAt(release.site).id) return true;
+  const handler = catchAround(siteIn(owner, release));
+  const covered = handler && protectedBlockOf(handler);
+  return (
+    !!covered && fingerprint(usual) !== fingerprint(result) && work.some((site) => contains(covered, site))
+  );
+}
+
+/** A helper that was not run, as in `await settle(lock.release())`, may catch the rejection. */
+const isPassedToUnreadCode = ({ callStack }: Command, { baselineTrace, start }: Section): boolean =>
+  baselineTrace.events
+    .slice(start)
+    .some(({ kind, site }) => kind === 'call' && callStack.some((call) => ancestorsOf(call).includes(site)));
+
+/** The value that a call returned, or that its promise settled with; undefined if it threw. */
+export function settledResult(call: Activation | undefined): Value | undefined {
+  let result = call?.result;
+  while (result?.kind === 'promise' && result.state !== 'pending') result = result.value;
+  return result;
+}

@@ -1,0 +1,109 @@
+/** Collects the findings of one file, without duplicates. */
+import type { ClassifiedKey } from '../../classify/index.js';
+import { callStack, type KeyContext, type Report } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import type { BasisName } from '../../knowledge/basis.js';
+import type { Defect } from '../../knowledge/defects.js';
+import { ONLY_OF_SECTIONS } from '../../knowledge/lifetimes.js';
+import type { KeyState } from '../../models/redis/server.js';
+import { contains, type Node, type Program } from '../../syntax.js';
+import type { LifeOf } from '../lifetime/index.js';
+import { isTokenAdvice } from '../spares-successor/token-sources.js';
+import type { AnalysisResult, Finding, LockOnPath, Sighting } from './findings.js';
+import { findHandWrittenLocks } from './hand-written.js';
+
+/** A defect is dropped where the same site has one of these more specific ones. */
+const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
+  blindDelete: ['compareInClient', 'deleteAfterLost', 'neverSent'],
+  blindRenew: ['compareThenRenew'],
+  businessValue: ['sharedToken'],
+  compareThenRenew: ['checkThenSet'],
+  failingRelease: ['blindDelete', 'compareInClient', 'deleteAfterLost', 'uncheckedRelease'],
+  missingExpiry: ['nonAtomicExpiry'],
+  releaseWithoutAcquire: ['compareInClient'],
+  setWithoutNx: ['blindRenew', 'checkThenSet'],
+  weakToken: ['lostRelease', 'sharedSlot', 'sharedToken'],
+};
+
+const NO_DETAILS = { part: null, range: null, related: null, compared: null, faultTrace: null };
+
+export class FindingCollector {
+  readonly bases: AnalysisResult['bases'][number][] = [];
+  readonly sightings: Sighting[] = [];
+  readonly overlaps = new Map<KeyState, Trace>();
+  private readonly program: Program;
+  private readonly skips: KeyContext['skips'];
+  private readonly lifeOf: LifeOf;
+  private readonly reported = new Map<string, Finding>();
+  private readonly cleared = new Set<string>();
+
+  constructor(program: Program, skips: KeyContext['skips'], lifeOf: LifeOf) {
+    this.program = program;
+    this.skips = skips;
+    this.lifeOf = lifeOf;
+  }
+
+  contextFor(key: ClassifiedKey): KeyContext {
+    const restOn: KeyContext['restOn'] = (name, site) => {
+      this.addBasis(name, key.keyState, site);
+    };
+    const { lifetime } = this.lifeOf(key);
+    return {
+      ...key,
+      lifetime,
+      skips: lifetime === 'section' ? this.skips : new Set([...this.skips, ...ONLY_OF_SECTIONS]),
+      report: (report) => {
+        this.add(report, key);
+      },
+      clear: (report) => this.cleared.add(idOf(report)),
+      restOn,
+      submitOverlap: (trace) => this.overlaps.set(key.keyState, trace),
+      restOnInTable: key.baselineTrace.context.hasThreads ? () => undefined : restOn,
+    };
+  }
+
+  addBasis(name: BasisName, keyState: KeyState, site: Node = localSite(keyState.acquire)): void {
+    this.bases.push({ name, site, keyState });
+  }
+
+  /** Returns the findings in source order. */
+  findings(locks: readonly LockOnPath[]): Finding[] {
+    const { reported, cleared } = this;
+    const isSubsumed = ({ defect, site, confidence }: Finding): boolean =>
+      SUBSUMED_BY[defect]?.some((other) => this.has({ defect: other, site }, confidence)) ?? false;
+    return [...reported.values(), ...findHandWrittenLocks(locks, reported.values())]
+      .filter(
+        (finding) => !isSubsumed(finding) && !this.repeatsCallee(finding) && !cleared.has(idOf(finding)),
+      )
+      .sort((a, b) => a.site.range[0] - b.site.range[0]);
+  }
+
+  /** True at a caller that passes an id to a function which is itself reported for storing that parameter in the same key. */
+  private repeatsCallee({ defect, site, confidence, keyState: { acquire, pattern } }: Finding): boolean {
+    if (defect !== 'businessValue') return false;
+    const calls = [acquire.site, ...callStack(acquire).map((call) => call.site)];
+    return calls.slice(0, Math.max(calls.indexOf(site), 0)).some((call) => {
+      const inner = call && this.reported.get(idOf({ defect, site: call }));
+      return inner?.site === call && inner.keyState.pattern === pattern && this.has(inner, confidence);
+    });
+  }
+
+  private add(report: Report, { verdict, keyState, baselineTrace }: ClassifiedKey): void {
+    const isAdvice = isTokenAdvice(report.defect, keyState);
+    const confidence = verdict === 'confirmed' && !isAdvice && !report.isLikely ? 'confirmed' : 'likely';
+    const finding: Finding = { ...NO_DETAILS, ...report, confidence, keyState, baselineTrace };
+    this.sightings.push(finding);
+    // A defect in another file is reported when that file is analysed.
+    if (!this.has(report, confidence) && contains(this.program, report.site))
+      this.reported.set(idOf(report), finding);
+  }
+
+  /** True if the defect is already reported with at least this confidence. */
+  private has(report: Report, confidence: Finding['confidence']): boolean {
+    const known = this.reported.get(idOf(report))?.confidence;
+    return known === 'confirmed' || known === confidence;
+  }
+}
+
+const idOf = ({ defect, site, range }: Report): string => `${defect}@${site.range[0]}${range?.join() ?? ''}`;

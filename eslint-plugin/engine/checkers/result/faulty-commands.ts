@@ -1,0 +1,22 @@
+/** The commands behind the defects that a token removes. */
+import { isTokenDefect } from '../../knowledge/defects.js';
+import type { Command } from '../../models/redis/server.js';
+import type { Sighting } from './findings.js';
+
+export const isBlindDefect = (defect: string): boolean => defect === 'blindDelete' || defect === 'blindRenew';
+
+/** The acquire that stores a wrong value, or the commands that are blind. Empty for any other defect. */
+export function listFaultyCommands({
+  defect,
+  site,
+  keyState,
+  baselineTrace,
+  faultTrace,
+}: Sighting): Command[] {
+  if (isTokenDefect(defect)) return [keyState.acquire];
+  return (isBlindDefect(defect) ? (faultTrace ?? baselineTrace).commands : []).filter(
+    ({ callStack, effects }) =>
+      callStack.includes(site) &&
+      effects.some((effect) => effect.keyState?.symbolicKey === keyState.symbolicKey),
+  );
+}

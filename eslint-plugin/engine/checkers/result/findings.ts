@@ -1,0 +1,90 @@
+/** The result of analysing one file. */
+import type { Confidence, Evidence } from '../../classify/evidence.js';
+import type { Gap } from '../../explore/gaps.js';
+import type { KeyUse } from '../../explore/key-context.js';
+import type { ReplyComparison } from '../../explore/reply-flow.js';
+import type { Trace } from '../../explore/trace.js';
+import type { Basis } from '../../knowledge/basis.js';
+import type { ComparedValues, Defect, DefectDetails } from '../../knowledge/defects.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import type { Node } from '../../syntax.js';
+import type { Life } from '../lifetime/index.js';
+
+export interface Finding {
+  readonly defect: Defect;
+  /** `recommended` reports only confirmed findings. */
+  readonly confidence: Exclude<Confidence, 'undecided'>;
+  /** Usually the call of the harmful command. */
+  readonly site: Node;
+  /** The faulty expression inside the site, if narrower. */
+  readonly part: Node | null;
+  /** Where a shared token is made or kept, in any file. */
+  readonly origin?: Node | undefined;
+  /** The offsets inside a Lua script. */
+  readonly range: readonly [number, number] | null;
+  /** The lock in the baseline trace. */
+  readonly keyState: KeyState;
+  /** The related command: the GET before a DEL, the release that returned 0, or the late EXPIRE. */
+  readonly related: Command | null;
+  /** Set for a reply test that cannot fail. */
+  readonly compared: ReplyComparison | null;
+  /** The path without and with the injected fault. */
+  readonly baselineTrace: Trace;
+  readonly faultTrace: Trace | null;
+  readonly details?: DefectDetails;
+  readonly values?: ComparedValues;
+}
+
+/** A defect as one path shows it, in any file. Findings merge these, and leave those of other files to their own analysis. */
+export type Sighting = Finding;
+
+/** A constant TTL. */
+export interface TimeToLive {
+  /** The literal, or the expression that evaluates to it. */
+  readonly site: Node;
+  /** `EX` for seconds, `PX` for milliseconds. */
+  readonly unit: string;
+  readonly amount: number;
+  readonly ms: number;
+}
+
+/** A lock on one explored path. */
+export interface LockOnPath extends Life {
+  readonly confidence: Confidence;
+  /** The deciding reason comes first. */
+  readonly evidence: readonly Evidence[];
+  readonly keyState: KeyState;
+  /** The later commands on the key, in order. */
+  readonly uses: readonly KeyUse[];
+  readonly baselineTrace: Trace;
+  readonly ttl: TimeToLive | null;
+  /** True if any path renews it. */
+  readonly renewed: boolean;
+}
+
+export interface AnalysisResult {
+  /** In source order. */
+  readonly findings: readonly Finding[];
+  readonly sightings: readonly Sighting[];
+  /** Confirmed and likely locks, one per combination of call sites. */
+  readonly locks: readonly LockOnPath[];
+  /** What the absence of a finding rests on, for each lock. */
+  readonly bases: readonly (Basis & { readonly keyState: KeyState })[];
+  /** Keys that may be locks. They are not checked. */
+  readonly undecided: readonly LockOnPath[];
+  /** Keys that are not locks, with the reason. */
+  readonly rejected: readonly Pick<LockOnPath, 'keyState' | 'evidence'>[];
+  /** The unpaired commands, for matching with other files. */
+  readonly summary: FileSummary;
+  /** Where the analysis gave up, and why. */
+  readonly gaps: readonly Gap[];
+  /** The explored paths of each entry point. */
+  readonly traces: readonly Trace[];
+}
+
+export interface FileSummary {
+  /** Keys that this file acquires and does not release. */
+  readonly acquiredOnly: readonly LockOnPath[];
+  /** Deletes of keys that this file does not acquire. */
+  readonly deletedOnly: readonly Command[];
+}

@@ -1,0 +1,94 @@
+/** Turns classified keys into the records of an analysis result. */
+import { isExcluded, isLock, sitesOf, type ClassifiedKey } from '../../classify/index.js';
+import { mutationsOf } from '../../classify/key-on-path.js';
+import { creationKind, hasEffect } from '../../explore/key-context.js';
+import { blameSite, localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import { isSpecificPattern } from '../../models/redis/keys.js';
+import type { Node } from '../../syntax.js';
+import { timeToLive } from '../ends/time-to-live.js';
+import type { LifeOf } from '../lifetime/index.js';
+import type { AnalysisResult, FileSummary, LockOnPath } from './findings.js';
+
+export function describeLocks(keys: readonly ClassifiedKey[], lifeOf: LifeOf): LockOnPath[] {
+  const renewed = new Set(keys.filter(isRenewed).map(({ keyState }) => keyState.acquire.site));
+  return keys.map(({ verdict, evidence, ...key }) => ({
+    ...lifeOf(key),
+    keyState: key.keyState,
+    uses: key.uses,
+    baselineTrace: key.baselineTrace,
+    confidence: verdict === 'notALock' ? 'undecided' : verdict,
+    evidence,
+    ttl: timeToLive(key.baselineTrace, key.keyState),
+    renewed: renewed.has(key.keyState.acquire.site),
+  }));
+}
+
+const isRenewed = (key: ClassifiedKey): boolean =>
+  key.keyState.renews || mutationsOf(key).some((use) => hasEffect(use, 'extend'));
+
+/** Lists each call once, under the first verdict that it got, unless it belongs to a lock. */
+export function describeOtherKeys(
+  keys: readonly ClassifiedKey[],
+  lifeOf: LifeOf,
+): Pick<AnalysisResult, 'undecided' | 'rejected'> {
+  const lockSites = sitesOf(keys.filter(isLock), localSite);
+  const unlisted = keys.filter(({ keyState }) => !lockSites.has(localSite(keyState.acquire)));
+  // A forced delete says nothing about the key's acquire, so any other verdict goes first.
+  const others = uniqueBySite([
+    ...unlisted.filter(({ evidence }) => evidence[0]?.name !== 'deliberateRelease'),
+    ...unlisted,
+  ]);
+  return {
+    undecided: describeLocks(
+      others.filter(({ verdict }) => verdict === 'undecided'),
+      lifeOf,
+    ),
+    rejected: others
+      .filter(({ verdict }) => verdict === 'notALock')
+      .map(({ keyState, evidence }) => ({ keyState, evidence })),
+  };
+}
+
+/** Collects the keys that this file only acquires or only deletes. Together with another file they may form a lock. */
+export function summarizeFile(
+  traces: readonly Trace[],
+  keys: readonly ClassifiedKey[],
+  lifeOf: LifeOf,
+): FileSummary {
+  const settled = sitesOf(
+    keys.filter((key) => isLock(key) || isExcluded(key)),
+    ({ site }) => site,
+  );
+  const acquired = keys.filter(
+    ({ keyState, verdict }) =>
+      !settled.has(keyState.acquire.site) &&
+      (creationKind(keyState) === 'acquire' ||
+        (creationKind(keyState) === 'increment' && verdict === 'undecided')),
+  );
+  const deleted = traces
+    .flatMap(({ commands }) => commands)
+    .filter(
+      ({ site, effects }) =>
+        !settled.has(site) && effects.some(({ kind, keyState }) => kind === 'miss' && !keyState),
+    );
+  return {
+    acquiredOnly: describeLocks(
+      uniqueBySite(acquired).map((key) => ({ ...key, uses: [] })),
+      lifeOf,
+    ),
+    deletedOnly: [...new Map(deleted.map((command) => [command.site, command])).values()],
+  };
+}
+
+function uniqueBySite(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
+  const bySite = new Map<Node, ClassifiedKey>();
+  for (const key of keys) {
+    const { acquire, pattern } = key.keyState;
+    // The callers of another file's helper each name their own key.
+    const isOfCaller = localSite(acquire) !== acquire.site && isSpecificPattern(pattern);
+    const site = isOfCaller ? localSite(acquire) : blameSite(acquire, key.keyState.key);
+    if (!bySite.has(site)) bySite.set(site, key);
+  }
+  return [...bySite.values()];
+}

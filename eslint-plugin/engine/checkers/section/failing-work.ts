@@ -1,0 +1,97 @@
+/** Replays a critical section with one of its calls failing. */
+import { withLockBudget } from '../../explore/budget.js';
+import { catchAround } from '../../explore/failures.js';
+import { usesOf } from '../../explore/key-context.js';
+import { identifiersIn } from '../../interpreter/facts.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import { methodOf } from '../../models/databases/queries.js';
+import { ancestorsOf, functionName, isFinallyBlock, isFunction, lastName, type Node } from '../../syntax.js';
+import { isMethodOfReply } from '../excludes/opaque-guards.js';
+import { promiseUseOf } from './promise-use.js';
+import { acquireSite, callsBelow, isUnderLock, locateEvent, openSection, type Section } from './section.js';
+
+/** The calls under the lock that can fail, except for those of the lock's own helpers. */
+export function listFallibleCalls(section: Section): TraceEvent[] {
+  const { baselineTrace, keyState, owner, release, start, end } = section;
+  if (!release || baselineTrace.context.throws === false || baselineTrace.plan.failingCall) return [];
+  const helpers = new Set(
+    [release, keyState.acquire].flatMap((command) =>
+      callsBelow(owner, command).filter(({ fn }) => fn?.parent.type !== 'CallExpression'),
+    ),
+  );
+  return baselineTrace.events
+    .slice(start, end)
+    .filter(
+      (event, offset) =>
+        mayFail(event) &&
+        !isMethodOfReply(event, keyState.acquire) &&
+        isUnderLock(section, locateEvent(event), start + offset) &&
+        !callsBelow(owner, locateEvent(event)).some((call) => helpers.has(call)),
+    );
+}
+
+/** True for a call that a `catch` or `finally` makes, itself or through other functions. */
+export const isInCleanUp = (event: TraceEvent, { owner }: Section): boolean =>
+  [event.site, ...callsBelow(owner, locateEvent(event)).map(({ here }) => here)].some(isInErrorHandler);
+
+/** Heuristic: awaited calls do I/O. Java and Python calls are all lowered as awaited, so accessors and timers are left out. */
+function mayFail(event: TraceEvent): boolean {
+  const { scope, site, result, values } = event;
+  if (!result) return false;
+  const use = promiseUseOf(site);
+  // Only the last link of a query builder's chain does I/O.
+  const isSynchronous =
+    use === 'kept' && (site.parent?.type === 'MemberExpression' || !scope.activation.fn?.async);
+  if (use !== 'awaited' && (isSynchronous || !scope.run.settledAt.has(result.id))) return false;
+  const method = methodOf(event);
+  const isAccessor = values.length === 0 && /^(?:(?:get|is|to)[A-Z_]|start$|size$)/.test(method);
+  return !isAccessor && !method.startsWith('schedule');
+}
+
+export function replayWithFailure(section: Section, call: TraceEvent): Section | null {
+  const calls = section.baselineTrace.events.filter(({ kind }) => kind === 'call');
+  const trace = section.replay({ failingCall: calls.indexOf(call) + 1 });
+  const keyState = trace.server.acquired.find(
+    ({ acquire }) => acquire.number === section.keyState.acquire.number,
+  );
+  return keyState
+    ? openSection({ ...section, baselineTrace: trace, keyState, uses: usesOf(trace, keyState) })
+    : null;
+}
+
+/** The paths through those error handlers under a lock that name `exit` or a function that acquires a lock. */
+export function exploreErrorHandlers(sections: readonly Section[]): Section[] {
+  const names = new Set(['exit', ...sections.flatMap(namesOfAcquire)]);
+  const visited = new Set<Node>();
+  return sections.flatMap((section) =>
+    listFallibleCalls(section).flatMap((call) => {
+      const handler = catchAround(call.site);
+      if (!handler || visited.has(handler) || isInCleanUp(call, section)) return [];
+      visited.add(handler);
+      if (![...identifiersIn(handler)].some((name) => names.has(name))) return [];
+      return (
+        withLockBudget(section.baselineTrace.context, section.keyState, () =>
+          replayWithFailure(section, call),
+        ) ?? []
+      );
+    }),
+  );
+}
+
+function namesOfAcquire({ keyState }: Section): string[] {
+  const site = acquireSite(keyState);
+  return [
+    lastName(site),
+    ...ancestorsOf(site)
+      .filter(isFunction)
+      .flatMap((fn) => functionName(fn) ?? []),
+  ];
+}
+
+/** True inside a `catch` or `finally`. */
+export function isInErrorHandler(site: Node): boolean {
+  for (let node: Node | undefined = site; node && !isFunction(node); node = node.parent) {
+    if (node.parent?.type === 'CatchClause' || isFinallyBlock(node)) return true;
+  }
+  return false;
+}

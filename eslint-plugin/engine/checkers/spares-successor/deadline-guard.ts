@@ -1,0 +1,49 @@
+/** Recognises a release that is skipped when the lease may have expired. */
+import type { KeyUse } from '../../explore/key-context.js';
+import type { Trace } from '../../explore/trace.js';
+import type { Value } from '../../interpreter/values.js';
+import type { KeyState } from '../../models/redis/server.js';
+import { contains, isFunction, type Node } from '../../syntax.js';
+
+/**
+ * True for `if (Date.now() < end) await redis.del(key)`, where `end` leaves a margin before the TTL. Without a margin, the
+ * lock can expire before the DEL arrives.
+ */
+export function isGuardedByDeadline(
+  { command: { site } }: KeyUse,
+  { ttl }: KeyState,
+  { run }: Trace,
+): boolean {
+  if (!ttl) return false;
+  const lease: ClockOffset =
+    ttl.value.kind === 'constant'
+      ? { amount: Number(ttl.value.value), length: null }
+      : { amount: 0, length: ttl.value.id };
+  return run.branches.some(({ condition, site: test }) => {
+    const [now, end] = condition.kind === 'unknown' ? condition.from : [];
+    const [from, to] = [now && sinceClock(now), end && sinceClock(end)];
+    if (!from || !to || from.amount !== 0 || from.length) return false;
+    if (to.length !== lease.length || to.amount >= lease.amount) return false;
+    let around: Node | null | undefined = test;
+    while (around && around.type !== 'IfStatement' && !isFunction(around)) around = around.parent;
+    return around?.type === 'IfStatement' && contains(around.consequent, site);
+  });
+}
+
+/** An offset from a clock reading: a constant plus a symbolic duration. */
+interface ClockOffset {
+  readonly amount: number;
+  readonly length: string | null;
+}
+
+function sinceClock(value: Value): ClockOffset | null {
+  if (value.kind === 'fresh') return value.source === 'clock' ? { amount: 0, length: null } : null;
+  if (value.kind !== 'unknown' || value.origin !== 'computed') return null;
+  const [time, change] = value.from;
+  const before = time ? sinceClock(time) : null;
+  if (!time || !before || !change) return null;
+  const isLess = value.id.includes(`${time.id}-`);
+  if (change.kind === 'constant')
+    return { ...before, amount: before.amount + Number(change.value) * (isLess ? -1 : 1) };
+  return isLess || before.length ? null : { ...before, length: change.id };
+}

@@ -1,0 +1,267 @@
+/**
+ * Injects an expiry: B acquires the lock while A works. Reports each command with which A then deletes, renews or
+ * overwrites B's lock.
+ */
+import { hasCall } from '../../classify/behaviour.js';
+import { isDeliberateRelease } from '../../classify/deliberate-release.js';
+import { containsFreshRandom } from '../../classify/stored-value.js';
+import { tracesWithKey } from '../../classify/trace-index.js';
+import { guardsCommand, readsValue } from '../../explore/control-dependence.js';
+import {
+  callStack,
+  comparesToken,
+  creationKind,
+  damageToCompetitor,
+  earlierRefusedRelease,
+  entryOf,
+  hasEffect,
+  isPartOfAcquire,
+  recordsResult,
+  stepIndexOf,
+  usesOf,
+  type KeyContext,
+  type KeyUse,
+  type Report,
+} from '../../explore/key-context.js';
+import { callerNames, findForceTest } from '../../explore/names.js';
+import { blameSite, localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import type { Caveat } from '../../knowledge/basis.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import { hasLockWord, isAcquireName, isGenericName, isTakeoverName } from '../../knowledge/vocabulary.js';
+import { analyzeScript } from '../../lua/standalone/analyze.js';
+import { patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
+import { commonCall, siteIn } from '../section/section.js';
+import { isGuardedByDeadline } from './deadline-guard.js';
+import { checkNonHolder } from './non-holder.js';
+
+export function checkExpiredLease(lock: KeyContext): void {
+  const { keyState, uses, traces, replay, report, restOn } = lock;
+  const results = listResultWrites(lock);
+  for (const site of results) restOn('forcedChange', site);
+  const later = uses.filter(
+    (use) =>
+      !isPartOfAcquire(use, keyState) &&
+      !isImmediateExpire(use, lock) &&
+      !results.includes(localSite(use.command)),
+  );
+  const [next] = later;
+  if (!next) return;
+  const from = next.command.number;
+  const early = replay({ interleaving: { at: from, when: 'expiredAndTaken' } });
+  const harmful = damageToCompetitor(early, from, keyState);
+  for (const use of harmful) {
+    const exemption = findExemption(use, early, lock);
+    if (exemption) restOn(exemption, localSite(use.command));
+    else if (!isRepeatedAcquire(use, keyState) && !results.includes(localSite(use.command)))
+      reportDamage(use, early, from, lock);
+  }
+  // A second DEL after the release deletes the next holder's lock.
+  for (const use of later) {
+    const { name, number } = use.command;
+    if (use.effect.kind !== 'miss' || comparesToken(use.command) || commandSpec(name)?.kind !== 'delete')
+      continue;
+    if (isDeliberateRelease(use.command, lock.baselineTrace, traces)) {
+      restOn('forcedChange', localSite(use.command));
+      continue;
+    }
+    const next = replay({ interleaving: { at: number, when: 'takenAfterRelease' } });
+    const [harm] = damageToCompetitor(next, number, keyState);
+    if (harm) reportDamage(harm, next, number, lock);
+  }
+
+  // An owner check in the client still races: B may acquire between the GET and the command.
+  const reportedSites = new Set(harmful.map(({ command }) => command.site));
+  for (const use of later) {
+    if (isRepeatedAcquire(use, keyState) || isTakeover(use, keyState) || addsMissingTtl(use, later)) continue;
+    const { command, effect } = use;
+    if (
+      command === next.command ||
+      reportedSites.has(command.site) ||
+      (effect.range && command.ownerChecks.length > 0) ||
+      !hasEffect(use, 'delete', 'extend', 'write')
+    )
+      continue;
+    const at = findLateWatch(command, later, lock)?.number ?? command.number;
+    const late = replay({ interleaving: { at, when: 'expiredAndTaken' } });
+    const [harm] = damageToCompetitor(late, command.number, keyState);
+    if (harm?.command.site !== command.site) continue;
+    const step = stepIndexOf(late, command);
+    // A read before the last write tested whether the key was free.
+    const written = later.findLast(
+      (other) => hasEffect(other, 'write') && other.command.number < command.number,
+    );
+    const ownerRead = later.find(
+      (other) =>
+        other.command.number > (written?.command.number ?? -1) &&
+        other.command.number < command.number &&
+        stepIndexOf(late, other.command) === step &&
+        hasEffect(other, 'read') &&
+        readsValue(other.command) &&
+        !isAcquireCheck(other.command, command, lock),
+    );
+    if (!ownerRead || effect.range) {
+      reportDamage(harm, late, command.number, lock);
+      continue;
+    }
+    report(describeClientCheck(harm, ownerRead.command, late, blameSite(command, effect.key)));
+  }
+}
+
+/** A result is valid whoever has claimed its key since. The path that stores it may be another than the one that releases. */
+const listResultWrites = ({ baselineTrace, keyState, traces }: KeyContext): Node[] =>
+  [baselineTrace, ...tracesWithKey(traces, keyState.pattern)].flatMap((trace) =>
+    trace.server.acquired
+      .filter(({ acquire }) => acquire.site === keyState.acquire.site)
+      .flatMap((held) => usesOf(trace, held).filter((use) => recordsResult(use, held, trace)))
+      .map(({ command }) => localSite(command)),
+  );
+
+/** A WATCH that follows the owner check does not notice that B has acquired in between. */
+function findLateWatch(
+  command: Command,
+  uses: readonly KeyUse[],
+  { baselineTrace }: KeyContext,
+): Command | undefined {
+  const read = uses.findLast((use) => hasEffect(use, 'read') && use.command.number < command.number)?.command;
+  return (
+    read && baselineTrace.commands.slice(read.number, command.number).find(({ name }) => name === 'watch')
+  );
+}
+
+/** The finding for a change of B's lock that follows an owner check in the client. */
+export const describeClientCheck = (
+  harm: KeyUse,
+  read: Command,
+  faultTrace: Trace,
+  site: Node = blameSite(harm.command, harm.effect.key),
+): Report => ({
+  defect: hasEffect(harm, 'delete') ? 'compareInClient' : 'compareThenRenew',
+  site,
+  related: read,
+  faultTrace,
+});
+
+/** The assumption under which a command that changes B's lock is no defect. */
+function findExemption(use: KeyUse, faultTrace: Trace, { keyState, traces }: KeyContext): Caveat | null {
+  if (isTakeover(use, keyState) || isDeliberateRelease(use.command, faultTrace, traces))
+    return 'forcedChange';
+  if (isGenericDelete(use, keyState, traces)) return 'otherKeys';
+  return isGuardedByDeadline(use, keyState, faultTrace) ? 'releasedInTime' : null;
+}
+
+/** An EXPIRE directly after the SET cannot be late. */
+const isImmediateExpire = (use: KeyUse, { keyState: { acquire } }: KeyContext): boolean =>
+  hasEffect(use, 'extend') &&
+  acquire.number >= 0 &&
+  use.command.activation === acquire.activation &&
+  use.command.eventIndex === acquire.eventIndex + 1 &&
+  !ancestorsOf(use.command.site).some(isLoop);
+
+/** In `if (ttl < 0) await redis.expire(key, 8)`, the lock has no TTL, so it cannot expire in between. */
+const addsMissingTtl = (use: KeyUse, later: readonly KeyUse[]): boolean =>
+  hasEffect(use, 'extend') &&
+  later.some(
+    ({ command: { name, number, reply } }) =>
+      commandSpec(name)?.kind === 'ttl' &&
+      number < use.command.number &&
+      reply?.kind === 'reply' &&
+      reply.variants.includes(-1),
+  );
+
+const isRepeatedAcquire = ({ command, effect }: KeyUse, { acquire, key }: KeyState): boolean =>
+  acquire.number >= 0 &&
+  command.site === acquire.site &&
+  blameSite(command, effect.key) === blameSite(acquire, key);
+
+const isTakeover = (use: KeyUse, { acquire }: KeyState): boolean =>
+  isTakeoverName(callerNames(use.command)[0]) &&
+  (hasEffect(use, 'write') || acquire.number < 0 || entryOf(use.command) !== entryOf(acquire));
+
+/** Beside a guarded release, a general-purpose `del(key)` serves other keys. */
+const isGenericDelete = (
+  { command, effect }: KeyUse,
+  { acquire, symbolicKey }: KeyState,
+  traces: readonly Trace[],
+): boolean =>
+  entryOf(command) !== entryOf(acquire) &&
+  callerNames(command).length > 0 &&
+  callerNames(command).every(isGenericName) &&
+  !hasLockWord(patternOf(effect.key)) &&
+  traces.some(({ commands }) =>
+    commands.some(
+      (other) => comparesToken(other) && other.effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey),
+    ),
+  );
+
+export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyContext): void {
+  const { uses, report } = lock;
+  const { command, effect } = use;
+  // Behind `if (force)` the command is right, and the holder's call that asks for it is wrong.
+  const acquire = findForceTest(command.site) && faultTrace.commands[lock.keyState.acquire.number];
+  const site = acquire ? siteIn(commonCall(acquire, command), command) : blameSite(command, effect.key);
+  // A script that compares with the value just read checks no ownership.
+  if (effect.range && !comparesWithOwnRead(command, faultTrace)) {
+    report({ defect: 'unguardedScript', site, range: effect.range, faultTrace });
+    if (looksGuarded(use)) lock.restOn('guardNotFollowed', localSite(command));
+    return;
+  }
+  const read = faultTrace.commands.find(
+    (other) =>
+      stepIndexOf(faultTrace, other) === stepIndexOf(faultTrace, command) &&
+      guardsCommand(other, command, faultTrace) &&
+      !isAcquireCheck(other, command, lock),
+  );
+  if (read) {
+    // The client checked the owner, and the command checks that the value is unchanged.
+    if (effect.range || (comparesToken(command) && comparesWithOwnRead(command, faultTrace))) return;
+    report(describeClientCheck(use, read, faultTrace, site));
+    return;
+  }
+  const refusedRelease = earlierRefusedRelease(faultTrace, from, use, uses);
+  // A `lock(key)` that overwrites the key with a new token is an acquire, not a renewal.
+  const storesNewToken =
+    hasEffect(use, 'write') &&
+    command.args.some(containsFreshRandom) &&
+    isAcquireName(callerNames(command)[0]);
+  if (storesNewToken) report({ defect: 'setWithoutNx', site, faultTrace });
+  else if (!hasEffect(use, 'delete')) report({ defect: 'blindRenew', site, faultTrace });
+  else if (refusedRelease || !checkNonHolder(use, lock))
+    report({
+      defect: refusedRelease ? 'deleteAfterLost' : 'blindDelete',
+      site,
+      related: refusedRelease,
+      faultTrace,
+    });
+}
+
+/** No rule reports a command behind a comparison or an unknown condition, since that may never hold. */
+const looksGuarded = ({ command: { script }, effect }: KeyUse): boolean =>
+  script !== undefined &&
+  analyzeScript(script).effects.some(
+    ({ guard, range }) => guard !== 'unguarded' && range[0] === effect.range?.[0],
+  );
+
+export const comparesWithOwnRead = ({ args, number }: Command, { commands }: Trace): boolean =>
+  commands.some(
+    ({ name, reply, number: before }) =>
+      name === 'get' && before < number && reply !== null && args.some(({ id }) => id === reply.id),
+  );
+
+/**
+ * True for a GET that belongs to the acquire, and so guards no release: the one with which a helper tests whether the key is free, and the one
+ * that reads the key back before the work to see who won.
+ */
+function isAcquireCheck(read: Command, command: Command, { keyState, baselineTrace }: KeyContext): boolean {
+  const { acquire } = keyState;
+  if (acquire.number < 0) return false;
+  if (creationKind(keyState) === 'write')
+    return read.activation.fn === acquire.activation.fn && !callStack(command).includes(read.activation);
+  return (
+    read.eventIndex === acquire.eventIndex + 1 &&
+    read.activation.fn === acquire.activation.fn &&
+    hasCall(baselineTrace.events.slice(read.eventIndex, command.eventIndex))
+  );
+}

@@ -1,0 +1,110 @@
+/**
+ * Checks code that takes a lock's key from state which the holder has written, as a shutdown hook or a shared heartbeat does. That
+ * state is empty between requests, so the code is run while A works.
+ */
+import { readsValue } from '../../explore/control-dependence.js';
+import {
+  damageToCompetitor,
+  entryOf,
+  hasEffect,
+  usesOf,
+  type LockContext,
+} from '../../explore/key-context.js';
+import { callerNames } from '../../explore/names.js';
+import { keyOfRequest } from '../../explore/overlap.js';
+import { unreachedBy } from '../../explore/path.js';
+import { scanOf } from '../../explore/prescan/scanned-files.js';
+import { localSite } from '../../explore/sites.js';
+import type { Step, Trace } from '../../explore/trace.js';
+import { identifiersIn } from '../../interpreter/facts.js';
+import { isTakeoverName } from '../../knowledge/vocabulary.js';
+import { dependsOnInput } from '../../models/redis/keys.js';
+import { ancestorsOf, nodesWithin, receiverName } from '../../syntax.js';
+import { describeClientCheck, reportDamage } from './expired-lease.js';
+
+const MAX_OTHER_STEPS = 4;
+const STEPS_PER_FILE = 15_000;
+
+export function checkKeptKey(lock: LockContext): void {
+  const { baselineTrace, keyState, traces } = lock;
+  const { budget } = baselineTrace.context;
+  // The holder of a library's lock keeps a handle, which compares its own token.
+  const runs = (keyState.acquire.library === null ? traces : [])
+    .flatMap((alone) => {
+      const step = mayTakeKeyFromState(alone) ? stepBeside(baselineTrace, alone) : null;
+      return step ? { step, alone } : [];
+    })
+    .slice(0, MAX_OTHER_STEPS)
+    .flatMap(
+      ({ step, alone }) =>
+        budget.spend('meanwhile', STEPS_PER_FILE, () => runMeanwhile(step, alone, lock)) ?? [],
+    );
+  noteUnreachedReleases([...traces, ...runs], lock);
+}
+
+/** True for the default path of an entry that acquires nothing, and that skips a release or reads its key from state. */
+function mayTakeKeyFromState(trace: Trace): boolean {
+  const { plan, server, commands, context } = trace;
+  const [first] = plan.steps;
+  if (plan.branchOverrides || plan.goal || server.acquired.length > 0 || !first || !('entry' in first))
+    return false;
+  const releases = nodesWithin(first.entry.node, scanOf(context).releaseCalls);
+  return (
+    unreachedBy([{ trace }], releases).length > 0 ||
+    commands.some(({ effects }) => effects.some(({ key }) => key.kind === 'unknown' && !dependsOnInput(key)))
+  );
+}
+
+/** The last step of another path; null if it belongs to another factory than the holder's. */
+function stepBeside({ plan: holder }: Trace, { plan: other }: Trace): Step | null {
+  const [last, factory] = [other.steps.at(-1), other.steps.slice(0, -1)];
+  if (!last || 'entry' in last) return last ?? null;
+  const isShared =
+    factory.length < holder.steps.length && factory.every((step, at) => step === holder.steps[at]);
+  return isShared ? { ...last, by: factory.length - 1 } : null;
+}
+
+/** @param alone the step's run without a holder. Other checkers cover a key that it names there. */
+function runMeanwhile(step: Step, alone: Trace, lock: LockContext): Trace {
+  const { keyState, replay, report, restOn } = lock;
+  const meanwhile = { acquire: keyState.acquire.number, step, from: alone.plan };
+  const trace = replay({ meanwhile });
+  const held = keyOfRequest(trace.server, meanwhile, 'A');
+  const uses = (held ? usesOf(trace, held) : []).filter(
+    ({ command }) => entryOf(command) !== entryOf(keyState.acquire),
+  );
+  const change = uses.find((use) => hasEffect(use, 'delete', 'extend'))?.command;
+  if (!change || alone.commands.some(({ effects }) => effects.some(({ key }) => key.id === keyState.key.id)))
+    return trace;
+  if (callerNames(change).some(isTakeoverName)) {
+    restOn('forcedChange', localSite(change));
+    return trace;
+  }
+  const faultTrace = replay({ meanwhile, interleaving: { at: change.number, when: 'expiredAndTaken' } });
+  const [harm] = damageToCompetitor(faultTrace, change.number, keyState);
+  const read = uses.find(({ command }) => readsValue(command) && command.number < change.number)?.command;
+  if (harm && read && !harm.effect.range) report(describeClientCheck(harm, read, faultTrace));
+  else if (harm) reportDamage(harm, faultTrace, change.number, lock);
+  return trace;
+}
+
+/** A release that iterates over a collection with the key, and that no run has reached, leaves the lock undecided. */
+function noteUnreachedReleases(
+  traces: readonly Trace[],
+  { baselineTrace, keyState, restOn }: LockContext,
+): void {
+  const lists = baselineTrace.events.flatMap(({ kind, site, values: [item] }) =>
+    kind === 'write' && site.type === 'CallExpression' && item?.id === keyState.key.id
+      ? receiverName(site)
+      : [],
+  );
+  if (lists.length === 0) return;
+  const paths = traces.map((trace) => ({ trace }));
+  for (const call of unreachedBy(paths, scanOf(baselineTrace.context).releaseCalls)) {
+    const sources = ancestorsOf(call).flatMap((node) =>
+      node.type === 'ForOfStatement' ? node.right : node.type === 'CallExpression' ? node.callee : [],
+    );
+    if (sources.some((source) => lists.some((list) => identifiersIn(source).has(list))))
+      restOn('listNotFollowed', call);
+  }
+}

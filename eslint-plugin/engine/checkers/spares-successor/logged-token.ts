@@ -1,0 +1,55 @@
+/** Reports a lock token in a log, whose readers could release the lock with it. */
+import { expressionOf } from '../../explore/expressions.js';
+import type { KeyContext } from '../../explore/key-context.js';
+import { leavesOf, type Value } from '../../interpreter/values.js';
+
+export function checkLoggedToken({
+  skips,
+  baselineTrace,
+  keyState: { value: token },
+  traces,
+  report,
+}: KeyContext): void {
+  if (skips.has('loggedToken')) return;
+  if (!isSecret(token)) return;
+  for (const trace of [baselineTrace, ...traces])
+    for (const log of trace.events)
+      if (log.kind === 'log' && log.values.some((value) => reveals(value, token)))
+        report({ defect: 'loggedToken', site: expressionOf(token, log) ?? log.site, faultTrace: trace });
+}
+
+/** A per-process id is meant to be logged. */
+const isSecret = (token: Value): boolean =>
+  leavesOf(token).some(
+    (leaf) => leaf.kind === 'fresh' && leaf.source === 'unique' && leaf.created === 'perRequest',
+  );
+
+/** Functions whose result contains their whole input. */
+const FORMATTERS = /(?:^|\.)(?:stringify|inspect|format|String|toString|trim|valueOf)$/;
+
+/** True if the value contains the whole token, not just a hash or a prefix. */
+function reveals(value: Value, token: Value, depth = 5): boolean {
+  if (value.id === token.id) return true;
+  if (depth === 0) return false;
+  const inside = (part: Value): boolean => reveals(part, token, depth - 1);
+  switch (value.kind) {
+    case 'template':
+      return (
+        partsOf(token).every((part) => value.parts.some(({ id }) => id === part.id)) ||
+        value.parts.some(inside)
+      );
+    case 'list':
+      return value.items.some(inside);
+    case 'object':
+      // A lease hides its token.
+      return !value.open && [...value.properties.values()].some(inside);
+    case 'unknown':
+      return value.origin === 'computed' && FORMATTERS.test(value.name) && value.from.some(inside);
+    default:
+      return false;
+  }
+}
+
+/** The constant parts of a token are not secret. */
+const partsOf = (token: Value): readonly Value[] =>
+  token.kind === 'template' ? token.parts.filter(({ kind }) => kind !== 'constant') : [token];

@@ -1,0 +1,27 @@
+/** Recognises locks whose owner is a process and not a request, so that an id of the process is the right value. */
+import { eventIds, runContended } from '../../explore/contended-run.js';
+import { callStack, hasEffect, type KeyContext } from '../../explore/key-context.js';
+import { tokenSourcesOf } from './token-sources.js';
+import { isMainLoop, runsInPool } from './two-requests/concurrency.js';
+
+/** The host name identifies a process together with its id, or with the time at which it started. */
+export function isOwnedByProcess(lock: KeyContext): boolean {
+  const { keyState, uses, lifetime } = lock;
+  const { acquire } = keyState;
+  const sources = tokenSourcesOf(keyState);
+  if (!sources.has('host') || !(sources.has('pid') || sources.has('clock'))) return false;
+  const release = uses.find((use) => hasEffect(use, 'delete'))?.command;
+  const entry = callStack(acquire).findLast(({ fn }) => fn);
+  return (
+    lifetime === 'leadership' ||
+    (!!release && !!entry && isMainLoop(acquire, release, entry) && !runsInPool(acquire)) ||
+    onlyRegistersOwner(lock)
+  );
+}
+
+/** True if a refused request does, stores and returns all that the owner does: the key assigns something to a process, and admits no request. */
+function onlyRegistersOwner(lock: KeyContext): boolean {
+  const { eventsIfAcquired, eventsIfRefused, replyEscapes } = runContended(lock);
+  const ifRefused = new Set(eventIds(eventsIfRefused));
+  return !replyEscapes && eventIds(eventsIfAcquired).every((id) => ifRefused.has(id));
+}

@@ -1,0 +1,85 @@
+/** Reports a request that finds the lock held, reads it and then deletes or renews it: the holder may change in between. */
+import { isMadeOfInputs } from '../../classify/success-path.js';
+import { dependsOnReply, guardsCommand, readsValue } from '../../explore/control-dependence.js';
+import {
+  comparesToken,
+  damageToCompetitor,
+  entryOf,
+  hasEffect,
+  initialValue,
+  readsBeforeAcquire,
+  readsKey,
+  type KeyUse,
+  type LockContext,
+} from '../../explore/key-context.js';
+import { blameSite, localSite } from '../../explore/sites.js';
+import { flipBranch, type Trace } from '../../explore/trace.js';
+import type { Branch } from '../../interpreter/run.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import type { Command, Interleaving, KeyState } from '../../models/redis/server.js';
+import { contains, type Node } from '../../syntax.js';
+import { comparesWithOwnRead, describeClientCheck } from './expired-lease.js';
+
+const MAX_FLIPS = 3;
+
+export function checkTakeover(lock: LockContext): void {
+  const { baselineTrace, keyState, contended, replay } = lock;
+  checkHeldLock(contended.trace, lock);
+  // A stale lock may also be removed ahead of the acquire.
+  const reads = readsBeforeAcquire(baselineTrace, keyState);
+  const early = reads.find(readsValue);
+  if (early)
+    checkHeldLock(
+      replay({ interleaving: { at: early.number, when: 'alreadyHeld', stores: initialValue(keyState) } }),
+      lock,
+    );
+  const ttl = reads.find(({ name }) => commandSpec(name)?.kind === 'ttl');
+  if (ttl) acceptRepair(ttl, lock);
+  acceptRequestedReset(lock);
+}
+
+/** @param trace a run in which B holds the lock */
+function checkHeldLock(trace: Trace, { keyState, replay, report, restOn }: LockContext): void {
+  const read = trace.commands.flatMap((command) =>
+    readsKey(command, keyState) ? (command.reply ?? []) : [],
+  );
+  const flipped = trace.run.branches
+    .filter(({ condition }) => read.some((value) => dependsOnReply(condition, value)))
+    .slice(0, MAX_FLIPS)
+    .map((branch) => replay(flipBranch(trace.plan, branch)));
+  for (const faultTrace of [trace, ...flipped]) {
+    const [use] = damageToCompetitor(faultTrace, 0, keyState);
+    if (!use || !hasEffect(use, 'delete', 'extend') || entryOf(use.command) !== entryOf(keyState.acquire))
+      continue;
+    const related = faultTrace.commands.find((read) => guardsCommand(read, use.command, faultTrace));
+    if (!related) continue;
+    if (!comparesToken(use.command))
+      report(describeClientCheck(use, related, faultTrace, siteBesideAcquire(use.command, keyState)));
+    else if (comparesWithOwnRead(use.command, faultTrace)) restOn('forcedChange', localSite(use.command));
+  }
+}
+
+/** An imported `clearStale(key)` does not know that its key is a lock, so the file with the acquire reports the call. */
+function siteBesideAcquire(command: Command, { acquire, key }: KeyState): Node {
+  const site = blameSite(command, key);
+  const isApart = acquire.activation.module.tag === '' && command.activation.module.tag !== '';
+  return isApart && site === command.site && command.number < acquire.number ? localSite(command) : site;
+}
+
+/** Treats a DEL before the acquire as a forced release if only the request's inputs decide on it: `if (override) del(key)`. */
+function acceptRequestedReset({ baselineTrace: { commands, run }, keyState, restOn }: LockContext): void {
+  for (const command of commands.slice(0, keyState.acquire.number)) {
+    const clears = command.effects.some(({ kind, key }) => kind === 'miss' && key.id === keyState.key.id);
+    const isRequested = ({ site, condition }: Branch): boolean =>
+      site?.type === 'IfStatement' && contains(site, localSite(command)) && isMadeOfInputs(condition);
+    if (clears && run.branches.some(isRequested)) restOn('forcedChange', localSite(command));
+  }
+}
+
+/** `if (ttl === -1) del(key)` changes only a lock that has no TTL, which is one that a crash left behind. */
+function acceptRepair({ number }: Command, { keyState, replay, restOn }: LockContext): void {
+  const damage = (when: Interleaving['when']): KeyUse[] =>
+    damageToCompetitor(replay({ interleaving: { at: number, when } }), 0, keyState);
+  const [repair] = damage('heldWithoutTtl');
+  if (repair && damage('alreadyHeld').length === 0) restOn('forcedChange', localSite(repair.command));
+}

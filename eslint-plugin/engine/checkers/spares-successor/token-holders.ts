@@ -1,0 +1,106 @@
+/** Where the function that acquires and releases a lock has the stored value, by the values of one run. */
+import { callStack } from '../../explore/key-context.js';
+import { fresh, leavesOf, type Fresh, type Value } from '../../interpreter/values.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import type { Node } from '../../syntax.js';
+import { callsBelow } from '../section/section.js';
+import { sectionOf, type HeldKey } from '../section/traced-work.js';
+import { tokenSourcesOf } from './token-sources.js';
+
+export interface TokenHolder {
+  /** An argument or receiver of the acquire or of the release, or the acquire itself for its result. */
+  readonly node: Node;
+  /** The property of that object which has the token; null if it is the token. */
+  readonly property: string | null;
+  /** True if the property holds a lease of the runtime, which in turn has the token. */
+  readonly isLease?: boolean;
+}
+
+export const listTokenHolders = (key: HeldKey): TokenHolder[] => listHolders(key, key.keyState.value);
+
+/** Lists what holds the lock's key, rather than its token. */
+export const listKeyHolders = (key: HeldKey): TokenHolder[] => listHolders(key, key.keyState.key);
+
+function listHolders(key: HeldKey, wanted: Value): TokenHolder[] {
+  const {
+    owner,
+    release,
+    keyState: { acquire },
+  } = sectionOf(key);
+  const find = (node: Node, value: Value | undefined): TokenHolder[] => {
+    if (value?.kind === 'promise') return find(node, value.value);
+    if (value?.id === wanted.id) return [{ node, property: null }];
+    const properties = value?.kind === 'object' || value?.kind === 'function' ? [...value.properties] : [];
+    return properties.flatMap(([property, part]): TokenHolder | [] => {
+      if (part.id === wanted.id) return { node, property };
+      const isLease =
+        acquire.library && part.kind === 'object' && part.properties.get('token')?.id === wanted.id;
+      return isLease ? { node, property, isLease } : [];
+    });
+  };
+  const listAt = (command: Command): TokenHolder[] => {
+    const { site, args, result, self } = callsBelow(owner, command).at(-1) ?? {
+      site: command.site,
+      args: command.written,
+      result: undefined,
+      self: undefined,
+    };
+    if (site?.type !== 'CallExpression') return [];
+    return [
+      ...site.arguments.flatMap((argument, index) => find(argument, args[index])),
+      ...(command === acquire ? find(site, result) : []),
+      ...(site.callee.type === 'MemberExpression' ? find(site.callee.object, self) : []),
+    ];
+  };
+  return [...listAt(acquire), ...(release ? listAt(release) : [])];
+}
+
+/** The arguments in which the token travels to its SET, innermost first. */
+export const listTokenArguments = ({ keyState: { acquire, value: token } }: HeldKey): Node[] =>
+  [{ site: acquire.site, args: acquire.written }, ...callStack(acquire)].flatMap(({ site, args }) =>
+    site?.type === 'CallExpression' ? site.arguments.filter((_, index) => args[index]?.id === token.id) : [],
+  );
+
+/** True if a part of the token is random. A batch may still use it for several keys. */
+export const hasRandomToken = (keyState: KeyState): boolean =>
+  (['unique', 'random'] as const).some((source) => tokenSourcesOf(keyState).has(source));
+
+/** A call on the way to a lock's SET. */
+export interface TokenStep {
+  readonly call: Node;
+  /** Where the function around that call generates the token, or calls what does. Null if it is given the token. */
+  readonly generatedAt: number | null;
+}
+
+/**
+ * Lists the calls from the SET up to the function that also releases. Null unless the token gets a random part while that function
+ * runs, and no other key of the run stores that part.
+ */
+export function traceNewToken(key: HeldKey): TokenStep[] | null {
+  const { keyState, baselineTrace } = key;
+  const { owner } = sectionOf(key);
+  if (!owner) return null;
+  const storedElsewhere = baselineTrace.server.keyStates
+    .filter(({ symbolicKey }) => symbolicKey !== keyState.symbolicKey)
+    .flatMap(({ value }) => leavesOf(value).map(({ id }) => id));
+  const part = leavesOf(keyState.value)
+    .filter(isNewAndRandom)
+    .find((leaf) => !storedElsewhere.includes(leaf.id) && offsetIn(owner.callPath, leaf) !== null);
+  if (!part) return null;
+  return [keyState.acquire, ...callsBelow(owner, keyState.acquire)].flatMap((step) => {
+    const caller = 'caller' in step ? step.caller : step.activation;
+    return step.site && caller ? { call: step.site, generatedAt: offsetIn(caller.callPath, part) } : [];
+  });
+}
+
+const isNewAndRandom = (leaf: Value): leaf is Fresh =>
+  leaf.kind === 'fresh' &&
+  (leaf.source === 'unique' || leaf.source === 'random') &&
+  leaf.approximation !== 'fallback';
+
+/** A generated value is identified by its call path, which has the offset of each call within its caller. */
+function offsetIn(callPath: string, { id, source, created, by }: Fresh): number | null {
+  const prefix = fresh(source, callPath, created, by).id;
+  const match = id.startsWith(prefix) ? /^[>@](\d+)/.exec(id.slice(prefix.length)) : null;
+  return match && Number(match[1]);
+}

@@ -1,0 +1,111 @@
+/** Finds the call in the analysed file that is responsible for a lock's value. */
+import { argumentsOf } from '../../explore/arguments.js';
+import { callStack, type Report } from '../../explore/key-context.js';
+import { blameSite, localSite } from '../../explore/sites.js';
+import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { isRawMethod } from '../../knowledge/command-aliases.js';
+import type { KeyState } from '../../models/redis/server.js';
+import { defineScan } from '../../scans.js';
+import {
+  ancestorsOf,
+  calledName,
+  childrenOf,
+  contains,
+  inferredName,
+  receiverName,
+  unwrapExpression,
+  type Node,
+  type Program,
+  type TSESTree,
+} from '../../syntax.js';
+
+/** A value that a helper in another file chooses may still depend on this caller, so it is reported at the helper's call. */
+export function findTokenSite(keyState: KeyState, program: Program): Pick<Report, 'site' | 'part'> {
+  const found = findValueOrigin(keyState);
+  return contains(program, found.site) ? found : { site: localSite(keyState.acquire), part: null };
+}
+
+/** Finds the call that chooses the value: the command itself, or a caller that passes it in. */
+function findValueOrigin(keyState: KeyState): Pick<Report, 'site' | 'part'> {
+  const { key, value, acquire } = keyState;
+  const { site, activation, args } = acquire;
+  const position = args.findIndex(({ id }) => id === value.id);
+  let found = { site: blameSite(acquire, key), part: null as Node | null };
+  let name =
+    site.type === 'CallExpression'
+      ? nameAt(site.arguments[position + (isRawMethod(calledName(site)) ? 1 : 0)])
+      : null;
+  for (let at = activation; at.fn && at.site && at.caller; at = at.caller) {
+    const named = at.fn.params.findIndex((param) => nameOfParameter(param) === name);
+    // `const mine = userId`
+    const same = value.kind === 'constant' ? -1 : at.args.findIndex(({ id }) => id === value.id);
+    const given = at.site.type === 'CallExpression' ? at.site.arguments[Math.max(named, same)] : undefined;
+    if (!given) break;
+    found = { site: at.site, part: given };
+    name = nameAt(given);
+  }
+  return activation.module.tag === '' || found.part
+    ? found
+    : (findHelperCall(keyState) ?? findConstructorArgument(keyState) ?? found);
+}
+
+/** Finds a call such as `acquire({ key, owner: row.id })`, which passes the value to another file's helper. */
+function findHelperCall(keyState: KeyState): Pick<Report, 'site'> | null {
+  const site = localSite(keyState.acquire);
+  return storesArgumentOf(keyState, site) ? { site } : null;
+}
+
+/** True if the value is built from what a call on the acquire's stack passes, other than constants and parts of the key. */
+export function storesArgumentOf({ key, value, acquire }: KeyState, site: Node): boolean {
+  const given =
+    callStack(acquire)
+      .find((call) => call.site === site)
+      ?.args.flatMap(leavesOf) ?? [];
+  return given.some(
+    (part) => part.kind !== 'constant' && derivesFrom(value, part) && !derivesFrom(key, part),
+  );
+}
+
+/** Finds the `'refunds'` of `new Guard(key, 'refunds')`, where another file's class stores that field as its token. */
+function findConstructorArgument({ value, acquire }: KeyState): Pick<Report, 'site' | 'part'> | null {
+  const call = localSite(acquire);
+  if (
+    value.kind !== 'constant' ||
+    call.type !== 'CallExpression' ||
+    argumentsOf(acquire).value?.type === 'Literal'
+  )
+    return null;
+  for (const part of literalsIn(ancestorsOf(call).at(-1) ?? call).get(idOf(value.value)) ?? []) {
+    const ancestors = ancestorsOf(part);
+    const site = ancestors.find(({ type }) => type === 'CallExpression' || type === 'NewExpression');
+    const initialisesReceiver = ancestors.some(
+      (node) => node.parent && inferredName(node.parent, node) === receiverName(call),
+    );
+    if (site && initialisesReceiver) return { site, part };
+  }
+  return null;
+}
+
+const listLiterals = (node: Node): TSESTree.Literal[] =>
+  node.type === 'Literal' ? [node] : childrenOf(node).flatMap(listLiterals);
+
+const idOf = (value: unknown): string => `${typeof value} ${String(value)}`;
+
+const literalsIn = defineScan('literals by value', (root: Node) => {
+  const found = new Map<string, TSESTree.Literal[]>();
+  for (const literal of listLiterals(root))
+    if (!found.get(idOf(literal.value))?.push(literal)) found.set(idOf(literal.value), [literal]);
+  return found;
+});
+
+const nameAt = (node: Node | undefined): string | null => {
+  const inner = node && unwrapExpression(node);
+  // `JSON.stringify(data)`, `String(id)`
+  if (inner?.type === 'CallExpression' && inner.arguments.length === 1) return nameAt(inner.arguments[0]);
+  return inner?.type === 'Identifier' ? inner.name : null;
+};
+
+const nameOfParameter = (param: Node): string | undefined => {
+  const pattern = param.type === 'AssignmentPattern' ? param.left : param;
+  return pattern.type === 'Identifier' ? pattern.name : undefined;
+};

@@ -1,0 +1,90 @@
+/**
+ * Runs request B through the program, in the same heap as A, for each caller of a lock. Reports a token that both store or that they keep in
+ * one place. Every other lock leaves with a basis: the run, or the assumption that stands in for it.
+ */
+import { isAcquiredElsewhere } from '../../../classify/acquired-elsewhere.js';
+import { isLock, type ClassifiedKey } from '../../../classify/index.js';
+import type { KeyOnPath } from '../../../classify/key-on-path.js';
+import { callStack, type KeyContext } from '../../../explore/key-context.js';
+import { localSite } from '../../../explore/sites.js';
+import type { Trace } from '../../../explore/trace.js';
+import type { Node } from '../../../syntax.js';
+import { entryFunctionOf, findOwnRuns } from '../../closed-functions.js';
+import { findOtherPaths } from '../../every-path.js';
+import { runTwoRequests, type OverlapResult } from './outcome.js';
+import { findRepeatedCall } from './repeated-call.js';
+import { judge, judgeHalf, releaseOf } from './verdict.js';
+
+/** @returns the locks that have a finding and are not among `keys` */
+export function checkTwoRequests(
+  keys: readonly ClassifiedKey[],
+  contextFor: (key: ClassifiedKey) => KeyContext,
+): ClassifiedKey[] {
+  const locks = keys.filter((key) => isLock(key) && !isAcquiredElsewhere(key.keyState));
+  for (const key of keys.filter(isLock)) if (isAcquiredElsewhere(key.keyState)) judgeHalf(contextFor(key));
+  const others = findOtherPaths(locks, new Set(keys.map(({ keyState }) => keyState))).filter(releaseOf);
+  const reported = selectCallers(withoutCallersOfClosed([...locks, ...others])).filter((key) =>
+    judge(contextFor(key)),
+  );
+  return others.filter((key) => reported.includes(key));
+}
+
+/** The run of two requests on a lock's path, whatever it shows; null if they cannot be made to overlap. */
+export function replayTwoRequests(key: KeyOnPath): Trace | null {
+  const outcome = overlapOn(key);
+  return outcome && outcome.kind !== 'noOverlap' ? outcome.trace : null;
+}
+
+function overlapOn(key: KeyOnPath): OverlapResult | null {
+  const repeated = findRepeatedCall(key, releaseOf(key));
+  return repeated && runTwoRequests(key, repeated.repeats);
+}
+
+/** A handler that a singleton's constructor registers runs while the file loads, and request B cannot repeat that. */
+const startsInConstructor = ({ keyState }: ClassifiedKey): boolean =>
+  callStack(keyState.acquire).some(
+    ({ repeat, caller }) =>
+      repeat && caller?.fn?.parent.type === 'MethodDefinition' && caller.fn.parent.kind === 'constructor',
+  );
+
+/** A closed function that keeps two requests apart by itself does so for every caller. */
+function withoutCallersOfClosed(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
+  const ownRuns = findOwnRuns(keys);
+  const separate = new Set<ClassifiedKey | undefined>(
+    [...new Set(ownRuns.values())].filter((key) => overlapOn(key)?.kind === 'separate'),
+  );
+  return keys.filter((key) => !separate.has(ownRuns.get(key)));
+}
+
+/** One path for each caller. A helper that this file calls is judged through its callers, which decide how long its token lives. */
+function selectCallers(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
+  const released = keys.filter(releaseOf);
+  const releasedSites = new Set(released.map(({ keyState }) => localSite(keyState.acquire)));
+  const helpers = new Set(
+    released
+      .filter((key) => key.baselineTrace.plan.steps.length === 1 && !startsInConstructor(key))
+      .flatMap((key) =>
+        callStack(key.keyState.acquire).flatMap(({ fn }) =>
+          fn && fn !== entryFunctionOf(key) ? idOfHelper(fn, key) : [],
+        ),
+      ),
+  );
+  const callers = new Map<string, ClassifiedKey>();
+  for (const key of keys) {
+    const { acquire, value, pattern } = key.keyState;
+    if (
+      releaseOf(key)
+        ? helpers.has(idOfHelper(entryFunctionOf(key), key))
+        : releasedSites.has(localSite(acquire))
+    )
+      continue;
+    const id = [...acquire.callStack, ...(releaseOf(key)?.callStack ?? [])].map(({ range }) => range[0]);
+    const signature = [...id, pattern, value.id].join();
+    if (!callers.has(signature)) callers.set(signature, key);
+  }
+  return [...callers.values()];
+}
+
+/** A function that is a helper of one acquire may be the outermost request of another. */
+const idOfHelper = (fn: Node | null | undefined, { keyState }: ClassifiedKey): string =>
+  `${fn?.range.join() ?? ''} ${keyState.acquire.site.range.join()}`;

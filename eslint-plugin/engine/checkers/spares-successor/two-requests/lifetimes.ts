@@ -1,0 +1,61 @@
+/** Tells from a class's declaration whether one instance serves all requests, or each request gets its own. */
+import { bindingsIn } from '../../../explore/prescan/module-bindings.js';
+import { identifiersIn } from '../../../interpreter/facts.js';
+import type { Class, Value } from '../../../interpreter/values.js';
+import type { Caveat } from '../../../knowledge/basis.js';
+import {
+  isPerRequestBase,
+  isPerRequestPackage,
+  isRequestScopeName,
+  isSingletonDecorator,
+  isTransientScopeName,
+} from '../../../knowledge/concurrency.js';
+import { lastName, unwrapExpression, type ClassNode, type Node } from '../../../syntax.js';
+
+export function classOf(instance: Value): Class | null {
+  const owner =
+    instance.kind === 'object' && instance.proto?.kind === 'object'
+      ? instance.proto.properties.get('constructor')
+      : null;
+  return owner?.kind === 'class' ? owner : null;
+}
+
+/** `export const lock = new Lock()` serves every request. */
+export const hasModuleInstance = ({ node, scope }: Class): boolean =>
+  bindingsIn(scope.activation.module.program).some(({ value }) => {
+    const created = unwrapExpression(value);
+    return created.type === 'NewExpression' && lastName(created.callee) === node.id?.name;
+  });
+
+/** JavaScript-only parsers omit `decorators`. */
+const decoratorsOf = (node: Partial<Pick<ClassNode, 'decorators'>>): readonly Node[] => node.decorators ?? [];
+
+const isSingleton = (decorator: Node): boolean => [...identifiersIn(decorator)].some(isSingletonDecorator);
+
+export const hasSingletonDecorator = ({ node }: Class): boolean => decoratorsOf(node).some(isSingleton);
+
+export function isSingletonService(service: Value): boolean {
+  const owner = classOf(service);
+  if (!owner || !hasSingletonDecorator(owner) || findRequestScope(owner)) return false;
+  return !decoratorsOf(owner.node).some((decorator) =>
+    [...identifiersIn(decorator)].some(isTransientScopeName),
+  );
+}
+
+/** Whether a framework creates an instance for each request. */
+export function findRequestScope({ node, parent }: Class): Caveat | null {
+  const injections = node.body.body.flatMap((member) =>
+    member.type === 'MethodDefinition' && member.kind === 'constructor'
+      ? member.value.params.flatMap(decoratorsOf)
+      : [],
+  );
+  const decorators = [...decoratorsOf(node), ...injections];
+  if (decorators.some((decorator) => [...identifiersIn(decorator)].some(isRequestScopeName)))
+    return 'objectPerRequest';
+  if (decorators.some(isSingleton)) return null;
+  // Midway's `@Provide()` defaults to one instance per request.
+  if (decorators.some((decorator) => identifiersIn(decorator).has('Provide'))) return 'objectPerRequest';
+  if (parent?.kind !== 'unknown') return null;
+  if (isPerRequestPackage(parent.module)) return 'objectPerRequest';
+  return isPerRequestBase(parent.name) ? 'overlapNotFollowed' : null;
+}

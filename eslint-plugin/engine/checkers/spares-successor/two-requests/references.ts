@@ -1,0 +1,87 @@
+/** How a file starts its own functions. */
+import { isIterationName } from '../../../knowledge/concurrency.js';
+import { defineScan } from '../../../scans.js';
+import {
+  ancestorsOf,
+  calledName,
+  childrenOf,
+  contains,
+  functionName,
+  isFunction,
+  type FunctionNode,
+  type Node,
+  type Program,
+} from '../../../syntax.js';
+import { promiseUseOf } from '../../section/promise-use.js';
+
+/** For each name, where it occurs. A method's name stands for the whole `this.run`. */
+const findNames = defineScan('uses of names', (root: Node) => {
+  const uses = new Map<string, Node[]>();
+  const nodes: Node[] = [root];
+  for (const node of nodes) {
+    nodes.push(...childrenOf(node));
+    if (node.type !== 'Identifier' && node.type !== 'PrivateIdentifier') continue;
+    const { parent } = node;
+    const use = parent.type === 'MemberExpression' && parent.property === node ? parent : node;
+    if (!uses.get(node.name)?.push(use)) uses.set(node.name, [use]);
+  }
+  return uses;
+});
+
+/** Where the function's name occurs outside its body. */
+const listReferences = (fn: FunctionNode, program: Program): Node[] =>
+  (findNames(program).get(functionName(fn)?.replace(/^#/, '') ?? '') ?? []).filter(
+    (use) => !contains(fn.body, use),
+  );
+
+const callOf = (use: Node): Node | null =>
+  use.parent?.type === 'CallExpression' && use.parent.callee === use ? use.parent : null;
+
+/** True if the function is private to its file or class, is called there, and is passed on only by itself, as to `setTimeout`. */
+export function isOnlyCalledDirectly(fn: FunctionNode, program: Program): boolean {
+  const { parent } = fn;
+  const isPrivate =
+    parent.type === 'MethodDefinition' || parent.type === 'PropertyDefinition'
+      ? parent.accessibility === 'private' || parent.key.type === 'PrivateIdentifier'
+      : (parent.type === 'Program' || parent.type === 'VariableDeclarator') &&
+        !ancestorsOf(fn).some(({ type }) => type.startsWith('Export'));
+  const references = listReferences(fn, program);
+  const calls = references.filter(callOf);
+  return isPrivate && calls.length > 0 && references.length === calls.length + 1;
+}
+
+/** True for a pool: `Promise.all([run(), run()])`, `Array.from({ length }, run)`, or `void run()` in a loop. */
+export function isStartedSideBySide(fn: FunctionNode, program: Program): boolean {
+  const starts = listReferences(fn, program).flatMap((use) => {
+    const call = callOf(use);
+    return call ? (promiseUseOf(call) === 'awaited' ? [] : call) : isGivenToIteration(use) ? use : [];
+  });
+  return starts.some((start) => {
+    const around = ancestorsOf(start);
+    const owner = around.find(isFunction);
+    const loops = around.slice(0, owner && around.indexOf(owner)).filter(({ type }) => FOR_LOOPS.has(type));
+    return (
+      loops.length > 0 ||
+      isGivenToIteration(start) ||
+      (!!owner && isGivenToIteration(owner)) ||
+      starts.some((other) => other !== start && isBeside(other, start))
+    );
+  });
+}
+
+const isGivenToIteration = (node: Node): boolean =>
+  node.parent?.type === 'CallExpression' &&
+  node.parent.callee !== node &&
+  (isIterationName(calledName(node.parent)) || calledName(node.parent) === 'from');
+
+const FOR_LOOPS: ReadonlySet<string> = new Set(['ForStatement', 'ForInStatement', 'ForOfStatement']);
+const LISTS: ReadonlySet<string> = new Set(['ArrayExpression', 'BlockStatement', 'Program']);
+const CHOICES: ReadonlySet<string> = new Set(['ConditionalExpression', 'IfStatement', 'SwitchCase']);
+
+/** True for two items of one array, or two statements of one block. */
+function isBeside(a: Node, b: Node): boolean {
+  const [first, second] = [a, b].map((node) =>
+    ancestorsOf(node).find((each) => LISTS.has(each.type) || CHOICES.has(each.type) || isFunction(each)),
+  );
+  return !!first && first === second && LISTS.has(first.type);
+}

@@ -1,0 +1,87 @@
+/** Checks that a release offers the token of its own acquire. The run assumes that a comparison with an unknown value holds for A only. */
+import { isSameRequest } from '../../../classify/behaviour.js';
+import { containsFreshRandom } from '../../../classify/stored-value.js';
+import { comparesToken, entryOf, initialValue, type KeyContext } from '../../../explore/key-context.js';
+import { derivesFrom, leavesOf, type Value } from '../../../interpreter/values.js';
+import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
+import { dependsOnInput } from '../../../models/redis/keys.js';
+import type { Command } from '../../../models/redis/server.js';
+import { isCutFromParts } from '../token-sources.js';
+
+/** True if the release gets neither the part of the value that identifies this acquisition, nor a token from its own caller. */
+export function comparesUntracedValue(
+  { keyState, baselineTrace, lifetime }: KeyContext,
+  release: Command,
+): boolean {
+  if (!comparesToken(release) || release.library === OPAQUE_WRAPPER) return false;
+  const { key, acquire } = keyState;
+  const varying = leavesOf(initialValue(keyState)).filter(
+    (part) => part.kind !== 'constant' && !derivesFrom(key, part),
+  );
+  const own = varying.some(containsFreshRandom) ? varying.filter(containsFreshRandom) : varying;
+  // A piece that the release cuts from the token may lack that part.
+  const whole = initialValue(keyState);
+  const isPiece = (arg: Value): boolean =>
+    arg.id !== whole.id && isCutFromParts(arg) && !isCutFromParts(whole);
+  const offered = release.args.filter((arg) => !isPiece(arg)).flatMap(leavesOf);
+  if (own.length === 0 || offered.some((arg) => own.some((part) => derivesFrom(arg, part)))) return false;
+  if (isSameRequest(release, acquire, baselineTrace)) return true;
+  if (lifetime !== 'hold') return !offered.some((arg) => dependsOnInput(arg) && !derivesFrom(key, arg));
+  const named = release.effects.map((effect) => effect.key.id);
+  return !release.args
+    .filter(({ id }) => !named.includes(id))
+    .flatMap(leavesOf)
+    .some((arg) => dependsOnInput(arg) || isFromRecord(arg));
+}
+
+/** The later request of a hold reads its token from a record, such as the row that a query returns. */
+const isFromRecord = (value: Value): boolean =>
+  value.kind === 'unknown' &&
+  (value.origin === 'result' || (value.origin === 'member' && value.from.some(isFromRecord)));
+
+/** True if the release takes its token from a variable, a table or a call that was not read, rather than from its caller. */
+export const comparesKeptValue = (
+  { keyState, baselineTrace, lifetime }: KeyContext,
+  release: Command,
+): boolean =>
+  !baselineTrace.context.hasThreads &&
+  release.library !== OPAQUE_WRAPPER &&
+  comparesToken(release) &&
+  release.args
+    .slice(release.args.findIndex(({ id }) => id === keyState.key.id) + 1)
+    .filter((arg) => lifetime !== 'hold' || !isFromRecord(arg))
+    .some((arg) =>
+      arg.kind === 'unknown' ? arg.origin === 'state' || arg.origin === 'result' : arg.kind === 'promise',
+    );
+
+/** True if a request stores its token in a variable or field that outlives it. Only a second request shows whether the release reads it there. */
+export const isKeptInSharedSlot = (
+  { keyState, baselineTrace, lifetime }: KeyContext,
+  release: Command,
+): boolean =>
+  lifetime !== 'leadership' &&
+  comparesToken(release) &&
+  isSameRequest(release, keyState.acquire, baselineTrace) &&
+  baselineTrace.events.some(
+    ({ kind, name, values: [value] }) =>
+      kind === 'write' &&
+      name !== '' &&
+      value?.id === initialValue(keyState).id &&
+      containsFreshRandom(value),
+  );
+
+/** True if one request generates the token, presents it at its release, and stores it nowhere for another request to find. */
+export function keepsTokenToItself({ keyState, baselineTrace }: KeyContext, release: Command): boolean {
+  const { acquire } = keyState;
+  const generated = leavesOf(initialValue(keyState)).filter(
+    (part) => containsFreshRandom(part) && part.id.includes(entryOf(acquire)),
+  );
+  return (
+    generated.length > 0 &&
+    isSameRequest(release, acquire, baselineTrace) &&
+    !baselineTrace.events.some(
+      ({ kind, values }) =>
+        kind === 'write' && values.some((value) => generated.some((part) => derivesFrom(value, part))),
+    )
+  );
+}

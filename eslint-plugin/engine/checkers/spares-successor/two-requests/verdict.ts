@@ -1,0 +1,245 @@
+/** Judges the token of one lock on one path: a finding, or the run, assumption or gap that its verdict rests on. */
+import { fileWithPattern } from '../../../classify/acquired-elsewhere.js';
+import { isSameRequest } from '../../../classify/behaviour.js';
+import { withLockBudget } from '../../../explore/budget.js';
+import {
+  callStack,
+  comparesToken,
+  hasEffect,
+  initialValue,
+  type KeyContext,
+} from '../../../explore/key-context.js';
+import { localSite } from '../../../explore/sites.js';
+import { assignmentsTo } from '../../../interpreter/facts.js';
+import type { Activation } from '../../../interpreter/scope.js';
+import { hasFresh, leavesOf } from '../../../interpreter/values.js';
+import type { Caveat } from '../../../knowledge/basis.js';
+import { leavesTokenToProgram } from '../../../knowledge/libraries.js';
+import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
+import type { Command, KeyState } from '../../../models/redis/server.js';
+import type { FunctionNode, Node } from '../../../syntax.js';
+import { listFailurePaths } from '../release-after-failure.js';
+import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
+import { checkUniqueToken, findTokenExemption, isInputOfWork, reportToken } from '../unique-token.js';
+import { findReasonNotToOverlap } from './concurrency.js';
+import { runTwoRequests, type OverlapResult } from './outcome.js';
+import {
+  comparesKeptValue,
+  comparesUntracedValue,
+  isKeptInSharedSlot,
+  keepsTokenToItself,
+} from './release-token.js';
+import { findRepeatedCall, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
+import { isCalledInTurn } from './schedulers.js';
+
+const STEPS_PER_LOCK = 30_000;
+
+export const releaseOf = ({ uses }: Pick<KeyContext, 'uses'>): Command | undefined =>
+  (uses.find((use) => hasEffect(use, 'delete')) ?? uses.find(({ effect }) => effect.attempted === 'delete'))
+    ?.command;
+
+/** No run joins a release to an acquire in another file, so a token that it reads from shared state may be any request's. */
+export function judgeHalf(lock: KeyContext): void {
+  const { baselineTrace, keyState, restOn } = lock;
+  const release = releaseOf(lock);
+  const isHalf = fileWithPattern(baselineTrace.context.crossFile?.taken, keyState.pattern) !== null;
+  if (isHalf && release && comparesKeptValue(lock, release)) restOn('releaseNotFollowed', localSite(release));
+  else restOn('releaseOnly');
+}
+
+/** @returns true if it reported a defect */
+export function judge(lock: KeyContext): boolean {
+  const { keyState, baselineTrace, restOn } = lock;
+  const { acquire, pattern } = keyState;
+  const { crossFile, hasThreads } = baselineTrace.context;
+  const defect = valueDefectOf(keyState);
+  const release = releaseOf(lock);
+  if (acquire.library !== null && !(acquire.library === OPAQUE_WRAPPER && defect)) {
+    restOn('lockLibrary');
+    // The library makes the token, but the program may keep the handle where the next request overwrites it.
+    const run =
+      release && !hasThreads && leavesTokenToProgram(acquire.library, acquire.name) && overlap(lock);
+    return !!run && judgeRun(lock, run);
+  }
+  const isReleased = !!release || fileWithPattern(crossFile?.released, pattern) !== null;
+  const exemption = isReleased ? findTokenExemption(lock) : 'notReleased';
+  if (exemption) {
+    restOn(exemption);
+    return false;
+  }
+  if (defect && defect !== 'sharedToken') {
+    // `Math.random()` alone is only advice, so the run has to show whether its value is shared.
+    const run = release && !hasThreads && isTokenAdvice(defect, keyState) && overlap(lock);
+    if (run && judgeRun(lock, run)) return true;
+    // The other checkers saw only one of the paths that share these call sites, and each may store another value.
+    if (release) checkUniqueToken(lock);
+    return !!release;
+  }
+  if (release && !hasThreads && comparesUntracedValue(lock, release))
+    restOn('releaseNotFollowed', localSite(release));
+  if (release && !hasThreads && isInputOfWork(lock, release)) restOn('tokenIsData');
+  const run = overlap(lock);
+  if (run) return judgeRun(lock, run) || (!!release && judgeErrorHandlers(lock, release));
+  // A token generated once but stored under keys from callers is shared by all requests, even without a run.
+  const isShared = defect && release && isSameRequest(release, acquire, baselineTrace);
+  if (isShared) {
+    reportToken(lock, { defect, origin: findOrigin(lock) });
+    return true;
+  }
+  const caveat = hasThreads || !release ? WITHOUT_RUN[makerOf(keyState)] : caveatWithoutRun(lock, release);
+  if (caveat) restOn(caveat);
+  return false;
+}
+
+/** An assumption stands in for the run, unless the code gives a reason to doubt it. Null if the monitor can do without that run. */
+function caveatWithoutRun(lock: KeyContext, release: Command): Caveat | null {
+  const maker = makerOf(lock.keyState);
+  if (isKeptInSharedSlot(lock, release)) return 'releaseNotFollowed';
+  const repeated = findRepeatedCall(lock, release);
+  const outlivesCall =
+    !!repeated &&
+    'depth' in repeated.repeats &&
+    (maker === 'request'
+      ? isMadeOutside(repeated.call, lock.keyState)
+      : maker === 'process' && repeated.isHandler);
+  if (outlivesCall) return 'overlapNotFollowed';
+  return maker === 'request' && keepsTokenToItself(lock, release) ? null : WITHOUT_RUN[maker];
+}
+
+/** True if the value has generated parts, and this call generates none of them. */
+function isMadeOutside({ callPath }: Activation, keyState: KeyState): boolean {
+  const generated = leavesOf(initialValue(keyState)).filter(({ kind }) => kind === 'fresh');
+  return generated.length > 0 && generated.every(({ id }) => !id.includes(callPath));
+}
+
+/** A release in a `catch` may take its token from another place than the usual one. */
+function judgeErrorHandlers(lock: KeyContext, usual: Command): boolean {
+  const { baselineTrace, keyState } = lock;
+  const paths = withLockBudget(baselineTrace.context, keyState, () => listFailurePaths(lock)) ?? [];
+  return paths.some((path) => {
+    const release = releaseOf(path);
+    const isOther =
+      release && comparesToken(release) && release.callStack.some((call) => !usual.callStack.includes(call));
+    const run = isOther && path.baselineTrace.plan.failingCall && overlap(path);
+    return !!run && run.outcome.kind === 'sharedSlot' && judgeRun(path, run);
+  });
+}
+
+interface TwoRequests {
+  readonly repeated: RepeatedCall;
+  readonly outcome: OverlapResult;
+}
+
+function overlap(lock: KeyContext): TwoRequests | null {
+  const { baselineTrace, keyState } = lock;
+  const repeated = findRepeatedCall(lock, releaseOf(lock));
+  const account = `two requests ${localSite(keyState.acquire).range[0]} ${keyState.pattern}`;
+  const outcome =
+    repeated &&
+    baselineTrace.context.budget.spend(account, STEPS_PER_LOCK, () => runTwoRequests(lock, repeated.repeats));
+  return repeated && outcome ? { repeated, outcome } : null;
+}
+
+/** @returns true if it reported a defect */
+function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean {
+  const { keyState, baselineTrace, restOn } = lock;
+  const maker = makerOf(keyState);
+  if (outcome.kind === 'noOverlap' || outcome.kind === 'separate') {
+    lock.submitOverlap(outcome.trace);
+    const caveat = caveatOfRun(outcome, keyState);
+    if (caveat) restOn(caveat);
+    if (outcome.kind === 'separate' && outcome.doubtfulCheck)
+      restOn('releaseNotFollowed', localSite(outcome.doubtfulCheck));
+    const callback = outcome.kind === 'separate' ? findCallbackAfterToken(lock, repeated) : null;
+    if (callback?.site)
+      restOn(mayBeRegistered(callback) ? 'overlapNotFollowed' : 'calledOnce', callback.site);
+    return false;
+  }
+  const isProven = outcome.kind !== 'sharedToken' || maker !== 'unknown' || isMadeBeforeRequest(lock);
+  const reason =
+    !isProven || (baselineTrace.context.hasThreads && !valueDefectOf(keyState))
+      ? WITHOUT_RUN[maker]
+      : maker === 'key' && 'step' in repeated.repeats
+        ? 'stableOwner'
+        : deferToCallers(lock, repeated, findReasonNotToOverlap(lock, repeated, releaseOf(lock), outcome));
+  if (reason) restOn(reason);
+  else
+    reportToken(lock, {
+      defect: maker === 'key' ? 'businessValue' : outcome.kind,
+      origin: outcome.slot ?? findOrigin(lock),
+      faultTrace: outcome.trace,
+    });
+  return !reason;
+}
+
+/** This file's run stands in for callers that it does not know. Where they have been run themselves, their verdict counts. */
+function deferToCallers(
+  lock: KeyContext,
+  { isHandler, call, repeats }: RepeatedCall,
+  reason: Caveat | null,
+): Caveat | null {
+  const { keyState, baselineTrace } = lock;
+  const { referencesTo } = baselineTrace.context;
+  const isOpen = !isHandler && 'depth' in repeats && (reason === null || reason === 'overlapNotFollowed');
+  if (isOpen && referencesTo && listHolders(lock, call).some((fn) => isCalledInTurn(fn, referencesTo)))
+    return 'singleHolder';
+  const isSeparate = baselineTrace.context.separatedByCallers?.has(localSite(keyState.acquire).range[0]);
+  if (!isSeparate || isHandler) return reason;
+  return reason === 'overlapNotFollowed' ? 'singleHolder' : (reason ?? 'objectPerRequest');
+}
+
+/** The repeated function, and the methods of its object through which it acquires and releases. */
+function listHolders(lock: KeyContext, repeated: Activation): FunctionNode[] {
+  const release = releaseOf(lock);
+  const isOwnMethod = ({ fn, self, module }: Activation): boolean =>
+    self === repeated.self && module === repeated.module && fn?.parent.type === 'MethodDefinition';
+  return callStack(lock.keyState.acquire)
+    .filter(
+      (call) => release && callStack(release).includes(call) && (call === repeated || isOwnMethod(call)),
+    )
+    .flatMap(({ fn }) => fn ?? []);
+}
+
+const WITHOUT_RUN: Readonly<Record<TokenMaker, Caveat>> = {
+  request: 'tokenNotShared',
+  caller: 'callerToken',
+  process: 'singleHolder',
+  key: 'stableOwner',
+  unknown: 'tokenNotFollowed',
+};
+
+/** B received another value than A for each input of the token, so the run shows nothing about those inputs. */
+function caveatOfRun({ kind }: OverlapResult, keyState: KeyState): Caveat | null {
+  const maker = makerOf(keyState);
+  if (maker === 'request') return null;
+  // State that differs for two requests is a counter, which repeats in the next process unless a generated part precedes it.
+  if (maker === 'process' && kind === 'separate')
+    return hasFresh(initialValue(keyState)) ? null : 'tokenNotFollowed';
+  return WITHOUT_RUN[maker];
+}
+
+/** The callback that holds the lock, if the token is made outside it. */
+function findCallbackAfterToken(
+  { keyState }: KeyContext,
+  { callbacks: [inner] }: RepeatedCall,
+): Activation | null {
+  if (!inner?.site || inner.module.tag !== '') return null;
+  return isMadeOutside(inner, keyState) && makerOf(keyState) === 'request' ? inner : null;
+}
+
+/** The result of a call is one value for all requests if they do not repeat the call. A global may be a getter. */
+const isMadeBeforeRequest = ({ keyState }: KeyContext): boolean =>
+  leavesOf(initialValue(keyState)).some((leaf) =>
+    leaf.kind === 'fresh' ? leaf.approximation : leaf.kind === 'unknown' && leaf.origin === 'result',
+  );
+
+/** The call that generates the token, or the assignment of the state that holds it. */
+function findOrigin({ keyState, baselineTrace: { run, events } }: KeyContext): Node | undefined {
+  const origins = leavesOf(initialValue(keyState)).flatMap((leaf) => {
+    if (leaf.kind === 'fresh') return leaf.site ?? [];
+    if (leaf.kind !== 'unknown') return [];
+    if (leaf.origin === 'result') return events.find(({ result }) => result?.id === leaf.id)?.site ?? [];
+    return [...run.modules.values()].flatMap(({ program }) => assignmentsTo(leaf.name, program));
+  });
+  return origins[0];
+}

@@ -1,0 +1,132 @@
+/** Reports a value that is fixed, weak or a business id. A token that is shared is found by running two requests. */
+import { isSameRequest } from '../../classify/behaviour.js';
+import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
+import { keyOnPath } from '../../classify/key-on-path.js';
+import {
+  comparesToken,
+  creationKind,
+  hasEffect,
+  isPartOfAcquire,
+  valueArgument,
+  type KeyContext,
+  type KeyUse,
+  type Report,
+} from '../../explore/key-context.js';
+import { scanOf } from '../../explore/prescan/scanned-files.js';
+import type { Trace } from '../../explore/trace.js';
+import { derivesFrom, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
+import type { Caveat } from '../../knowledge/basis.js';
+import { isOwnerName } from '../../knowledge/vocabulary.js';
+import { dependsOnInput, patternOf } from '../../models/redis/keys.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { contains } from '../../syntax.js';
+import { isReentry } from '../excludes/non-atomic-acquire.js';
+import { storesOwnerId } from '../lifetime/hold.js';
+import { isGuardedByDeadline } from './deadline-guard.js';
+import { isOwnedByProcess } from './process-owner.js';
+import { findTokenSite } from './token-site.js';
+import { makerOf, tokenOf, valueDefectOf } from './token-sources.js';
+
+export function checkUniqueToken(lock: KeyContext): void {
+  const defect = valueDefectOf(lock.keyState);
+  if (!defect || defect === 'sharedToken' || findTokenExemption(lock)) return;
+  reportToken(lock, { defect });
+}
+
+/**
+ * The lock expires before A's next command on it, and B stores the same value. The run only illustrates a finding, so it is made
+ * for the one that is shown, not for each caller of a helper.
+ */
+export function replayWithEqualValue(baselineTrace: Trace, keyState: KeyState): Trace | null {
+  const { uses, replay } = keyOnPath(baselineTrace, keyState, []);
+  const next = uses.find((use) => !isPartOfAcquire(use, keyState) && !hasEffect(use, 'extend', 'refused'));
+  return next
+    ? replay({ interleaving: { at: next.command.number, when: 'expiredAndTaken', isAlike: true } })
+    : null;
+}
+
+/** Reports a defect of the token at the acquire, and at each retry that stores the same value. */
+export function reportToken(lock: KeyContext, report: Omit<Report, 'site'>): void {
+  const { keyState, baselineTrace } = lock;
+  for (const acquire of [keyState.acquire, ...findRetries(lock)])
+    lock.report({ ...report, ...findTokenSite({ ...keyState, acquire }, baselineTrace.context.program) });
+}
+
+/** The assumption or gap under which this lock does not need a token for each acquisition, if there is one. */
+export function findTokenExemption(lock: KeyContext): Caveat | null {
+  const { baselineTrace, keyState, uses, lifetime } = lock;
+  const releases = uses.filter((use) => hasEffect(use, 'delete'));
+  if (isDeliberateTakeover(lock)) return 'forcedChange';
+  if (releases.length > 0 && releases.every((use) => isGuardedByDeadline(use, keyState, baselineTrace)))
+    return 'releasedInTime';
+  if (releases.length > 0 && releases.every((use) => cannotGetToken(use, lock))) return 'notReleased';
+  if (isOwnedByProcess(lock)) return 'singleHolder';
+  const isOwnersWrite = creationKind(keyState) === 'write' && (isReentry(lock) || isCopied(keyState.value));
+  if (isOwnersWrite) return 'stableOwner';
+  // What a hold gets from its request, as by `getUserId(request)`, is right both as a token and as the id of its owner.
+  if (lifetime === 'hold' && makerOf(keyState) === 'unknown' && dependsOnInput(keyState.value))
+    return 'stableOwner';
+  if (lifetime === 'section' || !storesOwnerId(keyState, [lock])) return null;
+  // All competitors for a key are the same owner if the key names it.
+  return tokenOf(keyState).followsFromKey ? 'overlapNotFollowed' : 'stableOwner';
+}
+
+/**
+ * True for the `driver` of `assign(ride, driver)`, which the request stores and also hands to its work. A caller's callback does not
+ * count, because it may need the token itself.
+ */
+export function isInputOfWork(
+  { baselineTrace, keyState: { acquire, value } }: KeyContext,
+  release: Command,
+): boolean {
+  return (
+    value.kind === 'unknown' &&
+    isParameter(value) &&
+    !isOwnerName(value.name) &&
+    isSameRequest(release, acquire, baselineTrace) &&
+    baselineTrace.events.some(
+      ({ kind, callee, values }) =>
+        kind === 'call' && !isParameter(callee) && values.flatMap(leavesOf).some(({ id }) => id === value.id),
+    )
+  );
+}
+
+/** True if another function compares its caller's token, and the acquire lets no caller learn the value that it generated. */
+function cannotGetToken({ command }: KeyUse, { keyState, baselineTrace }: KeyContext): boolean {
+  const { acquire, value } = keyState;
+  const generated = leavesOf(value).filter((part) => part.kind === 'fresh' && part.created === 'perRequest');
+  const isPassedOn = baselineTrace.events.some(
+    ({ kind, values }, index) =>
+      index !== acquire.eventIndex &&
+      kind !== 'log' &&
+      values.flatMap(leavesOf).some((each) => generated.some((part) => derivesFrom(each, part))),
+  );
+  return (
+    generated.length > 0 &&
+    !isPassedOn &&
+    comparesToken(command) &&
+    !isSameRequest(command, acquire, baselineTrace)
+  );
+}
+
+/** `JSON.stringify({ ...lock, expiresAt })` keeps the token that was there. */
+const isCopied = (value: Value): boolean =>
+  value.kind === 'unknown' && value.from.some((part) => part.kind === 'object' && part.spread);
+
+/** The other calls with which a refused request retries, storing the same value. */
+function findRetries({ keyState, replay }: KeyContext): Command[] {
+  const { number, name, site } = keyState.acquire;
+  const { acquireCalls } = scanOf(keyState.acquire.activation.module);
+  const { fn } = keyState.acquire.activation;
+  if (!fn || !acquireCalls.some((call) => call !== site && contains(fn, call))) return [];
+  const stored = (command: Command): string => patternOf(valueArgument(command) ?? keyState.key);
+  return replay({ interleaving: { at: number, when: 'heldBriefly' } }).commands.filter(
+    (command) =>
+      command.name === name &&
+      command.site !== site &&
+      stored(command) === stored(keyState.acquire) &&
+      command.effects.some(
+        ({ kind, keyState: theirs }) => kind === 'acquire' && theirs?.symbolicKey === keyState.symbolicKey,
+      ),
+  );
+}

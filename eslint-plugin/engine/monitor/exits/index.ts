@@ -1,0 +1,160 @@
+/** Every exit releases it: whichever way a request takes out of its section, the key is gone or other code can release it. */
+import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
+import { describeEarlyExit, describeFailure, findOtherExit } from '../../checkers/exits/lock-leak.js';
+import { isAcquiredInside } from '../../checkers/protection/nested-acquire.js';
+import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.js';
+import { locateEvent, siteIn, type Section } from '../../checkers/section/section.js';
+import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
+import { containsFreshRandom } from '../../classify/stored-value.js';
+import { tracesWithKey } from '../../classify/trace-index.js';
+import { runContended } from '../../explore/contended-run.js';
+import { catchAround } from '../../explore/failures.js';
+import { hasEffect, hasSameCalls, initialValue, recordsResult } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
+import type { KeyState } from '../../models/redis/server.js';
+import { ancestorsOf, contains, type Node } from '../../syntax.js';
+import type { Invariant, Outcome, Request } from '../invariant.js';
+import { findFailedRelease } from '../releases.js';
+import { isAlwaysReleasedAfter } from './certain-release.js';
+import { contradictsAcquire, explainKeptKey, explainKeptKeyAfterFailure } from './kept-keys.js';
+import { localSiteOf, runExits, type ExitRun } from './run-exits.js';
+
+export const everyExitReleases: Invariant = (request) => {
+  const { main, distinctSections, neighbours } = request;
+  if (main.keyState.acquire.library === OPAQUE_WRAPPER) return [];
+  // A hold and a leadership outlive their request, so no exit has to release them.
+  if (main.lifetime !== 'section') return judgeLongLived(request);
+  if (!main.owner?.fn || main.baselineTrace.plan.failingCall) return judgeOpenSection(request);
+  return distinctSections.flatMap((path) => {
+    const early = runExits(path, listKnownRuns(path, neighbours)).flatMap((run) => judgeExit(run, path));
+    // The repair of an early exit is a `finally`, which covers failures too.
+    const isReported = early.some((outcome) => 'report' in outcome && outcome.report);
+    return [...early, ...(isReported ? [] : judgeFailures(path)), { basis: 'exitsReleased', path }];
+  });
+};
+
+function judgeLongLived({ main, paths }: Request): Outcome[] {
+  if (main.lifetime === 'hold' && !paths.some(canBeReleasedByOthers))
+    return [{ gap: 'endsHeld', path: main }];
+  return paths.map((path) => ({ basis: path.release ? 'keptOnPurpose' : 'callerReleases', path }));
+}
+
+/** The explored paths, and those on which a second lock inside this one is refused. */
+const listKnownRuns = (path: Section, neighbours: readonly Section[]): Trace[] => [
+  ...tracesWithKey(path.traces, path.keyState.pattern),
+  ...neighbours
+    .filter(({ baselineTrace }) => baselineTrace === path.baselineTrace)
+    .filter(
+      ({ keyState: { acquire } }) => acquire.library !== OPAQUE_WRAPPER && isAcquiredInside(path, acquire),
+    )
+    .filter(({ keyState }) => !isAlwaysReleasedAfter(siteIn(path.owner, keyState.acquire), path))
+    .map((inner) => runContended(inner).trace),
+];
+
+function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outcome[] {
+  const held = trace && findKeyStillHeld(trace, path.keyState);
+  if (exit && (!trace || (held && trace.run.isTruncated)))
+    return [{ gap: 'exitNotFollowed', path, site: localSiteOf(exit, path) }];
+  if (!trace || !held || trace.run.exit || (trace.stopped && !exit)) return [];
+  const statement = findOtherExit(trace, held, path) ?? exit;
+  // A flipped branch may have guessed the client or the token away, whereas the default path is that of a typical request.
+  const isTypical = !trace.plan.branchOverrides && hasSameCalls(held.acquire, path.keyState.acquire);
+  const place = statement ?? skipsRelease ?? (isTypical ? held.acquire.site : undefined);
+  if (!place || contradictsAcquire(trace, held, path)) return [];
+  const site = localSiteOf(place, path);
+  const basis = explainKeptKey(trace, held, statement, path);
+  if (basis) return [{ basis, path, site }];
+  if (!statement) return [{ gap: skipsRelease ? 'releaseSkipped' : 'endsHeld', path, site }];
+  return [{ gap: 'endsHeld', path, site, report: describeEarlyExit(statement, trace, path) }];
+}
+
+const findKeyStillHeld = ({ server }: Trace, { acquire, symbolicKey }: KeyState): KeyState | undefined =>
+  server.keyStates.find(
+    (keyState) =>
+      keyState.holder === 'A' &&
+      keyState.symbolicKey === symbolicKey &&
+      keyState.acquire.site === acquire.site,
+  );
+
+const MAX_FAILING_CALLS = 4;
+
+/** Makes one call fail in each region of the section that has its own error handling, unless a `finally` begins with the release. */
+function judgeFailures(path: Section): Outcome[] {
+  const { baselineTrace, owner, skips } = path;
+  const { program, hasThreads } = baselineTrace.context;
+  const isOfOtherFile = !contains(program, owner?.fn ?? program);
+  if (hasThreads && isOfOtherFile) return [];
+  const fallible = listFallibleCalls(path);
+  const work = fallible.filter((call) => !isInCleanUp(call, path));
+  const calls = work.length > 0 || hasThreads ? work : fallible;
+  const regions = calls.map((call) => catchAround(call.site) ?? tryAround(siteIn(owner, locateEvent(call))));
+  const chosen = calls
+    .filter((_, index) => regions.indexOf(regions[index]) === index)
+    .slice(0, MAX_FAILING_CALLS)
+    .filter((call) => !isAlwaysReleasedAfter(siteIn(owner, locateEvent(call)), path));
+  // Without its rule, a leak after a failure would be accepted, so it needs no run.
+  if (skips.has('throwsLocked')) return chosen.length > 0 ? [{ basis: 'retryDelay', path }] : [];
+  return chosen.flatMap((call) => judgeFailure(call, path, isOfOtherFile));
+}
+
+const tryAround = (node: Node): Node | undefined =>
+  ancestorsOf(node).find(({ type }) => type === 'TryStatement');
+
+/** @param isOfOtherFile true if the section is that of a helper, whose own file reports a leak */
+function judgeFailure(call: TraceEvent, path: Section, isOfOtherFile: boolean): Outcome[] {
+  const failed = replayWithFailure(path, call);
+  if (!failed || failed.baselineTrace.stopped) return [];
+  const { baselineTrace: trace, uses } = failed;
+  if (!trace.run.exit && uses.some((use) => hasEffect(use, 'delete'))) return [];
+  const basis = trace.run.exit ? null : explainKeptKeyAfterFailure(failed, path);
+  if (basis) return [{ basis, path }];
+  const release = findFailedRelease(failed);
+  const report = isOfOtherFile ? undefined : describeFailure(call, failed, path);
+  const site = localSite(locateEvent(call));
+  return [
+    ...(release ? [{ gap: 'releaseFailed' as const, path, site: localSite(release) }] : []),
+    ...(isOfOtherFile ? [{ basis: 'retryDelay' as const, path, site }] : []),
+    ...(report ? [{ gap: 'endsHeld' as const, path, site, report }] : []),
+  ];
+}
+
+/** A request that keeps its key has no exits to run. Either the lock has no release at all, or the release has to get the token. */
+function judgeOpenSection({ main: path, paths, neighbours }: Request): Outcome[] {
+  const { baselineTrace, keyState } = path;
+  const { crossFile, isConfirmedByCaller } = baselineTrace.context;
+  const { site } = keyState.acquire;
+  if (path.release && !baselineTrace.plan.failingCall) return [{ basis: 'callerReleases', path }];
+  if (isOwnershipPassedOn(baselineTrace, keyState)) return [{ basis: 'callerReleases', path }];
+  if (path.uses.some((use) => recordsResult(use, keyState, baselineTrace)))
+    return [{ basis: 'keptOnPurpose', path }];
+  const isReleasedByOthers =
+    paths.some(({ release, uses }) => !release && uses.some((use) => hasEffect(use, 'delete'))) ||
+    neighbours.some(
+      (other) => other.release && other.keyState.acquire.site === site && !paths.includes(other),
+    ) ||
+    fileWithPattern(crossFile?.released, keyState.pattern) !== null ||
+    !!isConfirmedByCaller?.(site);
+  if (isReleasedByOthers && paths.some(canBeReleasedByOthers)) return [{ basis: 'callerReleases', path }];
+  if (isReleasedByOthers || paths.some(({ release }) => release))
+    return baselineTrace.stopped ? [] : [{ gap: 'endsHeld', path }];
+  return baselineTrace.run.isTruncated ? [] : [{ basis: 'leftToExpire', path }];
+}
+
+/** False if the request makes a token and gives it to no other code. */
+function canBeReleasedByOthers({ baselineTrace: { events, commands, plan }, keyState }: Section): boolean {
+  const generated = leavesOf(initialValue(keyState)).filter(containsFreshRandom);
+  const onKey = commands.filter(
+    ({ name, effects }) => name === 'eval' || effects.some((effect) => effect.keyState === keyState),
+  );
+  const isGivenAway = events.some(
+    ({ kind, values }, index) =>
+      kind !== 'log' &&
+      onKey.every(({ eventIndex }) => eventIndex !== index) &&
+      values.flatMap(leavesOf).some((value) => generated.some((part) => derivesFrom(value, part))),
+  );
+  return generated.length === 0 || isGivenAway || plan.steps.some((step) => 'returned' in step);
+}

@@ -1,0 +1,105 @@
+/** Tells a run that leaks its key from one that keeps it for a reason, and from one that cannot happen. */
+import { takesRefusedSide } from '../../checkers/excludes/opaque-guards.js';
+import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
+import { callsBelow, type Section } from '../../checkers/section/section.js';
+import { runContended } from '../../explore/contended-run.js';
+import { hasEffect } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import { withoutConversions } from '../../interpreter/operators.js';
+import { concat, derivesFrom, isUndefined, truth } from '../../interpreter/values.js';
+import type { AssumptionName } from '../../knowledge/basis.js';
+import type { KeyState } from '../../models/redis/server.js';
+import type { Node } from '../../syntax.js';
+
+/** True if a flipped branch makes the holder behave as a refused request, or as one without a token. */
+export const contradictsAcquire = (trace: Trace, held: KeyState, section: Section): boolean =>
+  assumesEmptyToken(trace, held) ||
+  takesRefusedSide(held.acquire, trace, section) ||
+  // A script that answers otherwise has found the key taken, as when its owner enters again.
+  held.acquire.reply?.id !== section.keyState.acquire.reply?.id ||
+  guessesRefusal(trace, section);
+
+/** A token is never empty, as a number or as text, although a path may assume so at `if (!token) return`. */
+function assumesEmptyToken({ run }: Trace, { value }: KeyState): boolean {
+  const token = withoutConversions(value);
+  return [value, token, concat([token])].some((form) => run.truthOf(form) === false);
+}
+
+/** True if a path flips a test of the acquiring helper's status against an unknown value, as in `status !== Status.Acquired`. */
+function guessesRefusal({ run }: Trace, { baselineTrace, keyState, owner }: Section): boolean {
+  const statuses = callsBelow(owner, keyState.acquire)
+    .map(({ result }) => (result?.kind === 'promise' ? result.value : result))
+    .flatMap((result) => (result?.kind === 'constant' && result.value ? result : []));
+  return run.branches.some(
+    ({ id, value, condition, eventIndex }) =>
+      eventIndex > keyState.acquire.eventIndex &&
+      statuses.some((status) => derivesFrom(condition, status)) &&
+      baselineTrace.run.branches.some((usual) => usual.id === id && usual.value !== value),
+  );
+}
+
+/** The assumption under which a path may end with the key held. */
+export function explainKeptKey(
+  trace: Trace,
+  held: KeyState,
+  exit: Node | undefined,
+  section: Section,
+): AssumptionName | null {
+  if ((exit && isKeptOnSuccess(trace, exit, section)) || storesResult(trace, held)) return 'keptOnPurpose';
+  return isLeftToCaller(trace, held, section) ? 'callerReleases' : null;
+}
+
+/** As `explainKeptKey`, for a run in which the work has failed. */
+export function explainKeptKeyAfterFailure(failed: Section, section: Section): AssumptionName | null {
+  const { baselineTrace: trace, keyState: held } = failed;
+  if (storesResult(trace, held) || setsCooldown(failed, section)) return 'keptOnPurpose';
+  return isOwnershipPassedOn(trace, held) ? 'callerReleases' : null;
+}
+
+/** True if the release only backs out early, and the path that goes on to do the work keeps the key. */
+const isKeptOnSuccess = ({ run }: Trace, exit: Node, { baselineTrace, owner }: Section): boolean =>
+  !!owner?.exit &&
+  exit.type === 'ReturnStatement' &&
+  exit.parent === owner.fn?.body &&
+  run.settledAt.size > baselineTrace.run.settledAt.size;
+
+/** An idempotency key stops being a lock when a result replaces its token. A script that does not renew it may do that too. */
+const storesResult = ({ commands }: Trace, held: KeyState): boolean =>
+  commands
+    .slice(held.acquire.number + 1)
+    .some(
+      ({ name, args, effects, activation }) =>
+        !activation.background &&
+        args.some(({ id }) => id === held.key.id) &&
+        (name === 'eval'
+          ? effects.every(({ kind, attempted }) => kind !== 'extend' && attempted !== 'delete')
+          : effects.some(({ kind }) => kind === 'write')),
+    );
+
+/** True if the error path gives the key a TTL of its own, as a pause before the next attempt. */
+const setsCooldown = ({ uses }: Section, { uses: usual }: Section): boolean =>
+  uses.some(
+    (use) =>
+      hasEffect(use, 'extend') &&
+      !use.command.activation.background &&
+      usual.every(({ command }) => localSite(command) !== localSite(use.command)),
+  );
+
+/** True if the caller learns that it holds the lock, or gets the means to release it. */
+function isLeftToCaller(trace: Trace, left: KeyState, section: Section): boolean {
+  const { baselineTrace } = section;
+  if (trace.stepResults.length !== baselineTrace.stepResults.length) return true;
+  const [held, released, refused] = [trace, baselineTrace, runContended(section).trace].map(
+    ({ stepResults }) => stepResults.at(-1),
+  );
+  // `return true`, where both the refused and the released path return false.
+  const signalsOwnership =
+    !!held &&
+    !!refused &&
+    !held.threw &&
+    truth(held.result) === true &&
+    !isUndefined(refused.result) &&
+    released?.result.id === refused.result.id;
+  return signalsOwnership || isOwnershipPassedOn(trace, left, section.release);
+}

@@ -1,0 +1,97 @@
+/** Reads from the syntax by which statements a request can leave a critical section before its release. */
+import { callsBelow, type Located, type Section } from '../../checkers/section/section.js';
+import type { Activation } from '../../interpreter/scope.js';
+import { memoizeByNode } from '../../memoize.js';
+import {
+  alwaysExits,
+  ancestorsOf,
+  childrenOf,
+  contains,
+  isFunction,
+  isJump,
+  isLoop,
+  type FunctionNode,
+  type Node,
+  type TSESTree,
+} from '../../syntax.js';
+
+/** A function whose own statements run between the acquire and the release, with its call that leads to the release. */
+export interface Stretch {
+  readonly fn: FunctionNode;
+  /** The offset behind the acquire, or of the function's start. */
+  readonly start: number;
+  readonly release: Node;
+}
+
+/** The call of a function through which it reaches a command, in the function's own file. */
+const siteWithin = (call: Activation, inner: Located): Node =>
+  callsBelow(call, inner).at(-1)?.site ?? inner.site;
+
+/** The lock's owner, and the inline callbacks through which it releases, as in `work().then(() => release())`. */
+export function listStretches({ owner, release, keyState: { acquire } }: Section): Stretch[] {
+  if (!owner?.fn || !release) return [];
+  const around = owner.fn;
+  const callbacks = callsBelow(owner, release).filter(
+    ({ fn }) => fn?.parent.type === 'CallExpression' && contains(around, fn),
+  );
+  return [owner, ...callbacks].flatMap((call) => {
+    const start = call === owner ? siteWithin(call, acquire).range[1] : 0;
+    return call.fn ? { fn: call.fn, start, release: siteWithin(call, release) } : [];
+  });
+}
+
+/** The jumps after the acquire that the release neither precedes nor follows in a `finally`. */
+export const listOpenExits = ({ fn, start, release }: Stretch): Node[] =>
+  jumpsIn(fn).filter(
+    (jump) =>
+      jump.range[0] >= start &&
+      contains(targetOf(jump) ?? fn, release) &&
+      !contains(jump, release) &&
+      !followsRelease(jump, release) &&
+      !listFinalizedTries(release).some((statement) => isProtectedBy(statement, jump)),
+  );
+
+const jumpsIn = memoizeByNode((fn: FunctionNode): readonly Node[] => {
+  const collect = (node: Node): Node[] =>
+    isJump(node) ? [node] : isFunction(node) ? [] : childrenOf(node).flatMap(collect);
+  return collect(fn.body);
+});
+
+/** The statement that a `break` or `continue` leaves. */
+function targetOf(jump: Node): Node | undefined {
+  if (jump.type !== 'BreakStatement' && jump.type !== 'ContinueStatement') return undefined;
+  const { label, type } = jump;
+  return ancestorsOf(jump).find((node) =>
+    label
+      ? node.type === 'LabeledStatement' && node.label.name === label.name
+      : isLoop(node) || (type === 'BreakStatement' && node.type === 'SwitchStatement'),
+  );
+}
+
+/** True if the jump lies in a statement that comes after the one with the release, and the release's path goes on to it. */
+function followsRelease(jump: Node, release: Node): boolean {
+  for (let at = release; at.parent && !isFunction(at); at = at.parent) {
+    const { parent } = at;
+    if (parent.type !== 'BlockStatement' && parent.type !== 'SwitchCase') continue;
+    if (contains(parent, jump)) return jump.range[0] >= at.range[1];
+    if (
+      parent.type === 'BlockStatement'
+        ? alwaysExits(parent)
+        : parent.consequent.some((one) => alwaysExits(one))
+    )
+      return false;
+  }
+  return false;
+}
+
+type TryStatement = TSESTree.TryStatement;
+
+/** The `try` statements whose `finally` holds the release. */
+export const listFinalizedTries = (release: Node): TryStatement[] =>
+  ancestorsOf(release).filter(
+    (node): node is TryStatement =>
+      node.type === 'TryStatement' && !!node.finalizer && contains(node.finalizer, release),
+  );
+
+export const isProtectedBy = ({ block, handler }: TryStatement, node: Node): boolean =>
+  contains(block, node) || (!!handler && contains(handler, node));

@@ -1,0 +1,102 @@
+/** Finds a run in which a request takes a given exit while it holds the lock. */
+import type { Section } from '../../checkers/section/section.js';
+import { runContended } from '../../explore/contended-run.js';
+import { lastCallCaughtBy } from '../../explore/failures.js';
+import { execute, flipBranch, type Plan, type Trace } from '../../explore/trace.js';
+import { identifiersIn } from '../../interpreter/facts.js';
+import type { Branch } from '../../interpreter/run.js';
+import { ancestorsOf, contains, isFunction, type Node } from '../../syntax.js';
+import { isProtectedBy, listFinalizedTries, type Stretch } from './open-exits.js';
+
+const MAX_RUNS = 6;
+
+/**
+ * - `unreachable`: no unknown condition leads there, as for the exit of a refused request
+ * - `notFollowed`: too many conditions might
+ */
+export type Steered = Trace | 'unreachable' | 'notFollowed';
+
+/** Follows the section's path up to the acquire and heads for the exit. Each further run flips one condition that may be in the way. */
+export function steerToExit(exit: Node, stretch: Stretch, section: Section): Steered {
+  const { baselineTrace, keyState } = section;
+  const first = planFor(exit, stretch, section);
+  const plans = first ? [first] : [];
+  const flipped = new Set<string>();
+  for (const [index, plan] of plans.entries()) {
+    if (index === MAX_RUNS) return isForRefusal(exit, section) ? 'unreachable' : 'notFollowed';
+    const trace = execute(baselineTrace.context, plan);
+    const held = trace.server.acquired.find(({ acquire }) => acquire.site === keyState.acquire.site);
+    if (!held) continue;
+    if (trace.run.reachedStatements.has(exit)) return trace;
+    for (const guess of listGuessesBefore(exit, stretch, trace, held.acquire.eventIndex))
+      if (flipped.size < flipped.add(guess.id).size) plans.push(flipBranch(plan, guess));
+  }
+  return 'unreachable';
+}
+
+/** True if a refused request takes the exit. That explains it, where no flipped condition has led the holder there. */
+const isForRefusal = (exit: Node, section: Section): boolean =>
+  runContended(section).trace.run.reachedStatements.has(exit);
+
+/** Null if no guess and no failure lies between the acquire and the exit, so that every run would repeat the section's own. */
+function planFor(exit: Node, stretch: Stretch, section: Section): Plan | null {
+  const { baselineTrace, keyState, release } = section;
+  const { acquire } = keyState;
+  const before = baselineTrace.run.branches.filter(({ eventIndex }) => eventIndex <= acquire.eventIndex);
+  const branchOverrides = new Map([
+    ...(baselineTrace.plan.branchOverrides ?? []),
+    ...before.map(({ id, value }) => [id, value] as const),
+  ]);
+  const plan = { ...baselineTrace.plan, branchOverrides, exit };
+  const handler = enclosingStatements(exit).find(({ type }) => type === 'CatchClause');
+  if (!handler)
+    return listGuessesBefore(exit, stretch, baselineTrace, acquire.eventIndex).length > 0 ? plan : null;
+  const failingCall = lastCallCaughtBy(handler, baselineTrace, [acquire, release ?? undefined]);
+  return failingCall === null ? null : { ...plan, failingCall };
+}
+
+/** Innermost first, within the node's own function. */
+export function enclosingStatements(node: Node): Node[] {
+  const ancestors = ancestorsOf(node);
+  const end = ancestors.findIndex(isFunction);
+  return end < 0 ? ancestors : ancestors.slice(0, end);
+}
+
+/** The conditions of a statement that chooses among its parts. */
+function testsOf(node: Node): Node[] {
+  if (node.type === 'SwitchStatement')
+    return [node.discriminant, ...node.cases.flatMap(({ test }) => test ?? [])];
+  return 'test' in node && node.test && node.type !== 'SwitchCase' ? [node.test] : [];
+}
+
+/** The unknown conditions that may have kept a run from the exit, the latest first. */
+function listGuessesBefore(exit: Node, { release }: Stretch, { run }: Trace, acquiredAt: number): Branch[] {
+  const { reachedStatements, branches } = run;
+  const guard = enclosingStatements(exit).find(
+    (node) => testsOf(node).length > 0 && reachedStatements.has(node),
+  );
+  const tests = guard ? testsOf(guard) : [];
+  const tries = listFinalizedTries(release);
+  // Once the `try` of the release has begun, no guess can skip the release.
+  const horizon = Math.min(
+    ...[guard ?? exit, ...tries].map((node) => reachedStatements.get(node) ?? Infinity),
+  );
+  const names = tests.flatMap((test) => [...identifiersIn(test)]);
+  const fn = ancestorsOf(exit).find(isFunction);
+  return branches
+    .filter(({ site, eventIndex, loading }, index) => {
+      if (loading || !site) return false;
+      if (site === guard || tests.some((test) => contains(test, site))) return true;
+      if (index >= horizon || tries.some((statement) => isProtectedBy(statement, site))) return false;
+      // A condition before the acquire matters if it settles a variable that the guard reads.
+      return eventIndex > acquiredAt || (!!fn && contains(fn, site) && mentionsAny(site, names));
+    })
+    .reverse();
+}
+
+/** True if the statement around a condition, other than a guard clause, has one of the names. */
+function mentionsAny(site: Node, names: readonly string[]): boolean {
+  const statement =
+    [site, ...ancestorsOf(site)].find(({ parent }) => parent?.type === 'BlockStatement') ?? site;
+  return names.some((name) => identifiersIn(statement).has(name));
+}
