@@ -61,8 +61,12 @@ export function judge(lock: KeyContext): boolean {
       release && !hasThreads && leavesTokenToProgram(acquire.library, acquire.name) && overlap(lock);
     return !!run && judgeRun(lock, run);
   }
-  const isReleased = !!release || fileWithPattern(crossFile?.released, pattern) !== null;
-  const exemption = isReleased ? findTokenExemption(lock) : 'notReleased';
+  // The loop of a leader never ends, so its run does not get to the function that resigns.
+  const mayBeReleased =
+    !!release ||
+    (lock.lifetime === 'leadership' && !!baselineTrace.stopped) ||
+    fileWithPattern(crossFile?.released, pattern) !== null;
+  const exemption = mayBeReleased ? findTokenExemption(lock) : 'notReleased';
   if (exemption) {
     restOn(exemption);
     return false;
