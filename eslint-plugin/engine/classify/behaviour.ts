@@ -12,12 +12,13 @@ import {
   type KeyUse,
 } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
+import { registersExitHook } from '../interpreter/background.js';
 import { routeHandlerOf } from '../interpreter/external-calls.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import type { Activation } from '../interpreter/scope.js';
 import { derivesFrom, hasFresh } from '../interpreter/values.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { receiverName, routeOf } from '../syntax.js';
+import { routeOf } from '../syntax.js';
 import type { Facts } from './facts.js';
 import { keyOnPath, type KeyOnPath } from './key-on-path.js';
 import { storesFlag } from './stored-value.js';
@@ -47,10 +48,7 @@ export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activatio
   ) ?? routeHandlerOf(inside.activation);
 
 /** True in a handler such as `process.on('SIGTERM', …)` or Fastify's `onClose`. It belongs to no request, even if a request has registered it. */
-export function runsAtExit(command: Command): boolean {
-  const site = enclosingHandler(command)?.site;
-  return site?.type === 'CallExpression' && (receiverName(site) === 'process' || routeOf(site) === 'onClose');
-}
+export const runsAtExit = (command: Command): boolean => registersExitHook(enclosingHandler(command)?.site);
 
 /** True if the command compares the owner, or is a GET whose reply keeps the request from changing a competitor's key. */
 export function comparesOwner(

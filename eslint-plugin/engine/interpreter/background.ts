@@ -1,5 +1,5 @@
 /** Runs event handlers and stored callbacks once the request is idle. */
-import type { Node } from '../syntax.js';
+import { receiverName, routeOf, type Node } from '../syntax.js';
 import { callValue } from './calls.js';
 import { Thrown } from './flow.js';
 import type { Scope } from './scope.js';
@@ -7,8 +7,15 @@ import type { Value } from './values.js';
 
 export const BACKGROUND = { fromOutside: true, background: true };
 
+/** True for `process.on('SIGTERM', …)` and Fastify's `addHook('onClose', …)`. */
+export const registersExitHook = (site: Node | null | undefined): boolean =>
+  site?.type === 'CallExpression' && (receiverName(site) === 'process' || routeOf(site) === 'onClose');
+
+/** Longer than the timers of a run take, so that a leader has renewed before its process ends. */
+const UNTIL_EXIT_MS = 3_600_000;
+
 export function callLater(fn: Value, site: Node, scope: Scope): void {
-  scope.run.scheduler.timer(null, false, false, () => {
+  scope.run.scheduler.timer(registersExitHook(site) ? UNTIL_EXIT_MS : null, false, false, () => {
     ignoreThrown(() => callValue(fn, null, [], site, scope, BACKGROUND));
   });
 }

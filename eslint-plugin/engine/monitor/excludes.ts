@@ -129,7 +129,10 @@ export const refusalStopsWork: Invariant = (request) => {
   const shared = omitted.length === 0 ? guarded[0] : isBounded ? repeated.find(isAwaitedChange) : undefined;
   if (!shared) return [{ basis: 'refusalStops', path: main }];
   // A candidate goes on whether or not it leads, and a helper may count its attempts. Both still tell their callers.
-  if (main.lifetime === 'leadership' || (!isBounded && !isAwaitedChange(shared)))
+  // So does a hold that answers both requests through one function, as in `return Response.json(…)`.
+  const isAnswer =
+    main.lifetime === 'hold' && !repeated.includes(shared) && promiseUseOf(shared.site) === 'returned';
+  if (main.lifetime === 'leadership' || isAnswer || (!isBounded && !isAwaitedChange(shared)))
     return judgeWithoutWork(refusal, lock);
   return [{ gap: 'refusedRequestWorks', path: main, site: localSite(shared), excuses: EXCUSES }];
 };

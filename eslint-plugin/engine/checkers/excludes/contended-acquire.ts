@@ -74,6 +74,9 @@ export function checkContendedAcquire(lock: LockContext): void {
   if (takesOver) restOn('forcedChange');
   const damage = takesOver ? [] : changes;
   const works = worksWithoutLock(lock) && !acquiresLater(lock);
+  // On another path, a candidate may step down at once although it has won, and so behave as one that is refused.
+  if (lock.lifetime === 'leadership' && contended.skipsWork && !works)
+    lock.clear({ defect: 'uncheckedAcquire', site: blameSite(acquire, keyState.key) });
   const excuse = works ? findExcuseForWork(lock) : null;
   if (excuse) restOn(excuse);
   const isWorking = works && !excuse;

@@ -3,10 +3,12 @@ import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
 import { isSameRequest } from '../../classify/behaviour.js';
 import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { isRead } from '../../classify/stored-value.js';
+import { tracesWithKey } from '../../classify/trace-index.js';
 import { callStack, comparesToken, hasEffect, triesToRelease } from '../../explore/key-context.js';
 import { routeHandlerOf } from '../../interpreter/external-calls.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { derivesFrom, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
+import { patternOf, sharedPattern } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
 import { isProcessProperty, tokenSourcesOf, valueDefectOf } from '../spares-successor/token-sources.js';
@@ -41,8 +43,24 @@ export function isEndedLater(kept: Course, courses: readonly Course[], onKey: re
   };
   return (
     onKey.flatMap(listLaterReleases).some(isRequest) ||
+    isReleasedByOtherRoute(kept.path) ||
     kept.work.some((event) => passesOn(event, keyState.key) && passesOn(event, keyState.value))
   );
+}
+
+/** One function may register all routes. They then share a run, in which each route spells the key from its own request. */
+function isReleasedByOtherRoute({ keyState: { acquire, pattern }, traces }: KeyOnPath): boolean {
+  const [own, shared] = [routeHandlerOf(acquire.activation)?.fn, sharedPattern(pattern)];
+  if (!own || shared === null) return false;
+  return tracesWithKey(traces, pattern)
+    .flatMap(({ commands }) => commands)
+    .some(
+      ({ activation, effects }) =>
+        (routeHandlerOf(activation)?.fn ?? own) !== own &&
+        effects.some(
+          ({ attempted, key }) => attempted === 'delete' && sharedPattern(patternOf(key)) === shared,
+        ),
+    );
 }
 
 /** The closure or method that an acquire returns belongs to the same request. */

@@ -3,11 +3,14 @@ import { isHeartbeat } from '../../classify/behaviour.js';
 import { mutationsOf, type KeyOnPath } from '../../classify/key-on-path.js';
 import { callStack, entryOf, hasEffect } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
+import { somePart, type Value } from '../../interpreter/values.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
+import { lastName } from '../../syntax.js';
 import { makerOf } from '../spares-successor/token-sources.js';
 import { isMainLoop, runsInPool } from '../spares-successor/two-requests/concurrency.js';
+import { inputsOf } from '../spares-successor/two-requests/repeated-call.js';
 import type { Course } from './course.js';
 
 interface Paths {
@@ -23,7 +26,11 @@ export function isLeadership({ keyState }: KeyOnPath, { courses, kept, onKey }: 
     .flatMap(mutationsOf)
     .filter((use) => hasEffect(use, 'extend'));
   const [hasProcessId, hasOneKey] = [makerOf(keyState) === 'process', !dependsOnInput(key)];
-  if (hasProcessId && hasOneKey && renewals.some(({ command }) => isRenewedInTerms(acquire, command)))
+  if (
+    hasProcessId &&
+    !dependsOnResult(key) &&
+    renewals.some(({ command }) => isRenewedInTerms(acquire, command))
+  )
     return true;
   const isKeptAlive = hasProcessId && hasOneKey && renewals.some(isHeartbeat);
   if (isKeptAlive && courses.every(leavesTimerRunning)) return true;
@@ -33,8 +40,19 @@ export function isLeadership({ keyState }: KeyOnPath, { courses, kept, onKey }: 
   if ([pattern, ...callerNames(acquire)].some(isElectionName)) return true;
   const ownRenewals = renewals.filter(({ command }) => shareFunction(command, acquire));
   // The owner of a hold may come back to extend it too, but not from a timer.
-  return isKeptAlive || ownRenewals.some((use) => hasProcessId || hasOneKey || isHeartbeat(use));
+  return isKeptAlive || ownRenewals.some((use) => hasProcessId || hasOneKey || isSentByTimer(use.command));
 }
+
+const isSentByTimer = (command: Command): boolean =>
+  callStack(command).some(({ site }) => !!site && /^set(?:Interval|Timeout)$/.test(lastName(site)));
+
+/** A worker's loop takes the key of each job from a call. A leader's loop keeps to one key. */
+const dependsOnResult = (key: Value): boolean =>
+  somePart(
+    key,
+    (part) => part.kind === 'reply' || (part.kind === 'unknown' && part.origin === 'result'),
+    inputsOf,
+  );
 
 /** A section stops its renewals when its work is over. */
 function leavesTimerRunning({ path: { baselineTrace, keyState, uses } }: Course): boolean {

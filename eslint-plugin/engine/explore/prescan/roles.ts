@@ -84,7 +84,10 @@ export function roleOfCall(
 }
 
 /** Heuristic: a wrapper of EVAL under any name, as in `run(RELEASE, [key], [token])` and `execute(unlockScript, key, token)`. */
-function passesScript({ arguments: [script, ...operands] }: TSESTree.CallExpression): boolean {
+function passesScript(call: TSESTree.CallExpression): boolean {
+  const [script, ...operands] = call.arguments;
+  // `unlock.exec([key], [token])`
+  if (calledName(call) === 'exec' && script?.type === 'ArrayExpression' && operands.length === 1) return true;
   if (!script || operands.length < 2) return false;
   const [keys, args] = operands;
   return (

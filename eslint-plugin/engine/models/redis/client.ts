@@ -233,6 +233,8 @@ export class Clients {
     if (name === 'script' || name === 'scriptload') return () => this.scripts.load(args);
     // Untraced initialisation sends nothing, so that all runs number their commands alike.
     if (call.scope.run.hidden) return undefined;
+    const own = self && /^(?:exec|eval|evalsha)$/.test(name) && this.scripts.createdBy(self);
+    if (own) return () => this.run({ script: own, ...readKeys(args[0] ?? UNDEFINED, args.slice(1)) }, call);
     const script = this.scripts.named(method, self, call.scope);
     if (script) {
       const [first = UNDEFINED, ...rest] = args;

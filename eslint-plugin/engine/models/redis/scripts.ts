@@ -104,6 +104,11 @@ export class Scripts {
     return file && node && module.run.untraced(() => module.openFile(file).evaluate(node));
   }
 
+  /** The text of Upstash's `redis.createScript(text)`, whose methods take only the keys and the arguments. */
+  createdBy(script: Value): Value | undefined {
+    return script.kind === 'unknown' && script.name === 'createScript' ? script.from[1] : undefined;
+  }
+
   /** Implements SCRIPT LOAD, returning a symbolic hash. */
   load(args: readonly Value[]): Value {
     const text = args.at(-1) ?? constant('');
