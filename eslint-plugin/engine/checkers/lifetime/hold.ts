@@ -37,6 +37,7 @@ export function isEndedLater(kept: Course, courses: readonly Course[], onKey: re
   const rollbacks = courses.flatMap(({ release }) => (release ? callStack(release) : []));
   // The helper of a rollback is an entry too, but is no request unless another file calls it.
   const isRequest = (release: Command): boolean => {
+    if (isInClosureOf(keyState.acquire, release)) return false;
     const entry = callStack(release).findLast(({ fn }) => fn)?.fn;
     if (!entry || rollbacks.every(({ fn }) => fn !== entry)) return true;
     return !!referencesTo?.(entry)?.some((reference) => !contains(program, reference));
@@ -63,14 +64,13 @@ function isReleasedByOtherRoute({ keyState: { acquire, pattern }, traces }: KeyO
     );
 }
 
-/** The closure or method that an acquire returns belongs to the same request. */
 const listLaterReleases = ({ baselineTrace, keyState: { acquire }, uses }: KeyOnPath): Command[] =>
   uses
     .filter(triesToRelease)
     .map(({ command }) => command)
-    .filter((release) => acquire.number < 0 || !isSameRequest(release, acquire, baselineTrace))
-    .filter((release) => !acquire.activation.fn || acquire.number < 0 || !isInClosureOf(acquire, release));
+    .filter((release) => acquire.number < 0 || !isSameRequest(release, acquire, baselineTrace));
 
+/** The closure or method that an acquire returns belongs to the same request, even if it was run by itself. */
 const isInClosureOf = ({ activation: { fn } }: Command, release: Command): boolean =>
   callStack(release).some((call) => !!fn && !!call.fn && call.fn !== fn && contains(fn, call.fn));
 
