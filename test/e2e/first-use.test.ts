@@ -34,6 +34,7 @@ const LANGUAGES = [
   {
     locale: 'en',
     showRace: 'Show the race',
+    fixLock: 'Fix this lock',
     fixFile: 'Fix All in File',
     fixWorkspace: 'Fix All in Workspace',
     view: 'Redis Locks',
@@ -46,6 +47,7 @@ const LANGUAGES = [
   {
     locale: 'zh-cn',
     showRace: '显示竞态',
+    fixLock: '修复这把锁',
     fixFile: '修复文件中的所有问题',
     fixWorkspace: '修复工作区中的所有问题',
     view: 'Redis 锁',
@@ -59,7 +61,19 @@ const LANGUAGES = [
 
 describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
   'in $locale',
-  async ({ locale, showRace, fixFile, fixWorkspace, view, fix, planning, cancelled, fixed, left }) => {
+  async ({
+    locale,
+    showRace,
+    fixLock,
+    fixFile,
+    fixWorkspace,
+    view,
+    fix,
+    planning,
+    cancelled,
+    fixed,
+    left,
+  }) => {
     const vscode = await ownVscode({ locale });
     // The client and the compiler are installed one folder up, where npm leaves them alone.
     const outer = createProject(['typescript-7', '@types/node']);
@@ -152,6 +166,12 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       const saveUntilFixed = (count: number) =>
         workbench.saveAllUntil(`${count} fixed files`, () => countFixed() === count);
       const preview = page.locator('.bulk-edit-panel');
+      const undoFixes = async () => {
+        await workbench.openFile('backup.ts');
+        await page.keyboard.press('Control+Z');
+        await poll('the old text', async () => (await workbench.editorText()).includes('isHeld'));
+        await saveUntilFixed(0);
+      };
 
       await workbench.openFile('backup.ts');
       const hover = await workbench.openHover(9, 20);
@@ -173,10 +193,7 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       await preview.getByRole('button', { name: 'Apply' }).click();
       await page.locator('.tab.dirty').nth(2).waitFor();
       await saveUntilFixed(3);
-      await workbench.openFile('backup.ts');
-      await page.keyboard.press('Control+Z');
-      await poll('the old text', async () => (await workbench.editorText()).includes('isHeld'));
-      await saveUntilFixed(0);
+      await undoFixes();
       // VS Code has closed the helper's document behind its tab, so these findings are the scan's.
       await page
         .locator('.tab[data-resource-name="mutex.ts"] :is(.monaco-decoration-badge, [class*="itemBadge"])')
@@ -188,11 +205,18 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       await keepScreen('runtime');
       expect(git('ls-files', '--others', '--exclude-standard', 'vendor')).toMatch(/lockproof-[\d.]+tgz/);
       await preview.getByRole('button', { name: 'Apply' }).click();
-      await saveUntilFixed(2);
+      await saveUntilFixed(3);
       await clearNotifications();
       await workbench.webview.getByRole('heading', { name: fixed }).waitFor();
       await workbench.webview.locator('li.fixed', { hasText: "unlock('cron:backup', token)" }).waitFor();
       await keepScreen('replay');
+      await undoFixes();
+
+      await workbench.waitForSquiggle('error');
+      const titles = await workbench.openQuickFixes(9, 20);
+      await workbench.pickQuickFix(titles.find((title) => title.startsWith(fixLock)) ?? fixLock);
+      await preview.getByRole('button', { name: 'Apply' }).click();
+      await saveUntilFixed(2);
 
       await workbench.openFile('sweep.ts');
       await workbench.waitForSquiggle('error');
