@@ -1,6 +1,6 @@
 /** Ordinary ways to register several handlers in one file. */
 
-export interface Handler {
+interface Handler {
   readonly name: string;
   /** Its statements, which read the parameter `input`. */
   readonly body: string;
