@@ -1,8 +1,11 @@
 /** Compares the work of a request that holds a lock with that of a request which is refused it. */
+import { enclosingHandler } from '../../classify/behaviour.js';
 import { contentionPoint } from '../../explore/contended-run.js';
 import {
   callStack,
+  comparesToken,
   hasEffect,
+  hasSameCalls,
   isPartOfAcquire,
   stepIndexOf,
   usesOf,
@@ -24,7 +27,7 @@ export interface Refusal {
   readonly omitted: readonly Work[];
   /** The part of it that the refused request does too: the caller's callback, or the same call with the same arguments. */
   readonly repeated: readonly Work[];
-  /** True if the refused request repeats all that the holder does under the lock, however minor. */
+  /** True if the refused request repeats all that the holder does under the lock, however minor, or all up to its first renewal. */
   readonly isIgnored: boolean;
   /** What only the refused request does, apart from waiting for its next attempt. */
   readonly instead: readonly Work[];
@@ -55,9 +58,7 @@ export function compareWithRefusal(runs: Runs): Refusal | null {
   const isDone = (isSame: (other: Work) => boolean): boolean =>
     ofRefused.filter(isSame).length >= ofHolder.filter(isSame).length;
   const isOmitted = (work: Work): boolean => !isDone(({ target }) => target === work.target);
-  const isRepeated = (work: Work): boolean =>
-    !isOmitted(work) &&
-    isDone(({ id, site }) => id === work.id && (work.kind === 'callback' || site === work.site));
+  const isRepeated = (work: Work): boolean => !isOmitted(work) && isDone((other) => isSameCall(work, other));
   const visible = underLock.filter((work) => !work.isInBackground && isExternal(work));
   const lastAttempt =
     trace.commands.findLast(
@@ -69,12 +70,40 @@ export function compareWithRefusal(runs: Runs): Refusal | null {
     guarded,
     omitted: guarded.filter(isOmitted),
     repeated: guarded.filter(isRepeated),
-    isIgnored: visible.length > 0 && visible.every(isRepeated),
+    isIgnored:
+      (visible.length > 0 && visible.every(isRepeated)) || isRepeatedUntilRenewal(visible, ofRefused, runs),
     instead: ofRefused.filter(
       (work) =>
         isAwaitedChange(work) && [...ofHolder, ...waiting].every(({ target }) => target !== work.target),
     ),
   };
+}
+
+const isSameCall = (work: Work, { id, site }: Work): boolean =>
+  id === work.id && (work.kind === 'callback' || site === work.site);
+
+/** A renewal that compares the token stops a refused request too, but only after the work that comes before it. */
+function isRepeatedUntilRenewal(ofHolder: readonly Work[], ofRefused: readonly Work[], runs: Runs): boolean {
+  const { keyState, uses, contended } = runs;
+  const renewal = uses.find(
+    (use) =>
+      hasEffect(use, 'extend') &&
+      comparesToken(use.command) &&
+      enclosingHandler(use.command) === enclosingHandler(keyState.acquire),
+  )?.command;
+  const failed =
+    renewal &&
+    contended.trace.commands.find(
+      (other) => hasSameCalls(other, renewal) && other.effects.some(({ holder }) => holder === 'B'),
+    );
+  if (!renewal || !failed) return false;
+  const first = ofHolder.filter(({ start }) => start < renewal.eventIndex);
+  return (
+    first.length > 0 &&
+    first.every((work) =>
+      ofRefused.some((other) => other.start < failed.eventIndex && isSameCall(work, other)),
+    )
+  );
 }
 
 /** One step may run several jobs, of which only the one that receives the reply depends on this lock. Its helpers do no work. */
