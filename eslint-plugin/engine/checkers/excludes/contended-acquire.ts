@@ -30,6 +30,7 @@ import {
   isCalledExternally,
   isMethodOfReply,
   isTestedExternally,
+  isTestedInCallback,
   isWokenExternally,
   mayBeStopped,
   mayThrowPastRelease,
@@ -84,6 +85,7 @@ export function checkContendedAcquire(lock: LockContext): void {
   if (!isWorking && damage.length === 0 && !throwingRelease) return;
   if (
     isTestedExternally(lock) ||
+    isTestedInCallback(lock) ||
     testsWrappedOutcome(lock) ||
     (isWorking ? mayBeStopped(contended) : dependsOnGuess(lock, hasDefect)) ||
     (isWorking || throwingRelease ? passesReplyOn(contended) : mayThrowPastRelease(contended))

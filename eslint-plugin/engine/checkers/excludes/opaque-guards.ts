@@ -1,9 +1,10 @@
 /** Heuristics for unreadable code that may be what stops a refused request. */
+import { tracesWithKey } from '../../classify/trace-index.js';
 import { runContended, type ContendedRun } from '../../explore/contended-run.js';
-import { callStack, type KeyContext, type LockContext } from '../../explore/key-context.js';
+import { callStack, hasSameCalls, type KeyContext, type LockContext } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Branch, TraceEvent } from '../../interpreter/run.js';
-import { derivesFrom, type Value } from '../../interpreter/values.js';
+import { derivesFrom, isParameter, somePart, type Value } from '../../interpreter/values.js';
 import { isAcquireName } from '../../knowledge/vocabulary.js';
 import type { Command } from '../../models/redis/server.js';
 import { ancestorsOf, contains, functionName, type Node } from '../../syntax.js';
@@ -77,6 +78,34 @@ export function isTestedExternally({
       baselineTrace.run.branches.some((branch) => branch.id === id),
   );
 }
+
+/**
+ * True if external code gets the pending acquire, and a callback that it runs branches on its argument. That may be the reply, as in
+ * `from(acquire()).pipe(switchMap((isHeld) => …))`.
+ */
+export const isTestedInCallback = ({ keyState, traces }: LockContext): boolean =>
+  tracesWithKey(traces, keyState.pattern).some((trace) =>
+    trace.server.acquired.some(
+      ({ acquire }) => hasSameCalls(acquire, keyState.acquire) && branchesInCallback(trace, acquire),
+    ),
+  );
+
+function branchesInCallback({ events, run }: Trace, acquire: Command): boolean {
+  const given = events
+    .slice(acquire.eventIndex)
+    .flatMap(({ kind, self, values }) => (kind === 'call' ? [...values, ...(self ? [self] : [])] : []));
+  const callbacks = given.flatMap((value) => (value.kind === 'function' ? value.node : []));
+  return (
+    given.some((value) => somePart(value, ({ kind }) => kind === 'promise', sourcesOf)) &&
+    run.branches.some(
+      ({ site, condition }) =>
+        site && callbacks.some((fn) => contains(fn, site)) && somePart(condition, isParameter, sourcesOf),
+    )
+  );
+}
+
+const sourcesOf = (value: Value): readonly Value[] | null =>
+  value.kind === 'unknown' && !isParameter(value) ? value.from : null;
 
 /** True if a condition on the reply could not be evaluated, as in `reply.equalsIgnoreCase("ok")`. The program does test it. */
 export const hasOpaqueTest = (command: Command, trace: Trace): boolean =>
