@@ -98,7 +98,7 @@ export async function ship(id) {
   }
 }`,
     },
-    'wrong otherDialect',
+    'wrong optionsUnsure otherDialect',
   ],
   [
     'a token that another file binds',
