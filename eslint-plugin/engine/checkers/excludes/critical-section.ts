@@ -2,7 +2,12 @@
 import { enclosingHandler, isSameRequest } from '../../classify/behaviour.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
 import { eventIds } from '../../explore/contended-run.js';
-import { comparesToken, isPartOfAcquire, type LockContext } from '../../explore/key-context.js';
+import {
+  comparesToken,
+  isPartOfAcquire,
+  triesToRelease,
+  type LockContext,
+} from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import { callsReturningReply } from '../../explore/reply-flow.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
@@ -29,9 +34,13 @@ const sendsMoreCommands = ({ keyState, contended }: LockContext): boolean =>
     ({ kind, scope }) => kind === 'command' && enclosingHandler(scope) === enclosingHandler(keyState.acquire),
   );
 
+/** A helper that only starts a heartbeat still leaves the work and the release to its caller. */
 const releasesInRequest = ({ baselineTrace, keyState, uses }: LockContext): boolean =>
   uses.some(
-    (use) => !isPartOfAcquire(use, keyState) && isSameRequest(use.command, keyState.acquire, baselineTrace),
+    (use) =>
+      !isPartOfAcquire(use, keyState) &&
+      (triesToRelease(use) || !use.command.activation.background) &&
+      isSameRequest(use.command, keyState.acquire, baselineTrace),
   );
 
 /** True if the two requests return or store something else, so that the caller can tell them apart. */
