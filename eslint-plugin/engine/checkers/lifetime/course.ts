@@ -15,6 +15,8 @@ export interface Course {
   readonly release: Command | undefined;
   /** Its external calls and its commands on other keys, from the acquire to the release or the end. */
   readonly work: readonly TraceEvent[];
+  /** The same, after the release. */
+  readonly rest: readonly TraceEvent[];
   readonly hasFailed: boolean;
 }
 
@@ -37,10 +39,13 @@ export function describeCourse(path: KeyOnPath): Course {
       .filter(({ effects }) => effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey))
       .map(({ eventIndex }) => events[eventIndex]),
   );
-  const work = events
-    .slice(acquire.eventIndex + 1, release?.eventIndex ?? step?.events[1])
-    .filter((event) => (event.kind === 'call' || event.kind === 'command') && !onKey.has(event));
-  return { path, release, work, hasFailed: !!plan.failingCall || !!step?.threw };
+  const listWork = (from: number, to: number | undefined): TraceEvent[] =>
+    events
+      .slice(from + 1, to)
+      .filter((event) => (event.kind === 'call' || event.kind === 'command') && !onKey.has(event));
+  const work = listWork(acquire.eventIndex, release?.eventIndex ?? step?.events[1]);
+  const rest = release ? listWork(release.eventIndex, step?.events[1]) : [];
+  return { path, release, work, rest, hasFailed: !!plan.failingCall || !!step?.threw };
 }
 
 const missesWithToken = (command: Command, { value }: KeyState): boolean =>
@@ -64,7 +69,10 @@ export function findKeepingCourse(courses: readonly Course[]): Course | undefine
 
 /** A rollback follows a failure, comes before the end of the work, or depends on its result, as in `if (!row) await release()`. */
 function isRollback(course: Course, kept: Course): boolean {
-  const [done, whole] = [countWork(course), countWork(kept)];
+  // What the request does either way, as after an early `return` from the function that locks, is not the work that it keeps the key for.
+  const isOwn = ({ site }: TraceEvent): boolean =>
+    course.work.some((each) => each.site === site) || course.rest.every((each) => each.site !== site);
+  const [done, whole] = [countWork(course), countWork({ work: kept.work.filter(isOwn) })];
   return course.hasFailed || done < whole || (done === whole && releasesOnCondition(course));
 }
 
@@ -80,4 +88,4 @@ const releasesOnCondition = ({ path: { baselineTrace, keyState }, release }: Cou
   });
 
 /** Counts call sites, so that a retry or a longer loop is not more work. */
-const countWork = ({ work }: Course): number => new Set(work.map(({ site }) => site)).size;
+const countWork = ({ work }: Pick<Course, 'work'>): number => new Set(work.map(({ site }) => site)).size;
