@@ -2,7 +2,7 @@
 import { listGuardedReleases, offersStoredValue } from '../checkers/releases/other-value.js';
 import type { Section } from '../checkers/section/section.js';
 import { findRepeatedCall } from '../checkers/spares-successor/two-requests/repeated-call.js';
-import { isSameRequest } from '../classify/behaviour.js';
+import { isSameRequest, runsAtExit } from '../classify/behaviour.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
 import { hasEffect, initialValue, stepIndexOf } from '../explore/key-context.js';
 import { keyOfRequest } from '../explore/overlap.js';
@@ -13,7 +13,7 @@ import type { Command } from '../models/redis/server.js';
 import { isRepeated, type Invariant, type Outcome } from './invariant.js';
 
 export const releaseRemovesKey: Invariant = ({ main, paths }) => {
-  const failed = main.release ? undefined : findFailedRelease(main);
+  const failed = main.release && !runsAtExit(main.release) ? undefined : findFailedRelease(main);
   return [
     ...paths.flatMap(judgeRelease),
     ...(failed ? [{ gap: 'releaseFailed' as const, path: main, site: localSite(failed) }] : []),

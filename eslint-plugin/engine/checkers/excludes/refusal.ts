@@ -1,5 +1,5 @@
 /** Compares the work of a request that holds a lock with that of a request which is refused it. */
-import { enclosingHandler } from '../../classify/behaviour.js';
+import { enclosingHandler, runsAtExit } from '../../classify/behaviour.js';
 import { contentionPoint } from '../../explore/contended-run.js';
 import {
   callStack,
@@ -113,7 +113,7 @@ function selectOwn(work: readonly Work[], { baselineTrace, keyState, uses, conte
   const later = uses
     .filter((use) => hasEffect(use, 'delete', 'extend', 'miss') && !isPartOfAcquire(use, keyState))
     .map(({ command }) => command)
-    .filter((command) => stepIndexOf(baselineTrace, command) === step);
+    .filter((command) => stepIndexOf(baselineTrace, command) === step && !runsAtExit(command));
   const release = later.findLast(({ effects }) => effects.every(({ kind }) => kind !== 'extend'));
   const owner = (release && commonCall(acquire, release)) ?? findReplyConsumer(acquire, contended.trace);
   const isOwn = (each: Work): boolean => !isInHelper(each, owner, [acquire, ...later]);

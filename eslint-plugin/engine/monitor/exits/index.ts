@@ -5,11 +5,19 @@ import { isAcquiredInside } from '../../checkers/protection/nested-acquire.js';
 import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.js';
 import { locateEvent, siteIn, type Section } from '../../checkers/section/section.js';
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
+import { runsAtExit } from '../../classify/behaviour.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
 import { runContended } from '../../explore/contended-run.js';
 import { catchAround } from '../../explore/failures.js';
-import { hasEffect, hasSameCalls, initialValue, recordsResult } from '../../explore/key-context.js';
+import {
+  hasEffect,
+  hasSameCalls,
+  initialValue,
+  recordsResult,
+  usesOf,
+  type KeyUse,
+} from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
@@ -56,7 +64,7 @@ const listKnownRuns = (path: Section, neighbours: readonly Section[]): Trace[] =
 ];
 
 function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outcome[] {
-  const held = trace && findKeyStillHeld(trace, path.keyState);
+  const held = trace && findKeyStillHeld(trace, path);
   if (exit && (!trace || (held && trace.run.isTruncated)))
     return [{ gap: 'exitNotFollowed', path, site: localSiteOf(exit, path) }];
   if (!trace || !held || trace.run.exit || (trace.stopped && !exit)) return [];
@@ -72,13 +80,21 @@ function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outco
   return [{ gap: 'endsHeld', path, site, report: describeEarlyExit(statement, trace, path) }];
 }
 
-const findKeyStillHeld = ({ server }: Trace, { acquire, symbolicKey }: KeyState): KeyState | undefined =>
-  server.keyStates.find(
-    (keyState) =>
-      keyState.holder === 'A' &&
-      keyState.symbolicKey === symbolicKey &&
-      keyState.acquire.site === acquire.site,
+/** A hook that frees all locks when the process ends does not stand in for the release of a request. */
+const isOwnRelease = (use: KeyUse, { release }: Section): boolean =>
+  hasEffect(use, 'delete') && (!runsAtExit(use.command) || (!!release && runsAtExit(release)));
+
+function findKeyStillHeld(trace: Trace, path: Section): KeyState | undefined {
+  const { keyStates, acquired } = trace.server;
+  const isFreedTooLate = (held: KeyState): boolean =>
+    usesOf(trace, held).some((use) => hasEffect(use, 'delete') && !isOwnRelease(use, path));
+  return [...keyStates, ...acquired.filter(isFreedTooLate)].find(
+    ({ holder, symbolicKey, acquire }) =>
+      holder === 'A' &&
+      symbolicKey === path.keyState.symbolicKey &&
+      acquire.site === path.keyState.acquire.site,
   );
+}
 
 const MAX_FAILING_CALLS = 4;
 
@@ -109,7 +125,7 @@ function judgeFailure(call: TraceEvent, path: Section, isOfOtherFile: boolean): 
   const failed = replayWithFailure(path, call);
   if (!failed || failed.baselineTrace.stopped) return [];
   const { baselineTrace: trace, uses } = failed;
-  if (!trace.run.exit && uses.some((use) => hasEffect(use, 'delete'))) return [];
+  if (!trace.run.exit && uses.some((use) => isOwnRelease(use, path))) return [];
   const basis = trace.run.exit ? null : explainKeptKeyAfterFailure(failed, path);
   if (basis) return [{ basis, path }];
   const release = findFailedRelease(failed);
