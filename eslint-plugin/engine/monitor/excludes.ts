@@ -1,5 +1,6 @@
 /** It excludes other requests: the work ends while the key is held, and a refused request does none of it. */
 import { isStoppedByAccident } from '../checkers/excludes/accidental-stop.js';
+import { fallsBackAfterCacheMiss } from '../checkers/excludes/cache-fallback.js';
 import {
   compareWithRefusal,
   isAwaitedChange,
@@ -134,6 +135,7 @@ export const refusalStopsWork: Invariant = (request) => {
     main.lifetime === 'hold' && !repeated.includes(shared) && promiseUseOf(shared.site) === 'returned';
   if (main.lifetime === 'leadership' || isAnswer || (!isBounded && !isAwaitedChange(shared)))
     return judgeWithoutWork(refusal, lock);
+  if (fallsBackAfterCacheMiss(lock)) return [{ basis: 'fallbackIntended', path: main }];
   return [{ gap: 'refusedRequestWorks', path: main, site: localSite(shared), excuses: EXCUSES }];
 };
 
