@@ -30,8 +30,8 @@ import { mayReplaceClient } from '../tests/index.js';
 import { describeReader } from '../../../project/description/uses/readers.js';
 import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.js';
 import type { Search } from '../../../project/description/sites/callers.js';
-import { carryExisting } from './route/existing.js';
-import { carryInField } from './route/field.js';
+import { carryExisting } from './token/existing.js';
+import { carryInField } from './token/field.js';
 import { isValueOfInstance } from '../../../project/description/sites/instance.js';
 import {
   matchAllRequests,
@@ -43,7 +43,7 @@ import {
 import { mayGoInSteps, worksInOneFile, writeFirstStep } from './move/first-step.js';
 import { findTokenInput } from './move/required.js';
 import { branchOnToken } from './move/token-branch.js';
-import { roleOutsideFix, selectSites } from './route/selection.js';
+import { roleOutsideFix, selectSites } from './token/selection.js';
 import { sharesValue } from '../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
 import {

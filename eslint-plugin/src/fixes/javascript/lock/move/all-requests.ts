@@ -23,7 +23,7 @@ import { lazy } from '../../../../support/once.js';
 import type { Node } from '../../../../support/types.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
 import { checkSignatures, type SignatureChange } from '../../signature/change.js';
-import { matchDeclaration } from '../route/declaration.js';
+import { matchDeclaration } from '../token/declaration.js';
 import { isInFallback, type Tightening } from '../tighten/match.js';
 import { writeTightening } from '../tighten/write.js';
 import { isReturned, TokenPlan, type ValueNeeds } from '../token.js';

@@ -39,7 +39,7 @@ import {
   TOKEN_NAMES,
   writeDeclaration,
   type TokenDeclaration,
-} from '../route/declaration.js';
+} from '../token/declaration.js';
 import { receivesHandle } from '../../../../project/description/sites/same-key.js';
 import { chainOf, isAcquire, type Site } from '../../../../project/description/sites/index.js';
 import { assertTakesToken } from '../stored-value.js';

@@ -11,7 +11,7 @@ import { once } from '../../../../support/once.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import type { CommandForm } from '../match/command.js';
-import type { TokenDeclaration } from '../route/declaration.js';
+import type { TokenDeclaration } from '../token/declaration.js';
 import type { HeldToken } from './held-token.js';
 import type { ExistingInput, InputFinder } from './inputs.js';
 import type { ReturnedToken } from './result.js';

@@ -21,7 +21,7 @@ import { serialisedOperandOf } from '../../../../project/description/uses/generi
 import { doubtsOf, matchCommand, type CommandForm } from '../match/command.js';
 import { matchRefusedCallers, type RefusedCaller } from '../match/held.js';
 import { findRepeatedRelease } from '../match/repeated-release.js';
-import { matchDeclaration } from '../route/declaration.js';
+import { matchDeclaration } from '../token/declaration.js';
 import { leavesLockHeld } from '../../../../project/description/sites/requests.js';
 import {
   hasSameKey,

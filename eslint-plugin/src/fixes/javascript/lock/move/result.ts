@@ -32,7 +32,7 @@ import { hasSameKey } from '../../../../project/description/sites/same-key.js';
 import type { Declaration } from '../../signature/write.js';
 import { redescribeResult } from '../../text/comments.js';
 import type { ResultBinding } from '../result-binding.js';
-import { TOKEN_NAMES } from '../route/declaration.js';
+import { TOKEN_NAMES } from '../token/declaration.js';
 import { isRecord, type TokenPlan } from '../token.js';
 import type { NameToken, TokenSource } from './match.js';
 import { findTokenInput } from './required.js';

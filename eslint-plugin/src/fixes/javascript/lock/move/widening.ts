@@ -31,7 +31,7 @@ import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/var
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { familyOf, rivalsOf } from '../../../../project/description/sites/callers.js';
-import { TOKEN_NAMES } from '../route/declaration.js';
+import { TOKEN_NAMES } from '../token/declaration.js';
 import { describeDependents, takesAnyCount } from '../../signature/dependents.js';
 import { findOwnShape, type Shape } from '../../signature/shapes.js';
 

@@ -33,7 +33,7 @@ import {
   replaceOperand,
 } from '../../text/edits.js';
 import { bindResult } from '../result-binding.js';
-import { TOKEN_NAMES, writeDeclaration } from '../route/declaration.js';
+import { TOKEN_NAMES, writeDeclaration } from '../token/declaration.js';
 import { addMarker } from '../tighten/marker.js';
 import { existingRef, stringRef, type TokenPlan, type TokenRef } from '../token.js';
 import { writeHeldToken } from './held-token.js';
