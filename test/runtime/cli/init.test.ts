@@ -1,8 +1,8 @@
 /** `lockproof init` adds the rules to the ESLint configuration of a project, in its style. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, promises, readFileSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'eslint-plugin-lockproof/project';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { apply, listChangedLines } from '../../../runtime/src/cli/init/edits.js';
 import { addToEslintrc } from '../../../runtime/src/cli/init/eslintrc.js';
 import { addToFlat } from '../../../runtime/src/cli/init/flat.js';
@@ -189,11 +189,27 @@ test.each([
   ['ignores it', "export default [{ ignores: ['src/'] }];\n", ['ci']],
 ])('a project with TypeScript, whose configuration %s', async (_name, config, names) => {
   const folder = project(PACKAGES, { 'eslint.config.js': config, 'src/a.ts': WRONG });
-  expect(await lockproofHere(['init', '--ci', '--yes'], { cwd: folder })).toMatchObject({
-    code: 0,
-    stderr: '',
-  });
+  const { code, stderr } = await lockproofHere(['init', '--ci', '--yes'], { cwd: folder });
+  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
   expect(readFileSync(join(folder, 'eslint.config.js'), 'utf8').match(/(?<=configs\.)\w+/g)).toEqual(names);
+});
+
+test('the new configuration is loaded although it is written in the same tick as the old one', async () => {
+  const folder = project(PACKAGES, { 'eslint.config.js': 'export default [];\n', 'src/a.js': WRONG });
+  // ESLint sees a file system whose clock stands at this tick.
+  const tick = new Date(Date.now() + 3_600_000);
+  utimesSync(join(folder, 'eslint.config.js'), tick, tick);
+  const stat = vi.spyOn(promises, 'stat').mockImplementation((path) => {
+    const stats = statSync(path);
+    if (stats.mtime < tick) stats.mtime = tick;
+    return Promise.resolve(stats);
+  });
+  onTestFinished(() => {
+    stat.mockRestore();
+  });
+  const { code, stderr } = await lockproofHere(['init', '--yes'], { cwd: folder });
+  expect(stat).toHaveBeenCalledWith(expect.stringContaining('eslint.config.js'));
+  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
 });
 
 test.each([

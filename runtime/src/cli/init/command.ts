@@ -1,5 +1,5 @@
 /** `lockproof init`: configures the rules, makes the runtime a production dependency, and runs the first check. */
-import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Discovery } from '../check/discover.js';
 import { planManifest, writeReplacements } from '../check/fix-plan.js';
@@ -132,13 +132,24 @@ async function writeConfig(
   { path, eslint, before, after }: ConfigPlan,
   texts: Texts,
 ): Promise<string | null> {
-  if (after !== null) writeFileSync(path, after);
+  if (after !== null) writeWithLaterTime(path, after);
   if (!eslint) return null;
   const error = await findLoadError(eslint.kind, texts, 'lockproof/no-blind-release');
   if (error === null) return null;
   if (before === null) rmSync(path);
-  else writeFileSync(path, before);
+  else writeWithLaterTime(path, before);
   return `${texts.init.rejected(error)} ${texts.init.byHand[eslint.kind](relativePath(path), eslint.plugin, eslint.preset)}`;
+}
+
+/** The coarsest step in which a common file system, FAT, counts modification times. */
+const TIME_STEP_MS = 2000;
+
+/** ESLint loads a configuration again only if its modification time has changed, which two quick writes do not ensure. */
+function writeWithLaterTime(path: string, text: string): void {
+  const previous = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  writeFileSync(path, text);
+  const earliest = new Date(previous + TIME_STEP_MS);
+  if (earliest > new Date()) utimesSync(path, earliest, earliest);
 }
 
 /** @param rule must be enabled by the configuration */
