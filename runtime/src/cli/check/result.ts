@@ -33,10 +33,19 @@ export interface ReportedFinding extends Finding {
   /** The text of the finding's range. */
   readonly expression: string;
   /** Null until it is planned. Only the text output leaves some fixes unplanned. */
-  readonly fix: FixDescription | { readonly kind: 'declined'; readonly reason: string } | null;
+  readonly fix: FixDescription | DeclinedFix | null;
 }
 
-export interface AppliedFix extends FixDescription, Pick<Finding, 'path' | 'line' | 'rule'> {}
+interface DeclinedFix {
+  readonly kind: 'declined';
+  /** The planner's name for the reason. */
+  readonly id?: string;
+  readonly reason: string;
+}
+
+export interface AppliedFix extends FixDescription, Pick<Finding, 'path' | 'line' | 'rule'> {
+  readonly keyPattern?: string | null;
+}
 
 export interface FixPlan {
   readonly fixes: readonly AppliedFix[];
