@@ -28,14 +28,15 @@ export { blameSite, localSite } from './explore/sites.js';
 export type { CrossFileFacts, Host, Trace } from './explore/trace.js';
 export type { SourceFile } from './interpreter/files.js';
 export { BASES, type Basis, type BasisName } from './knowledge/basis.js';
-export {
-  OBLIGATION_NAMES,
-  obligationRefutedBy,
-  OBLIGATIONS,
-  type Obligation,
-} from './knowledge/obligations.js';
+export { OBLIGATION_NAMES, OBLIGATIONS, type Obligation } from './knowledge/obligations.js';
 export { isWrittenAsRaw } from './knowledge/command-aliases.js';
-export { hasTrait, isTokenDefect, TOKEN_DEFECTS, type Defect } from './knowledge/defects.js';
+export {
+  hasTrait,
+  isTokenDefect,
+  obligationRefutedBy,
+  TOKEN_DEFECTS,
+  type Defect,
+} from './knowledge/defects.js';
 export { isConstructedWithKey, isLibrary, replacementMethod } from './knowledge/libraries.js';
 export { isGenericName } from './knowledge/vocabulary.js';
 export type { ProjectNames } from './models/index.js';

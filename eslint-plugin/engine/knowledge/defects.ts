@@ -1,5 +1,6 @@
 /** The kinds of lock defect that the checkers report. */
 import type { Node } from '../syntax.js';
+import type { Obligation } from './obligations.js';
 
 type Trait =
   /** A release cannot tell A's lock from B's, or is not sent. */
@@ -13,86 +14,106 @@ type Trait =
   /** The fix of another defect may uncover it, or it depends on which paths were explored. It fails no fix. */
   | 'followUp';
 
+interface DefectSpec {
+  /** Null for a defect that leaves all five obligations intact, such as a stale read. */
+  readonly refutes: Obligation | null;
+  readonly traits: readonly Trait[];
+}
+
 /** Named as the messages of the rules are. */
 const DEFECTS = {
-  abandonedWait: ['keepsExclusion', 'followUp'],
-  blindDelete: ['ofCommand'],
-  blindRenew: ['ofCommand'],
-  businessValue: ['token'],
-  cancellableRelease: ['followUp'],
-  cannotFail: [],
-  checkThenSet: [],
-  clearedExpiry: [],
-  compareInClient: ['ofCommand'],
-  compareThenRenew: ['ofCommand'],
-  deafLoop: ['keepsExclusion', 'followUp'],
-  deleteAfterLost: [],
-  droppedRenewal: ['followUp'],
-  endlessRenewal: [],
-  errorCountsAsAcquired: ['ofSection', 'followUp'],
-  exitsLocked: ['keepsExclusion', 'followUp'],
-  failingRelease: ['ofSection', 'keepsExclusion', 'followUp'],
-  fixedValue: ['token'],
-  floatingRelease: ['keepsExclusion', 'followUp'],
-  handWritten: ['followUp'],
-  invertedCheck: [],
-  invertedReply: [],
-  leavesLocked: ['keepsExclusion', 'followUp'],
-  lockOrder: ['followUp'],
-  loggedToken: ['keepsExclusion', 'followUp'],
-  lostRelease: ['token'],
-  missingExpiry: [],
-  missingMethod: [],
-  nestedAcquire: [],
-  neverReleased: ['keepsExclusion', 'followUp'],
-  neverSent: [],
-  nonAtomicExpiry: [],
-  otherKeyReleased: ['keepsExclusion', 'followUp'],
-  otherValueCompared: ['keepsExclusion'],
-  outdatedLock: [],
-  privateKey: ['followUp'],
-  purgedLock: ['followUp'],
-  refusedTtl: ['followUp'],
-  rejectingRelease: ['ofSection', 'followUp'],
-  releaseBeforeCommit: ['followUp'],
-  releaseByNonHolder: [],
-  releasedTwice: [],
-  releaseOfNothing: [],
-  releaseWithoutAcquire: [],
-  setWithoutNx: [],
-  sharedSlot: ['token'],
-  sharedToken: ['token'],
-  sharedWatch: [],
-  staleRead: ['followUp'],
-  swallowedLoss: [],
-  throwsLocked: ['keepsExclusion', 'followUp'],
-  timestampTtl: ['keepsExclusion', 'followUp'],
-  unawaitedWork: [],
-  uncheckedAcquire: [],
-  uncheckedRelease: ['ofCommand', 'keepsExclusion', 'followUp'],
-  unguardedScript: [],
-  unguardedWrite: ['ofSection', 'keepsExclusion', 'followUp'],
-  unrenewedLease: ['ofSection', 'keepsExclusion', 'followUp'],
-  waitExceedsTtl: ['followUp'],
-  weakToken: ['token'],
-  workOutsideLock: [],
-  wrongUnit: ['keepsExclusion', 'followUp'],
-} as const satisfies Record<string, readonly Trait[]>;
+  abandonedWait: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
+  blindDelete: { refutes: 'sparesSuccessor', traits: ['ofCommand'] },
+  blindRenew: { refutes: 'sparesSuccessor', traits: ['ofCommand'] },
+  businessValue: { refutes: 'sparesSuccessor', traits: ['token'] },
+  cancellableRelease: { refutes: null, traits: ['followUp'] },
+  cannotFail: { refutes: 'excludes', traits: [] },
+  checkThenSet: { refutes: 'excludes', traits: [] },
+  clearedExpiry: { refutes: 'ends', traits: [] },
+  compareInClient: { refutes: 'sparesSuccessor', traits: ['ofCommand'] },
+  compareThenRenew: { refutes: 'sparesSuccessor', traits: ['ofCommand'] },
+  deafLoop: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
+  deleteAfterLost: { refutes: 'sparesSuccessor', traits: [] },
+  droppedRenewal: { refutes: null, traits: ['followUp'] },
+  endlessRenewal: { refutes: 'ends', traits: [] },
+  errorCountsAsAcquired: { refutes: null, traits: ['ofSection', 'followUp'] },
+  exitsLocked: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
+  failingRelease: { refutes: null, traits: ['ofSection', 'keepsExclusion', 'followUp'] },
+  fixedValue: { refutes: 'sparesSuccessor', traits: ['token'] },
+  floatingRelease: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
+  handWritten: { refutes: null, traits: ['followUp'] },
+  invertedCheck: { refutes: 'excludes', traits: [] },
+  invertedReply: { refutes: 'excludes', traits: [] },
+  leavesLocked: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
+  lockOrder: { refutes: null, traits: ['followUp'] },
+  loggedToken: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
+  lostRelease: { refutes: 'releases', traits: ['token'] },
+  missingExpiry: { refutes: 'ends', traits: [] },
+  missingMethod: { refutes: 'releases', traits: [] },
+  nestedAcquire: { refutes: null, traits: [] },
+  neverReleased: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
+  neverSent: { refutes: 'releases', traits: [] },
+  nonAtomicExpiry: { refutes: 'ends', traits: [] },
+  otherKeyReleased: { refutes: 'releases', traits: ['keepsExclusion', 'followUp'] },
+  otherValueCompared: { refutes: 'releases', traits: ['keepsExclusion'] },
+  outdatedLock: { refutes: 'releases', traits: [] },
+  privateKey: { refutes: 'excludes', traits: ['followUp'] },
+  purgedLock: { refutes: 'excludes', traits: ['followUp'] },
+  refusedTtl: { refutes: 'ends', traits: ['followUp'] },
+  rejectingRelease: { refutes: null, traits: ['ofSection', 'followUp'] },
+  releaseBeforeCommit: { refutes: null, traits: ['followUp'] },
+  releaseByNonHolder: { refutes: 'sparesSuccessor', traits: [] },
+  releasedTwice: { refutes: 'sparesSuccessor', traits: [] },
+  releaseOfNothing: { refutes: null, traits: [] },
+  releaseWithoutAcquire: { refutes: 'sparesSuccessor', traits: [] },
+  setWithoutNx: { refutes: 'excludes', traits: [] },
+  sharedSlot: { refutes: 'sparesSuccessor', traits: ['token'] },
+  sharedToken: { refutes: 'sparesSuccessor', traits: ['token'] },
+  sharedWatch: { refutes: 'sparesSuccessor', traits: [] },
+  staleRead: { refutes: null, traits: ['followUp'] },
+  swallowedLoss: { refutes: null, traits: [] },
+  throwsLocked: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
+  timestampTtl: { refutes: 'ends', traits: ['keepsExclusion', 'followUp'] },
+  unawaitedWork: { refutes: 'excludes', traits: [] },
+  uncheckedAcquire: { refutes: 'excludes', traits: [] },
+  uncheckedRelease: { refutes: null, traits: ['ofCommand', 'keepsExclusion', 'followUp'] },
+  unguardedScript: { refutes: 'sparesSuccessor', traits: [] },
+  unguardedWrite: { refutes: null, traits: ['ofSection', 'keepsExclusion', 'followUp'] },
+  unrenewedLease: { refutes: null, traits: ['ofSection', 'keepsExclusion', 'followUp'] },
+  waitExceedsTtl: { refutes: null, traits: ['followUp'] },
+  weakToken: { refutes: 'sparesSuccessor', traits: ['token'] },
+  workOutsideLock: { refutes: 'excludes', traits: [] },
+  wrongUnit: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
+} as const satisfies Record<string, DefectSpec>;
 
 export type Defect = keyof typeof DEFECTS;
 
 type DefectWith<T extends Trait> = {
-  [D in Defect]: T extends (typeof DEFECTS)[D][number] ? D : never;
+  [D in Defect]: T extends (typeof DEFECTS)[D]['traits'][number] ? D : never;
 }[Defect];
 
-const TRAITS = new Map<string, readonly Trait[]>(Object.entries(DEFECTS));
+const SPECS = new Map<string, DefectSpec>(Object.entries(DEFECTS));
 
 /** False for a message that only a rule reports. */
 export const hasTrait = (messageId: string, trait: Trait): boolean =>
-  !!TRAITS.get(messageId)?.includes(trait);
+  !!SPECS.get(messageId)?.traits.includes(trait);
 
 export const defectsWith = <T extends Trait>(trait: T): DefectWith<T>[] =>
-  [...TRAITS.keys()].filter((defect): defect is DefectWith<T> => hasTrait(defect, trait));
+  [...SPECS.keys()].filter((defect): defect is DefectWith<T> => hasTrait(defect, trait));
+
+/** The messages that a rule reports from the syntax, without a run, and that refute an obligation. */
+const REFUTED_BY_RULE = new Map<string, Obligation>([
+  ['builtKey', 'sparesSuccessor'],
+  ['earlyRelease', 'excludes'],
+  ['missingArgument', 'releases'],
+  ['otherScriptKeys', 'releases'],
+  ['syntax', 'releases'],
+  ['undefinedVariable', 'releases'],
+]);
+
+/** Undefined for a finding about the work under a lock, such as a stale read. */
+export const obligationRefutedBy = (messageId: string): Obligation | undefined =>
+  SPECS.get(messageId)?.refutes ?? REFUTED_BY_RULE.get(messageId);
 
 export const TOKEN_DEFECTS = defectsWith('token');
 

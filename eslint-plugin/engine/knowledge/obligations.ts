@@ -1,5 +1,4 @@
 /** What a lock has to show before it passes. Each basis, gap and finding bears on some of these. */
-import type { Defect } from './defects.js';
 
 interface Text {
   readonly en: string;
@@ -14,13 +13,7 @@ interface ObligationSpec {
   readonly unseen: Text;
   /** The change of the code that lets a run show it. */
   readonly remedy: Text;
-  /** The defects and message ids that refute it. */
-  readonly refutedBy: readonly (Defect | MessageOfRule)[];
 }
-
-/** The messages that a rule reports from the syntax, without a run. */
-type MessageOfRule =
-  'builtKey' | 'earlyRelease' | 'missingArgument' | 'otherScriptKeys' | 'syntax' | 'undefinedVariable';
 
 export type Obligation = 'excludes' | 'ends' | 'releases' | 'exits' | 'sparesSuccessor';
 
@@ -37,19 +30,6 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
       en: 'Test the result of the acquire, and leave before the work if it was refused',
       zh: '请判断加锁的结果，失败时在执行业务之前退出',
     },
-    refutedBy: [
-      'cannotFail',
-      'checkThenSet',
-      'earlyRelease',
-      'invertedCheck',
-      'invertedReply',
-      'privateKey',
-      'purgedLock',
-      'setWithoutNx',
-      'unawaitedWork',
-      'uncheckedAcquire',
-      'workOutsideLock',
-    ],
   },
   ends: {
     title: { en: 'It ends if its holder dies', zh: '持有者崩溃后会过期' },
@@ -59,14 +39,6 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
       en: 'Give the SET a TTL, and write its options in the call itself',
       zh: '请给 SET 加上 TTL，并把选项直接写在调用中',
     },
-    refutedBy: [
-      'clearedExpiry',
-      'endlessRenewal',
-      'missingExpiry',
-      'nonAtomicExpiry',
-      'refusedTtl',
-      'timestampTtl',
-    ],
   },
   releases: {
     title: { en: 'Its own release succeeds', zh: '自己的释放能成功' },
@@ -79,18 +51,6 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
       en: 'Pass the release the same variables for the key and the token as the acquire',
       zh: '请让释放和加锁使用同一个键变量和同一个令牌变量',
     },
-    refutedBy: [
-      'lostRelease',
-      'missingArgument',
-      'missingMethod',
-      'neverSent',
-      'otherKeyReleased',
-      'otherScriptKeys',
-      'otherValueCompared',
-      'outdatedLock',
-      'syntax',
-      'undefinedVariable',
-    ],
   },
   exits: {
     title: { en: 'Every exit releases it', zh: '每条退出路径都会释放' },
@@ -103,7 +63,6 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
       en: 'Start a `try` directly after the acquire. Release in its `finally`, or only in its `catch` if a later request releases the lock',
       zh: '请在加锁之后紧接着开始 `try`，并在它的 `finally` 中释放锁；如果由之后的请求释放，则只在 `catch` 中释放',
     },
-    refutedBy: ['abandonedWait', 'exitsLocked', 'leavesLocked', 'neverReleased', 'throwsLocked'],
   },
   sparesSuccessor: {
     title: { en: 'It spares the next holder', zh: '不会破坏下一个持有者的锁' },
@@ -119,29 +78,7 @@ export const OBLIGATIONS: Readonly<Record<Obligation, ObligationSpec>> = {
       en: 'Make a random token for each acquire, and change the key only in a script that compares it',
       zh: '请为每次加锁生成随机令牌，并且只在比较该令牌的脚本中修改这个键',
     },
-    refutedBy: [
-      'blindDelete',
-      'blindRenew',
-      'builtKey',
-      'businessValue',
-      'compareInClient',
-      'compareThenRenew',
-      'deleteAfterLost',
-      'fixedValue',
-      'releaseByNonHolder',
-      'releasedTwice',
-      'releaseWithoutAcquire',
-      'sharedSlot',
-      'sharedToken',
-      'sharedWatch',
-      'unguardedScript',
-      'weakToken',
-    ],
   },
 };
 
 export const OBLIGATION_NAMES = Object.keys(OBLIGATIONS) as readonly Obligation[];
-
-/** Undefined for a finding about the work under a lock, such as a stale read. */
-export const obligationRefutedBy = (messageId: string): Obligation | undefined =>
-  OBLIGATION_NAMES.find((name) => OBLIGATIONS[name].refutedBy.some((id) => id === messageId));

@@ -11,7 +11,7 @@ import { isLock, type ClassifiedKey } from '../classify/index.js';
 import { withLockBudget } from '../explore/budget.js';
 import { localSite } from '../explore/sites.js';
 import { BASES } from '../knowledge/basis.js';
-import { obligationRefutedBy } from '../knowledge/obligations.js';
+import { obligationRefutedBy } from '../knowledge/defects.js';
 import type { KeyState } from '../models/redis/server.js';
 import { heldKeyHasTtl } from './ends.js';
 import { refusalStopsWork, workEndsUnderLock } from './excludes.js';

@@ -3,7 +3,8 @@ import type { AnalysisResult, Sighting } from '../checkers/result/findings.js';
 import { localSite } from '../explore/sites.js';
 import { BASES, type BasisName } from '../knowledge/basis.js';
 import type { Defect } from '../knowledge/defects.js';
-import { OBLIGATION_NAMES, obligationRefutedBy, type Obligation } from '../knowledge/obligations.js';
+import { obligationRefutedBy } from '../knowledge/defects.js';
+import { OBLIGATION_NAMES, type Obligation } from '../knowledge/obligations.js';
 import type { KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
 

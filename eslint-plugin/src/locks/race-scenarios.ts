@@ -281,11 +281,13 @@ const SCENARIOS = {
   },
 } satisfies Record<string, Scenario>;
 
-export const hasScenario = (name: string): name is keyof typeof SCENARIOS => Object.hasOwn(SCENARIOS, name);
+export type ScenarioName = keyof typeof SCENARIOS;
+
+export const hasScenario = (name: string): name is ScenarioName => Object.hasOwn(SCENARIOS, name);
 
 /** @param run needed for B's steps */
 export function scenarioRace(
-  name: keyof typeof SCENARIOS,
+  name: ScenarioName,
   sites: RaceSites,
   { key, ttlMs }: Pick<LockRace, 'key' | 'ttlMs'>,
   run?: RaceRun,

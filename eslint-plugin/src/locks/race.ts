@@ -7,6 +7,7 @@ import {
   type Command,
   type Defect,
   type Finding,
+  type TOKEN_DEFECTS,
 } from 'lockproof-engine';
 import { findFile } from '../semantic/sources.js';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
@@ -14,7 +15,7 @@ import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
 import type { Node } from '../support/types.js';
 import type { FileLock } from './index.js';
 import { outlineOf } from './outline.js';
-import { hasScenario, scenarioRace } from './race-scenarios.js';
+import { hasScenario, scenarioRace, type ScenarioName } from './race-scenarios.js';
 import {
   commandStep,
   describeExchange,
@@ -24,27 +25,43 @@ import {
   workBetween,
 } from './race-steps.js';
 
-/** The harmful step of each defect. Other defects, such as a logged token, have no race. */
-const HARM: Partial<Record<Defect, RaceDeed>> = {
+/** The defects whose race is neither a scenario nor that of two equal tokens. */
+type TracedDefect = Exclude<Defect, ScenarioName | 'wrongUnit' | (typeof TOKEN_DEFECTS)[number]>;
+
+/** The harmful step of each defect whose race is drawn from its trace. Null if it has no race, as a logged token has none. */
+const HARM: Partial<Record<Defect, RaceDeed | null>> & Record<TracedDefect, RaceDeed | null> = {
   blindDelete: 'deletes',
   blindRenew: 'extends',
   cannotFail: 'ignoresRefusal',
+  checkThenSet: null,
   clearedExpiry: 'dies',
   compareInClient: 'deletes',
   compareThenRenew: 'extends',
+  deafLoop: null,
   deleteAfterLost: 'deletes',
   droppedRenewal: 'ignoresLoss',
+  endlessRenewal: null,
+  errorCountsAsAcquired: null,
+  failingRelease: null,
+  handWritten: null,
   invertedCheck: 'ignoresRefusal',
   invertedReply: 'ignoresRefusal',
   leavesLocked: 'leaves',
+  loggedToken: null,
   missingExpiry: 'dies',
+  missingMethod: null,
   nonAtomicExpiry: 'dies',
+  outdatedLock: null,
+  releaseOfNothing: null,
   releaseWithoutAcquire: 'deletes',
+  setWithoutNx: null,
+  sharedWatch: null,
   swallowedLoss: 'ignoresLoss',
   throwsLocked: 'throws',
   uncheckedAcquire: 'ignoresRefusal',
   uncheckedRelease: 'ignoresLoss',
   unguardedScript: 'deletes',
+  unrenewedLease: null,
 };
 
 /** Null where nothing can be drawn. */
