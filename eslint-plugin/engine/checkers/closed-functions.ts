@@ -5,7 +5,7 @@
 import type { KeyOnPath } from '../classify/key-on-path.js';
 import { findSectionCall } from '../explore/called-sections.js';
 import { callStack, initialValue } from '../explore/key-context.js';
-import { leavesOf } from '../interpreter/values.js';
+import { isMadeIn, leavesOf } from '../interpreter/values.js';
 import type { Node } from '../syntax.js';
 
 /** Maps each key that a caller takes through a closed function to the key of that function's own run with the same commands. */
@@ -30,7 +30,7 @@ function describeClosed<Key extends KeyOnPath>(key: Key): { key: Key; id: string
   const makesToken =
     call?.module.tag === '' &&
     leavesOf(initialValue(keyState)).some(
-      (leaf) => leaf.kind === 'fresh' && leaf.source === 'unique' && leaf.id.includes(call.callPath),
+      (leaf) => leaf.kind === 'fresh' && leaf.source === 'unique' && isMadeIn(leaf, call.callPath),
     );
   if (!makesToken) return null;
   const sites = [keyState.acquire, ...uses.map(({ command }) => command)].flatMap((command) => [

@@ -273,6 +273,17 @@ export function fingerprint(value: Value, depth = 3, budget = { visits: MAX_VISI
   }
 }
 
+/** The index of an unknown item of a list, such as 0 for `keys[0]`; null for any other value. */
+export function itemIndexOf({ id }: Value): number | null {
+  const match = /\[(\d+)\]›$/.exec(id);
+  return match && Number(match[1]);
+}
+
+export const isListItem = (value: Value): boolean => itemIndexOf(value) !== null;
+
+/** True if a generated value comes from this call, or from one below it. Its id holds the call path that has made it. */
+export const isMadeIn = ({ id }: Value, callPath: string): boolean => id.includes(callPath);
+
 export const derivesFrom = (value: Value, source: Value): boolean =>
   somePart(value, ({ id }) => id === source.id, inputsOf, 8);
 

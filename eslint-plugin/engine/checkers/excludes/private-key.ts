@@ -1,7 +1,7 @@
 /** Reports a key that contains a value which this request or its process has generated. No other server ever asks for that key. */
 import { callStack } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
-import { somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
+import { isMadeIn, somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
 import { isWrite, queriesOf, someInput } from '../../models/databases/queries.js';
 import { patternOf, sharedPattern } from '../../models/redis/keys.js';
 import { ancestorsOf, contains, isFunction, lastName, type Node } from '../../syntax.js';
@@ -116,7 +116,7 @@ const isCaptured = (fresh: Fresh, { keyState }: Section): boolean =>
     ({ fn, args, callPath }) =>
       (fn?.parent.type === 'Property' || fn?.parent.type === 'ReturnStatement') &&
       ancestorsOf(fn.parent).some(isFunction) &&
-      !fresh.id.includes(callPath) &&
+      !isMadeIn(fresh, callPath) &&
       !args.some((arg) => someInput(arg, ({ id }) => id === fresh.id)),
   );
 

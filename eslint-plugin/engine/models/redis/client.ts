@@ -4,7 +4,16 @@ import { raise, Thrown } from '../../interpreter/flow.js';
 import { fulfilled, rejected } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import { Scope, type Activation } from '../../interpreter/scope.js';
-import { fingerprint, listOf, NULL, TRUE, UNDEFINED, unknown, type Value } from '../../interpreter/values.js';
+import {
+  fingerprint,
+  itemIndexOf,
+  listOf,
+  NULL,
+  TRUE,
+  UNDEFINED,
+  unknown,
+  type Value,
+} from '../../interpreter/values.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { isModelledCommand } from '../../knowledge/commands.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
@@ -147,7 +156,7 @@ export class Clients {
   /** Further clients in a list are assumed to be quorum members that reply like the first. */
   private quorumReply(self: Value | null, { site }: ExternalCall): Send | undefined {
     const first = this.server.commands.findLast((command) => command.site === site);
-    return first && self && /\[[1-9]\d*\]›$/.test(self.id) ? () => first.reply ?? UNDEFINED : undefined;
+    return first && self && (itemIndexOf(self) ?? 0) > 0 ? () => first.reply ?? UNDEFINED : undefined;
   }
 
   private isKnownClient(self: Value | null): boolean {

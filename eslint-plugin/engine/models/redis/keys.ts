@@ -1,6 +1,6 @@
 /** Key identity, patterns and aliasing. */
 import { createSpeller } from '../../interpreter/built-in/substrings.js';
-import { concat as joined, leavesOf, type Value } from '../../interpreter/values.js';
+import { concat as joined, itemIndexOf, leavesOf, type Value } from '../../interpreter/values.js';
 import { memoizeByName } from '../../memoize.js';
 
 /** Identifies a key by its structure, so that two calls of an unknown `lockKey(id)` name the same key. */
@@ -12,8 +12,10 @@ export function symbolicKeyOf(value: Value, depth = 5): string {
     case 'unknown':
       if (value.origin === 'result' && (value.from.length > 0 || value.name !== ''))
         return `${value.name}(${value.from.map((part) => symbolicKeyOf(part, depth - 1)).join()})`;
-      if (value.origin === 'member' && value.from[0])
-        return `${symbolicKeyOf(value.from[0], depth - 1)}${/\[\d+\]›$/.exec(value.id)?.[0] ?? `.${value.name}`}`;
+      if (value.origin === 'member' && value.from[0]) {
+        const index = itemIndexOf(value);
+        return symbolicKeyOf(value.from[0], depth - 1) + (index === null ? `.${value.name}` : `[${index}]›`);
+      }
       return value.id;
     case 'list':
       return value.items[0] ? symbolicKeyOf(value.items[0], depth - 1) : value.id;

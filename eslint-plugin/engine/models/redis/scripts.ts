@@ -2,7 +2,7 @@
 import type { SourceFile } from '../../interpreter/files.js';
 import { Module } from '../../interpreter/module.js';
 import type { Activation, Scope } from '../../interpreter/scope.js';
-import { constant, unknown, type Value } from '../../interpreter/values.js';
+import { constant, isListItem, unknown, type Value } from '../../interpreter/values.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import {
@@ -209,6 +209,6 @@ const hasUnknownArity = ({ written, callStack, activation }: Command): boolean =
       return value.open || [...value.properties.values()].some((list) => list.kind !== 'list' || list.open);
     return (
       value.kind === 'unknown' &&
-      (/\[\d+\]›$/.test(value.id) || /(?:arg[sv]|arguments|keys|params|values)$/i.test(value.name))
+      (isListItem(value) || /(?:arg[sv]|arguments|keys|params|values)$/i.test(value.name))
     );
   });

@@ -1,6 +1,6 @@
 /** The server model. It tracks which request holds each key, records effects, and injects request B as the plan says. */
 import type { Activation } from '../../interpreter/scope.js';
-import { unknown, type Request, type Value } from '../../interpreter/values.js';
+import { isListItem, unknown, type Request, type Value } from '../../interpreter/values.js';
 import type { CommandKind } from '../../knowledge/commands.js';
 import type { ScriptError } from '../../lua/interpreter/errors.js';
 import type { Node } from '../../syntax.js';
@@ -159,8 +159,7 @@ export interface ServerFaults {
 const CHANGES: ReadonlySet<EffectKind> = new Set(['acquire', 'increment', 'write', 'delete', 'extend']);
 
 /** The list that a key is an item of, else the key itself. */
-const listOf = (key: Value): Value =>
-  (key.kind === 'unknown' && /\[\d+\]›$/.test(key.id) ? key.from[0] : null) ?? key;
+const listOf = (key: Value): Value => (key.kind === 'unknown' && isListItem(key) ? key.from[0] : null) ?? key;
 
 /** Names a key so that all keys made of the items of one list get one name. */
 const familyOf = (key: Value): string => symbolicKeyOf(key).replaceAll(/\[\d+\](?=›)/g, '[]');

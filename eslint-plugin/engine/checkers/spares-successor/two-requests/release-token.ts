@@ -2,7 +2,7 @@
 import { isSameRequest } from '../../../classify/behaviour.js';
 import { containsFreshRandom } from '../../../classify/stored-value.js';
 import { comparesToken, entryOf, initialValue, type KeyContext } from '../../../explore/key-context.js';
-import { derivesFrom, leavesOf, type Value } from '../../../interpreter/values.js';
+import { derivesFrom, isMadeIn, leavesOf, type Value } from '../../../interpreter/values.js';
 import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
 import { dependsOnInput } from '../../../models/redis/keys.js';
 import type { Command } from '../../../models/redis/server.js';
@@ -74,7 +74,7 @@ export const isKeptInSharedSlot = (
 export function keepsTokenToItself({ keyState, baselineTrace }: KeyContext, release: Command): boolean {
   const { acquire } = keyState;
   const generated = leavesOf(initialValue(keyState)).filter(
-    (part) => containsFreshRandom(part) && part.id.includes(entryOf(acquire)),
+    (part) => containsFreshRandom(part) && isMadeIn(part, entryOf(acquire)),
   );
   return (
     generated.length > 0 &&

@@ -12,7 +12,7 @@ import {
 import { localSite } from '../../../explore/sites.js';
 import { assignmentsTo } from '../../../interpreter/facts.js';
 import type { Activation } from '../../../interpreter/scope.js';
-import { hasFresh, leavesOf } from '../../../interpreter/values.js';
+import { hasFresh, isMadeIn, leavesOf } from '../../../interpreter/values.js';
 import type { Caveat } from '../../../knowledge/basis.js';
 import { leavesTokenToProgram } from '../../../knowledge/libraries.js';
 import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
@@ -21,8 +21,8 @@ import type { FunctionNode, Node } from '../../../syntax.js';
 import { listFailurePaths } from '../release-after-failure.js';
 import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
 import { checkUniqueToken, findTokenExemption, isInputOfWork, reportToken } from '../unique-token.js';
-import { findReasonNotToOverlap } from './concurrency.js';
 import { runTwoRequests, type OverlapResult } from './outcome.js';
+import { findReasonNotToOverlap } from './overlap-rules.js';
 import {
   comparesKeptValue,
   comparesUntracedValue,
@@ -113,7 +113,7 @@ function caveatWithoutRun(lock: KeyContext, release: Command): Caveat | null {
 /** True if the value has generated parts, and this call generates none of them. */
 function isMadeOutside({ callPath }: Activation, keyState: KeyState): boolean {
   const generated = leavesOf(initialValue(keyState)).filter(({ kind }) => kind === 'fresh');
-  return generated.length > 0 && generated.every(({ id }) => !id.includes(callPath));
+  return generated.length > 0 && generated.every((part) => !isMadeIn(part, callPath));
 }
 
 /** A release in a `catch` may take its token from another place than the usual one. */
