@@ -18,15 +18,16 @@ export function memoizeByName<Result extends object | string | boolean>(
   };
 }
 
-/** Keeps each result for as long as its key lives. For a function of a whole file or class, use `defineScan`. */
-export function memoizeByNode<Key extends object, Result>(
-  compute: (node: Key) => Result,
-): (node: Key) => Result {
+/**
+ * Memoizes a function by the identity of its argument, for as long as that lives. Each caller depends on what the first one has read.
+ * For a function of a whole file or class, use `defineScan`.
+ */
+export function once<Key extends object, Result>(compute: (key: Key) => Result): (key: Key) => Result {
   const cache = new WeakMap<Key, Remembered<Result>>();
-  return (node) => {
-    let known = cache.get(node);
+  return (key) => {
+    let known = cache.get(key);
     if (known) return recall(known);
-    cache.set(node, (known = remember(compute, node)));
+    cache.set(key, (known = remember(compute, key)));
     return known.value;
   };
 }

@@ -1,9 +1,9 @@
 /** Indexes a file's traces by key, so that the cost of one lock does not grow with the number of locks. */
 import type { Trace } from '../explore/trace.js';
-import { memoizeByNode } from '../memoize.js';
+import { once } from '../memoize.js';
 import { patternOf } from '../models/redis/keys.js';
 
-const indexByPattern = memoizeByNode((traces: readonly Trace[]) => {
+const indexByPattern = once((traces: readonly Trace[]) => {
   const index = new Map<string, Set<Trace>>();
   for (const trace of traces)
     for (const pattern of patternsIn(trace))

@@ -10,6 +10,7 @@ import type { Scope } from '../interpreter/scope.js';
 import { serviceOf } from '../interpreter/services.js';
 import type { Class, Function, Value } from '../interpreter/values.js';
 import { hasLockWord, isLockKeyPart, isLockName, isOwnerName } from '../knowledge/vocabulary.js';
+import { once } from '../memoize.js';
 import { Environment, type EnvironmentOptions } from '../models/index.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { createsClientIn, exportsClient, importsClient, isClientStub } from '../models/redis/packages.js';
@@ -248,12 +249,11 @@ const aliasesThis = (statement: Node): boolean =>
   statement.type === 'VariableDeclaration' &&
   statement.declarations.every(({ init }) => init?.type === 'ThisExpression');
 
-const constants = new WeakMap<Program, ReadonlySet<string>>();
+const constantsOf = once((program: Program) => new Set(program.body.flatMap(constantsIn)));
 
 /** True if an export is initialised without a call. */
 function isConstant(program: Program, name: string): boolean {
-  let names = constants.get(program);
-  if (!names) constants.set(program, (names = new Set(program.body.flatMap(constantsIn))));
+  const names = constantsOf(program);
   return names.has(name) || names.has('*') || (name === '*' && program.body.some(exportsConstants));
 }
 

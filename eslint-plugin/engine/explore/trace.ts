@@ -4,7 +4,7 @@ import { Module } from '../interpreter/module.js';
 import { Run, type Branch, type TraceEvent } from '../interpreter/run.js';
 import type { Steering } from '../interpreter/steering.js';
 import type { Defect } from '../knowledge/defects.js';
-import { memoizeByNode } from '../memoize.js';
+import { once } from '../memoize.js';
 import type { ProjectNames } from '../models/index.js';
 import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/server.js';
 import type { FunctionNode, Node, Program } from '../syntax.js';
@@ -196,7 +196,7 @@ const isSamePlan = (a: Plan, b: Plan): boolean =>
 const originOf = (step: Step | undefined): object | undefined =>
   step && 'entry' in step ? step.entry : step;
 
-const faultSignature = memoizeByNode(
+const faultSignature = once(
   ({ interleaving, overlap, preheld, outage, failingCall, isolated = false }: Plan): string =>
     [
       interleaving?.at,

@@ -1,7 +1,7 @@
 /** Keeps a guess of the interpreter from becoming a fact for the checkers. */
 import { uniquenessOf } from '../knowledge/generators.js';
 import { isOwnerName } from '../knowledge/vocabulary.js';
-import { memoizeByNode } from '../memoize.js';
+import { once } from '../memoize.js';
 import {
   ancestorsOf,
   childrenOf,
@@ -38,7 +38,7 @@ export function approximate(value: Value, site: Node, { run, activation }: Scope
 export const approximateFallback = (first: Value, second: Value): Value =>
   first.kind === 'unknown' ? markAsFallback(second) : second;
 
-const findChoiceAround = memoizeByNode((site: Node): Choice | null => {
+const findChoiceAround = once((site: Node): Choice | null => {
   const choice = ancestorsOf(site).find((node) => isFunction(node) || isChoice(node));
   return choice && isChoice(choice) ? choice : null;
 });
@@ -47,7 +47,7 @@ const isChoice = (node: Node): node is Choice =>
   node.type === 'IfStatement' || node.type === 'ConditionalExpression';
 
 /** The choice around a site and, for a `return`, the `if` statements of its block, which may have returned earlier. */
-const listChoicesBefore = memoizeByNode((site: Node): Choice[] => {
+const listChoicesBefore = once((site: Node): Choice[] => {
   const siblings = site.type === 'ReturnStatement' ? childrenOf(site.parent) : [];
   return [findChoiceAround(site) ?? [], siblings.filter(isChoice)].flat();
 });

@@ -1,5 +1,5 @@
 /** Indexes a class body once, so that a run pays only for the methods that it uses. */
-import { memoizeByNode } from '../memoize.js';
+import { once } from '../memoize.js';
 import type { ClassNode, FunctionNode, TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
 import type { Scope } from './scope.js';
@@ -15,7 +15,7 @@ interface ClassLayout {
   readonly isDecorated: boolean;
 }
 
-export const layoutOf = memoizeByNode((node: ClassNode): ClassLayout => {
+export const layoutOf = once((node: ClassNode): ClassLayout => {
   const methods = new Map<string, FunctionNode>();
   const otherMembers: TSESTree.ClassElement[] = [];
   let constructorNode: TSESTree.MethodDefinition | undefined;

@@ -1,5 +1,5 @@
 /** Evaluates class, enum and namespace declarations. */
-import { memoizeByNode } from '../memoize.js';
+import { once } from '../memoize.js';
 import { boundNames, type Node, type TSESTree } from '../syntax.js';
 import { defineClass, keyName } from './classes.js';
 import { evaluate } from './expressions.js';
@@ -24,7 +24,7 @@ export function* define(node: Definition, scope: Scope): Flow {
 }
 
 /** The members of an enum of strings, which need no evaluation; undefined for any other enum. */
-const stringMembersOf = memoizeByNode(({ body: { members } }: TSESTree.TSEnumDeclaration) => {
+const stringMembersOf = once(({ body: { members } }: TSESTree.TSEnumDeclaration) => {
   const strings = members.flatMap(({ id, initializer }) =>
     initializer?.type === 'Literal' && typeof initializer.value === 'string'
       ? [[keyName(id), constant(initializer.value)] as const]

@@ -1,5 +1,5 @@
 /** Resolves the ES module exports of a file. */
-import { memoizeByNode } from '../memoize.js';
+import { once } from '../memoize.js';
 import type { Node, Program } from '../syntax.js';
 import { keyName } from './classes.js';
 import { declaredBy } from './definitions.js';
@@ -15,7 +15,7 @@ interface ExportTable {
   readonly hasOnlyDefault: boolean;
 }
 
-const tableOf = memoizeByNode(({ body }: Program): ExportTable => ({
+const tableOf = once(({ body }: Program): ExportTable => ({
   named: new Map(
     body.toReversed().flatMap((statement) => namesExportedBy(statement).map((name) => [name, statement])),
   ),

@@ -1,5 +1,5 @@
 /** Expressions: one function for each kind of node. */
-import { memoizeByNode } from '../memoize.js';
+import { once } from '../memoize.js';
 import { calledName, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import { approximate, approximateFallback, isArgument } from './approximations.js';
 import { REGEXP_PROTOTYPE } from './built-in/host.js';
@@ -50,7 +50,7 @@ const skipSchema = (node: Node, { activation }: Scope): Value | undefined =>
     ? unknown(activation.idAt(node), 'result', { name: calledName(node) })
     : undefined;
 
-const literalValue = memoizeByNode((node: TSESTree.Literal) => constant(node.value as never));
+const literalValue = once((node: TSESTree.Literal) => constant(node.value as never));
 
 const EVALUATORS: Evaluators = {
   TSAsExpression: wrapped,

@@ -1,5 +1,5 @@
 /** Syntactic facts about subtrees, computed once for all runs. */
-import { memoizeByNode } from '../memoize.js';
+import { once } from '../memoize.js';
 import { defineScan } from '../scans.js';
 import {
   ancestorsOf,
@@ -19,7 +19,7 @@ function walk(node: Node, visit: (node: Node) => boolean): void {
 }
 
 /** The `var` names of a function body, and `arguments` if it is used. */
-export const hoistedIn = memoizeByNode((body: Node): ReadonlySet<string> => {
+export const hoistedIn = once((body: Node): ReadonlySet<string> => {
   const names = new Set<string>();
   walk(body, (node) => {
     if (node.type === 'Identifier' && node.name === 'arguments') names.add(node.name);
@@ -34,7 +34,7 @@ export const hoistedIn = memoizeByNode((body: Node): ReadonlySet<string> => {
 });
 
 /** True if the node awaits or yields outside nested functions. */
-export const containsAwait = memoizeByNode((inside: Node) => {
+export const containsAwait = once((inside: Node) => {
   let waits = false;
   walk(inside, (node) => {
     waits ||= node.type === 'AwaitExpression' || node.type === 'YieldExpression';
@@ -62,7 +62,7 @@ export const hasIdentifierLike = (inside: Node, { source }: RegExp): boolean =>
   matchesIdentifier(inside, source);
 
 /** The variables that inner functions expose to their callers: `() => lost`, `check() { if (lost) throw … }`. */
-export const exposedNamesIn = memoizeByNode((fn: Node) => {
+export const exposedNamesIn = once((fn: Node) => {
   const names = new Set<string>();
   const note = (node: Node): boolean => {
     const exposed =
@@ -91,7 +91,7 @@ interface Write {
 }
 
 /** All assignments and updates in a subtree. */
-const writesIn = memoizeByNode((inside: Node) => {
+const writesIn = once((inside: Node) => {
   const writes: Write[] = [];
   walk(inside, (node) => {
     if (node.type === 'AssignmentExpression') writes.push({ target: node.left, value: node.right });

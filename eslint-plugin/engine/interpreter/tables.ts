@@ -3,14 +3,14 @@
  * database schemas would otherwise take a third of all steps.
  */
 import { appliesSchema, isSchemaPackage } from '../knowledge/schemas.js';
-import { memoizeByNode } from '../memoize.js';
+import { once } from '../memoize.js';
 import { ancestorsOf, calledName, isFunction, type Node, type TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
 import { bindingsOf } from './top-level.js';
 import { constant, type Value } from './values.js';
 
 /** The entries of an object that holds nothing but strings and numbers; null for any other object. */
-export const literalEntriesOf = memoizeByNode(
+export const literalEntriesOf = once(
   ({ properties }: TSESTree.ObjectExpression): (readonly [string, Value])[] | null => {
     const entries = properties.flatMap((each) => {
       if (each.type !== 'Property' || each.computed || each.value.type !== 'Literal') return [];
@@ -24,7 +24,7 @@ export const literalEntriesOf = memoizeByNode(
 );
 
 /** True for a call such as `z.string().min(1)` outside all functions. Its summary is empty, so it need not run. */
-export const buildsSchema = memoizeByNode((call: TSESTree.CallExpression): boolean => {
+export const buildsSchema = once((call: TSESTree.CallExpression): boolean => {
   let root: Node = call;
   while (root.type === 'CallExpression' || root.type === 'MemberExpression') {
     if (root.type === 'CallExpression' && appliesSchema(calledName(root))) return false;

@@ -1,7 +1,7 @@
 /** Runs a Redis script on values that may be unknown, against a simulated server. */
 import { NotConcrete } from '../interpreter/built-in/regexp.js';
 import { constant, unknown, unwrapTemplate, type Value } from '../interpreter/values.js';
-import { memoizeByNode } from '../memoize.js';
+import { once } from '../memoize.js';
 import { nodesIn, rangeOf, stringValue, type lua } from './ast.js';
 import { callValue } from './interpreter/calls.js';
 import { LuaError, RuntimeError, TooLong } from './interpreter/errors.js';
@@ -107,12 +107,12 @@ const asArgument = (value: Value): Value =>
   value.kind === 'constant' ? constant(String(value.value ?? '')) : unwrapTemplate(value);
 
 /** The offsets of a script's calls. */
-export const callsIn = memoizeByNode(({ body }: lua.Chunk): readonly number[] =>
+export const callsIn = once(({ body }: lua.Chunk): readonly number[] =>
   nodesIn(body).flatMap((node) => (node.type.endsWith('CallExpression') ? rangeOf(node)[0] : [])),
 );
 
 /** The offsets of the calls that set or delete the key which a script names first. That key is taken to be its lock. */
-const lockWritesIn = memoizeByNode(({ body }: lua.Chunk): readonly number[] => {
+const lockWritesIn = once(({ body }: lua.Chunk): readonly number[] => {
   const commands = nodesIn(body)
     .flatMap((node) => {
       const [name, key] = node.type === 'CallExpression' ? node.arguments : [];

@@ -1,6 +1,6 @@
 /** Finds the acquires whose NX is not written in the call. They decide only which callers are executed, never a verdict. */
 import { identifiersIn } from '../../interpreter/facts.js';
-import { memoizeByNode } from '../../memoize.js';
+import { once } from '../../memoize.js';
 import { ancestorsOf, childrenOf, isFunction, propertyName, type Node, type TSESTree } from '../../syntax.js';
 import type { CallGraph } from './call-graph.js';
 import { importsOf } from './module-bindings.js';
@@ -24,7 +24,7 @@ function hasImportedOption(call: TSESTree.CallExpression): boolean {
   return [first, last].some((option) => [...identifiersIn(option)].some((name) => imported.has(name)));
 }
 
-const importedNamesOf = memoizeByNode(
+const importedNamesOf = once(
   (program: TSESTree.Program): ReadonlySet<string> =>
     new Set(importsOf(program).flatMap(({ aliases }) => [...aliases.values()])),
 );
@@ -43,7 +43,7 @@ const isScope = (node: Node): node is Scope =>
   node.type === 'BlockStatement' || node.type === 'Program' || node.type === 'ClassBody';
 
 /** By name, so that a file with many acquires is not walked for each. */
-const initialisersOf = memoizeByNode(({ body }: Scope): ReadonlyMap<string, readonly Node[]> => {
+const initialisersOf = once(({ body }: Scope): ReadonlyMap<string, readonly Node[]> => {
   const found = new Map<string, Node[]>();
   const visit = (node: Node): void => {
     if (node.type === 'ExportNamedDeclaration' || node.type === 'VariableDeclaration')

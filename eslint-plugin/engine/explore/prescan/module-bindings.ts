@@ -2,7 +2,7 @@
 import { keyName } from '../../interpreter/classes.js';
 import { declaredBy } from '../../interpreter/definitions.js';
 import { importedName } from '../../interpreter/top-level.js';
-import { memoizeByNode } from '../../memoize.js';
+import { once } from '../../memoize.js';
 import {
   boundNames,
   calledName,
@@ -21,7 +21,7 @@ export interface Import {
   readonly isReexport: boolean;
 }
 
-export const importsOf = memoizeByNode(({ body }: Program): readonly Import[] => body.flatMap(importsIn));
+export const importsOf = once(({ body }: Program): readonly Import[] => body.flatMap(importsIn));
 
 function importsIn(statement: Node): Import[] {
   if (statement.type === 'VariableDeclaration') return statement.declarations.flatMap(requiredBy);

@@ -2,7 +2,7 @@
 import { identifiersIn } from '../../interpreter/facts.js';
 import { uniquenessOf } from '../../knowledge/generators.js';
 import { isOwnerName } from '../../knowledge/vocabulary.js';
-import { memoizeByNode } from '../../memoize.js';
+import { once } from '../../memoize.js';
 import { defineScan } from '../../scans.js';
 import {
   ancestorsOf,
@@ -24,7 +24,7 @@ const MAX_PART = 1_000;
 
 const sizeOf = ({ range }: Node): number => range[1] - range[0];
 
-const namesGenerator = memoizeByNode((node: Node) =>
+const namesGenerator = once((node: Node) =>
   [...identifiersIn(node)].some((name) => uniquenessOf(name) === 'known'),
 );
 

@@ -8,7 +8,7 @@ import {
   operationOfSql,
   type Operation,
 } from '../../knowledge/orms.js';
-import { memoizeByNode } from '../../memoize.js';
+import { once } from '../../memoize.js';
 import { calledName, receiverName, type Node } from '../../syntax.js';
 import type { Command } from '../redis/server.js';
 import { propertyIn, sqlIn } from './updates.js';
@@ -42,7 +42,7 @@ export const methodOf = ({ site, name }: TraceEvent): string =>
 export const nameOfReceiver = ({ site }: TraceEvent): string =>
   site.type === 'CallExpression' ? receiverName(site) : '';
 
-export const queriesOf = memoizeByNode(({ events }: Run): Query[] => {
+export const queriesOf = once(({ events }: Run): Query[] => {
   const chains: Chain[] = [];
   for (const [index, event] of events.entries()) {
     if (event.kind !== 'call' || !event.result || event.name.startsWith('new ')) continue;

@@ -4,7 +4,7 @@ import type { Run } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { fingerprint, type Value } from '../../interpreter/values.js';
 import { AMBIENT_DATABASE, TRANSACTION_DECORATOR } from '../../knowledge/orms.js';
-import { memoizeByNode } from '../../memoize.js';
+import { once } from '../../memoize.js';
 import { boundNames, lastName, type Node, type TSESTree } from '../../syntax.js';
 import { queriesOf, someInput, type Query } from './queries.js';
 import { propertyIn } from './updates.js';
@@ -97,7 +97,7 @@ const findDecorator = ({ parent }: Node): Node | undefined =>
   );
 
 /** Pairs each commit with its begin. Without one, as in SQLAlchemy, a transaction starts at the previous commit. */
-const manualTransactions = memoizeByNode((run: Run): Transaction[] => {
+const manualTransactions = once((run: Run): Transaction[] => {
   const open: Query[] = [];
   const lastEnd = new Map<string, number>();
   return queriesOf(run).flatMap((query) => {

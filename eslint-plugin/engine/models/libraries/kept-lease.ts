@@ -2,7 +2,7 @@
 import type { ExternalCall, Run } from '../../interpreter/run.js';
 import { NULL, UNDEFINED, type Value } from '../../interpreter/values.js';
 import type { LockLibrary } from '../../knowledge/libraries.js';
-import { memoizeByNode } from '../../memoize.js';
+import { once } from '../../memoize.js';
 import type { Command, KeyState, Server } from '../redis/server.js';
 import { Lease } from './lease.js';
 
@@ -15,7 +15,7 @@ interface KeptLeases {
   })[];
 }
 
-export const keptLeasesOf = memoizeByNode<Run, KeptLeases>(() => ({ tracked: new Map(), started: [] }));
+export const keptLeasesOf = once<Run, KeptLeases>(() => ({ tracked: new Map(), started: [] }));
 
 export function trackLease({ args: [, key = NULL, token = NULL], scope }: ExternalCall): Value {
   keptLeasesOf(scope.run).tracked.set(token.id, key);

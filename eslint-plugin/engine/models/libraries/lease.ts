@@ -19,7 +19,7 @@ import {
   type Value,
 } from '../../interpreter/values.js';
 import type { Failure, LockLibrary } from '../../knowledge/libraries.js';
-import { memoizeByNode } from '../../memoize.js';
+import { once } from '../../memoize.js';
 import type { Node } from '../../syntax.js';
 import { beginCommand, UNREACHABLE } from '../redis/begin.js';
 import type { Command, KeyState, Server } from '../redis/server.js';
@@ -29,7 +29,7 @@ export type LeaseOperation = 'delete' | 'extend';
 const ZERO = constant(0);
 
 /** Each call that would have thrown for a lost lease, with the number of events before it. */
-export const leaseChecksOf = memoizeByNode<KeyState, Pick<Command, 'eventIndex' | 'site'>[]>(() => []);
+export const leaseChecksOf = once<KeyState, Pick<Command, 'eventIndex' | 'site'>[]>(() => []);
 
 export class Lease {
   readonly library: LockLibrary;

@@ -1,14 +1,12 @@
 /** Recognises Redis client packages, and the project modules that create a shared client. */
 import { identifiersIn } from '../../interpreter/facts.js';
 import { isLibrary } from '../../knowledge/libraries.js';
+import { once } from '../../memoize.js';
 import { boundNames, unwrapExpression, type Node, type Program } from '../../syntax.js';
 import { isClientPackage } from '../../knowledge/clients.js';
 
 /** Instances of lock libraries are shared in the same way as clients. */
 const isClientSource = (source: string): boolean => isClientPackage(source) || isLibrary(source);
-
-const bindings = new WeakMap<Program, ClientBindings>();
-const stubs = new WeakMap<Program, ReadonlySet<string>>();
 
 interface ClientBindings {
   /** The local names of client and library constructors. */
@@ -17,11 +15,8 @@ interface ClientBindings {
   readonly created: ReadonlySet<string>;
 }
 
-function clientBindingsIn(program: Program): ClientBindings {
-  let found = bindings.get(program);
-  if (!found) bindings.set(program, (found = findClientBindings(program)));
-  return found;
-}
+const clientBindingsIn = once(findClientBindings);
+const stubsOf = once((program: Program) => new Set(program.body.flatMap(stubsIn)));
 
 /** True if an export is a client or library instance. `*` and `default` match any instance. */
 export function exportsClient(program: Program, name: string): boolean {
@@ -37,8 +32,7 @@ export const createsClientIn = (program: Program, part: Node): boolean =>
 
 /** True for a placeholder that a real client replaces later: `let redis = { get: async () => null, … }`. */
 export function isClientStub(program: Program, name: string): boolean {
-  let names = stubs.get(program);
-  if (!names) stubs.set(program, (names = new Set(program.body.flatMap(stubsIn))));
+  const names = stubsOf(program);
   return name === 'default' || name === '*' ? names.size > 0 : names.has(name);
 }
 

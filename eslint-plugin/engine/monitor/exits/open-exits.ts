@@ -1,7 +1,7 @@
 /** Reads from the syntax by which statements a request can leave a critical section before its release. */
 import { callsBelow, type Located, type Section } from '../../checkers/section/section.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { memoizeByNode } from '../../memoize.js';
+import { once } from '../../memoize.js';
 import {
   alwaysExits,
   ancestorsOf,
@@ -51,7 +51,7 @@ export const listOpenExits = ({ fn, start, release }: Stretch): Node[] =>
       !listFinalizedTries(release).some((statement) => isProtectedBy(statement, jump)),
   );
 
-const jumpsIn = memoizeByNode((fn: FunctionNode): readonly Node[] => {
+const jumpsIn = once((fn: FunctionNode): readonly Node[] => {
   const collect = (node: Node): Node[] =>
     isJump(node) ? [node] : isFunction(node) ? [] : childrenOf(node).flatMap(collect);
   return collect(fn.body);
