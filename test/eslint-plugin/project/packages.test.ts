@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { installedMajor, moduleTypeOf } from '../../../eslint-plugin/dist/workspace/packages.js';
+import { untilFileClockTicks } from '../../support/file-clock.js';
 
 let folder: string;
 
@@ -122,11 +123,12 @@ describe('an editor sees changes', () => {
     expect(installedMajor(at('app.ts'), 'redis')).toBe(null);
   });
 
-  test('also where all files of packages have one date', () => {
+  test('also where all files of packages have one date', async () => {
     vi.useFakeTimers({ toFake: ['performance'] });
     const date = new Date('1984-06-22T21:50:00Z');
     utimesSync(manifest('node_modules/redis', { version: '4.7.1' }), date, date);
     expect(installedMajor(at('app.ts'), 'redis')).toBe(4);
+    await untilFileClockTicks();
     rmSync(at('node_modules'), { recursive: true });
     utimesSync(manifest('node_modules/redis', { version: '5.12.1' }), date, date);
     vi.advanceTimersByTime(2_000);

@@ -1,10 +1,10 @@
 /** Results that an earlier run has stored are used for as long as a cold run would give the same. */
-import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { createProject, type Project, type ProjectOptions } from 'eslint-plugin-lockproof/project';
 import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { until } from '../../support/until.js';
+import { untilFileClockTicks } from '../../support/file-clock.js';
 import { recordWork, sumWork } from '../../support/work.js';
 import { CHANGED_DECLARATIONS } from './changed-declarations.js';
 import {
@@ -74,6 +74,7 @@ test.each([
       await run();
       const editor = open();
       for (const { changes, skipped } of steps) {
+        await untilFileClockTicks();
         for (const each of changes) applyChange(root, each);
         editor.invalidate();
         // A run over some files stores the results of the others again.
@@ -190,6 +191,7 @@ test.each(CHANGED_DECLARATIONS)(
     await check(editor, root, paths);
     expect(isReported(await run(options, paths))).toBe(isRepair);
     const [name, from, to] = edit;
+    await untilFileClockTicks();
     applyChange(root, { name, edit: (text) => text.replace(from, to) });
     editor.invalidate();
     const cold = await run({ ...options, cacheFolder: undefined }, paths);
@@ -392,7 +394,7 @@ test('a stored refusal ends with the command that caused it', async () => {
 test('a new .gitignore applies to the unchanged folders below it', async () => {
   const { project, at, write } = setUp({ 'package.json': '{}', 'load.js': '', 'a/b/old.js': '' });
   expect(project.countSources(at('load.js'))).toBe(2);
-  await until('the stamp of the folder can differ', () => Date.now() > statSync(at('a')).ctimeMs + 20);
+  await untilFileClockTicks();
   write('a/.gitignore', 'old.js');
   project.invalidate();
   expect(project.countSources(at('load.js'))).toBe(1);
