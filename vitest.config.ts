@@ -12,7 +12,7 @@ const ALONE = [
   'test/examples/playground.test.ts',
   'test/extension/time-limit.test.ts',
   'test/runtime/{metrics,timelines,topologies}/**/*.test.ts',
-  'test/runtime/{contexts,contract,end-of-lease,keep-lease,lease,reentrancy,token-calls}.test.ts',
+  'test/runtime/{contexts,contract,end-of-lease,keep-lease,lease,reentrancy,released.long,token-calls}.test.ts',
   'test/runtime/cli/ttl.test.ts',
   'test/runtime/waiting/beside-others.test.ts',
 ];
@@ -20,21 +20,26 @@ const ALONE = [
 const LONG = [
   'test/**/*.long.test.ts',
   'test/examples/{demo,frameworks,order-inventory,orders,playground,readme}.test.ts',
-  'test/extension/{bad-input,cross-file-fix,scan,server-robustness,typescript-bundle,workspace-folders}.test.ts',
+  'test/extension/{bad-input,complete-fix,cross-file-fix,scan,server-robustness,typescript-bundle,workspace-folders}.test.ts',
   'test/eslint-plugin/{bad-input,metamorphic,properties,repairs,repairs-outage,silence,fixes/import,lua/robustness}.test.ts',
+  'test/eslint-plugin/{fixes/renewal-race,metamorphic/neighbours}.test.ts',
   'test/engine/{checkers/shapes,classify/names}.test.ts',
   'test/**/generated.test.ts',
-  'test/runtime/{prove,cli/check-output,cli/check-over-files,cli/init-test,cli/prove,waiting/interleavings}.test.ts',
+  'test/runtime/prove.test.ts',
+  'test/runtime/cli/{check-baseline-helpers,check-output,check-over-files,init-test,prove}.test.ts',
+  'test/runtime/waiting/{beside-others,interleavings,mixed-versions}.test.ts',
 ];
+/** `npm test` runs every fourth golden case. Vitest by itself runs all, so that `-t` finds any of them. */
+const BEYOND_SAMPLE = ['test/eslint-plugin/fixes/golden/part-[2-4].test.ts'];
 /** Folders with a configuration of their own. */
 const ELSEWHERE = ['test/{e2e,full}/**'];
 
-const { LONG: withLong, FULL: withAll } = process.env;
+const { LONG: withLong, FULL: withAll, SAMPLE: isSample } = process.env;
 const exclude = [
   ...configDefaults.exclude,
   '**/fixtures/**',
   ...ELSEWHERE,
-  ...((withLong ?? withAll) ? [] : LONG),
+  ...((withLong ?? withAll) ? [] : [...LONG, ...(isSample ? BEYOND_SAMPLE : [])]),
 ];
 
 export default defineConfig({

@@ -1,5 +1,5 @@
 /** The documented examples and the client contract of each release, read from git history, hold for today's runtime. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
 import * as lockproof from 'lockproof';
@@ -92,8 +92,18 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-describe.each(commits)('the client contract of %s', async (commit) => {
-  const file = join(folder, `${commit}.ts`);
-  writeFileSync(file, narrow(readReleasedFile(commit, 'test/runtime/contract.test.ts')));
-  await import(file);
-});
+const CONTRACT = 'test/runtime/contract.test.ts';
+
+/** Each text once, by its last release. Today's text has a file of its own. */
+const contracts = new Map(commits.map((commit) => [readReleasedFile(commit, CONTRACT), commit]));
+contracts.delete(readFileSync(join(root, CONTRACT), 'utf8'));
+
+// Each starts its own server, and mostly waits for a TTL to pass.
+describe.concurrent.each([...contracts].map(([source, commit]) => [commit, source]))(
+  'the client contract of %s',
+  async (commit, source) => {
+    const file = join(folder, `${commit}.ts`);
+    writeFileSync(file, narrow(source));
+    await import(file);
+  },
+);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { ESLint } from 'eslint';
 import { describe, expect, test } from 'vitest';
 import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.js';
-import { check, checkJson, root } from './lockproof.js';
+import { check, checkJson, ESLINT } from './lockproof.js';
 import { LINTER, project } from './project.js';
 
 type Files = Readonly<Record<string, string>>;
@@ -148,7 +148,7 @@ describe("ESLint's bulk suppressions", () => {
   const PASSES = { status: 0, files: [] };
 
   function eslint(cwd: string, ...flags: string[]) {
-    const args = [join(root, 'node_modules/eslint/bin/eslint.js'), '--format', 'json', ...flags];
+    const args = [...ESLINT, '--format', 'json', ...flags];
     const { status, stdout } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' });
     const results = (JSON.parse(stdout) as ESLint.LintResult[]).filter(({ errorCount }) => errorCount > 0);
     return { status, files: results.map(({ filePath }) => filePath.slice(cwd.length + 1)) };

@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { anyChange, applyChange, INITIAL_FILES } from '../../eslint-plugin/project/changing-project.js';
 import { blindLock, CLIENT } from '../../eslint-plugin/project/support.js';
 import { recordWork } from '../../support/work.js';
-import { check, lockproofHere, root } from './lockproof.js';
+import { check, ESLINT, lockproofHere } from './lockproof.js';
 import { LINTER, project, WRONG } from './project.js';
 
 const CACHE = 'node_modules/.cache/lockproof';
@@ -66,7 +66,7 @@ export default [plugin.configs[process.env.PRESET], { settings: { lockproof: { c
 test('ESLint analyses nothing again for suppressed reports in a fresh checkout, but --fix repairs them', () => {
   const cwd = project(LINTER, { 'dock.js': INITIAL_FILES['dock.js'] ?? '', 'eslint.config.mjs': CONFIG });
   const lint = (...args: string[]) =>
-    spawnSync(process.execPath, [join(root, 'node_modules/eslint/bin/eslint.js'), ...args], {
+    spawnSync(process.execPath, [...ESLINT, ...args], {
       cwd,
       encoding: 'utf8',
       env: { ...process.env, PRESET: 'recommended', CACHE: 'true' },
@@ -85,7 +85,7 @@ test.each(['recommended', 'ci'])(
   (preset) => {
     const cwd = project(LINTER, { ...INITIAL_FILES, 'eslint.config.mjs': CONFIG });
     const lint = (cache: boolean) =>
-      spawnSync(process.execPath, [join(root, 'node_modules/eslint/bin/eslint.js'), '--format', 'json'], {
+      spawnSync(process.execPath, [...ESLINT, '--format', 'json'], {
         cwd,
         encoding: 'utf8',
         env: { ...process.env, PRESET: preset, CACHE: String(cache) },

@@ -6,11 +6,15 @@ import { setFlagsFromString } from 'node:v8';
 import type { toJson } from '../../../runtime/src/cli/check/formats/json.js';
 import { run as runHere } from '../../../runtime/src/cli/run.js';
 import { Terminal } from '../../../runtime/src/cli/terminal.js';
+import { V8_FLAGS } from '../../support/v8-flags.js';
 
 export type CheckJson = ReturnType<typeof toJson>;
 
 export const root = join(import.meta.dirname, '../../..');
 const BIN = join(root, 'runtime/bin/lockproof.js');
+
+/** The arguments with which Node runs ESLint. */
+export const ESLINT = [...V8_FLAGS, join(root, 'node_modules/eslint/bin/eslint.js')];
 
 export interface Run {
   code: number | null;
@@ -28,8 +32,10 @@ export interface RunOptions {
 /** Runs `lockproof` with these arguments, in English. */
 export function lockproof(args: readonly string[], options: RunOptions = {}): Promise<Run> {
   const { cwd = root, env = {}, onOutput } = options;
+  // A test that limits the heap needs Node's own defaults for the rest.
+  const flags = env.NODE_OPTIONS ? [] : V8_FLAGS;
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, [BIN, ...args], {
+    const child = spawn(process.execPath, [...flags, BIN, ...args], {
       cwd,
       env: { ...process.env, LC_ALL: 'C', ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
