@@ -74,9 +74,10 @@ function selectUnread(): Repository[] {
     .slice(-UNREAD_SET_SIZE);
 }
 
-/** JS/TS repositories outside the sample. The fixes were tuned on `learn`, and measured on the blind sets before those were read. */
+/** JS/TS repositories outside the sample. The fixes were tuned on `learn` and `learn-2`, and measured on the blind sets before those were read. */
 export const SETS = {
   learn: () => readSet('learn'),
+  'learn-2': () => readSet('learn-2'),
   'blind-1': () => readSet('blind-1'),
   'blind-2': () => readSet('blind-2'),
   unread: selectUnread,
