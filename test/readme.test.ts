@@ -7,6 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { newConfig } from '../runtime/src/cli/init/flat.js';
 import { sidesOf } from './eslint-plugin/pages/diff.js';
 import { plugin } from './eslint-plugin/plugin.js';
+import { lockproof } from './runtime/cli/lockproof.js';
 import { LINTER, project } from './runtime/cli/project.js';
 
 const root = join(import.meta.dirname, '..');
@@ -91,11 +92,43 @@ export default [own('before'), ...shown, own('after')];`,
   });
 });
 
+/** Returns what `check` prints for a file, in the language of the page. */
+async function check(page: string, source: string): Promise<string> {
+  const cwd = project([...LINTER, 'lockproof'], { 'src/order.js': source });
+  const args = ['check', 'src/order.js', '--lang', page.includes('.zh-CN') ? 'zh-CN' : 'en'];
+  const { stdout } = await lockproof(args, { cwd });
+  // The hints name the command as it was started, which for a reader is through npx.
+  return stdout.replaceAll(/node \S+lockproof\.js/g, 'npx --no lockproof').replaceAll(/ --lang \S+/g, '');
+}
+
+/** Compares the page's first `text` block with the output. `vitest -u` writes the output into the page. */
+async function expectOnPage(page: string, output: string): Promise<void> {
+  const block = /^```text\n[^]*?^```$/m;
+  expect(read(page)).toMatch(block);
+  const expected = read(page).replace(block, () => `\`\`\`text\n${output}\`\`\``);
+  await expect(expected).toMatchFileSnapshot(join(root, page));
+}
+
+test.each(['runtime/docs/cli.md', 'runtime/docs/cli.zh-CN.md'])(
+  '%s shows what check prints',
+  async (page) => {
+    await expectOnPage(page, await check(page, read('test/full/fixtures/shop/src/order.js')));
+  },
+);
+
 describe.each(READMES)('%s', (readme) => {
+  const [before, after] = sidesOf(/```diff\n([^]*?)```/.exec(read(readme))?.[1] ?? '');
+  const source = `import { Redis } from 'ioredis';\nconst redis = new Redis();\nexport async function order(key) {\n${before}}\n`;
+
+  test('opens with what check prints for the code of the diff, up to the preview of the fix', async () => {
+    const [finding = ''] = (await check(readme, source)).split(/^ +[+-] \|/m);
+    expect(finding).toContain('--fix');
+    await expectOnPage(readme, finding);
+  });
+
   test('the diff is what --fix writes', () => {
-    const [before, after] = sidesOf(/```diff\n([^]*?)```/.exec(read(readme))?.[1] ?? '');
     const { output, fixed, messages } = new Linter({ cwd: root }).verifyAndFix(
-      `import { Redis } from 'ioredis';\nconst redis = new Redis();\nexport async function order(key) {\n${before}}\n`,
+      source,
       [plugin.configs.recommended],
       { filename: join(root, 'order.js') },
     );

@@ -39,5 +39,7 @@ const startingWith = (text: string): Shown[] => shown.filter(({ command }) => co
 /** What users type in projects of their own. */
 export const installs = startingWith('npm install');
 export const commands = startingWith('npx');
+/** The copy of the tarballs into a project, which runtime/cli/install.long.test.ts runs. */
+const copies = startingWith('mkdir -p vendor');
 /** What is typed in this repository. */
-export const ofRepository = shown.filter((each) => !installs.includes(each) && !commands.includes(each));
+export const ofRepository = shown.filter((each) => ![...installs, ...commands, ...copies].includes(each));

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
 import { pack, root, run } from '../../full/support.js';
 import { createService, expectRepairInProduction, npx } from './installed-service.js';
+import { project } from './project.js';
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
@@ -20,11 +21,11 @@ function findDeadLinks(folder: string): string[] {
 
 test('after the documented install, a repaired service runs without development dependencies', async () => {
   const cwd = createService();
-  mkdirSync(join(cwd, 'vendor'));
-  for (const workspace of ['runtime', 'eslint-plugin']) await pack(workspace, join(cwd, 'vendor'));
-  await run('sh', ['-c', /^npm install \.\/vendor.*/m.exec(read('README.md'))?.[0] ?? 'false'], {
-    cwd,
-  });
+  const clone = project([], {});
+  mkdirSync(join(clone, 'artifacts'));
+  for (const workspace of ['runtime', 'eslint-plugin']) await pack(workspace, join(clone, 'artifacts'));
+  const install = /^mkdir -p vendor.*\nnpm install .*/m.exec(read('README.md'))?.[0] ?? 'false';
+  await run('sh', ['-ec', install.replace('../lockproof', clone)], { cwd });
   for (const name of ['lockproof', 'eslint-plugin-lockproof']) {
     const installed = join(cwd, 'node_modules', name);
     expect(readFileSync(join(installed, 'LICENSE'), 'utf8')).toBe(read('LICENSE'));
