@@ -37,8 +37,8 @@ export function testGoldenCases(part: 1 | 2 | 3 | 4): void {
   const changed = new Map<string, Versions>();
 
   // One program for all cases, because most of the compiler's time goes into the libraries' declarations.
-  afterAll(async () => {
-    expect(await listNewTypeErrors(changed), 'A fix adds no type error').toEqual([]);
+  afterAll(() => {
+    expect(listNewTypeErrors(changed), 'A fix adds no type error').toEqual([]);
   });
 
   test.each(names.toSorted().filter((_, index) => index % PARTS === part - 1))('%s', (name) =>

@@ -1,65 +1,88 @@
-/** Compiles the TypeScript files of golden cases before and after their fixes, in memory and against the installed clients. */
-import { posix } from 'node:path';
-import type { Diagnostic } from 'typescript';
+/** Compiles the TypeScript files of golden cases before and after their fixes, against the installed clients. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join, posix } from 'node:path';
 import type { Files } from '../fix-project.js';
 
 export type Versions = Readonly<Record<'before' | 'after', Files>>;
 
-/** Does not exist. It is inside the repository, so that imports of packages resolve. */
-const ROOT = `${import.meta.dirname.replaceAll('\\', '/')}/compiled`;
+interface CompilerError {
+  readonly path: string;
+  readonly code: number;
+  readonly message: string;
+  /** The first word that it marks. */
+  readonly word: string;
+}
+
+const ROOT = join(import.meta.dirname, '../../../..');
+const TSC = join(ROOT, 'node_modules/typescript-7/bin/tsc');
+
+const OPTIONS = {
+  strict: true,
+  noEmit: true,
+  skipLibCheck: true,
+  experimentalDecorators: true,
+  types: ['node'],
+  lib: ['esnext'],
+  target: 'es2023',
+  module: 'preserve',
+  moduleDetection: 'force',
+};
+
+/** After a syntax error in any file, the compiler checks no types. The error in this file shows that it has. */
+const CANARY = 'canary.ts';
 
 /** The same mistake has either code, depending on whether the callee is overloaded. */
 const [WRONG_ARGUMENT, NO_OVERLOAD] = [2345, 2769];
 
 const isTypeScript = (name: string): boolean => /\.[cm]?tsx?$/.test(name);
 
+/** A message may print a type that the fix has changed, so it is no part of an error's identity. */
+const identify = ({ path, code, word }: CompilerError): string =>
+  `${path.slice(path.indexOf('/'))} ${code === NO_OVERLOAD ? WRONG_ARGUMENT : code} ${word}`;
+
 /** A case may call functions that it does not declare, so only the errors that a fix adds count. */
-export async function listNewTypeErrors(cases: ReadonlyMap<string, Versions>): Promise<string[]> {
+export function listNewTypeErrors(cases: ReadonlyMap<string, Versions>): string[] {
   const texts = new Map<string, string>();
   for (const [name, versions] of cases)
     for (const [version, files] of Object.entries(versions))
       for (const [file, text] of Object.entries(files))
-        if (isTypeScript(file)) texts.set(posix.join(ROOT, version, name.replaceAll('\\', '/'), file), text);
+        if (isTypeScript(file)) texts.set(posix.join(version, name.replaceAll('\\', '/'), file), text);
   if (texts.size === 0) return [];
 
-  const { default: ts } = await import('typescript');
-  const options = {
-    strict: true,
-    noEmit: true,
-    skipLibCheck: true,
-    experimentalDecorators: true,
-    types: ['node'],
-    lib: ['lib.esnext.d.ts'],
-    target: ts.ScriptTarget.ES2023,
-    module: ts.ModuleKind.Preserve,
-    moduleDetection: ts.ModuleDetectionKind.Force,
-  };
-  const host = ts.createCompilerHost(options);
-  host.jsDocParsingMode = ts.JSDocParsingMode.ParseNone;
-  host.readFile = (path) => texts.get(path) ?? ts.sys.readFile(path);
-  host.fileExists = (path) => texts.has(path) || ts.sys.fileExists(path);
-  host.directoryExists = (path) =>
-    path.startsWith(ROOT) ? !path.includes('node_modules', ROOT.length) : ts.sys.directoryExists(path);
-  const program = ts.createProgram([...texts.keys()], options, host);
-  const errorsIn = (path: string): readonly Diagnostic[] => {
-    const file = program.getSourceFile(path);
-    return file ? [...program.getSyntacticDiagnostics(file), ...program.getSemanticDiagnostics(file)] : [];
-  };
-  // A message may print a type that the fix has changed, so an error is known by its code and the first word that it marks.
-  const identify = ({ code, file, start }: Diagnostic): string =>
-    `${code === NO_OVERLOAD ? WRONG_ARGUMENT : code} ${/\w+/.exec(file?.text.slice(start) ?? '')?.[0] ?? ''}`;
+  const errors = compile(texts.set(CANARY, "export const count: number = '';"));
+  const known = new Set(errors.filter(({ path }) => path.startsWith('before/')).map(identify));
+  return errors
+    .filter((error) => error.path.startsWith('after/') && !known.has(identify(error)))
+    .map(({ path, code, message }) => `${path.slice('after/'.length)}: TS${code} ${message}`);
+}
 
-  const fixedRoot = `${ROOT}/after/`;
-  return [...texts.keys()]
-    .filter((path) => path.startsWith(fixedRoot))
-    .flatMap((path) => {
-      const [name, errors] = [path.slice(fixedRoot.length), errorsIn(path)];
-      const known = errors.length > 0 ? errorsIn(`${ROOT}/before/${name}`).map(identify) : [];
-      return errors
-        .filter((error) => !known.includes(identify(error)))
-        .map(
-          ({ code, messageText }) =>
-            `${name}: TS${code} ${ts.flattenDiagnosticMessageText(messageText, ' ')}`,
-        );
-    });
+function compile(texts: ReadonlyMap<string, string>): CompilerError[] {
+  const output = runCompiler(texts);
+  if (!output.includes(`${CANARY}(`)) throw new Error(`The compiler checked no types:\n${output}`);
+  const matches = output.matchAll(/^(\S.*?)\((\d+),(\d+)\): error TS(\d+): (.*(?:\r?\n .*)*)/gm);
+  return Array.from(matches, ([, path = '', line, column, code, message = '']) => {
+    const lines = (texts.get(path) ?? '').split('\n').slice(Number(line) - 1);
+    const word = /\w+/.exec(lines.join('\n').slice(Number(column) - 1))?.[0] ?? '';
+    return { path, code: Number(code), message, word };
+  });
+}
+
+function runCompiler(texts: ReadonlyMap<string, string>): string {
+  // Inside the repository, so that imports of packages resolve.
+  mkdirSync(join(ROOT, 'artifacts'), { recursive: true });
+  const cwd = mkdtempSync(join(ROOT, 'artifacts/golden-'));
+  try {
+    const config = JSON.stringify({ compilerOptions: OPTIONS, files: [...texts.keys()] });
+    for (const [path, text] of new Map(texts).set('tsconfig.json', config)) {
+      mkdirSync(dirname(join(cwd, path)), { recursive: true });
+      writeFileSync(join(cwd, path), text);
+    }
+    const args = [TSC, '--pretty', 'false', '--singleThreaded'];
+    const options = { cwd, encoding: 'utf8', maxBuffer: Infinity } as const;
+    const { stdout, stderr } = spawnSync(process.execPath, args, options);
+    return stdout + stderr;
+  } finally {
+    rmSync(cwd, { recursive: true });
+  }
 }
