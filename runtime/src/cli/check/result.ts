@@ -36,7 +36,7 @@ export interface ReportedFinding extends Finding {
   readonly fix: FixDescription | DeclinedFix | null;
 }
 
-interface DeclinedFix {
+export interface DeclinedFix {
   readonly kind: 'declined';
   /** The planner's name for the reason. */
   readonly id?: string;
