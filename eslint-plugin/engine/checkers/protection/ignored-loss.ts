@@ -1,13 +1,15 @@
 /** Makes a guarded release or renewal return "lock lost", and reports it if the program behaves the same. */
-import { isHeartbeat } from '../../classify/behaviour.js';
+import { enclosingHandler, isHeartbeat } from '../../classify/behaviour.js';
 import { isToken } from '../../explore/candidates.js';
 import { eventIds } from '../../explore/contended-run.js';
+import { readsValue } from '../../explore/control-dependence.js';
 import {
   callStack,
   comparesToken,
   countOccurrences,
   hasEffect,
   isPartOfAcquire,
+  readsKey,
   stepIndexOf,
   wasRefused,
   type KeyContext,
@@ -42,7 +44,7 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     const refused = lost.commands[command.number];
     if (!refused || !wasRefused(refused)) continue;
     const isIgnored = renews
-      ? ignoresLoss(baselineTrace, lost, command, keyState) && !stopsCommands(baselineTrace, lost, keyState)
+      ? !reactsToLoss(lost, command, lock) && !isNoticedByOwnerCheck(command, lock)
       : haveSameEvents(baselineTrace, lost);
     const sites = replySites(command, refused);
     if (!isIgnored) {
@@ -76,6 +78,24 @@ export function checkIgnoredLoss(lock: KeyContext): void {
       faultTrace: lost,
     });
   }
+}
+
+const reactsToLoss = (lost: Trace, renewal: Command, { baselineTrace, keyState }: KeyContext): boolean =>
+  !ignoresLoss(baselineTrace, lost, renewal, keyState) || stopsCommands(baselineTrace, lost, keyState);
+
+/** True for `if (await isOwner()) renew(); else stepDown();`. The read in front of the next renewal finds a loss that this one drops. */
+function isNoticedByOwnerCheck(renewal: Command, lock: KeyContext): boolean {
+  const { baselineTrace, keyState, replay } = lock;
+  const check = baselineTrace.commands
+    .slice(keyState.acquire.number + 1, renewal.number)
+    .findLast(
+      (read) =>
+        readsValue(read) && readsKey(read, keyState) && enclosingHandler(read) === enclosingHandler(renewal),
+    );
+  return (
+    !!check &&
+    reactsToLoss(replay({ interleaving: { at: check.number, when: 'expiredAndTaken' } }), renewal, lock)
+  );
 }
 
 /** True for `renew` in `process({ renew: () => lock.extend() })`. Code that was not read gets the reply, and may act on it. */
