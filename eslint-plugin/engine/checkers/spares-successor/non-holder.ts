@@ -8,7 +8,7 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import { isReleaseName } from '../../knowledge/vocabulary.js';
 import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
-import { functionName, isFunction, type Node } from '../../syntax.js';
+import { contains, functionName, isFunction, type Node } from '../../syntax.js';
 import { acquireSite } from '../section/section.js';
 
 /** A shutdown hook releases the lock for a holder in its own process. */
@@ -19,6 +19,9 @@ const mayActForHolder = (name = ''): boolean =>
 function mayBeCalledByHolder(deletion: Command, acquire: Command): boolean {
   const [deleter, holder] = [deletion, acquire].map((each) => callStack(each).findLast(({ fn }) => fn));
   if (!deleter?.fn || !holder?.fn) return false;
+  // A closure of the acquiring function belongs to that request, whoever calls it later.
+  const { fn: acquirer } = acquire.activation;
+  if (acquirer && acquirer !== deleter.fn && contains(acquirer, deleter.fn)) return true;
   const candidates = [...scanOf(holder.module).lockFunctions].filter(isFunction);
   const reached = new Set<Node>([holder.fn]);
   for (const caller of reached)
