@@ -139,9 +139,17 @@ export function isCounter(facts: Facts): boolean {
     return facts.contended.trace.commands.some(
       ({ name, args: [key] }) => name === 'incr' && key?.id === facts.keyState.key.id,
     );
-  if (facts.creation !== 'increment' || facts.contended.skipsWork) return false;
+  if (facts.creation !== 'increment') return false;
+  if (isComparedWithLimit(facts)) return true;
+  if (facts.contended.skipsWork) return false;
   return !(facts.names.lock && facts.contended.changesBehaviour && facts.inOneRequest && facts.deletes);
 }
+
+/** A lock compares the count with 1, which the run decides. Only a limit that is not known here leaves a branch. */
+const isComparedWithLimit = ({ keyState: { acquire }, baselineTrace: { run } }: Facts): boolean =>
+  run.branches.some(
+    ({ condition }) => acquire.reply?.kind === 'reply' && derivesFrom(condition, acquire.reply),
+  );
 
 /** True if the key is both set and incremented, or is decremented. */
 function isUsedAsNumber({ pattern }: KeyState, traces: readonly Trace[]): boolean {
