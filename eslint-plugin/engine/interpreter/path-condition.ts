@@ -1,5 +1,5 @@
 /** What the branches taken so far imply about unknown values. It keeps a path consistent without a solver. */
-import { bool, isNullish, truth, type Unknown, type Value } from './values.js';
+import { bool, derivesFromListItem, isNullish, truth, type Unknown, type Value } from './values.js';
 
 /** Decides `length === 0`, `0 < length` and `length < 1` for a list that is not empty. */
 function testPositiveLength({ name, predicate, from: [left, right] }: Unknown): boolean | null {
@@ -64,6 +64,8 @@ export class PathCondition {
         predicate.left.kind === 'unknown'
           ? [predicate.left, predicate.right]
           : [predicate.right, predicate.left];
+      // A search of one list for the items of another would make all of those items equal.
+      if (derivesFromListItem(open) && derivesFromListItem(other)) return;
       // Code does not compare data with a promise: that is the `get` of an unresolved map, taken for a command.
       if (open.kind === 'unknown' && other.kind !== 'promise') this.equals.set(open.id, other);
     }

@@ -281,6 +281,8 @@ export function itemIndexOf({ id }: Value): number | null {
 
 export const isListItem = (value: Value): boolean => itemIndexOf(value) !== null;
 
+export const derivesFromListItem = (value: Value): boolean => somePart(value, isListItem, inputsOf, 8);
+
 /** True if a generated value comes from this call, or from one below it. Its id holds the call path that has made it. */
 export const isMadeIn = ({ id }: Value, callPath: string): boolean => id.includes(callPath);
 
