@@ -11,6 +11,8 @@
  *                                     } finally {
  *     await unlock(key);                await unlock(key);
  *                                     }
+ *
+ * If code that waits follows a release, that release stays in its place, and a flag tells the `finally` that it has run.
  */
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/ast.js';
@@ -27,12 +29,15 @@ import {
   asCode,
   block,
   indentRange,
+  ifStatement,
   insertAfter,
+  insertBefore,
   lines,
   prepend,
   removeLines,
   replaceRange,
 } from '../text/edits.js';
+import { Names } from '../text/names.js';
 import { findStartOfWork, mayKeepForLaterRequest, referencesTo } from './work.js';
 
 export function joinReleases({ file, finding, lock }: FixRequest): Draft | null {
@@ -52,13 +57,28 @@ export function joinReleases({ file, finding, lock }: FixRequest): Draft | null 
   const work = acquire?.type === 'CallExpression' && areAlike ? findWork(acquire, model, releases) : [];
   const [first, last] = [work[0], work.at(-1)];
   if (!first?.parent || !last || first.loc.start.line === first.parent.loc.start.line) return null;
-  if (!releases.every((release) => functionOf(release) === fn && mayBeJoined(release, work))) return null;
+  if (!releases.every((release) => functionOf(release) === fn && statementsIn(release.parent))) return null;
+  const kept = releases.filter((release) => !mayBeJoined(release, work));
+  const isInWork = (node: Node): boolean => work.some((statement) => contains(statement, node));
+  const acquiresAgain = lock.commands.some(
+    ({ command, effect }) => effect.kind === 'acquire' && command.callStack.some(isInWork),
+  );
+  if (!kept.every(isInWork) || (kept.length > 0 && acquiresAgain)) return null;
   if (mayKeepForLaterRequest(work, file, lock)) return null;
-  const removals = releases.map(removeRelease);
+  const removals = releases.filter((release) => !kept.includes(release)).map(removeRelease);
   if (!removals.every((edit) => edit !== null)) return null;
   const isKept = ({ range: [at] }: DraftEdit): boolean =>
     !removals.some(({ range }) => range[0] <= at && at < range[1]);
-  const finalizer = block('finally', asCode(textOf(model), model));
+  const names = new Names();
+  const flag = kept.length > 0 && names.declare(first.parent, 'isReleased', 'hasReleased');
+  const release = asCode(textOf(model), model);
+  const finalizer = block('finally', flag ? ifStatement(model, `!${flag}`, release) : release);
+  const marks = flag
+    ? [
+        insertBefore(first, `let ${flag} = false;`),
+        ...kept.map((one) => prepend(one, lines(`${flag} = true;`, '\t'))),
+      ]
+    : [];
   const wrapping =
     first === last && first.type === 'TryStatement' && !first.finalizer
       ? [append(first, ` ${finalizer}`)]
@@ -69,7 +89,7 @@ export function joinReleases({ file, finding, lock }: FixRequest): Draft | null 
         ];
   return {
     title: 'releaseInFinally',
-    edits: [...wrapping, ...removals],
+    edits: [...marks.slice(0, 1), ...wrapping, ...marks.slice(1), ...removals],
     caveats: [{ change: 'releasesOnError' }],
   };
 }
@@ -121,7 +141,7 @@ function alwaysReleases(statement: Node | null | undefined, releases: readonly N
 function mayBeJoined(release: Node, work: readonly Node[]): boolean {
   const isInWork = (node: Node): boolean => work.some((statement) => contains(statement, node));
   const [last] = work.slice(-1);
-  if (!statementsIn(release.parent) || !last) return false;
+  if (!last) return false;
   if (!isInWork(release)) {
     const handled = release.parent?.parent;
     return (
