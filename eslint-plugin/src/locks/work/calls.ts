@@ -253,7 +253,7 @@ export const isCertainWrite = (call: Call): boolean =>
   fileOf(call).facts().commandOf.get(call)?.op !== 'del' && listLinks(call).some(isWritingLink);
 
 /** True for `BEGIN`, and for a transaction whose writes are those of its callback. */
-function onlyBegins(call: Call): boolean {
+export function onlyBegins(call: Call): boolean {
   const sql = sqlOf(call);
   if (sql) return operationOfSql(sql) === 'begin';
   return (

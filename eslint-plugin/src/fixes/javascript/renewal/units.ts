@@ -7,13 +7,18 @@
  *     await charge(invoice);
  *     // It does not fit here: the charge would stay unrecorded.
  *     await markPaid(id);
+ *
+ * A write through the handle of a transaction does not count within its callback, because the error rolls it back.
  */
 import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
+import { onlyBegins } from '../../../locks/work/calls.js';
 import { listOutlines } from '../../../locks/work/index.js';
 import type { Outline } from '../../../locks/work/outline.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { runFlow } from '../../../semantic/flow.js';
 import { isInCleanup, isInvocation } from '../../../semantic/functions.js';
+import { sourceOf } from '../../../semantic/sources.js';
+import { readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 
 /** The order of the writes in one function of the work. */
@@ -44,13 +49,22 @@ export class WriteOrder {
   interruptsBatch(place: Node): boolean {
     return ancestorsOf(place).some(
       (node) =>
-        isLoop(node) && contains(this.fn, node) && !contains(node, this.acquire) && this.precedesWrite(node),
+        isLoop(node) &&
+        contains(this.fn, node) &&
+        !contains(node, this.acquire) &&
+        this.precedesWrite(node) &&
+        !this.isRolledBackWhole(node),
     );
   }
 
   /** The order of the source is enough here: counting a write of another branch only costs a check. */
   precedesWrite({ range: [, end] }: Node): boolean {
     return this.isFollowed || this.writes.some((write) => write.range[1] > end && !isInCleanup(write));
+  }
+
+  private isRolledBackWhole(loop: Node): boolean {
+    const inLoop = this.writes.filter((write) => contains(loop, write));
+    return inLoop.length > 0 && inLoop.every((write) => isRolledBack(write, loop));
   }
 
   /** Earlier passes of a loop do not count, but all that ran before the loop does. */
@@ -67,8 +81,9 @@ export class WriteOrder {
 
   private followsWriteIn(body: Node, place: Node): boolean {
     // The flow does not enter callbacks, so their writes count at the call that receives them.
+    const lasting = this.writes.filter((write) => !isRolledBack(write, place));
     const writes = (node: Node): boolean =>
-      this.writes.some((write) => write === node || (isInvocation(node) && contains(node, write)));
+      lasting.some((write) => write === node || (isInvocation(node) && contains(node, write)));
     let follows = false;
     runFlow<boolean>(body, false, {
       enter: (node, hasWritten) => (follows ||= hasWritten && node === place),
@@ -78,6 +93,16 @@ export class WriteOrder {
     return follows;
   }
 }
+
+/** True if the write goes through the handle of a transaction whose callback would throw at `place`. */
+const isRolledBack = (write: Node, place: Node): boolean =>
+  ancestorsOf(place).some((fn) => {
+    if (!isFunction(fn) || fn.parent.type !== 'CallExpression' || !onlyBegins(fn.parent)) return false;
+    const handle = sourceOf(fn)
+      .getDeclaredVariables(fn)
+      .find(({ identifiers: [name] }) => name === fn.params[0]);
+    return !!handle && !contains(write, fn) && readsOf(handle).some((read) => contains(write, read));
+  });
 
 /** True for the body of a loop or of a function. */
 const isBody = (node: Node): boolean =>
