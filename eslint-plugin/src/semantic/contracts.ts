@@ -147,15 +147,12 @@ export function ownerOf(fn: FunctionNode): Node | null {
 }
 
 export const methodsNamed = (type: Node, name: string | null): FunctionNode[] =>
+  listMethods(type).filter(({ parent }) => propertyName(parent) === name);
+
+export const listMethods = (type: Node): FunctionNode[] =>
   (isClass(type) ? type.body.body : type.type === 'ObjectExpression' ? type.properties : []).flatMap(
     (member: Node) =>
-      'key' in member &&
-      'value' in member &&
-      member.value &&
-      isFunction(member.value) &&
-      propertyName(member) === name
-        ? member.value
-        : [],
+      'key' in member && 'value' in member && member.value && isFunction(member.value) ? member.value : [],
   );
 
 /** An object may satisfy a type without naming it, but then it has all of that type's methods. */

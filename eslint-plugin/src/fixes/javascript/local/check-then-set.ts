@@ -16,7 +16,7 @@ import { fileOf, nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sou
 import { statementsIn, statementStartingWith } from '../../../semantic/statements.js';
 import { readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
-import type { Draft } from '../../plan/draft.js';
+import type { Draft, DraftEdit } from '../../plan/draft.js';
 import { isLogStatement } from '../../../project/description/uses/check-branches.js';
 import { hasSpread, identifyClient } from '../lock/client.js';
 import { mayBeList } from '../lock/command-operands.js';
@@ -24,6 +24,7 @@ import { writeCall, lines, operandText, prepend, removeStatement, replace } from
 import { Names } from '../text/names.js';
 import { isPure } from '../../../semantic/purity.js';
 import { mayThrowAt, readsSharedState } from './early-reads.js';
+import { writeCallOfNxMethod } from './nx-method.js';
 import { spellingOf, writeLockOptions } from './options.js';
 import { matchSetWrapper, writeSetIfAbsent } from './set-if-absent.js';
 
@@ -39,16 +40,9 @@ export function mergeCheckIntoSet(
   { call, command: written }: LockCall,
   { call: sent }: LockCall,
 ): Draft | null {
-  const wrapper = matchSetWrapper(call);
-  const command = wrapper?.command ?? written;
   const read = findCallBeside(sent, call);
   const [check, statement] = [matchCheck(read), replyNode(call).parent];
-  if (
-    !check ||
-    !command ||
-    statement?.type !== 'ExpressionStatement' ||
-    statement.expression.type !== 'AwaitExpression'
-  )
+  if (!check || statement?.type !== 'ExpressionStatement' || statement.expression.type !== 'AwaitExpression')
     return null;
   const { first, branch, test } = check;
   // The SET may open a `try`, which it then leaves.
@@ -61,26 +55,23 @@ export function mergeCheckIntoSet(
     [],
   );
   // A declaration that leaves its block may clash with a name outside it.
-  const args = between && (test.isPositive || moved.length === 0) && writeSetArguments(command);
-  if (!args || !command.receiver) return null;
+  if (!between || (!test.isPositive && moved.length > 0)) return null;
   const names = new Names();
   const name = names.declare(branch.parent, 'acquired');
-  const set = writeCall(`${operandText(command.receiver)}.set`, args);
-  const acquire = wrapper ? writeSetIfAbsent(wrapper, call, set, names) : { code: set, edits: [] };
+  const acquire = writeAcquire(call, written, names);
+  if (!acquire) return null;
   const code = lines(...moved.map(textOf), `const ${name} = await ${acquire.code};`);
   // An error of the SET or of its operands no longer reaches the handler, and a refused request now evaluates the operands too.
   const leavesHandler = isFirstInTry && !!opened.handler;
   // An error of a statement that now follows the SET would leave the lock held.
   const mayThrow = [...between, ...call.arguments].some((part) => mayThrowAt(part, read));
-  const dropsHelper = !!wrapper || !asksForKey(read);
+  const dropsHelper = acquire.isWrapped || !asksForKey(read);
   const differs = leavesHandler || mayThrow || dropsHelper || between.some(readsSharedState);
   return {
     title: 'addNx',
     caveats: [
       ...(differs ? [{ change: 'behaviour', at: spanOf(call) } as const] : []),
-      ...(identifyClient(command).certainty === 'traced'
-        ? []
-        : [{ change: 'unknownSpelling', at: spanOf(call) } as const]),
+      ...(acquire.isGuessed ? [{ change: 'unknownSpelling', at: spanOf(call) } as const] : []),
     ],
     edits: [
       ...names.finish().edits,
@@ -89,6 +80,31 @@ export function mergeCheckIntoSet(
       replace(test.node, test.isPositive ? `!${name}` : name),
       ...[...moved, statement].map((node) => removeStatement(node)),
     ],
+  };
+}
+
+interface Acquire {
+  readonly code: string;
+  readonly edits: readonly DraftEdit[];
+  /** True if a function of the project sends the SET. */
+  readonly isWrapped: boolean;
+  /** True if the client, and so its spelling of NX, is not known for certain. */
+  readonly isGuessed: boolean;
+}
+
+/** Uses the project's own method for SET NX, or else a copy of the wrapper, or else the client. */
+function writeAcquire(call: CallExpression, written: RedisCommand | null, names: Names): Acquire | null {
+  const own = writeCallOfNxMethod(call);
+  if (own) return { code: own, edits: [], isWrapped: true, isGuessed: false };
+  const wrapper = matchSetWrapper(call);
+  const command = wrapper?.command ?? written;
+  const args = command && writeSetArguments(command);
+  if (!args || !command.receiver) return null;
+  const set = writeCall(`${operandText(command.receiver)}.set`, args);
+  return {
+    ...(wrapper ? writeSetIfAbsent(wrapper, call, set, names) : { code: set, edits: [] }),
+    isWrapped: !!wrapper,
+    isGuessed: identifyClient(command).certainty !== 'traced',
   };
 }
 

@@ -1,0 +1,83 @@
+/**
+ * Finds the method for SET NX that a project's wrapper already has beside its plain SET.
+ *
+ *     await cache.set(key, '1', 30);       await cache.setIfAbsent(key, '1', 30);
+ */
+import { propertyName } from 'lockproof-engine/syntax';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
+import { calledOn, isOptionalChain } from '../../../semantic/ast.js';
+import type { RedisCommand } from '../../../semantic/commands.js';
+import { listMethods, ownerOf } from '../../../semantic/contracts.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import { asParameter } from '../../../semantic/functions.js';
+import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
+import { targetsOf } from '../../../semantic/targets.js';
+import { hasType } from '../../../semantic/types.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import { isPrivate } from '../clean-up/private-members.js';
+import { findDeclaringType, listDeclaredTypes } from '../lock/match/wrapper-family.js';
+import { operandText, writeCall } from '../text/edits.js';
+
+interface Sent {
+  readonly command: RedisCommand;
+  /** The calls that lead to it, innermost first. */
+  readonly wrappers: readonly CallExpression[];
+}
+
+const MAX_WRAPPERS = 2;
+
+/** Null unless a method beside the callee takes the same arguments, and sends only their SET with NX through the same client. */
+export function writeCallOfNxMethod(call: CallExpression): string | null {
+  const { functions, gap } = targetsOf(call);
+  const [fn, other] = functions;
+  const [owner, receiver] = [fn && ownerOf(fn), calledOn(call)];
+  if (!fn || !owner || !receiver || other || gap || isOptionalChain(call)) return null;
+  const [plain, another] = listSent(fn).filter(({ command }) => command.options.ttl);
+  const shape = plain && !another && describeShape(plain);
+  if (!shape) return null;
+  const method = listMethods(owner).find((candidate) => {
+    const [sent, more] = listSent(candidate);
+    if (!sent?.command.options.nx || more || describeShape(sent) !== shape) return false;
+    // The two methods may convert other values differently.
+    const value = call.arguments[positionOf(sent.command.value, sent) ?? -1];
+    return (
+      !!value &&
+      hasType(value, 'string') &&
+      candidate.params.length === call.arguments.length &&
+      !isPrivate(candidate.parent) &&
+      listDeclaredTypes(call).every(
+        (type) => findDeclaringType(type, propertyName(candidate.parent)) === owner,
+      )
+    );
+  });
+  const name = method && propertyName(method.parent);
+  return name ? writeCall(`${operandText(receiver)}.${name}`, call.arguments.map(textOf)) : null;
+}
+
+function listSent(fn: FunctionNode, depth = MAX_WRAPPERS): Sent[] {
+  return nodesIn(fn.body).flatMap((call) => {
+    if (call.type !== 'CallExpression') return [];
+    const target = depth > 0 && targetOf(call.callee);
+    if (target)
+      return listSent(target, depth - 1).map(({ command, wrappers }) => ({
+        command,
+        wrappers: [...wrappers, call],
+      }));
+    const command = fileOf(call).facts().commandOf.get(call);
+    return command ? { command, wrappers: [] } : [];
+  });
+}
+
+/** The index of the outermost function's parameter that becomes this operand unchanged. */
+function positionOf(operand: Node | null | undefined, { wrappers }: Sent): number | undefined {
+  const lifted = liftOperand(operand, wrappers);
+  return lifted ? asParameter(lifted)?.index : undefined;
+}
+
+/** Equal for two SETs that take their key and TTL from the same parameters, and go to the same client in the same unit. */
+function describeShape(sent: Sent): string | null {
+  const { keys, options, receiver } = sent.command;
+  const positions = [keys[0], options.ttl?.node].map((operand) => positionOf(operand, sent));
+  const path = [receiver, ...sent.wrappers.map(calledOn)].map((node) => node && textOf(node));
+  return positions.includes(undefined) ? null : [...positions, options.ttl?.unit, ...path].join();
+}
