@@ -12,7 +12,7 @@ export interface Attempt {
   readonly sentAt: number;
 }
 
-/** Oldest first. Nobody comes for a refused attempt, so old ones are dropped. */
+/** Oldest first. `keepLease` is never called for a SET that was refused, so attempts are dropped by their age. */
 const attempts = new Set<Attempt>();
 /** By token, and by token and key. */
 const attemptsById = new Map<string, Set<Attempt>>();

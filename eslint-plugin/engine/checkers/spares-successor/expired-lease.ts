@@ -110,7 +110,7 @@ export function checkExpiredLease(lock: KeyContext): void {
   }
 }
 
-/** A result is valid whoever has claimed its key since. The path that stores it may be another than the one that releases. */
+/** The writes that replace a claim by its result. They may overwrite a later claim, because the work is done. Any path may have one. */
 const listResultWrites = ({ baselineTrace, keyState, traces }: KeyContext): Node[] =>
   [baselineTrace, ...tracesWithKey(traces, keyState.pattern)].flatMap((trace) =>
     trace.server.acquired
