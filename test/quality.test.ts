@@ -147,11 +147,14 @@ describe('the fix rate', () => {
       racing,
       safe,
       unsafe: racing,
+      isGreen: { safe: safe === racing, unsafe: true },
       newTypeErrors: [],
       changes: [],
     });
     expect(computeFixRate([result(9, 9), result(1, 0), null])).toMatchObject({
       'repositories with a race': 2,
+      'green after --fix': 1,
+      'green with unsafe fixes': 2,
       'repaired by --fix': 9,
       'mean share, --fix': '0.50',
       'mean share, with unsafe fixes': '1.00',

@@ -54,6 +54,8 @@ export function computeFixRate(all: readonly (FixResult | null)[]): Record<strin
     results.length === 0 ? '–' : (sum((result) => result[kind] / result.racing) / results.length).toFixed(2);
   return {
     'repositories with a race': results.length,
+    'green after --fix': sum(({ isGreen }) => Number(isGreen.safe)),
+    'green with unsafe fixes': sum(({ isGreen }) => Number(isGreen.unsafe)),
     'racing locks': sum(({ racing }) => racing),
     'repaired by --fix': sum(({ safe }) => safe),
     'repaired with unsafe fixes': sum(({ unsafe }) => unsafe),

@@ -1,5 +1,6 @@
 /** Counts the racing locks of a checkout that `--fix` repairs. Lockproof judges its own result here, and the compiler checks it. */
 import { runCheck, withCopy } from './check.js';
+import { installRuntime } from './install-runtime.js';
 import { listNewTypeErrors } from './type-errors.js';
 
 /** The rules whose findings mean that a request can delete or renew the next holder's lock. */
@@ -27,6 +28,8 @@ export interface FixResult {
   readonly safe: number;
   /** The racing locks that are repaired once the unsafe fixes have been applied too. */
   readonly unsafe: number;
+  /** Whether no finding of any rule is left after each of the two steps. */
+  readonly isGreen: { readonly safe: boolean; readonly unsafe: boolean };
   readonly newTypeErrors: readonly string[];
   readonly changes: readonly Change[];
 }
@@ -46,16 +49,18 @@ export function countRepaired(before: Output, after: Output): number {
 /** Returns null for a checkout without a racing lock. */
 export const measureFixes = (checkout: string): Promise<FixResult | null> =>
   withCopy(checkout, (copy) => {
+    installRuntime(copy);
     const check = (...flags: string[]): Output => JSON.parse(runCheck(copy, ...flags)) as Output;
     const before = check();
     if (countRacing(before) === 0) return null;
     const safe = check('--fix');
-    const unsafe = countRacing(safe) > 0 ? check('--fix', '--unsafe-fixes') : { ...safe, changes: [] };
+    const unsafe = safe.findings.length > 0 ? check('--fix', '--unsafe-fixes') : { ...safe, changes: [] };
     const changes = [safe, unsafe].flatMap((run) => run.changes ?? []);
     return {
       racing: countRacing(before),
       safe: countRepaired(before, safe),
       unsafe: countRepaired(before, unsafe),
+      isGreen: { safe: safe.findings.length === 0, unsafe: unsafe.findings.length === 0 },
       newTypeErrors: listNewTypeErrors(checkout, copy, [...new Set(changes.map(({ file }) => file))]),
       changes,
     };

@@ -64,21 +64,11 @@ function readSet(set: string): Repository[] {
   });
 }
 
-const UNREAD_SET_SIZE = 40;
-
-/** The repositories with the highest SHA-256. The samples and the sets that were read come from the other end of that order. */
-function selectUnread(): Repository[] {
-  const known = [...['learn', 'blind-1', 'blind-2'].flatMap(readSet), ...readLabels('reports')];
-  return selectSample(readLabels('javascript'), Infinity)
-    .filter(({ name }) => !known.some((each) => each.name === name))
-    .slice(-UNREAD_SET_SIZE);
-}
-
-/** JS/TS repositories outside the sample. The fixes were tuned on `learn` and `learn-2`, and measured on the blind sets before those were read. */
+/** JS/TS repositories outside the sample. The fixes were developed with all of these sets except `unread`, on which nothing is tuned. */
 export const SETS = {
   learn: () => readSet('learn'),
   'learn-2': () => readSet('learn-2'),
   'blind-1': () => readSet('blind-1'),
   'blind-2': () => readSet('blind-2'),
-  unread: selectUnread,
+  unread: () => readSet('unread'),
 } satisfies Record<string, () => Repository[]>;
