@@ -4,6 +4,7 @@ import { STEP_TIMEOUT_MS } from './workbench/poll.js';
 /** Slow files that run only with `FULL=1`. */
 const LATER = [
   'commands.test.ts',
+  'complete-fix.test.ts',
   'large-repository.test.ts',
   'pictures.test.ts',
   'restart.test.ts',
