@@ -153,8 +153,13 @@ export class PathComparison {
     const acquire = keyState?.acquire;
     // After a check, a plain SET takes the place of the acquire.
     const start = acquire ?? own.find(({ effects }) => effects.some(({ kind }) => kind === 'write'));
+    // A fix may skip the holder's second release.
+    const isRepeated = ({ number, effects }: Command): boolean =>
+      effects.every(({ kind }) => kind === 'miss') &&
+      own.some((one) => one.number < number && one.effects.some(({ kind }) => kind === 'delete'));
     const later = own.filter(
       (command) =>
+        !isRepeated(command) &&
         command.number > (start?.number ?? -1) &&
         !command.effects.some((effect) => keyState && isPartOfAcquire({ command, effect }, keyState)),
     );

@@ -1,45 +1,63 @@
 /**
  * A holder that releases twice is harmless with a plain DEL. With a token, the second release would report the lock as lost, so the
- * fix lets the holder release once.
+ * fix lets the holder release once. The first release goes if nothing runs between the two, and otherwise a flag skips the second.
  *
+ *                                             let isReleased = false;
  *     try {                                   try {
- *       if (closed) {                           if (closed) {
- *         await unlock(key);
- *         return;                                 return;
- *       }                                       }
- *     } finally {                             } finally {
  *       await unlock(key);                      await unlock(key, token);
+ *                                               isReleased = true;
+ *       await notify();                         await notify();
+ *     } finally {                             } finally {
+ *       await unlock(key);                      if (!isReleased) await unlock(key, token);
  *     }                                       }
  */
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import { pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
 import { hasSameKey } from '../../../project/description/sites/same-key.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { isInvocation, resultsOf } from '../../../semantic/functions.js';
+import { invocationOf, isInvocation, resultsOf } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { isPure } from '../../../semantic/purity.js';
 import { referencesTo } from '../../../semantic/references.js';
-import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
+import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
-import { distinct } from '../../../support/groups.js';
-import type { Node } from '../../../support/types.js';
+import { distinct, groupBy } from '../../../support/groups.js';
+import type { FunctionNode, Node } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
-import { declarationOf, removeWithComments } from '../text/comments.js';
-import { ifStatement, insertAfter, insertBefore, lines } from '../text/edits.js';
+import { removeWithComments } from '../text/comments.js';
+import {
+  asCode,
+  block,
+  editRange,
+  ifStatement,
+  insertAfter,
+  insertBefore,
+  lines,
+  replaceRange,
+} from '../text/edits.js';
 import type { Names } from '../text/names.js';
-import { isReleasedAgain } from './match/repeated-release.js';
+import { isReleasedAgain, listUnguardedEvents } from './match/repeated-release.js';
 
-type Repetition =
-  /** The statement goes, because nothing runs between it and the release in `finally`. */
-  | { readonly kind: 'early'; readonly statement: Node }
-  /** A local function that only releases does so once. Listeners may overlap, so for them the flag is set first. */
-  | {
-      readonly kind: 'closure';
-      readonly declaration: Node;
-      readonly first: Node;
-      readonly last: Node | null;
-    };
+/** A statement that releases before a `finally` does so again. */
+interface EarlyRelease {
+  readonly kind: 'early';
+  readonly node: Node;
+  readonly again: Node;
+}
+
+/** A local function that only releases. */
+interface Closure {
+  readonly kind: 'closure';
+  readonly node: FunctionNode;
+  /** Listeners may overlap, so they set the flag first. Otherwise a release that has failed can be tried again. */
+  readonly isListener: boolean;
+  /** True if its callers get the reply of a DEL, which is 0 the second time. */
+  readonly returnsCount: boolean;
+}
+
+type Repetition = (EarlyRelease | Closure) & { readonly site: Site };
 
 /** Returns the draft as it is unless each of its repeated releases can be prevented. */
 export function releaseOnce(draft: Draft, sites: readonly Site[], names: Names): Draft {
@@ -49,17 +67,25 @@ export function releaseOnce(draft: Draft, sites: readonly Site[], names: Names):
     .filter(isReleasedAgain);
   const forms = repeated.flatMap((site) => matchEarlyRelease(site) ?? matchClosure(site) ?? []);
   if (forms.length === 0 || forms.length < repeated.length) return draft;
-  const removed = forms.flatMap((form) => (form.kind === 'early' ? spanOf(form.statement) : []));
-  const isRemoved = ({ path, range }: DraftEdit): boolean =>
-    removed.some((one) => one.path === path && one.range[0] <= range[0] && range[1] <= one.range[1]);
+  const all = distinct(forms, ({ node }) => node);
+  let edits = [...draft.edits];
+  for (const { node } of all.filter(isNeedless))
+    edits = [removeWithComments(node, false), ...edits.filter((edit) => !isEditOf(node, edit))];
+  const flagged = all.filter((form) => !isNeedless(form));
+  for (const request of groupBy(flagged, ({ site }) => site.partners[0]?.call).values()) {
+    const place = findFlagPlace(request);
+    if (!place) return draft;
+    const flag = names.declare(place.parent ?? place, 'isReleased', 'hasReleased');
+    edits.unshift(insertBefore(place, `let ${flag} = false;`));
+    for (const form of request)
+      edits =
+        form.kind === 'closure' ? guardClosure(form, flag, edits) : [...edits, setFlag(form.node, flag)];
+    for (const again of new Set(request.flatMap((form) => (form.kind === 'early' ? form.again : []))))
+      edits = rewrite(again, edits, (code) => ifStatement(again, `!${flag}`, code));
+  }
   return {
     ...draft,
-    edits: [
-      ...distinct(forms, (form) => (form.kind === 'early' ? form.statement : form.first)).flatMap((form) =>
-        writeOnce(form, names),
-      ),
-      ...draft.edits.filter((edit) => !isRemoved(edit)),
-    ],
+    edits,
     caveats: (draft.caveats ?? []).filter(({ change }) => change !== 'releasesTwice'),
   };
 }
@@ -73,57 +99,140 @@ function statementOfRelease({ call, use }: Site): Node | null {
 }
 
 function matchEarlyRelease(site: Site): Repetition | null {
-  const statement = statementOfRelease(site);
-  const siblings = statementsIn(statement?.parent) ?? [];
-  const next = statement && siblings[siblings.indexOf(statement) + 1];
-  if (!statement || next?.type !== 'ReturnStatement' || (next.argument && !isPure(next.argument)))
-    return null;
-  const region = ancestorsOf(statement).find((node) => node.type === 'TryStatement');
-  const [first] = region?.finalizer?.body ?? [];
+  const node = statementOfRelease(site);
   // The release in `finally` has to be the very same, since a helper may do more than release.
-  const isRepeated = site.partners
-    .flatMap(({ partners }) => partners)
-    .some(
-      (other) =>
-        other !== site &&
-        statementOfRelease(other) === first &&
-        hasSameKey(site, other) &&
-        textOf(other.call) === textOf(site.call),
+  const [again, another] = new Set(
+    site.partners
+      .flatMap(({ partners }) => partners)
+      .filter((other) => hasSameKey(site, other) && textOf(other.call) === textOf(site.call))
+      .filter((other) => other.partners.every((acquire) => site.partners.includes(acquire)))
+      .flatMap((other) => statementOfRelease(other) ?? [])
+      .filter((other) => !!node && listFinalizers(node).some((finalizer) => contains(finalizer, other))),
+  );
+  return node && again && !another && functionOf(again) === functionOf(node)
+    ? { kind: 'early', site, node, again }
+    : null;
+}
+
+/** The `finally` blocks that run after a statement, innermost first. */
+const listFinalizers = (statement: Node): Node[] =>
+  ancestorsOf(statement).flatMap((node) =>
+    node.type === 'TryStatement' && node.finalizer && !contains(node.finalizer, statement)
+      ? node.finalizer
+      : [],
+  );
+
+/** True if nothing runs between an early release and the one in `finally`. */
+function isNeedless(form: Repetition): boolean {
+  if (form.kind !== 'early') return false;
+  const siblings = statementsIn(form.node.parent) ?? [];
+  const next = siblings[siblings.indexOf(form.node) + 1];
+  const region = ancestorsOf(form.node).find((node) => node.type === 'TryStatement');
+  return (
+    next?.type === 'ReturnStatement' &&
+    (!next.argument || isPure(next.argument)) &&
+    region?.finalizer?.body[0] === form.again
+  );
+}
+
+function matchClosure(site: Site): Repetition | null {
+  const { call, inner, use } = site;
+  const node = functionOf(call);
+  if (!node || use.command.callback || !onlyReleases(node, call)) return null;
+  const isListener = listUnguardedEvents(call).length > 0;
+  const closure = { kind: 'closure', site, node, isListener, returnsCount: false } as const;
+  if (node.body.type === 'BlockStatement') {
+    const hasOwnLines = (node.body.body[0] ?? node).loc.start.line > node.body.loc.start.line;
+    return hasOwnLines && resultsOf(node).length === 0 ? closure : null;
+  }
+  const returnsNothing = isListener
+    ? referencesTo(node)
+        .map(invocationOf)
+        .every((one) => one?.type !== 'CallExpression' || isDropped(one))
+    : !!inner?.helper && resultsOf(inner.helper.fn).length === 0;
+  if (returnsNothing && (isListener || node.body === call)) return closure;
+  return !isListener && node.body === use.command.call && use.command.op === 'del'
+    ? { ...closure, returnsCount: true }
+    : null;
+}
+
+const onlyReleases = ({ body }: FunctionNode, release: Node): boolean =>
+  nodesIn(body).every((node) =>
+    isInvocation(node)
+      ? body.type !== 'BlockStatement' || contains(statementOf(release) ?? release, node) || isLogCall(node)
+      : node.type !== 'AssignmentExpression',
+  );
+
+/** The statement above which the flag is declared. The flag is never cleared, so it has to be new for each acquisition. */
+function findFlagPlace(request: readonly Repetition[]): Node | null {
+  const users = request.flatMap((form) =>
+    form.kind === 'early' ? [form.node, form.again] : [form.node, ...referencesTo(form.node)],
+  );
+  const acquires = [...new Set(request.flatMap(({ site }) => site.partners))].flatMap(({ call }) => {
+    const attempt = functionOf(call);
+    return attempt && !users.every((one) => contains(attempt, one)) ? referencesTo(attempt) : call;
+  });
+  const runsOnce = (acquire: Node, scope: Node): boolean =>
+    acquires.length === 1 && !ancestorsOf(acquire).some((node) => isLoop(node) && contains(scope, node));
+  const servesOne = (place: Node, scope: Node): boolean =>
+    acquires.every(
+      (acquire) =>
+        functionOf(acquire) === functionOf(place) &&
+        ancestorsOf(place).every((node) => !isLoop(node) || contains(node, acquire)) &&
+        (acquire.range[1] <= place.range[0] || (contains(scope, acquire) && runsOnce(acquire, scope))),
     );
-  return isRepeated && functionOf(region ?? statement) === functionOf(statement)
-    ? { kind: 'early', statement }
-    : null;
+  for (const scope of users.slice(0, 1).flatMap(ancestorsOf)) {
+    const place = statementsIn(scope)?.find((statement) => users.some((one) => contains(statement, one)));
+    const hasAll = users.every((one) => fileOf(one) === fileOf(scope) && contains(scope, one));
+    if (place && hasAll && acquires.length > 0 && servesOne(place, scope)) return place;
+  }
+  return null;
 }
 
-function matchClosure({ call, partners }: Site): Repetition | null {
-  const fn = functionOf(call);
-  const body = statementsIn(fn?.body) ?? [];
-  const [first] = body;
-  if (!fn || !first || !functionOf(fn) || resultsOf(fn).length > 0) return null;
-  const declaration = declarationOf(fn);
-  // The flag is never cleared, so each acquisition needs a closure of its own.
-  const servesOne = partners.every(
-    (acquire) => functionOf(acquire.call) === functionOf(fn) && acquire.call.range[1] <= declaration.range[0],
-  );
-  const sending = statementOf(call) ?? call;
-  const onlyReleases = nodesIn(fn.body).every((node) =>
-    isInvocation(node) ? contains(sending, node) || isLogCall(node) : node.type !== 'AssignmentExpression',
-  );
-  const isNamedOnce = fn.parent.type === 'VariableDeclarator' && fn.parent.parent === declaration;
-  const isAwaited = referencesTo(fn).some(({ parent }) => parent?.parent?.type === 'AwaitExpression');
-  return servesOne && onlyReleases && isNamedOnce && first.loc.start.line > fn.body.loc.start.line
-    ? { kind: 'closure', declaration, first, last: isAwaited ? (body.at(-1) ?? first) : null }
-    : null;
-}
+const setFlag = (release: Node, flag: string): DraftEdit => insertAfter(release, `${flag} = true;`);
 
-function writeOnce(form: Repetition, names: Names): DraftEdit[] {
-  if (form.kind === 'early') return [removeWithComments(form.statement, false)];
-  const { declaration, first, last } = form;
-  const flag = names.declare(declaration.parent ?? declaration, 'isReleased', 'hasReleased');
-  const check = ifStatement(first, flag, 'return;');
+function guardClosure(
+  { node, isListener, returnsCount }: Closure,
+  flag: string,
+  edits: readonly DraftEdit[],
+): DraftEdit[] {
+  const statements = statementsIn(node.body);
+  const [first = node] = statements ?? [];
+  const check = ifStatement(first, flag, returnsCount ? 'return 0;' : 'return;', statements ? 0 : 1);
+  const set = `${flag} = true;`;
+  if (statements)
+    return isListener
+      ? [insertBefore(first, lines(check, set)), ...edits]
+      : [insertBefore(first, check), setFlag(statements.at(-1) ?? first, flag), ...edits];
+  const write = (code: string): string[] => {
+    if (isListener) return [set, `await ${code};`];
+    return returnsCount
+      ? [`const deleted = await ${code};`, set, 'return deleted;']
+      : [`await ${code};`, set];
+  };
+  // The verifier knows a function by its offset, which a mere insertion in front of it would change.
+  const [start] = node.range;
   return [
-    insertBefore(declaration, `let ${flag} = false;`),
-    insertBefore(first, last ? check : lines(check, `${flag} = true;`)),
-    ...(last ? [insertAfter(last, `${flag} = true;`)] : []),
+    ...(node.async ? [] : [replaceRange(node, [start, start + 1], `async ${textOf(node).charAt(0)}`)]),
+    ...rewrite(node.body, edits, (code) =>
+      block('', check, ...write(code.replace(/^await /, ''))).trimStart(),
+    ),
+  ];
+}
+
+/** A statement's edits include the lines that are inserted after it. */
+function isEditOf(node: Node, { path, range }: DraftEdit): boolean {
+  const { text } = sourceOf(node);
+  const end = statementsIn(node.parent) ? text.indexOf('\n', node.range[1]) : node.range[1];
+  return path === fileOf(node).path && node.range[0] <= range[0] && range[1] <= end;
+}
+
+/** Replaces a node and its edits by code that is built around the edited text. */
+function rewrite(node: Node, edits: readonly DraftEdit[], write: (code: string) => string): DraftEdit[] {
+  const own = edits.filter((edit) => isEditOf(node, edit));
+  const range = [node.range[0], Math.max(node.range[1], ...own.map((edit) => edit.range[1]))] as const;
+  return [
+    ...edits.filter((edit) => !own.includes(edit)),
+    replaceRange(node, range, write(asCode(editRange(node, range, own), node))),
   ];
 }

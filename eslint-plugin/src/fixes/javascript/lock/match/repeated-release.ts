@@ -1,6 +1,13 @@
 /** Finds a release that one request sends twice. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, functionOf, parentOf, stringValue } from '../../../../semantic/ast.js';
+import {
+  calledOn,
+  calleeName,
+  functionOf,
+  functionsAround,
+  parentOf,
+  stringValue,
+} from '../../../../semantic/ast.js';
 import { asParameter, invocationOf, isInCleanup } from '../../../../semantic/functions.js';
 import { referencesTo } from '../../../../semantic/references.js';
 import { conditionsOf } from '../../../../semantic/reply-uses.js';
@@ -48,11 +55,16 @@ function isHandedToWork(release: Node): boolean {
     functionOf(release)?.parent.type === 'VariableDeclarator' ? listUnguardedSenders(release) : [];
   const isPassedToParameter = ({ parent }: Node): boolean =>
     parent?.type === 'CallExpression' && !!asParameter(parent.callee);
-  return senders.some(isPassedToParameter) && senders.some((one) => invocationOf(one) && isInCleanup(one));
+  const runsAtEnd = (sender: Node): boolean =>
+    (!!invocationOf(sender) && isInCleanup(sender)) ||
+    [sender, ...functionsAround(sender)].some(
+      ({ parent }) => parent?.type === 'CallExpression' && calleeName(parent) === 'finally',
+    );
+  return senders.some(isPassedToParameter) && senders.some(runsAtEnd);
 }
 
 /** The events whose listeners run the release. */
-function listUnguardedEvents(release: Node): string[] {
+export function listUnguardedEvents(release: Node): string[] {
   return listUnguardedSenders(release).flatMap((listener) => {
     const call = parentOf(listener);
     return call?.type === 'CallExpression' && /^(?:on|once)$/.test(calleeName(call) ?? '')
