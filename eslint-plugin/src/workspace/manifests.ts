@@ -1,5 +1,5 @@
 /** The `package.json` files around a source file. */
-import { foldersAbove, join } from './files.js';
+import { basename, foldersAbove, join } from './files.js';
 import { jsonAt, type JsonFile } from './json.js';
 
 /** Nearest first. A manifest such as `{ "type": "module" }` only sets the module format of a folder, and is skipped. */
@@ -7,6 +7,16 @@ export const manifestsAbove = (path: string): JsonFile[] =>
   foldersAbove(path)
     .flatMap((folder) => jsonAt(join(folder, 'package.json')) ?? [])
     .filter(({ json }) => Object.keys(json).join() !== 'type');
+
+/** True in a package that is started rather than imported, unless the file may be its entry point. */
+export function isInsideApplication(path: string): boolean {
+  const { main, scripts } = manifestsAbove(path)[0]?.json ?? {};
+  const stemOf = (file: string): string => basename(file).replace(/\.\w+$/, '');
+  const isStarted = typeof scripts === 'object' && !!scripts && 'start' in scripts;
+  return (
+    isStarted && !isPublished(path) && stemOf(path) !== stemOf(typeof main === 'string' ? main : 'index')
+  );
+}
 
 /** Heuristic: other projects may import this package. `main` does not count, because `npm init` writes it. */
 export function isPublished(path: string): boolean {

@@ -1,6 +1,6 @@
 /** The calls of a function on the route, and the other functions and declarations that those calls depend on. */
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, unwrap } from '../../../semantic/ast.js';
+import { calledOn, stringValue, unwrap } from '../../../semantic/ast.js';
 import {
   listSignatures,
   maySatisfy,
@@ -14,7 +14,7 @@ import {
   type Signature,
 } from '../../../semantic/contracts.js';
 import { valuesOf } from '../../../semantic/definitions.js';
-import { invocationOf } from '../../../semantic/functions.js';
+import { asParameter, invocationOf } from '../../../semantic/functions.js';
 import { libraryOf } from '../../../semantic/clients.js';
 import { PROJECT, type Reach } from '../../../semantic/reach.js';
 import { callersOf, findCallers, moduleNameOf } from '../../../semantic/references.js';
@@ -22,6 +22,9 @@ import { fileOf, nodesIn, searchPrograms, spanOf } from '../../../semantic/sourc
 import { mayName, targetsOf } from '../../../semantic/targets.js';
 import { memoize } from '../../../semantic/memoize.js';
 import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
+import { isConcatenation } from '../../../semantic/trace.js';
+import { hasType } from '../../../semantic/types.js';
+import { isInsideApplication } from '../../../workspace/manifests.js';
 import { installedMajor } from '../../../workspace/packages.js';
 import type { RouteRecord } from './record.js';
 
@@ -157,25 +160,41 @@ function standsFor(node: Node, fn: FunctionNode, { record }: Search): boolean {
   return record.hasCalled(call, fn);
 }
 
-/** True if the project uses another export of the function's module. Its callers would then be in sight too, so it has none. */
+/** True if all callers of the function would be in sight: the project uses its neighbours, or it is dead code of an application. */
 export function isInApplication(fn: FunctionNode): boolean {
   const { path: home, project } = fileOf(fn);
+  const specifiers = searchPrograms(fn, moduleNameOf(home))
+    .flatMap(nodesIn)
+    .filter((node) => {
+      const text = stringValue(node);
+      return text?.includes(moduleNameOf(home)) && project.resolve(fileOf(node).path, text) === home;
+    });
+  if (specifiers.length === 0 && isInsideApplication(home) && takesText(fn)) return true;
   // A framework may call the methods of an object that it is given. One that the project calls itself is a service.
   const owner = ownerOf(fn);
-  if (owner)
-    return nodesIn(owner).some(
-      (other) =>
-        isFunction(other) &&
-        ownerOf(other) === owner &&
-        functionName(other) !== 'constructor' &&
-        callersOf(other).calls.some((call) => fileOf(call).path !== home),
-    );
-  return searchPrograms(fn, moduleNameOf(home)).some(
-    (program) =>
-      program.type === 'Program' &&
-      program.body.some(
-        (node) =>
-          node.type === 'ImportDeclaration' && project.resolve(fileOf(node).path, node.source.value) === home,
-      ),
-  );
+  return owner
+    ? nodesIn(owner).some(
+        (other) =>
+          isFunction(other) &&
+          ownerOf(other) === owner &&
+          functionName(other) !== 'constructor' &&
+          callersOf(other).calls.some((call) => fileOf(call).path !== home),
+      )
+    : specifiers.some(importsNames);
 }
+
+/** True for the specifier of an `import`, and for that of `const { lock } = require(…)`. A re-export may serve other projects. */
+const importsNames = ({ parent }: Node): boolean =>
+  parent?.type === 'ImportDeclaration' ||
+  (parent?.parent?.type === 'VariableDeclarator' && parent.parent.id.type === 'ObjectPattern');
+
+/** A framework that loads a file by its place passes objects to its handlers and hooks. A lock helper gets its key, or a part of it. */
+const takesText = (fn: FunctionNode): boolean =>
+  nodesIn(fn.body).some(
+    (node) =>
+      node.type === 'Identifier' &&
+      asParameter(node)?.fn === fn &&
+      (isConcatenation(node.parent) ||
+        hasType(node, 'string') ||
+        !!fileOf(fn).facts().commandOf.get(node.parent)?.keys.includes(node)),
+  );
