@@ -16,6 +16,7 @@ import {
   wrapped,
 } from './ast.js';
 import { qualifiedNameOf } from './built-ins.js';
+import { isCollection } from './clients.js';
 import { replyNode } from './commands.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
 import { isInvocation, resultsOf, type Invocation } from './functions.js';
@@ -85,6 +86,7 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
   if (callee.type === 'Super') return 'none';
   const own = targetOf(callee, IMPORTS);
   if (own) return effectOfCode(own);
+  if (receiver && (method === 'has' || method === 'get') && isCollection(receiver, IMPORTS)) return 'none';
   if (PLATFORM_VALUE.test(name ?? '') || READS_VALUE.test(method ?? '') || (receiver && isScratch(receiver)))
     return strongest(call.arguments.flatMap((one) => targetOf(one, IMPORTS) ?? []).map(effectOfCode));
   // In `logger[level](…)`, only the receiver can be resolved.
@@ -116,7 +118,8 @@ const writesLogLine = (call: Invocation, method: string): boolean =>
   isLogMethod(method) && isWholeAction(call) && call.arguments.some(isSentence);
 
 /** True for a statement, and for the body of a handler as in `.catch((error) => logger.error(…))`. */
-function isWholeAction({ parent }: Invocation): boolean {
+function isWholeAction(call: Invocation): boolean {
+  const parent = call.parent.type === 'ChainExpression' ? call.parent.parent : call.parent;
   const consumer = parent.type === 'ArrowFunctionExpression' ? parent.parent : parent;
   return consumer === parent
     ? parent.type === 'ExpressionStatement'
