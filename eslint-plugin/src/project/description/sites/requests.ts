@@ -160,7 +160,12 @@ function isInSameRequest(acquire: Site, other: Site, { record }: Search): boolea
   const limit = helperAround(acquire) ?? ancestorsOf(acquire.call).at(-1);
   const { callback } = acquire.use.command;
   const isOperand = contains(acquire.call, other.call) && !(callback && contains(callback, other.call));
-  if (!limit || !contains(limit, other.call) || isOperand) return false;
+  if (!limit || !contains(limit, other.call)) return false;
+  // A helper may call its callback on success or on a refusal, and only a run shows which.
+  if (isOperand)
+    return (
+      functionOf(other.call) !== functionOf(acquire.call) && !!record.findMeeting(acquire, other)?.succeeded
+    );
   if (isAssertedBusy(acquire.call)) return false;
   // The symbolic test comes first, because a trace may need the analysis of another file.
   const isSpeltAlike =
