@@ -175,6 +175,10 @@ export const REASONS = {
     en: 'planning the fix failed',
     zh: '生成修复时出错',
   },
+  tooManySteps: {
+    en: 'verifying a fix took more steps than one plan may use',
+    zh: '验证修复所需的步数超出了单次规划的上限',
+  },
   tooManyLocks: {
     en: 'the file has more than 200 locks: split it into smaller files',
     zh: '这个文件里的锁超过了 200 把：请把它拆成较小的文件',

@@ -1,13 +1,12 @@
 /** Turns a draft into a safe, unsafe or declined fix. */
+import { markRead } from 'lockproof-engine/reads';
 import { spanOf } from '../../semantic/sources.js';
 import { groupBy } from '../../support/groups.js';
 import { listCallerFiles } from '../../project/caller-files.js';
-import { quoteLineOf } from '../../project/edits/move.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { basename } from '../../workspace/files.js';
 import type { Text } from '../../support/text.js';
 import { isRuntimeInProduction } from '../manifest.js';
-import { withRemedy } from '../remedies.js';
 import type { FixRequest } from '../request.js';
 import type { Declined, FileChange, Rewrite } from '../result.js';
 import { CHANGES } from '../changes.js';
@@ -205,28 +204,16 @@ const CHANGES_LOCK_STATE = new Set<Caveat['change']>([
 /** No line is in the way of these: the user has to decide something. */
 const DECISIONS = new Set<Reason>(['disabled', 'unknownDuration', 'whenBusy', 'whichKey', 'yourData']);
 
-/** These may stop the fix of any defect, so what to write depends on that. */
-const GENERAL = new Set<Reason>([
-  'defectRemains',
-  'importClash',
-  'invalidEdit',
-  'noFixer',
-  'outOfScope',
-  'tooLarge',
-  'wholeLock',
-  'workNotInTry',
-]);
-
 /** An obstacle without a place of its own is at the finding. */
 export function declineFix(
-  { file, node, messageId }: FixRequest,
+  { file, node }: FixRequest,
   { reason, at: own, text = REASONS[reason] }: Obstacle,
 ): Declined {
   const at = own ?? (DECISIONS.has(reason) ? null : { path: file.path, range: node.range });
   return {
     kind: 'declined',
     reason,
-    message: withLocation(GENERAL.has(reason) ? withRemedy(text, messageId) : text, file, at),
+    message: withLocation(text, file, at),
     blockedAt: at && { path: at.path, line: lineOf(file, at) },
   };
 }
@@ -236,7 +223,8 @@ const lineOf = (file: OpenFile, { path, range }: Span): number =>
 
 function withLocation(text: Text, file: OpenFile, at: Span | null | undefined): Text {
   if (!at) return text;
-  const line = quoteLineOf(at.path, lineOf(file, at));
+  markRead(at.path);
+  const line = lineOf(file, at);
   const other = at.path === file.path ? null : basename(at.path) + (at.range[1] > 0 ? `:${line}` : '');
   return { en: `${text.en} (${other ?? `line ${line}`})`, zh: `${text.zh}（${other ?? `第 ${line} 行`}）` };
 }
