@@ -21,6 +21,7 @@ import { IMPORTS, PROJECT } from '../../semantic/reach.js';
 import { callersOf } from '../../semantic/references.js';
 import { fileOf, findFile, nodesIn, projectOf, sourceOf, textOf } from '../../semantic/sources.js';
 import { distinct, groupBy } from '../../support/groups.js';
+import { lazy, once } from '../../support/once.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { RouteRecord } from './sites/record.js';
 import { findRequests } from './sites/requests.js';
@@ -100,8 +101,18 @@ const listRunsIn = (file: OpenFile, call: Node): RacingRun[] =>
     }));
   });
 
+/** The findings of a helper and of its callers all ask for the same requests. They are kept until any file changes. */
+const descriptionsOf = once(() => new WeakMap<Sighting, () => LockRequest | null>());
+
 /** Null if no function both acquires and releases the lock. */
 export function describeRequest(run: RacingRun): LockRequest | null {
+  const known = descriptionsOf(run.file.project.generation());
+  const describe = known.get(run.sighting) ?? lazy(() => findRequestOf(run));
+  known.set(run.sighting, describe);
+  return describe();
+}
+
+function findRequestOf(run: RacingRun): LockRequest | null {
   const { file, lock, sighting } = run;
   const isOwn = (keyState: KeyState | null): boolean =>
     !!keyState && stackIdOf(keyState) === stackIdOf(sighting.keyState);

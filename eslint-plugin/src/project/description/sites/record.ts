@@ -8,7 +8,7 @@ import { fileOf } from '../../../semantic/sources.js';
 import { groupBy } from '../../../support/groups.js';
 import { once } from '../../../support/once.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
-import { chainOf, type Site } from './index.js';
+import type { Site } from './index.js';
 
 interface Meeting {
   /** The function of the deepest activation that both commands share. */
@@ -24,8 +24,8 @@ const indexByCall = once(({ commands }: Locks) =>
   ),
 );
 
-const isSentThrough = ({ callStack }: Command, site: Site): boolean =>
-  chainOf(site).every(({ call }) => callStack.includes(call));
+const isSentThrough = (command: Command, site: Site | null): boolean =>
+  !site || (command.callStack.includes(site.call) && isSentThrough(command, site.inner));
 
 /** True for the call of `await retry(callback)`, and for one whose promise is returned. */
 function isWaitedFor(site: Node | null): boolean {
@@ -56,9 +56,9 @@ export class RouteRecord {
 
   /** Null unless a trace has sent `other` on the key that `acquire` took, within one call of a function around both. */
   findMeeting(acquire: Site, other: Site): Meeting | null {
-    const meetings = this.commandsThrough(other.call).flatMap(({ command, effect: { keyState, kind } }) => {
+    const meetings = this.commandsOf(other).flatMap(({ command, effect: { keyState, kind } }) => {
       const first = keyState?.acquire;
-      if (!first || !isSentThrough(first, acquire) || !isSentThrough(command, other)) return [];
+      if (!first || !isSentThrough(first, acquire)) return [];
       const shared = commonCall(first, command);
       const request = shared?.fn;
       if (!request || !contains(request, acquire.call) || !contains(request, other.call)) return [];
@@ -72,13 +72,18 @@ export class RouteRecord {
     return meetings.find(({ succeeded }) => succeeded) ?? meetings[0] ?? null;
   }
 
+  /** Each release is compared with every acquire, and recursion makes hundreds of both. */
+  private readonly commandsOf = once((site: Site) =>
+    this.commandsThrough(site.call).filter(({ command }) => isSentThrough(command, site)),
+  );
+
   /** A call is traced by the analysis of its own file, or by that of a file which calls into it. */
-  private commandsThrough(call: Node): TracedCommand[] {
+  private readonly commandsThrough = once((call: Node): readonly TracedCommand[] => {
     const { origin } = this;
     const { path } = fileOf(call);
     const files = path === origin.path ? [origin] : [origin, origin.open(path)];
     return files
       .flatMap((file) => (file ? (indexByCall(file.locks()).get(call) ?? []) : []))
       .map(({ traced }) => traced);
-  }
+  });
 }

@@ -9,11 +9,12 @@ import { readsOfReply } from '../../../semantic/reply-uses.js';
 import { textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../semantic/strings.js';
 import { bindingOf } from '../../../semantic/variables.js';
+import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { wholeKeyOf } from '../uses/generic-wrappers.js';
 import { chainOf, evaluateAt, type Site } from './index.js';
 
-export const keyAt = (site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use));
+export const keyAt = once((site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use)));
 const identify = (node: Node): string => identityOf(evaluateString(node));
 
 export function hasSameKey(acquire: Site, other: Site): boolean {
