@@ -252,9 +252,12 @@ const listAcquireEffects = ({ keyState, baselineTrace: trace }: LockOnPath): Tra
     effect.keyState === keyState ? { command: keyState.acquire, effect, trace } : [],
   );
 
-/** A release in a `catch` block is on no baseline path; only its finding shows it. */
+/** A release in a `catch` block, or after a refusal, is on no baseline path; only its finding shows it. */
 const findReleaseAfterFailure = ({ defect, site, baselineTrace, faultTrace }: Finding): TracedCommand[] =>
-  (defect === 'blindDelete' ? [baselineTrace, faultTrace ?? baselineTrace] : [])
+  (defect === 'blindDelete' || defect === 'releaseWithoutAcquire'
+    ? [baselineTrace, faultTrace ?? baselineTrace]
+    : []
+  )
     .flatMap(listEffects)
     .filter(({ command, effect }) => localSite(command) === site && isRelease(effect))
     .slice(0, 1);
