@@ -15,6 +15,7 @@ import { withoutFallbacks, type WholeMove } from './all-requests.js';
 import type { Move, Step } from './match.js';
 import { writeResults } from './result.js';
 import { hasSlot } from './slots.js';
+import type { Widening } from './widening.js';
 import { isNullable, writeMove } from './write.js';
 
 /** True if the helpers can change before their callers do. Until those move, they pass no token and take a result for a boolean. */
@@ -33,18 +34,31 @@ export function mayGoInSteps(move: WholeMove): boolean {
   );
 }
 
+/**
+ * True if a file has helpers that can change before the rest: each helper is declared in one file only, and this file calls none that
+ * another has yet to change.
+ */
+export function mayWidenAlone(
+  steps: readonly Step[],
+  changed: readonly (Partial<Widening> & Pick<Widening, 'fn'>)[],
+  path: string,
+): boolean {
+  const isOwn = (node: Node): boolean => fileOf(node).path === path;
+  const isWhole = changed.every(({ fn, signatures = familyOf(fn).signatures, callbacks = [], options }) =>
+    [...signatures, ...callbacks, options?.type ?? fn].every((part) => fileOf(part) === fileOf(fn)),
+  );
+  const waits = steps.some(
+    ({ site: { call, inner } }) =>
+      isOwn(call) && changed.some(({ fn }) => fn === inner?.helper?.fn && !isOwn(fn)),
+  );
+  return isWhole && changed.some(({ fn }) => isOwn(fn)) && !waits;
+}
+
 /** The same move with optional tokens. Null unless the edits in this file work without the others. */
 export function writeFirstStep(move: WholeMove, path: string): TokenPlan | null {
   const { results, tightenings } = move;
-  const isOwn = (node: Node): boolean => fileOf(node).path === path;
-  const changed = [...move.widenings, ...tightenings, ...(results?.functions ?? [])].map(({ fn }) => fn);
-  const own = changed.filter(isOwn);
-  const callsOtherHelper = move.steps.some(
-    ({ site: { call, inner } }) =>
-      isOwn(call) && changed.some((fn) => fn === inner?.helper?.fn && !isOwn(fn)),
-  );
-  const isDeclaredHere = own.flatMap((fn) => familyOf(fn).signatures).every(isOwn);
-  if (own.length === 0 || callsOtherHelper || !isDeclaredHere || !mayGoInSteps(move)) return null;
+  const changed = [...move.widenings, ...tightenings, ...(results?.functions ?? [])];
+  if (!mayWidenAlone(move.steps, changed, path) || !mayGoInSteps(move)) return null;
   const widenings = new Map(move.widenings.map((one) => [one, { ...one, isRequired: false }]));
   const steps = withoutFallbacks(move).steps.map((step): Step => {
     const from = step.from.kind === 'widening' ? widenings.get(step.from) : undefined;

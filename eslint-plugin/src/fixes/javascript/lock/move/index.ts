@@ -21,7 +21,8 @@ import { publishStage } from '../../../plan/stages.js';
 import type { FixRequest } from '../../../request.js';
 import { findTestDoubts } from '../../tests/index.js';
 import { doubtsOf } from '../match/command.js';
-import { outlineSites } from '../../../../project/description/sites/index.js';
+import { chainOf, outlineSites } from '../../../../project/description/sites/index.js';
+import { leavesLockHeld } from '../../../../project/description/sites/requests.js';
 import { releaseOnce } from '../release-once.js';
 import { stringRef, TokenPlan } from '../token.js';
 import { matchHandle, writeHandle, type HandleRoute } from './handle.js';
@@ -34,9 +35,9 @@ import {
   describeRequest,
   listRacingRuns,
   type LockRequest,
+  type RacingRun,
 } from '../../../../project/description/request.js';
-import type { Widening } from './widening.js';
-import { worksInOneFile } from './first-step.js';
+import { mayWidenAlone, worksInOneFile } from './first-step.js';
 import { writeMove } from './write.js';
 
 /** Lazily, a draft for each request that reaches the finding without a token. */
@@ -75,23 +76,29 @@ export function carryInHandle(reported: FixRequest): Candidate {
 }
 
 function* listRequests({ file, node, cause, caller }: FixRequest): Generator<LockRequest | Obstacle> {
-  const listed = new Set<Node>();
+  const listed = new Map<Node, LockRequest>();
   for (const run of listRacingRuns(file, node, caller?.path)) {
     if (
       caller &&
       !run.lock.commands.some(({ command }) => command.callStack.some((call) => isAt(call, caller)))
     )
       continue;
+    if ([...listed.values()].some((earlier) => repeatsRequest(run, earlier))) continue;
     const request = catchObstacle(() => describeRequest(run));
     if (request instanceof Obstacle) yield request;
     else if (request && !listed.has(request.acquire.call) && request.sites.some(({ inner }) => inner)) {
-      listed.add(request.acquire.call);
+      listed.set(request.acquire.call, request);
       publishStage('describe', () => ({ sites: outlineSites(request.sites), isUnique: request.isUnique }));
       yield request;
     }
   }
   if (cause ?? caller) yield new Obstacle('noRequest');
 }
+
+/** True if a run only reaches a complete request from another caller. A recursive function has hundreds of such runs. */
+const repeatsRequest = ({ sighting }: RacingRun, { acquire }: LockRequest): boolean =>
+  !acquire.partners.every(leavesLockHeld) &&
+  chainOf(acquire).every(({ call }) => sighting.keyState.acquire.callStack.includes(call));
 
 const isAt = (call: Node, { path, range }: Span): boolean =>
   findFile(call)?.path === path && call.range[0] === range[0];
@@ -140,7 +147,7 @@ function draftMove(move: RequestMove): Draft {
   };
   const draft = releaseOnce(written, request.sites, plan.names);
   const firstStep = (path: string): Draft | null =>
-    mayWidenAlone(move, path) && worksInOneFile(commands, move, path)
+    mayWidenAlone(steps, widenings, path) && worksInOneFile(commands, move, path)
       ? selectFile({ ...draft, title: 'acceptToken' }, path)
       : null;
   return { ...draft, firstStep };
@@ -156,18 +163,6 @@ const writeCommands = ({ names, refs }: TokenPlan, { steps, storesJson }: Reques
       ? addTokenBranch(names, use, step.form, token.text, stored)
       : writeCommand(step.form, { names, use, token: stringRef(stored) });
   });
-
-/** A file can change by itself if its calls go to no other file that has yet to be widened. */
-function mayWidenAlone({ steps, widenings }: RequestMove, path: string): boolean {
-  const isOwn = (node: Node): boolean => fileOf(node).path === path;
-  const isWhole = ({ fn, signatures, callbacks, options }: Widening): boolean =>
-    [...signatures, ...callbacks, options?.type ?? fn].every((part) => fileOf(part) === fileOf(fn));
-  const waits = steps.some(
-    ({ site: { call, inner } }) =>
-      isOwn(call) && widenings.some(({ fn }) => fn === inner?.helper?.fn && !isOwn(fn)),
-  );
-  return widenings.every(isWhole) && widenings.some(({ fn }) => isOwn(fn)) && !waits;
-}
 
 function draftHandle(request: LockRequest, route: HandleRoute): Draft {
   const { acquire, commands, doubts } = route;
