@@ -13,7 +13,7 @@ import type { Check } from './lock/checked-value.js';
 import { findCheck, listCheckFixes, parsesValue } from './lock/compare-read.js';
 import { fixOwnership } from './lock/index.js';
 import { carryInHandle, listMoves, servesSeveralLocks } from './lock/move/index.js';
-import { compareStoredOwner } from './lock/stored-owner.js';
+import { listOwnerComparisons } from './lock/owner/index.js';
 import { noteUncheckedChanges } from './lock/unchecked-changes.js';
 import { listRenewals } from './renewal/index.js';
 import { noteBrokenTests } from './tests/index.js';
@@ -43,14 +43,16 @@ const STRATEGIES = [
   ['tokenInHandle', onLock(listHandleFixes)],
   // Makes a check atomic that has to stay, because it parses the value.
   ['parsedCheck', onLock(({ check }) => listChecks(check(), true))],
+  // Lets the requests of a hold compare the owner that it stores. A new token would not reach the later ones.
+  ['ownerOfHold', onLock((attempt) => (isHold(attempt) ? listStoredOwners(attempt) : []))],
   // Gives all requests a token at once: one that they have, a lease, a field or a parameter. See `planLock`.
   ['wholeLock', onLock(listWholeRewrites)],
   // Makes any other check atomic, and leaves the stored value as it is.
   ['atomicCheck', onLock(({ check }) => listChecks(check(), false))],
   // Moves the requests to a token one by one. It stays optional until the last has moved.
   ['oneRequest', onLock(listSingleMoves)],
-  // Lets a later request compare the owner that a hold stores.
-  ['storedOwner', onLock(listOwnerComparisons)],
+  // Lets any other blind command compare the value that is stored already, such as a leader's id.
+  ['storedOwner', onLock((attempt) => (isHold(attempt) ? [] : listStoredOwners(attempt)))],
   // Edits only the code around the finding. See `fixers.ts`.
   ['local', listLocalFixes],
 ] as const satisfies readonly (readonly [string, Strategy])[];
@@ -105,11 +107,10 @@ function* listWholeRewrites(attempt: LockAttempt): Generator<Candidate> {
   }
 }
 
-function listOwnerComparisons({ request: { file, lock, node, messageId } }: LockAttempt): Candidate[] {
-  return messageId === 'blindDelete' || messageId === 'blindRenew'
-    ? [catchObstacle(() => compareStoredOwner(file, lock, node))]
-    : [];
-}
+const isHold = ({ request }: LockAttempt): boolean => request.lock.lifetime === 'hold';
+
+const listStoredOwners = ({ request: { file, lock, node, messageId } }: LockAttempt): Iterable<Candidate> =>
+  messageId === 'blindDelete' || messageId === 'blindRenew' ? listOwnerComparisons(file, lock, node) : [];
 
 /** Moving the only lock would leave its race with a release outside any request. */
 function listSingleMoves({ request, hasOtherReleaser }: LockAttempt): Iterable<Candidate> {

@@ -29,11 +29,15 @@ export function insertParameter(
     : [edit];
 }
 
+const DESCRIPTIONS = {
+  owner: { en: 'The owner that holds the lock', zh: '锁的持有者' },
+  token: { en: 'The token of this acquisition', zh: '本次加锁的令牌' },
+};
+
 export function documentParameter(
   fn: Declaration,
   name: string,
-  type: string,
-  position: number,
+  { type, position, holds }: { type: string; position: number; holds: keyof typeof DESCRIPTIONS },
 ): DraftEdit[] {
   const comment = docCommentOf(fn);
   const tag = [...(comment?.value ?? '').matchAll(/(\r?\n[ \t]*\* )@param (\{.*?\} )?\S+( -)?[^\r\n]*/g)][
@@ -45,7 +49,7 @@ export function documentParameter(
     insertAt(
       fn,
       comment.range[0] + 2 + tag.index + whole.length,
-      `${margin}@param ${typed ? `{${type}} ` : ''}${name}${dash} ${/\p{Script=Han}/u.test(comment.value) ? '本次加锁的令牌' : 'The token of this acquisition'}`,
+      `${margin}@param ${typed ? `{${type}} ` : ''}${name}${dash} ${DESCRIPTIONS[holds][/\p{Script=Han}/u.test(comment.value) ? 'zh' : 'en']}`,
     ),
   ];
 }

@@ -20,6 +20,7 @@ import { familyOf } from '../../../../project/description/sites/callers.js';
 import { leadsBack } from '../../../../project/description/sites/requests.js';
 import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
 import { isAcquire, isPaired, withCallers, type Site } from '../../../../project/description/sites/index.js';
+import { holdsOnEveryPath } from './callers.js';
 
 export interface ForcedRelease {
   readonly fn: FunctionNode;
@@ -58,8 +59,10 @@ export function matchForcedRelease(site: Site, roots: readonly Site[]): ForcedRe
 }
 
 /** True if no request hands the lock on. Otherwise, a release without an acquire may be that of the holder. */
-function isAlwaysReleased({ partners, helper, call: acquire }: Site): boolean {
-  if (partners.length === 0) return !!helper?.callers.length && helper.callers.every(isAlwaysReleased);
+const isAlwaysReleased = (acquire: Site): boolean =>
+  holdsOnEveryPath(acquire, (site) => (site.partners.length > 0 ? releasesInFinally(site) : null));
+
+function releasesInFinally({ partners, call: acquire }: Site): boolean {
   const tests = testsOf(acquire).map(({ node }) => node);
   return partners.some(({ use, call }) => {
     const cleanup = use.role === 'release' ? findFinally(call) : undefined;

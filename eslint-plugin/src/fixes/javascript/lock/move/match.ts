@@ -17,8 +17,15 @@ import type { ExistingInput, InputFinder } from './inputs.js';
 import type { ReturnedToken } from './result.js';
 import type { Widening } from './widening.js';
 
+/** The code that reads an owner which the acquire stores already. */
+interface StoredOwner {
+  readonly kind: 'owner';
+  readonly text: string;
+}
+
 /** Where the code at a site reads its token. */
-export type TokenSource = ExistingInput | HeldToken | ReturnedToken | TokenDeclaration | Widening;
+export type TokenSource =
+  ExistingInput | HeldToken | ReturnedToken | StoredOwner | TokenDeclaration | Widening;
 
 /** Returns the code that reads a token. The first call for a source writes its declaration. */
 export type NameToken = (source: TokenSource) => string;

@@ -1,15 +1,17 @@
 /** Finds the input in which a helper can require its token, when all its callers move at once. */
-import { contains } from 'lockproof-engine/syntax';
-import { isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
+import { contains, isFunction } from 'lockproof-engine/syntax';
+import { evaluateAt, isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
 import { leadsBack } from '../../../../project/description/sites/requests.js';
 import { unwrap } from '../../../../semantic/ast.js';
 import { asParameter, isOptional, parametersOf } from '../../../../semantic/functions.js';
 import { argumentFor, defaultOf, listProperties } from '../../../../semantic/inputs.js';
 import { findOptionalToken } from '../../../../semantic/optional-token.js';
+import { isPure } from '../../../../semantic/purity.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { callersOf } from '../../../../semantic/references.js';
 import { testsPresence } from '../../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, textOf } from '../../../../semantic/sources.js';
+import { evaluateString, identityOf } from '../../../../semantic/strings.js';
 import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/variables.js';
 import { once } from '../../../../support/once.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
@@ -83,6 +85,8 @@ export function findGivenInput(site: Site, starts: ReadonlyMap<Site, TokenSource
     const variable = argument?.type === 'Identifier' && source && bindingOf(argument);
     return !!variable && variable === variableOf(source, caller.call);
   };
+  const ignoresOwner = (parameter: Node, index: number): boolean =>
+    isIgnored(parameter, fn) && callers.every((caller) => passesStoredValue(caller, index));
   const index = parametersOf(fn).findIndex((parameter, position) => {
     const variable = parameter.type === 'Identifier' ? bindingOf(parameter) : null;
     const others = callers.filter((caller) => !passesToken(caller, position));
@@ -90,13 +94,25 @@ export function findGivenInput(site: Site, starts: ReadonlyMap<Site, TokenSource
       !!variable &&
       !isReassigned(variable) &&
       variableNamed(call, variable.name) === variable &&
-      others.length < callers.length &&
-      others.every((other) => other.call.arguments.length === position && isIgnored(parameter, fn))
+      (others.length < callers.length
+        ? others.every((other) => other.call.arguments.length === position && isIgnored(parameter, fn))
+        : callers.length > 0 && ignoresOwner(parameter, position))
     );
   });
   return index < 0
     ? null
     : { kind: 'existing', fn, index, option: null, read: parametersOf(fn)[index] ?? null };
+}
+
+/** True if a request passes the release what its acquire has stored so far. The token takes the place of both. */
+function passesStoredValue({ call, partners }: Site, index: number): boolean {
+  const argument = call.arguments[index];
+  const isStored = (acquire: Site): boolean =>
+    !!argument &&
+    !!acquire.use.value &&
+    isPure(argument) &&
+    identityOf(evaluateString(argument)) === identityOf(evaluateAt(acquire, acquire.use.value));
+  return partners.length > 0 && partners.every(isStored);
 }
 
 /** The variable that holds a token already, if that is surely a string at this call. */
@@ -119,7 +135,7 @@ function isIgnored(parameter: Node, fn: FunctionNode): boolean {
   );
 }
 
-/** Null if the helper around a site can do without its existing input as little as before. */
+/** Makes an optional token required. Null if it already is. */
 export function matchRequiredInput(
   site: Site,
   input: ExistingInput | null,
@@ -135,7 +151,7 @@ export function matchRequiredInput(
 }
 
 /**
- * A required token reads best before the first parameter that a caller may leave out. Callers in other files may have to move later
+ * A required token reads best before a callback, and before the first parameter that a caller may leave out. Callers in other files may have to move later
  * than their helper, and callers that are out of sight do not move at all. For them it goes last, so that no argument shifts.
  */
 export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, spansFiles: boolean): Widening {
@@ -153,9 +169,13 @@ export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, spansF
     Math.max(0, ...counts) <= parameters.length &&
     signatures.every((one) => fileOf(one) === fileOf(fn) && parametersOf(one).length === parameters.length);
   const optional = parameters.findIndex(isOptional);
-  const index = goesLast
-    ? parameters.length
-    : Math.min(optional < 0 ? parameters.length : optional, ...counts);
+  const endsInCallback =
+    calls.length > 0 &&
+    calls.every(
+      ({ arguments: args }) => args.length === parameters.length && args.slice(-1).some(isFunction),
+    );
+  const end = parameters.length - Number(endsInCallback);
+  const index = goesLast ? parameters.length : Math.min(optional < 0 ? end : optional, ...counts);
   const short = signatures.find((one) => parametersOf(one).length < index);
   if (short) decline('declaredAgain', short);
   return {

@@ -39,6 +39,8 @@ export interface Widening extends Input {
   readonly kind: 'widening';
   /** True if every caller moves with it, so that no call is left without a token. */
   readonly isRequired: boolean;
+  /** The name of a parameter that takes the lock's stored owner, and no new token. */
+  readonly owner?: string;
   /** The declarations that repeat the signature. */
   readonly signatures: readonly (FunctionNode | Signature)[];
   /** For an option: the pattern or the parameter that has it, and the type that lists it. */

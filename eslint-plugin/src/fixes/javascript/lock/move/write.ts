@@ -78,6 +78,8 @@ function createNamer(plan: TokenPlan, { leavesOldValue = false }: Options): Name
         return writeDeclaration(plan, source, !leavesOldValue).text;
       case 'returned':
         return bind(source.binding);
+      case 'owner':
+        return source.text;
       case 'held':
         return writeHeldToken(plan, source, nameToken);
       case 'existing':
@@ -85,11 +87,13 @@ function createNamer(plan: TokenPlan, { leavesOldValue = false }: Options): Name
       case 'widening':
         return source.options?.pattern.type === 'Identifier'
           ? `${source.options.pattern.name}.${OPTION}`
-          : (source.option ?? plan.names.declare(source.fn, ...TOKEN_NAMES));
+          : (source.option ?? plan.names.declare(source.fn, ...namesOf(source)));
     }
   });
   return nameToken;
 }
+
+const namesOf = ({ owner }: Widening): [string, string] => (owner ? [owner, 'owner'] : TOKEN_NAMES);
 
 /** True if a token may be null, as it is after a refusal. */
 export function isNullable(source: TokenSource, move: Move, seen = new Set<TokenSource>()): boolean {
@@ -190,7 +194,11 @@ function widen(
       return [
         ...(isRequired ? allowRequiredAt(one, index) : []),
         ...insertParameter(one, one === fn ? (withDefault ?? typed) : typed, position),
-        ...documentParameter(one, isRequired || isTypeScript(fn) ? name : `[${name}]`, type, position),
+        ...documentParameter(one, isRequired || isTypeScript(fn) ? name : `[${name}]`, {
+          type,
+          position,
+          holds: widening.owner ? 'owner' : 'token',
+        }),
       ];
     }),
     ...callbacks.map((callback) => {

@@ -1,16 +1,19 @@
 /** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
+import { ancestorsOf } from 'lockproof-engine/syntax';
 import { isForcedName } from 'lockproof-engine/vocabulary';
 import type { LockUse } from '../../../../project/records.js';
 import { targetOf } from '../../../../semantic/definitions.js';
 import { activationOf, asParameter } from '../../../../semantic/functions.js';
 import { placeOf } from '../../../../semantic/place.js';
-import { outcomeAt } from '../../../../semantic/reply-uses.js';
+import { conditionsOf, outcomeAt } from '../../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
+import { holdsOnEveryPath } from '../move/callers.js';
 import { readsClockOrChance } from '../token.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { findHoldingInstance } from '../../../../project/description/sites/instance.js';
 import { expectsStoredValue } from '../../../../project/description/sites/same-key.js';
+import { isSharedState } from '../../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
 import {
   chainOf,
@@ -31,12 +34,33 @@ interface Selection {
 
 export function selectSites(all: readonly Site[], reported: Node): Selection {
   const sites = selectRequests(all, reported);
-  const inFile = all.filter((site) => site.use.path === sites[0]?.use.path && !isForced(site));
+  const inFile = all.filter(
+    (site) => site.use.path === sites[0]?.use.path && !isForced(site) && !takesOver(site, all),
+  );
   const leader = sites.every((site) => inFile.includes(site)) ? findHoldingInstance(inFile) : null;
   return { sites: leader ? inFile : sites, leader };
 }
 
 const isForced = ({ call }: Site): boolean => placeOf(call).names.some(isForcedName);
+
+/** True for a blind release that clears the way for an acquire, whatever the process has recorded. It is meant for another holder's key. */
+export function takesOver(site: Site, all: readonly Site[]): boolean {
+  if (site.use.role !== 'release' || site.use.value) return false;
+  const acquires = all.filter(isAcquire).flatMap(withCallers);
+  const readsState = ({ call }: Site): boolean =>
+    [call, ...ancestorsOf(call)]
+      .flatMap(conditionsOf)
+      .some(([condition]) => nodesIn(condition).some(isSharedState));
+  return withCallers(site).some(
+    (release) =>
+      !isPaired(release) &&
+      !chainOf(release).some(readsState) &&
+      acquires.some(
+        ({ call }) =>
+          activationOf(call) === activationOf(release.call) && release.call.range[0] < call.range[0],
+      ),
+  );
+}
 
 /** The sites that are paired with the reported one. Helpers without any caller belong together if they share a file. */
 function selectRequests(all: readonly Site[], reported: Node): Site[] {
@@ -98,9 +122,8 @@ export function roleOutsideFix(
 ): LockUse['role'] {
   const site = all.find((one) => one.use === use);
   if (!site) return use.role;
-  const isServed = (one: Site): boolean =>
-    one.partners.length > 0 || (!!one.helper?.callers.length && one.helper.callers.every(isServed));
-  if (isAcquire(site) || isServed(site) || confirmsOtherAcquire(site, all, changed)) return 'testExists';
+  const isServed = holdsOnEveryPath(site, ({ partners }) => partners.length > 0 || null);
+  if (isAcquire(site) || isServed || confirmsOtherAcquire(site, all, changed)) return 'testExists';
   if (mayAdoptLock(use, all)) return 'unknown';
   return use.value ? 'readValue' : 'forceRelease';
 }
