@@ -85,6 +85,7 @@ function findObstacleOfRelease({ command: { site, activation } }: TracedCommand)
   return call?.type === 'CallExpression' &&
     isWrapper(fn, key) &&
     fileOf(call) !== fileOf(site) &&
+    !fileOf(call).facts().commandOf.has(call) &&
     !implementationsOf(call.callee).some((one) => one === fn)
     ? new Obstacle('sentElsewhere', spanOf(call))
     : null;

@@ -13,6 +13,7 @@ import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { activationOf, invocationOf, resultsOf } from '../../../semantic/functions.js';
 import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
 import { mayHaveType } from '../../../semantic/types.js';
+import { resolve } from '../../../semantic/values.js';
 import { traceValue, type Flow } from '../../../semantic/trace.js';
 import { fileOf, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import {
@@ -86,7 +87,9 @@ export function readSink(
     return null;
   if (LISTS_KEYS.test(calleeName(sender) ?? '')) return describeListing(sender, stack);
   const command = fileOf(sender).facts().commandOf.get(sender);
-  const listed = command?.keys.filter((one) => contains(node, one)) ?? [];
+  // A SET may get its words from a list that is built above it.
+  const words = command?.op === 'set' ? resolve(node.type === 'SpreadElement' ? node.argument : node) : node;
+  const listed = command?.keys.filter((one) => contains(node, one) || contains(words, one)) ?? [];
   // Data flow does not say which element of an array is the key.
   const held = acts.find(({ call }) => call === sender)?.keyNode;
   let key = listed.find((one) => one === held) ?? listed[0] ?? null;
@@ -123,11 +126,19 @@ export function readSink(
     key = varying;
   }
   const lockCall = acts.find((one) => one.call === call);
+  // A wrapper may build its options, so that only a run shows which of its calls is the acquire.
+  const hasAcquired =
+    command.options.hidden &&
+    lock.commands.some(
+      ({ command: { callStack }, effect }) =>
+        effect.kind === 'acquire' && callStack[0] === sender && callStack.includes(call),
+    );
   const {
     role,
     value = null,
     isAtomic = false,
-  } = (sent === 'acquire' || (lockCall && lockCall === lock.acquire)) && command.op !== 'script'
+  } = (sent === 'acquire' || hasAcquired || (lockCall && lockCall === lock.acquire)) &&
+  command.op !== 'script'
     ? { role: 'acquire' as const, value: command.value }
     : describeCommand(command, call, key, lockCall && { lockCall, lock });
   return {
