@@ -67,9 +67,9 @@ export function* tryStrategies(request: FixRequest): Generator<[StrategyName, Ca
 }
 
 function startAttempt(request: LockAttempt['request']): LockAttempt {
-  const { file, lock, node, finding, messageId, cause, caller } = request;
+  const { file, lock, node, finding, messageId, caller } = request;
   const check = lazy(() => {
-    const located = messageId.startsWith('compare') && !(cause ?? caller) ? locateFinding(request) : null;
+    const located = messageId.startsWith('compare') && !caller ? locateFinding(request) : null;
     return located?.relatedCall
       ? findCheck(file, lock, node, located.relatedCall.call, located.finding)
       : null;
