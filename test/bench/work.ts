@@ -1,8 +1,8 @@
 /**
- * `npm run bench -- work [--commits N] [--checkouts FOLDER] [PROJECT…]`
+ * `npm run bench -- work [--commits N] [--checkouts FOLDER] [--args=ARGUMENTS] [PROJECT…]`
  *
- * Counts the interpreter's steps and runs and the parsed files of a cold `lockproof check`, by purpose and by file. PROJECT is a
- * folder, or part of a large project's name.
+ * Counts the interpreter's steps and runs and the parsed files of a cold `lockproof check`, by purpose, by plan and by file.
+ * PROJECT is a folder, or part of a large project's name. `--args` adds to the command, as in `--args='--json src'`.
  *
  * With `--commits`, it checks the last commits of a clone with one cache, and lists each result that was computed again with the input
  * that had changed. The steps and parses of a result do not include those of the results that it has asked for.
@@ -22,7 +22,11 @@ const MAX_ROWS = 20;
 const FLAGS = ['--no-eslint-config', '--threads', '1'];
 
 const { values, positionals } = parseArgs({
-  options: { commits: { type: 'string' }, checkouts: CHECKOUTS_OPTION },
+  options: {
+    args: { type: 'string', default: '' },
+    commits: { type: 'string' },
+    checkouts: CHECKOUTS_OPTION,
+  },
   allowPositionals: true,
 });
 
@@ -34,10 +38,16 @@ function printBy(work: readonly Work[], nameOf: (item: Work) => string): void {
 
 async function countColdRun(folder: string): Promise<void> {
   const work = await recordWork(async () => {
-    const { stdout, stderr } = await check(folder, ...FLAGS, '--no-cache');
+    const { stdout, stderr } = await check(
+      folder,
+      ...FLAGS,
+      '--no-cache',
+      ...values.args.split(' ').filter(Boolean),
+    );
     console.log(`${folder}: ${(stdout || stderr).trim().split('\n').at(-1) ?? ''}`);
   });
   printBy(work, ({ purpose }) => purpose);
+  printBy(work, ({ plan }) => (plan === null ? 'analysis' : relative(folder, plan)));
   printBy(work, ({ path }) => relative(folder, path));
 }
 

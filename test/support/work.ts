@@ -37,7 +37,7 @@ export async function recordResults(action: () => unknown): Promise<Result[]> {
   }
 }
 
-export function sumWork(work: readonly Work[]): Omit<Work, 'path' | 'purpose'> {
+export function sumWork(work: readonly Work[]): Omit<Work, 'path' | 'plan' | 'purpose'> {
   const sum = (field: keyof ReturnType<typeof sumWork>): number =>
     work.reduce((total, item) => total + item[field], 0);
   return { steps: sum('steps'), runs: sum('runs'), parses: sum('parses'), parsedCalls: sum('parsedCalls') };

@@ -5,6 +5,8 @@ import type { Trace } from 'lockproof-engine';
 export interface Work {
   readonly path: string;
   readonly purpose: string;
+  /** The finding whose fix was being planned; null for the analysis itself. */
+  readonly plan: string | null;
   readonly parses: number;
   /** The size of the parsed code, which blank space and comments do not add to. */
   readonly parsedCalls: number;
@@ -14,8 +16,29 @@ export interface Work {
 
 const WORK = channel('lockproof:work');
 
+let runningPlan: string | null = null;
+
+/** Attributes the work of `compute` to a plan, the analyses of other files that it is the first to need included. */
+export function countAsPlan<T>(name: string, compute: () => T): T {
+  const outer = runningPlan;
+  runningPlan = outer ?? name;
+  try {
+    return compute();
+  } finally {
+    runningPlan = outer;
+  }
+}
+
 export function countParse(path: string, purpose: string, parsedCalls: number): void {
-  WORK.publish({ path, purpose, parses: 1, parsedCalls, runs: 0, steps: 0 } satisfies Work);
+  WORK.publish({
+    path,
+    purpose,
+    plan: runningPlan,
+    parses: 1,
+    parsedCalls,
+    runs: 0,
+    steps: 0,
+  } satisfies Work);
 }
 
 /** The fields of a plan that make its run more than an entry's default path, the most specific first. */
@@ -35,6 +58,7 @@ export function countRun({ context, plan, run }: Trace, purpose?: string): void 
   WORK.publish({
     path: context.path,
     purpose: purpose ?? VARIATIONS.find((field) => plan[field] !== undefined) ?? 'default path',
+    plan: runningPlan,
     parses: 0,
     parsedCalls: 0,
     runs: 1,

@@ -1,4 +1,5 @@
 /** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the best reason. */
+import { countAsPlan } from '../../project/work.js';
 import type { Span } from '../../support/types.js';
 import { listAlternatives, listCandidates } from '../javascript/index.js';
 import type { FixingLanguage, FixRequest } from '../request.js';
@@ -36,14 +37,20 @@ export function declineUnplanned(error?: Error): Declined {
   };
 }
 
+function runPlan<T>({ file, node, messageId }: FixRequest, plan: () => T): T {
+  return countAsPlan(`${file.path}:${node.loc.start.line} ${messageId}`, plan);
+}
+
 export const planFix = (request: FixRequest, options: PlanOptions = {}): Fix =>
-  planTokenFirst(request, (one) => chooseFix(one, options).fix, options.singleFile);
+  runPlan(request, () => planTokenFirst(request, (one) => chooseFix(one, options).fix, options.singleFile));
 
 /** The best fix, then other ways to write the lock, such as `withLock`. */
 export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[] {
   const best = planFix(request, options);
   if (best.kind === 'declined' || request.file.language) return [best];
-  const others = listAlternatives(request).map((candidate) => assess(request, candidate, options));
+  const others = runPlan(request, () =>
+    listAlternatives(request).map((candidate) => assess(request, candidate, options)),
+  );
   return [best, ...others.filter((fix): fix is Rewrite => fix !== null && !(fix instanceof Obstacle))];
 }
 
