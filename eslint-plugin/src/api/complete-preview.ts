@@ -1,0 +1,90 @@
+/** Stores the result of `completeFix` for showing. Its steps change the project's texts, so their inputs are collected one by one. */
+import { markRead, type Read } from 'lockproof-engine/reads';
+import { findAffectedLocks } from '../fixes/affected-locks.js';
+import type { Fix, Rewrite } from '../fixes/result.js';
+import type { Finding } from '../project/records.js';
+import { Interruption } from '../workspace/errors.js';
+import { listInputs } from '../workspace/inputs.js';
+import type { CompletionOptions } from './complete-fix.js';
+import { withoutTexts, withTexts, type StoredFix } from './fix-preview.js';
+import type { RequestOptions } from './options.js';
+import { recallFix, withRequest } from './plans.js';
+import type { Session } from './session.js';
+
+/** A helper with many callers may take minutes to fix, which a check that only shows the fix must not spend. */
+const MAX_PREVIEW_PLANS = 16;
+
+class NotStored extends Interruption {}
+
+class TooManyPlans extends Interruption {}
+
+type Complete = (options: RequestOptions & CompletionOptions) => Promise<Rewrite | null>;
+
+export async function previewCompleteFix(
+  session: Session,
+  finding: Finding,
+  complete: Complete,
+): Promise<Rewrite | null> {
+  const { path, messageId, range } = finding;
+  const derive = (compute: () => StoredFix | null): Promise<Rewrite | null> =>
+    session.run(path, {}, () => {
+      const stored = session.model.derive('preview', `${messageId} ${range[0]} ${path}`, compute);
+      const fix = stored && withTexts(stored, session.workspace.store);
+      return fix?.kind === 'declined' ? null : fix;
+    });
+  try {
+    return await derive(() => {
+      throw new NotStored();
+    });
+  } catch (error) {
+    if (!(error instanceof NotStored)) throw error;
+  }
+  const inputs = new Set([path]);
+  const fix = await session.cache.keepResultsAcross(() => planPreview(session, finding, complete, inputs));
+  return derive(() => {
+    markRead(inputs);
+    return fix && withoutTexts(fix);
+  });
+}
+
+/** @param inputs collects what the steps read, and the files that they edit */
+async function planPreview(
+  session: Session,
+  finding: Finding,
+  complete: Complete,
+  inputs: Set<string>,
+): Promise<Rewrite | null> {
+  const reads = new Set<Read>();
+  let plans = 0;
+  // A query forgets what it has read when the next step makes it run again.
+  const noteInputs = (fix?: Fix): void => {
+    const edited = !fix || fix.kind === 'declined' ? [] : fix.files.map(({ path }) => path);
+    for (const input of [...listInputs(reads), ...edited]) inputs.add(input);
+    reads.clear();
+  };
+  const onPlan = (_: Finding, fix: Fix): void => {
+    noteInputs(fix);
+    if (++plans > MAX_PREVIEW_PLANS) throw new TooManyPlans();
+  };
+  try {
+    const planned = await session.run(finding.path, { reads }, () => recallFix(session, finding).fix);
+    if (planned.kind === 'declined') return null;
+    // Callers that move one by one take a plan each, so it is known beforehand if there will be too many.
+    const callers =
+      planned.id === 'passToken' && !finding.cause ? await countCallers(session, finding, reads) : 0;
+    return callers > MAX_PREVIEW_PLANS ? null : await complete({ planned, reads, onPlan });
+  } catch (error) {
+    if (error instanceof TooManyPlans) return null;
+    throw error;
+  } finally {
+    noteInputs();
+    // The model has to notice the restored texts before it gets its earlier results back.
+    await session.run(finding.path, {}, () => undefined);
+  }
+}
+
+const countCallers = (session: Session, finding: Finding, reads: Set<Read>): Promise<number> =>
+  session.run(finding.path, { reads }, () => {
+    const affected = withRequest(session, finding, findAffectedLocks);
+    return !affected || affected instanceof Error ? 0 : affected.paths.length;
+  });

@@ -1,0 +1,88 @@
+/** Plans the fixes of a finding that a host names. These functions run inside a request of the session. */
+import { declineUnplanned, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.js';
+import { REASONS } from '../fixes/reasons.js';
+import type { Declined, Fix } from '../fixes/result.js';
+import type { Finding } from '../project/records.js';
+import { respectDisableComments } from '../rules/disabled-code.js';
+import { groupBy } from '../support/groups.js';
+import { once } from '../support/once.js';
+import { attempt } from '../workspace/errors.js';
+import { languageOfFile } from '../workspace/languages.js';
+import { withoutTexts, withTexts } from './fix-preview.js';
+import type { EditOptions } from './options.js';
+import type { Session } from './session.js';
+import { listReports } from './summarize.js';
+
+export type FindingId = Pick<Finding, 'messageId' | 'path' | 'range'>;
+
+const indexByOffset = once((reports: ReturnType<typeof listReports>) =>
+  groupBy(reports, ({ report }) => report.range[0]),
+);
+
+const declineFix = ({ path }: FindingId, error?: Error): Declined =>
+  languageOfFile(path) === 'lua'
+    ? { kind: 'declined', reason: 'callersToken', message: REASONS.callersToken, blockedAt: null }
+    : declineUnplanned(error);
+
+/** Undefined if the finding is no longer reported. */
+export function withRequest<T>(
+  session: Session,
+  { path, messageId, range }: FindingId,
+  compute: (request: FixRequest) => T,
+): T | Error | undefined {
+  return attempt(() => {
+    const file = session.model.open(path);
+    if (!file) return undefined;
+    const found = indexByOffset(listReports(session.requestFor(path), file))
+      .get(range[0])
+      ?.find(({ report, isDisabled }) => !isDisabled && report.messageId === messageId);
+    return found && session.model.trackPlan(file, () => compute({ ...found.report, file }));
+  });
+}
+
+function planBestFix(session: Session, finding: FindingId, options: PlanOptions): Fix {
+  const fix = withRequest(session, finding, (request) =>
+    respectDisableComments(request.file, planFix(request, options)),
+  );
+  return !fix || fix instanceof Error ? declineFix(finding, fix) : fix;
+}
+
+export function planAllFixes(session: Session, finding: FindingId, options: PlanOptions): Fix[] {
+  const fixes = withRequest(session, finding, (request) =>
+    planFixes(request, options).map((fix) => respectDisableComments(request.file, fix)),
+  );
+  return !fixes || fixes instanceof Error ? [declineFix(finding, fixes)] : fixes;
+}
+
+/** The best fix with the default options. It is planned again only after an input of its last plan has changed. */
+export function recallFix(session: Session, finding: FindingId): { fix: Fix; isFresh: boolean } {
+  const { path, messageId, range } = finding;
+  let fresh: Fix | undefined;
+  const stored = session.model.derivePlan(`fix ${messageId} ${range[0]}`, path, () =>
+    withoutTexts((fresh = planBestFix(session, finding, {}))),
+  );
+  return { fix: fresh ?? withTexts(stored, session.workspace.store), isFresh: !!fresh };
+}
+
+export interface ApplyOptions extends PlanOptions, EditOptions {
+  /** True if the host applies no unsafe fix. Such a fix may then come from an earlier plan. */
+  readonly skipsUnsafe?: boolean | undefined;
+}
+
+const hasDefaults = (options: PlanOptions): boolean =>
+  options.verify !== false &&
+  !(options.singleFile ?? false) &&
+  !(options.keepsTests ?? false) &&
+  !(options.caller ?? options.fallbackCaller);
+
+/** The best fix within the files that the host may edit. A stored plan can show that there is none, but is never applied. */
+export function planToApply(session: Session, finding: FindingId, options: ApplyOptions): Fix {
+  const { mayEdit = () => true, skipsUnsafe } = options;
+  const known = hasDefaults(options) ? recallFix(session, finding) : null;
+  const isEnough =
+    known && (known.isFresh || known.fix.kind === 'declined' || (known.fix.kind === 'unsafe' && skipsUnsafe));
+  const fix = isEnough ? known.fix : planBestFix(session, finding, options);
+  return fix.kind === 'declined' || fix.files.every(({ path }) => mayEdit(path))
+    ? fix
+    : planBestFix(session, finding, { ...options, keepsTests: true });
+}

@@ -1,0 +1,166 @@
+/** The state that all requests of a project share: its model, its configuration, its frontends and its unsaved texts. */
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { markRead, track } from 'lockproof-engine/reads';
+import { javascriptFrontend, languageFrontend, type Frontend } from '../frontends/parse/index.js';
+import { parseJavaScript } from '../frontends/parse/javascript.js';
+import installFolder from '../install-folder.cjs';
+import { ProjectModel } from '../project/model.js';
+import { buildConfigSchema } from '../rules/config-schema.js';
+import { presetSettings } from '../rules/presets.js';
+import { CacheFile } from '../workspace/cache-file.js';
+import { CONFIG_FILE, type RuleEntries } from '../workspace/config.js';
+import { CancelledError, ConfigError, Interruption } from '../workspace/errors.js';
+import { inputOfSettings } from '../workspace/inputs.js';
+import { needsFrontend, type FrontendId, type LanguageId } from '../workspace/languages.js';
+import { readSettings, type LockproofSettings } from '../workspace/settings.js';
+import { Workspace } from '../workspace/workspace.js';
+import type { HostConfig, ProjectOptions, RequestOptions } from './options.js';
+import { ProjectCache } from './project-cache.js';
+import { layerRules } from './rule-layers.js';
+import { listUnreported, type SummaryRequest } from './summarize.js';
+
+class FrontendNeeded extends Interruption {
+  readonly language: FrontendId;
+
+  constructor(language: FrontendId) {
+    super(language);
+    this.language = language;
+  }
+}
+
+async function loadPackagedFrontend(language: FrontendId): Promise<object> {
+  const { href } = pathToFileURL(join(installFolder.path, `${language}.js`));
+  return ((await import(href)) as { default: object }).default;
+}
+
+export class Session {
+  readonly cache: ProjectCache;
+  readonly workspace: Workspace;
+  readonly model: ProjectModel;
+  private readonly options: ProjectOptions;
+  private readonly overlays = new Map<string, string>();
+  private readonly frontends = new Map<FrontendId, Frontend>();
+  private readonly hostConfigs = new Map<string, HostConfig | undefined>();
+  private lastPath: string | undefined;
+  private request: RequestOptions = {};
+
+  constructor(options: ProjectOptions) {
+    this.options = options;
+    this.workspace = new Workspace(resolve(options.root), buildConfigSchema, options.folders);
+    this.model = new ProjectModel(this.workspace, {
+      frontendFor: (language) => this.frontendFor(language),
+      settingsFor: (path) => this.settingsFor(path),
+      ownsProcess: true,
+      listUnreported: (path) => listUnreported(this.requestFor(path)),
+      checkCancelled: () => {
+        if (this.request.isCancelled?.()) throw new CancelledError('The analysis was cancelled');
+      },
+    });
+    this.cache = new ProjectCache(
+      this.model,
+      this.listCacheFiles(),
+      (path) => this.configFor(path),
+      () => this.hostConfigs.keys(),
+    );
+  }
+
+  /** Repeats a computation after loading a frontend that it needed; its finished parts are cached. */
+  async run<T>(path: string | undefined, options: RequestOptions, compute: () => T): Promise<T> {
+    for (;;) {
+      try {
+        this.request = options;
+        this.workspace.poll(this.options.revalidateMs ?? Infinity);
+        // Consecutive requests on one file share its analysis, even if that alone fills the caches.
+        if (path !== this.lastPath) this.model.trim();
+        this.lastPath = path;
+        this.model.checkCancelled();
+        this.model.refresh();
+        return options.reads ? track(options.reads, compute) : compute();
+      } catch (error) {
+        if (!(error instanceof FrontendNeeded)) throw error;
+        this.frontends.set(error.language, await this.loadFrontend(error.language));
+      }
+    }
+  }
+
+  /** For a request that concerns no file of its own, and so should evict nothing. */
+  runBeside<T>(compute: () => T): Promise<T> {
+    return this.run(this.lastPath, {}, compute);
+  }
+
+  setText(path: string, text: string | null): void {
+    if (text === null) this.overlays.delete(path);
+    else this.overlays.set(path, text);
+    this.workspace.store.setText(path, text);
+  }
+
+  /** Null if the file has the text on disk. */
+  overlayOf(path: string): string | null {
+    return this.overlays.get(path) ?? null;
+  }
+
+  settingsFor(path: string): LockproofSettings {
+    const config = this.workspace.configOf(path);
+    const { preset = config.preset, language } = this.options;
+    const settings = readSettings({
+      ...presetSettings(preset),
+      ...config.settings,
+      ...this.configFor(path)?.settings,
+    });
+    return language ? { ...settings, language } : settings;
+  }
+
+  requestFor(path: string, explicit = false): SummaryRequest {
+    const rules = (): RuleEntries[] => {
+      const config = this.workspace.configOf(path);
+      const { preset = config.preset, onlyRules } = this.options;
+      return layerRules(preset, config.rules, this.configFor(path)?.rules ?? {}, onlyRules);
+    };
+    return { model: this.model, path, explicit, rules };
+  }
+
+  /** The one to write comes first. */
+  private listCacheFiles(): CacheFile[] {
+    const { cacheFolder, root, folders = [], preset, onlyRules, language, parser } = this.options;
+    if (cacheFolder === undefined) return [];
+    const homes = (folders.length > 0 ? folders : [root]).map((folder) => resolve(folder, CONFIG_FILE));
+    try {
+      if (!homes.every((path) => this.settingsFor(path).cache)) return [];
+    } catch (error) {
+      // The first request reports it.
+      if (error instanceof ConfigError) return [];
+      throw error;
+    }
+    const configs = homes.map((path) => this.configFor(path));
+    const key = [root, homes, configs, preset, onlyRules, language, !parser];
+    return [...(this.options.keepsCacheApart ? [[...key, 'apart']] : []), key].map(
+      (each) => new CacheFile(cacheFolder, each),
+    );
+  }
+
+  private configFor(path: string): HostConfig | undefined {
+    if (this.options.configFor) markRead(inputOfSettings(path));
+    if (!this.hostConfigs.has(path)) this.hostConfigs.set(path, this.options.configFor?.(path));
+    return this.hostConfigs.get(path);
+  }
+
+  /** A frontend that cannot be loaded fails the files of its language, and no others. */
+  private async loadFrontend(language: FrontendId): Promise<Frontend> {
+    const { loadFrontend = loadPackagedFrontend } = this.options;
+    try {
+      return languageFrontend(await loadFrontend(language), this.workspace.store);
+    } catch (error) {
+      return javascriptFrontend(() => {
+        throw error;
+      });
+    }
+  }
+
+  private frontendFor(language: LanguageId | null): Frontend {
+    if (!needsFrontend(language)) return javascriptFrontend(this.options.parser ?? parseJavaScript);
+    const frontend = this.frontends.get(language);
+    if (!frontend) throw new FrontendNeeded(language);
+    return frontend;
+  }
+}
