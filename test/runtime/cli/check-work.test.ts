@@ -1,8 +1,9 @@
-/** Gates the work of `check` by counts, which are the same on every machine. `npm run bench -- work` shows where work goes. */
+/** Gates the work of `check` by counts, which are the same on every machine. `npm run bench -- work:gate` has the totals. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { INITIAL_FILES } from '../../eslint-plugin/project/changing-project.js';
 import { blindLock, CLIENT } from '../../eslint-plugin/project/support.js';
-import { recordWork, sumWork } from '../../support/work.js';
+import { recordResults, recordWork, sumWork } from '../../support/work.js';
 import { check } from './lockproof.js';
 import { project, WRONG } from './project.js';
 
@@ -16,14 +17,6 @@ const withLocks = (count: number): string =>
         blindLock(`'job${index}x:lock:' + id`).replace('load', `job${index}`),
       ).join(''),
   });
-
-test('a project with an inline lock and a helper stays within its counts', async () => {
-  const { steps, runs, parses } = sumWork(await workOf(project([], INITIAL_FILES)));
-  expect(runs).toBeGreaterThan(0);
-  expect(steps).toBeLessThan(3_600);
-  expect(runs).toBeLessThan(90);
-  expect(parses).toBeLessThan(32);
-});
 
 test.each([[[]], [['--fix']]])(
   'four times the locks in a file take about four times the work: check %j',
@@ -69,4 +62,26 @@ test('the replays of a disabled rule do not run, unless a comment enables it', a
   };
   expect(await failsWork('')).toBe(false);
   expect(await failsWork('/* eslint lockproof/require-release: "error" */')).toBe(true);
+});
+
+test('work is attributed to the analysis or to the plan that needs it', async () => {
+  const cwd = project([], { 'a.js': WRONG });
+  const work = await workOf(cwd, '--json');
+  const verified = work.filter(({ purpose }) => purpose === 'verify');
+  expect(verified.length).toBeGreaterThan(0);
+  for (const { plan } of verified) expect(plan).toMatch(/a\.js:[46] (?:fixedValue|blindDelete)$/);
+  expect(work.find(({ purpose }) => purpose === 'default path')).toMatchObject({ plan: null });
+});
+
+test('the passes of --fix and its report plan a finding that stays only once', async () => {
+  const cwd = project([], {
+    // The fix of a generated file is unsafe.
+    'a.js': `// DO NOT EDIT\n${CLIENT}${blindLock("'tow:lock:' + id")}`,
+    'z.js': CLIENT + blindLock("'dock:lock:' + id"),
+  });
+  const results = await recordResults(() => check(cwd, '--no-cache', '--fix', '--json', 'a.js', 'z.js'));
+  const plans = results.map(({ key }) => key).filter((key) => /^fix .*a\.js$/.test(key));
+  expect(readFileSync(join(cwd, 'z.js'), 'utf8')).not.toContain('redis.del');
+  expect(plans.length).toBeGreaterThan(0);
+  expect(plans).toEqual([...new Set(plans)]);
 });

@@ -1,13 +1,22 @@
 /** Analyses one file at a time. The main thread and each worker have their own instance. */
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { FileSummary, Finding, HostConfig, Project, Rewrite } from 'eslint-plugin-lockproof/project';
+import type {
+  FileSummary,
+  Finding,
+  Fix,
+  HostConfig,
+  Project,
+  RequestOptions,
+  Rewrite,
+} from 'eslint-plugin-lockproof/project';
 import type { Text } from 'eslint-plugin-lockproof/text';
 import { findRuntimeSpec, manifestFor } from '../manifest.js';
 import { ancestorsOf } from '../paths.js';
 import type { Model } from '../plugin.js';
 import type { SourceFile } from './discover.js';
 import type { CheckOptions } from './options.js';
+import type { Progress } from './progress.js';
 import type { FixDescription, ReportedFinding } from './result.js';
 
 /** Plain data, which workers receive too. */
@@ -31,12 +40,15 @@ export class Analyzer {
   readonly project: Project;
   readonly setup: AnalyzerSetup;
   readonly #model: Model;
+  readonly #progress: Progress | undefined;
   readonly #canAddRuntime = new Map<string, boolean>();
 
-  constructor(model: Model, setup: AnalyzerSetup) {
+  /** @param progress absent in a worker */
+  constructor(model: Model, setup: AnalyzerSetup, progress?: Progress) {
     const { root, language, preset, rules, cacheFolder } = setup;
     this.setup = setup;
     this.#model = model;
+    this.#progress = progress;
     this.project = model.createProject({
       root,
       language,
@@ -49,7 +61,7 @@ export class Analyzer {
   }
 
   async analyze({ path, explicit }: SourceFile): Promise<FileReport> {
-    const summary = await this.project.summarize(path, { explicit });
+    const summary = await this.project.summarize(path, { ...this.#progress?.request, explicit });
     const findings: ReportedFinding[] = [];
     // These are planned while this thread still has the file's analysis.
     const shown = new Set(this.#predictShown(summary.findings));
@@ -62,9 +74,10 @@ export class Analyzer {
 
   async previewFix(finding: ReportedFinding): Promise<ReportedFinding['fix']> {
     if (finding.fix) return finding.fix;
-    const fix = await this.project.previewFix(finding);
+    const plan = (request?: RequestOptions): Promise<Fix> => this.project.previewFix(finding, request);
+    const fix = await (this.#progress?.interruptibly(plan) ?? plan());
     return fix.kind === 'declined'
-      ? { kind: fix.kind, reason: fix.message[this.setup.language] }
+      ? { kind: fix.kind, id: fix.reason, reason: fix.message[this.setup.language] }
       : this.describeFix(fix);
   }
 

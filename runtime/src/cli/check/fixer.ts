@@ -25,13 +25,17 @@ export class Fixer {
     const { project } = this.#analyzer;
     const positions = new Map(files.map(({ path }, index) => [path, index]));
     const mayEdit = (path: string): boolean => !this.#isExcluded(path);
+    const skipsUnsafe = !kinds.includes('unsafe');
     const choose = async (finding: Finding): Promise<Rewrite | null> => {
       await progress.step(positions.get(finding.path) ?? 0, files.length, finding.path);
-      const fix = await project.planFix(finding, { mayEdit });
+      const fix = await progress.interruptibly((request) =>
+        project.planFix(finding, { ...request, mayEdit, skipsUnsafe }),
+      );
       if (fix.kind === 'declined' || !kinds.includes(fix.kind)) return null;
       return fix.files.every(({ path }) => mayEdit(path)) ? fix : null;
     };
-    for await (const { fix, finding } of project.applyFixes(files, { choose })) this.#record(fix, finding);
+    for await (const { fix, finding } of project.applyFixes(files, { ...progress.request, choose }))
+      this.#record(fix, finding);
   }
 
   /** Runs the project's Prettier on each fixed file that it had formatted. */
@@ -54,7 +58,7 @@ export class Fixer {
     for (const { path, before, after } of fix.files)
       this.changes.set(path, { before: this.changes.get(path)?.before ?? before, after });
     for (const path of fix.needsRuntime) this.needsRuntime.add(path);
-    const { path, line, rule } = finding;
-    this.applied.push({ path, line, rule, ...this.#analyzer.describeFix(fix) });
+    const { path, line, rule, keyPattern } = finding;
+    this.applied.push({ path, line, rule, keyPattern, ...this.#analyzer.describeFix(fix) });
   }
 }

@@ -46,7 +46,10 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
   const root = findRepository(process.cwd()) ?? process.cwd();
   const selection = selectFiles(model, root, options, texts);
   for (const folder of selection.emptyFolders) terminal.aside(`lockproof: ${texts.check.noMatch(folder)}`);
-  const { analyzer, files, failures } = await prepareAnalyzer(model, root, selection, options, session);
+  const { analyzer, files, failures } = await prepareAnalyzer(model, root, selection, options, {
+    ...session,
+    progress,
+  });
   for (const mistake of listSettingMistakes(analyzer.setup.configs, model, texts))
     terminal.aside(`lockproof: ${mistake}`);
   // The unread settings may forbid a fix.
@@ -102,7 +105,7 @@ async function prepareAnalyzer(
   root: string,
   selection: Selection,
   options: CheckOptions,
-  { terminal, texts }: Session,
+  { terminal, texts, progress }: Session & Pick<Pool, 'progress'>,
 ): Promise<Prepared> {
   const isTextOnly = options.format === 'text' && !terminal.json && !options.sarif && !options.gitlab;
   const { preset, rules, trustsProject } = options;
@@ -121,7 +124,7 @@ async function prepareAnalyzer(
       showsFixPer: isTextOnly ? (options.fix ? 'defect' : 'firstDefects') : 'finding',
       hasBaseline: options.baseline !== undefined,
     };
-    return { analyzer: new Analyzer(model, setup), failures };
+    return { analyzer: new Analyzer(model, setup, progress), failures };
   };
   const first = await configure(selection.files.map(({ path }) => path));
   const { project, setup } = first.analyzer;
@@ -158,7 +161,9 @@ async function analyzeSelection(
   pool: Pool,
 ): Promise<Omit<CheckResult, 'baseline' | 'plan'>> {
   const reports = await analyzeFiles(selection.files, pool);
-  const locks = (await pool.analyzer.project.locks(reports)).map((lock) => suppressLeftOut(lock, selection));
+  const locks = (await pool.analyzer.project.locks(reports, pool.progress.request)).map((lock) =>
+    suppressLeftOut(lock, selection),
+  );
   const own = reports.flatMap(({ findings }) => findings).filter((finding) => !isHidden(finding, selection));
   const outside = await findOutsideFindings(locks, reports, pool);
   return {
