@@ -17,6 +17,7 @@ const BENCHMARKS = new Map<string, Benchmark>([
   ['check:scaling', { file: 'check-scaling.ts' }],
   ['commits', { file: 'commits.ts' }],
   ['work', { file: 'work.ts' }],
+  ['work:gate', { file: 'work-gate.ts' }],
   ['lint', { file: 'lint-large.ts' }],
   ['lint:peers', { file: 'lint.mjs', needsRivals: true }],
   ['lint:gate', { file: 'gate.mjs', skipsBuild: true }],
