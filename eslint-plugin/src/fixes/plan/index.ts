@@ -6,6 +6,7 @@ import type { FixingLanguage, FixRequest } from '../request.js';
 import type { Declined, Fix, Rewrite } from '../result.js';
 import { REASONS } from '../reasons.js';
 import { assessDraft, declineFix } from './assess.js';
+import { withPlanBudget } from './budget.js';
 import { catchObstacle, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.js';
 import { fixerOf } from '../javascript/fixers.js';
 import type { StrategyName } from '../javascript/strategies.js';
@@ -38,7 +39,7 @@ export function declineUnplanned(error?: Error): Declined {
 }
 
 function runPlan<T>({ file, node, messageId }: FixRequest, plan: () => T): T {
-  return countAsPlan(`${file.path}:${node.loc.start.line} ${messageId}`, plan);
+  return countAsPlan(`${file.path}:${node.loc.start.line} ${messageId}`, () => withPlanBudget(plan));
 }
 
 export const planFix = (request: FixRequest, options: PlanOptions = {}): Fix =>
@@ -68,6 +69,8 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
       publishStage('verify', () =>
         fix instanceof Obstacle ? fix : [fix.kind, ...fix.changes.map(({ en }) => en)],
       );
+    if (fix instanceof Obstacle && fix.reason === 'tooManySteps')
+      return unsafe ?? { fix: declineFix(request, fix), draft: null };
     if (fix instanceof Obstacle) refusal = preferRefusal(refusal, { strategy, obstacle: fix });
     else if (!fix || !draft || draft instanceof Obstacle) continue;
     else if (fix.kind === 'safe') return { fix, draft };

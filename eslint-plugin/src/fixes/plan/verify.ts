@@ -9,6 +9,7 @@ import { functionOf } from '../../semantic/ast.js';
 import type { Node, Program, Range, SourceCode, Span } from '../../support/types.js';
 import type { FileChange } from '../result.js';
 import { mapOffsetsBack } from './apply.js';
+import { chargePlan } from './budget.js';
 import { Obstacle, type MovedRequest } from './draft.js';
 import { withoutOtherLocks } from './other-locks.js';
 
@@ -88,6 +89,7 @@ export function createVerifiers(
         resolve,
         onRun: (trace) => {
           countRun(trace, 'verify');
+          chargePlan(trace.run.steps + trace.run.hiddenSteps);
         },
         ...(host.receivers && { receivers: withOriginals(host.receivers, files) }),
       },
