@@ -85,3 +85,30 @@ test('the passes of --fix and its report plan a finding that stays only once', a
   expect(plans.length).toBeGreaterThan(0);
   expect(plans).toEqual([...new Set(plans)]);
 });
+
+const RETRYING = `${CLIENT}export async function lock(key) {
+  for (let attempt = 0; attempt < 3; attempt++) {
+    if (await redis.setnx(key, 'busy')) return !!(await redis.expire(key, 5));
+    await new Promise((wake) => setTimeout(wake, 500));
+  }
+  return false;
+}
+export const unlock = (key) => redis.del(key);`;
+
+test('the branches of a caller add no replays for a helper that retries and sets its TTL late', async () => {
+  const countReplays = async (branches: number) => {
+    const cwd = project([], {
+      'lockproof.config.json': '{ "fixes": "none" }',
+      'locks.js': RETRYING,
+      'scan.js': `import { lock, unlock } from './locks.js';
+export async function scan(id, crate) {
+  const isHeld = await lock('crate:lock:' + id);
+  ${Array.from({ length: branches }, (_, index) => `if (crate.flag${index}) console.log(${index});`).join('\n')}
+  if (!isHeld) return;
+  try { await lift(id); } finally { await unlock('crate:lock:' + id); }
+}`,
+    });
+    return (await workOf(cwd)).filter(({ purpose }) => purpose === 'interleaving').length;
+  };
+  expect(await countReplays(4)).toBe(await countReplays(0));
+});

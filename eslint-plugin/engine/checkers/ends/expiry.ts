@@ -6,7 +6,7 @@ import { hasIdentifierLike } from '../../interpreter/facts.js';
 import { leavesOf, type Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
-import { lastName } from '../../syntax.js';
+import { contains, lastName } from '../../syntax.js';
 
 export function checkExpiry(lock: KeyContext): void {
   const { keyState, uses, report, restOn, restOnInTable } = lock;
@@ -48,7 +48,7 @@ const isTime = (value: Value): boolean =>
 const MAX_FLIPS = 4;
 
 /** True if a refused request recovers a crashed holder's lock, by adding the missing TTL or by GETSET. */
-function recoversStaleLock({ keyState, replay }: KeyContext): boolean {
+function recoversStaleLock({ baselineTrace, keyState, replay }: KeyContext): boolean {
   const interleaving = { at: keyState.acquire.number, when: 'heldWithoutTtl' } as const;
   const recovers = ({ commands }: Trace): boolean => {
     const ttlRead = commands.findIndex(
@@ -64,6 +64,15 @@ function recoversStaleLock({ keyState, replay }: KeyContext): boolean {
   };
   const refused = replay({ interleaving });
   const attempt = refused.commands[interleaving.at]?.eventIndex ?? 0;
-  const branches = refused.run.branches.filter(({ eventIndex }) => eventIndex > attempt).slice(0, MAX_FLIPS);
+  const ofHolder = new Set(baselineTrace.run.branches.map(({ id }) => id));
+  const acquirer = keyState.acquire.activation.fn;
+  const mayReadTtl = hasIdentifierLike(baselineTrace.context.program, /^(?:p?ttl|getset)$/i);
+  // In a caller that names no such command, a condition that the holder meets too belongs to its other work.
+  const branches = refused.run.branches
+    .filter(({ eventIndex }) => eventIndex > attempt)
+    .slice(0, MAX_FLIPS)
+    .filter(
+      ({ id, site }) => mayReadTtl || !ofHolder.has(id) || !acquirer || !site || contains(acquirer, site),
+    );
   return recovers(refused) || branches.some((branch) => recovers(replay(flipBranch(refused.plan, branch))));
 }

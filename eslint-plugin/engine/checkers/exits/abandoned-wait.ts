@@ -6,9 +6,10 @@
 import { withLockBudget } from '../../explore/budget.js';
 import { runContended } from '../../explore/contended-run.js';
 import { stepIndexOf, usesOf } from '../../explore/key-context.js';
-import type { Trace } from '../../explore/trace.js';
+import type { AnalysisContext, Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { once } from '../../memoize.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { commonCall, locateEvent, reportOrder, siteIn, type Section } from '../section/section.js';
 import { isOwnershipPassedOn } from './handover.js';
@@ -18,10 +19,15 @@ export function checkAbandonedWait(section: Section): void {
   const { context, plan } = baselineTrace;
   if (context.hasThreads || skips.has('abandonedWait') || keyState.acquire.library || plan.failingCall)
     return;
+  const [withoutTimeout, id] = [waysWithoutTimeout(context), idOfWay(section)];
+  if (withoutTimeout.has(id)) return;
   withLockBudget(context, keyState, () => {
     const step = stepIndexOf(baselineTrace, keyState.acquire);
     const refused = runContended(section).trace;
-    if (refused.run.delays.length === 0) return;
+    if (!hasRacingDelay(refused)) {
+      withoutTimeout.add(id);
+      return;
+    }
     const interleaving = { at: keyState.acquire.number, when: 'heldBriefly' } as const;
     const usual = section.replay({ interleaving });
     const retry = findRetry(usual, section)?.acquire;
@@ -48,6 +54,23 @@ export function checkAbandonedWait(section: Section): void {
     }
   });
 }
+
+/** Many paths reach one acquire in the same way. One refusal shows for all of them that no timeout runs beside the retries. */
+const waysWithoutTimeout = once<AnalysisContext, Set<string>>(() => new Set());
+
+/** The calls that lead to the acquire, and the timers of the path. A recursion adds nothing. */
+function idOfWay({ keyState, baselineTrace }: Section): string {
+  const nodes = [...keyState.acquire.callStack, ...baselineTrace.run.delays.map(({ site }) => site)];
+  return [...new Set(nodes.map(({ range }) => range.join('-')))].join();
+}
+
+/** True if a command is sent, or another delay starts, while a delay is pending. Plain sleeps between attempts have only one order. */
+const hasRacingDelay = ({ run: { delays }, commands }: Trace): boolean =>
+  delays.some(({ eventIndex: start, endedAt }, index) =>
+    [delays[index + 1], commands.find(({ eventIndex }) => eventIndex >= start)].some(
+      (next) => next && next.eventIndex < (endedAt ?? Infinity),
+    ),
+  );
 
 const findRetry = ({ server }: Trace, { keyState }: Section): KeyState | undefined =>
   server.acquired.find(
