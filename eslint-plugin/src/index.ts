@@ -44,7 +44,7 @@ interface Plugin {
   languages: Languages;
   /** For editors: the lock that a message is about. `sourceCode` is what `linter.getSourceCode()` returns after the lint. */
   lockBehind: (sourceCode: SourceCode, message: Linter.LintMessage) => LockOutline | null;
-  /** Separates a message from the reason why it has no fix. */
+  /** Separates a message from its advice on fixing. */
   splitMessage: (text: string) => {
     message: string;
     byHand: { advice: string; reason: string; page: string } | null;

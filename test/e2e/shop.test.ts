@@ -83,12 +83,12 @@ it('fixes a lock and its callers after a preview, and undoes that in one step', 
   // The server hears of the new file some time after it is written.
   const byHand = await poll('the refusal', async () => {
     const [first = ''] = await workbench.openQuickFixes(11, 12);
-    if (first.startsWith('Fix it by hand')) return first;
+    if (first.startsWith('Repair by hand')) return first;
     await page.keyboard.press('Escape');
     return false;
   });
   await workbench.pickQuickFix(byHand);
-  await workbench.waitForNotification(/^Fix it by hand.*finish.ts:2/);
+  await workbench.waitForNotification(/^Repair by hand: store a new random token/);
   await workbench.screenshot('repair-refused');
   await page.getByRole('button', { name: 'Open finish.ts:2' }).click();
   await page.locator('.tab.active[data-resource-name="finish.ts"]').waitFor();

@@ -1,4 +1,4 @@
-/** A finding without a repair says why, in the language of the user, and leads to the page that shows how to do it by hand. */
+/** A finding without a fix names its repair, in the language of the user, and leads to the page that shows how. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -22,39 +22,38 @@ const RENEWED = `const beat = setInterval(async () => {
   await work();
   clearInterval(beat);`;
 
-const CASES: readonly [reason: string, rule: string, code: string][] = [
+const COMPARE = 'compare the stored token and change the key in one atomic step';
+
+const CASES: readonly [advice: string, rule: string, code: string][] = [
+  [COMPARE, 'no-blind-release', releasing('await redis.multi().del(key, `${key}:state`).exec();')],
   [
-    'one of its commands is queued in a pipeline (line 8)',
-    'no-blind-release',
-    releasing('await redis.multi().del(key, `${key}:state`).exec();'),
-  ],
-  [
-    'one of its replies goes to a callback (line 8)',
+    COMPARE,
     'no-blind-release',
     releasing('redis.del(key, (error) => { if (error) console.error(error); });')
       .replace("{ Redis } from 'ioredis'", "{ createClient } from 'redis'")
       .replace('new Redis()', 'createClient()'),
   ],
   [
-    'only you know how long the work may take',
+    'acquire with one SET that has NX and a TTL; only you know how long the work may take',
     'require-expiry',
     releasing('await redis.del(key);').replace(
       "redis.set(key, token, 'PX', 8000, 'NX')",
       "redis.eval(\"return redis.call('set', KEYS[1], ARGV[1], 'NX')\", 1, key, token)",
     ),
   ],
-  ['an error thrown in a timer would not reach the work (line 7)', 'no-ignored-lease-loss', locked(RENEWED)],
+  ['stop the work when a renewal fails', 'no-ignored-lease-loss', locked(RENEWED)],
   [
-    'the right condition depends on your data',
+    'give the write a condition or a fencing token; the right condition depends on your data',
     'require-write-guard',
     locked('await db.stock.update({ where: { id: key }, data: { units: 1 } });'),
   ],
   [
-    'other code reads the value of the lock (line 8)',
+    'save a random token with the record or the job, and compare it when a later request ends the hold',
     'no-blind-release',
     `${IOREDIS}
 export async function lock(id: string, userId: string) {
-  return (await redis.set(\`desk:lock:\${id}\`, userId, 'PX', 8000, 'NX')) === 'OK';
+  if (!(await redis.set(\`desk:lock:\${id}\`, 'guest', 'PX', 8000, 'NX'))) throw new Error('taken');
+  await db.desk.create({ data: { id, userId } });
 }
 export const isGuest = async (id: string) => (await redis.get(\`desk:lock:\${id}\`)) === 'guest';
 export async function unlock(id: string) {
@@ -62,7 +61,7 @@ export async function unlock(id: string) {
 }`,
   ],
   [
-    'other code reads the value of the lock (line 6)',
+    'store a new random token at each acquire, and change the key only while it holds that token',
     'no-blind-release',
     `${IOREDIS}
 export async function payOut(work: () => Promise<void>) {
@@ -84,12 +83,12 @@ async function byHand(code: string, rule: string, language: 'en' | 'zh-CN') {
   return { ...plugin.splitMessage(found.message), full: found.message };
 }
 
-test.each(CASES)('%s', async (reason, rule, code) => {
+test.each(CASES)('%#: %s', async (advice, rule, code) => {
   const english = await byHand(code, rule, 'en');
-  expect(english.byHand?.reason).toBe(reason);
-  expect(english.full).toBe(`${english.message} Fix it by hand, because ${reason}.`);
+  expect(english.byHand?.reason).toBe(advice.split('; ')[1] ?? 'lockproof has no automatic fix for it');
+  expect(english.full).toBe(`${english.message} Repair by hand: ${advice}.`);
   const chinese = await byHand(code, rule, 'zh-CN');
-  expect(chinese.byHand?.advice).toMatch(/^请手动修复，因为\P{ASCII}[^：]*$/u);
+  expect(chinese.byHand?.advice).toMatch(/^手动修复：\P{ASCII}[^：]*$/u);
   for (const { byHand: found, message } of [english, chinese]) {
     expect(message).not.toContain('https:');
     const [, page = ''] = /\/(eslint-plugin\/docs\/rules\/.*\.md)#by-hand$/.exec(found?.page ?? '') ?? [];

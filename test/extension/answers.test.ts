@@ -83,7 +83,7 @@ describe('Lua', () => {
     expect(document.textAt(finding.range)).toBe("redis.call('DEL', KEYS[1])");
     const [byHand, disable] = await document.codeActions(finding.range);
     expect(byHand?.title).toBe(
-      'Fix it by hand, because the callers have to pass the token: give the release the random token that its acquire stored, and save that with the record if a later request releases',
+      'Repair by hand: compare the stored token and change the key in one atomic step',
     );
     if (!disable) throw new Error('there is no action');
     await document.apply(disable);

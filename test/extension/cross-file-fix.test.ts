@@ -86,14 +86,14 @@ it('edits no closed file that the editor would decode wrongly', async () => {
   expect(action?.edit).toBeUndefined();
 });
 
-it('names the line in the way, and opens it only when the action is chosen', async () => {
+it('names the repair, and opens the line in the way only when the action is chosen', async () => {
   const { open, uriOf } = createWorkspace(server, {
     'mutex.js': MUTEX,
     'batch.js': "import { lock } from './mutex.js';\nexport const all = ['1', '2'].map(lock);\n",
   });
   const [action] = await actionsAtRelease(await open('mutex.js'));
   if (!action?.command) throw new Error(`Unexpected action: ${JSON.stringify(action)}`);
-  expect(action.title).toMatch(/^Fix it by hand, because .*batch\.js:2/);
+  expect(action.title).toMatch(/^Repair by hand: store a new random token/);
   expect(await server.connection.sendRequest(CodeActionResolveRequest.type, action)).toEqual(action);
   expect([...server.messages, ...server.shown]).toEqual([]);
   await server.connection.sendRequest(ExecuteCommandRequest.type, action.command);

@@ -177,7 +177,7 @@ func Start(ctx context.Context, rdb *redis.Client, id, token string) (bool, erro
   const finish = await open('finish.js');
   const actions = await finish.codeActions(finish.rangeOf('redis.del('));
   expect(actions.map(({ title }) => title.replace(/(,| lockproof).*/, ''))).toEqual([
-    'Fix it by hand',
+    'Repair by hand: store a new random token at each acquire',
     'Disable',
     'Disable',
   ]);

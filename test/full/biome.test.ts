@@ -14,7 +14,9 @@ test('a file still passes `biome check` after its fix, unless the project is not
   ];
   await node(biome, 'check', '--write');
 
-  expect((await node(lockproof, 'check', '--fix', 'trusted.js')).stdout).toContain('Fixed 1 file.');
+  expect((await node(lockproof, 'check', '--fix', 'trusted.js')).stdout).toContain(
+    'Fixed 1 file: trusted.js',
+  );
   await node(biome, 'check', 'trusted.js');
 
   await node(lockproof, 'check', '--fix', '--no-eslint-config', 'untrusted.js');

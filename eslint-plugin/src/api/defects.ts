@@ -1,4 +1,6 @@
 /** Groups findings by the change that removes them, so that every view shows one entry per defect. */
+import { isSameLanguage } from '../fixes/repairs/code.js';
+import { rewritesCommands } from '../fixes/repairs/table.js';
 import { RULE_PREFIX } from '../rules/prefix.js';
 import { groupBy } from '../support/groups.js';
 import { compareLocations, idOfLocation } from '../project/fragments.js';
@@ -21,6 +23,9 @@ const OWNERSHIP_RULES = ['no-blind-release', 'no-get-then-del', 'no-blind-renew'
 /** A renewal that notices a lost lock records it for the release too. */
 const LOSS_MESSAGES = new Set(['droppedRenewal', 'swallowedLoss', 'uncheckedRelease']);
 
+/** One `finally` covers every exit that skips a release. */
+const EXIT_MESSAGES = new Set(['leavesLocked', 'throwsLocked']);
+
 const rankOf = ({ rule }: Finding): number => OWNERSHIP_RULES.indexOf(rule);
 const isAboutToken = (finding: Finding): boolean => rankOf(finding) === OWNERSHIP_RULES.length - 1;
 const idOf = (finding: Finding): string => `${idOfLocation(finding)} ${finding.messageId}`;
@@ -34,7 +39,10 @@ export const isSameKind = (a: Finding, b: Finding): boolean =>
 /** Two critical sections on one key are two places to change, so the acquire is part of the group. */
 function groupOf(finding: Finding): string {
   const { lockId, path, outline, messageId } = finding;
-  const kind = rankOf(finding) >= 0 ? 'ownership' : LOSS_MESSAGES.has(messageId) && 'loss';
+  const kind =
+    (rankOf(finding) >= 0 && 'ownership') ||
+    (LOSS_MESSAGES.has(messageId) && 'loss') ||
+    (EXIT_MESSAGES.has(messageId) && 'exits');
   if (lockId === null || !kind) return idOf(finding);
   return [kind, lockId, path, outline?.steps.find(({ role }) => role === 'acquire')?.range].join();
 }
@@ -101,6 +109,37 @@ export function groupDefects<Item extends Finding>(
       };
     })
     .sort((a, b) => compareLocations(a.findings[0], b.findings[0]));
+}
+
+/**
+ * Joins the defects that one repair by hand removes: those of the commands of one lock, or of locks that share a helper. Their
+ * automatic fixes are separate, so this is for defects without one.
+ */
+export function joinByRepair<Item extends Finding>(defects: readonly Defect<Item>[]): Defect<Item>[] {
+  const isOfCommands = ({ findings }: Defect): boolean => rewritesCommands(findings[0].messageId);
+  let joined: Defect<Item>[] = [];
+  for (const defect of defects) {
+    const sharesLock = (other: Defect): boolean => other.locks.some((lock) => defect.locks.includes(lock));
+    const [first, ...others] = joined.filter(
+      (other) =>
+        isOfCommands(defect) &&
+        isOfCommands(other) &&
+        isSameLanguage(other.findings[0], defect.findings[0]) &&
+        sharesLock(other),
+    );
+    if (!first) {
+      joined.push(defect);
+      continue;
+    }
+    const rest = [...others, defect];
+    const whole: Defect<Item> = {
+      findings: [...first.findings, ...rest.flatMap(({ findings }) => findings)],
+      locks: [...new Set([first, ...rest].flatMap(({ locks }) => locks))],
+      callers: first.callers,
+    };
+    joined = joined.flatMap((each) => (each === first ? whole : others.includes(each) ? [] : each));
+  }
+  return joined;
 }
 
 /** A token that one line makes or keeps for many locks is one defect. */

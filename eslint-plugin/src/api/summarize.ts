@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isTokenAdvice, obligationRefutedBy } from 'lockproof-engine';
 import { track, type Read } from 'lockproof-engine/reads';
+import { quoteFinding } from '../fixes/repairs/quote.js';
 import type { FileLock } from '../locks/index.js';
 import { isSentAtShutdown } from '../project/description/sites/shutdown.js';
 import {
@@ -282,7 +283,10 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Find
   const lock = report.lock ?? file.locks().at(report.node);
   const within = placeOf(report.node).names[0] ?? null;
   const cause = locateCause(report);
-  if (!lock) return { ...finding, within, ...(cause && { cause }), race: report.race ?? null };
+  const other = report.counterpart ?? report.finding?.details?.counterpart;
+  const counterpart = other && locate(other);
+  const written = quoteFinding(file, { ...report, lock });
+  if (!lock) return { ...finding, within, ...(cause && { cause }), written, race: report.race ?? null };
   const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
   return {
     ...finding,
@@ -293,6 +297,8 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Find
     ...(report.finding?.origin && { origin: locate(report.finding.origin) }),
     ...(cause && { cause }),
     ...(report.messageId === 'blindDelete' && isSentAtShutdown(file, report.node) && { isAtShutdown: true }),
+    ...(counterpart && { counterpart }),
+    written,
     race,
   };
 }

@@ -1,5 +1,7 @@
-/** The last sentence of a message whose finding `eslint --fix` leaves: the command that fixes it, or the reason why none does. */
+/** The last sentence of a message whose finding `eslint --fix` leaves: the command that fixes it, or the repair by hand. */
+import { leavesDecision, summarizeRepair } from '../fixes/repairs/index.js';
 import type { Fix } from '../fixes/result.js';
+import type { FileLock } from '../locks/index.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { pageOf } from '../support/page.js';
 import { escapeRegExp } from '../support/regexp.js';
@@ -11,8 +13,16 @@ const LANGUAGES = ['en', 'zh'] as const;
 /** Plug'n'Play has no `node_modules/.bin` for npx to look in. `--no` keeps npx from downloading a package of that name. */
 const PROGRAM = `${process.versions.pnp ? 'yarn' : 'npx --no'} lockproof`;
 
-const BY_HAND: Text = { en: 'Fix it by hand, because {{reason}}', zh: '请手动修复，因为{{reason}}' };
+const BY_HAND: Text = {
+  en: 'Repair by hand: {{repair}}{{decision}}',
+  zh: '手动修复：{{repair}}{{decision}}',
+};
+const DECISION: Text = { en: '; {{reason}}', zh: '；{{reason}}' };
 const RUN: Text = { en: 'Run `{{command}}`', zh: '请运行 `{{command}}`' };
+const RUN_UNPLANNED: Text = {
+  en: 'Run `{{command}}` for its fix, or {{repair}}',
+  zh: '请运行 `{{command}}` 查看修复，或者{{repair}}',
+};
 const ENDING: Text = { en: ' {{advice}}.', zh: '{{advice}}。' };
 const NEEDS_REVIEW: Text = { en: 'the fix needs a review', zh: '这项修复需要人工确认' };
 
@@ -24,19 +34,40 @@ const inBoth = (write: (language: keyof Text) => string): Text => ({ en: write('
 /** In "reason: remedy (place)", the remedy with its colon. */
 const REMEDY = { en: /: .*?(?=(?: \([^()]*\))?$)/s, zh: /：.*?(?=(?:（[^（）]*）)?$)/s };
 
-/** ESLint prints a message on one line, so what to write is left to `lockproof check`, the editor and the rule's page. */
-export const omitRemedy = (reason: Text): Text =>
+/** ESLint prints a message on one line, so the details are left to `lockproof check`. */
+const omitRemedy = (reason: Text): Text =>
   inBoth((language) => reason[language].replace(REMEDY[language], ''));
 
-export const adviseByHand = (reason: Text): Text =>
+/**
+ * The findings of a lock share their plan but not their repair, so `{{repair}}` stays for `withRepair`.
+ * @param reason why there is no fix, if the user can act on that
+ */
+export const adviseByHand = (reason?: Text): Text =>
+  inBoth((language) => {
+    const decision = reason ? fill(DECISION[language], { reason: reason[language] }) : '';
+    return fill(ENDING[language], { advice: fill(BY_HAND[language], { repair: REPAIR, decision }) });
+  });
+
+const REPAIR = '{{repair}}';
+
+/** For a run that plans no fix, and so does not know whether there is one. */
+export const adviseWithoutPlan = (): Text =>
   inBoth((language) =>
-    fill(ENDING[language], { advice: fill(BY_HAND[language], { reason: reason[language] }) }),
+    fill(ENDING[language], {
+      advice: fill(RUN_UNPLANNED[language], { command: `${PROGRAM} check`, repair: REPAIR }),
+    }),
   );
+
+/** Completes the advice for one finding. */
+export function withRepair(advice: Text, messageId: string, lock?: FileLock): Text {
+  const repair = advice.en.includes(REPAIR) ? summarizeRepair(messageId, lock) : null;
+  return inBoth((language) => advice[language].replace(REPAIR, () => repair?.[language] ?? ''));
+}
 
 /** @param fix what `lockproof check` would do about the finding */
 export const adviseOn = (fix: Fix): Text =>
   fix.kind === 'declined'
-    ? adviseByHand(omitRemedy(fix.message))
+    ? adviseByHand(leavesDecision(fix.reason) ? omitRemedy(fix.message) : undefined)
     : inBoth((language) =>
         fill(ENDING[language], { advice: fill(RUN[language], { command: COMMANDS[fix.kind] }) }),
       );
@@ -44,7 +75,7 @@ export const adviseOn = (fix: Fix): Text =>
 interface SplitMessage {
   readonly message: string;
   readonly byHand: {
-    /** "Fix it by hand, because …" or "Run …" */
+    /** "Repair by hand: …" or "Run …" */
     readonly advice: string;
     readonly reason: string;
     /** The section of the rule's page that shows how. */
@@ -56,13 +87,15 @@ interface SplitMessage {
 export function splitMessage(text: string): SplitMessage {
   const whyCommand = text.includes(COMMANDS.unsafe) ? NEEDS_REVIEW : REASONS.otherFiles;
   for (const language of LANGUAGES) {
-    const byHand = fill(BY_HAND[language], { reason: '(?<reason>.*)' });
+    const decision = `(?:${fill(DECISION[language], { reason: '(?<reason>.*)' })})?`;
+    const byHand = fill(BY_HAND[language], { repair: '(?<repair>[^;；]*)', decision });
     const run = fill(RUN[language], { command: `${FIX}[^\`]*` });
     const ending = fill(ENDING[language], { advice: `(?<advice>${byHand}|${run})` });
     const {
       message,
       advice,
-      reason = whyCommand[language],
+      repair,
+      reason = (repair ? REASONS.noFixer : whyCommand)[language],
     } = new RegExp(`^(?<message>.*)${ending}$`, 's').exec(text)?.groups ?? {};
     const rule = message && findRuleOf(message, language);
     if (message && advice && rule)

@@ -11,7 +11,6 @@ import {
   type RuleDefinition,
   type RuleOptions,
 } from '../rules/define-rule.js';
-import { REASONS } from '../fixes/reasons.js';
 import { once } from '../support/once.js';
 import type { ProjectModel } from '../project/model.js';
 import type { OpenFile } from '../project/open-file.js';
@@ -22,7 +21,7 @@ import { attempt } from '../workspace/errors.js';
 import { OUTCOMES } from '../project/texts.js';
 import { fill, inLanguage, type Text } from '../support/text.js';
 import { openLintedFile, runningRulesOf, type LintedFile } from './linted-file.js';
-import { adviseByHand, omitRemedy } from './advice.js';
+import { adviseByHand, withRepair } from './advice.js';
 import { hidesSuppressed, isRecording, readSuppressions, stampOfSuppressions } from './bulk-suppressions.js';
 import { BREAKS_LOCK, examineFile, listBrokenLocks, type EnabledRules } from './dependent-locks.js';
 import { judgeFile } from './verdicts.js';
@@ -192,10 +191,8 @@ function checkCode(
     rememberReport(context, file, report);
     // ESLint needs the report to see that its comment or suppression is in use, but shows neither the message nor a fix.
     const isHidden = isSuppressed || allDirectivesOf(context.sourceCode).isDisabled(rule.name, report.range);
-    const { advice = '', ...offer } = isHidden
-      ? {}
-      : model.trackPlan(file, () => offerFix({ ...report, file }));
-    const data = { ...report.data, byHand: advice };
+    const { advice, ...offer } = isHidden ? {} : model.trackPlan(file, () => offerFix({ ...report, file }));
+    const data = { ...report.data, byHand: advice ? withRepair(advice, report.messageId, report.lock) : '' };
     return {
       node: report.node,
       ...describe(rule, context, { ...report, data }, file.settings.language),
@@ -208,7 +205,7 @@ const checkLua = (rule: RuleDefinition, context: Rule.RuleContext, language: key
   runLuaRule(rule, context.sourceCode.text, context.filename)
     .filter((message) => isEnabled(rule, context, message))
     .map((message) => {
-      const data = { ...message.data, byHand: adviseByHand(omitRemedy(REASONS.callersToken)) };
+      const data = { ...message.data, byHand: withRepair(adviseByHand(), message.messageId) };
       return describe(rule, context, { ...message, data }, language);
     });
 

@@ -23,6 +23,7 @@ import { describeHelperCalls } from './helper-callers.js';
 import { findFile, locate } from '../semantic/sources.js';
 import type { Confidence, Gap, Location, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
+import { listWritten } from './written.js';
 import { quoteLine } from './edits/move.js';
 
 export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
@@ -103,6 +104,7 @@ export const describeLock = (file: OpenFile, lock: FileLock): LockFragment =>
     })),
     uses: describeUses(file, lock.commands),
     helperCalls: describeHelperCalls(file, lock, patternOfKey),
+    written: listWritten(lock.commands),
     defects:
       lock.confidence !== 'undecided' && lock.acquire && lock.releases.length > 0
         ? lock.sightings.map(({ defect }) => defect)
@@ -145,6 +147,7 @@ export function mergeFragments(first: LockFragment, others: readonly LockFragmen
       ? [...new Set(all.flatMap(({ defects }) => defects ?? []))]
       : null,
     helperCalls: [...new Set(all.flatMap((each) => each.helperCalls))],
+    written: [...new Set(all.flatMap((each) => each.written))],
     refutations: distinct(
       all.flatMap((each) => each.refutations),
       ({ defect }) => defect,

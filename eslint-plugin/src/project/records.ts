@@ -1,5 +1,6 @@
 /** The results of the project model. All of them are plain data, so they can be cached and sent between threads. */
 import type { Obligation } from 'lockproof-engine';
+import type { ClientLibrary } from 'lockproof-engine/clients';
 import type { Lifetime } from 'lockproof-engine/lifetimes';
 import type { LockOutline } from '../locks/outline-steps.js';
 import type { LockRace } from '../locks/race-diagram.js';
@@ -54,6 +55,85 @@ export interface Finding extends Location {
   readonly cause?: Location;
   /** Set if a shutdown hook of the helper sends this blind command. That harms every lock which the helper holds. */
   readonly isAtShutdown?: true;
+  /** The other place that the fault needs, such as the work that follows a refusal, or the call that may throw. */
+  readonly counterpart?: Location;
+  /** What a repair quotes. Absent for a `.lua` file. */
+  readonly written?: WrittenFinding;
+}
+
+/** A command that changes a lock, as its author wrote it. It is located at the call that sends it. Unknown texts are null. */
+export interface WrittenCommand extends Location {
+  readonly role: 'acquire' | 'release' | 'renew';
+  /** The name of the enclosing function. */
+  readonly within: string | null;
+  /** If that function is a general wrapper, such as `cache.del`: the lock's call of it. */
+  readonly wrapperCall: (Location & { readonly within: string | null }) | null;
+  /** The lock's function that has the call. */
+  readonly scope: Location | null;
+  /** The call of that function in one run. */
+  readonly caller: Location | null;
+  readonly client: string | null;
+  readonly key: string | null;
+  readonly value: string | null;
+  readonly ttl: { readonly text: string; readonly unit: 'ms' | 's' } | null;
+  /** Null except for an acquire. */
+  readonly stored: StoredValue | null;
+  /** For a call that takes a command as words: its text before the command's name, after that, and after the last word. */
+  readonly words: Readonly<Record<'after' | 'before' | 'between', string>> | null;
+  /** True if Redis compares the owner. */
+  readonly isCompared: boolean;
+  readonly isScript: boolean;
+  readonly isAwaited: boolean;
+  /** True after Go's `defer`. */
+  readonly isDeferred: boolean;
+  /** True if the call is a statement of its own. */
+  readonly isDropped: boolean;
+  readonly hasCallback: boolean;
+}
+
+export interface StoredValue {
+  /** `given` comes from a caller, and may be a token. An `id` is any other value that is neither constant nor random. */
+  readonly kind: 'constant' | 'given' | 'id' | 'random';
+  /** As the lock's own code passes it; for a record, its `ownerField`. */
+  readonly text: string | null;
+  /** The lock's call, as its text before and after the value. */
+  readonly acquire: readonly string[] | null;
+  /** True if a wrapper changes it before it is stored. */
+  readonly isEncoded: boolean;
+  /** True for an object that is stored as JSON. */
+  readonly isRecord: boolean;
+  readonly ownerField: string | null;
+}
+
+export interface WrittenFinding {
+  /** The reported code. */
+  readonly text: string | null;
+  /** The command that it sends. */
+  readonly command: WrittenCommand | null;
+  /** True if nothing uses the result of the reported call. */
+  readonly isDropped: boolean;
+  /** True if the command is queued in a pipeline. */
+  readonly isQueued: boolean;
+  /** True if it is a helper's branch for calls without a token. */
+  readonly isFallback: boolean;
+  /** The calls by which the finding's request acquires and releases the lock. */
+  readonly acquire: Location | null;
+  readonly release: (Location & { readonly text: string | null }) | null;
+  readonly style: CodeStyle;
+}
+
+/** What new code beside a finding may use. */
+export interface CodeStyle {
+  /** Null if it is unknown. */
+  readonly library: ClientLibrary | 'jedis' | 'lettuce' | 'redigo' | 'spring' | null;
+  /** False if the commands go to an object that may be no client, such as a cache. */
+  readonly isClient: boolean;
+  readonly hasPromises: boolean;
+  /** False on a platform without EVAL. */
+  readonly hasScripts: boolean;
+  readonly hasRuntime: boolean;
+  readonly random: 'globalUuid' | 'randomBytes' | 'randomUUID';
+  readonly isCommonJs: boolean;
 }
 
 export type Confidence = 'confirmed' | 'likely' | 'undecided';
@@ -164,6 +244,7 @@ export interface LockFragment {
   /** Acquires first. */
   readonly uses: readonly Use[];
   readonly helperCalls: readonly HelperCall[];
+  readonly written: readonly WrittenCommand[];
   /** Runs first. A lock that passes has at least one. */
   readonly basis: readonly Basis[];
   readonly gaps: readonly Gap[];

@@ -98,8 +98,20 @@ export function obligationsOfGap(kind: string): readonly Obligation[] {
   return [BEFORE_ACQUIRE.has(kind) ? 'excludes' : 'sparesSuccessor'];
 }
 
+const COMPARE_OWNER: Text = {
+  en: "Send that command through the lock's own function that compares the token, or remove it",
+  zh: '请让那条命令改用这把锁自己的、会比较令牌的函数，或者删掉它',
+};
+
 /** What settles a gap, where the remedy of its obligation would not. */
 export const GAP_REMEDIES: Readonly<Record<string, Text>> = {
+  budgetExhausted: {
+    en: 'Move the work into a function of its own, so that less code stands between the acquire and the release',
+    zh: '请把业务代码移到单独的函数里，让加锁和释放之间的代码少一些',
+  },
+  commandNotChecked: COMPARE_OWNER,
+  commandNotReached: COMPARE_OWNER,
+  defectNotReported: COMPARE_OWNER,
   helperNotRead: {
     en: 'Import the helper from a file of the project, or name it in the `wrappers` setting',
     zh: '请从项目内的文件导入该函数，或在 `wrappers` 设置中列出它',
@@ -107,6 +119,10 @@ export const GAP_REMEDIES: Readonly<Record<string, Text>> = {
   scriptNotRead: {
     en: 'Keep the text of the script in a constant, or in a `.lua` file of the project',
     zh: '请把脚本内容放在常量中，或放在项目内的 `.lua` 文件中',
+  },
+  unresolvedImport: {
+    en: 'Make that import resolve, by its path or by `paths` in tsconfig.json',
+    zh: '请让该导入可以解析：改正它的路径，或在 tsconfig.json 中配置 `paths`',
   },
 } satisfies Partial<Texts<keyof typeof GAPS>>;
 

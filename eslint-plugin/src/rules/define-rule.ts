@@ -71,6 +71,8 @@ interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'ra
   cause?: Node | undefined;
   /** A cause in a `.lua` file, which has no nodes. */
   luaCause?: Location | null;
+  /** The other place that the fault needs, where the engine's finding does not name it. */
+  counterpart?: Node | undefined;
   /** For a report without a finding of the engine. */
   race?: LockRace;
 }
@@ -97,7 +99,9 @@ interface LuaContext<MessageId extends string> {
   report: (message: Message<MessageId>) => void;
 }
 
-export const defineRule = <MessageId extends string>(rule: RuleDefinition<MessageId>): RuleDefinition => rule;
+export const defineRule = <MessageId extends string>(
+  rule: RuleDefinition<MessageId>,
+): Omit<RuleDefinition, 'messages'> & { messages: Texts<MessageId> } => rule;
 
 /** Picks one field of each option, leaving out the options that lack it. */
 export const collectOptions = <Field extends keyof RuleOption>(

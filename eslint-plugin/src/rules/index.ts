@@ -1,3 +1,4 @@
+import type { Defect } from 'lockproof-engine';
 import type { RuleDefinition } from './define-rule.js';
 import noBlindRelease from './no-blind-release.js';
 import noBlindRenew from './no-blind-renew.js';
@@ -25,7 +26,7 @@ import requireSharedKey from './require-shared-key.js';
 import requireUniqueToken from './require-unique-token.js';
 import requireWriteGuard from './require-write-guard.js';
 
-export const RULE_DEFINITIONS: readonly RuleDefinition[] = [
+const RULES = [
   noBlindRelease,
   noBlindRenew,
   noDeleteAfterLost,
@@ -51,4 +52,10 @@ export const RULE_DEFINITIONS: readonly RuleDefinition[] = [
   requireSharedKey,
   requireUniqueToken,
   requireWriteGuard,
-];
+] as const;
+
+type MessageIdOf<Rule> = Rule extends { messages: infer Messages } ? keyof Messages : never;
+type Unreported = Exclude<Defect, MessageIdOf<(typeof RULES)[number]>>;
+
+/** Does not compile while the engine has a defect that is no message of any rule. */
+export const RULE_DEFINITIONS: readonly RuleDefinition[] = RULES satisfies Record<Unreported, 'needs a rule'>;

@@ -1,4 +1,7 @@
-import type { ReplyComparison } from 'lockproof-engine';
+import type { Finding, ReplyComparison, Trace } from 'lockproof-engine';
+import { contains } from 'lockproof-engine/syntax';
+import { findFile } from '../semantic/sources.js';
+import type { Node } from '../support/types.js';
 import { defineRule } from './define-rule.js';
 import { lineOf } from './messages.js';
 import type { LockCall } from '../locks/index.js';
@@ -80,10 +83,26 @@ export default defineRule<MessageId>({
         },
         finding,
         cause,
+        counterpart: isUnchecked ? findUnguardedWork(finding, reportedCall.call) : undefined,
       });
     }
   },
 });
+
+/** Where a refused request does the holder's work, if that is in this file. */
+function findUnguardedWork(
+  { keyState, baselineTrace, faultTrace }: Finding,
+  acquire: Node,
+): Node | undefined {
+  const { number, eventIndex } = keyState.acquire;
+  const listCalls = ({ events }: Trace, start: number) =>
+    events.slice(start).filter(({ kind, callee }) => kind === 'call' && callee);
+  const work = new Set(listCalls(baselineTrace, eventIndex).map(({ callee }) => callee?.id));
+  const refusal = faultTrace?.commands[number];
+  const repeated =
+    refusal && listCalls(faultTrace, refusal.eventIndex).filter(({ callee }) => work.has(callee?.id));
+  return repeated?.find(({ site }) => findFile(site) === findFile(acquire) && !contains(acquire, site))?.site;
+}
 
 /** What follows for B when the release of A compares no token. */
 const harmOf = ({ call }: LockCall): Text => ({

@@ -12,7 +12,7 @@ import {
 } from 'vscode-languageserver/node';
 import { RaceRequest } from '../protocol/messages.js';
 import { FIX_ALL, FIX_FILE } from '../protocol/names.js';
-import type { EditorFinding, Offers } from './analysis/types.js';
+import type { EditorFinding, Explanation, Offers } from './analysis/types.js';
 import {
   asksForFixAll,
   asksForQuickFixes,
@@ -38,7 +38,7 @@ export function handleFindingRequests(session: Session): void {
   connection.onHover(async ({ textDocument: { uri }, position }, token) => {
     const document = documents.get(uri);
     const finding = document && findingAt(await reports.findingsOf(document, token), position);
-    return finding ? createHover(uri, finding, window) : null;
+    return finding ? createHover(uri, finding, window, await findRepair(session, uri, finding, token)) : null;
   });
 
   connection.onRequest(RaceRequest.type, async (params, token) => {
@@ -64,6 +64,21 @@ export function handleFindingRequests(session: Session): void {
   });
   // Some clients resolve every action that has no edit.
   connection.onCodeActionResolve((action) => action);
+}
+
+/** The repair of a finding whose menu has no fix. A hover waits neither for a costly plan nor for a busy thread. */
+async function findRepair(
+  session: Session,
+  uri: string,
+  { id }: EditorFinding,
+  token: CancellationToken,
+): Promise<Explanation | undefined> {
+  if (session.threads.isOccupied) return undefined;
+  const { target, unparsed } = await reportOf(session, uri, token);
+  if (!target || unparsed) return undefined;
+  const offers = await session.threads.run('listMenuOffers', { ...target, findingId: id }, { token });
+  const [best] = offers?.fixes ?? [];
+  return best && 'repair' in best ? best : undefined;
 }
 
 async function listMenu(

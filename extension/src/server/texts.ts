@@ -66,6 +66,10 @@ const catalog = {
     en: 'The quick fix at each of the others says why.',
     zh: '其余各处的原因见各自的快速修复。',
   },
+  needsRepair: {
+    en: 'it needs a repair by hand, which its hover shows',
+    zh: '它需要手动修复，步骤见该处的悬停提示',
+  },
   needsReview: {
     en: 'its fix needs your review: choose it from the quick fixes',
     zh: '它的修复需要你审阅：请在快速修复中选择',
@@ -96,11 +100,15 @@ const catalog = {
     en: (title: string, caveats: readonly string[]) => [title, ...caveats].join('. '),
     zh: (title, caveats) => [title, ...caveats].join('。'),
   }),
+  withPreview: message({
+    en: (title: string) => `${title}… (review its changes first)`,
+    zh: (title) => `${title}…（请先查看它的改动）`,
+  }),
   review: { en: 'Apply all edits of this fix together', zh: '请同时应用这项修复的所有修改' },
   addTest: { en: 'Add a test that replays the race on this lock', zh: '添加一个测试，对这把锁重演竞态' },
   byHand: message({
-    en: (reason: string) => `Fix it by hand, because ${reason}`,
-    zh: (reason) => `请手动修复，因为${reason}`,
+    en: (repair: string, reason: string | null) => `Repair by hand: ${repair}${reason ? `; ${reason}` : ''}`,
+    zh: (repair, reason) => `手动修复：${repair}${reason ? `；${reason}` : ''}`,
   }),
   otherEncoding: message({
     en: (file: string) => `${file} is not UTF-8; or open it in its encoding first`,

@@ -36,11 +36,11 @@ test('messages name the code and its lines, in both languages, and say what now'
   const [, late] = lintGo(ARTICLE);
   expect(late).toMatchObject({ line: 15, column: 4 });
   expect(late?.message).toMatch(
-    /^`order:lock:\*` can expire between the GET on line 13 and this DEL.*Fix it by hand, because/,
+    /^`order:lock:\*` can expire between the GET on line 13 and this DEL.*Repair by hand: store a new random token/,
   );
   const [, spaet] = lintGo(ARTICLE, { language: 'zh-CN' });
   expect(spaet?.message).toMatch(
-    /^在第 13 行的 GET 和这里的 DEL 之间，`order:lock:\*` 可能过期.*请手动修复，因为/,
+    /^在第 13 行的 GET 和这里的 DEL 之间，`order:lock:\*` 可能过期.*手动修复：每次加锁/,
   );
 });
 

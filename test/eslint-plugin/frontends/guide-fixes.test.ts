@@ -172,5 +172,5 @@ test.each(['en', 'zh-CN'] as const)('a finding without a fix says why, in %s', (
 }`;
   const [found] = lintJava(text, { language });
   expect(found?.suggestions).toBeUndefined();
-  expect(found?.message).toContain(language === 'en' ? 'Fix it by hand, because' : '请手动修复，因为');
+  expect(found?.message).toContain(language === 'en' ? 'Repair by hand: store a new' : '手动修复：每次加锁');
 });

@@ -39,7 +39,7 @@ const read = (folder: string, file: string): string => readFileSync(join(folder,
 test('the runtime moves to the production dependencies, and nothing is installed', async () => {
   const folder = project(LINTER, { 'package.json': MANIFEST, 'pnpm-lock.yaml': '', 'src/a.js': WRONG });
   const { code, stdout } = await check(folder, '--fix');
-  expect(stdout).toContain('Fixed 1 file.\n');
+  expect(stdout).toContain('Fixed 1 file: src/a.js\n');
   expect(stdout).toContain('lockproof was added to the dependencies in package.json.');
   expect(stdout).toContain('pnpm install\n');
   expect(code).toBe(0);

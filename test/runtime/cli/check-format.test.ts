@@ -23,7 +23,9 @@ test('only a file that was formatted, and is not ignored, is formatted again', a
     'broken/.prettierrc': '{ "plugins": ["not-installed"] }',
     'broken/a.js': FORMATTED,
   });
-  expect((await check(folder, '--fix')).stdout).toContain('Fixed 4 files.');
+  expect((await check(folder, '--fix')).stdout).toContain(
+    'Fixed 4 files: broken/a.js, formatted.js, ignored.js, own-style.js',
+  );
   const files = ['formatted.js', 'ignored.js', 'own-style.js', 'broken/a.js'];
   expect(await Promise.all(files.map((file) => isFormatted(read(folder, file), STYLE)))).toEqual([
     true,
@@ -36,7 +38,7 @@ test('only a file that was formatted, and is not ignored, is formatted again', a
 
 test('with --no-eslint-config, Prettier does not run', async () => {
   const folder = project([...LINTER, 'prettier'], { 'prettier.config.cjs': CONFIG, 'a.js': FORMATTED });
-  expect((await check(folder, '--fix', '--no-eslint-config')).stdout).toContain('Fixed 1 file.');
+  expect((await check(folder, '--fix', '--no-eslint-config')).stdout).toContain('Fixed 1 file: a.js');
   expect(existsSync(join(folder, 'ran'))).toBe(false);
 });
 

@@ -21,16 +21,17 @@ function goProject(files: Readonly<Record<string, string>>): string {
   return folder;
 }
 
-test('findings are printed with their places and the command that shows the right code, in both languages', async () => {
+test('findings are printed with their places and the right code, in both languages', async () => {
   const folder = goProject({ 'order/order.go': WRONG });
+  const release = 'defer func() {\n         \treleased, err := rdb.Eval(context.Background(), releaseScript,';
   const english = await check(folder);
   expect(english).toMatchObject({ code: 1, stderr: '' });
   expect(english.stdout).toMatch(/^ +5 \| .*SetNX[^]*\(require-unique-token\)$/m);
   expect(english.stdout).toMatch(/^order\/order\.go:8:8 {2}error {2}lockproof\/no-blind-release$/m);
-  expect(english.stdout).toContain('no-blind-release go');
+  expect(english.stdout).toContain(release);
   expect(english.stdout).toContain('Checked 1 file: 2 problems');
   const chinese = await check(folder, '--lang', 'zh-CN');
-  expect(chinese.stdout).toContain('no-blind-release go');
+  expect(chinese.stdout).toContain(release);
 });
 
 test('--fix repairs two files of one package, which then share one script', async () => {

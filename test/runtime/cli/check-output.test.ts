@@ -19,7 +19,7 @@ export async function finish(id) {
 `;
 const FILES = { 'a.js': WRONG, 'passing.js': PASSING, 'undecided.js': UNDECIDED };
 
-test('a fixed value and its blind DEL are one entry, and an undecided lock is one line', async () => {
+test('a fixed value and its blind DEL are one entry, and an undecided lock says how to settle it', async () => {
   const { stdout } = await check(project([...LINTER, 'lockproof'], FILES));
   expect(stdout).toMatchInlineSnapshot(`
     "a.js:6:41  error  lockproof/no-blind-release
@@ -40,8 +40,9 @@ test('a fixed value and its blind DEL are one entry, and an undecided lock is on
          + |   if (!lease) return;
          + |   try { await work(); } finally { await releaseLease(lease); }
 
-    undecided.js:4:9  undecided  \`export:lock:*\`: may be a lock. A key named as a lock is deleted, but no acquire was found.
-      --locks gives the details, and how to settle an undecided lock.
+    undecided.js:4:9  undecided  export:lock:*
+      may be a lock. A key named as a lock is deleted, but no acquire was found.
+      → settle it with a comment above the acquire: \`// lockproof: lock\` or \`// lockproof: not-a-lock\`
 
     To apply the safe fixes, run: npx --no lockproof check --fix
     Checked 3 files: 2 problems; 3 locks: 1 pass, 1 wrong, 1 undecided.
@@ -126,9 +127,11 @@ test.each([[[]], [['--fix-dry-run']]])('no file name starts a workflow command w
 
 test('--locks and --json list every lock with its evidence', async () => {
   const folder = project([...LINTER, 'lockproof'], FILES);
-  expect((await check(folder, '--locks')).stdout).toMatch(
-    /^Passing lock {2}seat:\* .*\n {2}acquire {2}passing\.js:4:\d+\n(?:.+\n)* {2}· \S.*\n(?:.+\n)* {2}~ \S/m,
+  const { stdout } = await check(folder, '--locks');
+  expect(stdout).toMatch(
+    /^Passing lock {2}seat:\* .* {2}passing\.js:4:\d+\n(?: {2}~ \S.*\n(?: {2}[^~].*\n)*)+\n/m,
   );
+  expect(stdout).toMatch(/^Wrong lock .*\n {2}acquire {2}a\.js:4:\d+\n(?:.+\n)* {2}· \S/m);
   expect((await checkJson(folder)).locks).toMatchObject([
     { verdict: 'wrong', ttlMs: 8000, findings: [0, 1], uses: [{ role: 'acquire' }, { role: 'release' }] },
     { verdict: 'pass', keyPattern: 'seat:*', basis: [{ file: 'passing.js', isAssumption: true }] },

@@ -17,7 +17,7 @@ const fix = (...args: string[]) => lockproof(['check', '--fix', ...args], { cwd:
 /** The editor's tests prove that the shop then compiles, and passes its own tests. */
 it('repairs both functions and every caller, and nothing is left to report', async () => {
   const { code, stdout } = await fix();
-  expect(stdout).toContain('Fixed 5 files.\n');
+  expect(stdout).toContain('Fixed 5 files: ');
   expect(shop.read('test/locks.test.ts')).toContain("unlockOrder('10086', token)");
   expect(shop.read('src/locks.ts')).toContain('Promise<string | null> {\n  const token = randomUUID();');
   expect(shop.read('src/orders.ts')).toMatch(/unlockOrder\(\w+, token\)/);

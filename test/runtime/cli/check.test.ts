@@ -40,7 +40,7 @@ test('findings are printed with their place, and --fix fixes them', async () => 
   expect(before.stdout).toContain(' check --fix\nChecked 2 files: 2 problems; ');
   const fixed = await check(folder, 'src', '--fix');
   expect(fixed.stdout).toMatch(
-    /^Fixed 1 file\.\n1 lock still does not renew, .* --rule require-renewal --fix --unsafe-fixes\nChecked 2 files: no problems; 1 lock: 1 pass, 0 wrong, 0 undecided\.\n$/,
+    /^src\/a\.js:4 {2}fix {2}Give each request a token of its own\nFixed 1 file: src\/a\.js\n1 lock still does not renew, .* --rule require-renewal --fix --unsafe-fixes\nChecked 2 files: no problems; 1 lock: 1 pass, 0 wrong, 0 undecided\.\n$/,
   );
   expect(fixed.code).toBe(0);
   expect(readFileSync(join(folder, 'src/a.js'), 'utf8')).toContain('await releaseLease(lease)');

@@ -1,6 +1,12 @@
 /** Describes a planned fix for the editor: its edits or the reason against it, and the race on its result. */
 import { basename } from 'node:path';
-import type { Declined, Fix, Rewrite } from 'eslint-plugin-lockproof/project';
+import {
+  languageOfFile,
+  leavesDecision,
+  type Declined,
+  type Fix,
+  type Rewrite,
+} from 'eslint-plugin-lockproof/project';
 import type { FixableRace } from '../../protocol/messages.js';
 import { linkTo } from '../answers/explanations.js';
 import { textsIn } from '../texts.js';
@@ -9,6 +15,7 @@ import { formatResult, hasLegacyEncoding, toFormattedEdit } from './file-changes
 import type { Described } from './findings.js';
 import { toPlainText, withFileName } from './messages.js';
 import type { Context } from './projects.js';
+import { findRepair } from './repair.js';
 import { describeRace } from './race.js';
 import { movesOneLock } from './plan-finding.js';
 import type { EditOffer, Explanation } from './types.js';
@@ -20,12 +27,14 @@ export async function describeFix(
 ): Promise<EditOffer | Explanation> {
   const { language } = context.scope;
   const { record } = described;
-  if (fix.kind === 'declined')
-    return explainRefusal(context, described, wordFor(context, described, fix.message), fix.blockedAt);
+  if (fix.kind === 'declined') {
+    const decision = leavesDecision(fix.reason) ? wordFor(context, described, fix.message) : null;
+    return explainRepair(context, described, decision, fix.blockedAt);
+  }
   const legacy = fix.files.find(({ path }) => hasLegacyEncoding(context, path));
   if (legacy) {
     const reason = textsIn(language).otherEncoding(basename(legacy.path));
-    return explainRefusal(context, described, reason, { path: legacy.path, line: 1 });
+    return explainRepair(context, described, reason, { path: legacy.path, line: 1 });
   }
   return {
     title: fix.title[language],
@@ -49,16 +58,29 @@ const wordFor = (
 export const listCaveats = (context: Context, described: Described, { changes, notes }: Rewrite): string[] =>
   [...changes, ...notes].map((text) => wordFor(context, described, text));
 
-function explainRefusal(
-  { scope, sources }: Context,
-  { finding }: Described,
-  reason: string,
+/** @param reason why there is no fix, if the user can act on that */
+async function explainRepair(
+  context: Context,
+  { record, finding }: Described,
+  reason: string | null,
   blockedAt: Declined['blockedAt'],
-): Explanation {
+): Promise<Explanation> {
+  const { scope, sources } = context;
   const texts = textsIn(scope.language);
-  const title = texts.byHand(reason);
-  const obstacle = blockedAt ? [linkTo(sources.placeOf(blockedAt), scope.language)] : [];
-  return { title, message: title, links: [...obstacle, { title: texts.showHow, uri: finding.page }] };
+  const repair = await findRepair(context, record);
+  const title = texts.byHand(toPlainText(repair?.summary ?? ''), reason);
+  const steps = [...(repair?.steps ?? []), ...(repair?.unless ? [repair.unless] : [])].map((step) => ({
+    ...step,
+    places: step.places.map((place) => sources.placeOf(place)),
+    isAlternative: step === repair?.unless,
+  }));
+  const place = blockedAt ? sources.placeOf(blockedAt) : steps.flatMap(({ places }) => places)[0];
+  return {
+    title,
+    message: title,
+    links: [...(place ? [linkTo(place, scope.language)] : []), { title: texts.showHow, uri: finding.page }],
+    repair: { language: languageOfFile(record.path) ?? 'javascript', steps },
+  };
 }
 
 /**

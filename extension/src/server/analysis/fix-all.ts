@@ -1,6 +1,7 @@
 /** Applies many safe fixes as one edit: those within a file, those of a file's locks, or those of the workspace. */
 import { basename } from 'node:path';
 import {
+  leavesDecision,
   overlaps,
   type FileChange,
   type FileSummary,
@@ -179,7 +180,8 @@ const planSafeFix = async (context: Context, finding: Finding, caller?: Span): P
 function acceptIfSafe(context: Context, fix: Fix): NonNullable<Choice> {
   const { scope } = context;
   const texts = textsIn(scope.language);
-  if (fix.kind === 'declined') return { reason: fix.message[scope.language] };
+  if (fix.kind === 'declined')
+    return { reason: leavesDecision(fix.reason) ? fix.message[scope.language] : texts.needsRepair };
   if (fix.kind === 'unsafe') return { reason: texts.needsReview };
   const foreign = fix.files.find(({ path }) => !isEditable(context, path));
   return foreign ? { reason: texts.editsForeignFile(basename(foreign.path)) } : fix;

@@ -1,6 +1,6 @@
 /** The plain data that the server exchanges with its analysis thread. */
 import type { LockStep } from 'eslint-plugin-lockproof';
-import type { HostConfig, Outcome, Preset } from 'eslint-plugin-lockproof/project';
+import type { HostConfig, Outcome, Preset, RepairStep } from 'eslint-plugin-lockproof/project';
 import type { Location, Range, TextDocumentEdit } from 'vscode-languageserver/node';
 import type { FindingParams, FixableRace, Race } from '../../protocol/messages.js';
 import type { Level } from '../../protocol/settings.js';
@@ -87,6 +87,14 @@ export interface Explanation {
   readonly title: string;
   readonly message: string;
   readonly links: readonly { readonly title: string; readonly uri: string; readonly line?: number }[];
+  /** For a finding without a fix: the steps of its repair by hand, and the language of their code. */
+  readonly repair?: { readonly language: string; readonly steps: readonly EditorStep[] };
+}
+
+export interface EditorStep extends Omit<RepairStep, 'places'> {
+  readonly places: readonly Place[];
+  /** True for what to do instead of the other steps. */
+  readonly isAlternative: boolean;
 }
 
 /** A fix that is planned only once the user has chosen it. */

@@ -18,6 +18,8 @@ type Client = Pick<Window, 'isExtension' | 'language'>;
 type Request = Pick<CodeActionContext, 'only' | 'triggerKind'>;
 type MenuOffers = Offers & { readonly finding: EditorFinding };
 
+/** A menu cuts a longer title off, so its caveats go into the preview. */
+const MAX_TITLE_LENGTH = 160;
 const START = Range.create(0, 0, 0, 0);
 
 export const isNotebookCell = (uri: string): boolean => uri.startsWith('vscode-notebook-cell:');
@@ -92,10 +94,15 @@ export function toAction(
   }
   const texts = textsIn(client.language);
   const { title, caveats, edits } = fix;
+  const short = edits.length > 1 ? texts.inFiles(title, edits.length) : title;
+  const long = texts.withCaveats(short, caveats);
+  const hidesCaveats = caveats.length > 0 && long.length > MAX_TITLE_LENGTH;
   const needsPreview =
-    edits.some(({ textDocument }) => textDocument.uri !== uri) || (isUnread && caveats.length > 0);
+    hidesCaveats ||
+    edits.some(({ textDocument }) => textDocument.uri !== uri) ||
+    (isUnread && caveats.length > 0);
   return {
-    title: texts.withCaveats(edits.length > 1 ? texts.inFiles(title, edits.length) : title, caveats),
+    title: hidesCaveats ? texts.withPreview(short) : long,
     edit: needsPreview ? withPreview(fix, client) : { documentChanges: [...edits] },
   };
 }

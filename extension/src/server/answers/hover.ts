@@ -1,16 +1,44 @@
-/** The hover of a finding: one sentence on the harmful moment, then links. */
+/** The hover of a finding: one sentence on the harmful moment, links, and the repair by hand if there is no fix. */
 import { posix } from 'node:path';
 import { MarkupKind, type Hover } from 'vscode-languageserver/node';
 import type { RaceStep } from '../../protocol/messages.js';
 import { commandLink, encodeLink, FIX_FINDING, SHOW_RACE } from '../../protocol/names.js';
-import type { EditorFinding } from '../analysis/types.js';
+import type { EditorFinding, EditorStep, Explanation } from '../analysis/types.js';
 import { textsIn } from '../texts.js';
 import type { Window } from '../window.js';
 import { raceTextsIn } from './race-texts.js';
 
 const escapeMarkdown = (text: string): string => text.replaceAll(/[\\`*_[\]()<>$~&!]/g, '\\$&');
 
-export function createHover(uri: string, finding: EditorFinding, { language, isExtension }: Window): Hover {
+/** Escapes a step's text, but keeps its code spans. */
+const escapeAroundCode = (text: string): string =>
+  text
+    .split(/(`[^`\n]*`)/)
+    .map((part, index) => (index % 2 === 1 ? part : escapeMarkdown(part)))
+    .join('');
+
+function formatStep(
+  { text, places, header, code, isAlternative }: EditorStep,
+  index: number,
+  language: string,
+): string {
+  const links = new Set(
+    places.map(({ uri, name, line }) => `[${escapeMarkdown(name)}:${line}](${encodeLink(uri)}#L${line})`),
+  );
+  const block = [header, code].filter(Boolean).join('\n');
+  // The user's code may hold a fence of its own.
+  const fence = '`'.repeat(Math.max(2, ...(block.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
+  const sentence = `${isAlternative ? '' : `${index + 1}\\. `}${escapeAroundCode(text)} ${[...links].join(', ')}`;
+  return block ? `${sentence}\n\n${fence}${language}\n${block}\n${fence}` : sentence;
+}
+
+/** @param byHand the explanation of a finding that is known to have no fix */
+export function createHover(
+  uri: string,
+  finding: EditorFinding,
+  { language, isExtension }: Window,
+  byHand?: Explanation,
+): Hover {
   const { race, range, page, id } = finding;
   const texts = textsIn(language);
   const { line, moment } = raceTextsIn(language);
@@ -37,10 +65,24 @@ export function createHover(uri: string, finding: EditorFinding, { language, isE
     .map(
       ({ uri: file, range: { start } }) => `[${texts.openHelper}](${encodeLink(file)}#L${start.line + 1})`,
     );
-  const links = [link(texts.fix, FIX_FINDING), race ? link(texts.showRace, SHOW_RACE) : readMore, ...helpers];
+  const links = [
+    ...(byHand ? [] : [link(texts.fix, FIX_FINDING)]),
+    race ? link(texts.showRace, SHOW_RACE) : readMore,
+    ...helpers,
+  ];
   const rest = isExtension ? [links.join(' · ')] : [steps?.join('\n'), readMore];
+  const repair = byHand?.repair;
+  const advice = repair
+    ? [
+        `**${escapeMarkdown(byHand.title)}**`,
+        ...repair.steps.map((step, index) => formatStep(step, index, repair.language)),
+      ]
+    : [];
   return {
     range,
-    contents: { kind: MarkupKind.Markdown, value: [sentence, ...rest].filter(Boolean).join('\n\n') },
+    contents: {
+      kind: MarkupKind.Markdown,
+      value: [sentence, ...rest, ...advice].filter(Boolean).join('\n\n'),
+    },
   };
 }

@@ -5,7 +5,13 @@ import { Analyzer, type AnalyzerSetup } from './analyzer.js';
 
 export const RENEWAL_RULE = 'require-renewal';
 
-/** Runs the rule alone on the files of the locks, as they are on disk. A lock that is still wrong needs its own fix first. */
+/** A plan may take seconds, and this is only a hint. */
+const MAX_PLANS = 3;
+
+/**
+ * Runs the rule alone on the files of the locks, as they are on disk. A lock that is still wrong needs its own fix first.
+ * @returns 0 unless one of the locks has a fix
+ */
 export async function countUnrenewed(
   locks: readonly Lock[],
   model: Model,
@@ -18,7 +24,10 @@ export async function countUnrenewed(
   );
   const summaries = [];
   for (const path of paths) summaries.push(await project.summarize(path));
-  return (await project.locks(summaries)).filter(
-    ({ id, findings }) => !wrong.has(id) && findings.some(({ messageId }) => messageId === 'unrenewedLease'),
-  ).length;
+  const unrenewed = (await project.locks(summaries)).flatMap(({ id, findings }) =>
+    wrong.has(id) ? [] : (findings.find(({ messageId }) => messageId === 'unrenewedLease') ?? []),
+  );
+  for (const finding of unrenewed.slice(0, MAX_PLANS))
+    if ((await project.previewFix(finding)).kind !== 'declined') return unrenewed.length;
+  return 0;
 }

@@ -44,6 +44,7 @@ export const catalog = {
     undecided: { en: 'undecided', zh: '待确认' },
   },
   comma: { en: ', ', zh: '，' },
+  semicolon: { en: '; ', zh: '；' },
   colon: { en: ': ', zh: '：' },
   withRule: message({
     en: (text: string, rule: string) => `${text} (${rule})`,
@@ -134,17 +135,9 @@ export const catalog = {
       en: '--preset strict shows the finding and its fix',
       zh: '加上 --preset strict 可查看该问题及其修复',
     },
-    seeLocks: {
-      en: '--locks gives the details, and how to settle an undecided lock.',
-      zh: '加上 --locks 可查看详情，以及如何确认这些锁。',
-    },
     unsafeFix: message({
       en: (title: string) => `${title} (--fix --unsafe-fixes)`,
       zh: (title) => `${title}（运行 --fix --unsafe-fixes）`,
-    }),
-    byHand: message({
-      en: (reason: string) => `by hand, because ${reason}`,
-      zh: (reason) => `请手动修复，因为${reason}`,
     }),
     withHelp: message({
       en: (step: string, command: string) => `${step}; see ${command}`,
@@ -164,6 +157,10 @@ export const catalog = {
         `make sure that this code releases only its own lock, then write \`${isLock}\` above the acquire`,
       zh: (isLock) => `请确认这段代码只会释放自己持有的锁，然后在加锁语句上方写 \`${isLock}\``,
     }),
+    confirmScript: message({
+      en: (isLock: string) => `if that script compares the token, write \`${isLock}\` above the acquire`,
+      zh: (isLock) => `如果那段脚本会比较令牌，请在加锁语句上方写 \`${isLock}\``,
+    }),
     dismiss: message({
       en: (isNotLock: string) =>
         `if a command that no run reached does not acquire a lock, write \`${isNotLock}\` above it`,
@@ -175,10 +172,29 @@ export const catalog = {
       zh: (isNotLock) => `请人工检查分析未覆盖的位置；如果这不是锁，在加锁语句上方写 \`${isNotLock}\``,
     }),
   },
-  byHandAdvice: message({
-    en: (reason: string) => `Fix it by hand, because ${reason}`,
-    zh: (reason) => `请手动修复，因为${reason}`,
+  byHand: message({
+    en: (repair: string, decision: string | null) =>
+      `Repair by hand: ${repair}${decision ? `; ${decision}` : ''}`,
+    zh: (repair, decision) => `手动修复：${repair}${decision ? `；${decision}` : ''}`,
   }),
+  stepAt: message({
+    en: (step: string, places: string) => `${step} (${places})`,
+    zh: (step, places) => `${step}（${places}）`,
+  }),
+  sentence: message({ en: (clause: string) => `${clause}.`, zh: (clause) => `${clause}。` }),
+  withSentence: message({
+    en: (text: string, clause: string) => `${text} ${clause}.`,
+    zh: (text, clause) => `${text}${clause}。`,
+  }),
+  /** The label of the other place that a fault needs, by message id. */
+  counterparts: {
+    lockOrder: { en: 'takes them in the opposite order', zh: '按相反的顺序加锁' },
+    releaseBeforeCommit: { en: 'commits after the release', zh: '在释放锁之后才提交' },
+    staleRead: { en: 'writes what the read has decided', zh: '按读到的旧值写入' },
+    throwsLocked: { en: 'may throw', zh: '可能抛出异常' },
+    uncheckedAcquire: { en: 'runs after a refusal', zh: '加锁被拒绝后仍会执行' },
+    unrenewedLease: { en: 'may write after the TTL', zh: '可能在 TTL 到期后写入' },
+  },
 
   statuses: {
     partial: { en: 'partly analysed', zh: '仅部分分析' },
@@ -289,8 +305,14 @@ export const catalog = {
   }),
 
   fixed: message({
-    en: (files: number) => `Fixed ${plural(files, 'file')}.`,
-    zh: (files) => `已修复 ${files} 个文件。`,
+    en: (files: readonly string[]) => `Fixed ${plural(files.length, 'file')}: ${files.join(', ')}`,
+    zh: (files) => `已修复 ${files.length} 个文件：${files.join('、')}`,
+  }),
+  left: message({
+    en: (first: readonly string[], locks: number) =>
+      `Still wrong: ${first.join(', ')}${locks > first.length ? `, and ${locks - first.length} more` : ''}`,
+    zh: (first, locks) =>
+      `仍有错误：${first.join('、')}${locks > first.length ? `，另有 ${locks - first.length} 把锁` : ''}`,
   }),
   unrenewed: message({
     en: (locks: number, command: string) =>

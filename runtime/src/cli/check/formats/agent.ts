@@ -1,6 +1,8 @@
-/** `--format agent`: one line per finding, for coding agents and scripts. */
+/** `--format agent`: one line per finding, for coding agents and scripts. The steps of a repair are indented below its last finding. */
+import { mapRepairs } from '../repairs.js';
 import { ruleName, verdictOf } from '../result.js';
 import type { Run } from '../run.js';
+import { formatSteps, summarizeRepair } from './repair.js';
 import { printSummary } from './summary.js';
 import {
   describeDoubt,
@@ -16,10 +18,15 @@ export function printForAgent(run: Run): void {
   const printLine = (text: string): void => {
     terminal.say(text.replace(/\r?\n\s*/g, ' '));
   };
-  for (const finding of options.fix === 'preview' ? [] : result.findings) {
-    printLine(
-      `${formatPosition(finding)} ${ruleName(finding)}: ${finding.headline} → ${describeNextStep(finding, run)}`,
-    );
+  const repairs = mapRepairs(run);
+  const findings = options.fix === 'preview' ? [] : result.findings;
+  const lastOf = new Map(findings.map((finding) => [repairs.get(finding), finding]));
+  for (const finding of findings) {
+    const repair = repairs.get(finding);
+    const step = repair ? summarizeRepair(repair, finding, run) : describeNextStep(finding, run);
+    printLine(`${formatPosition(finding)} ${ruleName(finding)}: ${finding.headline} → ${step}`);
+    if (repair && lastOf.get(repair) === finding)
+      for (const line of formatSteps(repair, run)) terminal.say(line);
   }
   for (const lock of result.locks) {
     const location = locateLock(lock);

@@ -1,13 +1,14 @@
 /** One entry of the default output: a defect at the place to change, its harm and its fix. */
-import type { Defect, Finding, Role } from 'eslint-plugin-lockproof/project';
+import type { Finding, Role } from 'eslint-plugin-lockproof/project';
 import { singleLine, wrapped } from '../../terminal.js';
+import type { Entry } from '../repairs.js';
 import { ruleName, type ReportedFinding } from '../result.js';
 import type { Run } from '../run.js';
 import { drawFrame, type Label } from './frame.js';
 import { drawPreview } from './preview.js';
+import { formatSteps, summarizeRepair } from './repair.js';
 import { formatExplainCommand, formatPosition, paragraph } from './wording.js';
 
-type Entry = Defect<ReportedFinding>;
 type Place = Pick<Label, 'path' | 'range'>;
 type Step = NonNullable<Finding['outline']>['steps'][number];
 
@@ -38,6 +39,7 @@ export async function formatDefect(defect: Entry, showsPreview: boolean, run: Ru
     ...(harm ? [paragraph(harm, run)] : []),
     ...formatRace(finding, run),
     ...places.flatMap((sentence) => (sentence ? paragraph(sentence, run) : [])),
+    ...formatRepair(defect, run),
     ...formatFix(finding, run),
     ...(showsPreview ? await formatPreview(defect, run) : []),
   ];
@@ -68,6 +70,10 @@ function listLabels({ findings, locks }: Entry, { texts: { check } }: Run): Labe
     const text = [nameRoles(finding), remark].filter(Boolean).join(check.colon);
     return { path: finding.path, range: finding.range, text, isReported: true };
   });
+  const counterparts: Partial<Record<string, string>> = check.counterparts;
+  const [cause, remark] = [first.counterpart, counterparts[first.messageId]];
+  if (cause && remark && !labels.some((label) => startsAt(label, cause)))
+    labels.push({ path: cause.path, range: cause.range, text: remark, isReported: true });
   const wanted: Role[] = ['acquire', 'release'];
   if (ruleName(first) === 'no-get-then-del') wanted.push('compareOwner');
   for (const role of wanted) {
@@ -87,16 +93,22 @@ function describeCallers({ findings: [finding], callers, locks }: Entry, { texts
   return place && pattern ? check.usedFor(singleLine(pattern), place) : '';
 }
 
-function formatFix(finding: ReportedFinding, run: Run): string[] {
-  const { fix } = finding;
+function formatRepair({ findings, repair }: Entry, run: Run): string[] {
+  if (!repair) return [];
+  const { check } = run.texts;
+  const summary = summarizeRepair(repair, findings[0], run);
+  const hasCode = repair.steps.some(({ code }) => code);
+  const sentence = hasCode ? summary : check.next.withHelp(summary, formatExplainCommand(findings[0], run));
+  return [paragraph(hasCode ? check.sentence(sentence) : sentence, run), ...formatSteps(repair, run)];
+}
+
+function formatFix({ fix }: ReportedFinding, run: Run): string[] {
   const { next } = run.texts.check;
-  if (!fix) return [];
+  if (!fix || fix.kind === 'declined') return [];
   const lines =
-    fix.kind === 'declined'
-      ? [next.withHelp(run.texts.check.byHandAdvice(fix.reason), formatExplainCommand(finding, run))]
-      : fix.kind === 'unsafe'
-        ? [next.offerUnsafe(fix.title), ...fix.changes.map((change) => `! ${change}`)]
-        : [run.options.fix === 'write' ? `→ ${next.notApplied}` : next.offer(fix.title)];
+    fix.kind === 'unsafe'
+      ? [next.offerUnsafe(fix.title), ...fix.changes.map((change) => `! ${change}`)]
+      : [run.options.fix === 'write' ? `→ ${next.notApplied}` : next.offer(fix.title)];
   return lines.map((line) => paragraph(line, run));
 }
 

@@ -1,12 +1,13 @@
 /** What `--fix` changed, or would change. */
 import { dirname } from 'node:path';
+import { groupBy } from '../../groups.js';
 import { unifiedDiff } from '../../lines.js';
 import { relativePath } from '../../paths.js';
 import { installingAll } from '../../project.js';
-import { wrapped, type Style } from '../../terminal.js';
-import type { FixPlan } from '../result.js';
+import { singleLine, wrapped, type Style } from '../../terminal.js';
+import { findingId, type FixPlan } from '../result.js';
 import type { Run } from '../run.js';
-import { formatPosition } from './wording.js';
+import { formatPosition, nameLock } from './wording.js';
 
 const DIFF_STYLES: Readonly<Record<string, Style>> = { '+': 'green', '-': 'red', '@': 'cyan' };
 
@@ -32,9 +33,20 @@ export function printFixes(plan: FixPlan, run: Run): void {
     texts: { check },
   } = run;
   const { fixes, sources, manifests } = plan;
-  for (const fix of fixes.filter(({ kind, notes }) => kind === 'unsafe' || notes.length > 0)) {
-    terminal.say(`${formatPosition(fix)}  ${check.fixKinds[fix.kind]}  ${fix.title}`);
-    for (const text of [...fix.changes, ...fix.notes])
+  // A patch shows its safe fixes itself.
+  const named = fixes.filter(
+    ({ kind, notes }) => options.fix === 'write' || kind === 'unsafe' || notes.length > 0,
+  );
+  // The steps that fix one lock are one line.
+  for (const steps of groupBy(
+    named,
+    (fix) => `${fix.kind} ${fix.keyPattern ?? formatPosition(fix)}`,
+  ).values()) {
+    const [first] = steps;
+    const titles = [...new Set(steps.map(({ title }) => title))].join(check.semicolon);
+    const lock = first.keyPattern ? `\`${singleLine(first.keyPattern)}\`${check.colon}` : '';
+    terminal.say(`${formatPosition(first)}  ${check.fixKinds[first.kind]}  ${lock}${titles}`);
+    for (const text of new Set(steps.flatMap(({ changes, notes }) => [...changes, ...notes])))
       terminal.say(wrapped(`! ${text}`, '  ', terminal.width));
   }
   if (options.fix === 'preview') {
@@ -45,7 +57,23 @@ export function printFixes(plan: FixPlan, run: Run): void {
     terminal.say(patch + check.notWritten(diffs.length));
     return;
   }
-  if (sources.length > 0) terminal.say(check.fixed(sources.length));
+  if (sources.length > 0) terminal.say(wrapped(check.fixed(sources.map(formatPosition)), '', terminal.width));
+  printLeft(run);
   const install = installCommandOf(plan);
   if (install !== null) terminal.say(check.runtimeAdded(manifests.map(formatPosition), install));
+}
+
+const MAX_NAMED_LOCKS = 5;
+
+/** Names the locks whose findings stand above, since those may have scrolled away. */
+function printLeft({ result: { locks, findings }, terminal, texts: { check } }: Run): void {
+  const reported = new Set(findings.map(findingId));
+  const left = locks.flatMap((lock) => {
+    const finding = lock.findings.find((each) => reported.has(findingId(each)));
+    return finding
+      ? check.stepAt(`\`${nameLock(lock)}\``, formatPosition({ path: finding.path, line: finding.line }))
+      : [];
+  });
+  if (left.length > 0)
+    terminal.say(wrapped(check.left(left.slice(0, MAX_NAMED_LOCKS), left.length), '', terminal.width));
 }

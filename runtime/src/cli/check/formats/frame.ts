@@ -50,7 +50,12 @@ export function drawFrame(labels: readonly Label[], home: string, run: Run): str
         : [];
     return [
       ...name,
-      ...marks.flatMap((mark) => drawMark({ ...mark, before: mark.before.slice(indent) }, run)),
+      // The labels of one line stand under each other.
+      ...marks.flatMap((mark, index) =>
+        drawMark({ ...mark, before: mark.before.slice(indent) }, run).slice(
+          Number(marks[index - 1]?.line === mark.line && mark.before.length <= roomOf(run) - LEAD),
+        ),
+      ),
     ];
   });
 }

@@ -1,8 +1,10 @@
 /** `--format github`: workflow commands, which GitHub Actions shows as annotations on a pull request. */
 import type { Location } from 'eslint-plugin-lockproof/project';
 import { relativePath } from '../../paths.js';
+import { mapRepairs } from '../repairs.js';
 import { listIncomplete, listUndecided } from '../result.js';
 import type { Run } from '../run.js';
+import { summarizeRepair } from './repair.js';
 import { printSummary } from './summary.js';
 import { describeDoubt, describeNextStep, describeSettling, locateLock, type Position } from './wording.js';
 
@@ -31,8 +33,12 @@ export function printForGithub(run: Run): void {
     }).flatMap(([name, value]) => (value ? `${name}=${escapeProperty(String(value))}` : []));
     terminal.say(`::${level} ${properties.join(',')}::${escapeData(lines.join('\n'))}`);
   };
+  const repairs = mapRepairs(run);
   for (const finding of result.findings) {
-    annotate(finding.severity, finding, finding.rule, finding.message, describeNextStep(finding, run));
+    const repair = repairs.get(finding);
+    const step = describeNextStep(finding, run);
+    const advice = repair ? check.next.withHelp(summarizeRepair(repair, finding, run), step) : step;
+    annotate(finding.severity, finding, finding.rule, finding.message, advice);
   }
   const undecidedLevel = options.failOn === 'undecided' ? 'error' : 'notice';
   for (const lock of listUndecided(result)) {

@@ -1,9 +1,11 @@
 /** `--json`. Scripts depend on these fields: add new ones, but never remove or rename one. */
-import type { Basis, Gap, Location, Lock } from 'eslint-plugin-lockproof/project';
+import type { Basis, Gap, Location, Lock, Repair, RepairStep } from 'eslint-plugin-lockproof/project';
 import { relativePath } from '../../paths.js';
+import { mapRepairs } from '../repairs.js';
 import { countFiles, countLocks, findingId, ruleName, verdictOf, type ReportedFinding } from '../result.js';
 import type { Run } from '../run.js';
 import { installCommandOf, listDiffs } from './fixes.js';
+import { summarizeRepair } from './repair.js';
 import { describeSettling } from './wording.js';
 
 const withFile = <Item extends { path: string }>({ path, ...rest }: Item) => ({
@@ -22,6 +24,7 @@ export function toJson(run: Run) {
   const { result, options } = run;
   const { findings, outcomes, plan } = result;
   const indexes = new Map(findings.map((finding, index) => [findingId(finding), index]));
+  const repairs = mapRepairs(run);
   const analysed = result.analysed.map((path) => ({ path, status: 'analysed' }));
   return {
     files: countFiles(result),
@@ -29,7 +32,7 @@ export function toJson(run: Run) {
     changes: plan ? listDiffs(plan, run) : [],
     install: plan && installCommandOf(plan),
     fixes: plan?.fixes.map(withFile) ?? [],
-    findings: findings.map((finding) => toFinding(finding, run)),
+    findings: findings.map((finding) => toFinding(finding, repairs.get(finding), run)),
     summary: { locks: result.locks.length, ...countLocks(result, options) },
     locks: result.locks.map((lock) => toLock(lock, indexes, run)),
     gaps: result.gaps.map(toGap),
@@ -45,7 +48,10 @@ export function toJson(run: Run) {
   };
 }
 
-function toFinding(finding: ReportedFinding, { model, analyzer, texts }: Run) {
+const toStep = (step: RepairStep) => ({ ...step, places: step.places.map(toLocation) });
+
+function toFinding(finding: ReportedFinding, repair: Repair | undefined, run: Run) {
+  const { model, analyzer } = run;
   const { severity, rule, messageId, message, code, lockId, fix } = finding;
   const page = `${model.pageOf(ruleName(finding), analyzer.setup.language)}#by-hand`;
   return {
@@ -57,9 +63,12 @@ function toFinding(finding: ReportedFinding, { model, analyzer, texts }: Run) {
     fixable: fix?.kind === 'safe',
     suggestions: fix?.kind === 'unsafe' ? [fix.title] : [],
     byHand:
-      fix?.kind === 'declined'
-        ? { advice: texts.check.byHandAdvice(fix.reason), reason: fix.reason, page }
+      repair && fix?.kind === 'declined'
+        ? { advice: summarizeRepair(repair, finding, run), reason: fix.reason, page }
         : null,
+    repair: repair
+      ? { ...repair, steps: repair.steps.map(toStep), unless: repair.unless && toStep(repair.unless) }
+      : null,
     code,
     lockId,
     fix: !fix || fix.kind === 'declined' ? fix : { ...fix, verified: true },

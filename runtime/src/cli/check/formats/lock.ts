@@ -1,10 +1,10 @@
-/** One entry of `--locks`: the lock's commands, why it is a lock, and the table of its obligations. */
+/** One entry of `--locks`. A passing lock has one line and its assumptions; any other also its commands, evidence and obligations. */
 import type { Finding, Gap, Lock, ObligationRow } from 'eslint-plugin-lockproof/project';
 import { groupBy } from '../../groups.js';
 import { wrapped } from '../../terminal.js';
 import { ruleName, verdictOf } from '../result.js';
 import type { Run } from '../run.js';
-import { describeSettling, formatPosition, nameLock, paragraph } from './wording.js';
+import { describeSettling, formatPosition, locateLock, nameLock, paragraph } from './wording.js';
 
 const COLORS = {
   pass: 'green',
@@ -33,6 +33,16 @@ export function formatLock(lock: Lock, run: Run): string {
     terminal.styled('bold', nameLock(lock)),
     facts.filter(Boolean).join(check.comma),
   ];
+  const location = locateLock(lock);
+  if (verdict === 'pass' && location)
+    return [
+      [...heading, formatPosition(location)].join('  '),
+      ...new Set(
+        lock.basis.flatMap(({ isAssumption, message }) =>
+          isAssumption ? paragraph(`~ ${message}`, run) : [],
+        ),
+      ),
+    ].join('\n');
   return [
     heading.join('  '),
     ...new Set(uses.map((use) => `  ${check.roles[use.role]}  ${formatPosition(use)}`)),

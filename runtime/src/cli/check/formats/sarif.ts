@@ -6,9 +6,18 @@ import type { Location, Lock } from 'eslint-plugin-lockproof/project';
 import { parseExplanation } from '../../explain/page.js';
 import { relativePath } from '../../paths.js';
 import { version } from '../../installation.js';
-import { countLocks, hasFailed, listIncomplete, listUndecided, ruleName } from '../result.js';
+import { mapRepairs } from '../repairs.js';
+import {
+  countLocks,
+  hasFailed,
+  listIncomplete,
+  listUndecided,
+  ruleName,
+  type ReportedFinding,
+} from '../result.js';
 import type { Run } from '../run.js';
 import { createFingerprinter } from './fingerprint.js';
+import { summarizeRepair } from './repair.js';
 import { describeDoubt } from './wording.js';
 
 const MAX_RELATED_LOCATIONS = 20;
@@ -53,11 +62,18 @@ function toResults(run: Run): object[] {
   const { model, result, texts } = run;
   const fingerprint = createFingerprinter();
   const uses = new Map<string | null, Lock['uses']>(result.locks.map((lock) => [lock.id, lock.uses]));
+  const repairs = mapRepairs(run);
+  const describe = (finding: ReportedFinding): string => {
+    const repair = repairs.get(finding);
+    return repair
+      ? texts.check.withSentence(finding.message, summarizeRepair(repair, finding, run))
+      : finding.message;
+  };
   return result.findings.map((finding) => ({
     ruleId: finding.rule,
     ruleIndex: Object.keys(model.RULES).indexOf(ruleName(finding)),
     level: finding.severity,
-    message: { text: finding.message },
+    message: { text: describe(finding) },
     locations: [toLocation(finding, run)],
     relatedLocations: uses
       .get(finding.lockId)

@@ -56,9 +56,12 @@ function describeCounts({ result, options, texts: { check } }: Run): string {
   );
 }
 
-/** One line for each reason. */
-function printSkipped({ result, terminal, texts }: Run): void {
-  const skipped = result.outcomes.filter(({ status }) => status === 'skipped');
+/** One line for each reason. Every project has tests, so they are mentioned only on request, or if nothing else was found. */
+function printSkipped({ result, options, terminal, texts }: Run): void {
+  const namesTests = options.listsLocks || countChecked(result) === 0;
+  const skipped = result.outcomes.filter(
+    ({ status, reason }) => status === 'skipped' && (namesTests || reason !== 'test'),
+  );
   for (const [reason, files] of groupBy(skipped, ({ message }) => message))
     terminal.say(terminal.styled('dim', texts.check.skipped(files.length, formatPosition(files[0]), reason)));
 }

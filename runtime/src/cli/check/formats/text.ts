@@ -1,21 +1,29 @@
-/** The default output: one entry per defect, then one line per undecided lock. `--locks` lists every lock first. */
-import { listUndecided } from '../result.js';
+/** The default output: one entry per defect, then the undecided locks. `--locks` lists every lock first. */
+import { listEntries } from '../repairs.js';
+import { listUndecided, verdictOf } from '../result.js';
 import type { Run } from '../run.js';
 import { formatDefect } from './defect.js';
 import { formatLock } from './lock.js';
 import { printSummary } from './summary.js';
-import { describeDoubt, formatPosition, locateLock } from './wording.js';
+import {
+  describeSettling,
+  explainDoubt,
+  formatPosition,
+  locateLock,
+  nameLock,
+  paragraph,
+} from './wording.js';
 import { formatPreviewCommand } from './hints.js';
 
 /** More previews would bury the other entries; `--fix-dry-run` prints them all. */
 const MAX_PREVIEWS = 2;
 
 export async function printText(run: Run): Promise<void> {
-  const { options, result, terminal } = run;
+  const { options, terminal } = run;
   // A preview prints the patch in place of the findings, so that `git apply` can read the output.
   if (options.fix !== 'preview') {
-    if (options.listsLocks) for (const lock of result.locks) terminal.say(formatLock(lock, run));
-    const defects = run.model.groupDefects(result.findings, result.locks);
+    if (options.listsLocks) printLocks(run);
+    const defects = listEntries(run);
     const previewed = defects
       .filter(({ findings }) => findings[0].fix && findings[0].fix.kind !== 'declined')
       .slice(0, MAX_PREVIEWS);
@@ -29,6 +37,14 @@ export async function printText(run: Run): Promise<void> {
   printSummary(run);
 }
 
+/** The short entries come first, so that those which need attention stand next to the findings. */
+function printLocks(run: Run): void {
+  const { result, options, terminal } = run;
+  const passing = result.locks.filter((lock) => verdictOf(lock, options) === 'pass');
+  if (passing.length > 0) terminal.say(`${passing.map((lock) => formatLock(lock, run)).join('\n')}\n`);
+  for (const lock of result.locks) if (!passing.includes(lock)) terminal.say(formatLock(lock, run));
+}
+
 function printUndecided(run: Run): void {
   const { result, options, terminal, texts } = run;
   // `--rule` asks about one defect, not about the state of each lock.
@@ -36,7 +52,9 @@ function printUndecided(run: Run): void {
   for (const lock of locks) {
     const location = locateLock(lock);
     const level = terminal.styled('yellow', texts.check.levels.undecided);
-    if (location) terminal.say(`${formatPosition(location)}  ${level}  ${describeDoubt(lock, run)}`);
+    if (!location) continue;
+    terminal.say(`${formatPosition(location)}  ${level}  ${nameLock(lock)}`);
+    terminal.say(paragraph(explainDoubt(lock, run), run));
+    terminal.say(`${paragraph(`→ ${describeSettling(lock, run)}`, run)}\n`);
   }
-  if (locks.length > 0) terminal.say(terminal.styled('dim', `  ${texts.check.next.seeLocks}\n`));
 }

@@ -1,5 +1,6 @@
 /** Phrases that several output formats share. */
 import type { Location, Lock } from 'eslint-plugin-lockproof/project';
+import { groupBy } from '../../groups.js';
 import { formatCommand } from '../../invocation.js';
 import { relativePath } from '../../paths.js';
 import { singleLine, wrapped } from '../../terminal.js';
@@ -16,31 +17,35 @@ export interface Position {
 export const formatPosition = ({ path, line, column }: Position): string =>
   [singleLine(relativePath(path)).replace(/^(?=\s*::)/, './') || '.', line, column].filter(Boolean).join(':');
 
+const MAX_NAMED_FILES = 6;
+
+/** Such as `lock.js:7, 17; jobs.js:40`. */
+export function formatPlaces(places: readonly Location[]): string {
+  const files = [...groupBy(places, ({ path }) => path)].map(([path, inFile]) => {
+    const lines = [...new Set(inFile.map(({ line }) => line))].sort((a, b) => a - b);
+    return `${formatPosition({ path })}:${lines.join(', ')}`;
+  });
+  return [...files.slice(0, MAX_NAMED_FILES), ...(files.length > MAX_NAMED_FILES ? ['…'] : [])].join('; ');
+}
+
 export const paragraph = (text: string, { terminal }: Run): string => wrapped(text, '  ', terminal.width);
 
 export const nameLock = ({ keyPattern, key }: Lock): string => (keyPattern ?? key).replace(/\s+/g, ' ');
 
 export const locateLock = ({ uses, gaps }: Lock): Location | undefined => uses[0] ?? gaps[0];
 
-function describeFix(fix: NonNullable<ReportedFinding['fix']>, { texts, options }: Run): string {
-  const { next } = texts.check;
-  if (fix.kind === 'declined') return next.byHand(fix.reason);
-  if (fix.kind === 'unsafe') return next.unsafeFix(fix.title);
-  return options.fix === 'write' ? next.notApplied : next.fix;
-}
-
 export function formatExplainCommand(finding: ReportedFinding, { model }: Run): string {
   const language = model.languageOfFile(finding.path);
   return formatCommand('explain', ruleName(finding), ...(model.needsFrontend(language) ? [language] : []));
 }
 
-/** The fix and, unless it is automatic, where to read more, on one line. */
+/** The automatic fix and, unless it is safe, where to read more, on one line. */
 export function describeNextStep(finding: ReportedFinding, run: Run): string {
   const { fix } = finding;
+  const { next } = run.texts.check;
+  if (fix?.kind === 'safe') return run.options.fix === 'write' ? next.notApplied : next.fix;
   const command = formatExplainCommand(finding, run);
-  if (!fix) return command;
-  const step = describeFix(fix, run);
-  return fix.kind === 'safe' ? step : run.texts.check.next.withHelp(step, command);
+  return fix?.kind === 'unsafe' ? next.withHelp(next.unsafeFix(fix.title), command) : command;
 }
 
 /** A confirmed lock is undecided only because of its gaps. A comment closes those that are assumptions. */
@@ -49,20 +54,26 @@ export function describeSettling(lock: Lock, { model, texts: { check } }: Run): 
   const [isLock, isNotLock] = [model.annotationFor(path, 'lock'), model.annotationFor(path, 'not-a-lock')];
   if (lock.confidence !== 'confirmed') return check.next.settle(isLock, isNotLock);
   if (lock.gaps.some(({ kind }) => kind === 'unconfirmed')) return check.next.useStrict;
-  return lock.gaps.every(({ kind }) => model.isAssumption(kind) || model.isAdvisory(kind))
-    ? check.next.confirm(isLock)
-    : check.next.review(isNotLock);
+  const open = lock.gaps.filter(({ kind }) => !model.isAdvisory(kind));
+  if (open.length > 0 && open.every(({ kind }) => kind === 'scriptNotRead'))
+    return check.next.confirmScript(isLock);
+  const gap = open.find(({ kind }) => !model.isAssumption(kind));
+  if (!gap) return check.next.confirm(isLock);
+  const remedy = lock.obligations.find(({ gaps }) => gaps.includes(gap))?.remedy;
+  return remedy?.replace(/^[A-Z]/, (letter) => letter.toLowerCase()) ?? check.next.review(isNotLock);
 }
 
-export function describeDoubt(lock: Lock, { model, texts: { check } }: Run): string {
+/** With the lock's name. */
+export const describeDoubt = (lock: Lock, run: Run): string =>
+  (lock.keyPattern === null ? '' : `\`${nameLock(lock)}\`${run.texts.check.colon}`) + explainDoubt(lock, run);
+
+export function explainDoubt(lock: Lock, { model, texts: { check } }: Run): string {
   const { gaps, confidence } = lock;
   const doubt = check.confidence[confidence];
   const evidence = confidence !== 'confirmed' && lock.evidence[0]?.message;
   const gap = gaps.find(({ kind }) => !model.isAdvisory(kind));
   const open = confidence !== 'undecided' && lock.obligations.find((row) => gap && row.gaps.includes(gap));
-  const reason =
-    gap && open
-      ? check.notShown(open.title, gap.message, formatPosition(gap))
-      : (gap?.message ?? (evidence ? check.withEvidence(doubt, evidence) : doubt));
-  return lock.keyPattern === null ? reason : `\`${nameLock(lock)}\`${check.colon}${reason}`;
+  return gap && open
+    ? check.notShown(open.title, gap.message, formatPosition(gap))
+    : (gap?.message ?? (evidence ? check.withEvidence(doubt, evidence) : doubt));
 }

@@ -1,0 +1,168 @@
+/** The repairs of the code around a lock's commands: where the work stops, and where the release stands. */
+import type { Finding } from '../../project/records.js';
+import { isScript } from '../../workspace/languages.js';
+import { indent, writeImport } from './code.js';
+import type { Step, Subject } from './step.js';
+
+const WORK = '…';
+
+/** Null where only a sentence can be given: in another language, and for code that is too long to quote. */
+const inJavaScript = (
+  { path }: Finding,
+  quoted: string | null | undefined,
+  write: (code: string) => string[],
+) => (isScript(path) && quoted ? { lines: write(quoted).flatMap((line) => line.split('\n')) } : null);
+
+export function stopWhenRefused({ findings: [finding] }: Subject): Step[] {
+  const { written, counterpart } = finding;
+  const { command, text } = written ?? {};
+  // Only a command's reply is known to be falsy after a refusal. A helper may return an object.
+  const isCommand = [command, command?.wrapperCall].some(
+    (call) => call?.path === finding.path && call.range[0] === finding.range[0],
+  );
+  const stop = "throw new Error('The lock is busy');";
+  if (isCommand && written?.isDropped && !command?.hasCallback && !command?.isScript)
+    return [
+      {
+        text: { en: 'Test the reply, and throw or return.', zh: '检查返回值，然后抛出异常或返回。' },
+        places: [finding],
+        code: inJavaScript(finding, text, (call) => [
+          `const acquired = await ${call};`,
+          `if (!acquired) ${stop}`,
+        ]),
+      },
+    ];
+  return [
+    {
+      text: {
+        en: 'Throw or return before a refused request gets to the work: where the result shows the refusal, or after the last retry.',
+        zh: '在加锁失败的请求执行到业务之前抛出异常或返回：写在结果表明加锁被拒绝的分支里，或最后一次重试之后。',
+      },
+      places: [counterpart ?? finding],
+      code: inJavaScript(finding, stop, (line) => [line]),
+    },
+  ];
+}
+
+export function releaseOnEveryExit({ findings, lifetime, writerAt }: Subject): Step[] {
+  const [finding] = findings;
+  const writer = writerAt(finding);
+  const { acquire, release } = finding.written ?? {};
+  const work = `${writer.comment} ${WORK}`;
+  if (lifetime === 'hold')
+    return [
+      {
+        text: {
+          en: 'Put all that follows the acquire at `…`. Do not release in a `finally`: that would end the hold after a success too.',
+          zh: '把加锁之后的全部代码放到 `…` 处。不要在 `finally` 里释放，否则成功之后占位也会结束。',
+        },
+        places: [acquire],
+        code: inJavaScript(finding, release?.text, (call) => [
+          'try {',
+          ...indent(work),
+          '} catch (error) {',
+          ...indent(`await ${call};`),
+          '  throw error;',
+          '}',
+        ]),
+      },
+    ];
+  return [
+    {
+      text: {
+        en: 'Start the guarded block directly after the acquire has succeeded, and put all the work at `…`.',
+        zh: '加锁成功后立即进入受保护的代码块，并把全部工作放到 `…` 处。',
+      },
+      places: [acquire],
+      code: release?.text ? writer.always(work, release.text) : null,
+    },
+    {
+      text: {
+        en: 'Remove the releases that this replaces. A path that is meant to keep the lock needs a disable comment instead.',
+        zh: '删掉被它取代的那些释放。如果某条路径有意保留锁，请改用禁用注释。',
+      },
+      places: [release],
+    },
+  ];
+}
+
+export function releaseAfterCommit({ findings: [finding], writerAt }: Subject): Step[] {
+  const writer = writerAt(finding);
+  const { written, counterpart } = finding;
+  const release = written?.release?.text;
+  return [
+    {
+      text: {
+        en: 'Put the whole transaction, with its commit, at `…`. If a decorator starts it, move the work and the decorator to a new method, and call that there. If the transaction takes several locks, collect their keys and tokens, and release them all at the end.',
+        zh: '把整个事务连同提交放到 `…` 处。如果事务由装饰器开启，请把工作和装饰器移到新方法里，再在那里调用它。如果事务要拿多把锁，请收集它们的键和令牌，最后一并释放。',
+      },
+      places: [counterpart, finding],
+      code: release ? writer.always(`${writer.comment} ${WORK}`, release) : null,
+    },
+  ];
+}
+
+export function stopOnLoss({ findings: [finding], lifetime }: Subject): Step[] {
+  const { command, text } = finding.written ?? {};
+  const renewal = command?.hasCallback ? null : text;
+  if (lifetime === 'leadership')
+    return [
+      {
+        text: {
+          en: 'Test the reply of the renewal, which a callback gets as its second argument. If it is 0 or false, stop acting as the leader, as `stepDown` would.',
+          zh: '检查续期的返回值，回调函数的第二个参数就是它。如果是 0 或 false，请停止主节点的工作，`stepDown` 代表这一步。',
+        },
+        places: [finding],
+        code: inJavaScript(finding, renewal, (call) => [`if (!(await ${call})) stepDown();`]),
+      },
+    ];
+  return [
+    {
+      text: {
+        en: 'Give each acquire a signal that its renewal and its work can both reach.',
+        zh: '为每次加锁准备一个信号，续期代码和工作代码都要能访问它。',
+      },
+      places: [finding.written?.acquire],
+      code: inJavaScript(finding, renewal, () => ['const lost = new AbortController();']),
+    },
+    {
+      text: { en: 'Abort it when a renewal fails.', zh: '续期失败时触发它。' },
+      places: [finding],
+      code: inJavaScript(finding, renewal, (call) => [`if (!(await ${call})) lost.abort();`]),
+    },
+    {
+      text: { en: 'In the work, test it before each write.', zh: '在工作代码里，每次写入之前检查它。' },
+      code: inJavaScript(finding, renewal, () => ['lost.signal.throwIfAborted();']),
+    },
+  ];
+}
+
+export function renewDuringWork({ findings: [finding], locks: [lock] }: Subject): Step[] {
+  const acquire = lock?.written.find(({ stored }) => stored);
+  const client = acquire?.path === finding.path ? acquire.client : null;
+  const key = acquire?.path === finding.path && !acquire.caller ? acquire.key : null;
+  return [
+    {
+      text: {
+        en: 'Replace the acquire and the release by `withLock` of the lockproof package, and put the work at `…`. It also takes a list of keys. It throws `LockBusyError` while the lock is busy.',
+        zh: '用 lockproof 包的 `withLock` 取代加锁和释放，并把工作放到 `…` 处。它也接受一组键。锁被占用时，它会抛出 `LockBusyError`。',
+      },
+      places: [finding.written?.acquire ?? finding],
+      code: {
+        header: [writeImport('withLock', 'lockproof', !!finding.written?.style.isCommonJs)],
+        lines: [
+          `await withLock(${client ?? 'redis'}, ${key ?? 'key'}, { ttlMs: ${lock?.ttlMs ?? 'ttlMs'} }, async (lease) => {`,
+          `  // ${WORK}`,
+          '});',
+        ],
+      },
+    },
+    {
+      text: {
+        en: 'Call `lease.throwIfLost()` just before the first write.',
+        zh: '在紧挨着第一次写入之前调用 `lease.throwIfLost()`。',
+      },
+      places: [finding.counterpart],
+    },
+  ];
+}

@@ -1,0 +1,105 @@
+/** Collects what the repair of a finding quotes, while its file's tree and traces are at hand. */
+import {
+  dialectOf,
+  libraryOfSpelling,
+  packagesOf,
+  PLATFORMS_WITHOUT_SCRIPTS,
+  returnsPromises,
+  type ClientLibrary,
+} from 'lockproof-engine/clients';
+import { contains } from 'lockproof-engine/syntax';
+import type { FileLock, TracedCommand } from '../../locks/index.js';
+import { isFallback } from '../../project/helper-defects.js';
+import type { OpenFile } from '../../project/open-file.js';
+import type { CodeStyle, WrittenFinding } from '../../project/records.js';
+import { describeWritten, quoteCode } from '../../project/written.js';
+import { isDropped } from '../../semantic/reply-uses.js';
+import { clientOf } from '../../semantic/clients.js';
+import { findFile, importsReach, locate } from '../../semantic/sources.js';
+import type { Node } from '../../support/types.js';
+import { dependsOn, installedMajor } from '../../workspace/packages.js';
+import { isRuntimeInProduction, mayLackRandomUuid, supportsRuntime, targetsEdge } from '../manifest.js';
+import type { FixRequest } from '../request.js';
+
+interface Reported extends Pick<FixRequest, 'cause' | 'finding' | 'node'> {
+  readonly lock: FileLock | null;
+}
+
+export function quoteFinding(file: OpenFile, { node, lock, finding, cause }: Reported): WrittenFinding {
+  const traced = findCommand(file, lock, node, cause);
+  const site = traced?.command.site;
+  const acquire = finding?.details?.acquire ?? lock?.acquire?.call;
+  const release = finding?.details?.release ?? lock?.releases[0]?.call;
+  const releasePlace = release && locate(release);
+  const isOwn = !!site && findFile(site)?.path === file.path;
+  return {
+    text: quoteCode(node),
+    command: traced ? describeWritten(traced) : null,
+    isDropped: node.type === 'CallExpression' && isDropped(node),
+    isQueued: isOwn && !!file.facts().commandOf.get(site)?.queued,
+    isFallback: !file.language && isFallback(cause ?? node),
+    acquire: acquire ? locate(acquire) : null,
+    release: releasePlace ? { ...releasePlace, text: quoteCode(release) } : null,
+    style: describeStyle(file, lock, site),
+  };
+}
+
+/** A token's finding may be at a part of its acquire. A call may also send commands on other keys, so the lock's come first. */
+function findCommand(
+  file: OpenFile,
+  lock: FileLock | null,
+  node: Node,
+  cause?: Node,
+): TracedCommand | undefined {
+  const isSent = (traced: TracedCommand): boolean => {
+    const { callStack, site } = traced.command;
+    const isBelow = callStack.includes(node) || (findFile(site) === findFile(node) && contains(site, node));
+    return isBelow && (!cause || callStack.includes(cause)) && traced.effect.kind !== 'read';
+  };
+  return lock?.commands.find(isSent) ?? file.locks().commands.find(isSent);
+}
+
+/** The clients of Go and Java that send a script in a way of their own, by a part of their import. */
+const OTHER_CLIENTS = [
+  ['redigo', '/redigo/'],
+  ['spring', 'org.springframework.data.redis'],
+  ['lettuce', 'io.lettuce'],
+  ['jedis', 'redis.clients'],
+] as const;
+
+/** In this order, a project's dependencies stand in for a client that could not be traced. */
+const COMMON_CLIENTS: readonly ClientLibrary[] = ['ioredis', 'node-redis', 'upstash'];
+
+function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undefined): CodeStyle {
+  const { path } = file;
+  const { text, ast } = file.facts().sourceCode;
+  if (file.language)
+    return {
+      library: OTHER_CLIENTS.find(([, name]) => text.includes(name))?.[0] ?? null,
+      isClient: true,
+      hasPromises: true,
+      hasScripts: true,
+      hasRuntime: false,
+      random: 'randomUUID',
+      isCommonJs: false,
+    };
+  const named = site?.type === 'CallExpression' ? file.locks().libraryAt(site) : null;
+  const traced = dialectOf(named).script ? named : null;
+  const hasScripts = !!traced || !PLATFORMS_WITHOUT_SCRIPTS.some((name) => dependsOn(path, name));
+  const installed = COMMON_CLIENTS.filter((one) => packagesOf(one).some((name) => dependsOn(path, name)));
+  const spelled = libraryOfSpelling(lock?.acquire?.command?.options.spelling ?? 'none');
+  const library = traced ?? installed.find((one) => one === spelled) ?? installed[0] ?? spelled;
+  const hasPromises = returnsPromises(library, installedMajor(path, 'redis'));
+  const receiver = site && file.facts().commandOf.get(site)?.receiver;
+  const isEdge = !hasScripts || targetsEdge(path);
+  return {
+    library,
+    isClient:
+      !hasScripts || (!!library && !(receiver && clientOf(receiver, importsReach(receiver)) === 'adapter')),
+    hasPromises,
+    hasScripts,
+    hasRuntime: hasScripts && hasPromises && isRuntimeInProduction(path) && supportsRuntime(file),
+    random: isEdge ? 'globalUuid' : mayLackRandomUuid(file) ? 'randomBytes' : 'randomUUID',
+    isCommonJs: !/\.[cm]?tsx?$/.test(path) && !ast.body.some(({ type }) => /^(?:Import|Export)/.test(type)),
+  };
+}

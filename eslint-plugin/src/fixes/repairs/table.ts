@@ -1,0 +1,290 @@
+/**
+ * The repair of each message. A summary is an instruction without a semicolon or a full stop, since hosts put it into a sentence. A row
+ * without steps is for a change that its message locates, and whose code depends on nothing but the user's intent.
+ */
+import type { Defect } from 'lockproof-engine';
+import type { Text } from '../../support/text.js';
+import { listCommandSteps, summarizeCommands } from './commands.js';
+import {
+  releaseAfterCommit,
+  releaseOnEveryExit,
+  renewDuringWork,
+  stopOnLoss,
+  stopWhenRefused,
+} from './flow.js';
+import type { Situation, Step, Subject } from './step.js';
+
+interface Row {
+  readonly id: string;
+  readonly summary: Text;
+  readonly steps?: (subject: Subject) => Step[];
+}
+
+type Choice = (situation: Situation) => Row;
+
+/** The messages that a rule reports without a defect of the engine. */
+type RuleMessage =
+  | 'builtKey'
+  | 'comparesBytes'
+  | 'earlyRelease'
+  | 'foreignClient'
+  | 'missingArgument'
+  | 'mixedDialects'
+  | 'onlyFirstKey'
+  | 'otherDialect'
+  | 'otherScriptKeys'
+  | 'shorterThanLimit'
+  | 'syntax'
+  | 'tooLong'
+  | 'tooShort'
+  | 'uncheckedWrite'
+  | 'undefinedVariable'
+  | 'unusedFallback';
+
+const row =
+  (id: string, en: string, zh: string, steps?: Row['steps']): Choice =>
+  () => ({ id, summary: { en, zh }, ...(steps && { steps }) });
+
+const COMMANDS: Choice = (situation) => ({ ...summarizeCommands(situation), steps: listCommandSteps });
+
+const IF_ACQUIRED = row(
+  'releaseIfAcquired',
+  'release only where the acquire has succeeded',
+  '只在加锁成功的分支里释放',
+);
+
+/** A release that compares a token does no harm in a request without the lock, so the repair of the commands covers these too. */
+const WITHOUT_LOCK: Choice = (situation) =>
+  situation.messageIds.some((id) => BY_MESSAGE.get(id) === COMMANDS)
+    ? COMMANDS(situation)
+    : IF_ACQUIRED(situation);
+
+const FINALLY = row(
+  'releaseOnEveryExit',
+  'release in one place that every exit passes',
+  '在所有退出路径都会经过的一处释放',
+  releaseOnEveryExit,
+);
+const ROLL_BACK = row(
+  'rollBackHold',
+  'release the hold when its request fails, and only then',
+  '只在请求失败时释放占位',
+  releaseOnEveryExit,
+);
+const EXITS: Choice = (situation) => (situation.lifetime === 'hold' ? ROLL_BACK : FINALLY)(situation);
+
+const REFUSAL = row(
+  'stopWhenRefused',
+  'stop a request whose acquire was refused',
+  '加锁被拒绝时终止请求',
+  stopWhenRefused,
+);
+const LOSS = row('stopOnLoss', 'stop the work when a renewal fails', '续期失败时停止工作', stopOnLoss);
+const RENEWAL = row(
+  'renewDuringWork',
+  'run the work under a lease that renews',
+  '让工作在会续期的租约下执行',
+  renewDuringWork,
+);
+const REPLY = row(
+  'testReply',
+  'go on only if the reply says that the key was set, and stop otherwise',
+  '只在返回值表明键已写入时继续，否则终止',
+);
+const CHECK_LEASE = row(
+  'checkLease',
+  'stop the work when the lease is lost, by an error or an abort signal',
+  '租约丢失时，用错误或中止信号停止工作',
+);
+const OPEN_CONTEXT = row(
+  'openContext',
+  'release with a context or signal that is still open',
+  '用仍然有效的 context 或 signal 释放',
+);
+const RELEASE_ONCE = row('releaseOnce', 'remove this second release', '删掉这次重复的释放');
+const AWAIT_WORK = row('awaitWork', 'await the work before the release', '在释放之前等待工作完成');
+const CATCH = row('catchRelease', 'catch the error of the release, and log it', '捕获释放时的错误并写日志');
+const DIALECT = row(
+  'installedDialect',
+  'write the call as the installed library expects it',
+  '按已安装的库所要求的写法调用',
+);
+const ARGUMENTS = row(
+  'scriptArguments',
+  'pass the script what it reads, in KEYS and ARGV',
+  '通过 KEYS 和 ARGV 传入脚本要读取的值',
+);
+const LONGER_TTL = row(
+  'longerTtl',
+  'give the acquire a TTL that is longer than the whole work can take, or renew the lock',
+  '让加锁时的 TTL 大于整个工作可能花费的最长时间，或者为锁续期',
+);
+const GUARD_WRITE = row(
+  'guardWrite',
+  'give the write a condition or a fencing token',
+  '给写入加上条件或 fencing token',
+);
+
+const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
+  abandonedWait: row(
+    'testDeadline',
+    'test a deadline before each retry, instead of rejecting from a timer',
+    '在每次重试之前检查截止时间，而不是在定时器里 reject',
+  ),
+  blindDelete: COMMANDS,
+  blindRenew: COMMANDS,
+  builtKey: COMMANDS,
+  businessValue: COMMANDS,
+  cancellableRelease: OPEN_CONTEXT,
+  cannotFail: REPLY,
+  checkThenSet: COMMANDS,
+  clearedExpiry: row(
+    'keepTtl',
+    'give this write a TTL, or keep the old one with KEEPTTL',
+    '给这次写入加上 TTL，或者用 KEEPTTL 保留原来的 TTL',
+  ),
+  compareInClient: COMMANDS,
+  comparesBytes: COMMANDS,
+  compareThenRenew: COMMANDS,
+  deafLoop: CHECK_LEASE,
+  deleteAfterLost: RELEASE_ONCE,
+  droppedRenewal: LOSS,
+  earlyRelease: AWAIT_WORK,
+  endlessRenewal: row(
+    'clearTimer',
+    'clear the timer in the `finally` that releases',
+    '在释放锁的 `finally` 里清除定时器',
+  ),
+  errorCountsAsAcquired: row(
+    'failClosed',
+    'treat a failed acquire as a refused one',
+    '把加锁出错当作加锁被拒绝处理',
+  ),
+  exitsLocked: row(
+    'exitAfterRelease',
+    'await the release, and end the process after that',
+    '先等待释放完成，再结束进程',
+  ),
+  failingRelease: CATCH,
+  fixedValue: COMMANDS,
+  floatingRelease: CATCH,
+  foreignClient: DIALECT,
+  handWritten: RENEWAL,
+  invertedCheck: REPLY,
+  invertedReply: REPLY,
+  leavesLocked: EXITS,
+  lockOrder: row(
+    'sameOrder',
+    'acquire the two locks in the same order everywhere',
+    '在所有地方按相同的顺序获取这两把锁',
+  ),
+  loggedToken: row('hashToken', 'log a hash of the token', '改为记录令牌的哈希'),
+  lostRelease: COMMANDS,
+  missingArgument: ARGUMENTS,
+  missingExpiry: COMMANDS,
+  missingMethod: DIALECT,
+  mixedDialects: DIALECT,
+  nestedAcquire: row(
+    'acquireOnce',
+    'call a variant that expects the lock to be held',
+    '改为调用假定已持有锁的版本',
+  ),
+  neverReleased: FINALLY,
+  neverSent: OPEN_CONTEXT,
+  nonAtomicExpiry: COMMANDS,
+  onlyFirstKey: DIALECT,
+  otherDialect: DIALECT,
+  otherKeyReleased: row('sameKey', 'release the very key that was acquired', '释放加锁时使用的那个键'),
+  otherScriptKeys: DIALECT,
+  otherValueCompared: row(
+    'sameValue',
+    'pass the release the very value that the acquire stored',
+    '把加锁时写入的那个值传给释放操作',
+  ),
+  outdatedLock: row('keepHandle', 'keep the lock object that the renewal returns', '保留续期返回的锁对象'),
+  privateKey: row(
+    'sharedKey',
+    'build the key from the id of the protected resource alone, and keep what is random in the value',
+    '只用受保护资源的 id 构造键，随机的部分放到值里',
+  ),
+  purgedLock: row(
+    'otherPrefix',
+    "give the lock's key a prefix that the pattern does not match",
+    '给锁的键换一个不会被该模式匹配的前缀',
+  ),
+  refusedTtl: row('integerTtl', 'pass a positive integer, rounded up', '传入向上取整的正整数'),
+  rejectingRelease: CATCH,
+  releaseBeforeCommit: row(
+    'releaseAfterCommit',
+    'release after the transaction has ended',
+    '在事务结束之后再释放',
+    releaseAfterCommit,
+  ),
+  releaseByNonHolder: WITHOUT_LOCK,
+  releasedTwice: RELEASE_ONCE,
+  releaseOfNothing: IF_ACQUIRED,
+  releaseWithoutAcquire: WITHOUT_LOCK,
+  setWithoutNx: COMMANDS,
+  sharedSlot: COMMANDS,
+  sharedToken: COMMANDS,
+  sharedWatch: COMMANDS,
+  shorterThanLimit: LONGER_TTL,
+  staleRead: row('readUnderLock', 'read the data after the acquire', '在加锁之后再读取数据'),
+  swallowedLoss: CHECK_LEASE,
+  syntax: row(
+    'correctScript',
+    'correct the script at the place that the message names',
+    '按提示的位置改正脚本',
+  ),
+  throwsLocked: EXITS,
+  timestampTtl: row(
+    'durationTtl',
+    'pass the duration alone, or send the time with EXAT, PXAT or EXPIREAT',
+    '只传入时长，或者用 EXAT、PXAT、EXPIREAT 发送时间点',
+  ),
+  tooLong: row(
+    'shorterTtl',
+    'shorten the TTL, and renew the lock during long work',
+    '缩短 TTL，并在长时间工作期间续期',
+  ),
+  tooShort: LONGER_TTL,
+  unawaitedWork: AWAIT_WORK,
+  uncheckedAcquire: REFUSAL,
+  uncheckedRelease: row(
+    'logLoss',
+    'test the reply of the release, and log a warning if it is 0',
+    '检查释放的返回值，为 0 时记录警告',
+  ),
+  uncheckedWrite: row(
+    'checkBeforeWrite',
+    'call `lease.throwIfLost()` before the write, or give the write a condition',
+    '在写入之前调用 `lease.throwIfLost()`，或者给写入加上条件',
+  ),
+  undefinedVariable: ARGUMENTS,
+  unguardedScript: COMMANDS,
+  unguardedWrite: GUARD_WRITE,
+  unrenewedLease: RENEWAL,
+  unusedFallback: row(
+    'requireToken',
+    'make the token required, and remove the branch that runs without one',
+    '把令牌改为必填，并删掉没有令牌时执行的分支',
+  ),
+  waitExceedsTtl: LONGER_TTL,
+  weakToken: COMMANDS,
+  workOutsideLock: row('releaseAfterWork', 'move the release after the work', '把释放移到工作之后'),
+  wrongUnit: row(
+    'convertTtl',
+    'convert the TTL to the unit of this command',
+    '把 TTL 换算成这条命令使用的单位',
+  ),
+};
+
+const BY_MESSAGE = new Map(Object.entries(REPAIRS));
+
+/** The first message decides. Null for a message that reports no defect. */
+export const chooseRepair = (situation: Situation): Row | null =>
+  BY_MESSAGE.get(situation.messageIds[0] ?? '')?.(situation) ?? null;
+
+/** True if the repair of a lock's commands removes the finding. */
+export const rewritesCommands = (messageId: string): boolean =>
+  [COMMANDS, WITHOUT_LOCK].some((choice) => BY_MESSAGE.get(messageId) === choice);

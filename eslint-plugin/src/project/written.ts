@@ -1,0 +1,135 @@
+/** Records how a lock's commands are written, so that a repair can quote the user's own client, key and value without a syntax tree. */
+import { argumentsOf, blameSite, comparesToken, roleOf, tokenOf, type Command } from 'lockproof-engine';
+import { isFunction } from 'lockproof-engine/syntax';
+import type { TracedCommand } from '../locks/index.js';
+import { calledOn, functionOf, isCallback, objectProperty, stringValue } from '../semantic/ast.js';
+import { placeOf } from '../semantic/place.js';
+import { findFile, locate } from '../semantic/sources.js';
+import { distinct } from '../support/groups.js';
+import type { CallExpression, Node } from '../support/types.js';
+import type { Location, StoredValue, WrittenCommand } from './records.js';
+
+const MAX_QUOTED_LINES = 6;
+/** Marks the stored value while the text of an acquire is dedented. */
+const VALUE_SLOT = '\0';
+
+/** The text of a node, without the indentation of its statement. Null for a long one, and for one that a frontend has made up. */
+export function quoteCode(node: Node | null | undefined, slot?: Node): string | null {
+  const source = node && findFile(node)?.sourceCode.text;
+  if (!source || node.range[0] === node.range[1]) return null;
+  const [start, end] = node.range;
+  const text = slot
+    ? source.slice(start, slot.range[0]) + VALUE_SLOT + source.slice(slot.range[1], end)
+    : source.slice(start, end);
+  const indent = /^[ \t]*/.exec(source.slice(source.lastIndexOf('\n', start) + 1, start))?.[0] ?? '';
+  const lines = text
+    .split(/\r?\n/)
+    .map((line) => (line.startsWith(indent) ? line.slice(indent.length) : line));
+  return lines.length > MAX_QUOTED_LINES ? null : lines.join('\n');
+}
+
+/** The acquires, renewals and releases among some commands, each once. */
+export const listWritten = (commands: readonly TracedCommand[]): WrittenCommand[] =>
+  distinct(commands, ({ command }) => command.callStack.map(({ range }) => range[1]).join()).flatMap(
+    (traced) => describeWritten(traced) ?? [],
+  );
+
+export function describeWritten({ command, effect }: TracedCommand): WrittenCommand | null {
+  const { site, callStack } = command;
+  const [role, location] = [roleOf(command, effect), locate(site)];
+  const changesKey = role === 'acquire' || role === 'overwrite' || role === 'release' || role === 'renew';
+  if (!changesKey || !location || site.type !== 'CallExpression') return null;
+  const isAcquire = effect.keyState?.acquire === command;
+  // The EXPIRE that completes an acquire is part of that.
+  if (role === 'acquire' && !isAcquire && effect.kind === 'extend') return null;
+  const blamed = blameSite(command, effect.key);
+  const words = findWords(blamed, command);
+  const call = words ? (blamed as CallExpression) : site;
+  const { key, value } = argumentsOf(command, call);
+  const receiver = calledOn(call);
+  const isAwaited = call.parent.type === 'AwaitExpression';
+  const scope = functionOf(blamed);
+  const last = call.arguments.at(-1);
+  return {
+    ...(locate(call) ?? location),
+    role: role === 'overwrite' ? 'renew' : role,
+    within: placeOf(call).names[0] ?? null,
+    wrapperCall: blamed === call ? null : nameCall(blamed),
+    scope: scope && locate(scope),
+    caller: locateCaller(callStack, blamed),
+    client: quoteCode(receiver),
+    key: quoteCode(key),
+    value: quoteCode(value),
+    ttl: describeTtl(isAcquire ? (effect.keyState.expiry ?? command) : command, call),
+    stored: isAcquire ? describeStored(command, effect.keyState, blamed) : null,
+    words,
+    isCompared: comparesToken(command),
+    isScript: effect.range !== null,
+    isAwaited,
+    isDeferred: !!findFile(call)?.sourceCode.text.endsWith('defer ', call.range[0]),
+    isDropped: (isAwaited ? call.parent : call).parent?.type === 'ExpressionStatement',
+    hasCallback: !!last && call.arguments.length > 1 && (isFunction(last) || isCallback(last)),
+  };
+}
+
+function nameCall(call: Node): WrittenCommand['wrapperCall'] {
+  const location = locate(call);
+  return location && { ...location, within: placeOf(call).names[0] ?? null };
+}
+
+function locateCaller(callStack: readonly Node[], blamed: Node): Location | null {
+  const caller = callStack[callStack.indexOf(blamed) + 1];
+  // A callback has no call of its own.
+  const isPassed = functionOf(blamed)?.parent.type === 'CallExpression';
+  return caller?.type === 'CallExpression' && !isPassed ? locate(caller) : null;
+}
+
+/** For `send('DEL', key)` and `sendCommand(['DEL', key])`: the call's text around its words. */
+function findWords(call: Node, { name }: Command): WrittenCommand['words'] {
+  const file = findFile(call);
+  if (call.type !== 'CallExpression' || !file || file.traits.language) return null;
+  const word = call.arguments
+    .flatMap((argument) => (argument.type === 'ArrayExpression' ? argument.elements.slice(0, 1) : argument))
+    .find((argument) => stringValue(argument)?.toLowerCase() === name);
+  if (!word) return null;
+  const before = file.sourceCode.text.slice(call.range[0], word.range[0]).replaceAll(/\s+/g, ' ');
+  if (word.parent !== call) return { before, between: ', ', after: '])' };
+  const hasList = call.arguments.at(-1)?.type === 'ArrayExpression';
+  return hasList ? { before, between: ', [', after: '])' } : { before, between: ', ', after: ')' };
+}
+
+function describeTtl(command: Command, call: Node): WrittenCommand['ttl'] {
+  const ttl = command.effects.find((effect) => effect.ttl)?.ttl;
+  if (ttl?.unit !== 'EX' && ttl?.unit !== 'PX') return null;
+  const number = ttl.value.kind === 'constant' ? String(ttl.value.value) : null;
+  // A frontend converts durations, so only a number means the same in its source.
+  const isLowered = !!findFile(call)?.traits.language;
+  const node = argumentsOf(command, command.callStack.includes(call) ? call : command.site).ttl;
+  const text = isLowered ? number : (quoteCode(node) ?? number);
+  return text === null ? null : { text, unit: ttl.unit === 'EX' ? 's' : 'ms' };
+}
+
+/** Heuristic, best first: the names of a record's field that says who owns the lock. */
+const OWNER_FIELDS = [/token/i, /lock_?id|owner|holder/i, /id$/i];
+
+function describeStored(command: Command, keyState: Parameters<typeof tokenOf>[0], call: Node): StoredValue {
+  const { followsFromKey, isUnique, isOwn } = tokenOf(keyState);
+  const { value } = keyState;
+  const record = value.kind === 'unknown' && value.name === 'JSON.stringify' ? value.from[0] : value;
+  const fields = record?.kind === 'object' ? [...record.properties.keys()] : null;
+  const passed = argumentsOf(command, call).value;
+  const node = passed ?? (call.type === 'CallExpression' && call !== command.site ? call.arguments[1] : null);
+  const parts = node ? quoteCode(call, node)?.split(VALUE_SLOT) : null;
+  const [ownerField = null] = OWNER_FIELDS.flatMap((name) => fields?.find((field) => name.test(field)) ?? []);
+  const [literal] = node?.type === 'CallExpression' ? node.arguments : [node];
+  const owner =
+    ownerField && literal?.type === 'ObjectExpression' ? objectProperty(literal, ownerField) : null;
+  return {
+    kind: followsFromKey ? 'constant' : isUnique ? 'random' : isOwn ? 'given' : 'id',
+    text: quoteCode(fields ? owner?.value : node),
+    acquire: parts?.length === 2 ? parts : null,
+    isEncoded: !passed && !fields && !!node,
+    isRecord: !!fields,
+    ownerField,
+  };
+}

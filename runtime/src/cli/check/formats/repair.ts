@@ -1,0 +1,37 @@
+/** A repair by hand: its summary, then numbered steps with the code to write. */
+import type { Repair, RepairStep } from 'eslint-plugin-lockproof/project';
+import { wrapped } from '../../terminal.js';
+import type { ReportedFinding } from '../result.js';
+import type { Run } from '../run.js';
+import { formatPlaces, paragraph } from './wording.js';
+
+const STEP_INDENT = '       ';
+
+/** One sentence, without its full stop. The planner's reason follows only if the user has something to decide. */
+export function summarizeRepair(
+  { summary }: Repair,
+  { fix }: ReportedFinding,
+  { model, texts }: Run,
+): string {
+  const isDecision = fix?.kind === 'declined' && model.leavesDecision(fix.id);
+  return texts.check.byHand(summary, isDecision ? fix.reason : null);
+}
+
+const describeStep = (step: RepairStep, { texts }: Run): string =>
+  step.places.length > 0 ? texts.check.stepAt(step.text, formatPlaces(step.places)) : step.text;
+
+/** Code is neither wrapped nor cut, and has no gutter, so that it can be copied. */
+export function formatSteps({ steps, unless }: Repair, run: Run): string[] {
+  const { terminal } = run;
+  const formatCode = (code: string): string[] =>
+    code ? code.split('\n').map((line) => `${STEP_INDENT}  ${terminal.styled('green', line)}`) : [];
+  return [
+    ...steps.flatMap((step, index) => [
+      `${index + 1}. `.padStart(STEP_INDENT.length) +
+        wrapped(describeStep(step, run), STEP_INDENT, terminal.width).trimStart(),
+      ...formatCode(step.header),
+      ...formatCode(step.code),
+    ]),
+    ...(unless ? [paragraph(describeStep(unless, run), run), ...formatCode(unless.code)] : []),
+  ];
+}

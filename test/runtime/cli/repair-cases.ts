@@ -1,0 +1,418 @@
+/**
+ * Wrong programs, with the edits of a user who follows the printed repair. In `«old|new»`, `$2` is the code of step 2, and
+ * `$2<work>` puts `work` at its `…`. Other new text is what a step asks for in words. The steps' headers go to the top of the file.
+ */
+export type Scenario =
+  'commits' | 'excludes' | 'expires' | 'frees' | 'renews' | 'spares' | 'sparesAtOnce' | 'stops';
+
+export interface App {
+  readonly [name: string]: (...args: unknown[]) => Promise<unknown>;
+}
+
+export interface RepairCase {
+  readonly name: string;
+  /** The id of the printed repair. */
+  readonly repair: string;
+  readonly code: string;
+  /** Fails before the repair, and holds after it. */
+  readonly scenario: Scenario;
+  /** One life of the lock. Defaults to the export `run`. */
+  readonly live?: (app: App, work: () => Promise<void>, user: string) => Promise<unknown>;
+  readonly dependencies?: readonly string[];
+  readonly flags?: readonly string[];
+}
+
+export const KEY = 'job:lock';
+
+const IOREDIS = `import { Redis } from 'ioredis';
+export const redis = new Redis(ADDRESS);
+const key = '${KEY}';`;
+
+const NODE_REDIS = `import { createClient } from 'redis';
+export const redis = await createClient({ url: ADDRESS }).connect();
+const key = '${KEY}';`;
+
+/** A right release and renewal, for the cases that are about the code around them. */
+const WITH_TOKEN = `${IOREDIS}
+async function unlock(token) {
+  const script = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0";
+  if (!(await redis.eval(script, 1, key, token))) console.warn('expired');
+}`;
+
+const call = (app: App, name: string, ...args: unknown[]): Promise<unknown> =>
+  app[name]?.(...args) ?? Promise.reject(new Error(`no export ${name}`));
+
+const holdThenPay: RepairCase['live'] = async (app, work, user) => {
+  const booking = await call(app, 'hold', user, (row: unknown) => Promise.resolve(row));
+  await work();
+  await call(app, 'pay', booking);
+};
+
+const leadOneTerm: RepairCase['live'] = async (app, work) => {
+  if (!(await call(app, 'elect'))) return;
+  await work();
+  await call(app, 'renew');
+  await call(app, 'resign');
+};
+
+const BLIND_HELPERS = `
+async function lock(«|token») {
+  return (await «ACQUIRE|$2») === 'OK';
+}
+async function unlock(«|token») {
+  «await redis.del(key);|$3»
+}
+export async function run(work) {
+  «|$1»
+  if (!(await lock(«|token»))) return;
+  try {
+    await work();
+  } finally {
+    await unlock(«|token»);
+  }
+}`;
+
+export const CASES: readonly RepairCase[] = [
+  {
+    name: 'helpers without a token',
+    repair: 'newToken',
+    scenario: 'spares',
+    code: IOREDIS + BLIND_HELPERS.replace('ACQUIRE', "redis.set(key, '1', 'EX', 30, 'NX')"),
+  },
+  {
+    name: 'helpers of node-redis',
+    repair: 'newToken',
+    scenario: 'spares',
+    dependencies: ['redis'],
+    code: NODE_REDIS + BLIND_HELPERS.replace('ACQUIRE', "redis.set(key, '1', { NX: true, EX: 30 })"),
+  },
+  {
+    name: 'helpers in a project with the runtime',
+    repair: 'newToken',
+    scenario: 'spares',
+    dependencies: ['ioredis', 'lockproof'],
+    code: IOREDIS + BLIND_HELPERS.replace('ACQUIRE', "redis.set(key, '1', 'EX', 30, 'NX')"),
+  },
+  {
+    name: 'commands that are sent as words',
+    repair: 'newToken',
+    scenario: 'spares',
+    dependencies: ['redis'],
+    code:
+      NODE_REDIS +
+      BLIND_HELPERS.replace('ACQUIRE', "redis.sendCommand(['SET', key, '1', 'EX', '30', 'NX'])").replace(
+        'redis.del(key)',
+        "redis.sendCommand(['DEL', key])",
+      ),
+  },
+  {
+    name: 'a release with a callback',
+    repair: 'newToken',
+    scenario: 'spares',
+    code: `${IOREDIS}
+export async function run(work) {
+  «|$1»
+  if (!(await «redis.set(key, '1', 'EX', 30, 'NX')|$2»)) return;
+  try {
+    await work();
+  } finally {
+    await new Promise((resolve) => {
+      «redis.del(key, () => resolve());|$3<resolve();>»
+    });
+  }
+}`,
+  },
+  {
+    name: 'a check and a SET through a general wrapper',
+    repair: 'newToken',
+    scenario: 'excludes',
+    code: `${IOREDIS}
+const cache = {
+  get: (name) => redis.get(name),
+  async set(name, value, seconds) {
+    await redis.set(name, value, 'EX', seconds);
+  },
+  async del(name) {
+    await redis.del(name);
+  },
+  «|async setIfAbsent(name, value, seconds) { $2 }, async delIfOwner(name, token) { $3 },»
+};
+export async function run(work) {
+  «if (await cache.get(key)) return;|$1»
+  «await cache.set(key, 'busy', 30);|if (!(await cache.setIfAbsent(key, token, 30))) return;»
+  try {
+    await work();
+  } finally {
+    await «cache.del(key)|cache.delIfOwner(key, token)»;
+  }
+}`,
+  },
+  {
+    name: 'a platform without EVAL',
+    repair: 'newToken',
+    scenario: 'spares',
+    dependencies: ['@devvit/redis'],
+    code: `import { redis } from '@devvit/redis';
+export { redis };
+const key = '${KEY}';
+export async function run(work) {
+  const expiration = new Date(Date.now() + 30_000);
+  «|$1»
+  if (!(await «redis.set(key, '1', { nx: true, expiration })|$2»)) return;
+  try {
+    await work();
+  } finally {
+    «await redis.del(key);|$3»
+  }
+}`,
+  },
+  {
+    name: 'a token that the client compares',
+    repair: 'compareToken',
+    scenario: 'sparesAtOnce',
+    code: `${IOREDIS}
+export async function run(work) {
+  const mine = crypto.randomUUID();
+  if (!(await redis.set(key, mine, 'EX', 30, 'NX'))) return;
+  try {
+    await work();
+  } finally {
+    «if ((await redis.get(key)) === mine) await redis.del(key);|$1»
+  }
+}`,
+  },
+  {
+    name: 'a hold with a fixed value',
+    repair: 'savedToken',
+    scenario: 'spares',
+    live: holdThenPay,
+    code: `${IOREDIS}
+const bookings = { create: async (row) => { await redis.hset('bookings', row.user, 'open'); return row; } };
+export async function hold(user) {
+  «|$1»
+  if (!(await «redis.set(key, 'held', 'EX', 600, 'NX')|$2»)) throw new Error('taken');
+  await redis.incr('holds');
+  return await bookings.create({ user«|, token» });
+}
+export async function pay({ user«|, token» }) {
+  await redis.hset('bookings', user, 'paid');
+  «await redis.del(key);|$3»
+}`,
+  },
+  {
+    name: "a hold with its owner's id",
+    repair: 'compareOwnerId',
+    scenario: 'spares',
+    live: holdThenPay,
+    code: `${IOREDIS}
+export async function hold(userId, save) {
+  if (!(await redis.set(key, userId, 'EX', 600, 'NX'))) throw new Error('taken');
+  return save({ userId });
+}
+export async function pay({ userId }) {
+  await redis.hset('bookings', userId, 'paid');
+  «await redis.del(key);|$1»
+}`,
+  },
+  {
+    name: 'a leader without an id',
+    repair: 'newLeaderId',
+    scenario: 'spares',
+    live: leadOneTerm,
+    code: `${IOREDIS}
+«|$1»
+export let isLeader = false;
+const stepDown = () => { isLeader = false; };
+export async function elect() {
+  isLeader = (await «redis.set(key, 'leader', 'EX', 30, 'NX')|$2») === 'OK';
+  return isLeader;
+}
+export async function renew() {
+  «await redis.expire(key, 5);|$4»
+}
+export async function resign() {
+  «await redis.del(key);|$3»
+}`,
+  },
+  {
+    name: 'a leader that rewrites its record',
+    repair: 'compareLeaderId',
+    scenario: 'spares',
+    live: async (app, work) => {
+      if (!(await call(app, 'elect'))) return;
+      await work();
+      await call(app, 'renew');
+    },
+    code: `${IOREDIS}
+const NODE_ID = crypto.randomUUID();
+export let isLeader = false;
+const stepDown = () => { isLeader = false; };
+export async function elect() {
+  isLeader = (await redis.set(key, JSON.stringify({ nodeId: NODE_ID, seen: Date.now() }), 'EX', 30, 'NX')) === 'OK';
+  return isLeader;
+}
+export async function renew() {
+  «await redis.set(key, JSON.stringify({ nodeId: NODE_ID, seen: Date.now() }), 'EX', 30, 'XX');|$1»
+}`,
+  },
+  {
+    name: 'an acquire without a TTL',
+    repair: 'atomicAcquire',
+    scenario: 'expires',
+    code: `${WITH_TOKEN}
+const ttlMs = 30_000;
+const refuse = () => undefined;
+export async function run(work) {
+  const token = crypto.randomUUID();
+  «if (!(await redis.setnx(key, token))) return;|$1»
+  try {
+    await work();
+  } finally {
+    await unlock(token);
+  }
+}`,
+  },
+  {
+    name: 'an acquire whose reply is dropped',
+    repair: 'stopWhenRefused',
+    scenario: 'excludes',
+    code: `${WITH_TOKEN}
+export async function run(work) {
+  const token = crypto.randomUUID();
+  «await redis.set(key, token, 'EX', 30, 'NX');|$1»
+  try {
+    await work();
+  } finally {
+    await unlock(token);
+  }
+}`,
+  },
+  {
+    name: 'work after the last retry',
+    repair: 'stopWhenRefused',
+    scenario: 'excludes',
+    code: `${WITH_TOKEN}
+export async function run(work) {
+  const token = crypto.randomUUID();
+  for (let attempt = 0; attempt < 2; attempt++) {
+    if (await redis.set(key, token, 'EX', 30, 'NX')) {
+      try {
+        return await work();
+      } finally {
+        await unlock(token);
+      }
+    }
+  }
+  «return work();|$1»
+}`,
+  },
+  {
+    name: 'exits that skip the release',
+    repair: 'releaseOnEveryExit',
+    scenario: 'frees',
+    code: `${WITH_TOKEN}
+export async function run(work) {
+  const token = crypto.randomUUID();
+  if (!(await redis.set(key, token, 'EX', 30, 'NX'))) return;
+  «const result = await work().catch(() => 'failed');
+  if (result === 'failed') return;
+  if (result === 'skipped') return;
+  await redis.incr('done');
+  await unlock(token);|$1<const result = await work().catch(() => 'failed');
+  if (result === 'failed') return;
+  if (result === 'skipped') return;
+  await redis.incr('done');>»
+}`,
+  },
+  {
+    name: 'a release before the commit',
+    repair: 'releaseAfterCommit',
+    scenario: 'commits',
+    live: (app, work) =>
+      call(app, 'run', {
+        account: { update: () => Promise.resolve() },
+        async $transaction(body: (client: unknown) => Promise<void>) {
+          await body(this);
+          await work();
+        },
+      }),
+    code: `${WITH_TOKEN}
+export async function run(prisma) {
+  const token = crypto.randomUUID();
+  if (!(await redis.set(key, token, 'EX', 30, 'NX'))) return;
+  «await prisma.$transaction(async (tx) => {
+    try {
+      await tx.account.update({ where: { id: 1 }, data: { paid: true } });
+    } finally {
+      await unlock(token);
+    }
+  });|$1<await prisma.$transaction(async (tx) => {
+    await tx.account.update({ where: { id: 1 }, data: { paid: true } });
+  });>»
+}`,
+  },
+  {
+    name: 'a renewal whose failure is dropped',
+    repair: 'stopOnLoss',
+    scenario: 'stops',
+    code: `${WITH_TOKEN}
+const RENEW = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 30000) end return 0";
+export async function run(work) {
+  const token = crypto.randomUUID();
+  if (!(await redis.set(key, token, 'EX', 30, 'NX'))) return;
+  «|$1»
+  const timer = setInterval(async () => {
+    «await redis.eval(RENEW, 1, key, token);|$2»
+  }, 20);
+  try {
+    await work();
+    «|$3»
+    await redis.incr('writes');
+  } finally {
+    clearInterval(timer);
+    await unlock(token);
+  }
+}`,
+  },
+  {
+    name: 'a lease that nothing renews',
+    repair: 'renewDuringWork',
+    scenario: 'renews',
+    dependencies: ['ioredis', 'lockproof'],
+    flags: ['--rule', 'require-renewal'],
+    live: (app, work) => call(app, 'run', { order: { findMany: work, update: () => Promise.resolve() } }),
+    code: `${WITH_TOKEN}
+export async function run(prisma) {
+  «const token = crypto.randomUUID();
+  if (!(await redis.set(key, token, 'PX', 1500, 'NX'))) return;
+  try {
+    await prisma.order.findMany();
+    await prisma.order.update({ where: { id: 1 }, data: { paid: true } });
+  } finally {
+    await unlock(token);
+  }|$1<await prisma.order.findMany();
+    lease.throwIfLost();
+    await prisma.order.update({ where: { id: 1 }, data: { paid: true } });>»
+}`,
+  },
+];
+
+/** The Redis of Reddit's Devvit, as far as a lock uses it. */
+export const DEVVIT = `import { Redis } from 'ioredis';
+const client = new Redis(ADDRESS);
+export const redis = {
+  disconnect: () => client.disconnect(),
+  get: (key) => client.get(key),
+  del: (key) => client.del(key),
+  set: (key, value, { expiration }) => client.set(key, value, 'PXAT', expiration.getTime(), 'NX'),
+  async watch(key) {
+    await client.watch(key);
+    let queue;
+    return {
+      multi: async () => void (queue = client.multi()),
+      del: async (name) => void queue.del(name),
+      exec: () => queue.exec(),
+      unwatch: () => client.unwatch(),
+    };
+  },
+};`;
