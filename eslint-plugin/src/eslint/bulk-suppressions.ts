@@ -1,22 +1,10 @@
 /** ESLint's baseline, `eslint-suppressions.json`. It counts by file, so a report that follows from another file's has to look itself. */
 import { relative, resolve, sep } from 'node:path';
-import { parseArgs } from 'node:util';
 import { RULE_PREFIX } from '../rules/prefix.js';
-import { lazy } from '../support/once.js';
 import { digestOf } from '../workspace/digest.js';
 import { readText } from '../workspace/files.js';
 import { isObject, parseJsonObject } from '../workspace/json.js';
-
-const OPTIONS = {
-  fix: { type: 'boolean' },
-  'fix-dry-run': { type: 'boolean' },
-  'suppressions-location': { type: 'string', default: 'eslint-suppressions.json' },
-  'suppress-all': { type: 'boolean' },
-  'suppress-rule': { type: 'string', multiple: true },
-} as const;
-
-/** ESLint does not pass its command line to rules. */
-const readFlags = lazy(() => parseArgs({ options: OPTIONS, strict: false }).values);
+import { onlyReports, readFlags } from './command-line.js';
 
 const locateFile = (root: string): string => resolve(root, String(readFlags()['suppressions-location']));
 
@@ -30,10 +18,7 @@ export const isRecording = (rule: string): boolean =>
   );
 
 /** True if suppressed reports are neither shown nor fixed. An editor shows them, and `--fix` repairs them. */
-export const hidesSuppressed = lazy(
-  () =>
-    /[\\/]eslint(?:\.js)?$/.test(process.argv[1] ?? '') && !readFlags().fix && !readFlags()['fix-dry-run'],
-);
+export const hidesSuppressed = onlyReports;
 
 /** A path as ESLint writes it. */
 export const nameOfFile = (root: string, path: string): string => relative(root, path).replaceAll(sep, '/');

@@ -8,6 +8,7 @@ import type { Node } from '../support/types.js';
 import { CacheFile, findCacheFolder } from '../workspace/cache-file.js';
 import type { Workspace } from '../workspace/workspace.js';
 import { isComponent } from '../frontends/parse/components.js';
+import { ignoresFixes } from './command-line.js';
 
 interface Storage {
   readonly workspace: Workspace;
@@ -80,7 +81,7 @@ export function recallReports(
   let fresh: readonly Descriptor[] | undefined;
   const stored =
     isConnected(model) &&
-    model.derive('reports', `${JSON.stringify(variant)} ${path}`, () => {
+    model.derive('reports', `${JSON.stringify([variant, ignoresFixes()])} ${path}`, () => {
       markRead(path);
       fresh = compute();
       return fresh.every(({ fix, suggest }) => !fix && !suggest) && fresh.map(withoutTree);

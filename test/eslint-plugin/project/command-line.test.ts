@@ -1,0 +1,43 @@
+/** ESLint's command line gets a plan only if it may apply or print a fix. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { ESLINT } from '../../runtime/cli/lockproof.js';
+import { LINTER, project, WRONG } from '../../runtime/cli/project.js';
+
+const CONFIG = `import { subscribe } from 'node:diagnostics_channel';
+import plugin from 'eslint-plugin-lockproof';
+subscribe('lockproof:work', ({ plan }) => plan && console.error('planned'));
+export default [plugin.configs.recommended, { settings: { lockproof: { cache: true } } }];`;
+
+function setUpEslint(files: Readonly<Record<string, string>> = {}) {
+  const cwd = project(LINTER, { 'a.js': WRONG, 'eslint.config.js': CONFIG, ...files });
+  const env = { ...process.env, LOCKPROOF_CACHE_DIR: join(cwd, '.cache') };
+  return (...args: string[]) => {
+    const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, env, encoding: 'utf8' });
+    return { status, stdout, hasPlanned: stderr.includes('planned') };
+  };
+}
+
+test('a run that only reports plans nothing and says where the fix is, and a later JSON report has the fix', () => {
+  const node = setUpEslint();
+  const plain = node(...ESLINT, 'a.js');
+  expect(plain).toMatchObject({ status: 1, hasPlanned: false });
+  expect(plain.stdout).toMatch(/lockproof check.* lockproof\/no-blind-release/);
+  expect(node(...ESLINT, '-f', 'json', 'a.js').stdout).toContain('"fix":{"range"');
+});
+
+test.each([['--fix-dry-run'], ['--cache'], ['--format=json-with-metadata']])('%s plans', (flag) => {
+  expect(setUpEslint()(...ESLINT, flag, 'a.js').hasPlanned).toBe(true);
+});
+
+test("a script that uses ESLint's API gets fixes, even if it is named like ESLint's own", () => {
+  const node = setUpEslint({
+    'bin/eslint.js': `import { ESLint } from 'eslint';
+const [result] = await new ESLint({ fix: true }).lintFiles('a.js');
+console.log(result.output);`,
+  });
+  const { stdout } = node('bin/eslint.js');
+  expect(stdout).toContain('await work()');
+  expect(stdout).not.toContain('redis.del(key)');
+});
