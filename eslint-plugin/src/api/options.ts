@@ -43,6 +43,12 @@ export interface RequestOptions {
   readonly reads?: Set<Read> | undefined;
 }
 
+/** For a request that visits many files. */
+export interface VisitOptions extends RequestOptions {
+  /** Awaited before each file, so that a host can show progress and return to its event loop. */
+  readonly onFile?: ((index: number, total: number, path: string) => Promise<void>) | undefined;
+}
+
 export interface EditOptions {
   /** A fix that would update tests for which this is false only names them. It may still edit other such files. */
   readonly mayEdit?: ((path: string) => boolean) | undefined;

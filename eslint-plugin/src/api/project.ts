@@ -18,7 +18,7 @@ import type { FileContent } from '../workspace/encoding.js';
 import { completeFix, type CompletionOptions } from './complete-fix.js';
 import { previewCompleteFix } from './complete-preview.js';
 import { applyFixes, type AppliedRewrite, type ChooseFix, type FileToFix } from './fix-loop.js';
-import type { EditOptions, ProjectOptions, RequestOptions } from './options.js';
+import type { EditOptions, ProjectOptions, RequestOptions, VisitOptions } from './options.js';
 import {
   planAllFixes,
   planToApply,
@@ -78,13 +78,16 @@ export class Project {
   /** The other files whose result depends on one of the paths, which may have been deleted. `among` defaults to their repository. */
   async dependentsOf(
     paths: readonly string[],
-    options: RequestOptions & { readonly among?: readonly string[] | undefined } = {},
+    options: VisitOptions & { readonly among?: readonly string[] | undefined } = {},
   ): Promise<string[]> {
     const { candidates, affects } = await this.session.run(undefined, options, () =>
       describeChange(this.session.workspace, paths, options.among),
     );
     const dependents: string[] = [];
-    for (const path of candidates) if (affects(await this.summarize(path, options))) dependents.push(path);
+    for (const [index, path] of candidates.entries()) {
+      await options.onFile?.(index, candidates.length, path);
+      if (affects(await this.summarize(path, options))) dependents.push(path);
+    }
     return dependents;
   }
 
@@ -142,9 +145,13 @@ export class Project {
   /** Yields each chosen fix after it has been laid over its files, as by `setText`. */
   applyFixes(
     files: readonly FileToFix[],
-    { choose, ...options }: RequestOptions & { readonly choose: ChooseFix },
+    { choose, onFile, ...options }: VisitOptions & { readonly choose: ChooseFix },
   ): AsyncGenerator<AppliedRewrite> {
-    const summarize = ({ path, explicit }: FileToFix) => this.summarize(path, { ...options, explicit });
+    const positions = new Map(files.map(({ path }, index) => [path, index]));
+    const summarize = async ({ path, explicit }: FileToFix): Promise<FileSummary> => {
+      await onFile?.(positions.get(path) ?? 0, files.length, path);
+      return this.summarize(path, { ...options, explicit });
+    };
     return applyFixes({ summarize, setText: this.setText.bind(this) }, files, choose);
   }
 

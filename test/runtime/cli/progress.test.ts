@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { Progress, type Session } from '../../../runtime/src/cli/check/progress.js';
+import { setUp } from '../../eslint-plugin/project/support.js';
 import { lockproof } from './lockproof.js';
 import { LINTER, project, WRONG } from './project.js';
 
@@ -34,8 +35,20 @@ test('the status of a long step counts its seconds', async () => {
   await progress.step(3, 7, join(process.cwd(), 'a.js'));
   const later = performance.now() + 5_000;
   const clock = vi.spyOn(performance, 'now').mockReturnValue(later);
-  const isCancelled = progress.request.isCancelled?.();
+  const isCancelled = progress.request.isCancelled();
   clock.mockRestore();
   expect(isCancelled).toBe(false);
   expect(terminal.progress).toHaveBeenLastCalledWith(expect.stringMatching(/^\[3\/7 \d+s\] a\.js$/));
+});
+
+test('the search for dependents and the loop of --fix announce each file, also one without a finding', async () => {
+  const { project, at } = setUp({ 'a.js': 'export const a = 1;', 'b.js': "export { a } from './a.js';" });
+  const onFile = vi.fn(() => Promise.resolve());
+  await project.dependentsOf([at('a.js')], { onFile });
+  const files = [{ path: at('a.js'), explicit: false }];
+  await project.applyFixes(files, { onFile, choose: () => Promise.resolve(null) }).next();
+  expect(onFile.mock.calls).toEqual([
+    [0, 1, at('b.js')],
+    [0, 1, at('a.js')],
+  ]);
 });

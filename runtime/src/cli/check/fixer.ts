@@ -23,11 +23,10 @@ export class Fixer {
     progress: Progress,
   ): Promise<void> {
     const { project } = this.#analyzer;
-    const positions = new Map(files.map(({ path }, index) => [path, index]));
     const mayEdit = (path: string): boolean => !this.#isExcluded(path);
     const skipsUnsafe = !kinds.includes('unsafe');
     const choose = async (finding: Finding): Promise<Rewrite | null> => {
-      await progress.step(positions.get(finding.path) ?? 0, files.length, finding.path);
+      await progress.throwIfStopped();
       const fix = await progress.interruptibly((request) =>
         project.planFix(finding, { ...request, mayEdit, skipsUnsafe }),
       );

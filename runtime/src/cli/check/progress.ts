@@ -15,9 +15,10 @@ const LONG_STEP_MS = 2_000;
 export type Session = Pick<Call, 'terminal' | 'texts' | 'untilStopped'>;
 
 export class Progress {
-  /** For a request of the project. The analysis polls it, which keeps the status current within one step. */
-  readonly request: RequestOptions = {
-    isCancelled: () => {
+  /** For a request of the project. Each file that it visits is a step, and the analysis keeps the status current within one. */
+  readonly request = {
+    onFile: this.step.bind(this),
+    isCancelled: (): boolean => {
       this.#show();
       return false;
     },

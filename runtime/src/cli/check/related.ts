@@ -3,16 +3,23 @@ import type { Finding, Lock, Project } from 'eslint-plugin-lockproof/project';
 import type { SourceFile } from './discover.js';
 import type { FileReport } from './analyzer.js';
 import { analyzeFiles, type Pool } from './pool.js';
+import type { Progress } from './progress.js';
 import { findingId, type ReportedFinding } from './result.js';
 import type { Selection } from './select.js';
 
 const toSourceFile = (path: string): SourceFile => ({ path, language: null, explicit: false });
 
 /** The unselected files whose result depends on a named or changed file. */
-export async function findDependents(selection: Selection, project: Project): Promise<SourceFile[]> {
+export async function findDependents(
+  selection: Selection,
+  project: Project,
+  progress: Progress,
+): Promise<SourceFile[]> {
   const { files, narrowedTo, scope, isLeftOut } = selection;
   const selected = new Set(files.map(({ path }) => path));
-  const dependents = narrowedTo ? await project.dependentsOf(narrowedTo, { among: scope }) : [];
+  const dependents = narrowedTo
+    ? await project.dependentsOf(narrowedTo, { ...progress.request, among: scope })
+    : [];
   return dependents.filter((path) => !selected.has(path) && !isLeftOut(path)).map(toSourceFile);
 }
 

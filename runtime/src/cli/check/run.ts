@@ -1,5 +1,6 @@
 /** The stages of `check`: select files, read the configuration, fix in memory, analyse, write. */
 import { mayContainLock } from 'eslint-plugin-lockproof/gate';
+import type { FileSummary } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
 import { Problem } from '../command.js';
 import { ancestorsOf, findRepository, relativePath } from '../paths.js';
@@ -128,11 +129,14 @@ async function prepareAnalyzer(
   };
   const first = await configure(selection.files.map(({ path }) => path));
   const { project, setup } = first.analyzer;
-  const files = [...selection.files, ...(await findDependents(selection, project))].sort(byPath);
+  const files = [...selection.files, ...(await findDependents(selection, project, progress))].sort(byPath);
   if (selection.narrowedTo === null || setup.configs.size === 0) return { ...first, files };
   // ESLint may have other levels for the further files of the locks, which only an analysis can name.
-  const summaries = [];
-  for (const { path, explicit } of files) summaries.push(await project.summarize(path, { explicit }));
+  const summaries: FileSummary[] = [];
+  for (const { path, explicit } of files) {
+    await progress.step(summaries.length, files.length, path);
+    summaries.push(await project.summarize(path, { explicit }));
+  }
   const uses = (await project.locks(summaries)).flatMap((lock) => [
     ...lock.uses,
     ...lock.uses.flatMap(({ callStack }) => callStack),
