@@ -152,6 +152,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       isShort(fn.node) ||
       mayReadScriptFile(fn.node, program) ||
       buildsKeyOrToken(fn.node) ||
+      serialisesStoredValue(fn, caller) ||
       mayReturnToken(fn.node, program, files.originalOf(path) ?? program) ||
       scan.holders.some((name) => constructedIn(fn.node).has(name)) ||
       this.wrapsRelevantCode(fn) ||
@@ -236,6 +237,15 @@ function isShort({ body }: FunctionNode): boolean {
   if (body.type !== 'BlockStatement') return true;
   const [first, ...others] = body.body.filter((statement) => !aliasesThis(statement));
   return first?.type === 'ReturnStatement' && others.length === 0;
+}
+
+/** True for the `encode` of `set(key, encode(value), 'NX')` if it makes JSON, and for the functions that it declares. */
+function serialisesStoredValue({ node }: Function, { activation }: Scope): boolean {
+  const outermost = ancestorsOf(node).findLast(isFunction) ?? node;
+  if (!activation.fn || outermost.async || !identifiersIn(outermost).has('JSON')) return false;
+  return outermost === node
+    ? nodesWithin(activation.fn, scanOf(activation.module).acquireCalls).length > 0
+    : contains(outermost, activation.fn);
 }
 
 /** `buildLockKey(order)`, `generateLockValue(user)` */

@@ -6,10 +6,10 @@
  *
  * A variable that a loop or a closure writes is unknown, and so is a list that other code may change.
  */
-import { alwaysExits, ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import { alwaysExits, ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../support/types.js';
 import { calledOn, calleeName, functionOf, stringValue, unwrap, wrapped } from './ast.js';
-import { qualifiedNameOf, TYPE_TESTS } from './built-ins.js';
+import { argumentOfJson, qualifiedNameOf, TYPE_TESTS } from './built-ins.js';
 import { targetOf } from './definitions.js';
 import { parametersOf, patternOf } from './functions.js';
 import { conditionsOf, isEquality, type Condition } from './reply-uses.js';
@@ -96,17 +96,30 @@ function formOfCall(call: CallExpression, argument: StringArgument): Form | null
   if (form !== 'string') return null;
   if (qualifiedNameOf(call.callee) === 'String') return form;
   const helper = argument.followsCalls ? targetOf(call.callee) : null;
-  return helper && formOfResult(helper);
+  const inner = helper && assumeString(helper, 0, false);
+  const result = inner && findResult(inner);
+  return result && formOf(result, inner);
 }
 
-/** For a helper such as `serialize(value)`, which only chooses between results. */
-function formOfResult(helper: FunctionNode): Form | null {
-  const argument = assumeString(helper, 0, false);
-  if (!argument || helper.async || helper.generator) return null;
-  const evaluate = (node: Node): Form | null => {
+/** The argument of `JSON.stringify(value)`, or of a helper that does just that to a string. */
+export function argumentOfSerialiser(node: Node): Node | null {
+  const direct = argumentOfJson(node, 'stringify');
+  if (direct || node.type !== 'CallExpression' || node.arguments.length !== 1) return direct;
+  const helper = targetOf(node.callee);
+  const inner = helper && assumeString(helper, 0, true);
+  const result = inner && findResult(inner);
+  const operand = result && argumentOfJson(result, 'stringify');
+  return operand && formOf(operand, inner) === 'string' ? (node.arguments[0] ?? null) : null;
+}
+
+/** What a helper such as `serialize(value)` returns for a string, if it only chooses between results. */
+function findResult(argument: StringArgument): Node | null {
+  const isPassed = (statement: Node): boolean =>
+    statement.type === 'IfStatement' ? branchOf(statement, argument) === null : declaresFunctions(statement);
+  const evaluate = (node: Node): Node | null => {
     switch (node.type) {
       case 'BlockStatement': {
-        const first = node.body.find((one) => one.type !== 'IfStatement' || branchOf(one, argument) !== null);
+        const first = node.body.find((one) => !isPassed(one));
         return first && alwaysExits(node) ? evaluate(first) : null;
       }
       case 'IfStatement': {
@@ -114,13 +127,18 @@ function formOfResult(helper: FunctionNode): Form | null {
         return branch ? evaluate(branch) : null;
       }
       case 'ReturnStatement':
-        return node.argument && formOf(node.argument, argument);
+        return node.argument;
       default:
-        return formOf(node, argument);
+        return node;
     }
   };
-  return evaluate(helper.body);
+  return argument.fn.async || argument.fn.generator ? null : evaluate(argument.fn.body);
 }
+
+const declaresFunctions = (statement: Node): boolean =>
+  statement.type === 'VariableDeclaration'
+    ? statement.declarations.every(({ init }) => !!init && isFunction(init))
+    : isFunction(statement);
 
 /** The branch that runs: null for none, undefined if the test depends on more than the argument's type. */
 export function branchOf(
