@@ -72,6 +72,9 @@ export class PathComparison {
       if (haveSameEffects(was, is)) continue;
       const withoutNewLogs = is.filter(({ isNewLog }) => !isNewLog);
       if (haveSameEffects(was, withoutNewLogs) && this.worksWithoutLock(fault, was, alone)) continue;
+      // After a loop that was cut short, the result may be the reply of a release that rightly deletes nothing.
+      const differsInResult = haveSameEffects(withoutResult(was), withoutResult(withoutNewLogs));
+      if (differsInResult && doesUsualWork(was, alone) && this.retriesAcquire(fault)) continue;
       const isSpared =
         index >= FIRST_FAULT_AFTER_WORK
           ? isSparedRequest(was, is, alone)
@@ -89,20 +92,22 @@ export class PathComparison {
    * has cut a waiting loop short. A warning is true then.
    */
   private worksWithoutLock(fault: Fault, refused: readonly Step[], alone: readonly Step[]): boolean {
-    const { context, plan } = this.after;
     if (!fault?.interleaving) return false;
-    const [work, usualWork] = [listCalls(refused), listCalls(alone)];
-    if (work.length > 0 && haveSameEffects(work, usualWork)) return true;
-    const refusals = this.listCommands(execute(context, { ...plan, ...fault })).filter(({ effects }) =>
-      effects.some(({ kind }) => kind === 'refused'),
-    );
-    const isLoop = new Set(refusals.map(({ site }) => site)).size < refusals.length;
     return (
-      isLoop ||
+      doesUsualWork(refused, alone) ||
+      this.retriesAcquire(fault) ||
       this.listCommands(this.after).some(
         (command) => this.isChanged(command.site) && command.effects.some(({ kind }) => kind === 'miss'),
       )
     );
+  }
+
+  private retriesAcquire(fault: Fault): boolean {
+    const { context, plan } = this.after;
+    const refusals = this.listCommands(execute(context, { ...plan, ...fault })).filter(({ effects }) =>
+      effects.some(({ kind }) => kind === 'refused'),
+    );
+    return new Set(refusals.map(({ site }) => site)).size < refusals.length;
   }
 
   /** True if the acquire fails, and the old code then fails again in a release of the lock that it never had. */
@@ -230,6 +235,12 @@ const FIRST_FAULT_AFTER_WORK = 2;
 
 const listCalls = (steps: readonly Step[]): Step[] =>
   steps.filter(({ effect }) => effect.startsWith('call '));
+
+const doesUsualWork = (refused: readonly Step[], alone: readonly Step[]): boolean =>
+  listCalls(refused).length > 0 && haveSameEffects(listCalls(refused), listCalls(alone));
+
+const withoutResult = (steps: readonly Step[]): Step[] =>
+  steps.filter(({ effect }) => !effect.startsWith('return '));
 
 /** A log is known by its fixed text and not by its place, because a fix may copy it into both branches of a test for the token. */
 function wordingOf(node: Node): string {
