@@ -75,10 +75,21 @@ export function memberOf(object: Definition, name: string, reach: Reach): readon
   visiting.push({ node: object.node, name });
   try {
     const found = lookUp(object, name, reach);
-    return found.length > 0 ? found : UNKNOWN;
+    return found.length > 0 ? found : (findAttachedExport(object, name, reach) ?? UNKNOWN);
   } finally {
     visiting.pop();
   }
+}
+
+/** The `stop` of `module.exports = start; module.exports.stop = stop`, which becomes a member of `start`. */
+function findAttachedExport({ kind, node }: Definition, name: string, reach: Reach): Definition[] | null {
+  if (!node || (!isFunction(node) && !isClass(node))) return null;
+  const { ast } = sourceOf(node);
+  const attached = assignedExports(ast, `.${name}`, reach);
+  return attached.length > 0 &&
+    assignedExports(ast, '', reach).some((one) => one.kind === kind && one.node === node)
+    ? attached
+    : null;
 }
 
 function lookUp(object: Definition, name: string, reach: Reach): readonly Definition[] {
