@@ -113,9 +113,12 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
   return injected ? effectOfCode(injected) : 'other';
 }, 'none');
 
-/** For any other package, and for an object that a framework passes in: a method for a log level that gets a message, and whose result is dropped. */
+/** For any other package, and for an object that a framework passes in: a method for a log level that gets a message, or an event's name and its fields, and whose result is dropped. */
 const writesLogLine = (call: Invocation, method: string): boolean =>
-  isLogMethod(method) && isWholeAction(call) && call.arguments.some(isSentence);
+  isLogMethod(method) && isWholeAction(call) && (call.arguments.some(isSentence) || namesEvent(call));
+
+const namesEvent = ({ arguments: args }: Invocation): boolean =>
+  args.some((one) => stringValue(one) !== null) && args.some(({ type }) => type === 'ObjectExpression');
 
 /** True for a statement, and for the body of a handler as in `.catch((error) => logger.error(…))`. */
 function isWholeAction(call: Invocation): boolean {
