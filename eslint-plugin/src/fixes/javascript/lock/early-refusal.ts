@@ -63,17 +63,20 @@ function refuseEarly(file: OpenFile, lock: FileLock, reported: Node): Obstacle |
 
 /** The refusals that the uses of the key show. They spare the search for its requests. */
 function refuseByUses(file: OpenFile, lock: FileLock, reported: Node): null {
-  refuseOverwrite(findEvidentUses(file, lock));
+  refuseOverwrite(findEvidentUses(file, lock), reported);
   const { uses } = findUses(file, lock);
-  refuseOverwrite(uses);
+  refuseOverwrite(uses, reported);
   const own = uses.find(({ call, role, isAtomic }) => call === reported && role === 'release' && !isAtomic);
   if (own?.wrappers.length === 0) channelOf({ ...own.command, queued: false, keys: [own.key] }, true);
   return null;
 }
 
-function refuseOverwrite(uses: readonly JavaScriptUse[]): void {
+function refuseOverwrite(uses: readonly JavaScriptUse[], reported: Node): void {
   const overwrite = uses.find(({ role }) => role === 'overwrite');
-  if (overwrite) decline('valueOverwritten', overwrite.call);
+  if (!overwrite) return;
+  // The reported command is the holder's own renewal, and not other code.
+  const own = overwrite.command.queued ? 'inPipeline' : 'newValue';
+  decline(overwrite.call === reported ? own : 'valueOverwritten', overwrite.call);
 }
 
 /** A fix rewrites a command that it can read as written. It copies a generic wrapper only if its caller reaches no other. */
