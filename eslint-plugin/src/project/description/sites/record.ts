@@ -59,13 +59,16 @@ export class RouteRecord {
     const meetings = this.commandsOf(other).flatMap(({ command, effect: { keyState, kind } }) => {
       const first = keyState?.acquire;
       if (!first || !isSentThrough(first, acquire)) return [];
-      const shared = commonCall(first, command);
+      let shared = commonCall(first, command);
+      // A helper calls its callback itself, but the request is the function that passes it.
+      if (other.call !== acquire.call && contains(acquire.call, other.call))
+        while (shared?.fn && !contains(shared.fn, acquire.call)) shared = shared.caller;
       const request = shared?.fn;
       if (!request || !contains(request, acquire.call) || !contains(request, other.call)) return [];
       const [toAcquire, toOther] = [callsBelow(shared, first), callsBelow(shared, command)];
       // The interpreter runs a callback of external code once and at once. Two such callbacks may be handlers that run many times.
       const areHandlers =
-        toAcquire.some(({ background }) => background !== shared.background) ||
+        toAcquire.some(({ background }) => background !== shared?.background) ||
         [toAcquire, toOther].every((calls) => calls.some(({ repeat, site }) => repeat && !isWaitedFor(site)));
       return areHandlers ? [] : { request, succeeded: kind === 'delete' || kind === 'extend' };
     });

@@ -9,6 +9,7 @@ import { replyNode } from '../../../semantic/commands.js';
 import { activationOf, chainedCall, isInCleanup, isInvocation } from '../../../semantic/functions.js';
 import { conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
+import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import { readsOf, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import type { JavaScriptUse } from '../uses/index.js';
@@ -207,6 +208,8 @@ function isAssertedBusy(call: CallExpression): boolean {
 function mayPrecedeAcquire(site: Site, acquires: readonly Site[]): boolean {
   const around = ancestorsOf(site.call);
   if (isInCleanup(site.call)) return false;
+  const last = statementsIn(statementOf(site.call)?.parent)?.at(-1);
+  const leavesLoop = last?.type === 'ReturnStatement' || last?.type === 'ThrowStatement';
   return (
     site.use.role === 'compareOwner' ||
     acquires.some(
@@ -214,7 +217,7 @@ function mayPrecedeAcquire(site: Site, acquires: readonly Site[]): boolean {
         !isOneOfBatch(acquire, site) &&
         functionOf(acquire.call) === functionOf(site.call) &&
         (acquire.call.range[0] > site.call.range[0] ||
-          around.some((node) => isLoop(node) && contains(node, acquire.call))),
+          (!leavesLoop && around.some((node) => isLoop(node) && contains(node, acquire.call)))),
     )
   );
 }
