@@ -44,7 +44,7 @@ export function layerRules(
  * @param layers those of {@link layerRules}, and any stronger ones
  * @returns no item if that level is `off`
  */
-export function applyFormerRules<Item extends { finding: Finding }>(
+export function applyFormerRules<Item extends { finding: Pick<Finding, 'messageId' | 'rule' | 'severity'> }>(
   item: Item,
   layers: readonly RuleEntries[],
 ): Item[] {

@@ -28,7 +28,7 @@ import { resolveRule } from '../rules/presets.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { listUnreportedIds } from '../rules/unreported.js';
 import { placeOf } from '../semantic/place.js';
-import { fill, inLanguage, type Text } from '../support/text.js';
+import { fill, type Text } from '../support/text.js';
 import { listAcceptedCode, listAssumptions, listCallerGaps } from '../project/assumptions.js';
 import { sortSightings } from '../project/basis.js';
 import type { RuleEntries } from '../workspace/config.js';
@@ -38,6 +38,7 @@ import { attempt } from '../workspace/errors.js';
 import {
   compareLocations,
   describeLock,
+  findAnchor,
   idOfLock,
   listAnnotationGaps,
   listEngineGaps,
@@ -51,9 +52,10 @@ import { listInputs, pathOfInput } from '../workspace/inputs.js';
 import { defineFact } from '../workspace/text-facts.js';
 import { MAX_FILE_BYTES, type ProjectModel } from '../project/model.js';
 import { LineMap } from '../frontends/parse/lines.js';
-import type { FailureReason, FileSummary, Finding, Gap, SkipReason } from '../project/records.js';
+import type { FailureReason, FileSummary, Gap, SkipReason } from '../project/records.js';
 import { createGap, OUTCOMES, UNKNOWN_SYNTAX } from '../project/texts.js';
 import { applyFormerRules } from './rule-layers.js';
+import { wordResult, type StoredFinding, type StoredResult, type Worded } from './wording.js';
 import { codeOf } from '../frontends/parse/components.js';
 
 export interface SummaryRequest {
@@ -64,15 +66,14 @@ export interface SummaryRequest {
   readonly explicit: boolean;
 }
 
-type Result = Omit<FileSummary, 'dependencies' | 'path'>;
-
-const CLEAN: Result = {
+const CLEAN: StoredResult = {
   outcome: { status: 'analysed' },
   findings: [],
   suppressed: [],
   locks: [],
   gaps: [],
   references: [],
+  anchors: [],
 };
 const MAX_MEGABYTES = String(MAX_FILE_BYTES / 2 ** 20);
 
@@ -97,7 +98,12 @@ export function summarizeFile(request: SummaryRequest, asksCallers = true): File
     isDeepStrictEqual(last.summary.dependencies, dependencies)
   )
     return last.summary;
-  const summary = { path, ...(callerGaps ? addCallerGaps(request, own, callerGaps) : own), dependencies };
+  const worded = wordResult(own);
+  const summary = {
+    path,
+    ...(callerGaps ? addCallerGaps(request, worded, callerGaps) : worded),
+    dependencies,
+  };
   summaries.set(id, { own, callerGaps, summary });
   return summary;
 }
@@ -107,7 +113,7 @@ type CallerGaps = readonly (readonly Gap[])[] | Error;
 /** The last summary of each file, so that an unchanged one is the same object. */
 const summariesOf = once<
   ProjectModel,
-  Map<string, { own: Result; callerGaps: CallerGaps | null; summary: FileSummary }>
+  Map<string, { own: StoredResult; callerGaps: CallerGaps | null; summary: FileSummary }>
 >(() => new Map());
 
 const listGapsAtCallers = ({ model, path }: SummaryRequest): CallerGaps =>
@@ -118,8 +124,8 @@ const listGapsAtCallers = ({ model, path }: SummaryRequest): CallerGaps =>
     }),
   );
 
-function addCallerGaps(request: SummaryRequest, result: Result, gaps: CallerGaps): Result {
-  if (gaps instanceof Error) return failInternally(request, gaps);
+function addCallerGaps(request: SummaryRequest, result: Worded, gaps: CallerGaps): Worded {
+  if (gaps instanceof Error) return wordResult(failInternally(request, gaps));
   const locks = result.locks.map((lock, index) => ({
     ...lock,
     gaps: [...lock.gaps, ...(gaps[index] ?? [])],
@@ -129,12 +135,12 @@ function addCallerGaps(request: SummaryRequest, result: Result, gaps: CallerGaps
 
 const listLocks = (file: OpenFile): FileLock[] => [...file.locks().locks, ...file.locks().undecided];
 
-function failInternally(request: SummaryRequest, { message }: Error): Result {
+function failInternally(request: SummaryRequest, { message }: Error): StoredResult {
   request.model.hasFailed = true;
   return fail(request, 'internal', message);
 }
 
-function analyzeFile(request: SummaryRequest, kind: string): Result {
+function analyzeFile(request: SummaryRequest, kind: string): StoredResult {
   const { model, path } = request;
   const admitted = attempt(() => admit(model, path, kind));
   if (admitted instanceof Error) return failInternally(request, admitted);
@@ -151,7 +157,7 @@ function analyzeFile(request: SummaryRequest, kind: string): Result {
 /** How a file is to be analysed, or the result that needs no analysis. Null for a file without a lock, as most are. */
 const admit = defineQuery(
   'admission',
-  (model, path: string, kind: string): Result | 'code' | 'lua' | null => {
+  (model, path: string, kind: string): StoredResult | 'code' | 'lua' | null => {
     const request = { model, path };
     const explicit = kind === 'explicitSummary';
     const { workspace } = model;
@@ -180,7 +186,7 @@ const admit = defineQuery(
 function describeSyntaxError(
   request: Subject,
   { message, lineNumber, mayBeValid }: Error & { lineNumber?: number | null; mayBeValid?: true },
-): Result {
+): StoredResult {
   if (mayBeValid) {
     const message = UNKNOWN_SYNTAX[languageFor(request)];
     return {
@@ -195,7 +201,7 @@ type Subject = Pick<SummaryRequest, 'model' | 'path'>;
 
 const languageFor = ({ model, path }: Subject): keyof Text => model.settingsFor(path).language;
 
-const skip = (request: Subject, reason: SkipReason): Result => ({
+const skip = (request: Subject, reason: SkipReason): StoredResult => ({
   ...CLEAN,
   outcome: { status: 'skipped', reason, message: OUTCOMES[reason][languageFor(request)], line: null },
 });
@@ -205,7 +211,7 @@ const fail = (
   reason: FailureReason,
   detail: string,
   line: number | null = null,
-): Result => ({
+): StoredResult => ({
   ...CLEAN,
   outcome: {
     status: 'failed',
@@ -215,7 +221,7 @@ const fail = (
   },
 });
 
-function analyzeLua(request: SummaryRequest, text: string): Result {
+function analyzeLua(request: SummaryRequest, text: string): StoredResult {
   const parsed = luaLanguage.parse({ body: text });
   if (!parsed.ok) return fail(request, 'syntax', parsed.errors[0]?.message ?? '', parsed.errors[0]?.line);
   const reported = runRules(request, text, parsed.ast.comments, (rule) =>
@@ -224,7 +230,7 @@ function analyzeLua(request: SummaryRequest, text: string): Result {
   return { ...CLEAN, findings: reported.flatMap(({ finding, isDisabled }) => (isDisabled ? [] : finding)) };
 }
 
-function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
+function analyzeCode(request: SummaryRequest, file: OpenFile): StoredResult {
   const reported = listReports(request, file);
   if (reported.length > 0) request.model.withFindings.add(file.path);
   const withheld = groupBy(
@@ -251,7 +257,7 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
       refutations,
     };
   });
-  const select = (isDisabled: boolean): Finding[] =>
+  const select = (isDisabled: boolean): StoredFinding[] =>
     reported
       .filter((each) => each.isDisabled === isDisabled && meetsConfidence(each.report, file))
       .map((each) => attachLock(file, each));
@@ -267,6 +273,10 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
     findings: select(false),
     suppressed: select(true),
     locks,
+    anchors: listLocks(file).flatMap((lock) => {
+      const place = findAnchor(lock);
+      return place ? { id: idOfLock(file, lock), root: file.root, place } : [];
+    }),
     references: [...new Set(locks.flatMap(({ keyPattern }) => keyPattern ?? []))].map((pattern) => [
       pattern,
       findReferences(request.model, file.path, pattern),
@@ -279,7 +289,7 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): Result {
 const isAdvice = ({ finding, lock }: Report): boolean =>
   !!finding && lock?.confidence === 'confirmed' && isTokenAdvice(finding.defect, finding.keyState);
 
-function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Finding {
+function attachLock(file: OpenFile, { report, finding }: Reported<Report>): StoredFinding {
   const lock = report.lock ?? file.locks().at(report.node);
   const within = placeOf(report.node).names[0] ?? null;
   const cause = locateCause(report);
@@ -305,7 +315,7 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Find
 
 interface Reported<Kind extends Message> {
   readonly report: Kind;
-  readonly finding: Finding;
+  readonly finding: StoredFinding;
   /** True if a comment disables the finding. */
   readonly isDisabled: boolean;
 }
@@ -336,22 +346,6 @@ export function listUnreported({ model, path, rules }: SummaryRequest): Set<stri
   return listUnreportedIds((rule) => !isOff(rule));
 }
 
-/** The first clause of a message, and the rest. Punctuation inside backticks belongs to code. */
-const CLAUSES = /^((?:`[^`]*`|[^`])*?)(?:[:.] |\.$|[：。])(.*)$/s;
-
-/** The template is split, not the message, because the user's code may hold any punctuation. */
-function wordMessage(
-  template: string,
-  data: Readonly<Record<string, string>>,
-): Pick<Finding, 'harm' | 'headline' | 'message'> {
-  const [, headline = template, harm = ''] = CLAUSES.exec(template) ?? [];
-  return {
-    message: fill(template, data),
-    headline: fill(headline, data),
-    harm: fill(harm, data).replace(/^[a-z]/, (letter) => letter.toUpperCase()),
-  };
-}
-
 function runRules<Kind extends Message>(
   request: SummaryRequest,
   text: string,
@@ -375,7 +369,8 @@ function runRules<Kind extends Message>(
         rule: RULE_PREFIX + rule.name,
         messageId: report.messageId,
         severity,
-        ...wordMessage(rule.messages[report.messageId]?.[language] ?? '', inLanguage(report.data, language)),
+        language,
+        data: report.data,
         keyPattern: null,
         within: null,
         lockId: null,

@@ -24,7 +24,6 @@ import { findFile, locate } from '../semantic/sources.js';
 import type { Confidence, Gap, Location, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
 import { listWritten } from './written.js';
-import { quoteLine } from './edits/move.js';
 
 export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
   keyNamesOf({ ...command, effects: [effect] }).pattern;
@@ -80,14 +79,19 @@ export function listAnnotationGaps(file: OpenFile): Gap[] {
 const firstCall = ({ acquire, releases, renewals, reads }: FileLock) =>
   acquire ?? releases[0] ?? renewals[0] ?? reads[0];
 
-/** A key without a literal part is identified by its release, which several acquires may share. */
-export function idOfLock({ path, root }: OpenFile, lock: FileLock): string {
-  const pattern = firstCall(lock)?.pattern ?? null;
-  if (pattern !== null) return pattern;
-  const call = (lock.releases[0] ?? firstCall(lock))?.call;
-  const place = call ? `${quoteLine(call)}:${call.loc.start.column + 1}` : '0:1';
-  return `${relative(root, path).replaceAll(sep, '/')}:${place}`;
+/** A key without a literal part is identified by its release, which several acquires may share. Null for any other key. */
+export function findAnchor(lock: FileLock): Location | null {
+  const first = firstCall(lock);
+  return first?.pattern === null ? locate((lock.releases[0] ?? first).call) : null;
 }
+
+export const idOfAnchor = (
+  root: string,
+  { path, line, column }: Pick<Location, 'column' | 'line' | 'path'>,
+): string => `${relative(root, path).replaceAll(sep, '/')}:${line}:${column}`;
+
+export const idOfLock = ({ path, root }: OpenFile, lock: FileLock): string =>
+  firstCall(lock)?.pattern ?? idOfAnchor(root, findAnchor(lock) ?? { path, line: 0, column: 1 });
 
 export const describeLock = (file: OpenFile, lock: FileLock): LockFragment =>
   mergeFragments({

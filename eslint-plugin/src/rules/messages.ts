@@ -7,9 +7,8 @@ import { callersOf } from '../semantic/references.js';
 import { findFile, importsReach } from '../semantic/sources.js';
 import { evaluateString, keyPatternOf } from '../semantic/strings.js';
 import { functionOf, unwrap } from '../semantic/ast.js';
-import type { Text, TextData } from '../support/text.js';
+import type { LineOfFile, Phrase, Text, TextData } from '../support/text.js';
 import type { Node, SourceCode } from '../support/types.js';
-import { quoteLine } from '../project/edits/move.js';
 
 const MAX_QUOTE_LENGTH = 60;
 const MAX_NAMED_PATTERNS = 2;
@@ -72,22 +71,33 @@ const listPatterns = (commands: FileLock['commands']): string[] => [
   ),
 ];
 
-export const lineOf = (node: Node): string => String(quoteLine(node));
+export const lineOf = (node: Node): LineOfFile => ({
+  path: findFile(node)?.path ?? '',
+  line: node.loc.start.line,
+});
+
+export const onLine = (line: LineOfFile): Phrase => ({
+  en: 'on line {{line}}',
+  zh: '第 {{line}} 行',
+  data: { line },
+});
 
 const basenameOf = (path: string): string => path.replace(/.*[\\/]/, '');
 
 /** The line of a node, with its file's name unless that is the reported file. */
-export function describeSite(node: Node, reported: SourceCode): Text {
-  const file = findFile(node);
-  if (!file || file.sourceCode.ast === reported.ast)
-    return { en: `on line ${lineOf(node)}`, zh: `第 ${lineOf(node)} 行` };
-  const place = quote(`${basenameOf(file.path)}:${lineOf(node)}`);
-  return { en: `in ${place}`, zh: ` ${place} 处` };
+export function describeSite(node: Node, reported: SourceCode): Phrase {
+  const [file, line] = [findFile(node), lineOf(node)];
+  if (!file || file.sourceCode.ast === reported.ast) return onLine(line);
+  return {
+    en: 'in `{{name}}:{{line}}`',
+    zh: ' `{{name}}:{{line}}` 处',
+    data: { name: basenameOf(file.path), line },
+  };
 }
 
 /** Where a lock is released or acquired. */
-const describePlace = (lockCall: LockCall | null | undefined, { elsewhere }: FileLock): Text | null => {
-  if (lockCall) return { en: `on line ${lineOf(lockCall.call)}`, zh: `第 ${lineOf(lockCall.call)} 行` };
+const describePlace = (lockCall: LockCall | null | undefined, { elsewhere }: FileLock): Phrase | null => {
+  if (lockCall) return onLine(lineOf(lockCall.call));
   const name = elsewhere === null ? undefined : basenameOf(elsewhere);
   return name === undefined ? null : { en: `in ${quote(name)}`, zh: ` ${quote(name)} 中` };
 };
@@ -112,7 +122,7 @@ export const describeRelease = (lock: FileLock): TextData => {
   return {
     line: acquire ? lineOf(acquire.call) : '',
     lock: place
-      ? { en: `the lock acquired ${place.en}`, zh: `${place.zh}那把锁` }
+      ? { en: 'the lock acquired {{place}}', zh: '{{place}}那把锁', data: { place } }
       : { en: 'the lock', zh: '这把锁' },
   };
 };

@@ -1,6 +1,6 @@
 import { basename } from '../workspace/files.js';
 import { defineRule } from './define-rule.js';
-import { describeRelease } from './messages.js';
+import { describeRelease, onLine } from './messages.js';
 import { orderingProblems } from './ordering.js';
 
 export default defineRule<
@@ -42,9 +42,7 @@ export default defineRule<
     if (!language && options.checkSecondRelease) orderingProblems(locks, 'releasedTwice').forEach(report);
     for (const { data, ...problem } of orderingProblems(locks, 'releaseByNonHolder')) {
       const file = problem.lock.elsewhere && basename(problem.lock.elsewhere);
-      const holder = file
-        ? { en: `in ${file}`, zh: `在 ${file} 中` }
-        : { en: `on line ${data.acquire}`, zh: `第 ${data.acquire} 行` };
+      const holder = file ? { en: `in ${file}`, zh: `在 ${file} 中` } : onLine(data.acquire);
       report({ ...problem, data: { ...data, holder } });
     }
     for (const { defect, reportedCall, lock, finding } of locks.findingsOf(

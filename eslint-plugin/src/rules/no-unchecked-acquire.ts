@@ -5,7 +5,7 @@ import type { Node } from '../support/types.js';
 import { defineRule } from './define-rule.js';
 import { lineOf } from './messages.js';
 import type { LockCall } from '../locks/index.js';
-import type { Text } from '../support/text.js';
+import type { Phrase, Text } from '../support/text.js';
 import { orderingProblems } from './ordering.js';
 
 const DEFECTS = [
@@ -105,9 +105,10 @@ function findUnguardedWork(
 }
 
 /** What follows for B when the release of A compares no token. */
-const harmOf = ({ call }: LockCall): Text => ({
-  en: `, and its release on line ${lineOf(call)} deletes B's lock`,
-  zh: `，还会在第 ${lineOf(call)} 行释放时删掉 B 的锁`,
+const harmOf = ({ call }: LockCall): Phrase => ({
+  en: ", and its release on line {{line}} deletes B's lock",
+  zh: '，还会在第 {{line}} 行释放时删掉 B 的锁',
+  data: { line: lineOf(call) },
 });
 
 /** Why a test of the reply is the same with and without the lock. */

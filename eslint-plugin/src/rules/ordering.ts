@@ -2,6 +2,7 @@
 import type { Defect, Finding } from 'lockproof-engine';
 import type { FileLock, Locks } from '../locks/index.js';
 import { lineOf } from './messages.js';
+import type { LineOfFile } from '../support/text.js';
 import type { Node } from '../support/types.js';
 
 interface OrderingProblem<D extends Defect> {
@@ -10,7 +11,7 @@ interface OrderingProblem<D extends Defect> {
   readonly lock: FileLock;
   readonly finding: Finding;
   /** Line numbers; `line` is that of the release. */
-  readonly data: Record<'acquire' | 'line' | 'counterpart', string>;
+  readonly data: Record<'acquire' | 'line' | 'counterpart', LineOfFile>;
 }
 
 export const orderingProblems = <D extends Defect>(
@@ -25,8 +26,8 @@ export const orderingProblems = <D extends Defect>(
     data: linesOf(finding),
   }));
 
-function linesOf({ details, site }: Finding): Record<'acquire' | 'line' | 'counterpart', string> {
-  const line = (node: Node | null | undefined): string => lineOf(node ?? site);
+function linesOf({ details, site }: Finding): Record<'acquire' | 'line' | 'counterpart', LineOfFile> {
+  const line = (node: Node | null | undefined): LineOfFile => lineOf(node ?? site);
   return {
     acquire: line(details?.acquire),
     line: line(details?.release),

@@ -6,13 +6,30 @@ export interface Text {
 
 export type Texts<Id extends string> = Readonly<Record<Id, Text>>;
 
-/** Values for placeholders: code as it is, or words that exist in both languages. */
-export type TextData = Readonly<Record<string, string | Text>>;
+/** A line that a message names. It stays a place until the message is worded, so that an edit above it can shift it. */
+export interface LineOfFile {
+  readonly path: string;
+  readonly line: number;
+}
+
+/** Words that exist in both languages. With `data`, they have placeholders of their own. */
+export interface Phrase extends Text {
+  readonly data?: TextData;
+}
+
+/** Values for placeholders. A string is code, and is printed as it is. */
+export interface TextData {
+  readonly [name: string]: string | LineOfFile | Phrase;
+}
+
+function wordValue(value: TextData[string], language: keyof Text): string {
+  if (typeof value === 'string') return value;
+  if ('line' in value) return String(value.line);
+  return value.data ? fill(value[language], inLanguage(value.data, language)) : value[language];
+}
 
 export const inLanguage = (data: TextData, language: keyof Text): Record<string, string> =>
-  Object.fromEntries(
-    Object.entries(data).map(([key, value]) => [key, typeof value === 'string' ? value : value[language]]),
-  );
+  Object.fromEntries(Object.entries(data).map(([key, value]) => [key, wordValue(value, language)]));
 
 /** Fills placeholders as ESLint does. */
 export const fill = (text: string, data: Readonly<Record<string, string>>): string =>

@@ -15,7 +15,7 @@ import { LAYOUT, textOf } from '../../workspace/store.js';
 import type { Workspace } from '../../workspace/workspace.js';
 import { align, type Alignment, type Version } from './align.js';
 import { compareAnswers } from './answers.js';
-import { moveResult } from './move.js';
+import { shiftResult } from './move.js';
 import { Shift } from './shift.js';
 
 interface Script {
@@ -89,7 +89,7 @@ export class Edits {
     if (this.pending.size > 0 || since < this.forgottenAt) return null;
     let moved: Moved | null = result;
     for (const { path, shift, revision } of this.shifts)
-      if (moved && revision > since) moved = moveResult(moved, home, path, shift);
+      if (moved && revision > since) moved = shiftResult(moved, home, path, shift);
     return moved;
   }
 
