@@ -42,7 +42,8 @@ const LANGUAGES = [
     planning: /^Planning the fixes/,
     cancelled: /You cancelled it/,
     fixed: 'Fixed: B keeps its lock',
-    left: /^1 lock has no safe fix\. stock\.ts:8 .*\(stock\.ts:18\)/,
+    left: /^1 lock has no safe fix\. stock\.ts:8 .*a repair by hand/,
+    repair: 'Repair by hand: store a new random token',
   },
   {
     locale: 'zh-cn',
@@ -55,7 +56,8 @@ const LANGUAGES = [
     planning: /^正在生成修复/,
     cancelled: /安装已取消/,
     fixed: '已修复：B 的锁不受影响',
-    left: /^有 1 把锁没有安全的修复。stock\.ts:8 .*（stock\.ts:18）/,
+    left: /^有 1 把锁没有安全的修复。stock\.ts:8 .*需要手动修复/,
+    repair: '手动修复：每次加锁都存入新的随机令牌',
   },
 ] as const;
 
@@ -73,6 +75,7 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
     cancelled,
     fixed,
     left,
+    repair,
   }) => {
     const vscode = await ownVscode({ locale });
     // The client and the compiler are installed one folder up, where npm leaves them alone.
@@ -235,7 +238,7 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       });
     });
 
-    it('says what Fix All has left', async () => {
+    it('says what Fix All has left, and shows its repair in the hover', async () => {
       const reader = "export const isBusy = async () => (await redis.get('order:lock:1')) === 'locked';\n";
       outer.write('jobs/stock.ts', wrongLock + reader);
       await workbench.openFile('stock.ts');
@@ -244,6 +247,16 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       await workbench.waitForNotification(left);
       await keepScreen('left');
       await clearNotifications();
+
+      const column = (wrongLock.split('\n')[7] ?? '').indexOf('.set(') + 3;
+      const hover = await workbench.openHover(8, column);
+      await hover.getByText(repair).waitFor();
+      const text = (await hover.innerText()).replaceAll('\u00A0', ' ');
+      expect(text).toContain('const token = randomUUID();');
+      expect(text).toContain('stock.ts:18');
+      expect(await hover.getByRole('link', { name: fix, exact: true }).count()).toBe(0);
+      await keepScreen('repair');
+      await workbench.page.keyboard.press('Escape');
     });
 
     it('shows a mistake in the configuration', async () => {

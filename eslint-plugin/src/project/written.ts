@@ -15,17 +15,17 @@ const VALUE_SLOT = '\0';
 
 /** The text of a node, without the indentation of its statement. Null for a long one, and for one that a frontend has made up. */
 export function quoteCode(node: Node | null | undefined, slot?: Node): string | null {
-  const source = node && findFile(node)?.sourceCode.text;
-  if (!source || node.range[0] === node.range[1]) return null;
-  const [start, end] = node.range;
+  // The whole text of a file would make the result depend on all of its functions.
+  const source = node && findFile(node)?.sourceCode.getText(node);
+  if (!source) return null;
+  const [start] = node.range;
   const text = slot
-    ? source.slice(start, slot.range[0]) + VALUE_SLOT + source.slice(slot.range[1], end)
-    : source.slice(start, end);
-  const indent = /^[ \t]*/.exec(source.slice(source.lastIndexOf('\n', start) + 1, start))?.[0] ?? '';
-  const lines = text
-    .split(/\r?\n/)
-    .map((line) => (line.startsWith(indent) ? line.slice(indent.length) : line));
-  return lines.length > MAX_QUOTED_LINES ? null : lines.join('\n');
+    ? source.slice(0, slot.range[0] - start) + VALUE_SLOT + source.slice(slot.range[1] - start)
+    : source;
+  const [first = '', ...rest] = text.split(/\r?\n/);
+  if (rest.length >= MAX_QUOTED_LINES) return null;
+  const indent = Math.min(...rest.map((line) => line.search(/\S|$/)));
+  return [first, ...rest.map((line) => line.slice(indent))].join('\n');
 }
 
 /** The acquires, renewals and releases among some commands, each once. */
@@ -66,10 +66,16 @@ export function describeWritten({ command, effect }: TracedCommand): WrittenComm
     isCompared: comparesToken(command),
     isScript: effect.range !== null,
     isAwaited,
-    isDeferred: !!findFile(call)?.sourceCode.text.endsWith('defer ', call.range[0]),
+    isDeferred: isDeferred(call),
     isDropped: (isAwaited ? call.parent : call).parent?.type === 'ExpressionStatement',
     hasCallback: !!last && call.arguments.length > 1 && (isFunction(last) || isCallback(last)),
   };
+}
+
+/** The Go frontend has lowered the keyword away. */
+function isDeferred(call: Node): boolean {
+  const file = findFile(call);
+  return !!file?.traits.language && file.sourceCode.text.endsWith('defer ', call.range[0]);
 }
 
 function nameCall(call: Node): WrittenCommand['wrapperCall'] {
@@ -92,7 +98,10 @@ function findWords(call: Node, { name }: Command): WrittenCommand['words'] {
     .flatMap((argument) => (argument.type === 'ArrayExpression' ? argument.elements.slice(0, 1) : argument))
     .find((argument) => stringValue(argument)?.toLowerCase() === name);
   if (!word) return null;
-  const before = file.sourceCode.text.slice(call.range[0], word.range[0]).replaceAll(/\s+/g, ' ');
+  const before = file.sourceCode
+    .getText(call)
+    .slice(0, word.range[0] - call.range[0])
+    .replaceAll(/\s+/g, ' ');
   if (word.parent !== call) return { before, between: ', ', after: '])' };
   const hasList = call.arguments.at(-1)?.type === 'ArrayExpression';
   return hasList ? { before, between: ', [', after: '])' } : { before, between: ', ', after: ')' };

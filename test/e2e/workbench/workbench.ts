@@ -38,7 +38,7 @@ export class Workbench {
   /** Opens the hover at a 1-based place, and waits for Lockproof's links in it. */
   async openHover(line: number, column: number): Promise<Locator> {
     await this.goTo(line, column);
-    const link = this.page.locator('a[data-href^="command:lockproof.fixFinding"]');
+    const link = this.page.locator('a[data-href^="command:lockproof."]');
     const hover = this.page.locator('.monaco-hover:visible', { has: link });
     // A hover closes if the mouse rests elsewhere on the editor, as it does after a click.
     await poll('the hover', async () => {

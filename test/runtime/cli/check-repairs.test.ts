@@ -1,5 +1,5 @@
 /** The repairs that `check` prints: following one gives a lock that passes, and that holds its race on a real Redis. */
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Command, Redis } from 'ioredis';
@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { ownRedis } from '../../support/redis.js';
 import { until } from '../../support/until.js';
 import { check, checkJson, type CheckJson } from './lockproof.js';
-import { project } from './project.js';
+import { project, WRONG } from './project.js';
 import { CASES, DEVVIT, KEY, type App, type RepairCase, type Scenario } from './repair-cases.js';
 
 const { server, redis } = await ownRedis();
@@ -199,4 +199,130 @@ describe.each(CASES)('$name', (repairCase) => {
     expect(await race('before.js', beforeRepair(code))).toBe(false);
     expect(await race('after.js', repaired), repaired).toBe(true);
   });
+});
+
+const OTHER_LANGUAGES = {
+  'locks.py': `import redis
+client = redis.Redis()
+def run(work):
+    «|$1»
+    if not «client.set("job:lock", "1", nx=True, ex=30)|$2»:
+        return
+    try:
+        work()
+    finally:
+        «client.delete("job:lock")|$3»
+`,
+  'locks.go': `package locks
+import ("context"; "log"; "time"; "github.com/redis/go-redis/v9")
+«|HEADER»
+func Run(ctx context.Context, rdb *redis.Client, work func()) {
+\t«|$1»
+\tif !«rdb.SetNX(ctx, "job:lock", "1", 30*time.Second)|$2».Val() { return }
+\t«defer rdb.Del(context.Background(), "job:lock")|$3»
+\twork()
+}
+`,
+  'Locks.java': `import redis.clients.jedis.Jedis;
+import redis.clients.jedis.params.SetParams;
+class Locks {
+  «|HEADER»
+  void run(Jedis jedis, Runnable work) {
+    «|$1»
+    if («jedis.set("job:lock", "1", SetParams.setParams().nx().ex(30))|$2» == null) return;
+    try {
+      work.run();
+    } finally {
+      «jedis.del("job:lock");|$3»
+    }
+  }
+}
+`,
+};
+
+test.each(Object.entries(OTHER_LANGUAGES))(
+  '%s passes after the repair in its own language',
+  async (name, code) => {
+    const cwd = project([], { ...NO_FIXES, [name]: beforeRepair(code) });
+    const steps = (await checkJson(cwd)).findings[0]?.repair?.steps ?? [];
+    expect(steps).toHaveLength(3);
+    const [imports = '', , script = ''] = steps.map(({ header }) => header);
+    const margin = name.endsWith('.py') ? ' '.repeat(8) : '';
+    const body = follow(
+      code,
+      steps.map((step) => ({ ...step, header: '', code: step.code.replaceAll('\n', `\n${margin}`) })),
+    ).trimStart();
+    const text = body.includes('HEADER') ? body.replace('HEADER', () => script) : `${script}\n${body}`;
+    writeFileSync(
+      join(cwd, name),
+      text.replace(/^import /m, () => `${imports}\nimport `),
+    );
+    expect(await checkJson(cwd), text).toMatchObject({ code: 0, locks: [{ verdict: 'pass' }] });
+  },
+);
+
+test('the agent format has the steps once, and SARIF and JSON have the summary', async () => {
+  const cwd = project([], { ...NO_FIXES, 'a.js': WRONG });
+  const summary = 'Repair by hand: store a new random token at each acquire';
+  const { stdout } = await check(cwd, '--format', 'agent', '--sarif', 'out.sarif');
+  expect(stdout.match(new RegExp(`^a\\.js:\\d+:\\d+ .* → ${summary}`, 'gm'))).toHaveLength(2);
+  expect(stdout.match(/const token = randomUUID\(\);/g)).toHaveLength(1);
+  expect(readFileSync(join(cwd, 'out.sarif'), 'utf8')).toContain(`deletes B's lock here. ${summary}`);
+  const [finding] = (await checkJson(cwd, '--lang', 'zh-CN')).findings;
+  expect(finding?.byHand?.advice).toMatch(/^手动修复：每次加锁都存入新的随机令牌/);
+  expect(finding?.byHand?.reason).toContain('`fixes` 设置为 `none`');
+});
+
+test("the user's code stays as it is written, even if it looks like a placeholder", async () => {
+  const key = "'{{owner}}:$&:lock'";
+  const cwd = project([], { ...NO_FIXES, 'a.js': WRONG.replaceAll(/(?<=set\(|del\()key/g, () => key) });
+  expect((await check(cwd)).stdout).toContain(`await redis.eval(RELEASE_LOCK, 1, ${key}, token);`);
+});
+
+test('the frame marks the work that follows the last refusal', async () => {
+  const code = CASES.find(({ name }) => name === 'work after the last retry')?.code ?? '';
+  const { stdout } = await check(project([], { 'a.js': beforeRepair(code) }));
+  expect(stdout).toMatch(/\| return work\(\);\n +\| +\^{6} runs after a refusal\n/);
+});
+
+test.each([
+  ['export:running', true],
+  ['export:lock', false],
+])('the comment for a key that is no lock is named for %s: %s', async (key, isNamed) => {
+  const code = `import { Redis } from 'ioredis';
+const redis = new Redis();
+export async function run(work) {
+  if (await redis.get('${key}')) return;
+  await redis.set('${key}', '1', 'EX', 30);
+  try { await work(); } finally { await redis.del('${key}'); }
+}`;
+  const { stdout } = await check(project([], { ...NO_FIXES, 'a.js': code }));
+  expect(stdout).toContain('Repair by hand');
+  expect(stdout.includes('// lockproof: not-a-lock')).toBe(isNamed);
+});
+
+test('--fix names the locks that it has fixed, and those that are left', async () => {
+  const withKey = (key: string): string => WRONG.replaceAll(/(?<=set\(|del\()key/g, `'${key}'`);
+  const busy = CASES.find(({ name }) => name === 'work after the last retry')?.code ?? '';
+  const cwd = project(['lockproof'], { 'a.js': withKey('order:lock'), 'b.js': beforeRepair(busy) });
+  expect((await check(cwd, '--fix')).stdout).toMatch(
+    /^a\.js:4 {2}fix {2}`order:lock`: .+\nFixed 1 file: a\.js\nStill wrong: `job:lock` \(b\.js:\d+\)$/m,
+  );
+});
+
+test('skipped tests are mentioned only with --locks', async () => {
+  const cwd = project([], { 'a.js': WRONG, 'a.test.js': WRONG });
+  expect((await check(cwd)).stdout).not.toContain('skipped');
+  expect((await check(cwd, '--locks')).stdout).toContain('1 file skipped (a.test.js)');
+});
+
+test('an unknown release script gets only the comment that settles it', async () => {
+  const code = WRONG.replace("'locked'", 'token')
+    .replace('  const ok', '  const token = crypto.randomUUID();\n$&')
+    .replace('await redis.del(key);', 'if (!(await redis.eval(await loadScript(), 1, key, token))) log();')
+    .replaceAll(/(?<=set\(|1, )key/g, "'seat:lock'");
+  const { stdout } = await check(project([], { 'a.js': code }));
+  expect(stdout).toMatch(
+    /^a\.js:5:\d+ {2}undecided {2}seat:lock\n(?:.+\n)+ {2}→ if that script compares the token, write `\/\/ lockproof: lock` above the acquire\n\n/,
+  );
 });

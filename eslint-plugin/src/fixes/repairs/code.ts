@@ -65,7 +65,7 @@ const resultName = ({ role }: Guarded): string => (role === 'release' ? 'release
 const listArguments = ({ role, owner, ttl, newValue }: Guarded): string[] =>
   role === 'release' ? [owner] : [owner, ttl.text, ...(newValue ? [newValue] : [])];
 
-export const indent = (code: string, by = '  '): string[] => code.split('\n').map((line) => by + line);
+const indent = (code: string, by = '  '): string[] => code.split('\n').map((line) => by + line);
 
 export const writeImport = (name: string, from: string, isCommonJs: boolean): string =>
   isCommonJs ? `const { ${name} } = require('${from}');` : `import { ${name} } from '${from}';`;

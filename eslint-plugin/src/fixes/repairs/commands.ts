@@ -78,10 +78,20 @@ interface Plan extends Subject {
 const byPlace = (commands: readonly WrittenCommand[]): WrittenCommand[] =>
   distinct(commands, (command) => [command, command.wrapperCall ?? command].map(idOfLocation).join());
 
+/** A general wrapper has a record of its own, which knows nothing of the lock that calls it. */
+function omitWrappers(commands: readonly WrittenCommand[]): WrittenCommand[] {
+  const wrappers = new Set(
+    commands.flatMap(({ wrapperCall, path, within }) => (wrapperCall ? `${path} ${within}` : [])),
+  );
+  return commands.filter(
+    ({ wrapperCall, path, within }) => wrapperCall ?? !wrappers.has(`${path} ${within}`),
+  );
+}
+
 export function listCommandSteps(subject: Subject): Step[] {
   const { findings, locks, lifetime } = subject;
   const reported = findings.flatMap(({ written }) => written?.command ?? []);
-  const all = byPlace([...reported, ...locks.flatMap(({ written }) => written)]);
+  const all = byPlace(omitWrappers([...reported, ...locks.flatMap(({ written }) => written)]));
   const acquires = all.filter(({ stored }) => stored);
   const stored = acquires[0]?.stored ?? null;
   const named = stored?.text && REFERENCE.test(stored.text) ? stored.text : null;
@@ -117,7 +127,9 @@ function createToken(plan: Plan, later: readonly WrittenCommand[]): Step {
   const isLeader = lifetime === 'leadership';
   const callers = listCallers(acquires, plan);
   const isInHelper =
-    lifetime === 'section' ? later.some((command) => isApart(command, plan)) : callers.length > 0;
+    lifetime === 'section'
+      ? later.some((command) => isApart(command, plan))
+      : hasLockWord(nameOf(acquires[0]));
   return {
     text: sentences(
       isLeader ? STEPS.createId : STEPS.createToken,

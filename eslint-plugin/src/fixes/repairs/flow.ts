@@ -1,7 +1,7 @@
 /** The repairs of the code around a lock's commands: where the work stops, and where the release stands. */
 import type { Finding } from '../../project/records.js';
 import { isScript } from '../../workspace/languages.js';
-import { indent, writeImport } from './code.js';
+import { writeImport } from './code.js';
 import type { Step, Subject } from './step.js';
 
 const WORK = '…';
@@ -44,29 +44,11 @@ export function stopWhenRefused({ findings: [finding] }: Subject): Step[] {
   ];
 }
 
-export function releaseOnEveryExit({ findings, lifetime, writerAt }: Subject): Step[] {
+export function releaseOnEveryExit({ findings, writerAt }: Subject): Step[] {
   const [finding] = findings;
   const writer = writerAt(finding);
   const { acquire, release } = finding.written ?? {};
   const work = `${writer.comment} ${WORK}`;
-  if (lifetime === 'hold')
-    return [
-      {
-        text: {
-          en: 'Put all that follows the acquire at `…`. Do not release in a `finally`: that would end the hold after a success too.',
-          zh: '把加锁之后的全部代码放到 `…` 处。不要在 `finally` 里释放，否则成功之后占位也会结束。',
-        },
-        places: [acquire],
-        code: inJavaScript(finding, release?.text, (call) => [
-          'try {',
-          ...indent(work),
-          '} catch (error) {',
-          ...indent(`await ${call};`),
-          '  throw error;',
-          '}',
-        ]),
-      },
-    ];
   return [
     {
       text: {

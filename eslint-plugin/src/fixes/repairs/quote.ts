@@ -72,10 +72,10 @@ const COMMON_CLIENTS: readonly ClientLibrary[] = ['ioredis', 'node-redis', 'upst
 
 function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undefined): CodeStyle {
   const { path } = file;
-  const { text, ast } = file.facts().sourceCode;
+  const { sourceCode } = file;
   if (file.language)
     return {
-      library: OTHER_CLIENTS.find(([, name]) => text.includes(name))?.[0] ?? null,
+      library: OTHER_CLIENTS.find(([, name]) => sourceCode.text.includes(name))?.[0] ?? null,
       isClient: true,
       hasPromises: true,
       hasScripts: true,
@@ -100,6 +100,7 @@ function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undef
     hasScripts,
     hasRuntime: hasScripts && hasPromises && isRuntimeInProduction(path) && supportsRuntime(file),
     random: isEdge ? 'globalUuid' : mayLackRandomUuid(file) ? 'randomBytes' : 'randomUUID',
-    isCommonJs: !/\.[cm]?tsx?$/.test(path) && !ast.body.some(({ type }) => /^(?:Import|Export)/.test(type)),
+    isCommonJs:
+      !/\.[cm]?tsx?$/.test(path) && !sourceCode.ast.body.some(({ type }) => /^(?:Import|Export)/.test(type)),
   };
 }

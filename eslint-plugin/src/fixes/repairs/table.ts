@@ -65,13 +65,6 @@ const FINALLY = row(
   '在所有退出路径都会经过的一处释放',
   releaseOnEveryExit,
 );
-const ROLL_BACK = row(
-  'rollBackHold',
-  'release the hold when its request fails, and only then',
-  '只在请求失败时释放占位',
-  releaseOnEveryExit,
-);
-const EXITS: Choice = (situation) => (situation.lifetime === 'hold' ? ROLL_BACK : FINALLY)(situation);
 
 const REFUSAL = row(
   'stopWhenRefused',
@@ -172,7 +165,7 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
   handWritten: RENEWAL,
   invertedCheck: REPLY,
   invertedReply: REPLY,
-  leavesLocked: EXITS,
+  leavesLocked: FINALLY,
   lockOrder: row(
     'sameOrder',
     'acquire the two locks in the same order everywhere',
@@ -236,7 +229,7 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     'correct the script at the place that the message names',
     '按提示的位置改正脚本',
   ),
-  throwsLocked: EXITS,
+  throwsLocked: FINALLY,
   timestampTtl: row(
     'durationTtl',
     'pass the duration alone, or send the time with EXAT, PXAT or EXPIREAT',

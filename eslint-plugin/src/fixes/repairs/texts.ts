@@ -76,8 +76,8 @@ export const COMMAND_STEPS = {
   replaceRelease: { en: 'Replace the release.', zh: '替换释放命令。' },
   replaceRenewal: { en: 'Replace the renewal.', zh: '替换续期命令。' },
   guardInWrapper: {
-    en: 'The lock goes through the wrapper `{{wrapper}}`. Give it a copy of that function which also takes a `token`, sends this command and returns the result. Call the copy with `{{owner}}`.',
-    zh: '这把锁经过封装函数 `{{wrapper}}`。请为它复制一份该函数，让副本多接收一个 `token`、发送这条命令并返回结果。调用副本时传入 `{{owner}}`。',
+    en: 'The lock goes through the wrapper `{{wrapper}}`. Give it a copy of that function which also takes a `token` and sends this command. Call the copy with `{{owner}}`.',
+    zh: '这把锁经过封装函数 `{{wrapper}}`。请为它复制一份该函数，让副本多接收一个 `token`，并发送这条命令。调用副本时传入 `{{owner}}`。',
   },
   keepScript: {
     en: "If your script does more, keep it, and put this script's test before its command on the key.",
