@@ -145,11 +145,13 @@ function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChan
   if (!finding) return [];
   const [own] = verifiers.changed;
   if (!own) throw new Obstacle('defectRemains', spanOf(request.node));
-  const judgement = own.judgeFix(finding, { mayRevealToken: !!draft.onlyNarrows });
+  const keepsToken = !!draft.onlyNarrows || draft.title === 'addNx';
+  const judgement = own.judgeFix(finding, { mayRevealToken: keepsToken });
   declineIfRefuted(judgement.refuted);
   if (draft.onlyNarrows)
     return [...findUndecidedRest(request, files, judgement), ...compareBehaviour(file, draft, verifiers)];
-  if (!own.separatesTokens(finding)) verifyCallers(request, verifiers, files, own.reportsToken(finding));
+  if (!keepsToken && !own.separatesTokens(finding))
+    verifyCallers(request, verifiers, files, own.reportsToken(finding));
   return [
     ...findUndecidedRest(request, files, judgement),
     ...verifyOtherLocks(request, draft, verifiers, files),

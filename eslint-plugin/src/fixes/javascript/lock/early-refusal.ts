@@ -74,9 +74,16 @@ function refuseByUses(file: OpenFile, lock: FileLock, reported: Node): null {
 function refuseOverwrite(uses: readonly JavaScriptUse[], reported: Node): void {
   const overwrite = uses.find(({ role }) => role === 'overwrite');
   if (!overwrite) return;
-  // The reported command is the holder's own renewal, and not other code.
+  // The lock's own acquire and the holder's own renewal are not other code.
+  if (!uses.some(mayExclude)) decline('withoutNx', overwrite.call);
   const own = overwrite.command.queued ? 'inPipeline' : 'newValue';
   decline(overwrite.call === reported ? own : 'valueOverwritten', overwrite.call);
+}
+
+/** True for a use that may take the key only while it is free. */
+function mayExclude({ role, command: { op, options } }: JavaScriptUse): boolean {
+  if (op === 'set' || op === 'setex') return options.nx || (role === 'acquire' && options.hidden);
+  return role === 'acquire' || role === 'unknown' || op === 'acquireLease' || op === 'withLock';
 }
 
 /** A fix rewrites a command that it can read as written. It copies a generic wrapper only if its caller reaches no other. */
