@@ -40,7 +40,14 @@ import { matchMove, type TokenSource } from '../move/match.js';
 import { matchRequiredWidening } from '../move/required.js';
 import { writeMove } from '../move/write.js';
 import { followsFromKey, stringRef, TokenPlan } from '../token.js';
-import { findNamesake, findOwnerOfInstance, findOwnerOfRequest, nameOwner, type Owner } from './value.js';
+import {
+  findNamesake,
+  findOwnerOfInstance,
+  findOwnerOfRequest,
+  listRecords,
+  nameOwner,
+  type Owner,
+} from './value.js';
 
 /** How the owner gets to a command. */
 interface Route {
@@ -117,9 +124,8 @@ function isHelperForKey(site: Site): boolean {
     const declared = bindingOf(rootOf(node))?.identifiers[0];
     return !!fn && !!declared && contains(fn, declared) && !inputOf(node) && !isLoopItem({ node });
   };
-  return (
-    fn === activationOf(site.call) && !keyAt(site).some((part) => 'hole' in part && isLookedUp(part.node))
-  );
+  const holes = keyAt(site).flatMap((part) => ('hole' in part ? part.node : []));
+  return fn === activationOf(site.call) && ![...holes, ...listRecords(site)].some(isLookedUp);
 }
 
 /** True for a helper beside the acquire's. The handler of a framework has no caller either, but takes its key from an object. */
@@ -133,8 +139,10 @@ function writeRoute({ lock, command, owners, parameter }: Route, keepsRedisError
   const { use } = command;
   const plan = new TokenPlan();
   const starts = new Map<Site, TokenSource>();
-  for (const [site, { value, isShown }] of owners) {
-    const text = value.type === 'Identifier' ? value.name : textOf(value);
+  for (const [
+    site,
+    { value, isShown, text = value.type === 'Identifier' ? value.name : textOf(value) },
+  ] of owners) {
     const needsString = !!site.inner && isTypeScript(site.inner.call) && !hasType(value, 'string');
     starts.set(site, { kind: 'owner', text: needsString ? `String(${text})` : text });
     if (!isShown) plan.caveats.push({ change: 'ownerAssumed', at: spanOf(value) });

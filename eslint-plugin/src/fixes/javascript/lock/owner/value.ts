@@ -1,5 +1,5 @@
 /** Finds the expression with which a release or renewal can name the owner that the acquire has stored. */
-import { contains, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import {
   evaluateAt,
   isAcquire,
@@ -10,24 +10,26 @@ import {
 } from '../../../../project/description/sites/index.js';
 import { findHoldingInstance, isValueOfInstance } from '../../../../project/description/sites/instance.js';
 import { isInInstanceMethod } from '../../../../project/description/sites/own-object.js';
-import { keyAt } from '../../../../project/description/sites/same-key.js';
+import { isLoopItem, keyAt } from '../../../../project/description/sites/same-key.js';
 import { isSharedState } from '../../../../project/description/sites/shared-state.js';
-import { classOf, functionOf, rootOf, unwrap } from '../../../../semantic/ast.js';
-import { isEmptyValue } from '../../../../semantic/definitions.js';
-import { activationOf } from '../../../../semantic/functions.js';
+import { calledOn, classOf, functionOf, rootOf, unwrap } from '../../../../semantic/ast.js';
+import { isEmptyValue, targetOf } from '../../../../semantic/definitions.js';
+import { activationOf, asParameter, parametersOf } from '../../../../semantic/functions.js';
 import { argumentFor, inputOf } from '../../../../semantic/inputs.js';
 import { isPure } from '../../../../semantic/purity.js';
 import { callersOf } from '../../../../semantic/references.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { identityOf } from '../../../../semantic/strings.js';
 import { mayHaveType } from '../../../../semantic/types.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
+import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
 import { convertedBy, readsClockOrChance } from '../token.js';
 import { takesOver } from '../token/selection.js';
 
 export interface Owner {
   readonly value: Node;
+  /** Set if `value` stands in another function, which has its own name for the record. */
+  readonly text?: string;
   /** False if only a review can show that the acquire has stored this value. */
   readonly isShown: boolean;
 }
@@ -111,23 +113,20 @@ export function findNamesake(site: Site, all: readonly Site[]): Owner | null {
   // The parameter of a helper, such as `value`, says something only about its sibling.
   const spellings = acquires.flatMap(withCallers).flatMap((acquire) => {
     const isForwarded = acquire.helper?.callers.some(storedAt) && fileOf(acquire.call) !== fileOf(call);
-    return (!isForwarded && storedAt(acquire)) || [];
+    return (isForwarded ? null : storedAt(acquire)) ?? [];
   });
   const names = spellings.flatMap((value) => nameOf(value) ?? []);
-  const records = keyAt(site).flatMap(({ node }) =>
-    node.type === 'MemberExpression' ? textOf(unwrap(node.object)) : [],
-  );
+  const field = listRecords(site)
+    .filter((record) => isReadableAt(record, call))
+    .flatMap((record) =>
+      listFields(record, names).map((value) => ({ value, text: `${textOf(record)}.${nameOf(value) ?? ''}` })),
+    )
+    .find(({ value }) => isAlwaysGiven(value) && !isPartOfKey(value, site));
+  if (field && !isPaired(site)) return { ...field, isShown: false };
   const members = nodesIn(activationOf(call)).filter(
     (node) => node.type === 'MemberExpression' && !!bindingOf(rootOf(node)),
   );
   const value = [
-    ...members.filter(
-      (node) =>
-        node.type === 'MemberExpression' &&
-        !node.optional &&
-        names.includes(nameOf(node) ?? '') &&
-        records.includes(textOf(unwrap(node.object))),
-    ),
     ...names.flatMap((name) => variableNamed(call, name)?.identifiers[0] ?? []).filter(functionOf),
     ...members.filter((node) => spellings.some((one) => textOf(one) === textOf(node))),
   ].find((node) => isReadableAt(node, call) && isAlwaysGiven(node) && !isPartOfKey(node, site));
@@ -140,6 +139,49 @@ export function findNamesake(site: Site, all: readonly Site[]): Owner | null {
     );
   if (!pairedSitesOf(site).every(isStored)) return null;
   return { value, isShown: isAlwaysPaired(site) };
+}
+
+/** The objects from which a site takes its key, nearest first: `seat` and `booking` for the `seat.id` of each of `booking.seats`. */
+export function listRecords(site: Site): Node[] {
+  const follow = (expression: Node): Node[] => {
+    const node = unwrap(expression);
+    if (node.type === 'MemberExpression') return [unwrap(node.object), ...follow(node.object)];
+    const list = isLoopItem({ node }) ? findIteratedList(node) : null;
+    return list ? follow(list) : [];
+  };
+  return keyAt(site).flatMap((part) => ('hole' in part ? follow(part.node) : []));
+}
+
+function findIteratedList(item: Node): Node | null {
+  const around = asParameter(item)?.fn.parent ?? bindingOf(item)?.defs[0]?.parent?.parent;
+  if (around?.type === 'CallExpression') return calledOn(around) ?? null;
+  return around?.type === 'ForOfStatement' ? around.right : null;
+}
+
+/** The reads of a record's field with one of these names, also in the functions that are given the record. */
+function listFields(record: Node, names: readonly string[]): Node[] {
+  const readsOfName = (name: Node | undefined): Node[] => {
+    const variable = name && bindingOf(name);
+    return variable && !isReassigned(variable) ? readsOf(variable) : [];
+  };
+  const own = readsOfName(rootOf(record)).flatMap(
+    (read) =>
+      [read, ...ancestorsOf(read)].find(
+        (node) => node.type === record.type && textOf(node) === textOf(record),
+      ) ?? [],
+  );
+  const passed = own.flatMap((read) => {
+    const { parent } = read;
+    const fn = parent?.type === 'CallExpression' ? targetOf(parent.callee) : null;
+    return fn && parent?.type === 'CallExpression'
+      ? readsOfName(parametersOf(fn)[parent.arguments.findIndex((one) => one === read)])
+      : [];
+  });
+  return [...own, ...passed].flatMap(({ parent }) =>
+    parent?.type === 'MemberExpression' && !parent.optional && names.includes(nameOf(parent) ?? '')
+      ? parent
+      : [],
+  );
 }
 
 const isPartOfKey = (value: Node, site: Site): boolean =>
