@@ -162,8 +162,9 @@ function declineOtherReleaser({ use: { value, key }, call }: Site): never {
 /** The callers that have to give the function around a site its token. */
 function listMovingCallers({ roots, search }: Lock, site: Site): readonly Site[] {
   const { fn, callers, escape } = site.helper ?? decline('noRequest', site.call);
-  // A handler that `fn` registers acquires many times for one call of `fn`.
-  if (isAcquire(site) && !isPaired(site) && activationOf(site.call) !== fn) decline('noRequest', site.call);
+  // A handler that `fn` registers acquires many times for one call of `fn`. The timer of a retry acquires once.
+  if (isAcquire(site) && !isPaired(site) && !leadsBack(site) && activationOf(site.call) !== fn)
+    decline('noRequest', site.call);
   // The callers of a function that acquires the lock itself have no token to pass.
   const acquires = roots.filter(isAcquire).flatMap(withCallers);
   if (!isAcquire(site) && !isPaired(site) && acquires.some(({ call }) => activationOf(call) === fn))

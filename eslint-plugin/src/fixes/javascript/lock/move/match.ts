@@ -73,9 +73,18 @@ export function matchMove(
     );
     return only?.kind === 'new' && others.length === 0 && contains(only.scope, helper.fn) ? only : undefined;
   };
+  // A local function that only retries the helper around it reads that helper's token.
+  const findRetried = ({ helper }: Site): Widening | undefined =>
+    [...widenings.values()].find(
+      ({ fn }) =>
+        !!helper?.callers.length &&
+        !helper.escape &&
+        contains(fn.body, helper.fn) &&
+        helper.callers.every(isRecursive),
+    );
   const enter = once((site: Site): TokenSource => {
     const { fn } = site.helper ?? decline('noRequest', site.call);
-    const known = policy.findInput(site) ?? findClosure(site) ?? widenings.get(fn);
+    const known = policy.findInput(site) ?? findClosure(site) ?? widenings.get(fn) ?? findRetried(site);
     if (known) return known;
     const widening = policy.widen(fn, site);
     widenings.set(fn, widening);
@@ -86,7 +95,8 @@ export function matchMove(
     const { inner } = site;
     if (!inner) return void steps.set(site, { site, from, ...policy.matchCommand(site, from) });
     const inside = enter(inner);
-    const isInput = inside.kind === 'existing' || inside.kind === 'widening';
+    const isInput =
+      inside.kind === 'existing' || (inside.kind === 'widening' && inside.fn === inner.helper?.fn);
     steps.set(site, isInput ? matchArgument(site, from, inside) : null);
     if (inside.kind !== 'existing' || policy.entersExisting) carryWithin(inner, inside);
   };

@@ -170,10 +170,8 @@ export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, spansF
     signatures.every((one) => fileOf(one) === fileOf(fn) && parametersOf(one).length === parameters.length);
   const optional = parameters.findIndex(isOptional);
   const endsInCallback =
-    calls.length > 0 &&
-    calls.every(
-      ({ arguments: args }) => args.length === parameters.length && args.slice(-1).some(isFunction),
-    );
+    counts.every((count) => count === parameters.length) &&
+    calls.some((call) => call.arguments.slice(-1).some(isFunction));
   const end = parameters.length - Number(endsInCallback);
   const index = goesLast ? parameters.length : Math.min(optional < 0 ? end : optional, ...counts);
   const short = signatures.find((one) => parametersOf(one).length < index);
