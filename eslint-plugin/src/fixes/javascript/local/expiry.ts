@@ -17,6 +17,7 @@ import {
   readsOfReply,
   splitCondition,
   testsOf,
+  widenTest,
   type Condition,
 } from '../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
@@ -202,8 +203,9 @@ function setWithTtl(
   if (op !== 'setnx' || reply.type !== 'AwaitExpression') return null;
   const set = writeCall(`${operandText(receiver)}.set`, [textOf(key), textOf(value), ...written]);
   const variable = holderOf(reply);
+  const type = variable?.identifiers[0]?.typeAnnotation?.typeAnnotation.type ?? 'TSAnyKeyword';
   const tests =
-    variable && (isReassigned(variable) || variable.identifiers[0]?.typeAnnotation)
+    variable && (isReassigned(variable) || (type !== 'TSAnyKeyword' && type !== 'TSUnknownKeyword'))
       ? [null]
       : readsOfReply(call).map(adaptTest);
   if (tests.every((edits) => edits !== null))
@@ -225,7 +227,20 @@ export function adaptTest(read: Node): DraftEdit[] | null {
   const other = isEquality(read.parent) ? unwrap(otherOperand(read.parent, read)) : null;
   if (other?.type !== 'Literal' || !/^(?:[01]|true|false)$/.test(other.raw)) return null;
   const { parent } = read;
+  const both = parent?.parent;
+  // Code for several clients tests for 1 and for true, which SET no longer tells apart.
+  if (both?.type === 'LogicalExpression' && both.right === parent && repeatsTest(both.left, read))
+    return [replaceRange(both, [withParentheses(both.left)[1], both.range[1]], '')];
   if (other.value || !isEquality(parent) || parent.left !== read || !parent.operator.startsWith('='))
     return [replace(other, other.value ? stringLiteral(read, 'OK') : 'null')];
   return [prepend(parent, '!'), replaceRange(read, [withParentheses(read)[1], parent.range[1]], '')];
 }
+
+const repeatsTest = (earlier: Node, read: Node): boolean =>
+  nodesIn(earlier).some(
+    (other) =>
+      !!bindingOf(other) &&
+      bindingOf(other) === bindingOf(read) &&
+      widenTest(other).node === earlier &&
+      widenTest(other).isPositive === widenTest(read).isPositive,
+  );
