@@ -5,8 +5,9 @@
  *     expect(gate.unlock).toHaveBeenCalledWith(key)           →  (key, expect.any(String))
  *     expect(gate.unlock).not.toHaveBeenCalledWith(key)       →  that assertion, and one with the token
  */
-import { contains, propertyName } from 'lockproof-engine/syntax';
-import { rootOf, stringValue } from '../../../semantic/ast.js';
+import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import { rootOf, stringValue, wrapped } from '../../../semantic/ast.js';
+import { invocationOf } from '../../../semantic/functions.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { constantTextOf, evaluateString } from '../../../semantic/strings.js';
@@ -48,6 +49,7 @@ export function listValueDoubts(
     return listAssertionsOn(suite, call, position).flatMap((assertion) => {
       const expected = expectedArguments(assertion)?.[position];
       if ((expected && acceptsAnyString(expected)) || !runs(use.call, assertion.node)) return [];
+      if (!expected && value && expectsOtherConstant(assertion, value)) return [];
       // An assertion on a value that varies says more than that it is a string.
       const isPlain = expected && constant !== null && constantTextOf(expected) === constant;
       return describe('testExpectsValue', assertion.node, ...(isPlain ? [replace(expected, ANY_TOKEN)] : []));
@@ -61,6 +63,20 @@ export function listValueDoubts(
     ...ofStore.map((call) => describe('testExpectsValue', call, ...acceptStoredToken(suite, call, use))),
   ];
 }
+
+/** The test passes today, so an assertion that expects another constant than the stored one is about another call. */
+function expectsOtherConstant({ node }: StubUse, value: Node): boolean {
+  const textOfConstant = (one: Node): string | null =>
+    one.type === 'Literal' ? String(one.value) : constantTextOf(one);
+  const matcher = ancestorsOf(node)
+    .filter((one) => one.type === 'CallExpression')
+    .find((call) => isCallOf(call, EQUALITY_MATCHERS) && contains(call.callee, node));
+  const [expected] = matcher?.arguments ?? [];
+  const [stored, other] = [textOfConstant(value), expected ? textOfConstant(expected) : null];
+  return stored !== null && other !== null && stored !== other;
+}
+
+const EQUALITY_MATCHERS = ['eq', 'eql', 'equal', 'equals', 'toBe', 'toEqual', 'toStrictEqual'];
 
 /** Empty unless the assertion reads the lock's own key, and the tests never store the old value themselves, as another holder's. */
 function acceptStoredToken(suite: Suite, matcher: CallExpression, { key }: ChangedUse): DraftEdit[] {
@@ -161,5 +177,11 @@ const acceptsAnyString = (node: Node): boolean =>
 /** True for `expect(store.get(key)).toBe('1')` and `assert.equal(await redis.get(key), '1')`. */
 const expectsStored = (call: CallExpression, value: string): boolean =>
   ['expect', 'assert'].includes(propertyName(rootOf(call)) ?? '') &&
-  nodesIn(call).some((node) => isCallOf(resolve(node), ['get'])) &&
+  nodesIn(call).some((node) => isCallOf(resolve(node), ['get']) && !isAskedForField(node)) &&
   call.arguments.some((each) => (each.type === 'Literal' ? each.value : constantTextOf(each)) === value);
+
+/** The reply of Redis has no fields, but the response of `request(app).get(url)` has. */
+const isAskedForField = (value: Node): boolean => {
+  const { parent } = wrapped(value);
+  return parent?.type === 'MemberExpression' && parent.object === wrapped(value) && !invocationOf(parent);
+};
