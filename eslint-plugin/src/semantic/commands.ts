@@ -3,16 +3,17 @@ import { isWrittenAsRaw } from 'lockproof-engine';
 import { NOT_REDIS_NAMES } from 'lockproof-engine/clients';
 import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../support/types.js';
-import { calleeName, objectProperty, parentOf, stringValue, unwrap } from './ast.js';
+import { calledOn, calleeName, functionOf, objectProperty, parentOf, stringValue, unwrap } from './ast.js';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { clientOf } from './clients.js';
 import { NO_OPTIONS, readSetOptions, type SetOptions } from './options.js';
 import { customScript, scriptOf, type ScriptSource, type ScriptTable } from './scripts.js';
 import type { RuntimeOp } from './runtime-calls.js';
-import { resolve } from './values.js';
+import { resolve, soleValueOf } from './values.js';
+import { bindingOf, readsOf } from './variables.js';
 import { wrapperNamed, type Wrapper } from '../workspace/wrappers.js';
 import { FILE } from './reach.js';
-import { textOf } from './sources.js';
+import { nodesIn, sourceOf, textOf } from './sources.js';
 
 type Op =
   | 'set'
@@ -126,7 +127,12 @@ function readCommand(
   scripts: ScriptTable,
   clients: readonly string[],
 ): RedisCommand | null {
-  const { args, callback } = splitCallback(call.arguments);
+  const callback = callbackOf(call);
+  const written = callback ? call.arguments.slice(0, -1) : call.arguments;
+  const start = findStartOfList(written);
+  const isBuiltSet =
+    !!start && opOf(isWrittenAsRaw(called.method) ? (stringValue(start[0]) ?? '') : called.method) === 'set';
+  const args = isBuiltSet ? start : written;
   const raw = isWrittenAsRaw(called.method) ? rawCommand(args) : null;
   const method = raw ? raw.name : called.method;
   const rest = raw ? raw.args : args;
@@ -150,8 +156,10 @@ function readCommand(
   switch (op) {
     case 'set':
     case 'setnx':
-    case 'setex':
-      return readWrite({ ...base, op }, method, rest);
+    case 'setex': {
+      const write = readWrite({ ...base, op }, method, rest);
+      return write && isBuiltSet ? { ...write, options: { ...write.options, hidden: true } } : write;
+    }
     case 'script':
       return custom ? customCall(base, rest, custom) : readScriptCall(base, rest, scripts);
     case 'delex':
@@ -162,6 +170,20 @@ function readCommand(
     default:
       return rest.length > 0 ? { ...base, keys: flatKeys(rest) } : null;
   }
+}
+
+/** For `const args = [key, value]; if (ttl) args.push('EX', ttl); redis.set(...args)`, the words that the list starts with. */
+function findStartOfList([only, another]: readonly Node[]): Node[] | null {
+  const name = only && !another ? unwrap(only.type === 'SpreadElement' ? only.argument : only) : null;
+  const variable = name && bindingOf(name);
+  const list = name && variable && soleValueOf(name);
+  if (list?.type !== 'ArrayExpression' || !variable) return null;
+  const onlyGrows = readsOf(variable).every(
+    (read) => read === name || propertyName(read.parent ?? read) === 'push',
+  );
+  return onlyGrows && list.elements.every((one) => one?.type !== 'SpreadElement')
+    ? present(list.elements)
+    : null;
 }
 
 /** True if the receiver is known not to be a client, and neither the settings nor a lock in its file show it to be one. */
@@ -268,10 +290,13 @@ function flatKeys(args: Node[]): Node[] {
   });
 }
 
-function splitCallback(list: readonly Node[]): { args: Node[]; callback: FunctionNode | null } {
-  const last = list.at(-1);
-  if (last && isFunction(last)) return { args: list.slice(0, -1), callback: last };
-  return { args: [...list], callback: null };
+/** The function that is written as the last argument of a call, also with `.bind(this)`. */
+export function callbackOf({ arguments: args }: CallExpression): FunctionNode | null {
+  const last = args.at(-1);
+  const isBound =
+    last?.type === 'CallExpression' && calleeName(last) === 'bind' && last.arguments.length === 1;
+  const fn = isBound ? calledOn(last) : last;
+  return fn && isFunction(fn) ? fn : null;
 }
 
 function rawCommand(args: readonly Node[]): { name: string; args: Node[] } | null {
@@ -342,6 +367,15 @@ export function batchOf(receiver: Node | null): CallExpression | null {
     node = resolve(callee.object);
   }
   return null;
+}
+
+/** The only call that sends the batch of a queued command. */
+export function execOf({ receiver }: RedisCommand): CallExpression | null {
+  const batch = batchOf(receiver);
+  const [exec = null, another] = (batch ? nodesIn(functionOf(batch) ?? sourceOf(batch).ast) : [])
+    .filter((node) => node.type === 'CallExpression')
+    .filter((call) => calleeName(call) === 'exec' && batchOf(calledOn(call)) === batch);
+  return another ? null : exec;
 }
 
 const isQueued = (receiver: Node | null): boolean => batchOf(receiver) !== null;

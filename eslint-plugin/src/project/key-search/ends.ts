@@ -1,7 +1,8 @@
 /** Follows strings forward, and keeps the places at which they have become a lock's key. */
-import { functionOf } from '../../semantic/ast.js';
+import { isWrittenAsRaw } from 'lockproof-engine';
+import { calleeName, functionOf } from '../../semantic/ast.js';
 import { isDistinctive, isPieceOf, isSameKey } from '../../semantic/key-patterns.js';
-import { spanOf } from '../../semantic/sources.js';
+import { fileOf, spanOf } from '../../semantic/sources.js';
 import { evaluateString, keyPatternOf } from '../../semantic/strings.js';
 import { traceValue, type Flow } from '../../semantic/trace.js';
 import { bindingOf, isAppendedTo } from '../../semantic/variables.js';
@@ -23,6 +24,12 @@ export interface KeyEnds {
 /** True for `job-*-retries` beside `job-*`. */
 export const addsSuffix = (own: string, other: string): boolean =>
   own.endsWith('*') && other.startsWith(own) && /^[-_.]\p{L}/u.test(other.slice(own.length));
+
+/** The project's own `command('DEL', key)` is the command. Its body only sends words, perhaps over HTTP. */
+const endsInRawCommand = ({ node: { parent: call } }: Flow): boolean =>
+  call?.type === 'CallExpression' &&
+  isWrittenAsRaw(calleeName(call) ?? '') &&
+  fileOf(call).facts().commandOf.has(call);
 
 /** @param isPassed true if a caller completes the key to this pattern */
 export function traceKey(
@@ -47,7 +54,7 @@ export function traceKey(
   const isKey = (pattern: string): boolean =>
     patterns.some((own) => isSameKey(own, pattern) && (!addsSuffix(own, pattern) || isPassed(pattern))) ||
     (/\w\W\w/.test(pattern) && patterns.includes(`${pattern}*`));
-  const ends = traceValue(starts, follows).map((flow) => {
+  const ends = traceValue(starts, follows, endsInRawCommand).map((flow) => {
     const own = patternAt(flow);
     const pattern = own === '*' ? patternAt(flow.source) : own;
     // A constant such as `cabin_no` fits the key `cabin*` by chance, unless a command gets it.

@@ -63,8 +63,10 @@ function checkReplyInCallback(names: Names, { call, callback }: RedisCommand, on
   const name = names.declare(callback, 'released');
   const open = source.getFirstToken(callback, ({ value }) => value === '(');
   const isBare = !!error && source.getTokenAfter(error)?.value === '=>';
+  // Beside a declared error, the client may have no type from which to infer that of the reply.
+  const type = error?.typeAnnotation ? ': unknown' : '';
   const parameters = error
-    ? [...(isBare ? [prepend(error, '(')] : []), append(error, `, ${name}${isBare ? ')' : ''}`)]
+    ? [...(isBare ? [prepend(error, '(')] : []), append(error, `, ${name}${type}${isBare ? ')' : ''}`)]
     : [insertAt(callback, open?.range[1] ?? 0, `${names.declare(callback, '_error')}, ${name}`)];
   const { body } = callback;
   const first = body.type === 'BlockStatement' ? body.body[0] : body;

@@ -12,7 +12,7 @@ import { dialectOf, type ClientLibrary, type ScriptForm } from 'lockproof-engine
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, stringValue } from '../../../semantic/ast.js';
 import { clientsOf, libraryOf } from '../../../semantic/clients.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
+import { callbackOf, type RedisCommand } from '../../../semantic/commands.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { invocationOf } from '../../../semantic/functions.js';
 import { DECLARED, DISPATCH, PROJECT } from '../../../semantic/reach.js';
@@ -207,12 +207,13 @@ function findPromisified(call: CallExpression, receiver: Node): Callee | null {
 }
 
 /** The last argument, if it is a function: one that is written in place, or a name that is called elsewhere. */
-export function findCallback({ arguments: args }: CallExpression): Node | null {
+export function findCallback(call: CallExpression): Node | null {
+  const { arguments: args } = call;
   const last = args.length > 1 ? args.at(-1) : undefined;
   const variable = last && bindingOf(last);
   const isCallback =
     !!last &&
-    (isFunction(last) ||
+    (!!callbackOf(call) ||
       valuesOf(last).some(({ node }) => !!node && isFunction(node)) ||
       (!!variable && readsOf(variable).some(invocationOf)));
   return isCallback ? last : null;

@@ -1,37 +1,52 @@
 /** Names the value on which a client-side check has passed, at the command behind that check. */
 import { dialectOf } from 'lockproof-engine/clients';
-import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
+import { contains, isFunction } from 'lockproof-engine/syntax';
 import {
   liftOperand,
   restoresString,
   returnsRawValue,
 } from '../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { calledOn, calleeName, functionOf, isOptionalChain, rootOf, wrapped } from '../../../semantic/ast.js';
+import {
+  calledOn,
+  calleeName,
+  functionOf,
+  functionsAround,
+  isWriteTarget,
+  rootOf,
+  wrapped,
+} from '../../../semantic/ast.js';
 import { argumentOfJson } from '../../../semantic/built-ins.js';
-import { replyNode } from '../../../semantic/commands.js';
+import { callbackOf } from '../../../semantic/commands.js';
 import { isEmptyValue, targetOf } from '../../../semantic/definitions.js';
-import { chainedCall, resultsOf } from '../../../semantic/functions.js';
+import { activationOf, chainedCall, invocationOf, resultsOf } from '../../../semantic/functions.js';
 import { isPure } from '../../../semantic/purity.js';
 import {
-  conditionsOf,
-  holderOf,
   isEquality,
   otherOperand,
   outcomeAt,
-  readsOfReply,
+  testsOf,
+  testsPresence,
   widenTest,
 } from '../../../semantic/reply-uses.js';
 import { isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/statements.js';
-import { hasType, mayHaveType } from '../../../semantic/types.js';
+import { logCallAround } from '../../../semantic/trace.js';
 import { resolve } from '../../../semantic/values.js';
-import { bindingOf, isReassigned, readsOf, variableNamed, writesOf } from '../../../semantic/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
+import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
-import { insertBefore, operandText, replaceRange, withParentheses } from '../text/edits.js';
 import { channelOf } from './channel.js';
+import {
+  findReplyList,
+  isSameAt,
+  listEqualOwners,
+  listReads,
+  listTestedItems,
+  nameValueRead,
+} from './checked-reply.js';
 import { mayConvertText, repliesWithText } from './custom-client.js';
+import { listOtherTargets } from './match/implementations.js';
+import { readFirst } from './read-first.js';
 import { asStored, hasTextValue } from './stored-value.js';
 import { existingRef, isRecord, stringRef, type TokenPlan, type TokenRef } from './token.js';
 
@@ -50,28 +65,67 @@ export interface CheckedValue {
   readonly token: TokenRef;
   /** With `merged`, Redis compares the owner and the GET goes. With any other, the check stays as it is. */
   readonly source: 'merged' | 'owner' | 'parsedReply' | 'reply';
-  /** The call of the helper that sends the GET, if the check has one. */
+  /** The call whose result the check tests, if that is not the GET itself. */
   readonly helperCall?: CallExpression;
 }
 
 /** Best first. Each returns null or declines if it does not apply, and may add the declaration of its value to the plan. */
 export const CHECKED_VALUES: readonly ((check: Check, plan: TokenPlan) => CheckedValue | null)[] = [
   mergeOwner,
+  nameItem,
   nameReply,
   nameOwner,
   nameOwnerOfHelper,
-  readBeforeHelper,
+  serialiseReply,
+  readBeforeCheck,
 ];
 
-function mergeOwner({ use, acquires }: Check): CheckedValue | null {
-  const owner = use.guard?.removable && hasTextValue([use, ...acquires]) ? use.guard.owner : null;
+/** A wrapper may store the value in another form than its caller passes, and another may restore it. The owner is then not the stored text. */
+const mayHideForm = ({ read, acquires }: Check): boolean =>
+  !returnsRawValue(read) && acquires.some(({ value }) => !value);
+
+function mergeOwner(check: Check): CheckedValue | null {
+  const { use, acquires } = check;
+  const owner =
+    use.guard?.removable && hasTextValue([use, ...acquires]) && !mayHideForm(check) ? use.guard.owner : null;
   return owner && { source: 'merged', token: asStored(existingRef(owner, use.call), [use, ...acquires]) };
 }
+
+/**
+ * For a reply in a list.
+ *
+ *     const owners = await redis.mget(keys);
+ *     if (owners[i] === user) batch.del(keys[i]);        if (owners[i] === user) batch.eval(SCRIPT, 1, keys[i], user);
+ */
+function nameItem({ use, read }: Check): CheckedValue | null {
+  const list = findReplyList(read);
+  if (!list) return null;
+  const { call } = use;
+  const { library } = channelOf({ ...read.command, queued: false, keys: [read.key] }, true);
+  if (!isPlainRead(read) || dialectOf(library).converts === 'json' || mayConvertText(call))
+    decline('convertedReply', read.call);
+  const items = listTestedItems(call, list);
+  const owner = listEqualOwners(call, read, items).find(
+    (one) => isSameAt(call, one) && isPure(one) && hasTextValue([{ ...use, value: one }]),
+  );
+  if (owner) return { source: 'owner', token: existingRef(owner, call), helperCall: list.call };
+  const item = items.find((one) => nodesIn(one).every((name) => !bindingOf(name) || isSameAt(call, name)));
+  if (!item) decline('readNotKept', read.call);
+  // The replies of a pipeline have no type.
+  const token =
+    read.command.queued && isTypeScript(call)
+      ? stringRef(`String(${textOf(item)})`)
+      : existingRef(item, call);
+  return { source: 'reply', token: { ...token, isString: true }, helperCall: list.call };
+}
+
+/** False for `getBuffer`, whose bytes need not be text, and for a raw command. */
+const isPlainRead = ({ command }: JavaScriptUse): boolean => /^m?get$/i.test(calleeName(command.call) ?? '');
 
 function nameReply(check: Check, plan: TokenPlan): CheckedValue | null {
   const { use, read, acquires } = check;
   // The analysis can follow a plain owner to its origin, and so tell whether the next holder shares it.
-  if (use.guard?.removable && nameOwner(check)) return null;
+  if (use.guard?.owner && nameOwner(check)) return null;
   if (!repliesWithText(read.command) || !returnsRawValue(read)) decline('convertedReply', read.call);
   const isParsed = dialectOf(channelOf(read.command).library).converts === 'json';
   // Upstash parses the reply and serialises the script's argument, which restores the text of a record.
@@ -87,21 +141,16 @@ function storesRecord({ value }: JavaScriptUse): boolean {
 }
 
 /** For a check that has to stay, and whose reply cannot be passed on. */
-function nameOwner({ use, read, acquires }: Check): CheckedValue | null {
+function nameOwner(check: Check): CheckedValue | null {
+  const { use, read, acquires } = check;
   const { guard, call } = use;
   // A command in a callback, such as that of a transaction, has no guard in its own function.
   const owner = guard?.owner ?? listEqualOwners(call, read).find((one) => isSameAt(call, one));
   const compared = [{ ...use, value: owner ?? null }, ...acquires];
-  if (!owner || !isPure(owner) || !hasTextValue(compared)) return null;
+  if (!owner || !isPure(owner) || !hasTextValue(compared) || mayHideForm(check)) return null;
   if (!guard && acquires.some(({ value }) => value && isRecord(value))) return null;
   const token = asStored(existingRef(owner, call), [use, ...acquires]);
   return restoresString(read, token.parsed ? 'json' : 'text') ? { source: 'owner', token } : null;
-}
-
-/** True if the expression starts with a constant that has the same name at this place. */
-function isSameAt(place: Node, expression: Node): boolean {
-  const variable = bindingOf(rootOf(expression));
-  return !!variable && !isReassigned(variable) && variableNamed(place, variable.name) === variable;
 }
 
 /**
@@ -111,13 +160,24 @@ function isSameAt(place: Node, expression: Node): boolean {
  *     if (await isMine()) await redis.del(KEY);                       if (await isMine()) await releaseLease(redis, KEY, id);
  */
 function nameOwnerOfHelper({ use, read, acquires, calls }: Check): CheckedValue | null {
-  const call = findCallBeside(use.call, calls);
+  const call = findCallBeside(use.call, calls.slice(calls.indexOf(read.call) + 1));
+  const helper = call && targetOf(call.callee);
   const [reply, another] = listReads(read);
   const test = reply?.parent;
-  if (!call || !reply || another || !isEquality(test) || test.operator !== '===') return null;
-  if (!returnsRawValue(read) || !isOnlyResult(test, call) || outcomeAt(use.call, call) !== true) return null;
+  if (!helper || !reply || another || !isEquality(test) || test.operator !== '===') return null;
+  const results = listResults(helper, call);
+  const isOnlyResult =
+    results.includes(test) && results.every((one) => !one || one === test || isEmptyValue(one));
+  const given = callbackOf(call)?.params[1];
+  const flag = given && bindingOf(given);
+  const tests = flag && !isReassigned(flag) ? readsOf(flag).map((one) => widenTest(one)) : testsOf(call);
+  if (!returnsRawValue(read) || !isOnlyResult || outcomeAt(use.call, call, tests) !== true) return null;
   const compared = otherOperand(test, reply);
-  const isOnThis = rootOf(compared).type === 'ThisExpression' && calledOn(call)?.type === 'ThisExpression';
+  const isOnThis =
+    rootOf(compared).type === 'ThisExpression' &&
+    calledOn(call)?.type === 'ThisExpression' &&
+    methodAround(compared) === methodAround(helper.body) &&
+    methodAround(use.call) === methodAround(call);
   const owner = liftOperand(compared, [call]) ?? (isOnThis || isSameAt(use.call, compared) ? compared : null);
   const isText = hasTextValue([{ ...use, value: compared }, ...acquires]);
   return owner && isText && isPure(owner)
@@ -125,156 +185,91 @@ function nameOwnerOfHelper({ use, read, acquires, calls }: Check): CheckedValue 
     : null;
 }
 
-/** True if the helper returns this test, or resolves its promise with it, and otherwise yields only `false` or nothing. */
-function isOnlyResult(test: Node, call: CallExpression): boolean {
-  const helper = targetOf(call.callee);
-  if (!helper || !contains(helper, test)) return false;
+/** The function whose `this` a node sees. */
+const methodAround = (node: Node): FunctionNode | undefined =>
+  functionsAround(node).find((fn) => {
+    const bound = chainedCall(fn);
+    const isBound = !!bound && calleeName(bound) === 'bind' && bound.arguments[0]?.type === 'ThisExpression';
+    return fn.type !== 'ArrowFunctionExpression' && !isBound;
+  });
+
+/** What a helper returns, resolves its promise with, or passes to the callback of this call after the error. */
+function listResults(helper: FunctionNode, call: CallExpression): readonly (Node | undefined)[] {
   const [promise, other] = resultsOf(helper);
   const executor = promise?.type === 'NewExpression' && !other ? promise.arguments[0] : null;
-  const settle = executor && isFunction(executor) && executor.params[0] && bindingOf(executor.params[0]);
-  const results = settle
-    ? readsOf(settle).map(({ parent }) => (parent?.type === 'CallExpression' ? parent.arguments[0] : parent))
+  const [parameter, position] = callbackOf(call)
+    ? [helper.params[call.arguments.length - 1], 1]
+    : [executor && isFunction(executor) ? executor.params[0] : null, 0];
+  const settle = parameter && bindingOf(parameter);
+  return settle
+    ? readsOf(settle).map((one) => (invocationOf(one) ? invocationOf(one)?.arguments[position] : one))
     : resultsOf(helper);
-  return results.includes(test) && results.every((one) => one === test || isEmptyValue(one ?? null));
 }
 
 /**
- * For a helper that parses the value. The text is read first, so a change during the check also keeps the command from acting.
+ * For a wrapper that parses JSON. If `JSON.stringify` has made the stored text, it makes the same text again.
  *
- *                                               const stored = await redis.get(key);
- *     if ((await holderOf(id)) === user)        if ((await holderOf(id)) === user)
- *       await redis.del(key);                     if (stored) await releaseLease(redis, key, stored);
+ *     const hold = await cache.get(key);
+ *     if (hold.user === user) await cache.del(key);        if (hold.user === user) await cache.delIfOwner(key, JSON.stringify(hold));
  */
-function readBeforeHelper({ use, calls }: Check, plan: TokenPlan): CheckedValue | null {
-  const { call, command, key, role, wrappers } = use;
-  const check = findCallBeside(call, calls);
-  const statement = check && statementOf(check);
-  const client = command.receiver;
-  if (!check || !statement?.parent || !client || wrappers.length > 0 || role === 'overwrite') return null;
-  const { library, suitsRuntime } = channelOf(command);
-  const isStable = (node: Node): boolean =>
-    isPure(node) &&
-    !nodesIn(node)
-      .flatMap((name) => bindingOf(name) ?? [])
-      .some(isReassigned);
-  const mayRead =
-    suitsRuntime &&
-    dialectOf(library).converts !== 'json' &&
-    !mayConvertText(call) &&
-    !isOptionalChain(call) &&
-    !mayHaveType(client, 'empty') &&
-    [client, key].every(isStable);
-  const comesFirst =
-    replyNode(check).type === 'AwaitExpression' &&
-    !!statementsIn(statement.parent) &&
-    contains(statement.parent, call) &&
-    mayMoveAhead(check, statement) &&
-    calls.slice(0, calls.indexOf(check)).every(isSentAtOnce);
-  if (!mayRead || !comesFirst) return null;
-  const name = plan.names.declare(statement.parent, 'stored', 'storedLock');
-  plan.edits.push(
-    insertBefore(statement, `const ${name} = await ${operandText(client)}.get(${textOf(key)});`),
+function serialiseReply({ use, read, uses, acquires }: Check, plan: TokenPlan): CheckedValue | null {
+  const isRestored =
+    repliesWithText(read.command) &&
+    restoresString(read, 'json') &&
+    listOtherTargets(read).length === 0 &&
+    acquires.length > 0 &&
+    [...acquires, ...uses.filter(({ command }) => command.value)].every(storesJson) &&
+    listReads(read).every(leavesUnchanged);
+  if (!isRestored || dialectOf(channelOf(read.command).library).converts === 'json') return null;
+  const { text, isNullable } = nameValueRead(plan, use.call, read);
+  // `undefined` has no JSON.
+  const mayBeUndefined =
+    isNullable && nodesIn(activationOf(read.command.call)).some((one) => textOf(one) === 'undefined');
+  return { source: 'reply', token: stringRef(`JSON.stringify(${text}${mayBeUndefined ? ' ?? null' : ''})`) };
+}
+
+/** A wrapper may store a string as it is, and any other value as JSON. */
+function storesJson(use: JavaScriptUse): boolean {
+  const isJson = (value: Node | null): boolean => !!value && !!argumentOfJson(resolve(value), 'stringify');
+  const stored = use.command.value && resolve(use.command.value);
+  return (
+    isJson(stored) ||
+    isJson(use.value) ||
+    (stored?.type === 'ConditionalExpression' &&
+      [stored.consequent, stored.alternate].some(isJson) &&
+      storesRecord(use))
   );
-  return { source: 'reply', token: stringRef(name, true), helperCall: check };
 }
 
-/** False if a helper may first connect its client, or find that there is none. */
-function isSentAtOnce(call: Node): boolean {
-  const fn = functionOf(call);
-  return !!fn && mayMoveAhead(call, fn.body);
+/** True for a read of a record that neither changes it nor hands it to code that could. */
+function leavesUnchanged(read: Node): boolean {
+  const { parent } = wrapped(read);
+  if (parent?.type !== 'MemberExpression')
+    return (
+      testsPresence(read) || isEquality(parent) || parent?.type === 'SpreadElement' || !!logCallAround(read)
+    );
+  const isNested = wrapped(parent).parent?.type === 'MemberExpression';
+  return !isWriteTarget(parent) && !invocationOf(parent) && (!isNested || leavesUnchanged(parent));
 }
 
-/** The call that leads to the GET from the function of the command. */
-const findCallBeside = (command: Node, [, ...callers]: readonly Node[]): CallExpression | undefined =>
-  callers
+function readBeforeCheck(check: Check, plan: TokenPlan): CheckedValue | null {
+  const { use, read, calls } = check;
+  const call = findCallBeside(use.call, calls);
+  // A GET in sight needs no second one, which would also hide from the analysis an owner that two requests share.
+  const isInSight = call === read.call && (returnsRawValue(read) ? !findReplyList(read) : !!nameOwner(check));
+  if (!call || isInSight || !isPlainRead(read)) return null;
+  const token = readFirst(use, call, calls.slice(0, calls.indexOf(call)), plan);
+  return token && { source: 'reply', token, helperCall: call };
+}
+
+/** Of the calls that lead to the GET, that which the command follows in its function, or whose callback sends the command. */
+export const findCallBeside = (command: Node, calls: readonly Node[]): CallExpression | undefined =>
+  calls
     .filter((node) => node.type === 'CallExpression')
-    .find((node) => functionOf(node) === functionOf(command) && node.range[1] <= command.range[0]);
-
-/** The parameter that gets the reply: the second of a Node-style callback, or the first of a `then`. */
-function findReplyParameter({ call, command, wrappers }: JavaScriptUse): Node | undefined {
-  if (command.callback) return wrappers.length === 0 ? command.callback.params[1] : undefined;
-  const then = replyNode(call) === call ? chainedCall(call) : null;
-  const [callback] = then && calleeName(then) === 'then' ? then.arguments : [];
-  return callback && isFunction(callback) ? callback.params[0] : undefined;
-}
-
-function listReads(read: JavaScriptUse): Node[] {
-  const parameter = findReplyParameter(read);
-  const variable = parameter && bindingOf(parameter);
-  return variable ? readsOf(variable).map(wrapped) : readsOfReply(read.call);
-}
-
-/** The reply of the GET at the command. One that is used in place gets a variable first. */
-function nameValueRead(plan: TokenPlan, call: CallExpression, read: JavaScriptUse): TokenRef {
-  const reply = replyNode(read.call);
-  const isNullable =
-    outcomeAt(call, read.call) !== true && !isNarrowedByChain(call, read.call) && !equalsOwner(call, read);
-  const parameter = findReplyParameter(read);
-  const variable = parameter ? bindingOf(parameter) : holderOf(reply);
-  if (variable) {
-    const other = writesOf(variable).find(
-      ({ writeExpr = null }) => writeExpr !== reply && !isEmptyValue(writeExpr),
-    );
-    if (other || variableNamed(call, variable.name) !== variable)
-      decline('readNotKept', other?.identifier ?? read.call);
-    return stringRef(variable.name, isNullable);
-  }
-  const statement = statementOf(reply);
-  if (
-    reply.type !== 'AwaitExpression' ||
-    !statement?.parent ||
-    !contains(statement.parent, call) ||
-    !mayMoveAhead(reply, statement)
-  )
-    decline('readNotKept', read.call);
-  const name = plan.names.declare(statement.parent, 'stored', 'storedLock');
-  plan.edits.push(
-    insertBefore(statement, `const ${name} = ${textOf(reply)};`),
-    replaceRange(reply, withParentheses(reply), name),
-  );
-  return stringRef(name, isNullable);
-}
-
-/** True behind `if (value === owner)`, if the owner is never missing. TypeScript has to know that too. */
-const equalsOwner = (place: Node, read: JavaScriptUse): boolean =>
-  listEqualOwners(place, read).some((owner) =>
-    isTypeScript(owner) ? hasType(owner, 'string') : !mayHaveType(owner, 'empty'),
-  );
-
-/** The expressions that the branches around a place have found equal to the reply of a GET. */
-const listEqualOwners = (place: Node, read: JavaScriptUse): Node[] =>
-  listReads(read).flatMap((reply) => {
-    const test = reply.parent;
-    if (!isEquality(test)) return [];
-    const direct = widenTest(test, test.operator.startsWith('='));
-    const flag = holderOf(direct.node);
-    const tests =
-      flag && !isReassigned(flag) ? readsOf(flag).map((one) => widenTest(one, direct.isPositive)) : [direct];
-    return outcomeAt(place, read.call, tests) === true ? otherOperand(test, reply) : [];
-  });
-
-/** True behind `if (raw?.startsWith(owner))`, which fails for a missing key. */
-function isNarrowedByChain(place: Node, get: CallExpression): boolean {
-  const reads = readsOfReply(get);
-  return [place, ...ancestorsOf(place)]
-    .flatMap(conditionsOf)
-    .some(
-      ([condition, isTrue]) =>
-        isTrue &&
-        condition.type === 'ChainExpression' &&
-        reads.some(
-          ({ parent }) =>
-            parent?.type === 'MemberExpression' &&
-            parent.optional &&
-            contains(condition, parent) &&
-            parent.range[0] === condition.range[0],
-        ),
-    );
-}
-
-/** True if the statement always evaluates the expression, once, and has no effect before that. */
-const mayMoveAhead = (expression: Node, statement: Node): boolean =>
-  [expression, ...ancestorsOf(expression)]
-    .filter((node) => node !== statement && contains(statement, node))
-    .every((node) => conditionsOf(node).length === 0 && !(node.parent && isLoop(node.parent))) &&
-  nodesIn(statement).every((node) => node.range[1] > expression.range[0] || isPure(node));
+    .find((node) => {
+      const callback = callbackOf(node);
+      return (
+        (functionOf(node) === functionOf(command) && node.range[1] <= command.range[0]) ||
+        (!!callback && contains(callback, command))
+      );
+    });

@@ -45,6 +45,7 @@ import { libraryOfFramework } from '../../../semantic/framework-clients.js';
 import { restIndexOf } from '../../../project/key-search/keys.js';
 import { listCustomSettings, isOfOtherClient } from './custom-client.js';
 import { listOtherTargets } from './match/implementations.js';
+import { listDeclaredTypes } from './match/wrapper-family.js';
 import { referencesTo } from '../../../semantic/references.js';
 
 interface IdentifiedClient {
@@ -123,18 +124,22 @@ export function assertDeclaredAsProvided(receiver: Node | null): void {
 }
 
 /** The library that reads the options of this client's SET NX as its file spells them. */
-export function findSpelledLibrary(receiver: Node): ClientLibrary | null {
-  const acquire = fileOf(receiver)
+export const findSpelledLibrary = (receiver: Node): ClientLibrary | null =>
+  libraryOfSpelling(listSets(receiver).find(({ options }) => options.nx)?.options.spelling ?? 'none');
+
+const listSets = (receiver: Node): RedisCommand[] =>
+  fileOf(receiver)
     .facts()
-    .commands.find(
-      (other) =>
-        other.options.nx &&
-        other.op === 'set' &&
-        other.receiver &&
-        textOf(unwrap(other.receiver)) === textOf(unwrap(receiver)),
+    .commands.filter(
+      (one) => one.op === 'set' && one.receiver && textOf(unwrap(one.receiver)) === textOf(unwrap(receiver)),
     );
-  return libraryOfSpelling(acquire?.options.spelling ?? 'none');
-}
+
+/** True for a platform's own store, such as `kv.set(key, { token }, { ttlSec })`. Only Upstash takes objects, and spells its options otherwise. */
+const storesObjects = (receiver: Node): boolean =>
+  listSets(receiver).some(
+    ({ value, options }) =>
+      !!value && resolve(value).type === 'ObjectExpression' && options.spelling !== 'lower',
+  );
 
 /** @param isNodeStyle true if the command answers a callback, as those of an old node-redis do */
 export function traceClient(receiver: Node, call: CallExpression, isNodeStyle = false): IdentifiedClient {
@@ -164,6 +169,7 @@ export function traceClient(receiver: Node, call: CallExpression, isNodeStyle = 
     !!traced || (!!provided && library === provided) || (isInstalled() && !isUnresolvedImport(receiver));
   // A client that gets its commands as words may be hand-written, whatever else is installed.
   if (!traced && isWrittenAsRaw(calleeName(call) ?? '')) decline('otherClient', call);
+  if (!library && storesObjects(receiver)) decline('otherClient', call);
   return isKnown && !valuesOf(receiver).some(isProxy)
     ? { library, certainty: traced ? 'traced' : 'inferred', doubts: [] }
     : { library, certainty: 'guessed', doubts: [{ change: 'unknownClient', at: spanOf(call) }] };
@@ -266,33 +272,42 @@ export function findClientText(use: JavaScriptUse): string | null {
   const { call, command, wrappers } = use;
   const { receiver } = command;
   if (receiver && wrappers.length === 0) return receiver.type === 'Super' ? 'this' : operandText(receiver);
-  const [fn, [key]] = [functionOf(command.call), command.keys];
+  const fn = functionOf(command.call);
+  if (!fn || command.callback || !onlyForwards(fn, command) || !isDropped(call)) return null;
+  // A wrapper for several keys cannot get a copy for one.
+  return findClientBehind(use, (name) => name !== calledOn(call) || fn.params.at(-1)?.type === 'RestElement');
+}
+
+/**
+ * An expression for a wrapper's client at the place of its call. Null if there is none, or if the client gets another key.
+ * @param mayUse decides about each operand of the call that the expression would repeat
+ */
+export function findClientBehind(use: JavaScriptUse, mayUse: (operand: Node) => boolean): string | null {
+  const { call, command, wrappers } = use;
+  const [fn, [key], { receiver }] = [functionOf(command.call), command.keys, command];
   if (
     !receiver ||
     !fn ||
     !(calledOn(command.call) ?? isBoundToPromiseClient(command.call, receiver)) ||
-    wrappers.length > 1 ||
+    wrappers.length !== 1 ||
     isOptionalChain(call) ||
     !key ||
     !(asParameter(key) ?? restIndexOf(key) !== null) ||
     !liftKey(key, wrappers) ||
-    !onlyForwards(fn, command) ||
-    !isDropped(call) ||
     listOtherTargets(use).length > 0
   )
     return null;
   const passed = liftOperand(receiver, wrappers);
-  if (passed) return operandText(passed);
-  const variable = bindingOf(receiver);
+  if (passed) return mayUse(passed) ? operandText(passed) : null;
+  const [variable, service] = [bindingOf(receiver), calledOn(call)];
   const isInScope = variable
     ? variableNamed(call, variable.name) === variable
     : rootOf(receiver).type === 'ThisExpression' &&
-      calledOn(call)?.type === 'ThisExpression' &&
+      service?.type === 'ThisExpression' &&
       classOf(call) === classOf(fn);
   if (isInScope) return textOf(receiver);
-  const service = calledOn(call);
-  // A wrapper for several keys cannot get a copy for one.
-  const accessor = service && fn.params.at(-1)?.type === 'RestElement' ? findAccessor(fn, receiver) : null;
+  const isOfClass = listDeclaredTypes(call).every((type) => type === classOf(fn));
+  const accessor = service && isOfClass && mayUse(service) ? findAccessor(fn, receiver) : null;
   return service && accessor && `${operandText(service)}.${accessor}`;
 }
 

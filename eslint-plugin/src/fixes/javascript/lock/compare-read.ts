@@ -8,59 +8,99 @@
  * no reader, writer or caller is an obstacle. A token that two requests share stays a finding of its own.
  */
 import type { Finding } from 'lockproof-engine';
+import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { functionOf } from '../../../semantic/ast.js';
-import { isErrorHandled } from '../../../semantic/functions.js';
+import { activationOf, isErrorHandled } from '../../../semantic/functions.js';
 import { readsOfReply } from '../../../semantic/reply-uses.js';
-import { textOf } from '../../../semantic/sources.js';
+import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { catchObstacle, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
 import { listCaveats } from './caveats.js';
-import { CHECKED_VALUES, type Check, type CheckedValue } from './checked-value.js';
-import { namesSameKey } from '../../../project/description/uses/generic-wrappers.js';
+import { CHECKED_VALUES, findCallBeside, type Check, type CheckedValue } from './checked-value.js';
+import { liftKey, namesSameKey } from '../../../project/description/uses/generic-wrappers.js';
 import { makeAtomic } from './make-atomic.js';
 import { assertValueFits } from './stored-value.js';
 import { TokenPlan } from './token.js';
-import { findOwnUses, findUses, type JavaScriptUse } from '../../../project/description/uses/index.js';
+import {
+  findOwnUses,
+  findTracedUses,
+  findUses,
+  type JavaScriptUse,
+} from '../../../project/description/uses/index.js';
 import { isParsedAsJson } from '../../../project/description/uses/roles.js';
 import { findConcurrentUpdate } from './match/value-updates.js';
 
-/** Null unless the command is a release or renewal behind this GET. */
+/** Null unless the reported call sends a release or renewal behind this GET. */
 export function findCheck(
   file: OpenFile,
   lock: FileLock,
-  command: Node,
+  reported: Node,
   get: CallExpression,
-  { related }: Finding,
+  finding: Finding,
 ): Check | null {
   const found = catchObstacle(() => findUses(file, lock));
   // Other uses matter only in that an acquire may store bytes, which JSON is not.
-  const uses = !(found instanceof Obstacle)
+  const searched = !(found instanceof Obstacle)
     ? found.uses
     : lock.acquire || readsOfReply(get).some(isParsedAsJson)
       ? findOwnUses(lock)
       : [];
-  const use = uses.find(({ call }) => call === command);
+  const [toRead, toCommand] = [finding.related?.callStack ?? [], listCallsToCommand(finding, reported)];
+  // If another file spells the key and sends all commands, only the run leads to them.
+  const isSearched = searched.some(({ call }) => call === reported || toCommand.includes(call));
+  const uses = isSearched || toCommand.length < 2 ? searched : findTracedUses(lock, lock.commands);
+  const own = uses.find(({ call }) => call === reported) ?? uses.find(({ call }) => toCommand.includes(call));
   const read =
-    use &&
-    (use.guard?.read ??
-      findLastRead(use, uses) ??
+    own &&
+    (own.guard?.read ??
+      findLastRead(own, uses) ??
       uses.find(({ call }) => call === get) ??
-      uses.find(({ call }) => related?.callStack.includes(call)));
-  if (!use || !read || !['overwrite', 'release', 'renew'].includes(use.role) || use.isAtomic) return null;
+      uses.find(({ call }) => toRead.includes(call)));
+  if (!own || !read || !['overwrite', 'release', 'renew'].includes(own.role) || own.isAtomic) return null;
+  const calls = toRead.includes(read.call) ? toRead : [read.command.call, ...read.wrappers];
+  const use = liftToCheck(own, toCommand, calls);
   const acquires = uses.filter(({ role }) => role === 'acquire');
-  // A wrapper may store the value in another form than its caller passes.
-  if (use.wrappers.length > 0 && acquires.some(({ value }) => !value)) return null;
-  return {
-    use,
-    read,
-    uses,
-    acquires,
-    calls: related?.callStack.includes(read.call) ? related.callStack : [],
-  };
+  return { use, read, uses, acquires, calls };
+}
+
+/** The command that follows the finding's GET on its key, then the calls that have led to it. */
+function listCallsToCommand(
+  { related, baselineTrace, faultTrace }: Finding,
+  reported: Node,
+): readonly Node[] {
+  const { commands = [] } =
+    [faultTrace, baselineTrace].find((trace) => related && trace?.commands.includes(related)) ?? {};
+  const sent = commands.find(
+    ({ number, callStack, name, effects }) =>
+      !!related &&
+      number > related.number &&
+      callStack.includes(reported) &&
+      commandSpec(name)?.kind !== 'read' &&
+      effects.some(({ key }) => related.effects.some((read) => read.key.id === key.id)),
+  );
+  return sent?.callStack ?? [];
+}
+
+/**
+ * A helper that only sends the command has no value to compare, because its caller makes the check. It is treated as a wrapper, so
+ * that the caller gets a copy which takes that value.
+ */
+function liftToCheck(use: JavaScriptUse, toCommand: readonly Node[], toRead: readonly Node[]): JavaScriptUse {
+  const call = toCommand.includes(use.call) ? toCommand[toCommand.indexOf(use.call) + 1] : null;
+  const helper = activationOf(use.call);
+  const doesMore = nodesIn(helper).some(
+    (node) => node.type === 'AwaitExpression' && !contains(node, use.call),
+  );
+  const hasCheck = toRead.some((one) => contains(helper, one) || contains(one, helper));
+  if (call?.type !== 'CallExpression' || doesMore || hasCheck) return use;
+  const key = liftKey(use.key, [call]) ?? call.arguments[0] ?? use.key;
+  return findCallBeside(call, toRead)
+    ? { ...use, ...spanOf(call), call, key, wrappers: [...use.wrappers, call] }
+    : use;
 }
 
 /** True if the check parses the value and so has to stay. Passing the token as well would leave its GET without a purpose. */
@@ -96,8 +136,6 @@ function writeCheckFix(
   plan: TokenPlan,
   keepsRedisErrors: boolean,
 ): Draft {
-  // With XX, a missing key stays missing.
-  if (token.isNullable && use.command.options.xx) decline('checkApart', use.call);
   plan.comparesReply = source === 'reply' || source === 'parsedReply';
   const update = plan.comparesReply && findConcurrentUpdate(use, uses);
   if (update) plan.caveats.push({ change: 'holderUpdatesValue', at: update });

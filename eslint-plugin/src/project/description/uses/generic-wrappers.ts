@@ -9,6 +9,7 @@ import { isEmptyValue } from '../../../semantic/definitions.js';
 import {
   activationOf,
   asParameter,
+  invocationOf,
   isErrorHandled,
   resultsOf,
   type Invocation,
@@ -19,15 +20,23 @@ import { fileOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings.js';
 import type { JavaScriptUse } from './index.js';
 import { listKeyParameters } from '../../key-search/keys.js';
-import { findStringArgument, isSkipped, type StringArgument } from '../../../semantic/string-argument.js';
+import {
+  argumentOfSerialiser,
+  findStringArgument,
+  isSkipped,
+  type StringArgument,
+} from '../../../semantic/string-argument.js';
 import { hasType } from '../../../semantic/types.js';
-import { bindingOf } from '../../../semantic/variables.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
 
 type Parameter = Pick<StringArgument, 'index' | 'variable'> & { readonly isRest?: boolean };
 
-/** The function that sends a command, or that passes it on by this call, also from a callback as in `retry(() => super.del(key))`. */
+/**
+ * The function that sends a command, also within a `new Promise` that its callback settles. Or the one that passes it on by this
+ * call, also from a callback as in `retry(() => super.del(key))`.
+ */
 export function wrapperAround(call: Node, command: RedisCommand): FunctionNode | null {
-  const fn = call === command.call ? functionOf(call) : activationOf(call);
+  const fn = call === command.call && !command.callback ? functionOf(call) : activationOf(call);
   return fn && isFunction(fn) ? fn : null;
 }
 
@@ -107,16 +116,28 @@ type ReplyForm = 'json' | 'jsonOrText' | 'other' | 'text';
 
 function formOfReply({ wrappers, command }: JavaScriptUse): ReplyForm {
   if (wrappers.length === 0) return 'text';
-  const fn = wrappers.length === 1 ? functionOf(command.call) : null;
+  const fn = wrappers.length === 1 ? wrapperAround(command.call, command) : null;
   if (!fn) return 'other';
-  const isReply = (node: Node): boolean => listOutcomes(node).every((one) => one === command.call);
-  const results = resultsOf(fn).flatMap((result) => listOutcomes(result));
+  const given = command.callback?.params[1];
+  const isReply = (node: Node): boolean =>
+    listOutcomes(node).every((one) => (given ? bindingOf(one) === bindingOf(given) : one === command.call));
+  const results = resultsOf(fn)
+    .flatMap(listResolved)
+    .flatMap((result) => listOutcomes(result));
   const converted = results.filter((result) => !isReply(result));
   if (converted.length === 0) return 'text';
   if (!converted.map((one) => argumentOfJson(one, 'parse')).every((text) => text && isReply(text)))
     return 'other';
   if (converted.length === results.length) return 'json';
   return converted.every(isErrorHandled) ? 'jsonOrText' : 'other';
+}
+
+/** The values with which a `new Promise` is resolved; any other result by itself. */
+function listResolved(result: Node): Node[] {
+  const made = unwrap(result);
+  const [executor] = made.type === 'NewExpression' ? made.arguments : [];
+  const settle = executor && isFunction(executor) && executor.params[0] && bindingOf(executor.params[0]);
+  return settle ? readsOf(settle).flatMap((read) => invocationOf(read)?.arguments ?? read) : [result];
 }
 
 /** True if a read returns a string as the acquire was given it, where the acquire stores it in this form. */
@@ -160,5 +181,5 @@ export function serialisedOperandOf({
   command: { value },
   wrappers,
 }: Pick<JavaScriptUse, 'command' | 'wrappers'>): Node | null {
-  return value && wrappers.length > 0 ? argumentOfJson(resolve(value), 'stringify') : null;
+  return value && wrappers.length > 0 ? argumentOfSerialiser(resolve(value)) : null;
 }

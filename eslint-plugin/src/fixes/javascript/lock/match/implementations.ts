@@ -6,7 +6,7 @@
  *     del(key) { this.items.delete(key); }                stands in for Redis
  */
 import { contains, functionName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, functionOf } from '../../../../semantic/ast.js';
+import { calledOn, calleeName } from '../../../../semantic/ast.js';
 import { isCollection } from '../../../../semantic/clients.js';
 import { replyNode, type RedisCommand } from '../../../../semantic/commands.js';
 import { isEmptyValue } from '../../../../semantic/definitions.js';
@@ -15,6 +15,7 @@ import { isLogCall } from '../../../../semantic/logging.js';
 import { isPure } from '../../../../semantic/purity.js';
 import { PROJECT } from '../../../../semantic/reach.js';
 import { fileOf, nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
+import { argumentOfSerialiser } from '../../../../semantic/string-argument.js';
 import { targetsOf } from '../../../../semantic/targets.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
@@ -48,7 +49,7 @@ export const listOtherTargets = (use: JavaScriptUse): FunctionNode[] =>
 
 /** Declines for a function that may reach Redis in a way of its own. */
 export function matchImplementation(fn: FunctionNode, use: JavaScriptUse): Implementation {
-  if (fn === functionOf(use.command.call)) return { fn, kind: 'sends', command: use.command };
+  if (fn === wrapperAround(use.command.call, use.command)) return { fn, kind: 'sends', command: use.command };
   const { commands, commandOf } = fileOf(fn).facts();
   const isOwnFunction = (call: CallExpression): boolean => !targetsOf(call).gap;
   const calls = callsIn(fn).filter(
@@ -74,6 +75,7 @@ function isLocal(call: CallExpression): boolean {
     (!!receiver && isCollection(receiver, PROJECT)) ||
     isLogCall(call) ||
     isPure(call) ||
+    !!argumentOfSerialiser(call) ||
     LOCAL_GLOBALS.test(textOf(call.callee))
   );
 }

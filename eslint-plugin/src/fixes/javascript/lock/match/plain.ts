@@ -17,6 +17,7 @@ import { stringRef, type TokenRef } from '../token.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { findCaughtCommand } from './check.js';
 import { matchHeldFlagAt, matchRefusedCallers, type HeldFlag, type RefusedCaller } from './held.js';
+import { matchCallback, type ScriptInPlace } from './in-place.js';
 import { matchLocalHelper, type LocalHelper } from './local-helper.js';
 import { checkImplementations } from './implementations.js';
 import { matchOwnRelease, type OwnRelease } from './own-release.js';
@@ -31,7 +32,7 @@ import { findRepeatedRelease } from './repeated-release.js';
 import { isResultUnread } from './reply.js';
 import { matchSender, type DirectSender } from './sender.js';
 import { matchWrapperFamily, type WrapperFamily } from './wrapper-family.js';
-import type { WrapperCopy } from './wrapper.js';
+import { gainsResult, type WrapperCopy } from './wrapper.js';
 
 export interface LockContext {
   /** Every acquire, release and renewal of the key. */
@@ -54,7 +55,7 @@ type FunctionSender = Pick<DirectSender, 'doubts' | 'requires'> &
     | {
         readonly kind: 'copy';
         readonly family: WrapperFamily;
-        readonly inner: ReadonlyMap<WrapperCopy, PlainCommand>;
+        readonly inner: ReadonlyMap<WrapperCopy, PlainCommand | ScriptInPlace>;
       }
     | { readonly kind: 'own'; readonly release: OwnRelease }
     | { readonly kind: 'local'; readonly helper: LocalHelper }
@@ -86,7 +87,10 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     dependsOnError(context, site) ||
     !onlyGuardsCommand(use) ||
     !(isDropped(call) || (isOnRoute(context, call) && isUnread));
-  const sender = matchWrapperSender(use, site, token) ?? matchClientSender(use, token, context, throws);
+  // Elsewhere, a release can leave a lost lease to the copy of a wrapper, which logs it.
+  const needsOutcome = role === 'renew' || (!guard && !!context.read);
+  const sender =
+    matchWrapperSender(use, site, token, needsOutcome) ?? matchClientSender(use, token, context, throws);
   const held = site ? matchHeldFlagAt(site) : null;
   const placement = matchPlacement(use, {
     site,
@@ -143,20 +147,24 @@ function matchWrapperSender(
   use: JavaScriptUse,
   site: Site | undefined,
   token: TokenRef,
+  needsOutcome: boolean,
 ): FunctionSender | null {
   const requires = token.isNullable ? ['token' as const] : [];
   const release = token.isLease ? null : matchOwnRelease(use);
   if (release && isDropped(use.call)) return { kind: 'own', release, requires, doubts: [] };
   if (use.wrappers.length === 0 || findClientText(use) !== null) return null;
-  const family = matchWrapperFamily(use, site);
-  const inner = new Map(
-    family.senders.map((copy) => [
-      copy,
-      matchPlainCommand(copy.inner, stringRef('token'), { all: [], keepsRedisErrors: true, within: copy }),
-    ]),
-  );
+  const family = matchWrapperFamily(use, site, needsOutcome);
+  const inner = new Map(family.senders.map((copy) => [copy, matchCommandOfCopy(copy)]));
   const doubts = [family, ...inner.values()].flatMap((one) => one.doubts);
   return { kind: 'copy', family, inner, requires, doubts };
+}
+
+function matchCommandOfCopy(copy: WrapperCopy): PlainCommand | ScriptInPlace {
+  const [{ inner }, token] = [copy, stringRef('token')];
+  if (inner.command.callback)
+    return matchCallback(inner, token, true) ?? decline('answersCallback', inner.call);
+  const form = matchPlainCommand(inner, token, { all: [], keepsRedisErrors: true, within: copy });
+  return gainsResult(copy) ? { ...form, place: { kind: 'returned' } } : form;
 }
 
 function matchClientSender(
@@ -179,8 +187,9 @@ function matchClientSender(
 }
 
 function replyOf(sender: PlainCommand['sender']): CallFacts['reply'] {
+  if (sender.kind === 'copy') return sender.family.showsOutcome ? 'count' : 'opaque';
   if (sender.kind === 'own') return sender.release.returnsOutcome ? 'unlogged' : 'opaque';
-  return ({ copy: 'opaque', local: 'count', runtime: 'runtime', script: 'unlogged' } as const)[sender.kind];
+  return ({ local: 'count', runtime: 'runtime', script: 'unlogged' } as const)[sender.kind];
 }
 
 export const dependsOnError = ({ keepsRedisErrors }: LockContext, site: Site | undefined): boolean =>

@@ -62,7 +62,7 @@ export function matchSender(
   if (channel.reply === 'callback') decline('answersCallback', call);
   if (!isPerKey && mayBeList(key)) decline('severalKeys', call);
   const client = command.receiver ? matchClient(use) : '';
-  const newValue = role === 'overwrite' ? matchNewValue(use) : null;
+  const newValue = role === 'overwrite' ? matchNewValue(use, library) : null;
   const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('unreadTtl', call));
   const requires: DirectSender['requires'][number][] = isOptionalChain(call) ? ['client'] : [];
   // The runtime rejects when Redis stalls, where the client would have waited.
@@ -121,9 +121,14 @@ function matchClient(use: JavaScriptUse): DirectSender['client'] {
   return statement && !guard ? { computed: receiver, statement } : decline('computedClient', call);
 }
 
-function matchNewValue({ call, command: { value, options }, wrappers }: JavaScriptUse): Node {
+function matchNewValue(
+  { call, command: { value, options }, wrappers }: JavaScriptUse,
+  library: ClientLibrary | null,
+): Node {
   if (!value || wrappers.length > 0 || options.get || options.hidden) decline('newValue', call);
-  return hasType(value, 'string') ? value : decline('valueType', value);
+  // Such a client turns an argument of EVAL into the same text as one of SET.
+  const isConverted = dialectOf(library).converts === 'text' && !mayHaveType(value, 'object');
+  return hasType(value, 'string') || isConverted ? value : decline('valueType', value);
 }
 
 /** TypeScript lets a GET's reply be compared with a header or an `unknown`, but the runtime takes neither. */

@@ -1,10 +1,10 @@
 /** Finds where a copy of a wrapper can be declared, so that a caller reaches it as it reaches the original. */
-import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
+import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import { calledOn, calleeName, functionOf, stringValue } from '../../../../semantic/ast.js';
 import { declaredTypeOf, ownerOf, supertypesOf, type Signature } from '../../../../semantic/contracts.js';
 import { select, valuesOf } from '../../../../semantic/definitions.js';
-import { invocationOf } from '../../../../semantic/functions.js';
+import { invocationOf, resultsOf } from '../../../../semantic/functions.js';
 import { DISPATCH } from '../../../../semantic/reach.js';
 import { fileOf, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
@@ -29,6 +29,12 @@ export const mayBeRemoved = ({ whole, listings }: WrapperDeclaration): boolean =
 export const hasCopy = ({ whole, name }: WrapperDeclaration, suffix = OWNER_SUFFIX): boolean =>
   nodesIn(whole.parent ?? whole).some(
     (node) => node.type === 'Identifier' && node.name === name.name + suffix && !invocationOf(node.parent),
+  );
+
+export const hasCopyWithResult = ({ whole, name }: WrapperDeclaration): boolean =>
+  nodesIn(whole.parent ?? whole).some(
+    (node) =>
+      isFunction(node) && functionName(node) === name.name + OWNER_SUFFIX && resultsOf(node).length > 0,
   );
 
 function declarationOfMember(member: Node): WrapperDeclaration | null {

@@ -25,6 +25,7 @@ import {
   spanOf,
 } from '../../../../semantic/sources.js';
 import { targetsOf } from '../../../../semantic/targets.js';
+import { hasType } from '../../../../semantic/types.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
@@ -35,9 +36,10 @@ import {
   declarationOfSignature,
   findWrapperDeclaration,
   hasCopy,
+  hasCopyWithResult,
   type WrapperDeclaration,
 } from './wrapper-declaration.js';
-import { matchWrapperCopy, takesToken, type WrapperCopy } from './wrapper.js';
+import { gainsResult, matchWrapperCopy, returnsReply, takesToken, type WrapperCopy } from './wrapper.js';
 
 export interface WrapperFamily {
   /** The module from which a call imports its function by name, for the calls that do. */
@@ -47,6 +49,8 @@ export interface WrapperFamily {
   readonly relatives: readonly Relative[];
   /** The copies that must lose their `override`, because no base class gets one. */
   readonly withoutBase: readonly Node[];
+  /** True if the call has one copy, whose result tells whether the key was changed. */
+  readonly showsOutcome: boolean;
   readonly doubts: readonly Caveat[];
 }
 
@@ -62,7 +66,12 @@ interface Members {
   readonly doubts: readonly Caveat[];
 }
 
-export function matchWrapperFamily(use: JavaScriptUse, site: Site | undefined): WrapperFamily {
+/** @param needsOutcome true if the caller would act on a lost lease */
+export function matchWrapperFamily(
+  use: JavaScriptUse,
+  site: Site | undefined,
+  needsOutcome: boolean,
+): WrapperFamily {
   const { implementations, signatures, doubts } = collectMembers(use);
   const keepsResult = implementations.size + signatures.size > 1;
   const [senders, relatives] = [[] as WrapperCopy[], [] as Relative[]];
@@ -82,19 +91,35 @@ export function matchWrapperFamily(use: JavaScriptUse, site: Site | undefined): 
     relatives.push({ kind: 'declares', fn, declaration: declaration ?? decline('wrapperOutOfReach', call) });
   }
   // The copy for one key takes no list, which a forwarder may pass, and which the type of a property would demand.
-  const needsList = relatives.find(({ kind, fn }) => kind === 'forwards' || fn.type === 'TSFunctionType');
+  const needsList = relatives.find((one) =>
+    one.kind === 'forwards' ? !one.calls.every(passesOneString) : one.fn.type === 'TSFunctionType',
+  );
   if (needsList && senders.some(({ oneKey }) => oneKey)) decline('severalKeys', needsList.fn);
   if (senders.length === 0) decline('sentElsewhere', use.call);
   const members = [...senders, ...relatives].map(({ declaration }) => declaration.whole);
   const isNew = ({ declaration }: Relative | WrapperCopy): boolean => !hasCopy(declaration);
+  // A copy from an earlier fix may have dropped a result that no caller read.
+  const showsOutcome =
+    needsOutcome &&
+    !keepsResult &&
+    senders.every(
+      (copy) =>
+        (returnsReply(copy) || gainsResult(copy)) && (isNew(copy) || hasCopyWithResult(copy.declaration)),
+    );
   return {
     sources,
-    senders: senders.filter(isNew),
+    showsOutcome,
+    senders: senders
+      .filter(isNew)
+      .map((copy) => (showsOutcome && returnsReply(copy) ? { ...copy, keepsResult: true } : copy)),
     relatives: relatives.filter(isNew),
     withoutBase: members.filter((member) => overridesNothing(member, members)),
     doubts: [...(relatives.some(isNew) ? doubts : []), ...senders.flatMap((copy) => copy.doubts)],
   };
 }
+
+const passesOneString = ({ arguments: [key, another] }: CallExpression): boolean =>
+  !!key && !another && key.type !== 'SpreadElement' && hasType(key, 'string');
 
 function collectMembers(use: JavaScriptUse): Members {
   const [functions, signatures] = [

@@ -1,15 +1,17 @@
 /** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that function which compares the token. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../../semantic/ast.js';
-import type { RedisCommand } from '../../../../semantic/commands.js';
+import { isOptionalChain } from '../../../../semantic/ast.js';
+import { replyNode, type RedisCommand } from '../../../../semantic/commands.js';
 import type { Signature } from '../../../../semantic/contracts.js';
+import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
 import { fileOf, isTypeScript, nodesIn, spanOf } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
 import { formOf, isSkipped, type StringArgument } from '../../../../semantic/string-argument.js';
 import { hasType, mayHaveType } from '../../../../semantic/types.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { mayBeList, suitsRuntime } from '../command-operands.js';
-import { keyParameterOf } from '../../../../project/description/uses/generic-wrappers.js';
+import { keyParameterOf, wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
 import { hasSameKey } from '../../../../project/description/sites/same-key.js';
 import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
@@ -30,7 +32,7 @@ export interface WrapperCopy {
 
 export function matchWrapperCopy(use: JavaScriptUse, site: Site | undefined): WrapperCopy {
   const { call, command } = use;
-  const fn = functionOf(command.call);
+  const fn = wrapperAround(command.call, command);
   const [key] = command.keys;
   if (!fn || !key || !mayCopy(fn, use, keyParameterOf(key))) decline('wrapperDoesMore', call);
   const oneKey = matchListParameter(use, key, site);
@@ -42,6 +44,23 @@ export function matchWrapperCopy(use: JavaScriptUse, site: Site | undefined): Wr
   );
   const doubts: Caveat[] = fallback ? [{ change: 'uncheckedChange', at: spanOf(fallback) }] : [];
   return { fn, declaration, doubts, inner, oneKey };
+}
+
+/** True for a wrapper whose only result is the reply of its command. */
+export const returnsReply = ({ fn, inner: { call } }: WrapperCopy): boolean =>
+  resultsOf(fn).length === 1 && resultsOf(fn)[0] === replyNode(call) && !isErrorHandled(call);
+
+/** True for a wrapper that ends with a renewal and returns nothing. Its copy returns the outcome, which the caller has to act on. */
+export function gainsResult({ fn, keepsResult, inner: { call, role } }: WrapperCopy): boolean {
+  const reply = replyNode(call);
+  return (
+    !keepsResult &&
+    role === 'renew' &&
+    reply.type === 'AwaitExpression' &&
+    !isOptionalChain(call) &&
+    statementsIn(fn.body)?.at(-1) === reply.parent &&
+    !nodesIn(fn).some(({ type }) => type === 'ReturnStatement')
+  );
 }
 
 const listOtherCommands = (fn: FunctionNode, command: RedisCommand): RedisCommand[] =>

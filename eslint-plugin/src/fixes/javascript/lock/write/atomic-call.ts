@@ -184,12 +184,13 @@ export function writeScriptCall(script: Script, target: Target): Call {
   return [callee.kind === 'method' ? callee.name : 'eval', ...forms[script.form]];
 }
 
-function declareScript({ ttl, newValue }: Script, { names, use: { call }, token }: Target): string {
+function declareScript({ ttl, newValue }: Script, { names, use: { call, command }, token }: Target): string {
+  // With XX, a missing key stays missing.
   if (newValue)
     return names.script(
       call,
       'UPDATE_LOCK_SCRIPT',
-      ifOwner("'set', KEYS[1], ARGV[3], 'PX', ARGV[2]", token.isNullable),
+      ifOwner("'set', KEYS[1], ARGV[3], 'PX', ARGV[2]", token.isNullable && !command.options.xx),
     );
   return ttl
     ? names.script(call, 'RENEW_LOCK_SCRIPT', ifOwner("'pexpire', KEYS[1], ARGV[2]"))
@@ -205,10 +206,11 @@ const ifOwner = (command: string, mayBeMissing = false): string[] => [
 ];
 
 function writeScriptArguments(
-  { channel: { library }, ttl, newValue }: Script,
+  { channel: { library }, form, ttl, newValue }: Script,
   { use: { call }, token }: Target,
 ): string[] {
-  const { converts } = dialectOf(library);
+  // node-redis 3 has the form of ioredis, and converts arguments as that does.
+  const { converts } = dialectOf(form === 'count' ? 'ioredis' : library);
   const isAccepted = token.isString || converts === 'json' || (converts && !isTypeScript(call));
   const fallback = newValue && token.isNullable ? ` ?? ${stringLiteral(call, '')}` : '';
   const asText = (ms: string): string =>

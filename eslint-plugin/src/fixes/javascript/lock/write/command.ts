@@ -6,16 +6,12 @@ import { newlineOf } from '../../import/text.js';
 import { removeNotesOfRace } from '../../text/comments.js';
 import {
   block,
-  ifStatement,
-  writeCall,
   insertArgument,
   insertIntoList,
   lines,
   prepend,
   replace,
   replaceKeepingComments,
-  replaceRange,
-  stringLiteral,
 } from '../../text/edits.js';
 import type { CommandForm } from '../match/command.js';
 import type { OwnScript } from '../match/own-script.js';
@@ -23,7 +19,8 @@ import type { DirectSender } from '../match/sender.js';
 import type { KeyList, OtherKeys } from '../match/several-keys.js';
 import type { TokenRef } from '../token.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { writeAtomicCall, writeScriptCall, type Target } from './atomic-call.js';
+import { writeAtomicCall, type Target } from './atomic-call.js';
+import { writeInPlace } from './in-place.js';
 import { writeLossWarning } from './loss.js';
 import { mergeOptionalCheck } from './optional-check.js';
 import { writePlainCommand, writeTokenAsValue } from './plain.js';
@@ -48,36 +45,11 @@ export function writeCommand(form: CommandForm, target: Target): DraftEdit[] {
       ];
     }
     case 'callback':
-      return writeWithCallback(form, target);
-    case 'queued': {
-      const [{ method }, [name, ...args]] = [form, writeScriptCall(form.script, target)];
+      return [writeInPlace(form, target)];
+    case 'queued':
       // A check in front of a batch may decide about its other commands too, so it stays.
-      return [
-        ...(use.guard?.owner ? writeTokenAsValue(use, token) : []),
-        replaceRange(method, [method.range[0], use.call.range[1]], writeCall(name, args)),
-      ];
-    }
+      return [...(use.guard?.owner ? writeTokenAsValue(use, token) : []), writeInPlace(form, target)];
   }
-}
-
-function writeWithCallback(
-  { method, last, script, hasCallback }: Extract<CommandForm, { kind: 'callback' }>,
-  target: Target,
-): DraftEdit[] {
-  const { names, token, use } = target;
-  const { call, key } = use;
-  // A check may pass for a missing key, and a client rejects null.
-  const text = token.isNullable ? `${token.text} || ${stringLiteral(call, '')}` : token.text;
-  const [name, ...args] = writeScriptCall(script, { ...target, token: { ...token, text } });
-  if (!hasCallback) {
-    const [flag, action] = script.ttl
-      ? (['renewed', 'renewal'] as const)
-      : (['released', 'release'] as const);
-    const [error, reply] = [names.declare(call, '_error'), names.declare(call, flag)];
-    const warning = ifStatement(call, `!${reply}`, writeLossWarning(call, key, action), 1);
-    args.push(block(`(${error}, ${reply}) =>`, warning));
-  }
-  return [replaceRange(call, [method.range[0], last.range[1]], `${name}(${args.join(', ')}`)];
 }
 
 function writeRelease(sender: DirectSender, target: Target, at: Node): OutcomeContext {

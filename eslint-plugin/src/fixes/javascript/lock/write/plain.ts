@@ -11,6 +11,7 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.j
 import { writeAtomicCall, type AtomicCall, type Target } from './atomic-call.js';
 import { joinCheck, mergeCheck, recordLossInGuard, removeCheckAround } from './check.js';
 import { skipRefusedCallers, writeHeldFlag } from './held.js';
+import { writeInPlace } from './in-place.js';
 import { callLocalHelper } from './local-helper.js';
 import { checkReply, writeLossWarning, writeWorkFailure } from './loss.js';
 import { writeClaims, writeReply, type Rewriting } from './reply.js';
@@ -49,7 +50,8 @@ function writeSender({ sender }: PlainCommand, target: Target): AtomicCall {
   if (sender.kind !== 'copy') return writeAtomicCall(sender, target);
   return callOwnerCheckedCopy(sender.family, target, (copy, within) => {
     const inner = sender.inner.get(copy);
-    return inner ? writePlainCommand(inner, within) : [];
+    if (!inner) return [];
+    return inner.kind === 'plain' ? writePlainCommand(inner, within) : [writeInPlace(inner, within)];
   });
 }
 

@@ -133,7 +133,9 @@ function rewriteWithDeclaration(rewriting: Rewriting, statement: Node, read: Rep
   const isHandled = !!node.parent && handlesLoss(node.parent, isPositive);
   const declared = lines(code, ...(isHandled ? [] : writeLossCheck(rewriting, statement, name)));
   return [
-    contains(statement, read.node) ? prepend(statement, lines(declared, '')) : replace(statement, declared),
+    ...(contains(statement, read.node)
+      ? [prepend(statement, lines(declared, ''))]
+      : replaceKeepingComments([statement], declared)),
     replaceRead(rewriting, read, name),
   ];
 }
