@@ -3,7 +3,7 @@
  * unknown object is an unknown call, unless it is given a sentence.
  */
 import { isLogApi, isLogMethod } from 'lockproof-engine/logging';
-import { contains } from 'lockproof-engine/syntax';
+import { contains, isFunction } from 'lockproof-engine/syntax';
 import type { CallExpression, Node } from '../support/types.js';
 import {
   calledOn,
@@ -18,7 +18,7 @@ import {
 import { qualifiedNameOf } from './built-ins.js';
 import { isCollection } from './clients.js';
 import { replyNode } from './commands.js';
-import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
+import { isEmptyValue, targetOf, valuesOf, type Definition } from './definitions.js';
 import { isInvocation, resultsOf, type Invocation } from './functions.js';
 import { memoize } from './memoize.js';
 import { IMPORTS, PROJECT, WITHOUT_CALLERS } from './reach.js';
@@ -105,7 +105,7 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
     sources.every(
       (one) =>
         (one.kind === 'package' && isLogApi(one.name, method ?? '')) ||
-        ((one.kind === 'package' || one.kind === 'unknown') && writesLogLine(call, method ?? '')),
+        (mayBeLogMethod(one) && writesLogLine(call, method ?? '')),
     )
   )
     return 'log';
@@ -113,9 +113,15 @@ const effectOfCall: (call: Invocation) => Effect = memoize<Invocation, Effect>((
   return injected ? effectOfCode(injected) : 'other';
 }, 'none');
 
+/** Code that cannot be read, or a default beside it that at most logs, as in `logger = silentLogger`. */
+const mayBeLogMethod = ({ kind, node }: Definition): boolean =>
+  kind === 'package' || kind === 'unknown' || (isFunction(node) && effectOfCode(node) !== 'other');
+
 /** For any other package, and for an object that a framework passes in: a method for a log level that gets a message, or an event's name and its fields, and whose result is dropped. */
 const writesLogLine = (call: Invocation, method: string): boolean =>
-  isLogMethod(method) && isWholeAction(call) && (call.arguments.some(isSentence) || namesEvent(call));
+  isLogMethod(method) &&
+  isWholeAction(call) &&
+  (call.arguments.some((one) => isSentence(resolve(one))) || namesEvent(call));
 
 const namesEvent = ({ arguments: args }: Invocation): boolean =>
   args.some((one) => stringValue(one) !== null) && args.some(({ type }) => type === 'ObjectExpression');
