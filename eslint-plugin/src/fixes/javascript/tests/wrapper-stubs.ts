@@ -9,7 +9,8 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { calledOn, calleeName, functionOf } from '../../../semantic/ast.js';
+import { calledOn, calleeName, classOf, functionOf } from '../../../semantic/ast.js';
+import { nameOfType } from '../../../semantic/contracts.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
 import { isTypeScript, nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
@@ -17,7 +18,8 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';
 import { findClientText } from '../lock/client.js';
 import { matchOwnRelease } from '../lock/match/own-release.js';
-import { block, insertAfter, stringLiteral } from '../text/edits.js';
+import { listDeclaredTypes } from '../lock/match/wrapper-family.js';
+import { block, insertAfter, lines, stringLiteral } from '../text/edits.js';
 import type { ChangedUse } from './change.js';
 import { callsIn, isCallOf } from './frameworks.js';
 import { addMember, addMethod, typeWith } from './new-members.js';
@@ -31,6 +33,7 @@ import {
   type Member,
 } from './stubs.js';
 import type { Suite } from './suite.js';
+import { isUsedByApplication } from './test-files.js';
 
 /** Null if the suite runs the wrapper's own code. Its double of the client then matters instead. */
 export function listWrapperDoubts(
@@ -43,9 +46,10 @@ export function listWrapperDoubts(
   const spies = names.flatMap((name) => listSpies(suite, name));
   const mentions = names.flatMap((name) => nodesNamed(suite, name));
   const [first] = [...spies, ...mentions];
-  if (!first || !runs(call) || (spies.length === 0 && runs(command.call))) return null;
+  const declared = mentions.filter(isMember).filter((member) => implementsTypeOf(member, call));
+  if (!first || !runs(call) || (spies.length + declared.length === 0 && runs(command.call))) return null;
   const replacement = findReplacement(use);
-  const members = runs(command.call) ? [] : selectStubs(mentions.filter(isMember), use);
+  const members = runs(command.call) ? declared : selectStubs(mentions.filter(isMember), use);
   const stubs: Node[] = members.length > 0 ? members : spies;
   if (replacement === null || stubs.length === 0) return [{ change: 'testExpectsCall', at: spanOf(first) }];
   return stubs.flatMap((stub): Caveat | [] => {
@@ -57,6 +61,12 @@ export function listWrapperDoubts(
       ...(edits && { repair: { change: 'stubUpdated', edits } }),
     };
   });
+}
+
+/** True in a test's class that implements the wrapper's interface. It is no client, even if the test loads the real wrapper too. */
+function implementsTypeOf(member: Member, call: CallExpression): boolean {
+  const names = (classOf(member)?.implements ?? []).map(({ expression }) => propertyName(expression));
+  return names.length > 0 && listDeclaredTypes(call).some((type) => type && names.includes(nameOfType(type)));
 }
 
 /** A repository may have a `remove` too. Stubs that also have another method which the file calls on the wrapper are preferred. */
@@ -85,6 +95,7 @@ function extendStub(member: Member, replacement: string, use: ChangedUse): Draft
   const name = propertyName(member) ?? '';
   const existing = siblingOf(member, replacement);
   if (existing) return callsOwnMethod(existing, name) ? [] : null;
+  if (implementsTypeOf(member, use.call)) return forwardToMember(member, replacement, use);
   const parameters = parametersOf(use);
   const body = [`return (await this.${name}(${parameters.join(', ')})) ?? true;`];
   if (calledOn(use.call))
@@ -100,6 +111,18 @@ function extendStub(member: Member, replacement: string, use: ChangedUse): Draft
   const self = isTyped ? `(this as unknown as ${typeWith(member, [name])}).${name}` : `this.${name}`;
   const forward = `return async (${list}) => (await ${self}(${parameters.join(', ')})) ?? true;`;
   return addMember(member, block(`get ${replacement}()`, forward));
+}
+
+/** The interface declares the new method with the result of the old one, so the double's own signature fits it too. */
+function forwardToMember(member: Member, replacement: string, { call }: ChangedUse): DraftEdit[] | null {
+  if (member.type !== 'MethodDefinition' || isUsedByApplication(member)) return null;
+  const { params, returnType } = member.value;
+  const names = params.flatMap((one) => (one.type === 'Identifier' ? one.name : []));
+  if (names.length < params.length || names.length > call.arguments.length) return null;
+  const head = `${replacement}(${params.map(textOf).join(', ')})${returnType ? textOf(returnType) : ''}`;
+  return [
+    insertAfter(member, lines('', block(head, `return this.${textOf(member.key)}(${names.join(', ')});`))),
+  ];
 }
 
 /** For `vi.spyOn(cache, 'del')` on the real wrapper: a second spy that calls the first. */
