@@ -222,7 +222,9 @@ export class FixVerifier {
           deletes.some((other) => other.call === call && acquired.has(other.pattern)),
       );
       const after = (others.length > 0 ? this.replay(trace)?.commands : null) ?? [];
-      const blind = after.filter((one) => !comparesToken(one) && one.callStack.some(this.fixed.isBesideEdit));
+      // A call that the fix leaves alone may still get its DEL from the fallback of a changed helper.
+      const isEdited = (call: Node): boolean => this.fixed.isBesideEdit(call) || this.fixed.isChanged(call);
+      const blind = after.filter((one) => !comparesToken(one) && one.callStack.some(isEdited));
       stillDeleted.push(...blind.flatMap(listDeletedKeys));
       shared.push(...others);
     }
