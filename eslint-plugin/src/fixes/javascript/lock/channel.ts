@@ -12,7 +12,7 @@ import { dialectOf, type ClientLibrary, type ScriptForm } from 'lockproof-engine
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, stringValue } from '../../../semantic/ast.js';
 import { clientsOf, libraryOf } from '../../../semantic/clients.js';
-import { callbackOf, type RedisCommand } from '../../../semantic/commands.js';
+import { batchOf, callbackOf, type RedisCommand } from '../../../semantic/commands.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { invocationOf } from '../../../semantic/functions.js';
 import { DECLARED, DISPATCH, PROJECT } from '../../../semantic/reach.js';
@@ -88,6 +88,13 @@ export function channelOf(command: RedisCommand, isBypassed = false): Channel {
     suitsRuntime: !isOld && !isNodeStyle,
     doubts,
   };
+}
+
+/** The channel of the client behind a command, whether that is queued or names further keys. */
+export function channelOfClient(command: RedisCommand): Channel {
+  const batch = batchOf(command.receiver);
+  const receiver = (batch && calledOn(batch)) ?? command.receiver;
+  return channelOf({ ...command, receiver, queued: false, keys: command.keys.slice(0, 1) }, true);
 }
 
 const methodFor = (form: ArgumentForm | null): Callee => ({

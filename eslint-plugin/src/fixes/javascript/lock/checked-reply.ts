@@ -26,7 +26,7 @@ import { bindingOf, isReassigned, readsOf, variableNamed, writesOf } from '../..
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { insertBefore, replaceRange, withParentheses } from '../text/edits.js';
-import { channelOf } from './channel.js';
+import { channelOfClient } from './channel.js';
 import { stringRef, type TokenPlan, type TokenRef } from './token.js';
 
 /** The parameter that gets the reply: the second of a Node-style callback, or the first of a `then`. */
@@ -143,7 +143,7 @@ export function findReplyList({ call, command, wrappers }: JavaScriptUse): Reply
   if (command.op === 'mget') return { call, path: [null] };
   if (command.queued) {
     const exec = execOf(command);
-    const { batchItem } = dialectOf(channelOf({ ...command, queued: false }).library);
+    const { batchItem } = dialectOf(channelOfClient(command).library);
     return exec && batchItem ? { call: exec, path: batchItem === 'pair' ? [null, '1'] : [null] } : null;
   }
   const { parent } = replyNode(call);

@@ -35,7 +35,7 @@ import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
-import { channelOf } from './channel.js';
+import { channelOf, channelOfClient } from './channel.js';
 import {
   findReplyList,
   isSameAt,
@@ -101,7 +101,7 @@ function nameItem({ use, read }: Check): CheckedValue | null {
   const list = findReplyList(read);
   if (!list) return null;
   const { call } = use;
-  const { library } = channelOf({ ...read.command, queued: false, keys: [read.key] }, true);
+  const { library } = channelOfClient(read.command);
   if (!isPlainRead(read) || dialectOf(library).converts === 'json' || mayConvertText(call))
     decline('convertedReply', read.call);
   const items = listTestedItems(call, list);

@@ -19,7 +19,7 @@ import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variab
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { insertBefore, operandText, stringLiteral } from '../text/edits.js';
-import { channelOf } from './channel.js';
+import { channelOfClient } from './channel.js';
 import { mayMoveAhead } from './checked-reply.js';
 import { findClientBehind } from './client.js';
 import { mayConvertText } from './custom-client.js';
@@ -39,7 +39,7 @@ export function readFirst(
   const { call, command, wrappers } = use;
   const [statement, { receiver }] = [statementOf(check), command];
   if (!statement?.parent || !receiver || command.callback) return null;
-  const { library, suitsRuntime } = channelOf({ ...command, queued: false, keys: [use.key] }, true);
+  const { library, suitsRuntime } = channelOfClient(command);
   const own = wrappers.length === 0 && !command.queued ? findAbove(receiver, statement) : null;
   const client = own
     ? operandText(own)

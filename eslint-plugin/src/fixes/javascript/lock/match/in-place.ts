@@ -7,8 +7,8 @@ import { isDropped } from '../../../../semantic/reply-uses.js';
 import { isTypeScript } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import { catchObstacle, Obstacle, type Caveat } from '../../../plan/draft.js';
-import { channelOf, findCallback } from '../channel.js';
-import { repliesWithBooleans } from '../client.js';
+import { channelOf, channelOfClient, findCallback } from '../channel.js';
+import { hasSpread, repliesWithBooleans } from '../client.js';
 import { mayBeList, ttlOf } from '../command-operands.js';
 import type { TokenRef } from '../token.js';
 import { matchScript, type Script } from './sender.js';
@@ -33,8 +33,14 @@ function findMethodName({ call, wrappers }: JavaScriptUse): Node | null {
 /** @param keepsCheck true if the token is what a check in front of the command has read or compared */
 export function matchQueued(use: JavaScriptUse, token: TokenRef, keepsCheck: boolean): ScriptInPlace | null {
   const { command, role } = use;
-  if (command.keys.length > 1 || (token.isNullable && !keepsCheck)) return null;
-  const channel = channelOf({ ...command, queued: false });
+  if (
+    command.keys.length > 1 ||
+    hasSpread(use.call) ||
+    mayBeList(use.key) ||
+    (token.isNullable && !keepsCheck)
+  )
+    return null;
+  const channel = channelOfClient(command);
   const method = channel.suitsRuntime && dialectOf(channel.library).batchItem && findMethodName(use);
   const exec = execOf(command);
   const keepsReply = (!!exec && isDropped(exec)) || !repliesWithBooleans(command, channel.library);
