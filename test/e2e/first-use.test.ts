@@ -42,7 +42,7 @@ const LANGUAGES = [
     planning: /^Planning the fixes/,
     cancelled: /You cancelled it/,
     fixed: 'Fixed: B keeps its lock',
-    left: /^1 lock has no safe fix\. stock\.ts:8 .*a repair by hand/,
+    left: /^1 lock has no safe fix\. stock\.ts:8 .*\(stock\.ts:18\)/,
     repair: 'Repair by hand: store a new random token',
   },
   {
@@ -56,7 +56,7 @@ const LANGUAGES = [
     planning: /^正在生成修复/,
     cancelled: /安装已取消/,
     fixed: '已修复：B 的锁不受影响',
-    left: /^有 1 把锁没有安全的修复。stock\.ts:8 .*需要手动修复/,
+    left: /^有 1 把锁没有安全的修复。stock\.ts:8 .*（stock\.ts:18）/,
     repair: '手动修复：每次加锁都存入新的随机令牌',
   },
 ] as const;
@@ -253,7 +253,7 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       await hover.getByText(repair).waitFor();
       const text = (await hover.innerText()).replaceAll('\u00A0', ' ');
       expect(text).toContain('const token = randomUUID();');
-      expect(text).toContain('stock.ts:18');
+      expect(text).toContain('stock.ts:15');
       expect(await hover.getByRole('link', { name: fix, exact: true }).count()).toBe(0);
       await keepScreen('repair');
       await workbench.page.keyboard.press('Escape');

@@ -326,3 +326,18 @@ test('an unknown release script gets only the comment that settles it', async ()
     /^a\.js:5:\d+ {2}undecided {2}seat:lock\n(?:.+\n)+ {2}→ if that script compares the token, write `\/\/ lockproof: lock` above the acquire\n\n/,
   );
 });
+
+test('a repair that changes the value names the code that reads it', async () => {
+  const reader = "export const isBusy = async () => (await redis.get('order:lock:1')) === 'locked';\n";
+  const code = WRONG.replaceAll(/(?<=set\(|del\()key/g, '`order:lock:${key}`') + reader;
+  const [finding] = (await checkJson(project([], { 'a.js': code }))).findings;
+  expect(finding?.byHand?.advice).toMatch(/^Repair by hand: store a new .*; other code reads .*\(line 8\)$/);
+});
+
+test('--fix recommends the renewal fix only if a lock has one', async () => {
+  const run = async (files: Record<string, string>): Promise<string> =>
+    (await check(project(['lockproof'], files), '--fix')).stdout;
+  const unrenewed = beforeRepair(CASES.find(({ repair }) => repair === 'renewDuringWork')?.code ?? '');
+  expect(await run({ 'a.js': unrenewed })).toContain('To add renewal, run');
+  expect(await run({ ...NO_FIXES, 'a.js': unrenewed })).not.toContain('renew');
+});

@@ -47,7 +47,12 @@ const DECISIONS: ReadonlySet<string> = new Set<Reason>([
   'yourData',
 ]);
 
-export const leavesDecision = (reason: string | undefined): boolean => DECISIONS.has(reason ?? '');
+/** These keep the stored value, so its readers need no change. */
+const KEEP_VALUE = new Set(['atomicAcquire', 'compareLeaderId', 'compareOwnerId', 'compareToken']);
+
+/** Only a plan searches for all readers of a value, so its reason also names one that the repair would break. */
+export const leavesDecision = (reason: string | undefined, repair?: Repair | null): boolean =>
+  reason === 'ownerRead' ? !KEEP_VALUE.has(repair?.id ?? '') : DECISIONS.has(reason ?? '');
 
 /** For a file without a finding of its own. */
 const ANY_STYLE: CodeStyle = {

@@ -5,6 +5,7 @@ import {
   leavesDecision,
   type Declined,
   type Fix,
+  type Repair,
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
 import type { FixableRace } from '../../protocol/messages.js';
@@ -28,13 +29,18 @@ export async function describeFix(
   const { language } = context.scope;
   const { record } = described;
   if (fix.kind === 'declined') {
-    const decision = leavesDecision(fix.reason) ? wordFor(context, described, fix.message) : null;
-    return explainRepair(context, described, decision, fix.blockedAt);
+    const repair = await findRepair(context, record);
+    const decision = leavesDecision(fix.reason, repair) ? wordFor(context, described, fix.message) : null;
+    return explainRepair(context, described, { repair, reason: decision, blockedAt: fix.blockedAt });
   }
   const legacy = fix.files.find(({ path }) => hasLegacyEncoding(context, path));
   if (legacy) {
     const reason = textsIn(language).otherEncoding(basename(legacy.path));
-    return explainRepair(context, described, reason, { path: legacy.path, line: 1 });
+    return explainRepair(context, described, {
+      repair: await findRepair(context, record),
+      reason,
+      blockedAt: { path: legacy.path, line: 1 },
+    });
   }
   return {
     title: fix.title[language],
@@ -58,16 +64,18 @@ const wordFor = (
 export const listCaveats = (context: Context, described: Described, { changes, notes }: Rewrite): string[] =>
   [...changes, ...notes].map((text) => wordFor(context, described, text));
 
-/** @param reason why there is no fix, if the user can act on that */
-async function explainRepair(
-  context: Context,
+interface Refusal extends Pick<Declined, 'blockedAt'> {
+  readonly repair: Repair | null;
+  /** Why there is no fix, if the user can act on that. */
+  readonly reason: string | null;
+}
+
+function explainRepair(
+  { scope, sources }: Context,
   { record, finding }: Described,
-  reason: string | null,
-  blockedAt: Declined['blockedAt'],
-): Promise<Explanation> {
-  const { scope, sources } = context;
+  { repair, reason, blockedAt }: Refusal,
+): Explanation {
   const texts = textsIn(scope.language);
-  const repair = await findRepair(context, record);
   const title = texts.byHand(toPlainText(repair?.summary ?? ''), reason);
   const steps = [...(repair?.steps ?? []), ...(repair?.unless ? [repair.unless] : [])].map((step) => ({
     ...step,

@@ -8,13 +8,9 @@ import { formatPlaces, paragraph } from './wording.js';
 const STEP_INDENT = '       ';
 
 /** One sentence, without its full stop. The planner's reason follows only if the user has something to decide. */
-export function summarizeRepair(
-  { summary }: Repair,
-  { fix }: ReportedFinding,
-  { model, texts }: Run,
-): string {
-  const isDecision = fix?.kind === 'declined' && model.leavesDecision(fix.id);
-  return texts.check.byHand(summary, isDecision ? fix.reason : null);
+export function summarizeRepair(repair: Repair, { fix }: ReportedFinding, { model, texts }: Run): string {
+  const isDecision = fix?.kind === 'declined' && model.leavesDecision(fix.id, repair);
+  return texts.check.byHand(repair.summary, isDecision ? fix.reason : null);
 }
 
 const describeStep = (step: RepairStep, { texts }: Run): string =>
