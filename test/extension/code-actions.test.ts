@@ -48,6 +48,13 @@ describe('quick fixes', () => {
   const safe = { title: 'Safe', isSafe: true, caveats: [], edits: [edit], raceTest: null };
   const unsafe = { ...safe, title: 'Unsafe', isSafe: false, caveats: ['The TTL changes'] };
 
+  it('move caveats that would not fit the title into a preview', () => {
+    const caveats = ['The work now throws if it loses the lock. '.repeat(4)];
+    const { title, edit: change } = toAction(uri, { ...unsafe, caveats }, client);
+    expect(title).toBe('Unsafe… (review its changes first)');
+    expect(change?.changeAnnotations?.fix?.label).toContain(caveats[0]);
+  });
+
   it('come once each, safe ones first, before the race and the disable comments', () => {
     const byHand = { title: 'By hand', message: '', links: [] };
     const offers = [[byHand], [unsafe], [safe, unsafe]].map((fixes) => ({

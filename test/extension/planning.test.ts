@@ -179,7 +179,7 @@ it.each(['backup.js', 'mutex.js'] as const)('names %s while it does not parse', 
 
 it("says how many locks Fix All has left and why, with the helper's name beside its line", async () => {
   const workspace = createWorkspace(server, { ...JOBS, 'mutex.js': READ_MUTEX });
-  const reason = /because other code .* \(mutex\.js:12\)/;
+  const reason = /(?:because|;) other code .* \(mutex\.js:12\)/;
   const caller = await workspace.open('backup.js');
   expect((await connection.sendRequest(FixRequest.type, at(caller, CALL)))?.title).toMatch(reason);
   expect(await caller.fixAll()).toEqual([]);

@@ -5,9 +5,7 @@
 export type Scenario =
   'commits' | 'excludes' | 'expires' | 'frees' | 'renews' | 'spares' | 'sparesAtOnce' | 'stops';
 
-export interface App {
-  readonly [name: string]: (...args: unknown[]) => Promise<unknown>;
-}
+export type App = Readonly<Record<string, (...args: unknown[]) => Promise<unknown>>>;
 
 export interface RepairCase {
   readonly name: string;
