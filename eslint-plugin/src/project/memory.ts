@@ -18,14 +18,22 @@ const ANALYSIS_OVERHEAD = 500;
 /** A small heap keeps less, so that trees, traces and fix plans fill only a part of it. */
 const HEAP_BYTES = { perCharacter: 400, perStep: 3_000 };
 
+/** Only in a process of our own may a cache grow to hold what one request needs. */
+const limitOf = (capacity: Record<Share, number>, share: Share, bytesPerUnit: number): number =>
+  Math.min(share === 'own' ? Infinity : capacity.guest, readHeapLimit() / bytesPerUnit);
+
 export const createTreeCache = (inputs: Inputs, share: Share): Cache<SourceFile | Error> =>
-  new Cache(inputs, Math.min(TREE_CAPACITY[share], readHeapLimit() / HEAP_BYTES.perCharacter), (file) =>
-    file instanceof Error ? 1 : file.sourceCode.ast.range[1] + TREE_OVERHEAD,
+  new Cache(
+    inputs,
+    TREE_CAPACITY[share],
+    (file) => (file instanceof Error ? 1 : file.sourceCode.ast.range[1] + TREE_OVERHEAD),
+    limitOf(TREE_CAPACITY, share, HEAP_BYTES.perCharacter),
   );
 
 export const createAnalysisCache = (inputs: Inputs, share: Share): Cache<OpenFile> =>
   new Cache<OpenFile>(
     inputs,
-    Math.min(ANALYSIS_CAPACITY[share], readHeapLimit() / HEAP_BYTES.perStep),
+    ANALYSIS_CAPACITY[share],
     () => ANALYSIS_OVERHEAD,
+    limitOf(ANALYSIS_CAPACITY, share, HEAP_BYTES.perStep),
   );

@@ -10,17 +10,28 @@ interface Entry<T> {
   usedAt: number;
 }
 
+/** The capacity that a request gets for its successors, as a multiple of what it has used. */
+const ROOM_PER_REQUEST = 1.5;
+
 export class Cache<T> {
   private readonly entries = new Map<string, Entry<T>>();
   private readonly inputs: Inputs;
-  private readonly capacity: number;
+  private capacity: number;
+  private readonly maxCapacity: number;
   private readonly weigh: (value: T) => number;
   private weight = 0;
   private clock = 0;
+  private trimmedAt = 0;
 
-  constructor(inputs: Inputs, capacity: number, weigh: (value: T) => number = () => 1) {
+  constructor(
+    inputs: Inputs,
+    capacity: number,
+    weigh: (value: T) => number = () => 1,
+    maxCapacity = capacity,
+  ) {
     this.inputs = inputs;
-    this.capacity = capacity;
+    this.capacity = Math.min(capacity, maxCapacity);
+    this.maxCapacity = maxCapacity;
     this.weigh = weigh;
   }
 
@@ -59,6 +70,8 @@ export class Cache<T> {
 
   /** Evicts the least recently used entries, and returns whether it was full. Never called while a request holds nodes. */
   trim(isPinned: (key: string) => boolean = () => false): boolean {
+    if (this.isFull()) this.growForLastRequest();
+    this.trimmedAt = this.clock;
     if (!this.isFull()) return false;
     for (const [key] of [...this.entries].sort(([, a], [, b]) => a.usedAt - b.usedAt)) {
       if (this.weight <= this.capacity * 0.75) break;
@@ -83,6 +96,13 @@ export class Cache<T> {
   clear(): void {
     this.entries.clear();
     this.weight = 0;
+  }
+
+  /** The plan of a helper reads all of its callers, and so does the plan of each caller. Evicting them would repeat that for every file. */
+  private growForLastRequest(): void {
+    let used = 0;
+    for (const { usedAt, weight } of this.entries.values()) if (usedAt > this.trimmedAt) used += weight;
+    this.capacity = Math.max(this.capacity, Math.min(used * ROOM_PER_REQUEST, this.maxCapacity));
   }
 
   private remove(key: string): void {
