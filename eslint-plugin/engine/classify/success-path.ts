@@ -108,7 +108,7 @@ const countAwaited = (work: readonly TraceEvent[]): number =>
 function workOnKeepingPaths(facts: Facts): TraceEvent[][] {
   const { acquire, pattern } = facts.keyState;
   return [...tracesWithKey(facts.traces, pattern), ...replayOtherOutcomes(facts)]
-    .filter((trace) => !endsWithError(trace))
+    .filter((trace) => !endsWithError(trace) && !trace.stopped)
     .flatMap((trace) =>
       trace.server.keyStates
         .filter((kept) => kept.acquire.site === acquire.site && haveSameCallers(kept.acquire, acquire))
