@@ -14,19 +14,29 @@ import { canonicalName } from '../../knowledge/command-aliases.js';
 import { isModelledCommand } from '../../knowledge/commands.js';
 import { isAcquireName, isRenewName, isTakeoverName } from '../../knowledge/vocabulary.js';
 import { ancestorsOf } from '../../syntax.js';
-import { compareWithRefusal } from './refusal.js';
+import { compareWithRefusal, isAwaitedChange, type Refusal } from './refusal.js';
 
 /** True if a refused request does all the work or, where no work is visible, hides the refusal from its caller. */
 export function worksWithoutLock(lock: LockContext): boolean {
   const { baselineTrace, contended } = lock;
   const refusal = compareWithRefusal(lock);
   if (!refusal) return false;
-  if (refusal.isIgnored) return releasesInRequest(lock) || !tellsCaller(lock);
+  if (refusal.isIgnored)
+    return !keepsCampaigning(refusal, lock) && (releasesInRequest(lock) || !tellsCaller(lock));
   // Two branches may end in the same release.
   const [first, second] = [baselineTrace, contended.trace].map(
     ({ commands }) => commands.at(-1)?.activation.callPath,
   );
   return !contended.changesBehaviour && first === second && (hidesRefusal(lock) || sendsMoreCommands(lock));
+}
+
+/** True if a refused candidate tries again where the leader renews. It knows that it does not lead, and waits for none of the work. */
+function keepsCampaigning({ attempt, repeated }: Refusal, { lifetime, contended }: LockContext): boolean {
+  const [held, refused] = [contended.eventsIfAcquired, contended.eventsIfRefused].map((events) =>
+    events.find(({ kind }) => kind === 'command'),
+  );
+  const differs = refused?.site === attempt.site && !!held && held.site !== attempt.site;
+  return lifetime === 'leadership' && differs && !repeated.some(isAwaitedChange);
 }
 
 const sendsMoreCommands = ({ keyState, contended }: LockContext): boolean =>
