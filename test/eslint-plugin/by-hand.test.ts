@@ -43,7 +43,7 @@ const CASES: readonly [advice: string, rule: string, code: string][] = [
   ],
   ['stop the work when a renewal fails', 'no-ignored-lease-loss', locked(RENEWED)],
   [
-    'give the write a condition or a fencing token; the right condition depends on your data',
+    'write only if the version that was read or a fencing token still matches, and stop if nothing was written; the right condition depends on your data',
     'require-write-guard',
     locked('await db.stock.update({ where: { id: key }, data: { units: 1 } });'),
   ],

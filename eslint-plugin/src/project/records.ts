@@ -79,9 +79,12 @@ export interface WrittenCommand extends Location {
   /** Null except for an acquire. */
   readonly stored: StoredValue | null;
   /** For a call that takes a command as words: its text before the command's name, after that, and after the last word. */
-  readonly words: Readonly<Record<'after' | 'before' | 'between', string>> | null;
+  readonly words:
+    (Readonly<Record<'after' | 'before' | 'between', string>> & { readonly isLowerCase: boolean }) | null;
   /** True if Redis compares the owner. */
   readonly isCompared: boolean;
+  /** True if the lock's function gets the stored or compared value as a parameter without a default. */
+  readonly takesValue: boolean;
   readonly isScript: boolean;
   readonly isAwaited: boolean;
   /** True after Go's `defer`. */

@@ -3,6 +3,7 @@ import { argumentsOf, blameSite, comparesToken, roleOf, tokenOf, type Command } 
 import { isFunction } from 'lockproof-engine/syntax';
 import type { TracedCommand } from '../locks/index.js';
 import { calledOn, functionOf, isCallback, objectProperty, stringValue } from '../semantic/ast.js';
+import { defaultOf, inputOf } from '../semantic/inputs.js';
 import { placeOf } from '../semantic/place.js';
 import { findFile, locate } from '../semantic/sources.js';
 import { distinct } from '../support/groups.js';
@@ -50,6 +51,7 @@ export function describeWritten({ command, effect }: TracedCommand): WrittenComm
   const isAwaited = call.parent.type === 'AwaitExpression';
   const scope = functionOf(blamed);
   const last = call.arguments.at(-1);
+  const passed = argumentsOf(command, blamed).value;
   return {
     ...(locate(call) ?? location),
     role: role === 'overwrite' ? 'renew' : role,
@@ -64,6 +66,7 @@ export function describeWritten({ command, effect }: TracedCommand): WrittenComm
     stored: isAcquire ? describeStored(command, effect.keyState, blamed) : null,
     words,
     isCompared: comparesToken(command),
+    takesValue: !!passed && !!inputOf(passed) && !defaultOf(passed),
     isScript: effect.range !== null,
     isAwaited,
     isDeferred: isDeferred(call),
@@ -102,9 +105,13 @@ function findWords(call: Node, { name }: Command): WrittenCommand['words'] {
     .getText(call)
     .slice(0, word.range[0] - call.range[0])
     .replaceAll(/\s+/g, ' ');
-  if (word.parent !== call) return { before, between: ', ', after: '])' };
-  const hasList = call.arguments.at(-1)?.type === 'ArrayExpression';
-  return hasList ? { before, between: ', [', after: '])' } : { before, between: ', ', after: ')' };
+  const hasList = word.parent === call && call.arguments.at(-1)?.type === 'ArrayExpression';
+  return {
+    before,
+    between: hasList ? ', [' : ', ',
+    after: hasList || word.parent !== call ? '])' : ')',
+    isLowerCase: stringValue(word) === name,
+  };
 }
 
 function describeTtl(command: Command, call: Node): WrittenCommand['ttl'] {

@@ -169,6 +169,7 @@ describe.each(CASES)('$name', (repairCase) => {
         'node_modules/@devvit/redis/package.json': '{ "type": "module", "main": "index.js" }',
         'node_modules/@devvit/redis/index.js': withAddress(DEVVIT),
       }),
+      ...repairCase.files,
       'app.js': beforeRepair(code),
     });
     const race = async (name: string, text: string): Promise<boolean> => {
@@ -245,7 +246,7 @@ test.each(Object.entries(OTHER_LANGUAGES))(
   async (name, code) => {
     const cwd = project([], { ...NO_FIXES, [name]: beforeRepair(code) });
     const steps = (await checkJson(cwd)).findings[0]?.repair?.steps ?? [];
-    expect(steps).toHaveLength(3);
+    expect(steps.filter((step) => step.code)).toHaveLength(3);
     const [imports = '', , script = ''] = steps.map(({ header }) => header);
     const margin = name.endsWith('.py') ? ' '.repeat(8) : '';
     const body = follow(
@@ -260,6 +261,56 @@ test.each(Object.entries(OTHER_LANGUAGES))(
     expect(await checkJson(cwd), text).toMatchObject({ code: 0, locks: [{ verdict: 'pass' }] });
   },
 );
+
+const stepsIn = async (cwd: string): Promise<Steps> =>
+  (await checkJson(cwd)).findings[0]?.repair?.steps ?? [];
+
+test('a store without NX or eval gets no Redis code, and a comment that settles its findings', async () => {
+  const code = `export async function run(kv, work) {
+  if (await kv.get('job:lock')) return;
+  const token = crypto.randomUUID();
+  «|$2»
+  await kv.set('job:lock', { token }, { ttl: 30 });
+  try {
+    await work();
+  } finally {
+    const stored = await kv.get('job:lock');
+    «|$2»
+    if (stored?.token === token) await kv.del('job:lock');
+  }
+}`;
+  const cwd = project([], { ...NO_FIXES, 'a.js': beforeRepair(code) });
+  const steps = await stepsIn(cwd);
+  expect(steps.map((step) => step.text.slice(0, 28))).toEqual([
+    'These commands go to a store',
+    'If it lacks those, put each ',
+    'Search for other releases an',
+  ]);
+  writeFileSync(join(cwd, 'a.js'), follow(code, steps));
+  expect((await checkJson(cwd)).findings).toEqual([]);
+});
+
+test('an exit that is meant to keep the lock gets the comment that settles it', async () => {
+  const code = CASES.find(({ repair }) => repair === 'releaseOnEveryExit')?.code ?? '';
+  const cwd = project([], { ...NO_FIXES, 'a.js': beforeRepair(code) });
+  const comment = (await stepsIn(cwd))[1]?.code ?? '';
+  writeFileSync(join(cwd, 'a.js'), beforeRepair(code).replaceAll('if (result', `${comment}\n$&`));
+  expect((await checkJson(cwd)).findings).toEqual([]);
+});
+
+test('a release that a refused request reaches has a step of its own', async () => {
+  const code = `import { Redis } from 'ioredis';
+const redis = new Redis();
+export async function run(work) {
+  try {
+    if (await redis.set('job:lock', '1', 'EX', 30, 'NX')) await work();
+  } finally {
+    await redis.del('job:lock');
+  }
+}`;
+  const steps = await stepsIn(project([], { ...NO_FIXES, 'a.js': code }));
+  expect(steps.filter(({ text }) => text.includes('must not reach this release'))).toHaveLength(1);
+});
 
 test('the agent format has the steps once, and SARIF and JSON have the summary', async () => {
   const cwd = project([], { ...NO_FIXES, 'a.js': WRONG });

@@ -16,6 +16,7 @@ export interface RepairCase {
   readonly scenario: Scenario;
   /** One life of the lock. Defaults to the export `run`. */
   readonly live?: (app: App, work: () => Promise<void>, user: string) => Promise<unknown>;
+  readonly files?: Readonly<Record<string, string>>;
   readonly dependencies?: readonly string[];
   readonly flags?: readonly string[];
 }
@@ -102,6 +103,17 @@ export const CASES: readonly RepairCase[] = [
         'redis.del(key)',
         "redis.sendCommand(['DEL', key])",
       ),
+  },
+  {
+    name: 'commands that are called by their names',
+    repair: 'newToken',
+    scenario: 'spares',
+    files: { 'exec.js': 'export const exec = (client, name, ...args) => client[name](...args);' },
+    code: `import { exec } from './exec.js';
+${IOREDIS}${BLIND_HELPERS.replace('ACQUIRE', "exec(redis, 'set', key, '1', 'EX', 30, 'NX')").replace(
+      'redis.del(key)',
+      "exec(redis, 'del', key)",
+    )}`,
   },
   {
     name: 'a release with a callback',
@@ -370,6 +382,38 @@ export async function run(work) {
     clearInterval(timer);
     await unlock(token);
   }
+}`,
+  },
+  {
+    name: 'a leader that drops the reply of its renewal',
+    repair: 'stopOnLoss',
+    scenario: 'stops',
+    live: async (app, work) => {
+      if (!(await call(app, 'elect'))) return;
+      await work();
+      await call(app, 'tick');
+      await call(app, 'resign');
+    },
+    code: `${WITH_TOKEN}
+const RENEW = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], 30000) end return 0";
+const id = crypto.randomUUID();
+let isLeader = false;
+let timer;
+const stepDown = () => { isLeader = false; };
+export async function elect() {
+  isLeader = (await redis.set(key, id, 'EX', 30, 'NX')) === 'OK';
+  if (isLeader) timer = setInterval(async () => {
+    «await redis.eval(RENEW, 1, key, id);|$1»
+  }, 20);
+  return isLeader;
+}
+export async function tick() {
+  if (isLeader) await redis.incr('writes');
+}
+export async function resign() {
+  clearInterval(timer);
+  stepDown();
+  await unlock(id);
 }`,
   },
   {

@@ -70,6 +70,12 @@ const indent = (code: string, by = '  '): string[] => code.split('\n').map((line
 export const writeImport = (name: string, from: string, isCommonJs: boolean): string =>
   isCommonJs ? `const { ${name} } = require('${from}');` : `import { ${name} } from '${from}';`;
 
+/** A function that takes a command's name may call `client[name]`, so the name keeps the case of the project's others. */
+function writeWords(words: NonNullable<Operands['words']>, name: string, operands: string): string {
+  const { before, between, after, isLowerCase } = words;
+  return `${before}'${isLowerCase ? name.toLowerCase() : name}'${between}${operands}${after}`;
+}
+
 function inMilliseconds({ text, unit }: Operands['ttl']): string {
   if (unit === 'ms') return text;
   if (/^\d+$/.test(text)) return `${text}000`;
@@ -96,7 +102,7 @@ function writeJavaScript(style: CodeStyle): Writer {
     const values = listArguments(command)
       .map((value) => ((converts ?? !library) && !words ? value : asText(value)))
       .join(', ');
-    if (words) return `${words.before}'EVAL'${words.between}${name}, '1', ${key}, ${values}${words.after}`;
+    if (words) return writeWords(words, 'EVAL', `${name}, '1', ${key}, ${values}`);
     const calls: Record<ScriptForm, string> = {
       count: `eval(${name}, 1, ${key}, ${values})`,
       object: `eval(${name}, { keys: [${key}], arguments: [${values}] })`,
@@ -165,7 +171,7 @@ function writeJavaScript(style: CodeStyle): Writer {
         ? (named[spelling ?? 'positional'] ?? `'${unit}', ${ttl.text}, 'NX'`)
         : `{ nx: true, expiration: new Date(Date.now() + ${inMilliseconds(ttl)}) }`;
       const call = words
-        ? `${words.before}'SET'${words.between}${key}, ${value}, '${unit}', ${asText(ttl.text)}, 'NX'${words.after}`
+        ? writeWords(words, 'SET', `${key}, ${value}, '${unit}', ${asText(ttl.text)}, 'NX'`)
         : `${client}.set(${key}, ${value}, ${options})`;
       return { lines: takeReply(call, 'acquired', command, 'return refuse();') };
     },

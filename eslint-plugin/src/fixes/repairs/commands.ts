@@ -13,13 +13,15 @@ import type { Location, StoredValue, WrittenCommand } from '../../project/record
 import { distinct, groupBy } from '../../support/groups.js';
 import type { Text } from '../../support/text.js';
 import type { Code, Guarded, Operands } from './code.js';
-import { sentences, type Situation, type Step, type Subject } from './step.js';
+import { sentences, writeDisableComment, type Situation, type Step, type Subject } from './step.js';
 import { COMMAND_STEPS as STEPS, COMMAND_SUMMARIES as SUMMARIES } from './texts.js';
 
 const WITHOUT_NX = new Set(['checkThenSet', 'setWithoutNx']);
 const OF_ACQUIRE = new Set([...WITHOUT_NX, 'missingExpiry', 'nonAtomicExpiry']);
 
 const CHECKED_IN_CLIENT = new Set(['compareInClient', 'comparesBytes', 'compareThenRenew', 'sharedWatch']);
+
+const WITHOUT_LOCK = new Set(['releaseByNonHolder', 'releaseWithoutAcquire']);
 
 /** A value that code can name again at the release, such as `userId`, `this.id` or `adminId.toString()`. */
 const REFERENCE = /^(?:[\w$.]+(?:\.toString\(\))?|(?:String|str)\([\w$.]+\))$/;
@@ -69,6 +71,8 @@ export function summarizeCommands(situation: Situation): { id: string; summary: 
 interface Plan extends Subject {
   /** True if the acquire has to store another value. */
   readonly isNew: boolean;
+  /** True if no command is known to go to a Redis client, so that a SET with NX or a script may not fit. */
+  readonly isStore: boolean;
   /** The expression for the owner's value. */
   readonly owner: string;
   readonly stored: StoredValue | null;
@@ -99,7 +103,8 @@ export function listCommandSteps(subject: Subject): Step[] {
   const newName = lifetime !== 'leadership' ? 'token' : named?.includes('.') ? named : 'instanceId';
   const unnamed = lifetime === 'hold' && subject.value !== 'random' ? 'ownerId' : 'token';
   const owner = isNew ? (stored?.isRecord ? 'token' : newName) : (named ?? stored?.ownerField ?? unnamed);
-  const plan = { ...subject, isNew, owner, stored, acquires };
+  const isStore = findings.every(({ written }) => written?.style.isClient === false);
+  const plan = { ...subject, isNew, isStore, owner, stored, acquires };
   const accepted = new Set(locks.flatMap(({ suppressed = [] }) => suppressed.map(idOfLocation)));
   const isBlind = (command: WrittenCommand): boolean =>
     !command.stored &&
@@ -110,34 +115,42 @@ export function listCommandSteps(subject: Subject): Step[] {
         !accepted.has(idOfLocation(command.wrapperCall ?? command))));
   const blind = changesOwner(subject) ? all.filter(isBlind) : [];
   const later = isNew ? all.filter(({ role }) => role !== 'acquire') : blind;
+  const refused = findings.filter(({ messageId }) => WITHOUT_LOCK.has(messageId));
+  const storeSteps = [
+    { text: STEPS.changeStore, places: [...acquires, ...blind] },
+    { text: STEPS.useMutex, code: writeDisableComment(subject) },
+  ];
   return [
-    ...(findings.every(({ written }) => written?.style.isClient !== false)
-      ? []
-      : [{ text: STEPS.findClient }]),
+    ...(isStore ? storeSteps : []),
     ...(isNew ? [createToken(plan, later)] : []),
     ...listAcquireSteps(plan),
     ...listGuardSteps(plan, blind),
     ...(isNew || blind.length > 0 ? listCarryingSteps(plan, later) : []),
     ...(isNew || blind.length > 0 ? listOverwriteSteps(plan, [...acquires, ...blind]) : []),
+    ...(refused.length > 0 ? [{ text: STEPS.skipRelease, places: refused }] : []),
+    ...(blind.length > 0 ? [{ text: STEPS.findOthers }] : []),
   ];
 }
 
 function createToken(plan: Plan, later: readonly WrittenCommand[]): Step {
   const { lifetime, owner, stored, acquires, writerAt, findings } = plan;
   const isLeader = lifetime === 'leadership';
-  const callers = listCallers(acquires, plan);
   const isInHelper =
     lifetime === 'section'
       ? later.some((command) => isApart(command, plan))
       : hasLockWord(nameOf(acquires[0]));
+  const places = acquires.flatMap((acquire) => {
+    const callers = isInHelper ? listCallers([acquire], plan) : [];
+    return callers.length > 0 ? callers : placeOf(acquire);
+  });
   return {
     text: sentences(
       isLeader ? STEPS.createId : STEPS.createToken,
       !isLeader && isInHelper && STEPS.createInCaller,
-      !!stored?.isRecord && STEPS.addField,
+      !!stored?.isRecord && (stored.ownerField === 'token' ? STEPS.fillField : STEPS.addField),
     ),
     data: { helper: nameOf(acquires[0]) },
-    places: isLeader ? [] : isInHelper && callers.length > 0 ? callers : acquires.map(placeOf),
+    places: isLeader ? [] : places,
     code: writerAt(acquires[0] ?? findings[0]).newToken(owner),
   };
 }
@@ -179,7 +192,7 @@ const isInPipeline = (command: WrittenCommand, findings: Plan['findings']): bool
   findings.some(({ written }) => written?.command === command && written.isQueued);
 
 function listAcquireSteps(plan: Plan): Step[] {
-  const { messageIds, isNew, owner, writerAt, findings } = plan;
+  const { messageIds, isNew, isStore, owner, writerAt, findings } = plan;
   const isFaulty = (acquire: WrittenCommand): boolean =>
     findings.some(
       ({ messageId, written }) =>
@@ -189,11 +202,11 @@ function listAcquireSteps(plan: Plan): Step[] {
   const steps = plan.acquires.flatMap((acquire): Step | [] => {
     const { stored, wrapperCall, value, isScript } = acquire;
     const isReplaced = isNew && !stored?.isRecord;
-    if (!isFaulty(acquire)) {
+    if (isStore || !isFaulty(acquire)) {
       if (!isReplaced || stored?.text === owner) return [];
       const lines = stored?.acquire?.join(owner).split('\n');
       return {
-        text: STEPS.storeToken,
+        text: isScript && !lines ? STEPS.storeInScript : STEPS.storeToken,
         data: { owner },
         places: [placeOf(acquire)],
         code: lines ? { lines } : null,
@@ -202,6 +215,7 @@ function listAcquireSteps(plan: Plan): Step[] {
     if (isScript) return { text: STEPS.acquireInScript, places: [acquire] };
     return {
       text: sentences(
+        !!wrapperCall && messageIds.every((id) => id === 'missingExpiry') && STEPS.passTtl,
         wrapperCall ? STEPS.acquireInWrapper : STEPS.replaceAcquire,
         !!wrapperCall && isReplaced && STEPS.passAsValue,
         messageIds.includes('checkThenSet') && STEPS.dropCheck,
@@ -221,13 +235,14 @@ function listAcquireSteps(plan: Plan): Step[] {
 }
 
 function listGuardSteps(plan: Plan, blind: readonly WrittenCommand[]): Step[] {
-  const { findings, lifetime, stored, isNew, writerAt } = plan;
-  const steps = blind.map((command): Step => {
+  const { findings, lifetime, stored, isNew, isStore, writerAt } = plan;
+  const steps = blind.flatMap((command): Step | [] => {
     const { role, wrapperCall, isScript, value } = command;
     const isRelease = role === 'release';
     const data = { wrapper: command.within ?? '…', owner: plan.owner };
     if (findings.some(({ written }) => written?.isFallback && isSame(written.command, command)))
       return { text: STEPS.dropFallback, data: { helper: nameOf(command) }, places: [placeOf(command)] };
+    if (isStore) return [];
     const guarded: Guarded = {
       ...operandsOf(command, plan),
       role: isRelease ? 'release' : 'renew',
@@ -279,14 +294,21 @@ function joinAlike(steps: readonly Step[]): Step[] {
 
 /** How the owner's value gets to the commands that compare it. */
 function listCarryingSteps(plan: Plan, commands: readonly WrittenCommand[]): Step[] {
-  const { lifetime, acquires, owner, stored, isNew, locks, messageIds } = plan;
-  if (!isNew && messageIds.every((id) => CHECKED_IN_CLIENT.has(id)))
-    return [{ text: STEPS.ownerIsChecked, data: { owner } }];
+  const { lifetime, acquires, owner, stored, isNew, isStore, findings, locks, messageIds } = plan;
+  const isChecked = (command: WrittenCommand): boolean =>
+    findings.some(
+      ({ messageId, written }) => CHECKED_IN_CLIENT.has(messageId) && written?.command === command,
+    );
+  if (!isNew && commands.every(isChecked))
+    return isStore ? [] : [{ text: STEPS.ownerIsChecked, data: { owner } }];
   const apart = commands.filter((command) => isApart(command, plan));
   // The function that ends a hold may be a request handler, which has the record at hand.
   const isHelper = (name: string): boolean => lifetime !== 'hold' || hasLockWord(name) || isReleaseName(name);
   const called = apart.filter(
-    (command) => listCallers([command], plan).length > 0 && isHelper(nameOf(command)),
+    (command) =>
+      !(command.isCompared && command.takesValue) &&
+      listCallers([command], plan).length > 0 &&
+      isHelper(nameOf(command)),
   );
   const callers = listCallers(called, plan);
   const helpers = [...new Set(called.map(nameOf))].map((name) => `\`${name}\``);

@@ -2,7 +2,7 @@
 import type { Finding } from '../../project/records.js';
 import { isScript } from '../../workspace/languages.js';
 import { writeImport } from './code.js';
-import type { Step, Subject } from './step.js';
+import { writeDisableComment, type Step, type Subject } from './step.js';
 
 const WORK = '…';
 
@@ -44,7 +44,8 @@ export function stopWhenRefused({ findings: [finding] }: Subject): Step[] {
   ];
 }
 
-export function releaseOnEveryExit({ findings, writerAt }: Subject): Step[] {
+export function releaseOnEveryExit(subject: Subject): Step[] {
+  const { findings, writerAt } = subject;
   const [finding] = findings;
   const writer = writerAt(finding);
   const { acquire, release } = finding.written ?? {};
@@ -60,10 +61,11 @@ export function releaseOnEveryExit({ findings, writerAt }: Subject): Step[] {
     },
     {
       text: {
-        en: 'Remove the releases that this replaces. A path that is meant to keep the lock needs a disable comment instead.',
-        zh: '删掉被它取代的那些释放。如果某条路径有意保留锁，请改用禁用注释。',
+        en: 'Remove the releases that this replaces. If a path is meant to keep the lock, leave its code as it is, and write this above its reported line instead.',
+        zh: '删掉被它取代的那些释放。如果某条路径有意保留锁，请保持它的代码不变，改为在被报告的行上方写这条注释。',
       },
       places: [release],
+      code: writeDisableComment(subject),
     },
   ];
 }
@@ -75,8 +77,8 @@ export function releaseAfterCommit({ findings: [finding], writerAt }: Subject): 
   return [
     {
       text: {
-        en: 'Put the whole transaction, with its commit, at `…`. If a decorator starts it, move the work and the decorator to a new method, and call that there. If the transaction takes several locks, collect their keys and tokens, and release them all at the end.',
-        zh: '把整个事务连同提交放到 `…` 处。如果事务由装饰器开启，请把工作和装饰器移到新方法里，再在那里调用它。如果事务要拿多把锁，请收集它们的键和令牌，最后一并释放。',
+        en: 'Put the whole transaction, with its commit, at `…`. If a decorator starts it, move the work and the decorator to a new method, and call that there. If the transaction takes several locks, collect their keys and tokens, skip the acquire of a key that the request holds already, and release them all at the end.',
+        zh: '把整个事务连同提交放到 `…` 处。如果事务由装饰器开启，请把工作和装饰器移到新方法里，再在那里调用它。如果事务要拿多把锁，请收集它们的键和令牌，本请求已持有的键不再加锁，最后一并释放。',
       },
       places: [counterpart, finding],
       code: release ? writer.always(`${writer.comment} ${WORK}`, release) : null,
@@ -108,12 +110,18 @@ export function stopOnLoss({ findings: [finding], lifetime }: Subject): Step[] {
       code: inJavaScript(finding, renewal, () => ['const lost = new AbortController();']),
     },
     {
-      text: { en: 'Abort it when a renewal fails.', zh: '续期失败时触发它。' },
+      text: {
+        en: 'Abort it when a renewal fails, and wherever else the timer finds the lock gone or catches an error.',
+        zh: '续期失败时触发它；定时器在其他地方发现锁已不在或捕获到错误时，也都要触发它。',
+      },
       places: [finding],
       code: inJavaScript(finding, renewal, (call) => [`if (!(await ${call})) lost.abort();`]),
     },
     {
-      text: { en: 'In the work, test it before each write.', zh: '在工作代码里，每次写入之前检查它。' },
+      text: {
+        en: 'In the work, test it before the first write that cannot be undone. A later test would leave the work half done.',
+        zh: '在工作代码里，在第一次无法撤销的写入之前检查它。在那之后检查会让工作只完成一半。',
+      },
       code: inJavaScript(finding, renewal, () => ['lost.signal.throwIfAborted();']),
     },
   ];

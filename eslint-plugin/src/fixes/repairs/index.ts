@@ -8,10 +8,10 @@ import { listWritten } from '../../project/written.js';
 import { annotationFor } from '../../semantic/annotations.js';
 import { distinct } from '../../support/groups.js';
 import { fill, inLanguage, type Text } from '../../support/text.js';
-import { languageOfFile, LANGUAGES } from '../../workspace/languages.js';
+import { languageOfFile } from '../../workspace/languages.js';
 import type { Reason } from '../reasons.js';
 import { isSameLanguage, writerFor, type Writer } from './code.js';
-import type { Step, Subject } from './step.js';
+import { writeDisableComment, type Step, type Subject } from './step.js';
 import { chooseRepair } from './table.js';
 
 export interface RepairStep {
@@ -67,10 +67,18 @@ const ANY_STYLE: CodeStyle = {
 
 const WEAKEST_FIRST: readonly StoredValue['kind'][] = ['constant', 'id', 'given', 'random'];
 
-const describeValue = (commands: readonly WrittenCommand[]): Pick<Subject, 'isCompared' | 'value'> => ({
-  value: WEAKEST_FIRST.find((kind) => commands.some(({ stored }) => stored?.kind === kind)) ?? null,
-  isCompared: commands.some(({ isCompared }) => isCompared),
-});
+function describeValue(commands: readonly WrittenCommand[]): Pick<Subject, 'isCompared' | 'value'> {
+  // A SET that renews the lock looks like an acquire in a run that starts there.
+  const idOf = (command: WrittenCommand): string => idOfLocation(command.wrapperCall ?? command);
+  const renewals = new Set(commands.filter(({ role }) => role === 'renew').map(idOf));
+  const stores = commands.filter(({ stored }) => stored);
+  const acquires = stores.filter((command) => !renewals.has(idOf(command)));
+  const kinds = (acquires.length > 0 ? acquires : stores).map(({ stored }) => stored?.kind);
+  return {
+    value: WEAKEST_FIRST.find((kind) => kinds.includes(kind)) ?? null,
+    isCompared: commands.some(({ isCompared }) => isCompared),
+  };
+}
 
 /** @param defect its findings, and the locks that have them */
 export function describeRepair(
@@ -137,8 +145,7 @@ export const summarizeRepair = (messageId: string, lock: FileLock | undefined): 
 /** The comment that settles a finding whose code may be right. */
 function findAlternative(subject: Subject): Step | null {
   const { findings, locks } = subject;
-  const [{ path, rule, messageId }] = findings;
-  const { comment } = LANGUAGES[languageOfFile(path) ?? 'javascript'];
+  const [{ path, messageId }] = findings;
   if (messageId === 'uncheckedAcquire')
     return {
       text: {
@@ -146,7 +153,7 @@ function findAlternative(subject: Subject): Step | null {
         zh: '如果有意让业务在没有锁时也执行，请改为在加锁语句上方写这条注释。',
       },
       places: [findings[0]],
-      code: { lines: [`${comment} eslint-disable-next-line ${rule}`] },
+      code: writeDisableComment(subject),
     };
   if (locks.length === 0 || !locks.every((lock) => mayBeNoLock(lock, subject))) return null;
   return {

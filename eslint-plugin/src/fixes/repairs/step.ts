@@ -33,3 +33,9 @@ export function sentences(...parts: readonly (Text | false | null)[]): Text {
   const texts = parts.filter((part) => !!part);
   return { en: texts.map(({ en }) => en).join(' '), zh: texts.map(({ zh }) => zh).join('') };
 }
+
+/** The comment that turns the findings' rules off for the next line. */
+export function writeDisableComment({ findings, writerAt }: Subject): Code {
+  const rules = [...new Set(findings.map(({ rule }) => rule))].join(', ');
+  return { lines: [`${writerAt(findings[0]).comment} eslint-disable-next-line ${rules}`] };
+}

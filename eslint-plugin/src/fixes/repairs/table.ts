@@ -49,8 +49,8 @@ const COMMANDS: Choice = (situation) => ({ ...summarizeCommands(situation), step
 
 const IF_ACQUIRED = row(
   'releaseIfAcquired',
-  'release only where the acquire has succeeded',
-  '只在加锁成功的分支里释放',
+  'release only where the acquire has succeeded, and remove the release from code that never acquires',
+  '只在加锁成功的分支里释放，并删掉从不加锁的代码里的释放',
 );
 
 /** A release that compares a token does no harm in a request without the lock, so the repair of the commands covers these too. */
@@ -84,17 +84,11 @@ const REPLY = row(
   'go on only if the reply says that the key was set, and stop otherwise',
   '只在返回值表明键已写入时继续，否则终止',
 );
-const CHECK_LEASE = row(
-  'checkLease',
-  'stop the work when the lease is lost, by an error or an abort signal',
-  '租约丢失时，用错误或中止信号停止工作',
-);
 const OPEN_CONTEXT = row(
   'openContext',
   'release with a context or signal that is still open',
   '用仍然有效的 context 或 signal 释放',
 );
-const RELEASE_ONCE = row('releaseOnce', 'remove this second release', '删掉这次重复的释放');
 const AWAIT_WORK = row('awaitWork', 'await the work before the release', '在释放之前等待工作完成');
 const CATCH = row('catchRelease', 'catch the error of the release, and log it', '捕获释放时的错误并写日志');
 const DIALECT = row(
@@ -102,20 +96,10 @@ const DIALECT = row(
   'write the call as the installed library expects it',
   '按已安装的库所要求的写法调用',
 );
-const ARGUMENTS = row(
-  'scriptArguments',
-  'pass the script what it reads, in KEYS and ARGV',
-  '通过 KEYS 和 ARGV 传入脚本要读取的值',
-);
 const LONGER_TTL = row(
   'longerTtl',
   'give the acquire a TTL that is longer than the whole work can take, or renew the lock',
   '让加锁时的 TTL 大于整个工作可能花费的最长时间，或者为锁续期',
-);
-const GUARD_WRITE = row(
-  'guardWrite',
-  'give the write a condition or a fencing token',
-  '给写入加上条件或 fencing token',
 );
 
 const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
@@ -139,8 +123,16 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
   compareInClient: COMMANDS,
   comparesBytes: COMMANDS,
   compareThenRenew: COMMANDS,
-  deafLoop: CHECK_LEASE,
-  deleteAfterLost: RELEASE_ONCE,
+  deafLoop: row(
+    'checkLease',
+    "test the lock's `signal`, or call `throwIfLost()`, at the start of each iteration",
+    '在每轮循环开始时检查锁的 `signal`，或调用 `throwIfLost()`',
+  ),
+  deleteAfterLost: row(
+    'removeDelete',
+    'remove this DEL, and keep the release that compares the token',
+    '删掉这条 DEL，保留比较令牌的那次释放',
+  ),
   droppedRenewal: LOSS,
   earlyRelease: AWAIT_WORK,
   endlessRenewal: row(
@@ -161,7 +153,11 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
   failingRelease: CATCH,
   fixedValue: COMMANDS,
   floatingRelease: CATCH,
-  foreignClient: DIALECT,
+  foreignClient: row(
+    'ioredisClient',
+    'create an ioredis client for the same server, and pass that to redlock',
+    '为同一台服务器创建 ioredis 客户端，并把它传给 redlock',
+  ),
   handWritten: RENEWAL,
   invertedCheck: REPLY,
   invertedReply: REPLY,
@@ -173,20 +169,28 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
   ),
   loggedToken: row('hashToken', 'log a hash of the token', '改为记录令牌的哈希'),
   lostRelease: COMMANDS,
-  missingArgument: ARGUMENTS,
+  missingArgument: row(
+    'scriptArguments',
+    'pass the script what it reads, in KEYS and ARGV',
+    '通过 KEYS 和 ARGV 传入脚本要读取的值',
+  ),
   missingExpiry: COMMANDS,
   missingMethod: DIALECT,
   mixedDialects: DIALECT,
   nestedAcquire: row(
     'acquireOnce',
-    'call a variant that expects the lock to be held',
-    '改为调用假定已持有锁的版本',
+    'move the inner work to a function that takes no lock, and call that while the lock is held',
+    '把内层的工作移到一个不加锁的函数里，持有锁时改为调用它',
   ),
   neverReleased: FINALLY,
   neverSent: OPEN_CONTEXT,
   nonAtomicExpiry: COMMANDS,
   onlyFirstKey: DIALECT,
-  otherDialect: DIALECT,
+  otherDialect: row(
+    'setOptions',
+    "write the options as the client reads them, such as `'PX', ttlMs, 'NX'` for ioredis, `{ PX: ttlMs, NX: true }` for node-redis, or `{ px: ttlMs, nx: true }` for Upstash",
+    "按客户端能识别的写法传入选项，例如 ioredis 用 `'PX', ttlMs, 'NX'`，node-redis 用 `{ PX: ttlMs, NX: true }`，Upstash 用 `{ px: ttlMs, nx: true }`",
+  ),
   otherKeyReleased: row('sameKey', 'release the very key that was acquired', '释放加锁时使用的那个键'),
   otherScriptKeys: DIALECT,
   otherValueCompared: row(
@@ -214,7 +218,11 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     releaseAfterCommit,
   ),
   releaseByNonHolder: WITHOUT_LOCK,
-  releasedTwice: RELEASE_ONCE,
+  releasedTwice: row(
+    'releaseOnce',
+    'keep one release that every exit passes, and remove the other',
+    '保留所有退出路径都会经过的那一次释放，删掉另一次',
+  ),
   releaseOfNothing: IF_ACQUIRED,
   releaseWithoutAcquire: WITHOUT_LOCK,
   setWithoutNx: COMMANDS,
@@ -223,7 +231,11 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
   sharedWatch: COMMANDS,
   shorterThanLimit: LONGER_TTL,
   staleRead: row('readUnderLock', 'read the data after the acquire', '在加锁之后再读取数据'),
-  swallowedLoss: CHECK_LEASE,
+  swallowedLoss: row(
+    'passLossOn',
+    'rethrow the error, or in a timer abort a signal that the work tests before its first write',
+    '重新抛出该错误；如果在定时器里，则触发一个信号，由工作代码在第一次写入之前检查',
+  ),
   syntax: row(
     'correctScript',
     'correct the script at the place that the message names',
@@ -253,9 +265,17 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     'call `lease.throwIfLost()` before the write, or give the write a condition',
     '在写入之前调用 `lease.throwIfLost()`，或者给写入加上条件',
   ),
-  undefinedVariable: ARGUMENTS,
+  undefinedVariable: row(
+    'declareVariable',
+    'correct the name, or declare it with `local` and take its value from KEYS or ARGV',
+    '改正这个名字，或者用 `local` 声明它，并从 KEYS 或 ARGV 取值',
+  ),
   unguardedScript: COMMANDS,
-  unguardedWrite: GUARD_WRITE,
+  unguardedWrite: row(
+    'guardWrite',
+    'write only if the version that was read or a fencing token still matches, and stop if nothing was written',
+    '只在读到的版本号或 fencing token 仍然匹配时写入，没有写入任何数据就终止',
+  ),
   unrenewedLease: RENEWAL,
   unusedFallback: row(
     'requireToken',

@@ -33,9 +33,13 @@ export const COMMAND_SUMMARIES = {
 } satisfies Texts<string>;
 
 export const COMMAND_STEPS = {
-  findClient: {
-    en: 'These commands go to an object that is not known to be a Redis client. If it has no NX or no `eval`, send all commands of this lock through the Redis client behind it.',
-    zh: '无法确定接收这些命令的对象是不是 Redis 客户端。如果它不支持 NX 或没有 `eval`，请改用它背后的 Redis 客户端发送这把锁的所有命令。',
+  changeStore: {
+    en: 'These commands go to a store that is not known to have NX or `eval`. If a Redis client is behind it, send all commands of this lock through that client. Otherwise the store needs a conditional write with a TTL for the acquire, and an atomic compare for each release and renewal.',
+    zh: '无法确定接收这些命令的存储是否支持 NX 和 `eval`。如果它背后有 Redis 客户端，请改用该客户端发送这把锁的所有命令。否则，该存储需要为加锁提供带 TTL 的条件写入，并为每次释放和续期提供原子比较。',
+  },
+  useMutex: {
+    en: 'If it lacks those, put each check and its change under one mutex that all processes share. The analysis does not see that mutex, so then write this above each reported line.',
+    zh: '如果它没有这些能力，请把每次检查连同随后的改动放到所有进程共用的同一个互斥锁下。分析看不到这个互斥锁，因此还要在每个被报告的行上方写这条注释。',
   },
   createToken: { en: 'Create a token before each acquire.', zh: '每次加锁之前生成一个令牌。' },
   createInCaller: {
@@ -50,12 +54,24 @@ export const COMMAND_STEPS = {
     en: 'Add it to the stored record, as the field `token`.',
     zh: '把它作为 `token` 字段加入存入的记录。',
   },
+  fillField: {
+    en: "Put it into the record's field `token`, in place of the present value.",
+    zh: '把它放入记录的 `token` 字段，取代现在的值。',
+  },
+  storeInScript: {
+    en: 'This script sets the key. If the key outlives the script, pass `{{owner}}` as one more argument, and store that entry of `ARGV` as the value.',
+    zh: '这段脚本会写入该键。如果脚本结束后键仍然存在，请把 `{{owner}}` 作为新增的参数传入，并把 `ARGV` 中的这一项作为值存入。',
+  },
   storeToken: { en: 'Store `{{owner}}` as the value.', zh: '把 `{{owner}}` 作为值存入。' },
 
   replaceAcquire: { en: 'Replace the acquire.', zh: '替换加锁命令。' },
   acquireInWrapper: {
-    en: 'The lock goes through the wrapper `{{wrapper}}`. Give it a copy of that function which sends this command, and call the copy. If that returns false, the lock is busy.',
-    zh: '这把锁经过封装函数 `{{wrapper}}`。请为它复制一份该函数，在副本里发送这条命令，并改为调用副本。它返回 false 就表示锁被占用。',
+    en: 'The lock goes through the wrapper `{{wrapper}}`. If a method beside it already sends NX and a TTL, call that one. Otherwise call a new copy of the wrapper, which sends this command. If that returns false, the lock is busy.',
+    zh: '这把锁经过封装函数 `{{wrapper}}`。如果它旁边已有发送 NX 和 TTL 的方法，请改为调用那个方法。否则请复制一份该函数，在副本里发送这条命令，并改为调用副本。它返回 false 就表示锁被占用。',
+  },
+  passTtl: {
+    en: 'If `{{wrapper}}` takes a TTL, it may set none when that argument is 0 or missing. Then it is enough to always pass a positive one.',
+    zh: '如果 `{{wrapper}}` 接收 TTL 参数，那么该参数为 0 或缺失时它可能不设置 TTL。这种情况下，只要总是传入正数即可。',
   },
   passAsValue: { en: 'Pass `{{owner}}` as the value.', zh: '把 `{{owner}}` 作为值传入。' },
   acquireInScript: {
@@ -118,16 +134,24 @@ export const COMMAND_STEPS = {
     zh: '由拿到锁的请求把 `{{owner}}` 作为参数传下去，不要经过多个请求共用的字段。如果工作由其他代码收尾，请把它随任务一起传过去。从不持有这把锁的代码不应释放它。',
   },
   saveToken: {
-    en: 'Save the token with the record or the job, or return it to the client. Each later request reads it from there, since a new token would never match.',
-    zh: '把令牌随记录或任务一起保存，或返回给客户端。后续请求都从那里读取它，因为新生成的令牌永远不会匹配。',
+    en: "Save the token with this attempt (the payment, the session or the job), or return it to the client: a new token never matches, and one that is looked up by the resource may be the next holder's. A schema needs a field for it, and records from before this change have none, so their holds wait for the TTL.",
+    zh: '把令牌随本次操作（这笔支付、这个会话或这个任务）一起保存，或返回给客户端：新生成的令牌永远不会匹配，而按资源查到的令牌可能属于下一个持有者。schema 需要为它增加字段；改动之前的记录没有令牌，它们的占位要等 TTL 到期。',
   },
   passOwnerId: {
     en: "A request passes the id of the one whose hold it ends. A job or an administrator takes that id from the hold's record, and not from Redis.",
     zh: '请求要传入它所结束的那个占位的持有者 id。定时任务或管理员应从占位的记录中取得该 id，而不是从 Redis 读取。',
   },
   requireParameter: {
-    en: 'Make it a required parameter of {{helpers}}, and update every call.',
-    zh: '把它设为 {{helpers}} 的必填参数，并更新每一处调用。',
+    en: 'Make it a required parameter of {{helpers}}, and update every call, listed here or not.',
+    zh: '把它设为 {{helpers}} 的必填参数，并更新每一处调用，包括这里没有列出的。',
+  },
+  skipRelease: {
+    en: 'A request that has not acquired the lock must not reach this release. After a refusal, return or throw before the block that releases.',
+    zh: '没有拿到锁的请求不能执行到这次释放。加锁被拒绝后，请在进入负责释放的代码块之前返回或抛出异常。',
+  },
+  findOthers: {
+    en: 'Search for other releases and renewals of this key, as in a `catch`, and change them too. Only those that the analysis reached are listed.',
+    zh: '请搜索这个键的其他释放和续期（例如 `catch` 里的），并同样修改。这里只列出了分析执行到的位置。',
   },
   moveData: {
     en: "This code writes to the lock's key too. Let it store the same value, or move its data to a key of its own.",

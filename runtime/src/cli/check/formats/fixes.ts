@@ -70,9 +70,10 @@ function printLeft({ result: { locks, findings }, terminal, texts: { check } }: 
   const reported = new Set(findings.map(findingId));
   const left = locks.flatMap((lock) => {
     const finding = lock.findings.find((each) => reported.has(findingId(each)));
-    return finding
-      ? check.stepAt(`\`${nameLock(lock)}\``, formatPosition({ path: finding.path, line: finding.line }))
-      : [];
+    if (!finding) return [];
+    // A helper's finding may know a pattern that the record of its caller lacks.
+    const name = nameLock({ ...lock, keyPattern: lock.keyPattern ?? finding.keyPattern });
+    return check.stepAt(`\`${name}\``, formatPosition({ path: finding.path, line: finding.line }));
   });
   if (left.length > 0)
     terminal.say(wrapped(check.left(left.slice(0, MAX_NAMED_LOCKS), left.length), '', terminal.width));
