@@ -9,6 +9,7 @@ import type { Draft } from '../../plan/draft.js';
 import { holderOf, isCondition, outcomeAt, readsOfReply, widenTest } from '../../../semantic/reply-uses.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { mayLackPromise } from '../lock/channel.js';
 import {
   append,
   ifStatement,
@@ -55,6 +56,7 @@ export function awaitAcquire({ call }: LockCall): Draft | null {
     replyNode(call) !== call ||
     !functionOf(call)?.async ||
     !isOnlyTested ||
+    mayLackPromise(call) ||
     holderOf(call)?.identifiers[0]?.typeAnnotation
   )
     return null;

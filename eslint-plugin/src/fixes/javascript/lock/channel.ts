@@ -12,15 +12,16 @@ import { dialectOf, type ClientLibrary, type ScriptForm } from 'lockproof-engine
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, stringValue } from '../../../semantic/ast.js';
 import { clientsOf, libraryOf } from '../../../semantic/clients.js';
-import { batchOf, callbackOf, type RedisCommand } from '../../../semantic/commands.js';
+import { batchOf, callbackOf, replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { invocationOf } from '../../../semantic/functions.js';
 import { DECLARED, DISPATCH, PROJECT } from '../../../semantic/reach.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { nodesIn, searchPrograms, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, searchPrograms, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
+import { dependsOn } from '../../../workspace/packages.js';
 import { decline, type Caveat } from '../../plan/draft.js';
 import {
   assertSentAlone,
@@ -211,6 +212,19 @@ function findPromisified(call: CallExpression, receiver: Node): Callee | null {
   return isPlain && taken?.type === 'MemberExpression' && !taken.computed
     ? { kind: 'promisified', declarator, method: taken.property }
     : decline('takenMethod', call);
+}
+
+/** True if a fix may neither await nor chain a call: it is given a callback, or it is a command of a client that has no promises. */
+export function mayLackPromise(call: CallExpression): boolean {
+  if (findCallback(call)) return true;
+  const file = fileOf(call);
+  const [receiver, name] = [calledOn(call), calleeName(call)];
+  const isCommand = name === 'exec' || (file.facts().commandOf.has(call) && !name?.endsWith('Async'));
+  if (!receiver || !isCommand || replyNode(call) !== call) return false;
+  return !hasPromises(
+    call,
+    libraryOf(receiver, PROJECT) ?? (dependsOn(file.path, 'ioredis') ? null : 'node-redis'),
+  );
 }
 
 /** The last argument, if it is a function: one that is written in place, or a name that is called elsewhere. */

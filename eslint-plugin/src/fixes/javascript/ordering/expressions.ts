@@ -6,6 +6,7 @@ import type { Node } from '../../../support/types.js';
 import type { Candidate } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { isTypeScript, textOf } from '../../../semantic/sources.js';
+import { mayLackPromise } from '../lock/channel.js';
 import { append, block, operandText, prepend, replace } from '../text/edits.js';
 import { writeOwnWarning } from '../text/logger.js';
 
@@ -14,7 +15,11 @@ function mayDropCallback(node: Node): boolean {
   if (node.type !== 'CallExpression') return false;
   const method = propertyName(node.callee) ?? '';
   if (isPromiseMethod(method) || /^\$?transaction$/.test(method)) return false;
-  return /^(?:forEach|map)$/.test(method) || node.arguments.some((argument) => isFunction(resolve(argument)));
+  return (
+    /^(?:forEach|map)$/.test(method) ||
+    mayLackPromise(node) ||
+    node.arguments.some((argument) => isFunction(resolve(argument)))
+  );
 }
 
 export const canAwait = ({ node }: FixRequest): boolean =>

@@ -7,7 +7,7 @@ import { chainedCall, resultsOf } from '../../../../semantic/functions.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
+import { decline, type DraftEdit } from '../../../plan/draft.js';
 import {
   append,
   block,
@@ -22,6 +22,7 @@ import {
 } from '../../text/edits.js';
 import { writeWarning } from '../../text/logger.js';
 import type { Names } from '../../text/names.js';
+import { mayLackPromise } from '../channel.js';
 import type { WorkEnd, WorkFailure } from '../match/work-failure.js';
 import type { TokenPlan, TokenRef } from '../token.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
@@ -65,6 +66,7 @@ export function checkReply(
   onLoss: string,
   writeTest = (name: string): string => writeIsFailure(call, name),
 ): DraftEdit[] {
+  if (mayLackPromise(call)) decline('answersCallback', call);
   const caught = findSilentCatch(call);
   const reply = replyNode(caught ?? call);
   const statement = reply.parent;
