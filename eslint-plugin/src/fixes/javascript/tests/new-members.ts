@@ -1,8 +1,8 @@
 /** Adds a method to a hand-written double. The method reaches the double's stubs through `this`, so it also sees those that a test replaces. */
 import { functionOf, isClass, wrapped } from '../../../semantic/ast.js';
-import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
+import { isTypeScript, sourceOf, textOf } from '../../../semantic/sources.js';
 import { annotationOf } from '../../../semantic/type-annotations.js';
-import type { Node, TSESTree } from '../../../support/types.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { endOfLine } from '../import/text.js';
 import {
@@ -58,6 +58,22 @@ export function addMember(beside: Member, code: string): DraftEdit[] | null {
   }
   if (parent.type !== 'ObjectExpression' || source.getCommentsInside(parent).length > 0) return null;
   return [insertAt(parent, beside.range[1], lines(',', indent(code))), ...spreadOverLines(parent)];
+}
+
+/** The interface declares the new method with the result of the old one, so the double's own signature fits it too. */
+export function forwardToMember(
+  member: Member,
+  replacement: string,
+  call: CallExpression,
+): DraftEdit[] | null {
+  if (member.type !== 'MethodDefinition' || isUsedByApplication(member)) return null;
+  const { params, returnType } = member.value;
+  const names = params.flatMap((one) => (one.type === 'Identifier' ? one.name : []));
+  if (names.length < params.length || names.length > call.arguments.length) return null;
+  const head = `${replacement}(${params.map(textOf).join(', ')})${returnType ? textOf(returnType) : ''}`;
+  return [
+    insertAfter(member, lines('', block(head, `return this.${textOf(member.key)}(${names.join(', ')});`))),
+  ];
 }
 
 /** Gives each property of a one-line object a line of its own. */

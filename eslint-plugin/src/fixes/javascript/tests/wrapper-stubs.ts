@@ -12,17 +12,25 @@ import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import { calledOn, calleeName, classOf, functionOf } from '../../../semantic/ast.js';
 import { nameOfType } from '../../../semantic/contracts.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { isTypeScript, nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import {
+  fileOf,
+  isTypeScript,
+  nodesIn,
+  projectOf,
+  sourceOf,
+  spanOf,
+  textOf,
+} from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';
 import { findClientText } from '../lock/client.js';
 import { matchOwnRelease } from '../lock/match/own-release.js';
 import { listDeclaredTypes } from '../lock/match/wrapper-family.js';
-import { block, insertAfter, lines, stringLiteral } from '../text/edits.js';
+import { block, insertAfter, stringLiteral } from '../text/edits.js';
 import type { ChangedUse } from './change.js';
 import { callsIn, isCallOf } from './frameworks.js';
-import { addMember, addMethod, typeWith } from './new-members.js';
+import { addMember, addMethod, forwardToMember, typeWith } from './new-members.js';
 import {
   callsOwnMethod,
   isMember,
@@ -33,7 +41,6 @@ import {
   type Member,
 } from './stubs.js';
 import type { Suite } from './suite.js';
-import { isUsedByApplication } from './test-files.js';
 
 /** Null if the suite runs the wrapper's own code. Its double of the client then matters instead. */
 export function listWrapperDoubts(
@@ -95,7 +102,11 @@ function extendStub(member: Member, replacement: string, use: ChangedUse): Draft
   const name = propertyName(member) ?? '';
   const existing = siblingOf(member, replacement);
   if (existing) return callsOwnMethod(existing, name) ? [] : null;
-  if (implementsTypeOf(member, use.call)) return forwardToMember(member, replacement, use);
+  // A helper of the tests whose path does not show it to be one gets a copy, as the application's classes do.
+  if (implementsTypeOf(member, use.call))
+    return projectOf(member).isTest(fileOf(member).path)
+      ? forwardToMember(member, replacement, use.call)
+      : [];
   const parameters = parametersOf(use);
   const body = [`return (await this.${name}(${parameters.join(', ')})) ?? true;`];
   if (calledOn(use.call))
@@ -111,18 +122,6 @@ function extendStub(member: Member, replacement: string, use: ChangedUse): Draft
   const self = isTyped ? `(this as unknown as ${typeWith(member, [name])}).${name}` : `this.${name}`;
   const forward = `return async (${list}) => (await ${self}(${parameters.join(', ')})) ?? true;`;
   return addMember(member, block(`get ${replacement}()`, forward));
-}
-
-/** The interface declares the new method with the result of the old one, so the double's own signature fits it too. */
-function forwardToMember(member: Member, replacement: string, { call }: ChangedUse): DraftEdit[] | null {
-  if (member.type !== 'MethodDefinition' || isUsedByApplication(member)) return null;
-  const { params, returnType } = member.value;
-  const names = params.flatMap((one) => (one.type === 'Identifier' ? one.name : []));
-  if (names.length < params.length || names.length > call.arguments.length) return null;
-  const head = `${replacement}(${params.map(textOf).join(', ')})${returnType ? textOf(returnType) : ''}`;
-  return [
-    insertAfter(member, lines('', block(head, `return this.${textOf(member.key)}(${names.join(', ')});`))),
-  ];
 }
 
 /** For `vi.spyOn(cache, 'del')` on the real wrapper: a second spy that calls the first. */

@@ -3,6 +3,8 @@
  * the call can run, in those that they forward to, and in the types that declare them.
  */
 
+import { propertyName } from 'lockproof-engine/syntax';
+import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import { calleeName, isClass, unwrap } from '../../../../semantic/ast.js';
 import {
   listSignatures,
@@ -20,6 +22,7 @@ import {
   fileOf,
   isTypeScript,
   nodesIn,
+  openProgram,
   projectOf,
   searchPrograms,
   spanOf,
@@ -31,6 +34,8 @@ import { isPublished } from '../../../../workspace/manifests.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import type { Site } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { forwardToMember } from '../../tests/new-members.js';
+import { isMember } from '../../tests/stubs.js';
 import { matchImplementation, type Implementation } from './implementations.js';
 import {
   declarationOfSignature,
@@ -139,7 +144,7 @@ function collectMembers(use: JavaScriptUse): Members {
     if (!signature || signatures.has(signature)) return;
     signatures.set(signature, call);
     add(listImplementers(owner, signature, name), call);
-    doubts.push(...findOutsideImplementer(owner));
+    doubts.push(...findOutsideImplementer(owner), ...listTestImplementers(owner, call));
   };
   const follow = (call: CallExpression): void => {
     add(targetsOf(call).functions, call);
@@ -197,6 +202,27 @@ function findOutsideImplementer(type: Node): Caveat[] {
   const [project, name] = [projectOf(type), nameOfType(type)];
   const path = (name ? project.filesContaining(name) : []).find((one) => project.isTest(one));
   return path ? [{ change: 'widerInterface', at: { path, range: [0, 0] } }] : [];
+}
+
+/** A test's class that implements the type needs the new method in order to compile, even if its test never reaches the lock. */
+function listTestImplementers(type: Node, call: CallExpression): Caveat[] {
+  const [project, typeName, name] = [projectOf(type), nameOfType(type), calleeName(call) ?? ''];
+  const copy = name + OWNER_SUFFIX;
+  return (typeName ? project.filesContaining(typeName) : [])
+    .filter((path) => project.isTest(path))
+    .flatMap((path) => openProgram(type, path) ?? [])
+    .flatMap(nodesIn)
+    .filter(isClass)
+    .filter((owner) => supertypesOf(owner).includes(type) && methodsNamed(owner, copy).length === 0)
+    .flatMap(({ body }) => body.body.filter((member) => propertyName(member) === name))
+    .map((member): Caveat => {
+      const edits = isMember(member) && forwardToMember(member, copy, call);
+      return {
+        change: 'widerInterface',
+        at: spanOf(member),
+        ...(edits && { repair: { change: 'stubUpdated', edits } }),
+      };
+    });
 }
 
 function matchRelative(
