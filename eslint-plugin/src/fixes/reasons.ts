@@ -187,6 +187,10 @@ export const REASONS = {
     en: 'the helpers call each other in a cycle: pass the token through each of these calls',
     zh: '辅助函数之间循环调用：请在每次调用中传递令牌',
   },
+  releasedAgainAtEnd: {
+    en: 'the request releases again when its response ends, which would be reported as a lost lock: release in that listener only',
+    zh: '请求在响应结束时会再释放一次，这会被报告为锁已丢失：请只在那个监听器里释放',
+  },
   releaseNotInFinally: {
     en: 'a renewing lease needs one release, in a `finally` that always runs: move this code into the `try`, or the release into its `finally`',
     zh: '会续期的租约需要在一定会执行的 `finally` 里释放：请把这段代码移进 `try`，或把释放移进它的 `finally`',

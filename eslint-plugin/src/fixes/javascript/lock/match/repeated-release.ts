@@ -16,21 +16,41 @@ import { statementOf } from '../../../../semantic/statements.js';
 import { resolve } from '../../../../semantic/values.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
-import type { Caveat } from '../../../plan/draft.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
 import { hasSameKey } from '../../../../project/description/sites/same-key.js';
 import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import { isAssignedAfter } from './held.js';
 
+/** @throws {Obstacle} if every successful request would log a lost lease */
 export function findRepeatedRelease(site: Site): Caveat[] {
+  const listener = pairedSitesOf(site).find(repeatsCallback);
+  if (listener) decline('releasedAgainAtEnd', listener.call);
   const repeated = pairedSitesOf(site).find(isReleasedAgain);
   return repeated ? [{ change: 'releasesTwice', at: spanOf(repeated.call) }] : [];
 }
 
-/** True if a request sends this release twice, so that the second would report a lost lease. */
-export function isReleasedAgain(site: Site): boolean {
-  const releases = site.partners
+const listReleasesOf = (site: Site): Site[] =>
+  site.partners
     .flatMap(({ partners }) => partners)
     .filter((other) => other.use.role === 'release' && hasSameKey(site, other));
+
+/** True for a release at the end of every response, if another callback of the request, such as a patched `res.json`, releases too. */
+function repeatsCallback(site: Site): boolean {
+  const isInCallback = ({ call, partners }: Site): boolean =>
+    listUnguardedSenders(call).length > 0 &&
+    listUnguardedEvents(call).length === 0 &&
+    partners.some((acquire) =>
+      functionsAround(call).some((fn) => fn !== functionOf(call) && fn === functionOf(acquire.call)),
+    );
+  return (
+    listUnguardedEvents(site.call).some((event) => event === 'finish' || event === 'close') &&
+    listReleasesOf(site).some(isInCallback)
+  );
+}
+
+/** True if a request sends this release twice, so that the second would report a lost lease. */
+export function isReleasedAgain(site: Site): boolean {
+  const releases = listReleasesOf(site);
   const events = new Set(releases.flatMap(({ call }) => listUnguardedEvents(call)));
   // A stream emits `close` after its `finish`, `end` or `error`.
   return (
