@@ -23,7 +23,7 @@ import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { isPublished } from '../../../workspace/manifests.js';
 import { weighReason } from '../../plan/concerns.js';
-import { decline, type Caveat } from '../../plan/draft.js';
+import { decline, Obstacle, type Caveat } from '../../plan/draft.js';
 import { findSignatureUse } from '../tests/assertions.js';
 import { describeDependents, readsArguments, takesAnyCount } from './dependents.js';
 import {
@@ -50,6 +50,15 @@ function checkSignature(change: SignatureChange, all: readonly SignatureChange[]
   const { otherDeclaration } = describeDependents(fn);
   if (otherDeclaration) decline('declaredAgain', otherDeclaration);
   const { escape, reason, isExported, calls } = listCalls(fn, search, true);
+  // If no other call is known, the unresolved one is what the function is there for, and it would lack the token.
+  if (
+    escape &&
+    reason === 'unresolvedCall' &&
+    calls.length === 0 &&
+    change.position !== null &&
+    escape.range[1] > 0
+  )
+    throw new Obstacle(reason, escape);
   const doubts = escape ? weighReason(reason, escape) : [];
   const dispatch = calls.length === 0 && findNameAsString(fn);
   if (dispatch) decline('calledByName', dispatch);
