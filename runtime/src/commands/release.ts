@@ -125,7 +125,7 @@ const DROP_TIMEOUT_MS = 1_000;
  * A receipt would show up in the application's searches for its lock keys. The caller waits for this, because it may close the
  * client next, which some clients do not survive with a command in flight.
  *
- * @returns false if the server refuses receipts
+ * @returns true only if the server has shown that it keeps receipts
  */
 function dropReceipt(owned: OwnedLock, receipt: string): Promise<boolean> {
   const { redis, locks } = owned;
@@ -133,7 +133,7 @@ function dropReceipt(owned: OwnedLock, receipt: string): Promise<boolean> {
   const command = runWithFallback(keys, DROP_RECEIPT, [receipt], 'text');
   return withTimeout(redis.clock, command, DROP_TIMEOUT_MS).then(
     (reply) => Number(reply) > 0,
-    (error: unknown) => !isPermanent(error),
+    () => false,
   );
 }
 
