@@ -175,6 +175,29 @@ export class OwnedLocks {
   }
 }`,
       errors: compared(10),
+      output: `import type Redis from 'ioredis';
+const RELEASE_LOCK_SCRIPT = \`
+  if redis.call('get', KEYS[1]) == ARGV[1] then
+    return redis.call('del', KEYS[1])
+  end
+  return 0\`;
+
+export class OwnedLocks {
+  readonly owner = crypto.randomUUID();
+  constructor(private readonly redis: Redis) {}
+  take(name: string) { return this.redis.set(\`owned:\${name}\`, this.owner, 'PX', 8000, 'NX'); }
+  async releaseAll(names: string[]) {
+    const keys = names.map((name) => \`owned:\${name}\`);
+    const owners = await this.redis.mget(...keys);
+    const pipeline = this.redis.pipeline();
+    owners.forEach(
+      (owner, i) => {
+        if (owner === this.owner) pipeline.eval(RELEASE_LOCK_SCRIPT, 1, keys[i], owner);
+      },
+    );
+    await pipeline.exec();
+  }
+}`,
     },
   ],
 });

@@ -123,7 +123,7 @@ test.each([
   [
     'a SET behind a condition',
     section(WORK, undefined, '\n  await warmUp();').replace('if (!(', 'if (!redis || !('),
-    'part of a larger expression',
+    'Repair by hand',
   ],
   ['a TTL that the runtime rejects', section().replace('1000', '50'), 'how long the work may take'],
 ])('declines %s', (_, body, reason) => {

@@ -55,7 +55,7 @@ test('a file with more than 200 locks gets no fixes, and says why', async () => 
     blindLock(`'job${index}x:lock:' + id`).replace('load', `job${index}`),
   );
   const { stdout } = await check(project([], { 'jobs.js': CLIENT + locks.join('') }));
-  expect(stdout).toContain('the file has more than 200 locks');
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('the file has more than 200 locks');
 });
 
 const CONFIG = `import { subscribe } from 'node:diagnostics_channel';
