@@ -56,6 +56,7 @@ const RULES = [
 
 type MessageIdOf<Rule> = Rule extends { messages: infer Messages } ? keyof Messages : never;
 type Unreported = Exclude<Defect, MessageIdOf<(typeof RULES)[number]>>;
+type CoversAllDefects = [Unreported] extends [never] ? unknown : { readonly needsRule: Unreported };
 
 /** Does not compile while the engine has a defect that is no message of any rule. */
-export const RULE_DEFINITIONS: readonly RuleDefinition[] = RULES satisfies Record<Unreported, 'needs a rule'>;
+export const RULE_DEFINITIONS: readonly RuleDefinition[] = RULES satisfies CoversAllDefects;

@@ -18,9 +18,7 @@ export interface Phrase extends Text {
 }
 
 /** Values for placeholders. A string is code, and is printed as it is. */
-export interface TextData {
-  readonly [name: string]: string | LineOfFile | Phrase;
-}
+export type TextData = Readonly<Record<string, string | LineOfFile | Phrase>>;
 
 function wordValue(value: TextData[string], language: keyof Text): string {
   if (typeof value === 'string') return value;

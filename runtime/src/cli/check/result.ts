@@ -33,14 +33,15 @@ export interface ReportedFinding extends Finding {
   /** The text of the finding's range. */
   readonly expression: string;
   /** Null until it is planned. Only the text output leaves some fixes unplanned. */
-  readonly fix: FixDescription | DeclinedFix | null;
-}
-
-export interface DeclinedFix {
-  readonly kind: 'declined';
-  /** The planner's name for the reason. */
-  readonly id?: string;
-  readonly reason: string;
+  readonly fix:
+    | FixDescription
+    | {
+        readonly kind: 'declined';
+        /** The planner's name for the reason. */
+        readonly id?: string;
+        readonly reason: string;
+      }
+    | null;
 }
 
 export interface AppliedFix extends FixDescription, Pick<Finding, 'path' | 'line' | 'rule'> {
