@@ -5,6 +5,7 @@ import { SCRIPT_CALLS, type Mismatch } from '../../../locks/dialects.js';
 import { type ClientLibrary, dialectOf, libraryOfSpelling } from 'lockproof-engine/clients';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { isDropped } from '../../../semantic/reply-uses.js';
 import { textOf } from '../../../semantic/sources.js';
 import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
 import { assertDeclaredAsProvided } from '../lock/client.js';
@@ -99,7 +100,8 @@ export function addNx({ command, call }: LockCall): Draft | null {
     command?.receiver && (clientOf(command.receiver, PROJECT) ?? libraryOfSpelling(command.options.spelling));
   const spelling = client && client !== 'adapter' && client !== 'lookAlike' ? spellingOf(client) : undefined;
   const last = call.arguments.at(-1);
-  if (command?.op !== 'set' || command.callback || !spelling || !last) return null;
+  // NX refuses nobody unless the code reads the reply.
+  if (command?.op !== 'set' || command.callback || !spelling || !last || isDropped(call)) return null;
   const option = spelling === 'upper' ? 'NX: true' : 'nx: true';
   const property = last.type === 'ObjectExpression' ? last.properties.at(-1) : undefined;
   if (spelling !== 'positional' && !property && call.arguments.length > 2) return null;
