@@ -18,7 +18,7 @@ import { readsOfReply } from '../../../semantic/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { catchObstacle, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
 import { listCaveats } from './caveats.js';
 import { CHECKED_VALUES, findCallBeside, type Check, type CheckedValue } from './checked-value.js';
 import { liftKey, namesSameKey } from '../../../project/description/uses/generic-wrappers.js';
@@ -32,7 +32,7 @@ import {
   type JavaScriptUse,
 } from '../../../project/description/uses/index.js';
 import { isParsedAsJson } from '../../../project/description/uses/roles.js';
-import { findConcurrentUpdate } from './match/value-updates.js';
+import { findConcurrentUpdate, listWritesBetween } from './match/value-updates.js';
 
 /** Null unless the reported call sends a release or renewal behind this GET. */
 export function findCheck(
@@ -136,6 +136,11 @@ function writeCheckFix(
   plan: TokenPlan,
   keepsRedisErrors: boolean,
 ): Draft {
+  const compared = [token.text, use.guard?.owner && textOf(use.guard.owner)];
+  const write = listWritesBetween(helperCall ?? read.call, use.call, uses).find(
+    ({ value }) => !value || !compared.includes(textOf(value)),
+  );
+  if (write) decline('writtenAfterRead', write.call);
   plan.comparesReply = source === 'reply' || source === 'parsedReply';
   const update = plan.comparesReply && findConcurrentUpdate(use, uses);
   if (update) plan.caveats.push({ change: 'holderUpdatesValue', at: update });

@@ -14,6 +14,7 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.j
 import { answersCallback, matchCallback, matchQueued, type ScriptInPlace } from './in-place.js';
 import { matchOwnScript, type OwnScript } from './own-script.js';
 import { dependsOnError, matchPlainCommand, type LockContext, type PlainCommand } from './plain.js';
+import { isFallbackOfScript } from './script-fallback.js';
 import { matchSender, type DirectSender } from './sender.js';
 import {
   matchKeyList,
@@ -48,6 +49,7 @@ function chooseForm(use: JavaScriptUse, token: TokenRef, context: LockContext): 
   const { call, command, key } = use;
   if (findForceTest(call)) decline('forcedByHolder', call);
   if (use.tokenCheck || runsWithoutToken(use, token, context)) decline('optionalToken', call);
+  if (command.op !== 'script' && isFallbackOfScript(call)) decline('scriptFallback', call);
   if (use.optionalCheck) return matchOptionalCheck(use, use.optionalCheck, token);
   const site = context.all.find((one) => one.call === call);
   const isInRequest = !!site && isPaired(site);

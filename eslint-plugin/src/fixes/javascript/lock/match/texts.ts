@@ -26,6 +26,10 @@ export const COMMAND_REASONS = {
     en: 'the value that was read is not available at the command: store it in a constant above the check',
     zh: '读到的值在命令处不可用：请在检查之前把它存入一个常量',
   },
+  scriptFallback: {
+    en: 'this command runs when a script has failed, so another script may fail too: remove it and let the lock expire, or compare the token under WATCH',
+    zh: '这条命令在脚本失败后才执行，换成另一个脚本也可能失败：请删掉它，让锁自行过期，或在 WATCH 之下比较令牌',
+  },
   unreadScript: {
     en: 'the script or its arguments cannot be edited as they are written: pass it the token, and compare that with GET before its DEL',
     zh: '脚本或其参数按现在的写法无法修改：请把令牌传给脚本，并在 DEL 之前与 GET 的结果比较',
@@ -33,6 +37,10 @@ export const COMMAND_REASONS = {
   unreadTtl: {
     en: 'the renewal does not set a plain duration: write it as EXPIRE or PEXPIRE without options',
     zh: '续期设置的不是单纯的时长：请改写成不带选项的 EXPIRE 或 PEXPIRE',
+  },
+  writtenAfterRead: {
+    en: 'the request writes the key after it has read it, so the value that was checked is gone: check and write the key, with its TTL, in one script',
+    zh: '请求在读取之后又写入了这个键，检查过的值已不存在：请在同一个脚本中检查并写入这个键及其 TTL',
   },
   wrapperDoesMore: {
     en: 'the wrapper does more than send this command: add a second function that compares a token in a script, and call that here',

@@ -3,12 +3,13 @@
  * command that compares its reply makes that command miss, although the lock is still held.
  */
 import { outlineScript } from 'lockproof-engine/lua';
+import { ancestorsOf, contains, exitsBlock } from 'lockproof-engine/syntax';
 import { functionOf, wrapped } from '../../../../semantic/ast.js';
 import { chainedCall, isInvocation, resultsOf } from '../../../../semantic/functions.js';
 import { callersOf } from '../../../../semantic/references.js';
 import { nodesIn } from '../../../../semantic/sources.js';
 import { resolve } from '../../../../semantic/values.js';
-import type { Node } from '../../../../support/types.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
 import { scriptTextOf } from '../../../../project/description/uses/roles.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
@@ -26,6 +27,35 @@ export function findConcurrentUpdate(
   return isAwaitedBy(requests, command.call)
     ? updates.find(({ call }) => !isAwaitedBy(requests, call))
     : updates[0];
+}
+
+/** The uses that may store a value between a read and the command behind it, by themselves or in a helper that is called there. */
+export const listWritesBetween = (
+  read: CallExpression,
+  command: CallExpression,
+  uses: readonly JavaScriptUse[],
+): JavaScriptUse[] =>
+  uses.filter((use) => {
+    if (use.command.op === 'script' ? !mayChangeValue(use) : !use.command.value) return false;
+    const helper = functionOf(use.call);
+    const calls = helper && !contains(helper, command) ? callersOf(helper).calls : [];
+    return [use.call, ...calls].some(
+      (call) => call.type === 'CallExpression' && mayPrecede(read, call) && mayPrecede(call, command),
+    );
+  });
+
+/** True if one run of a function may make both calls in this order. Callees give the order in a chain and in callbacks too. */
+function mayPrecede(first: CallExpression, second: CallExpression): boolean {
+  const fn = functionOf(first);
+  if (!fn || !contains(fn, second) || first.callee.range[1] >= second.callee.range[1]) return false;
+  return [first, ...ancestorsOf(first)].every((node) => {
+    const { parent } = node;
+    if (!parent || contains(node, second)) return true;
+    if (node.type === 'ReturnStatement' || (node.type === 'BlockStatement' && exitsBlock(node))) return false;
+    if (parent.type === 'IfStatement' || parent.type === 'ConditionalExpression')
+      return node === parent.test || !contains(parent, second);
+    return node.type !== 'SwitchCase' || !contains(parent, second) || !node.consequent.some(exitsBlock);
+  });
 }
 
 function mayChangeValue({ role, command, value }: JavaScriptUse): boolean {

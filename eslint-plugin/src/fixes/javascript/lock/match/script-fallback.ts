@@ -1,0 +1,54 @@
+/** Recognises the command that a project sends when its script has failed. That command has to work on a server which refuses scripts. */
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { calledOn, calleeName, functionOf, unwrap } from '../../../../semantic/ast.js';
+import type { RedisCommand } from '../../../../semantic/commands.js';
+import { isInvocation } from '../../../../semantic/functions.js';
+import { isLogCall } from '../../../../semantic/logging.js';
+import { callersOf } from '../../../../semantic/references.js';
+import { fileOf, nodesIn } from '../../../../semantic/sources.js';
+import { resolve } from '../../../../semantic/values.js';
+import type { Node } from '../../../../support/types.js';
+
+/** True if the call runs only after a script has failed, also in a helper that nothing else calls. */
+export function isFallbackOfScript(call: Node, seen: readonly Node[] = []): boolean {
+  const attempts = ancestorsOf(call).flatMap((node) => findAttempt(node) ?? []);
+  if (attempts.some(onlyTriesScript)) return true;
+  const fn = functionOf(call);
+  if (!fn || seen.includes(fn)) return false;
+  const { calls, escape } = callersOf(fn);
+  return !escape && calls.length > 0 && calls.every((caller) => isFallbackOfScript(caller, [...seen, fn]));
+}
+
+/** The code whose errors a `catch` clause or a rejection handler receives. */
+function findAttempt(handler: Node): Node | null {
+  if (handler.type === 'CatchClause') return handler.parent.block;
+  const { parent } = handler;
+  if (parent?.type !== 'CallExpression') return null;
+  const name = calleeName(parent);
+  const handlesError =
+    (name === 'catch' && parent.arguments[0] === handler) ||
+    (name === 'then' && parent.arguments[1] === handler);
+  return handlesError ? calledOn(parent) : null;
+}
+
+/** False if the attempt also waits for an acquire or for work, whose errors the handler is there for. */
+function onlyTriesScript(attempt: Node): boolean {
+  const { commandOf } = fileOf(attempt).facts();
+  const nodes = nodesIn(attempt).filter((node) => functionOf(node) === functionOf(attempt));
+  const commands = nodes.flatMap((node): RedisCommand | [] => commandOf.get(node) ?? []);
+  const belongsToCommand = (awaited: Node): boolean =>
+    commands.some(
+      ({ call, receiver }) =>
+        call.range[0] === awaited.range[0] || (!!receiver && contains(awaited, resolve(receiver))),
+    );
+  const waitsForWork = (node: Node): boolean => {
+    if (node.type === 'AwaitExpression') return !belongsToCommand(unwrap(node.argument));
+    const next = node.type === 'CallExpression' && calleeName(node) === 'then' ? node.arguments[0] : null;
+    return !!next && (!isFunction(next) || nodesIn(next).some((one) => isInvocation(one) && !isLogCall(one)));
+  };
+  return (
+    commands.some(({ op }) => op === 'script') &&
+    commands.every(({ op, value }) => op === 'script' || !value) &&
+    !nodes.some(waitsForWork)
+  );
+}
