@@ -154,6 +154,17 @@ export const PLATFORMS_WITHOUT_SCRIPTS: readonly string[] = [
   '@devvit/web',
 ];
 
+/** Clients that the runtime refuses, and whose `eval` has no known form. Most wrap the callbacks of an old node-redis in promises. */
+export const UNSUPPORTED_CLIENTS: ReadonlySet<string> = new Set([
+  'async-redis',
+  'co-redis',
+  'handy-redis',
+  'promise-redis',
+  'tedis',
+  'then-redis',
+  'thunk-redis',
+]);
+
 /** Packages whose objects store values, perhaps in Redis, and are no client. */
 export const STORES: ReadonlySet<string> = new Set(['cache-manager', 'keyv', '@nestjs/cache-manager']);
 

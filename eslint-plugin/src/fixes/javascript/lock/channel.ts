@@ -8,7 +8,12 @@
  *     command('DEL', key)                   command('EVAL', SCRIPT, '1', key, token)
  */
 import { isWrittenAsRaw } from 'lockproof-engine';
-import { dialectOf, type ClientLibrary, type ScriptForm } from 'lockproof-engine/clients';
+import {
+  dialectOf,
+  UNSUPPORTED_CLIENTS,
+  type ClientLibrary,
+  type ScriptForm,
+} from 'lockproof-engine/clients';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, stringValue } from '../../../semantic/ast.js';
 import { clientsOf, libraryOf } from '../../../semantic/clients.js';
@@ -66,6 +71,7 @@ export function channelOf(command: RedisCommand, isBypassed = false): Channel {
   assertSentAlone(command, isBypassed);
   const isRaw = isWrittenAsRaw(calleeName(call) ?? '');
   if (!receiver) return isRaw ? describeRaw(call) : decline('sentElsewhere', call);
+  if (!isRaw && isUnsupported(receiver)) decline('otherClient', call);
   const shape = findShape(receiver);
   if (isRaw && (shape || !libraryOf(receiver, PROJECT))) return describeRaw(call);
   if (shape) return describeShape(shape, receiver, call);
@@ -97,6 +103,9 @@ export function channelOfClient(command: RedisCommand): Channel {
   const receiver = (batch && calledOn(batch)) ?? command.receiver;
   return channelOf({ ...command, receiver, queued: false, keys: command.keys.slice(0, 1) }, true);
 }
+
+const isUnsupported = (receiver: Node): boolean =>
+  valuesOf(receiver).some((one) => one.kind === 'package' && UNSUPPORTED_CLIENTS.has(one.name));
 
 const methodFor = (form: ArgumentForm | null): Callee => ({
   kind: 'method',
