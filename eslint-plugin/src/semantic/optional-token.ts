@@ -37,6 +37,11 @@ export function findTokenBranch(blind: Node): TokenBranch | null {
     [key, ...(fileOf(blind).facts().commandOf.get(blind)?.keys ?? [])].some(
       (one) => textOf(one) === textOf(node),
     );
+  // In `Promise.all([release(a, token), redis.del(b)])`, the token is not that of `b`.
+  const isSentBlindly = ({ parent }: Node, input: Input): boolean =>
+    parent?.type === 'CallExpression' &&
+    (fileOf(blind).facts().commandOf.has(parent) || textOf(parent) === textOf(blind)) &&
+    !parent.arguments.flatMap(nodesIn).some((node) => isSameInput(input, inputOf(node)));
   const conditions = [blind, ...ancestorsOf(blind)].flatMap(conditionsOf).flatMap(splitCondition);
   for (const input of conditions.flatMap(([condition, isTrue]) => findAbsentInput(condition, isTrue) ?? [])) {
     const calls = nodesIn(input.fn.body).filter(
@@ -46,7 +51,7 @@ export function findTokenBranch(blind: Node): TokenBranch | null {
         !isLogCall(call) &&
         !WRITES.has(fileOf(call).facts().commandOf.get(call)?.op) &&
         call.arguments.flatMap(nodesIn).some((node) => isSameInput(input, inputOf(node))) &&
-        call.arguments.flatMap(nodesIn).some(isKey),
+        call.arguments.flatMap(nodesIn).some((node) => isKey(node) && !isSentBlindly(node, input)),
     );
     const read = calls.flatMap(nodesIn).find((node) => isSameInput(input, inputOf(node)));
     if (read) return { input, read, calls };

@@ -1,14 +1,15 @@
 /** Follows the value that a reader gets from the lock, to tell whether a token in its place would matter. */
-import { propertyName } from 'lockproof-engine/syntax';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { UseFact } from '../../records.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
-import { isInvocation, resultsOf } from '../../../semantic/functions.js';
+import { invocationOf, isInvocation, patternOf, resultsOf } from '../../../semantic/functions.js';
 import { callersOf } from '../../../semantic/references.js';
 import { testsPresence } from '../../../semantic/reply-uses.js';
 import type { CallStack } from '../../../semantic/strings.js';
 import { logCallAround, traceValue, type Flow } from '../../../semantic/trace.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 
 type ReaderFact = Extract<UseFact, 'handsValueOn' | 'logsValue' | 'readValue'>;
@@ -30,7 +31,33 @@ export function describeReader(
   const ends = traceValue([{ node: call, stack }], () => true, consumes).filter(
     ({ node }) => !testsPresence(node),
   );
-  return ends.some(dependsOnValue) ? 'readValue' : ends.length > 0 ? 'handsValueOn' : 'logsValue';
+  const items = ends.flatMap((end) => listItemReads(end, { node: call, stack }));
+  if ([...ends, ...traceValue(items, () => true, dependsOnValue)].some(dependsOnValue)) return 'readValue';
+  return ends.length > 0 ? 'handsValueOn' : 'logsValue';
+}
+
+/** Data flow ends at `const [a, b] = await Promise.all([…])`. Returns the reads of the items that may be the reply. */
+function listItemReads({ node: { parent }, path, stack }: Flow, reply: Flow['source']): Flow['source'][] {
+  const target = parent && path.length === 0 && findTarget(parent);
+  const pattern = target && patternOf(target);
+  if (!pattern || pattern.type !== 'ArrayPattern') return [];
+  const isListed = ({ node }: Flow): boolean => node.parent?.type === 'ArrayExpression';
+  const listed = traceValue([reply], () => false, isListed).find(isListed)?.node;
+  const list = listed?.parent?.type === 'ArrayExpression' ? listed.parent.elements : [];
+  const index = list.some((one) => one?.type === 'SpreadElement')
+    ? -1
+    : list.findIndex((one) => one === listed);
+  return pattern.elements
+    .flatMap((item, at) => (item && (index < 0 || at === index) && bindingOf(patternOf(item))) || [])
+    .flatMap((variable) => readsOf(variable).map((node) => ({ node, stack })));
+}
+
+/** What a declaration, an assignment or the callback of `then` binds its value to. */
+function findTarget(consumer: Node): Node | undefined {
+  if (consumer.type === 'VariableDeclarator') return consumer.id;
+  if (consumer.type === 'AssignmentExpression') return consumer.left;
+  const callback = propertyName(consumer) === 'then' && invocationOf(consumer)?.arguments[0];
+  return callback && isFunction(callback) ? callback.params[0] : undefined;
 }
 
 function dependsOnValue({ node, path }: Flow): boolean {

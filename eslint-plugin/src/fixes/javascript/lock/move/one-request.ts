@@ -6,9 +6,10 @@ import { replyNode } from '../../../../semantic/commands.js';
 import { isEmptyValue } from '../../../../semantic/definitions.js';
 import { activationOf } from '../../../../semantic/functions.js';
 import { inputOf } from '../../../../semantic/inputs.js';
-import { fallbackOf, findPreferredRead } from '../../../../semantic/optional-token.js';
+import { fallbackOf, findPreferredRead, findTokenBranch } from '../../../../semantic/optional-token.js';
 import { holderOf, isEquality, otherOperand, outcomeAt } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn, spanOf } from '../../../../semantic/sources.js';
+import { statementOf } from '../../../../semantic/statements.js';
 import { keyPatternOf } from '../../../../semantic/strings.js';
 import { logCallAround } from '../../../../semantic/trace.js';
 import { mayHaveType } from '../../../../semantic/types.js';
@@ -226,6 +227,11 @@ export function matchBlindCommand(site: Site, isOptional: boolean): CommandForm 
   // The helper has a token already, and compares it in the client. That check has a fix of its own.
   const check = nodesIn(functionOf(use.call) ?? use.call).find(comparesInputWithReply);
   if (isOptional && check) decline('checkApart', check);
+  // Each further optional token would double the copies of the statement.
+  const isOtherFallback = (node: Node): boolean =>
+    node !== use.call && fileOf(node).facts().commandOf.has(node) && !!findTokenBranch(node);
+  if (isOptional && nodesIn(statementOf(use.call) ?? use.call).some(isOtherFallback))
+    decline('severalKeys', use.call);
   // A renewal that serves other callers too cannot end their work or change its result.
   const all = isOptional && use.role !== 'release' ? [] : [site, ...site.partners];
   const form = matchCommand(isOptional ? { ...use, guard: null } : use, stringRef(OPTION), {

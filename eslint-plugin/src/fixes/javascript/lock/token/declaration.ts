@@ -1,13 +1,15 @@
 /** Declares the token ahead of a request's sites, unless the acquire already stores a unique local constant. */
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { calleeName, functionsAround } from '../../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import { activationOf, invocationOf, isInvocation } from '../../../../semantic/functions.js';
 import { conditionsOf } from '../../../../semantic/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import { firstCommonStatement } from '../../../../semantic/statements.js';
+import { implementationsOf } from '../../../../semantic/targets.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
-import type { Node } from '../../../../support/types.js';
-import { Obstacle } from '../../../plan/draft.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
+import { decline, Obstacle } from '../../../plan/draft.js';
 import { declareBefore } from '../../text/edits.js';
 import { isPure } from '../../../../semantic/purity.js';
 import { isSharedByIterations, isSharedState } from '../../../../project/description/sites/shared-state.js';
@@ -58,6 +60,7 @@ export function matchDeclaration(
     (isUnique || (isRandomId(value) && !acquires.some((one) => isSharedByIterations(value, one)))) &&
     acquires.every((one) => textOf(operandAt(one) ?? one.call) === textOf(value)) &&
     isLocalConstant(value, places);
+  if (!isKept || isRandomId(value)) assertOneStep(sites, statement);
   if (isKept) return { kind: 'kept', value };
   const isMovable = value && acquires.length === 1 && mayMoveBefore(value, statement);
   const keeps = !isMovable ? 'nothing' : isUnique && value.type === 'CallExpression' ? 'value' : 'label';
@@ -92,6 +95,37 @@ function findDeclarationSite(places: readonly Node[], acquire: Site): Node | nul
   if (statement && contains(request, statement)) return statement;
   const body = request.type === 'ArrowFunctionExpression' && request.expression ? request.body : null;
   return body && places.every((place) => contains(body, place)) ? body : null;
+}
+
+/**
+ * Declines if the acquire and a release are in two callbacks of one external function, such as `step.run`. A workflow engine runs the
+ * code around them again for each step, so the release would get a new token.
+ */
+function assertOneStep(sites: readonly Site[], { parent: scope }: Node): void {
+  const listSteps = ({ call }: Site): { callback: Node; runner: CallExpression }[] =>
+    functionsAround(call).flatMap((callback) =>
+      scope && contains(scope, callback) && callback.parent.type === 'CallExpression'
+        ? { callback, runner: callback.parent }
+        : [],
+    );
+  const releases = sites.filter(({ use }) => use.role === 'release').flatMap(listSteps);
+  for (const { callback, runner } of sites.filter(isAcquire).flatMap(listSteps)) {
+    const other = releases.find(
+      (step) => !contains(callback, step.callback) && textOf(step.runner.callee) === textOf(runner.callee),
+    );
+    if (other && isExternal(runner)) decline('callersToken', other.runner);
+  }
+}
+
+const ARRAY_AND_PROMISE_METHODS = /^(?:every|filter|find|flatMap|forEach|map|reduce|some|then)$/;
+
+/** True if the callee is neither a function of the project nor a built-in one. */
+function isExternal(call: CallExpression): boolean {
+  const isBuiltIn =
+    call.callee.type === 'Identifier'
+      ? !bindingOf(call.callee)?.defs.length
+      : ARRAY_AND_PROMISE_METHODS.test(calleeName(call) ?? '');
+  return !isBuiltIn && implementationsOf(call.callee).length === 0;
 }
 
 /** Past a condition, a `try` or another statement, only a value may move that cannot throw and has not changed meanwhile. */
