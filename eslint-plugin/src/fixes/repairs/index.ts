@@ -39,6 +39,7 @@ const DECISIONS: ReadonlySet<string> = new Set<Reason>([
   'followsWrite',
   'noMemory',
   'planFailed',
+  'scriptFallback',
   'tooManyLocks',
   'unknownDuration',
   'unknownWork',
