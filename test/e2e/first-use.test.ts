@@ -249,8 +249,12 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       await clearNotifications();
 
       const column = (wrongLock.split('\n')[7] ?? '').indexOf('.set(') + 3;
-      const hover = await workbench.openHover(8, column);
-      await hover.getByText(repair).waitFor();
+      // A hover does not wait long for its plan, which a busy machine may finish only for a later one.
+      const hover = await poll('the repair', async () => {
+        await workbench.page.keyboard.press('Escape');
+        const opened = await workbench.openHover(8, column);
+        return (await opened.getByText(repair).count()) > 0 && opened;
+      });
       const text = (await hover.innerText()).replaceAll('\u00A0', ' ');
       expect(text).toContain('const token = randomUUID();');
       expect(text).toContain('stock.ts:15');

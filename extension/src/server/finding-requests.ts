@@ -66,7 +66,9 @@ export function handleFindingRequests(session: Session): void {
   connection.onCodeActionResolve((action) => action);
 }
 
-/** The repair of a finding whose menu has no fix. A hover waits neither for a costly plan nor for a busy thread. */
+const HOVER_PLAN_MS = 4_000;
+
+/** The repair of a finding whose menu has no fix. A hover waits neither for a long plan nor for a busy thread. */
 async function findRepair(
   session: Session,
   uri: string,
@@ -76,7 +78,17 @@ async function findRepair(
   if (session.threads.isOccupied) return undefined;
   const { target, unparsed } = await reportOf(session, uri, token);
   if (!target || unparsed) return undefined;
-  const offers = await session.threads.run('listMenuOffers', { ...target, findingId: id }, { token });
+  const source = new CancellationTokenSource();
+  token.onCancellationRequested(() => {
+    source.cancel();
+  });
+  const planning = session.threads.run(
+    'listMenuOffers',
+    { ...target, findingId: id },
+    { token: source.token },
+  );
+  const offers = await Promise.race([planning, delay(HOVER_PLAN_MS, null, { ref: false })]);
+  source.cancel();
   const [best] = offers?.fixes ?? [];
   return best && 'repair' in best ? best : undefined;
 }
