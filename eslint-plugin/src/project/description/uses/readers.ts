@@ -48,7 +48,7 @@ function listItemReads({ node: { parent }, path, stack }: Flow, reply: Flow['sou
     ? -1
     : list.findIndex((one) => one === listed);
   return pattern.elements
-    .flatMap((item, at) => (item && (index < 0 || at === index) && bindingOf(patternOf(item))) || [])
+    .flatMap((item, at) => (item && (index < 0 || at === index) ? (bindingOf(patternOf(item)) ?? []) : []))
     .flatMap((variable) => readsOf(variable).map((node) => ({ node, stack })));
 }
 
