@@ -10,7 +10,9 @@ import type { AnalysisContext, Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { derivesFrom, leavesOf } from '../../interpreter/values.js';
 import { once } from '../../memoize.js';
+import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
+import type { Node } from '../../syntax.js';
 import { commonCall, locateEvent, reportOrder, siteIn, type Section } from '../section/section.js';
 import { isOwnershipPassedOn } from './handover.js';
 
@@ -19,50 +21,59 @@ export function checkAbandonedWait(section: Section): void {
   const { context, plan } = baselineTrace;
   if (context.hasThreads || skips.has('abandonedWait') || keyState.acquire.library || plan.failingCall)
     return;
-  const [withoutTimeout, id] = [waysWithoutTimeout(context), idOfWay(section)];
-  if (withoutTimeout.has(id)) return;
-  withLockBudget(context, keyState, () => {
-    const step = stepIndexOf(baselineTrace, keyState.acquire);
-    const refused = runContended(section).trace;
-    if (!hasRacingDelay(refused)) {
-      withoutTimeout.add(id);
-      return;
-    }
-    const interleaving = { at: keyState.acquire.number, when: 'heldBriefly' } as const;
-    const usual = section.replay({ interleaving });
-    const retry = findRetry(usual, section)?.acquire;
-    if (!retry) return;
-    const orders = usual.run.delays.flatMap((timer, earlyDelay) => {
-      const isPending = timer.eventIndex <= retry.eventIndex && (timer.endedAt ?? Infinity) > section.start;
-      // Retries that give up by themselves need no timeout to stop them.
-      const endsFirst = endOf(refused, step) < (refused.run.delays[earlyDelay]?.endedAt ?? Infinity);
-      if (!isPending || endsFirst) return [];
-      const trace = section.replay({ interleaving, earlyDelay, steps: plan.steps.slice(0, step + 1) });
-      return { timer, trace, firedAt: trace.run.delays[earlyDelay]?.endedAt ?? Infinity };
-    });
-    // If the key is orphaned in every order, no timeout is to blame.
-    if ([usual, ...orders.map(({ trace }) => trace)].every((trace) => isOrphaned(trace, step, section)))
-      return;
-    for (const { timer, trace: faultTrace, firedAt } of orders) {
-      const late = findRetry(faultTrace, section);
-      if (!late || firedAt > late.acquire.eventIndex || !isOrphaned(faultTrace, step, section)) continue;
-      if (mayStopRetries(faultTrace, firedAt, late, section)) continue;
-      // A helper of another file that has both the timeout and the retries is reported in that file.
-      const waiter = commonCall(locateEvent(timer), keyState.acquire);
-      const site = waiter?.module.tag ? timer.site : siteIn(waiter, locateEvent(timer));
-      reportOrder(section, { defect: 'abandonedWait', site, faultTrace });
-    }
+  const [cleared, id] = [clearedWays(context), idOfWay(section)];
+  if (cleared.has(id)) return;
+  const found = withLockBudget(context, keyState, () => listAbandonedWaits(section));
+  if (found?.length === 0) cleared.add(id);
+  for (const each of found ?? []) reportOrder(section, { defect: 'abandonedWait', ...each });
+}
+
+/** The timeouts after which a retry still takes the lock, each with the run that shows it. */
+function listAbandonedWaits(section: Section): { site: Node; faultTrace: Trace }[] {
+  const { baselineTrace, keyState } = section;
+  const step = stepIndexOf(baselineTrace, keyState.acquire);
+  const refused = runContended(section).trace;
+  if (!hasRacingDelay(refused) || !triesAgain(refused, keyState)) return [];
+  const interleaving = { at: keyState.acquire.number, when: 'heldBriefly' } as const;
+  const usual = section.replay({ interleaving });
+  const retry = findRetry(usual, section)?.acquire;
+  if (!retry) return [];
+  const steps = baselineTrace.plan.steps.slice(0, step + 1);
+  const orders = usual.run.delays.flatMap((timer, earlyDelay) => {
+    const isPending = timer.eventIndex <= retry.eventIndex && (timer.endedAt ?? Infinity) > section.start;
+    // Retries that give up by themselves need no timeout to stop them.
+    const endsFirst = endOf(refused, step) < (refused.run.delays[earlyDelay]?.endedAt ?? Infinity);
+    if (!isPending || endsFirst) return [];
+    const trace = section.replay({ interleaving, earlyDelay, steps });
+    return { timer, trace, firedAt: trace.run.delays[earlyDelay]?.endedAt ?? Infinity };
+  });
+  // If the key is orphaned in every order, no timeout is to blame.
+  if ([usual, ...orders.map(({ trace }) => trace)].every((trace) => isOrphaned(trace, step, section)))
+    return [];
+  return orders.flatMap(({ timer, trace: faultTrace, firedAt }) => {
+    const late = findRetry(faultTrace, section);
+    if (!late || firedAt > late.acquire.eventIndex || !isOrphaned(faultTrace, step, section)) return [];
+    if (mayStopRetries(faultTrace, firedAt, late, section)) return [];
+    // A helper of another file that has both the timeout and the retries is reported in that file.
+    const waiter = commonCall(locateEvent(timer), keyState.acquire);
+    return { site: waiter?.module.tag ? timer.site : siteIn(waiter, locateEvent(timer)), faultTrace };
   });
 }
 
-/** Many paths reach one acquire in the same way. One refusal shows for all of them that no timeout runs beside the retries. */
-const waysWithoutTimeout = once<AnalysisContext, Set<string>>(() => new Set());
+/** Many paths reach one acquire in the same way. They wait alike, so the runs of one of them clear all. */
+const clearedWays = once<AnalysisContext, Set<string>>(() => new Set());
 
-/** The calls that lead to the acquire, and the timers of the path. A recursion adds nothing. */
-function idOfWay({ keyState, baselineTrace }: Section): string {
+/** The calls that lead to the acquire, the timers of the path, and whether it releases. A recursion adds nothing. */
+function idOfWay({ keyState, baselineTrace, release }: Section): string {
   const nodes = [...keyState.acquire.callStack, ...baselineTrace.run.delays.map(({ site }) => site)];
-  return [...new Set(nodes.map(({ range }) => range.join('-')))].join();
+  return [!!release, ...new Set(nodes.map(({ range }) => range.join('-')))].join();
 }
+
+/** True if a refused request sends any further command on the key. */
+const triesAgain = ({ commands }: Trace, { acquire, symbolicKey }: KeyState): boolean =>
+  commands
+    .slice(acquire.number + 1)
+    .some(({ effects }) => effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey));
 
 /** True if a command is sent, or another delay starts, while a delay is pending. Plain sleeps between attempts have only one order. */
 const hasRacingDelay = ({ run: { delays }, commands }: Trace): boolean =>
