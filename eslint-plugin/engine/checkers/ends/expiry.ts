@@ -6,6 +6,7 @@ import { hasIdentifierLike } from '../../interpreter/facts.js';
 import { leavesOf, type Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
+import type { Command } from '../../models/redis/server.js';
 import { contains, lastName } from '../../syntax.js';
 
 export function checkExpiry(lock: KeyContext): void {
@@ -49,11 +50,15 @@ const MAX_FLIPS = 4;
 
 /** True if a refused request recovers a crashed holder's lock, by adding the missing TTL or by GETSET. */
 function recoversStaleLock({ baselineTrace, keyState, replay }: KeyContext): boolean {
-  const interleaving = { at: keyState.acquire.number, when: 'heldWithoutTtl' } as const;
+  const at = keyState.acquire.number;
+  const readsTtl = ({ name, number }: Command): boolean => number > at && commandSpec(name)?.kind === 'ttl';
+  // Other checkers have made the run of a plain refusal. It differs only for a request that asks for the TTL.
+  const withoutTtl = (trace: Trace): Trace =>
+    trace.commands.some(readsTtl)
+      ? replay({ ...trace.plan, interleaving: { at, when: 'heldWithoutTtl' } })
+      : trace;
   const recovers = ({ commands }: Trace): boolean => {
-    const ttlRead = commands.findIndex(
-      ({ name, number }) => number > interleaving.at && commandSpec(name)?.kind === 'ttl',
-    );
+    const ttlRead = commands.findIndex(readsTtl);
     return commands.some(
       ({ name, number, effects }) =>
         (name === 'getset' && effects.some(({ kind }) => kind === 'write')) ||
@@ -62,8 +67,8 @@ function recoversStaleLock({ baselineTrace, keyState, replay }: KeyContext): boo
           effects.some(({ kind, holder }) => kind === 'extend' && holder === 'B')),
     );
   };
-  const refused = replay({ interleaving });
-  const attempt = refused.commands[interleaving.at]?.eventIndex ?? 0;
+  const refused = withoutTtl(replay({ interleaving: { at, when: 'alreadyHeld' } }));
+  const attempt = refused.commands[at]?.eventIndex ?? 0;
   const ofHolder = new Set(baselineTrace.run.branches.map(({ id }) => id));
   const acquirer = keyState.acquire.activation.fn;
   const mayReadTtl = hasIdentifierLike(baselineTrace.context.program, /^(?:p?ttl|getset)$/i);
@@ -74,5 +79,8 @@ function recoversStaleLock({ baselineTrace, keyState, replay }: KeyContext): boo
     .filter(
       ({ id, site }) => mayReadTtl || !ofHolder.has(id) || !acquirer || !site || contains(acquirer, site),
     );
-  return recovers(refused) || branches.some((branch) => recovers(replay(flipBranch(refused.plan, branch))));
+  return (
+    recovers(refused) ||
+    branches.some((branch) => recovers(withoutTtl(replay(flipBranch(refused.plan, branch)))))
+  );
 }
