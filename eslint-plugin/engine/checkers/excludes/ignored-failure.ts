@@ -6,7 +6,7 @@ import { isResultDiscarded } from '../../syntax.js';
 
 /** Working without the lock while Redis is down may be intended, so the lock is left undecided. */
 export function checkIgnoredFailure({
-  keyState: { acquire },
+  keyState: { acquire, symbolicKey },
   contended,
   uses,
   replay,
@@ -16,11 +16,16 @@ export function checkIgnoredFailure({
     (call) => !uses.some((use) => hasEffect(use, 'delete') && callStack(use.command).includes(call)),
   );
   if (!catchAround(acquire.site) || !helpers.some(({ site }) => site && isResultDiscarded(site))) return;
-  const { commands, events } = replay({ outage: [acquire.number, acquire.number + 1] });
+  const { commands, events, server } = replay({ outage: [acquire.number, acquire.number + 1] });
   const failed = commands[acquire.number];
   const site = failed && callsReturningReply(acquire, failed).at(-1)?.site;
   if (!site || !isResultDiscarded(site)) return;
   const work = contended.eventsIfAcquired.filter(({ kind }) => kind === 'call');
-  if (work.length > 0 && work.every(({ id }) => events.some((event) => event.id === id)))
+  // A later attempt may get the lock, as in a leader's next round.
+  const retry = server.acquired.find(
+    (key) => key.symbolicKey === symbolicKey && key.acquire.number > acquire.number,
+  );
+  const unlocked = events.slice(0, retry?.acquire.eventIndex);
+  if (work.length > 0 && work.every(({ id }) => unlocked.some((event) => event.id === id)))
     restOn('failureIgnored');
 }
