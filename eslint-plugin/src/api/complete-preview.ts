@@ -86,5 +86,5 @@ async function planPreview(
 const countCallers = (session: Session, finding: Finding, reads: Set<Read>): Promise<number> =>
   session.run(finding.path, { reads }, () => {
     const affected = withRequest(session, finding, findAffectedLocks);
-    return !affected || affected instanceof Error ? 0 : affected.paths.length;
+    return !affected || affected instanceof Error ? 0 : affected.count;
   });

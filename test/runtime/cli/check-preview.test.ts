@@ -36,11 +36,20 @@ test('a second run analyses nothing for the preview, and a new caller changes it
   expect(listAdded((await check(cwd)).stdout)).toEqual(listAdded(cold));
 });
 
-test('a fix with very many steps gets no preview', async () => {
-  const callers = Array.from({ length: 20 }, (_, index): [string, string] => [
-    `job${index}.js`,
-    mutexCaller(`job${index}x`),
-  ]);
+const JOBS = Array.from({ length: 20 }, (_, index) => mutexCaller(`job${index}x`));
+
+test.each([
+  ['a file each', JOBS.map((job, index) => [`job${index}.js`, job] as const)],
+  [
+    'one file',
+    [
+      [
+        'jobs.js',
+        JOBS.map((job, index) => (index > 0 ? job.replace(/^import.*/, '') : job)).join(''),
+      ] as const,
+    ],
+  ],
+])('a fix with very many steps gets no preview: callers in %s', async (_, callers) => {
   const cwd = project([], { 'mutex.js': MUTEX, ...HANDED_OVER, ...Object.fromEntries(callers) });
   const { stdout } = await check(cwd);
   expect(stdout).toContain('Fix with --fix');
