@@ -69,14 +69,13 @@ export function openSuite(from: Node, tests: TestFiles, entry: string): Suite {
   };
 }
 
+/** A fix depends on this answer, and not on the other files that the suite loads. */
+const isLoaded = defineSearch('is loaded', (project, graph: string, target: string): boolean =>
+  listLoaded(project, graph).has(target),
+);
+
 /** @param graph as JSON, the files that the runner starts from, and the modules that mocks replace */
-const isLoaded = defineSearch('is loaded', (project, graph: string, target: string): boolean => {
+const listLoaded = defineSearch('loaded files', (project, graph: string): ReadonlySet<string> => {
   const [starts, replaced] = JSON.parse(graph) as [string[], string[]];
-  let isFound = starts.includes(target);
-  if (!isFound)
-    followImports(project, starts, (path) => {
-      isFound ||= path === target;
-      return !isFound && !replaced.includes(path);
-    });
-  return isFound;
+  return followImports(project, starts, (path) => !replaced.includes(path));
 });
