@@ -10,6 +10,7 @@ import type { Node } from '../../../support/types.js';
 import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';
 import { channelOf } from './channel.js';
 import { readsRawText } from './kept-value.js';
+import { readsTypedReply } from './match/in-place.js';
 import { describeReader } from '../../../project/description/uses/readers.js';
 import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.js';
 import {
@@ -89,8 +90,11 @@ function mayExclude({ role, command: { op, options } }: JavaScriptUse): boolean 
 /** A fix rewrites a command that it can read as written. It copies a generic wrapper only if its caller reaches no other. */
 function findObstacleOfRelease({ command: { site, activation } }: TracedCommand): Obstacle | null {
   const facts = findFile(site)?.facts();
-  const [key] = facts?.commandOf.get(site)?.keys ?? [];
-  if (!key) return facts && !facts.commandOf.has(site) ? new Obstacle('otherCommand', spanOf(site)) : null;
+  const command = facts?.commandOf.get(site);
+  if (!command) return facts ? new Obstacle('otherCommand', spanOf(site)) : null;
+  if (command.op === 'del' && readsTypedReply(command)) return new Obstacle('answersCallback', spanOf(site));
+  const [key] = command.keys;
+  if (!key) return null;
   const [fn, call] = [functionOf(site), activation.site];
   return call?.type === 'CallExpression' &&
     isWrapper(fn, key) &&

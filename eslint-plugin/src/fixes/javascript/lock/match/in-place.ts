@@ -2,7 +2,7 @@
 import { dialectOf } from 'lockproof-engine/clients';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { unwrap } from '../../../../semantic/ast.js';
-import { execOf } from '../../../../semantic/commands.js';
+import { execOf, type RedisCommand } from '../../../../semantic/commands.js';
 import { isDropped } from '../../../../semantic/reply-uses.js';
 import { isTypeScript } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
@@ -57,6 +57,10 @@ export function answersCallback({ call, command, wrappers }: JavaScriptUse): boo
   return !channel || (!(channel instanceof Obstacle) && channel.reply === 'callback');
 }
 
+/** In TypeScript, the callback of `eval` gets an unknown reply, so one that takes the reply of a command would not compile. */
+export const readsTypedReply = ({ call, callback }: RedisCommand): boolean =>
+  isTypeScript(call) && !!findCallback(call) && (callback?.params.length ?? 2) > 1;
+
 /** @param keepsCheck true if the token is what a check in front of the command has read or compared */
 export function matchCallback(
   use: JavaScriptUse,
@@ -72,10 +76,9 @@ export function matchCallback(
     keepsCheck && role === 'renew' && command.op === 'expire' && operands.length === 2
       ? ttlOf({ ...use, command: { ...command, args: operands.slice(1) } })
       : null;
-  // In TypeScript, the callback of `eval` gets an unknown reply.
-  const readsTypedReply = isTypeScript(call) && !!callback && (command.callback?.params.length ?? 2) > 1;
   const method = findMethodName(use);
-  if (!method || !last || guard || readsTypedReply || operands[0] !== key || mayBeList(key)) return null;
+  if (!method || !last || guard || readsTypedReply(command) || operands[0] !== key || mayBeList(key))
+    return null;
   if (!(isRelease ? operands.length === 1 : ttl) || (token.isNullable && !keepsCheck)) return null;
   if (!callback && !isDropped(call)) return null;
   const script = { ...matchScript(channel, method), ttl };
