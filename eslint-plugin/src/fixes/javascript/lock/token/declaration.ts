@@ -1,6 +1,6 @@
 /** Declares the token ahead of a request's sites, unless the acquire already stores a unique local constant. */
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
-import { calleeName, functionsAround } from '../../../../semantic/ast.js';
+import { calleeName, functionsAround, rootOf } from '../../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../../semantic/built-ins.js';
 import { activationOf, invocationOf, isInvocation } from '../../../../semantic/functions.js';
 import { conditionsOf } from '../../../../semantic/reply-uses.js';
@@ -98,8 +98,9 @@ function findDeclarationSite(places: readonly Node[], acquire: Site): Node | nul
 }
 
 /**
- * Declines if the acquire and a release are in two callbacks of one external function, such as `step.run`. A workflow engine runs the
- * code around them again for each step, so the release would get a new token.
+ * Declines if the acquire is in a step of a workflow, such as the callback of `step.run`, and a release is outside that step. The engine
+ * runs the code around its steps again for each of them, so the release would get a new token. A step is the callback of an external
+ * function that the workflow has been given, or that also runs the release.
  */
 function assertOneStep(sites: readonly Site[], { parent: scope }: Node): void {
   const listSteps = ({ call }: Site): { callback: Node; runner: CallExpression }[] =>
@@ -108,12 +109,15 @@ function assertOneStep(sites: readonly Site[], { parent: scope }: Node): void {
         ? { callback, runner: callback.parent }
         : [],
     );
-  const releases = sites.filter(({ use }) => use.role === 'release').flatMap(listSteps);
+  const releases = sites.filter(({ use }) => use.role === 'release');
   for (const { callback, runner } of sites.filter(isAcquire).flatMap(listSteps)) {
-    const other = releases.find(
-      (step) => !contains(callback, step.callback) && textOf(step.runner.callee) === textOf(runner.callee),
-    );
-    if (other && isExternal(runner)) decline('callersToken', other.runner);
+    const outside = releases.filter(({ call }) => !contains(callback, call));
+    const other = outside
+      .flatMap(listSteps)
+      .find((step) => textOf(step.runner.callee) === textOf(runner.callee));
+    const isGiven = bindingOf(rootOf(runner.callee))?.defs[0]?.type === 'Parameter';
+    const place = other?.runner ?? (isGiven ? outside[0]?.call : undefined);
+    if (place && isExternal(runner)) decline('callersToken', place);
   }
 }
 
