@@ -5,8 +5,10 @@ import { SCRIPT_CALLS, type Mismatch } from '../../../locks/dialects.js';
 import { type ClientLibrary, dialectOf, libraryOfSpelling } from 'lockproof-engine/clients';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { functionOf } from '../../../semantic/ast.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { textOf } from '../../../semantic/sources.js';
+import { fileOf, textOf } from '../../../semantic/sources.js';
+import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
 import { assertDeclaredAsProvided } from '../lock/client.js';
 import { clientOf } from '../../../semantic/clients.js';
@@ -102,6 +104,7 @@ export function addNx({ command, call }: LockCall): Draft | null {
   const last = call.arguments.at(-1);
   // NX refuses nobody unless the code reads the reply.
   if (command?.op !== 'set' || command.callback || !spelling || !last || isDropped(call)) return null;
+  if (isTakeover(command)) return null;
   const option = spelling === 'upper' ? 'NX: true' : 'nx: true';
   const property = last.type === 'ObjectExpression' ? last.properties.at(-1) : undefined;
   if (spelling !== 'positional' && !property && call.arguments.length > 2) return null;
@@ -111,4 +114,15 @@ export function addNx({ command, call }: LockCall): Draft | null {
     edits: [append(property ?? last, `, ${code}`)],
     caveats: [{ change: 'stopsWhenBusy' }],
   };
+}
+
+/** True if the file also sets the key with NX. The plain SET then takes the lock from its holder on purpose. */
+function isTakeover(set: RedisCommand): boolean {
+  const patternOf = ({ keys }: RedisCommand): string =>
+    keys.map((key) => keyPatternOf(evaluateString(key))).join();
+  const pattern = patternOf(set);
+  return fileOf(set.call)
+    .facts()
+    .commands.filter((other) => other.options.nx && patternOf(other) === pattern)
+    .some(({ call }) => pattern !== '*' || functionOf(call) === functionOf(set.call));
 }
