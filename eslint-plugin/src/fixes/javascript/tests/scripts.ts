@@ -63,7 +63,11 @@ const listDropped = (use: ChangedUse): string[] =>
   [use, ...(use.guard?.removable ? [use.guard.read] : [])].map(methodOf);
 
 const answers = (member: Member, use: ChangedUse): boolean =>
-  isAnswering(member, use) || hasOwnEval(member, use);
+  !isBesidePipeline(member, use) && (isAnswering(member, use) || hasOwnEval(member, use));
+
+/** True for a client's double whose pipelines are other objects. An `eval` of the client does not reach those. */
+const isBesidePipeline = (member: Member, { command }: ChangedUse): boolean =>
+  command.queued && !siblingOf(member, 'exec');
 
 /** @param edits those that pass the double to `answerLockScripts` */
 function describeDouble(double: Node, use: ChangedUse, edits: readonly DraftEdit[] | null): Caveat {
@@ -78,9 +82,11 @@ function withOwnEval(caveat: Caveat, write: () => DraftEdit[] | null): Caveat {
 }
 
 const describeStandIn = (member: Member, use: ChangedUse, scripts: readonly ChangedUse[]): Caveat =>
-  withOwnEval(describeDouble(member.parent, use, writeAnswering(member, use)), () =>
-    writeOwnEval(member, use, scripts),
-  );
+  isBesidePipeline(member, use)
+    ? { change: 'testExpectsCall', at: spanOf(member.parent) }
+    : withOwnEval(describeDouble(member.parent, use, writeAnswering(member, use)), () =>
+        writeOwnEval(member, use, scripts),
+      );
 
 /** For a suite in which no object or class spells out the replaced method. */
 function listOtherDoubts(suite: Suite, use: ChangedUse, scripts: readonly ChangedUse[]): Caveat[] {
