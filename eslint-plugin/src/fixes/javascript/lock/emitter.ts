@@ -27,7 +27,6 @@ import { carryInLease, matchInlineLock } from './lease.js';
 import { releaseOnce } from './release-once.js';
 import { makeAtomic } from './make-atomic.js';
 import { mayReplaceClient } from '../tests/index.js';
-import { describeReader } from '../../../project/description/uses/readers.js';
 import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.js';
 import type { Search } from '../../../project/description/sites/callers.js';
 import { carryExisting } from './token/existing.js';
@@ -43,7 +42,7 @@ import {
 import { mayGoInSteps, worksInOneFile, writeFirstStep } from './move/first-step.js';
 import { findTokenInput } from './move/required.js';
 import { branchOnToken } from './move/token-branch.js';
-import { roleOutsideFix, selectSites } from './token/selection.js';
+import { describeOutsideFix, roleOutsideFix, selectSites } from './token/selection.js';
 import { sharesValue } from '../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
 import {
@@ -131,11 +130,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
       ...sites.map(({ use }) => use),
       ...others
         .filter((use) => !this.reports.includes(use))
-        .map((use) => ({
-          ...use,
-          role: roleOutsideFix(use, all, sites),
-          fact: use.role === 'readValue' ? describeReader(use.command, use.wrappers) : undefined,
-        })),
+        .map((use) => describeOutsideFix(use, all, sites)),
       ...uses.flatMap((use) => (use.command.options.get ? asUse('readValue', use) : [])),
       ...findReaders(),
       ...gaps,

@@ -1,4 +1,5 @@
 /** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
+import { describeReader } from '../../../../project/description/uses/readers.js';
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import { isForcedName } from 'lockproof-engine/vocabulary';
 import type { LockUse } from '../../../../project/records.js';
@@ -126,6 +127,18 @@ export function roleOutsideFix(
   if (isAcquire(site) || isServed || confirmsOtherAcquire(site, all, changed)) return 'testExists';
   if (mayAdoptLock(use, all)) return 'unknown';
   return use.value ? 'readValue' : 'forceRelease';
+}
+
+/** The lock's own owner check reads the value too, but what stops a fix there is that it has no token to compare. */
+export function describeOutsideFix(
+  use: JavaScriptUse,
+  all: readonly Site[],
+  changed: readonly Site[],
+): LockUse {
+  const role = roleOutsideFix(use, all, changed);
+  if (use.role === 'readValue') return { ...use, role, fact: describeReader(use.command, use.wrappers) };
+  const isOwnerCheck = role === 'readValue' && (use.role === 'release' || use.role === 'renew');
+  return { ...use, role, fact: isOwnerCheck ? 'expectsOldValue' : undefined };
 }
 
 /** True for a comparison with what its own function has stored, while the changed acquires store a time, which it never finds equal. */
