@@ -6,7 +6,7 @@
  */
 import { commandSpec } from 'lockproof-engine/commands';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import type { CallExpression, Node } from '../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../support/types.js';
 import { calleeName, stringValue, unwrap } from './ast.js';
 import { qualifiedNameOf } from './built-ins.js';
 import { commandName, type RedisCommand } from './commands.js';
@@ -139,13 +139,17 @@ function findStoredValue(call: Node, depth = 0): Node | null {
   if (depth === MAX_HELPER_DEPTH || (depth === 0 && !call.arguments.some(findDefaultedRead))) return null;
   const stored = targetsOf(call).functions.flatMap((fn) =>
     nodesIn(fn.body).flatMap((inner) => {
-      const value = inner.type === 'CallExpression' ? findStoredValue(inner, depth + 1) : null;
+      const value = passesInputOf(fn, inner) ? findStoredValue(inner, depth + 1) : null;
       const input = value && inputOf(value);
       return input?.fn === fn ? argumentFor(input, call) : [];
     }),
   );
   return stored.find((argument) => typeof argument !== 'string') ?? null;
 }
+
+/** Only such a call can store an input of the function, so the callees of the others need no search. */
+const passesInputOf = (fn: FunctionNode, call: Node): boolean =>
+  call.type === 'CallExpression' && call.arguments.flatMap(nodesIn).some((node) => inputOf(node)?.fn === fn);
 
 /** The caller's own input, if the call only hands that on. */
 export function findForwardedInput(input: Input, call: Invocation): Input | null {
