@@ -1,4 +1,5 @@
 /** Which files with a lock may take a value from a module. */
+import { memoizeByName } from 'lockproof-engine/memoize';
 import { addTo } from '../support/groups.js';
 import { isScript } from '../workspace/languages.js';
 import { mayContainLock, SENDS_ACQUIRE } from '../workspace/prefilter.js';
@@ -10,13 +11,16 @@ const SHOWS_LOCK = defineFact('showsLock', (text: string) => mayContainLock(text
 /** The files that may hold a lock and import a module, directly or through one other. Modules that only re-export do not count. */
 export function listLockImporters(model: ProjectModel, path: string): readonly string[] {
   const { workspace } = model;
-  const importsOf = (file: string): string[] =>
-    workspace.index.importsOf(file).flatMap((module) => [...workspace.index.modulesBehind(module)]);
+  const { index } = workspace;
   const repository = workspace.list(path).sources[0] ?? '';
   const importers = model.derive('lockImporters', repository, () => {
     const byModule = new Map<string, string[]>();
+    // Most files import the same few modules, and a barrel stands for hundreds.
+    const importsOf = memoizeByName((file) => [
+      ...new Set(index.importsOf(file).flatMap((module) => [...index.modulesBehind(module)])),
+    ]);
     for (const file of model.derive('lockFiles', repository, () => listLockFiles(model, path))) {
-      const direct = [...new Set(importsOf(file))];
+      const direct = importsOf(file);
       for (const module of new Set([...direct, ...direct.flatMap(importsOf)]))
         if (module !== file) addTo(byModule, module, file);
     }
