@@ -1,8 +1,8 @@
 /**
  * `npm run bench -- lint [--checkouts FOLDER] [PROJECT…]`
  *
- * The CPU time of ESLint with `recommended` over that of ESLint with the parser alone, on large projects with locks. PROJECT
- * is a folder, or part of a large project's name.
+ * The CPU time of ESLint with the `ci` preset over that of ESLint with the parser alone, on large projects with locks. It
+ * prints no fixes, as in CI. PROJECT is a folder, or part of a large project's name.
  */
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -24,7 +24,7 @@ const configWith = (
 ${hasRules ? `import lockproof from ${importFrom('eslint-plugin-lockproof')};` : ''}
 export default [
   { files: ['**/*.{ts,tsx}'], languageOptions: { parser } },
-  ${hasRules ? 'lockproof.configs.recommended' : ''}
+  ${hasRules ? 'lockproof.configs.ci' : ''}
 ];`;
 
 const describe = ({ cpu, megabytes }: Timing): string =>
@@ -40,11 +40,7 @@ const ratios = projects.map(({ folder, lint }) => {
       const config = join(temporary, 'eslint.config.mjs');
       writeFileSync(config, configWith(hasRules));
       const eslint = join(root, 'node_modules/eslint/bin/eslint.js');
-      return timeNode(
-        [eslint, '--config', config, '--no-inline-config', '--format', 'json', lint],
-        folder,
-        cache,
-      );
+      return timeNode([eslint, '--config', config, '--no-inline-config', lint], folder, cache);
     });
   const without = lintWith(false);
   const [withRules, warm] = withTemporaryFolder(
