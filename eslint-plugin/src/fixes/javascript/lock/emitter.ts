@@ -24,6 +24,7 @@ import { identifyClient } from './client.js';
 import type { LockDescription } from '../../../project/description/lock.js';
 import { hasKeptValue, mayKeepValue, removeTokenFromReply, restoreOldValues } from './kept-value.js';
 import { carryInLease, matchInlineLock } from './lease.js';
+import { mayRejectUnhandled } from './unhandled.js';
 import { releaseOnce } from './release-once.js';
 import { makeAtomic } from './make-atomic.js';
 import { mayReplaceClient } from '../tests/index.js';
@@ -240,6 +241,8 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
     )
       return null;
     // A lease changes the acquire's result, which a plain token leaves as it is.
+    // The runtime's acquire rejects when Redis stalls, where the SET would have waited.
+    if (mayRejectUnhandled(section.acquire.call)) return null;
     const plan = followsFromKey(section.acquire) ? catchObstacle(() => carryInLease(section)) : null;
     return plan instanceof Obstacle ? null : plan;
   }
