@@ -2,6 +2,8 @@
  * Moves every request of a lock at once, so that its helpers can require the token. An inline lock is the simplest case: it has one
  * request and no helper. The commands themselves are left to the lock's emitter.
  */
+import { rootOf } from '../../../../semantic/ast.js';
+import { keyAt } from '../../../../project/description/sites/same-key.js';
 import { listCalls, type Search } from '../../../../project/description/sites/callers.js';
 import {
   connect,
@@ -15,7 +17,7 @@ import {
 import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
 import { isKeptPerProcess } from '../../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
-import { activationOf } from '../../../../semantic/functions.js';
+import { activationOf, asParameter } from '../../../../semantic/functions.js';
 import { fileOf, spanOf, textOf } from '../../../../semantic/sources.js';
 import { acceptsNull } from '../../../../semantic/types.js';
 import { distinct } from '../../../../support/groups.js';
@@ -117,6 +119,23 @@ const requestOf = (site: Site): Site[] => connect([site], ({ partners }) => part
 const findNestedAcquire = (site: Site): Site | undefined =>
   requestOf(site).find((one) => isAcquire(one) && one.partners.length > 0 && hasPairedCaller(one));
 
+/**
+ * True in a function that nothing calls, and that takes its key from an object which no acquire has, as in `release(req.body.id)`. A
+ * framework calls such a function, and would pass something else in the place of a token.
+ */
+function isRequestHandler(site: Site, roots: readonly Site[]): boolean {
+  const listFields = (one: Site): string[] =>
+    keyAt(one).flatMap(({ node }) =>
+      node.type === 'MemberExpression' && asParameter(rootOf(node)) ? textOf(node) : [],
+    );
+  const ofAcquires = roots.filter(isAcquire).flatMap(withCallers).flatMap(listFields);
+  return (
+    !isAcquire(site) &&
+    site.helper?.callers.length === 0 &&
+    listFields(site).some((field) => !ofAcquires.includes(field))
+  );
+}
+
 interface Callers {
   /** The sites whose function gets the token from its callers, lowest first. */
   readonly helpers: readonly Site[];
@@ -142,6 +161,7 @@ function climbToStarts(
     else if (isLone && mayBeShutdownHook(site) && roots.some(isPaired))
       starts.set(site, (held ??= matchHeldToken(site, requests)));
     else if (isLone && site.inner) declineOtherReleaser(site);
+    else if (isLone && isRequestHandler(site, roots)) decline('noRequest', site.call);
     else {
       const release = findTokenInput(site) ? null : matchForcedRelease(site, roots);
       for (const caller of listMovingCallers(lock, site))
