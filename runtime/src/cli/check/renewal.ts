@@ -19,9 +19,8 @@ export async function countUnrenewed(
 ): Promise<number> {
   const { project } = new Analyzer(model, { ...setup, rules: [RENEWAL_RULE] });
   const wrong = new Set(locks.flatMap(({ id, verdict }) => (verdict === 'wrong' ? id : [])));
-  const paths = new Set(
-    locks.flatMap(({ uses }) => uses.flatMap(({ role, path }) => (role === 'acquire' ? path : []))),
-  );
+  const uses = locks.flatMap((lock) => (wrong.has(lock.id) ? [] : lock.uses));
+  const paths = new Set(uses.flatMap(({ role, path }) => (role === 'acquire' ? path : [])));
   const summaries = [];
   for (const path of paths) summaries.push(await project.summarize(path));
   const unrenewed = (await project.locks(summaries)).flatMap(({ id, findings }) =>
