@@ -34,7 +34,8 @@ export function timeNode(args: readonly string[], cwd: string, cacheFolder?: str
     encoding: 'utf8',
     maxBuffer: Infinity,
   });
-  if (status === null || status > 2 || stdout === '')
+  // ESLint prints nothing if it has no report.
+  if (status === null || status > 2 || (status > 0 && stdout === ''))
     throw new Error(`${args.join(' ')} in ${cwd}: ${stderr}`);
   const [kilobytes = 0, wall = 0, user = 0, system = 0] = stderr.trim().split(/\s+/).slice(-4).map(Number);
   return { wall, cpu: user + system, megabytes: kilobytes / 1024, stdout };
