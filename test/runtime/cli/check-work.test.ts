@@ -36,6 +36,16 @@ test('a plain check plans three fixes and names the command for the rest, and --
   expect((await check(cwd, '--json')).stdout.match(/"verified": true/g)).toHaveLength(5);
 });
 
+test('a plain check of very many files plans no fix, unless it is given a few of them', async () => {
+  const others = Array.from({ length: 1_000 }, (_, index) => [`lib/${index}.js`, 'export {};'] as const);
+  const cwd = project([], { 'a.js': WRONG, ...Object.fromEntries(others) });
+  const { stdout } = await check(cwd);
+  expect(stdout).not.toContain('Fix with --fix');
+  expect(stdout).toContain('Repair by hand');
+  expect(stdout).toMatch(/no fix was planned\..* check --fix-dry-run --unsafe-fixes/);
+  expect((await check(cwd, 'a.js')).stdout).toContain('Fix with --fix');
+});
+
 test('no fix is planned for a finding that the baseline holds', async () => {
   const cwd = project([], { 'a.js': WRONG });
   const verifies = async (...args: string[]) =>

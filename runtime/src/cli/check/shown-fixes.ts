@@ -1,10 +1,12 @@
 /** Planning a fix costs more than finding its defect, so only the fixes that the output shows are planned. */
 import type { Model } from '../plugin.js';
 import type { Pool } from './pool.js';
-import type { CheckResult, ReportedFinding } from './result.js';
+import { countChecked, type CheckResult, type ReportedFinding } from './result.js';
 
 /** A plain check plans this many fixes, since a reader starts with the first entries. */
 const MAX_PLANNED_ENTRIES = 3;
+/** A plan searches the project for callers, readers and tests. In more files than this, three plans add up to half of the check's time. */
+const MAX_FILES_WITH_PLANS = 1_000;
 
 /** Completes the findings that a baseline has left. Where the output shows one fix per defect, its findings share that. */
 export async function planShownFixes(
@@ -14,12 +16,13 @@ export async function planShownFixes(
 ): Promise<CheckResult> {
   const { findings, locks } = result;
   const { showsFixPer } = analyzer.setup;
+  const plannedEntries = countChecked(result) > MAX_FILES_WITH_PLANS ? 0 : MAX_PLANNED_ENTRIES;
   const groups =
     showsFixPer === 'finding'
       ? findings.map((finding) => [finding] as const)
       : model
           .groupDefects(findings, locks)
-          .slice(0, showsFixPer === 'defect' ? Infinity : MAX_PLANNED_ENTRIES)
+          .slice(0, showsFixPer === 'defect' ? Infinity : plannedEntries)
           .map((defect) => defect.findings);
   const fixes = new Map<ReportedFinding, ReportedFinding['fix']>();
   for (const [index, group] of groups.entries()) {

@@ -319,6 +319,11 @@ export const catalog = {
       `${plural(locks, 'lock')} still ${locks === 1 ? 'does' : 'do'} not renew, so work can outlast the TTL. To add renewal, run: ${command}`,
     zh: (locks, command) => `仍有 ${locks} 把锁不会续期，任务可能超过 TTL。要加上续期，请运行：${command}`,
   }),
+  noFixesPlanned: message({
+    en: (command: string) =>
+      `To save time, no fix was planned. Before you repair by hand, see which entries have one: ${command}`,
+    zh: (command) => `为节省时间，没有生成修复。手动修改之前，请先查看哪些条目可以自动修复：${command}`,
+  }),
   moreFixes: message({
     en: (count: number, command: string) =>
       `To save time, no fix was planned for the last ${count === 1 ? 'entry' : `${count} entries`}. To see all fixes, run: ${command}`,

@@ -30,8 +30,11 @@ export async function printText(run: Run): Promise<void> {
     for (const defect of defects)
       terminal.say([...(await formatDefect(defect, previewed.includes(defect), run)), ''].join('\n'));
     const unplanned = defects.filter(({ findings }) => !findings[0].fix).length;
+    const [{ check }, command] = [run.texts, formatPreviewCommand(options)];
     if (unplanned > 0)
-      terminal.say(`${run.texts.check.moreFixes(unplanned, formatPreviewCommand(options))}\n`);
+      terminal.say(
+        `${unplanned < defects.length ? check.moreFixes(unplanned, command) : check.noFixesPlanned(command)}\n`,
+      );
     if (!options.listsLocks) printUndecided(run);
   }
   printSummary(run);
