@@ -765,3 +765,29 @@ class Remote:
     expect(defects(text)).toEqual([]);
   });
 });
+
+test('a candidate that starts its heartbeat whether or not it leads has not ignored the refusal', () => {
+  const text = `${HEAD}
+class Elector:
+    def __init__(self):
+        self.id = uuid.uuid4().hex
+        self.leads = False
+
+    async def start(self):
+        self.leads = bool(r.set("worker:leader", self.id, nx=True, ex=8))
+        self.task = asyncio.create_task(self.maintain())
+
+    async def maintain(self):
+        while True:
+            await asyncio.sleep(2)
+            report_health()
+
+    async def stop(self):
+        if not UNLOCK(keys=["worker:leader"], args=[self.id]):
+            print("lost")
+`;
+  const isReported = (code: string): boolean =>
+    lintPython(code).some(({ messageId }) => messageId === 'uncheckedAcquire');
+  expect(isReported(text)).toBe(false);
+  expect(isReported(lockedBy('r.set(key, token, nx=True, ex=8)'))).toBe(true);
+});

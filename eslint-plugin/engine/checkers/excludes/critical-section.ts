@@ -4,6 +4,7 @@ import { containsFreshRandom } from '../../classify/stored-value.js';
 import { eventIds } from '../../explore/contended-run.js';
 import {
   comparesToken,
+  hasSameCalls,
   isPartOfAcquire,
   triesToRelease,
   type LockContext,
@@ -21,6 +22,7 @@ export function worksWithoutLock(lock: LockContext): boolean {
   const { baselineTrace, contended } = lock;
   const refusal = compareWithRefusal(lock);
   if (!refusal) return false;
+  if (refusal.isIgnored && baselineTrace.context.hasThreads) return worksInThread(lock);
   if (refusal.isIgnored)
     return !keepsCampaigning(refusal, lock) && (releasesInRequest(lock) || !tellsCaller(lock));
   // Two branches may end in the same release.
@@ -28,6 +30,25 @@ export function worksWithoutLock(lock: LockContext): boolean {
     ({ commands }) => commands.at(-1)?.activation.callPath,
   );
   return !contended.changesBehaviour && first === second && (hidesRefusal(lock) || sendsMoreCommands(lock));
+}
+
+/**
+ * Threads and tasks run in place, so a heartbeat or a wait looks like the request's own work. A refusal that changes anything counts
+ * as ignored only if the request itself releases, and the refused request makes no other attempt.
+ */
+function worksInThread({ baselineTrace, keyState, uses, contended }: LockContext): boolean {
+  const { acquire } = keyState;
+  const later = contended.trace.commands.slice(acquire.number + 1);
+  const releases = uses.filter(
+    (use) =>
+      triesToRelease(use) &&
+      !isPartOfAcquire(use, keyState) &&
+      isSameRequest(use.command, acquire, baselineTrace),
+  );
+  return (
+    !contended.changesBehaviour ||
+    (releases.length > 0 && !later.some((command) => hasSameCalls(command, acquire)))
+  );
 }
 
 /** True if a refused candidate tries again where the leader renews. It knows that it does not lead, and waits for none of the work. */
