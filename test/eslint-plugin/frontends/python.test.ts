@@ -781,6 +781,10 @@ class Elector:
         while True:
             await asyncio.sleep(2)
             report_health()
+            if self.leads:
+                self.leads = bool(r.eval("${COMPARES.replace("'del', KEYS[1]", "'expire', KEYS[1], 8")}", 1, "worker:leader", self.id))
+            elif r.set("worker:leader", self.id, nx=True, ex=8):
+                self.leads = True
 
     async def stop(self):
         if not UNLOCK(keys=["worker:leader"], args=[self.id]):
