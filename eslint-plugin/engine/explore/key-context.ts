@@ -248,3 +248,9 @@ export function isSharedTask(command: Command, acquire: Command): boolean {
   const own = callStack(acquire);
   return command.activation.background && !callStack(command).some((call) => call.fn && own.includes(call));
 }
+
+/** The key as a later attempt of the run has acquired it. */
+export const findRetry = ({ server }: Trace, first: KeyState): KeyState | undefined =>
+  server.acquired.find(
+    ({ symbolicKey, acquire }) => symbolicKey === first.symbolicKey && acquire.number > first.acquire.number,
+  );

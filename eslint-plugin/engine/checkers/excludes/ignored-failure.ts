@@ -1,31 +1,23 @@
 /** Finds a helper that catches a Redis error and says so in its result, which its caller drops. */
 import { catchAround } from '../../explore/failures.js';
-import { callStack, hasEffect, type LockContext } from '../../explore/key-context.js';
+import { callStack, findRetry, hasEffect, type LockContext } from '../../explore/key-context.js';
 import { callsReturningReply } from '../../explore/reply-flow.js';
 import { isResultDiscarded } from '../../syntax.js';
 
 /** Working without the lock while Redis is down may be intended, so the lock is left undecided. */
-export function checkIgnoredFailure({
-  keyState: { acquire, symbolicKey },
-  contended,
-  uses,
-  replay,
-  restOn,
-}: LockContext): void {
+export function checkIgnoredFailure({ keyState, contended, uses, replay, restOn }: LockContext): void {
+  const { acquire } = keyState;
   const helpers = callStack(acquire).filter(
     (call) => !uses.some((use) => hasEffect(use, 'delete') && callStack(use.command).includes(call)),
   );
   if (!catchAround(acquire.site) || !helpers.some(({ site }) => site && isResultDiscarded(site))) return;
-  const { commands, events, server } = replay({ outage: [acquire.number, acquire.number + 1] });
-  const failed = commands[acquire.number];
+  const trace = replay({ outage: [acquire.number, acquire.number + 1] });
+  const failed = trace.commands[acquire.number];
   const site = failed && callsReturningReply(acquire, failed).at(-1)?.site;
   if (!site || !isResultDiscarded(site)) return;
   const work = contended.eventsIfAcquired.filter(({ kind }) => kind === 'call');
   // A later attempt may get the lock, as in a leader's next round.
-  const retry = server.acquired.find(
-    (key) => key.symbolicKey === symbolicKey && key.acquire.number > acquire.number,
-  );
-  const unlocked = events.slice(0, retry?.acquire.eventIndex);
+  const unlocked = trace.events.slice(0, findRetry(trace, keyState)?.acquire.eventIndex);
   if (work.length > 0 && work.every(({ id }) => unlocked.some((event) => event.id === id)))
     restOn('failureIgnored');
 }

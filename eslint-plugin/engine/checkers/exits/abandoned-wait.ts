@@ -5,7 +5,7 @@
  */
 import { withLockBudget } from '../../explore/budget.js';
 import { runContended } from '../../explore/contended-run.js';
-import { stepIndexOf, usesOf } from '../../explore/key-context.js';
+import { findRetry, stepIndexOf, usesOf } from '../../explore/key-context.js';
 import type { AnalysisContext, Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { derivesFrom, leavesOf } from '../../interpreter/values.js';
@@ -36,7 +36,7 @@ function listAbandonedWaits(section: Section): { site: Node; faultTrace: Trace }
   if (!hasRacingDelay(refused) || !triesAgain(refused, keyState)) return [];
   const interleaving = { at: keyState.acquire.number, when: 'heldBriefly' } as const;
   const usual = section.replay({ interleaving });
-  const retry = findRetry(usual, section)?.acquire;
+  const retry = findRetry(usual, keyState)?.acquire;
   if (!retry) return [];
   const steps = baselineTrace.plan.steps.slice(0, step + 1);
   const orders = usual.run.delays.flatMap((timer, earlyDelay) => {
@@ -51,7 +51,7 @@ function listAbandonedWaits(section: Section): { site: Node; faultTrace: Trace }
   if ([usual, ...orders.map(({ trace }) => trace)].every((trace) => isOrphaned(trace, step, section)))
     return [];
   return orders.flatMap(({ timer, trace: faultTrace, firedAt }) => {
-    const late = findRetry(faultTrace, section);
+    const late = findRetry(faultTrace, keyState);
     if (!late || firedAt > late.acquire.eventIndex || !isOrphaned(faultTrace, step, section)) return [];
     if (mayStopRetries(faultTrace, firedAt, late, section)) return [];
     // A helper of another file that has both the timeout and the retries is reported in that file.
@@ -83,12 +83,6 @@ const hasRacingDelay = ({ run: { delays }, commands }: Trace): boolean =>
     ),
   );
 
-const findRetry = ({ server }: Trace, { keyState }: Section): KeyState | undefined =>
-  server.acquired.find(
-    ({ symbolicKey, acquire }) =>
-      symbolicKey === keyState.symbolicKey && acquire.number > keyState.acquire.number,
-  );
-
 /** The index of the event by which a step returns or throws. */
 function endOf({ events, stepResults }: Trace, step: number): number {
   const [start, end] = stepResults[step]?.events ?? [0, 0];
@@ -99,7 +93,7 @@ function endOf({ events, stepResults }: Trace, step: number): number {
 /** True if the key stays, and no code learns that it holds it. A process that goes on campaigning to be the leader does learn it. */
 function isOrphaned(trace: Trace, step: number, section: Section): boolean {
   const { baselineTrace, keyState, release } = section;
-  const late = findRetry(trace, section);
+  const late = findRetry(trace, keyState);
   if (!late || trace.stopped || usesOf(trace, late).some(({ effect }) => effect.kind === 'delete'))
     return false;
   const { eventIndex } = late.acquire;
