@@ -240,9 +240,9 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
       listsKeys(fileOf(this.reported))
     )
       return null;
-    // A lease changes the acquire's result, which a plain token leaves as it is.
     // The runtime's acquire rejects when Redis stalls, where the SET would have waited.
     if (mayRejectUnhandled(section.acquire.call)) return null;
+    // A lease changes the acquire's result, which a plain token leaves as it is.
     const plan = followsFromKey(section.acquire) ? catchObstacle(() => carryInLease(section)) : null;
     return plan instanceof Obstacle ? null : plan;
   }
