@@ -15,6 +15,7 @@ import { callsReturningReply } from '../../explore/reply-flow.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Activation } from '../../interpreter/scope.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
+import { promiseUseOf } from '../section/promise-use.js';
 import { commonCall } from '../section/section.js';
 import { isExternal, isInHelper, listWork, type Work } from '../section/work.js';
 
@@ -53,7 +54,13 @@ export function compareWithRefusal(runs: Runs): Refusal | null {
     ofHolder.filter((work) => isWhileHeld(work, keyState, baselineTrace)),
     runs,
   );
-  const guarded = selectEssential(underLock);
+  // Both requests answer through one function, as in `return res.sendStatus(…)`. The release does not wait for such a call.
+  const isAnswer = ({ end, id, site, target }: Work): boolean =>
+    promiseUseOf(site) === 'returned' &&
+    !isWhileHeld({ start: end ?? Infinity }, keyState, baselineTrace) &&
+    ofRefused.some((other) => other.target === target && other.id !== id && other.site !== site);
+  const besidesAnswer = underLock.filter((work) => !isAnswer(work));
+  const guarded = selectEssential(besidesAnswer.length > 0 ? besidesAnswer : underLock);
   // Work is counted, because the next item of a loop repeats it under its own lock.
   const isDone = (isSame: (other: Work) => boolean): boolean =>
     ofRefused.filter(isSame).length >= ofHolder.filter(isSame).length;
@@ -142,7 +149,7 @@ function listSubstitutes(lock: KeyState, holder: Trace, refused: Trace): KeyStat
 }
 
 /** True if the work starts between the acquire of a key and its release, or the end of the request. */
-export function isWhileHeld({ start }: Work, held: KeyState, trace: Trace): boolean {
+export function isWhileHeld({ start }: Pick<Work, 'start'>, held: KeyState, trace: Trace): boolean {
   const step = stepIndexOf(trace, held.acquire);
   const release = usesOf(trace, held).find(
     (use) => hasEffect(use, 'delete') && stepIndexOf(trace, use.command) === step,
