@@ -13,7 +13,7 @@ import {
 } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import { registersExitHook } from '../interpreter/background.js';
-import { routeHandlerOf } from '../interpreter/external-calls.js';
+import { refersTo, routeHandlerOf } from '../interpreter/external-calls.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import type { Activation } from '../interpreter/scope.js';
 import { derivesFrom, hasFresh } from '../interpreter/values.js';
@@ -42,7 +42,7 @@ export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activatio
       background &&
       (!caller?.background ||
         (site?.type === 'CallExpression' &&
-          fn?.parent === site &&
+          site.arguments.some((given) => !!fn && refersTo(given, fn)) &&
           routeOf(site) !== null &&
           site.parent.type !== 'AwaitExpression')),
   ) ?? routeHandlerOf(inside.activation);

@@ -115,11 +115,15 @@ function isRoute(site: Node): boolean {
     : !!routeOf(site)?.startsWith('/') && /^(?:get|post|put|patch|delete)$/.test(name);
 }
 
+/** True if the argument is the function itself, or its name. */
+export const refersTo = (argument: Node, fn: FunctionNode): boolean =>
+  argument === fn || (lastName(argument) !== '' && lastName(argument) === functionName(fn));
+
 /** The running handler of a route. It is the last argument, after any middleware. */
 export function routeHandlerOf(call: Activation): Activation | undefined {
   const { site, caller, repeat, fn } = call;
   const last = repeat && site?.type === 'CallExpression' && isRoute(site) && site.arguments.at(-1);
-  if (last && fn && (last === fn || lastName(last) === functionName(fn))) return call;
+  if (last && fn && refersTo(last, fn)) return call;
   return caller ? routeHandlerOf(caller) : undefined;
 }
 
