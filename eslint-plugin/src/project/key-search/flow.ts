@@ -9,6 +9,7 @@ import {
   limitSearch,
   nodesIn,
   openProgram,
+  spanOf,
   type SourceFile,
 } from '../../semantic/sources.js';
 import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings.js';
@@ -19,7 +20,7 @@ import { findClientPrefixes, findOtherReads } from './aliases.js';
 import { addsSuffix, traceKey, type KeyEnds } from './ends.js';
 import { findScriptsSpelling, findTextReaders } from './mentions.js';
 import { findPieces, stringsIn, stringsWith, withHome, type Pieces } from './pieces.js';
-import { listPatterns, listSpellings } from './spellings.js';
+import { listPatterns, listSpellings, listUnseenCallers } from './spellings.js';
 import { matchesGlob } from '../../support/regexp.js';
 import { defineFact } from '../../workspace/text-facts.js';
 import { defineQuery } from '../queries.js';
@@ -73,7 +74,8 @@ export function followKey(
         nodes.length > distinctivePieces.length
           ? traceKey([...sources, ...nodes], patterns, isPassed)
           : evident;
-      return { sinks: ends.sinks, gaps: [...gaps, ...ends.gaps] };
+      const unseen = keys.flatMap(({ node, stack }) => listUnseenCallers(node, stack)).map(spanOf);
+      return { sinks: ends.sinks, gaps: [...gaps, ...ends.gaps, ...unseen] };
     }),
     wider: () => distinctive.flatMap((own) => traceWiderKeys(from, own)),
     textReaders: () => written.flatMap((own) => findTextReaders(file, own)),

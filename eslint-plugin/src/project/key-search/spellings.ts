@@ -1,9 +1,10 @@
 /** The strings that a key expression may evaluate to. */
-import { unwrap } from '../../semantic/ast.js';
+import { unwrap, wrapped } from '../../semantic/ast.js';
 import { builderOf } from '../../semantic/string-builders.js';
 import type { Node } from '../../support/types.js';
 import { valuesOf } from '../../semantic/definitions.js';
 import { asParameter, resultsOf } from '../../semantic/functions.js';
+import { isDistinctive } from '../../semantic/key-patterns.js';
 import { callersOf } from '../../semantic/references.js';
 import { evaluateString, keyPatternOf, type CallStack, type Part } from '../../semantic/strings.js';
 import { bindingOf, isReassigned, writesOf } from '../../semantic/variables.js';
@@ -27,6 +28,26 @@ export function listSpellings(key: Node, stack: CallStack = [], isExhaustive = f
       ? callersOf(fn).calls.flatMap((call) => listSpellings(key, [...stack, call], isExhaustive, depth + 1))
       : []),
   ];
+}
+
+/** The places that hand a function on, as `setInterval(run, 500, KEY)` does, if its key is known only by what it is given. */
+export function listUnseenCallers(key: Node, stack: CallStack): Node[] {
+  const parts = evaluateString(key, stack);
+  if (isDistinctive(keyPatternOf(parts))) return [];
+  return parts
+    .flatMap(({ node }) => asParameter(node) ?? [])
+    .flatMap(({ fn }) => callersOf(fn).passedOn.filter(mayGetArguments));
+}
+
+/** True for the `run` of `keys.forEach(run)` and of `run.bind(null, KEY)`. */
+function mayGetArguments(reference: Node): boolean {
+  const value = wrapped(reference);
+  const { parent } = value;
+  if (parent?.type !== 'MemberExpression')
+    return parent?.type === 'CallExpression' && parent.callee !== value;
+  if (parent.property === value) return mayGetArguments(parent);
+  const call = parent.parent;
+  return call.type === 'CallExpression' && (call.arguments.length > 1 || mayGetArguments(call));
 }
 
 /** The most specific patterns of a key. An unknown key counts only if one of its spellings is still unknown. */
