@@ -23,11 +23,15 @@ type Choice = TSESTree.ConditionalExpression | TSESTree.IfStatement;
  * @param site the assignment, `return` or arm that yields the value
  */
 export function approximate(value: Value, site: Node, { run, activation }: Scope): Value {
-  if (isGuessedBound(value, site, run))
-    return {
+  if (isGuessedBound(value, site, run)) {
+    const bound: Value = {
       ...unknown(`bound:${activation.idAt(site)}`, 'computed', { from: [value] }),
       approximation: 'bound',
     };
+    // Its size is a guess, but on this path it is not zero.
+    if (run.truthOf(value)) run.assume(bound);
+    return bound;
+  }
   const choices = listChoicesBefore(site);
   const isFallback =
     choices.length > 0 && hasTime(value) && choices.some((choice) => assumesNoId(choice, run));

@@ -8,6 +8,12 @@ function testPositiveLength({ name, predicate, from: [left, right] }: Unknown): 
   return left?.id === '0' ? true : right?.id === '1' ? false : null;
 }
 
+/** The `ttl` of `0 < ttl`. No falsy value is greater than a number that is not negative. */
+const findPositiveOperand = ({ name, from: [bound, operand] }: Unknown): Value | undefined =>
+  name === '<' && bound?.kind === 'constant' && typeof bound.value === 'number' && bound.value >= 0
+    ? operand
+    : undefined;
+
 export class PathCondition {
   private readonly truths = new Map<string, boolean>();
   private readonly equals = new Map<string, Value>();
@@ -55,7 +61,10 @@ export class PathCondition {
   /** Records which way a condition went. */
   learn(value: Value, holds: boolean): void {
     this.truths.set(value.id, holds);
-    if (value.kind !== 'unknown' || !value.predicate) return;
+    if (value.kind !== 'unknown') return;
+    const positive = holds && findPositiveOperand(value);
+    if (positive && this.truthOf(positive) === null) this.assume(positive);
+    if (!value.predicate) return;
     const { predicate } = value;
     if (predicate.kind === 'not') {
       if (this.truthOf(predicate.of) === null) this.learn(predicate.of, !holds);
