@@ -15,7 +15,9 @@ import { runContended } from '../explore/contended-run.js';
 import {
   callStack,
   comparesToken,
+  creationKind,
   hasSameCalls,
+  readsKey,
   stepIndexOf,
   type LockContext,
 } from '../explore/key-context.js';
@@ -23,7 +25,7 @@ import { blameSite, localSite } from '../explore/sites.js';
 import { truth } from '../interpreter/values.js';
 import type { AssumptionName } from '../knowledge/basis.js';
 import type { Command } from '../models/redis/server.js';
-import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
+import { isRepeated, type Invariant, type Outcome, type Request, type Violation } from './invariant.js';
 
 /** A flipped branch may skip the work or back out, so one path that works under the lock, or keeps it, is enough. */
 export const workEndsUnderLock: Invariant = ({ paths }) => {
@@ -116,7 +118,7 @@ const EXCUSES: readonly AssumptionName[] = [
 ];
 
 export const refusalStopsWork: Invariant = (request) => {
-  if (isRepeated(request)) return [];
+  if (isRepeated(request) || isRenewalBySet(request)) return [];
   // The main path may back out before the work.
   const main = [request.main, ...request.paths].find(hasWork) ?? request.main;
   const lock = { ...main, contended: runContended(main) };
@@ -138,6 +140,18 @@ export const refusalStopsWork: Invariant = (request) => {
   if (fallsBackAfterCacheMiss(lock)) return [{ basis: 'fallbackIntended', path: main }];
   return [{ gap: 'refusedRequestWorks', path: main, site: localSite(shared), excuses: EXCUSES }];
 };
+
+/**
+ * A leader that acquires with NX may renew with a script that compares its id and sets the key again. A run that starts there takes
+ * the script for the acquire, and the leader's stepping down for the work of a refused request.
+ */
+const isRenewalBySet = ({ main: { keyState, lifetime }, neighbours }: Request): boolean =>
+  lifetime === 'leadership' &&
+  creationKind(keyState) === 'write' &&
+  readsKey(keyState.acquire, keyState) &&
+  neighbours.some(
+    ({ keyState: other }) => other.pattern === keyState.pattern && creationKind(other) === 'acquire',
+  );
 
 const hasWork = ({ baselineTrace: trace, keyState }: Section): boolean =>
   !trace.plan.failingCall &&
