@@ -99,8 +99,8 @@ export function obligationsOfGap(kind: string): readonly Obligation[] {
 }
 
 const COMPARE_OWNER: Text = {
-  en: "Send that command through the lock's own function that compares the token, or remove it",
-  zh: '请让那条命令改用这把锁自己的、会比较令牌的函数，或者删掉它',
+  en: "If that command releases or renews the lock, send it through the lock's own function that compares the token",
+  zh: '如果那条命令是在释放锁或续期，请让它改用这把锁自己的、会比较令牌的函数',
 };
 
 /** What settles a gap, where the remedy of its obligation would not. */

@@ -70,8 +70,8 @@ export const COMMAND_STEPS = {
     zh: '这把锁经过封装函数 `{{wrapper}}`。如果它旁边已有发送 NX 和 TTL 的方法，请改为调用那个方法。否则请复制一份该函数，在副本里发送这条命令，并改为调用副本。它返回 false 就表示锁被占用。',
   },
   passTtl: {
-    en: 'If `{{wrapper}}` takes a TTL, it may set none when that argument is 0 or missing. Then it is enough to always pass a positive one.',
-    zh: '如果 `{{wrapper}}` 接收 TTL 参数，那么该参数为 0 或缺失时它可能不设置 TTL。这种情况下，只要总是传入正数即可。',
+    en: 'If `{{wrapper}}` takes a TTL, it may set none when that argument is 0 or missing. Then it is enough to always pass a positive one, as in `ttl || 60`.',
+    zh: '如果 `{{wrapper}}` 接收 TTL 参数，那么该参数为 0 或缺失时它可能不设置 TTL。这种情况下，只要总是传入正数即可，例如 `ttl || 60`。',
   },
   passAsValue: { en: 'Pass `{{owner}}` as the value.', zh: '把 `{{owner}}` 作为值传入。' },
   acquireInScript: {

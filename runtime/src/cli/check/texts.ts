@@ -163,8 +163,8 @@ export const catalog = {
     }),
     dismiss: message({
       en: (isNotLock: string) =>
-        `if a command that no run reached does not acquire a lock, write \`${isNotLock}\` above it`,
-      zh: (isNotLock) => `如果未执行到的语句并不是加锁，可在它上方写 \`${isNotLock}\``,
+        `review the command that no run reached; if it does not acquire a lock, write \`${isNotLock}\` above it`,
+      zh: (isNotLock) => `请人工检查未执行到的语句；如果它并不是加锁，可在它上方写 \`${isNotLock}\``,
     }),
     review: message({
       en: (isNotLock: string) =>
