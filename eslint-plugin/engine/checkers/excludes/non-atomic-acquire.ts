@@ -1,8 +1,14 @@
 /** Reports a read followed by a plain SET: two requests can both find the key free. */
 import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
-import { callStack, readsBeforeAcquire, type LockContext } from '../../explore/key-context.js';
+import {
+  callStack,
+  creationKind,
+  hasSameCalls,
+  readsBeforeAcquire,
+  type LockContext,
+} from '../../explore/key-context.js';
 import { blameSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
+import { flipBranch, type Trace } from '../../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { isWithLockName } from '../../knowledge/vocabulary.js';
@@ -19,11 +25,32 @@ export function checkNonAtomicAcquire(lock: LockContext): void {
   if (write?.kind !== 'write' || write.range || isWatched) return;
   const reads = readsBeforeAcquire(baselineTrace, keyState);
   // A takeover reads the key too, but finds it held.
-  const read = reads.find((one) => findsFree(one, baselineTrace, contended.overwrites));
+  const read =
+    reads.find((one) => findsFree(one, baselineTrace, contended.overwrites)) ??
+    (isReentry(lock) ? reads.find((one) => alsoWritesIfFree(one, lock)) : undefined);
   if (!read) return;
   if (isUnderLock(acquire)) restOn('underOtherLock');
   else if (isDeliberateTakeover(lock)) restOn('forcedChange');
   else report({ defect: 'checkThenSet', site: blameSite(acquire, keyState.key), related: read });
+}
+
+/** The SET behind `if (stored && stored !== userId) return` serves the owner, but also each request that finds the key free. */
+function alsoWritesIfFree(read: Command, { baselineTrace, keyState, replay }: LockContext): boolean {
+  const { plan, run } = baselineTrace;
+  const test = run.branches.find(({ condition }) => read.reply && derivesFrom(condition, read.reply));
+  if (!test) return false;
+  const other = replay(flipBranch(plan, test));
+  const reply = other.commands[read.number]?.reply;
+  return (
+    !!reply &&
+    other.run.truthOf(reply) === false &&
+    other.server.acquired.some(
+      (held) =>
+        held.symbolicKey === keyState.symbolicKey &&
+        creationKind(held) === 'write' &&
+        hasSameCalls(held.acquire, keyState.acquire),
+    )
+  );
 }
 
 /** Inside `withLock(key, async () => { … })`, another lock makes the two commands atomic. */

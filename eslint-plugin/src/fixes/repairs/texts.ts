@@ -78,7 +78,10 @@ export const COMMAND_STEPS = {
     en: "In the script, acquire with `redis.call('set', key, token, 'NX', 'PX', ttlMs)`, and return whether it succeeded.",
     zh: "在脚本里用 `redis.call('set', key, token, 'NX', 'PX', ttlMs)` 加锁，并返回是否成功。",
   },
-  dropCheck: { en: 'Remove the check before it.', zh: '删掉它之前的检查。' },
+  dropCheck: {
+    en: 'Remove the check before it. If that check lets the owner in again, renew after a refusal instead, with a script that compares the owner.',
+    zh: '删掉它之前的检查。如果该检查允许持有者再次加锁，请改为在被拒绝后用比较持有者的脚本续期。',
+  },
   dropExpire: { en: 'Remove the separate EXPIRE.', zh: '删掉单独的 EXPIRE。' },
   chooseTtl: {
     en: 'Choose a `ttlMs` that is longer than the work can take.',
