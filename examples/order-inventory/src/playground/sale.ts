@@ -1,4 +1,5 @@
 /** One sale in both shops, with the same customers, stock and faults. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { BreakableRedis } from './breakable-redis.js';
 import { sendOrders, type Crowd } from './customers.js';
 import type { Name } from './services.js';
@@ -9,6 +10,7 @@ const ORDERS = 1_000;
 const CUSTOMERS = 50;
 /** Past the TTL of both locks. */
 const SILENCE_MS = 2_000;
+const POLL_MS = 200;
 
 /** A paused holder, a Redis restart or a network partition. */
 export type Fault = 'holder' | 'redis' | 'network';
@@ -64,7 +66,11 @@ export class Sale {
     const pause = (): void => {
       this.break('holder', [name]);
     };
-    const planned = { [UNITS * 0.2]: pause, [UNITS - 8]: pause, [UNITS - 7]: pause };
+    const pauseUntilSoldOut = (): Promise<void> => {
+      pause();
+      return this.#waitUntilSoldOut(name);
+    };
+    const planned = { [UNITS * 0.2]: pause, [UNITS - 8]: pauseUntilSoldOut, [UNITS - 7]: pauseUntilSoldOut };
     if (name === 'wrong') return planned;
     return {
       ...planned,
@@ -72,6 +78,15 @@ export class Sale {
         this.break('redis');
       },
     };
+  }
+
+  /** Gives up if no customer is left beside the two paused ones, or if the database fails. */
+  async #waitUntilSoldOut(name: Name): Promise<void> {
+    while (this.crowd.size > 2 && !this.#closing.signal.aborted) {
+      const figures = await this.#shops[name].figures().catch(() => null);
+      if (!figures || figures.units <= 0) return;
+      await sleep(POLL_MS);
+    }
   }
 
   break(what: Fault, where = BOTH): void {

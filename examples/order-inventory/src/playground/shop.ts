@@ -14,8 +14,8 @@ const INSTANCES = 4;
 /** Long enough for other instances to acquire the lock and sell before the paused one resumes. */
 const PAUSE_MS = 3 * LOCK_TTL_MS;
 
-/** The fault to inject after each given number of payments. */
-export type Faults = Readonly<Record<number, () => void>>;
+/** The fault to inject after each given number of payments. The paying holder waits for its promise. */
+export type Faults = Readonly<Record<number, () => Promise<void> | void>>;
 
 export interface Figures {
   readonly units: number;
@@ -54,12 +54,13 @@ export async function openShop(name: Name, redis: BreakableRedis, databaseUrl?: 
     const client = await redis.connect(name);
     const charge: Payments['charge'] = async (order) => {
       const paid = await till.charge(order);
-      faults[(payments += 1)]?.();
+      const fault = faults[(payments += 1)]?.();
       if (pauseNext) {
         pauseNext = false;
         client.silence(PAUSE_MS);
         await sleep(PAUSE_MS);
       }
+      await fault;
       return paid;
     };
     return start(db, client.redis, { charge, refund: (id) => till.refund(id) });
