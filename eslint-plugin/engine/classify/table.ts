@@ -78,6 +78,7 @@ import {
 } from './look-alikes.js';
 import { hasLockingCaller, isSetNxWrapper } from './names.js';
 import { worksWhenRedisFails } from './redis-failure.js';
+import { isResetWithState } from './state-claim.js';
 import { storesFlag, storesHeartbeat } from './stored-value.js';
 import {
   hasOnlyFailingPaths,
@@ -123,6 +124,7 @@ const PAIRED: readonly Row[] = [
   ['confirmed', 'ownerCompared', isOwnedClaim],
   ['confirmed', 'releasedByHolder', isShortClaim],
   ['notALock', 'replacedByResult', isReplacedByResult],
+  ['likely', 'unclearDelete', isResetWithState],
   ['confirmed', 'releasedAfterWork', isCriticalSection],
   ['notALock', 'writtenUnderLock', isWrittenUnderLock],
   ['confirmed', 'releasedAfterWork', isFlagAroundWork],

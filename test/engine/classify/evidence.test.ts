@@ -15,6 +15,8 @@ const ACQUIRE = "if (!(await redis.set(key, '1', 'EX', 9, 'NX'))) return;";
 const pair = (first: string, second: string, prefix = 'crate'): string => `
   export const ${first} = (id) => redis.set('${prefix}:' + id, '1', 'EX', 9, 'NX');
   export const ${second} = (id) => redis.del('${prefix}:' + id);`;
+const PROBE = `if ((await redis.get('state:' + id)) === 'open') { ${ACQUIRE} }
+  await pack(id); await redis.set('state:' + id, 'closed'); await redis.del(key);`;
 const UNDONE_ON_FAILURE = `${ACQUIRE} const sent = await pack(id); if (!sent.ok) await redis.del(key);`;
 
 test.each([
@@ -26,6 +28,19 @@ test.each([
   [
     'confirmed releasedAfterWork',
     request(`${ACQUIRE.replace(", 'NX'", '')} await pack(id); await redis.del(key);`),
+  ],
+  ['likely unclearDelete', request(PROBE)],
+  [
+    'likely unclearDelete',
+    request(`const state = JSON.parse(await redis.get('state:' + id));
+      if (state.failures > 3 && !(await redis.set(key, randomUUID(), 'EX', 9, 'NX'))) throw new Error('open');
+      await pack(id); await redis.unlink(key); await redis.setex('state:' + id, 60, '{}');`),
+  ],
+  ['confirmed releasedAfterWork', request(PROBE, 'lock')],
+  [
+    'confirmed releasedAfterWork',
+    request(`try { const cached = await redis.get('cache:' + id); if (cached) return cached; ${ACQUIRE}
+      await redis.set('cache:' + id, await pack(id)); } finally { await redis.del(key); }`),
   ],
   ['confirmed pairedRelease', pair('acquire', 'release')],
   ['confirmed pairedRelease', pair('acquire', 'dispose')],

@@ -1,0 +1,32 @@
+/** Tells a lock from a key that only picks the request that advances a state, as the probe of a circuit breaker does. */
+import { readsValue } from '../explore/control-dependence.js';
+import { hasSameCalls } from '../explore/key-context.js';
+import { patternOf } from '../models/redis/keys.js';
+import type { EffectKind } from '../models/redis/server.js';
+import type { Facts } from './facts.js';
+import { tracesWithKey } from './trace-index.js';
+
+/**
+ * True if the acquire follows a read of another key, and a request that skips the acquire after that read still overwrites the other
+ * key and deletes this one. The delete then resets a state, whoever has set it. A lock around a cache fill differs: the request that
+ * finds the cached value does not write it.
+ */
+export function isResetWithState({ keyState, baselineTrace, traces, names }: Facts): boolean {
+  const { acquire, pattern } = keyState;
+  const read = baselineTrace.commands[acquire.number - 1];
+  const state = read && readsValue(read) ? read.effects[0]?.key : undefined;
+  if (names.lock || !read || !state || patternOf(state) === pattern) return false;
+  return tracesWithKey(traces, pattern).some(({ commands }) => {
+    const listEffectsOn = (target: string): EffectKind[] =>
+      commands.flatMap(({ effects }) =>
+        effects.flatMap(({ kind, key }) => (patternOf(key) === target ? kind : [])),
+      );
+    const own = listEffectsOn(pattern);
+    return (
+      commands.some((command) => hasSameCalls(command, read)) &&
+      listEffectsOn(patternOf(state)).includes('write') &&
+      own.length > 0 &&
+      own.every((kind) => kind === 'miss')
+    );
+  });
+}
