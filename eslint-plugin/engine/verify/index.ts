@@ -28,7 +28,9 @@ import { listEditedHandlers } from './handlers.js';
 import {
   findGap,
   findLostObligation,
+  findRemainingSighting,
   idOfLock,
+  isLike,
   listObjections,
   withoutKnownDefects,
   type IsOwn,
@@ -110,6 +112,10 @@ export class FixVerifier {
         (one.keyState.pattern === finding.keyState.pattern ||
           (!hasTrait(one.defect, 'followUp') && this.touchesKey(one))),
     );
+    if (!added && !this.analysis.findings.some(isLike(finding))) {
+      const after = this.checkAgain([finding.baselineTrace], new Set(defectsWith('followUp')));
+      return findRemainingSighting(finding, this.analysis, after, { mayRevealToken });
+    }
     const isLeft =
       growth(finding) >= 0 ||
       findings.filter(isLike(finding)).some(({ site }) => site.range[0] === finding.site.range[0]);
@@ -389,11 +395,6 @@ export class FixVerifier {
     return [...paths];
   }
 }
-
-const isLike =
-  (finding: Finding) =>
-  (other: Finding): boolean =>
-    other.defect === finding.defect && other.keyState.pattern === finding.keyState.pattern;
 
 const listDeletedKeys = ({ effects }: Command): string[] =>
   effects.flatMap(({ kind, key }) => (kind === 'delete' || kind === 'miss' ? patternOf(key) : []));

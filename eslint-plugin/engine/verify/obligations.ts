@@ -3,7 +3,7 @@ import type { AnalysisResult, Sighting } from '../checkers/result/findings.js';
 import { localSite } from '../explore/sites.js';
 import { BASES, type BasisName } from '../knowledge/basis.js';
 import type { Defect } from '../knowledge/defects.js';
-import { obligationRefutedBy } from '../knowledge/defects.js';
+import { isTokenDefect, obligationRefutedBy } from '../knowledge/defects.js';
 import { OBLIGATION_NAMES, type Obligation } from '../knowledge/obligations.js';
 import type { KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -99,4 +99,31 @@ export function withoutKnownDefects(after: AnalysisResult, before: AnalysisResul
   );
   const known = new Set(before.sightings.filter(({ keyState }) => likely.has(keyState)).map(idOf));
   return { ...after, sightings: after.sightings.filter((one) => !known.has(idOf(one))) };
+}
+
+export const isLike =
+  (sighting: Sighting) =>
+  (other: Sighting): boolean =>
+    other.defect === sighting.defect && other.keyState.pattern === sighting.keyState.pattern;
+
+/**
+ * A defect in another file's helper may be reported at its call, where the analysis has only a sighting of it. Returns that defect if
+ * the fix leaves it, or else a new one.
+ * @param after the analysis of the fixed program on the path of the sighting
+ */
+export function findRemainingSighting(
+  reported: Sighting,
+  before: AnalysisResult,
+  after: AnalysisResult,
+  { mayRevealToken }: { readonly mayRevealToken: boolean },
+): Sighting | null {
+  const countSites = (all: readonly Sighting[]): number =>
+    new Set(all.filter(isLike(reported)).map(({ site }) => site)).size;
+  const onPath = before.sightings.filter(({ baselineTrace }) => baselineTrace === reported.baselineTrace);
+  if (countSites(after.sightings) >= countSites(onPath)) return reported;
+  const isAdded = (one: Sighting): boolean =>
+    !!obligationRefutedBy(one.defect) &&
+    !(mayRevealToken && isTokenDefect(one.defect)) &&
+    !before.sightings.some(isLike(one));
+  return after.sightings.find(isAdded) ?? null;
 }
