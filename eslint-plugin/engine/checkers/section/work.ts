@@ -135,9 +135,11 @@ const preparesCommand = ({ result, self }: TraceEvent, locking: readonly Command
 
 function describeCall(event: TraceEvent, start: number, { run }: Trace): Description {
   const { callee, name, values, result } = event;
+  // A method or an arrow function that the run has skipped has no name, and would equal every other one of its file.
+  const isNameless = callee?.kind === 'unknown' && callee.origin === 'import' && !callee.name;
   return {
     kind: isParameter(callee) ? 'callback' : 'call',
-    ...withArguments(callee ? calleePath(callee, name) : name, values),
+    ...withArguments(isNameless ? callee.id : callee ? calleePath(callee, name) : name, values),
     end: run.settledAt.get(result?.id ?? '') ?? (endsByCallback(event) ? start : null),
     isRead: queriesOf(run).some(
       (query) => query.event === event && query.isCertain && query.operation === 'read',
