@@ -8,9 +8,16 @@ import {
   type Refusal,
 } from '../checkers/excludes/refusal.js';
 import { promiseUseOf } from '../checkers/section/promise-use.js';
-import { callsBelow, commonCall, describeOrder, type Section } from '../checkers/section/section.js';
+import {
+  callsBelow,
+  commonCall,
+  describeOrder,
+  openSection,
+  type Section,
+} from '../checkers/section/section.js';
 import { isExternal, isGivenCallback, isInHelper, listWork, type Work } from '../checkers/section/work.js';
 import { enclosingHandler, rejectsCompetitor } from '../classify/behaviour.js';
+import { keyOnPath } from '../classify/key-on-path.js';
 import { runContended } from '../explore/contended-run.js';
 import {
   callStack,
@@ -22,6 +29,7 @@ import {
   type LockContext,
 } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';
+import { execute, flipBranch } from '../explore/trace.js';
 import { truth } from '../interpreter/values.js';
 import type { AssumptionName } from '../knowledge/basis.js';
 import type { Command } from '../models/redis/server.js';
@@ -33,9 +41,30 @@ export const workEndsUnderLock: Invariant = ({ paths }) => {
     .filter(({ baselineTrace }) => !baselineTrace.plan.failingCall)
     .map(findWorkOutside);
   const [first] = violations;
-  if (!first || violations.includes(null)) return [];
+  if (!first || violations.includes(null) || worksOnOtherBranch(first.path)) return [];
   return [violations.every((each) => each?.report) ? first : { ...first, report: undefined }];
 };
+
+const MAX_FLIPS = 6;
+
+/** Exploration flips one guess at a time, so it misses the work of `if (hasSeats && hasRoom) await book()`. */
+function worksOnOtherBranch(path: Section): boolean {
+  const sections = hasWork(path) ? [] : [path];
+  const flipped = new Set<string>();
+  for (const { baselineTrace, start, end } of sections)
+    for (const guess of baselineTrace.run.branches) {
+      if (guess.loading || guess.eventIndex <= start || guess.eventIndex > end || flipped.has(guess.id))
+        continue;
+      if (flipped.add(guess.id).size > MAX_FLIPS) return false;
+      const trace = execute(baselineTrace.context, flipBranch(baselineTrace.plan, guess));
+      const held = trace.server.acquired.find(({ acquire }) => hasSameCalls(acquire, path.keyState.acquire));
+      if (!held) continue;
+      const section = openSection({ ...path, ...keyOnPath(trace, held, path.traces) });
+      if (section.release && hasWork(section) && !findWorkOutside(section)) return true;
+      sections.push(section);
+    }
+  return false;
+}
 
 function findWorkOutside(path: Section): Violation | null {
   const { baselineTrace: trace, keyState, release, owner, start, end } = path;
