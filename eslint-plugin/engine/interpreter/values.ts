@@ -220,11 +220,17 @@ export function truth(value: Value): boolean | null {
         ? true
         : null;
     case 'unknown':
-      return isTime(value) || isPieceOfRandom(value) || null;
+      return isTime(value) || isPieceOfRandom(value) || hasPositiveFloor(value) || null;
     default:
       return true;
   }
 }
+
+/** As in `Math.max(ttl, 1)`. Its other operands are taken to be numbers. */
+const hasPositiveFloor = ({ origin, name, from }: Unknown): boolean =>
+  origin === 'computed' &&
+  name === 'Math.max' &&
+  from.some((part) => part.kind === 'constant' && Number(part.value) > 0);
 
 /** As in `Math.random().toString(36).slice(2)`. */
 const isPieceOfRandom = ({ origin, name, from: [whole, ...bounds] }: Unknown): boolean =>
