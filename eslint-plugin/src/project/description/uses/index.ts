@@ -169,7 +169,7 @@ export function describeFlow(
       ),
       ...flow.textReaders().map((read) => asUse('readValue', read)),
       ...[
-        ...byValue.map((read) => asUse('readValue', spanOf(read))),
+        ...byValue.map(({ call, isEvident }) => asUse(isEvident ? 'readValue' : 'notFollowed', spanOf(call))),
         ...findValueUsersAmong(flow.wider(), lock),
       ].filter((read) => !isExplained(read)),
     ];

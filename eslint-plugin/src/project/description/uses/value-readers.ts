@@ -22,18 +22,27 @@ export function constantValueOf(value: Node): string | null {
   return parts.every((part) => 'text' in part) ? identityOf(parts) : null;
 }
 
+interface ValueReader {
+  readonly call: CallExpression;
+  /** False if the call spells a key of its own, which fits only because the lock's key is unknown. */
+  readonly isEvident: boolean;
+}
+
 /** The calls whose reply is compared with the constant `value`, and that may read `key`. */
-export function findValueReaders(key: Node, stack: CallStack, value: Node): CallExpression[] {
+export function findValueReaders(key: Node, stack: CallStack, value: Node): ValueReader[] {
   const text = constantValueOf(value);
   if (!text || !/\w/.test(text)) return [];
   const constants = [...evaluateString(value).map(({ node }) => node), ...findComparedLiterals(value, text)];
   const reads = traceValue(constants, () => false).flatMap(({ node }) => findComparedRead(node) ?? []);
   const own = reads.length > 0 ? listPatterns(key, stack) : [];
-  return reads.filter(({ arguments: [other] }) =>
-    (other ? listPatterns(other) : []).some((pattern) =>
-      own.some((one) => matchesGlob(one, pattern) || matchesGlob(pattern, one)),
-    ),
-  );
+  return reads.flatMap((call) => {
+    const patterns = call.arguments[0] ? listPatterns(call.arguments[0]) : [];
+    const fitting = own.filter((one) =>
+      patterns.some((pattern) => matchesGlob(one, pattern) || matchesGlob(pattern, one)),
+    );
+    const isEvident = fitting.some((one) => one !== '*') || patterns.includes('*');
+    return fitting.length > 0 ? { call, isEvident } : [];
+  });
 }
 
 const comparesText = defineFacts('compares', (text: string) => {
