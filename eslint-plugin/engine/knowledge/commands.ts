@@ -22,6 +22,8 @@ export interface CommandSpec {
   readonly kind: CommandKind;
   /** Which arguments are keys; by default only the first. */
   readonly keys?: 'all' | 'pairs' | 'none';
+  /** Set for a command outside the model that changes nothing. */
+  readonly onlyReads?: true;
   readonly valueAt?: number;
   readonly ttl?: { readonly at: number; readonly unit: 'EX' | 'PX' | 'EXAT' | 'PXAT' };
   /** The command acts only if the key is absent, or holds a given value. */
@@ -72,21 +74,29 @@ const COMMANDS: ReadonlyMap<string, CommandSpec> = new Map(
   Object.entries<CommandSpec>({
     ...MODELLED,
     ...each('eval evalsha eval_ro evalsha_ro fcall', { kind: 'script', keys: 'none' }),
-    ...each('hget getrange substr zscore zrank zrevrank', { kind: 'lookup', reply: 'value' }),
-    ...each('hmget hkeys hvals hscan', { kind: 'lookup', reply: 'values' }),
-    ...each('hexists sismember hdel', { kind: 'lookup', reply: 'flag' }),
-    ...each('hlen strlen', { kind: 'lookup', reply: 'count' }),
-    type: { kind: 'lookup', reply: 'status' },
+    ...each('hget getrange substr zscore zrank zrevrank', {
+      kind: 'lookup',
+      reply: 'value',
+      onlyReads: true,
+    }),
+    ...each('hmget hkeys hvals hscan', { kind: 'lookup', reply: 'values', onlyReads: true }),
+    ...each('hexists sismember', { kind: 'lookup', reply: 'flag', onlyReads: true }),
+    hdel: { kind: 'lookup', reply: 'flag' },
+    ...each('hlen strlen', { kind: 'lookup', reply: 'count', onlyReads: true }),
+    type: { kind: 'lookup', reply: 'status', onlyReads: true },
     hsetnx: { kind: 'data', condition: 'absent', reply: 'flag' },
     ...each('srem zrem', { kind: 'data', reply: 'flag' }),
     ...each('hmset lset ltrim rename restore', { kind: 'data', reply: 'status' }),
-    ...each('lindex lpop rpop spop lmove rpoplpush', { kind: 'data', reply: 'value' }),
+    lindex: { kind: 'data', reply: 'value', onlyReads: true },
+    ...each('llen scard zcard zcount xlen', { kind: 'data', reply: 'count', onlyReads: true }),
+    sort: { kind: 'data', reply: 'values' },
+    ...each('lpop rpop spop lmove rpoplpush', { kind: 'data', reply: 'value' }),
     ...each(
-      'hgetall smembers sscan lrange sort xrange xrevrange zscan zrange zrevrange zrangebyscore zrevrangebyscore',
-      { kind: 'data', reply: 'values' },
+      'hgetall smembers sscan lrange xrange xrevrange zscan zrange zrevrange zrangebyscore zrevrangebyscore',
+      { kind: 'data', reply: 'values', onlyReads: true },
     ),
     ...each(
-      'incrby decr decrby hincrby hset lpush rpush lpushx rpushx llen lrem sadd scard zadd zcard zcount xlen xdel ' +
+      'incrby decr decrby hincrby hset lpush rpush lpushx rpushx lrem sadd zadd xdel ' +
         'xtrim zremrangebyscore zremrangebyrank append setbit setrange pfadd geoadd smove sunionstore',
       { kind: 'data', reply: 'count' },
     ),

@@ -33,6 +33,7 @@ import { execute, flipBranch } from '../explore/trace.js';
 import { truth } from '../interpreter/values.js';
 import type { AssumptionName } from '../knowledge/basis.js';
 import type { Command } from '../models/redis/server.js';
+import { alwaysExits, childrenOf, contains, type Node, type TSESTree } from '../syntax.js';
 import { isRepeated, type Invariant, type Outcome, type Request, type Violation } from './invariant.js';
 
 /** A flipped branch may skip the work or back out, so one path that works under the lock, or keeps it, is enough. */
@@ -93,7 +94,7 @@ function findWorkOutside(path: Section): Violation | null {
   if (isUnderLock(late) && promiseUseOf(late.site) !== 'awaited')
     return { gap: 'workNotAwaited', path, site: localSite(late) };
   const isOfOwner = !!owner && callStack(late).includes(owner);
-  const isSectionEmpty = !all.some(isUnderLock) && !logsUnderLock(path);
+  const isSectionEmpty = !all.some(isUnderLock) && !hasStatementUnderLock(path);
   const isCertain =
     isUnderLock(late) ||
     (isOfOwner && (isGivenCallback(late, owner) || (isSectionEmpty && late.start > end)));
@@ -111,10 +112,22 @@ function findWorkOutside(path: Section): Violation | null {
 /** True if the release is sent from a callback of the work, as in `save(order, () => release())`. */
 const waitsFor = (release: Command, { site }: Work): boolean => release.callStack.includes(site);
 
-const logsUnderLock = (path: Section): boolean =>
-  path.baselineTrace.events
-    .slice(path.start, path.end)
-    .some(({ kind, scope }) => kind === 'log' && scope.activation === path.owner);
+/** A statement may do work that is no event of the run, as `await pending` does. A branch that leaves may be that of the refusal. */
+function hasStatementUnderLock({ keyState, owner, release }: Section): boolean {
+  const fn = owner?.fn;
+  const [first, last] = [keyState.acquire, release].map((command) =>
+    command?.callStack.findLast((call) => !!fn && contains(fn, call)),
+  );
+  if (!fn || !first || !last) return false;
+  const hasOne = (node: Node): boolean => {
+    if (node.range[0] < first.range[1] || last.range[0] < node.range[1]) return childrenOf(node).some(hasOne);
+    if (node.parent?.type === 'IfStatement' && alwaysExits(node as TSESTree.Statement)) return false;
+    return (
+      node.type === 'ExpressionStatement' || node.type === 'AwaitExpression' || childrenOf(node).some(hasOne)
+    );
+  };
+  return hasOne(fn.body);
+}
 
 /** True if the request has taken the same key again, or that of its next item. */
 const isUnderOtherHold = (work: Work, { baselineTrace: trace, keyState }: Section): boolean =>

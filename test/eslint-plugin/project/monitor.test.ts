@@ -24,6 +24,10 @@ const inline = (from: string, to: string, head = ''): Files => ({
 }`.replace(from, () => to),
 });
 
+const workThenAnnounce = (work: string): Files => ({
+  'ship.js': inline('await load(id);', work)['ship.js']?.replace(/\}$/, 'await announce(id); }') ?? '',
+});
+
 const withToken = (token: string): Files => inline('crypto.randomUUID()', token);
 
 describe('the work ends while the key is held', () => {
@@ -67,6 +71,19 @@ describe('the work ends while the key is held', () => {
       project(`${WORK} await load(id);`),
       'undecided; excludes notShown by workOutsideLock ship.js:5',
     ],
+    ...Object.fromEntries(
+      Object.entries({
+        "await redis.sadd('moored', id);": /^pass$/,
+        "await redis.hIncrBy('cargo', id, 1);": /^pass$/,
+        "await redis.pipeline().hset('cargo', id, 1).exec();": /^pass$/,
+        "await redis.publish('arrivals', id);": /^undecided/,
+        'const arrival = await id.arrival;': /^undecided/,
+        'id.isMoored = true;': /^undecided/,
+      }).map(([work, verdict]) => [
+        `other work after a section of \`${work}\``,
+        [workThenAnnounce(work), verdict],
+      ]),
+    ),
     'other work after the release': [project(`${WORK} await announce(id);`), 'pass'],
     'a function that works and then releases': [
       project(

@@ -8,6 +8,8 @@ import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { derivesFrom, fingerprint, isParameter, type Value } from '../../interpreter/values.js';
+import { canonicalName } from '../../knowledge/command-aliases.js';
+import { commandSpec } from '../../knowledge/commands.js';
 import { queriesOf } from '../../models/databases/queries.js';
 import { calleePath } from '../../models/platform.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
@@ -62,7 +64,8 @@ export function listWork(trace: Trace, attempt: Command, lock: KeyState): Work[]
       ? !locking.includes(command) && describeCommand(command)
       : event.kind === 'write'
         ? describeWrite(event, start, lock)
-        : isWork(event) && !preparesCommand(event, onKey) && describeCall(event, start, trace);
+        : (describeDataCommand(event, start, lock) ??
+          (isWork(event) && !preparesCommand(event, onKey) && describeCall(event, start, trace)));
     return described ? [{ ...place(event), ...described, start }] : [];
   });
   const sleeps = run.delays
@@ -117,6 +120,31 @@ const describeCommand = ({ name, args, effects, eventIndex }: Command): Descript
   end: eventIndex,
   isRead: effects.length > 0 && effects.every(({ kind }) => kind === 'read'),
 });
+
+/** A command on another key that the model does not execute, such as HSET, sent by the lock's client or a batch of it. */
+function describeDataCommand(
+  { kind, name, self, values }: TraceEvent,
+  start: number,
+  lock: KeyState,
+): Description | null {
+  const [{ receiver }, [key]] = [lock.acquire, values];
+  if (kind !== 'call' || !receiver || !self || !key) return null;
+  const command = canonicalName(name.slice(name.lastIndexOf('.') + 1));
+  const spec = commandSpec(command);
+  if (
+    !spec ||
+    spec.keys === 'none' ||
+    !derivesFrom(self, receiver) ||
+    symbolicKeyOf(key) === lock.symbolicKey
+  )
+    return null;
+  return {
+    kind: 'command',
+    ...withArguments(`${command} ${symbolicKeyOf(key)}`, values),
+    end: start,
+    isRead: !!spec.onlyReads,
+  };
+}
 
 /** A request that stores its key, its token, the reply of its acquire or a flag only keeps track of the lock. */
 function describeWrite({ name, id, values }: TraceEvent, start: number, lock: KeyState): Description | null {
