@@ -1,5 +1,5 @@
 /** Time and timers behind one interface, so that `InMemoryRedis` can supply a virtual clock. */
-import { builtin } from './node.js';
+import { builtin, monotonicMs } from './node.js';
 
 /** setTimeout takes at most 2^31 - 1 ms, nearly 25 days, and fires at once for more. */
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
@@ -63,7 +63,7 @@ function chooseUptime(): Sources['uptime'] {
   } catch {
     // System sleep then goes uncounted.
   }
-  return () => performance.now();
+  return monotonicMs;
 }
 
 /** Lets the process exit before the timer fires. Runtimes with numeric timers have no `unref`. */
@@ -87,7 +87,7 @@ class SystemTimer implements Timer {
 
 export const systemClock: Clock = {
   now: sleepProof({
-    monotonic: () => performance.now(),
+    monotonic: monotonicMs,
     wall: () => Date.now(),
     uptime: chooseUptime(),
   }),

@@ -15,6 +15,7 @@ import { findLeases } from './lease-index.js';
 import { LeaseState } from './lease-state.js';
 import { LockLease } from './lease.js';
 import { announce } from './losses.js';
+import { monotonicMs } from './node.js';
 import { treatsAsMock } from './scripts/replies.js';
 import type { StoredToken } from './token-calls.js';
 
@@ -31,7 +32,7 @@ export function trackLease(
   token: StoredToken,
   ttlMs: number | string,
 ): void {
-  recordAttempt({ client, key, token: toRedisString(token) ?? '', ttlMs, sentAt: performance.now() });
+  recordAttempt({ client, key, token: toRedisString(token) ?? '', ttlMs, sentAt: monotonicMs() });
 }
 
 /**

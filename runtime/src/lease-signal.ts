@@ -11,7 +11,9 @@ export function createLeaseSignal(checkDeadline: () => void): LeaseSignal {
   const controller = new AbortController();
   const inContext = captureContext();
   const { signal } = controller;
-  const { get } = Object.getOwnPropertyDescriptor(AbortSignal.prototype, 'aborted') as { get: () => boolean };
+  const { get } = Object.getOwnPropertyDescriptor(Object.getPrototypeOf(signal), 'aborted') as {
+    get: () => boolean;
+  };
   const throwIfAborted = signal.throwIfAborted.bind(signal);
   Object.defineProperty(signal, 'aborted', {
     configurable: true,

@@ -3,7 +3,7 @@ import type { RecordableHistogram } from 'node:perf_hooks';
 import { unref } from './clock.js';
 import type { LossCause } from './errors.js';
 import type { LockEvent, Lost, Released } from './events/publish.js';
-import { builtin } from './node.js';
+import { builtin, monotonicMs } from './node.js';
 
 /** Percentiles, accurate to three significant digits. */
 export interface Distribution {
@@ -183,7 +183,7 @@ export class Metrics {
 
   /** Samples event-loop lag, with one timer at a time and only while locks are in use. */
   #probe(): void {
-    const now = performance.now();
+    const now = monotonicMs();
     this.#eventsSinceProbe += 1;
     // Compares times, because a faked timer may never fire.
     if (now < this.#nextProbeAt) return;
@@ -192,13 +192,13 @@ export class Metrics {
     this.#probedAt = now;
     this.#eventsSinceProbe = 0;
     const timer = setTimeout(() => {
-      this.#pause.record(Math.max(0, performance.now() - now - PROBE_MS));
+      this.#pause.record(Math.max(0, monotonicMs() - now - PROBE_MS));
     }, PROBE_MS);
     unref(timer);
   }
 }
 
-const processMs = (): number => Math.round(performance.now());
+const processMs = (): number => Math.round(monotonicMs());
 
 /** Histograms hold integers: thousandths of what is recorded. */
 const PARTS = 1_000;

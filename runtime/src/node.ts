@@ -10,6 +10,7 @@ interface Builtins {
 }
 
 interface Global {
+  performance?: { now(): number };
   process?: { getBuiltinModule?<Id extends keyof Builtins>(id: Id): Builtins[Id] };
 }
 
@@ -21,6 +22,10 @@ export function builtin<Id extends keyof Builtins>(id: Id): Builtins[Id] | undef
     return undefined;
   }
 }
+
+/** `performance.now()`. The sandbox of Jest 27 lacks that global, and fake timers replace it. */
+export const monotonicMs = (): number =>
+  ((globalThis as Global).performance ?? builtin('node:perf_hooks')?.performance ?? Date).now();
 
 /** Returns a function that runs callbacks in the current async context. */
 export const captureContext = (): ((fn: () => void) => void) =>

@@ -17,7 +17,7 @@ let next = 0;
 export function newToken(): string {
   if (!pool) return crypto.randomUUID() + TOKEN_MARK;
   if (next === encoded.length) {
-    encoded = crypto.getRandomValues(pool).toString('base64url');
+    encoded = (builtin('node:crypto')?.webcrypto ?? crypto).getRandomValues(pool).toString('base64url');
     next = 0;
   }
   const start = next;

@@ -140,12 +140,21 @@ describe('a change of the system time', () => {
   });
 });
 
-test('the package loads and locks where reading the uptime is forbidden, as in Deno', async () => {
+test.each([
+  [
+    'reading the uptime is forbidden, as in Deno',
+    "process.getBuiltinModule('node:os').uptime = () => { throw new Error('Requires sys access'); };",
+  ],
+  [
+    'newer globals are missing, as in Jest 27',
+    "for (const name of ['performance', 'crypto', 'AbortSignal']) delete globalThis[name];",
+  ],
+])('the package loads and locks where %s', async (_place, setUp) => {
   const program = `
-    process.getBuiltinModule('node:os').uptime = () => { throw new Error('Requires sys access'); };
+    ${setUp}
     const { withLock } = await import('lockproof');
     const redis = new (await import('ioredis')).Redis(process.argv[1]);
-    console.log(await withLock(redis, 'no-uptime', { ttlMs: 600_000 }, () => 'locked'));
+    console.log(await withLock(redis, 'sandboxed', { ttlMs: 600_000 }, (lease) => lease.signal.aborted || 'locked'));
     redis.disconnect();`;
   const { stdout } = await promisify(execFile)(process.execPath, [
     '--input-type=module',

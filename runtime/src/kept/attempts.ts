@@ -3,6 +3,7 @@ import { checkKeys, checkTtl, toRedisString, type LockKey } from '../arguments.j
 import { adapterOf, type RedisClient } from '../clients/index.js';
 import { resolveTarget } from '../keys.js';
 import type { Acquisition } from '../lease-state.js';
+import { monotonicMs } from '../node.js';
 
 export interface Attempt {
   readonly client: RedisClient;
@@ -57,6 +58,6 @@ export function toAcquisition(
 ): Acquisition {
   const owned = { token, ...resolveTarget(adapterOf(client), checkKeys(key)) };
   const now = owned.redis.clock.now();
-  const start = now - (performance.now() - sentAt);
+  const start = now - (monotonicMs() - sentAt);
   return { owned, ttlMs: checkTtl(ttlMs), start, now, fence: 0, renew: true, maxHoldMs };
 }

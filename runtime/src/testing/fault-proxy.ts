@@ -1,6 +1,7 @@
 /** A TCP proxy that injects network faults between clients and a Redis server. */
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { monotonicMs } from '../node.js';
 
 /** A proxy in front of a server; see {@link startFaultProxy}. */
 export interface FaultProxy {
@@ -60,7 +61,7 @@ class Direction {
 
   /** Resolves when data that arrived at `receivedAt` may be forwarded. */
   async passes(receivedAt: number): Promise<void> {
-    const leftMs = receivedAt + this.delayMs - performance.now();
+    const leftMs = receivedAt + this.delayMs - monotonicMs();
     if (leftMs > 0) await sleep(leftMs);
     while (this.#gate) await this.#gate.opened;
   }
@@ -70,7 +71,7 @@ class Direction {
 function forward(from: Socket, to: Socket, direction: Direction, receives: (data: Buffer) => boolean): void {
   let before = Promise.resolve();
   const next = (act: () => void): void => {
-    const receivedAt = performance.now();
+    const receivedAt = monotonicMs();
     before = before.then(() => direction.passes(receivedAt)).then(act);
   };
   from.on('data', (data) => {

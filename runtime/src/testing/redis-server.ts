@@ -5,6 +5,7 @@ import { createServer, connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { monotonicMs } from '../node.js';
 
 export interface RedisServer {
   url: string;
@@ -123,8 +124,8 @@ export async function freePort(): Promise<number> {
 
 /** Resolves when the server answers PING. */
 async function waitUntilReady(port: number, child: ChildProcess): Promise<'ready'> {
-  const end = performance.now() + READY_MS;
-  while (performance.now() < end && child.exitCode === null) {
+  const end = monotonicMs() + READY_MS;
+  while (monotonicMs() < end && child.exitCode === null) {
     if (await ping(port)) return 'ready';
     await sleep(20);
   }

@@ -1,5 +1,6 @@
 /** Real or virtual time for a timeline. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { monotonicMs } from '../node.js';
 import type { VirtualClock } from './memory/virtual-clock.js';
 
 export interface Time {
@@ -19,7 +20,7 @@ export const timeOf = (clock: VirtualClock | undefined): Time =>
         },
       }
     : {
-        nowMs: () => performance.now(),
+        nowMs: monotonicMs,
         wait: (ms) => sleep(ms),
         block: (ms) => void Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms),
       };

@@ -1,4 +1,5 @@
 /** Heuristics that keep pollers from starving beside clients that are woken. */
+import { monotonicMs } from '../node.js';
 import { RecentLocks } from './recent-locks.js';
 
 /** Every waiter polls at least this often, so a lost wake-up never leaves a lock idle for longer. */
@@ -12,7 +13,7 @@ const OPEN_EVERY_MS = 10_000;
 /** They are more frequent in a new process, which may be replacing older code that still runs. */
 const OPEN_EVERY_AT_STARTUP_MS = 500;
 const STARTUP_MS = 60_000;
-const startedAt = performance.now();
+const startedAt = monotonicMs();
 
 /**
  * Other libraries leave no trace in Redis until they hold the lock. So a few random releases are open: they wake no waiter, and
@@ -21,5 +22,5 @@ const startedAt = performance.now();
 export function shouldOpenHandover(holdMs: number): boolean {
   const chance = Math.random();
   if (chance * OPEN_EVERY_AT_STARTUP_MS >= holdMs) return false;
-  return chance * OPEN_EVERY_MS < holdMs || performance.now() - startedAt < STARTUP_MS;
+  return chance * OPEN_EVERY_MS < holdMs || monotonicMs() - startedAt < STARTUP_MS;
 }
