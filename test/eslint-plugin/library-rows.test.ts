@@ -1,6 +1,7 @@
 /** A row in the table of lock libraries is enough for its locks to be found. A new row needs a program here. */
 import { expect, test } from 'vitest';
 import { LIBRARIES } from '../../eslint-plugin/engine/dist/knowledge/libraries.js';
+import { mayContainLock } from '../../eslint-plugin/dist/workspace/prefilter.js';
 import { setUp } from './project/support.js';
 
 /** The key has no lock word, so only the library shows that it is a lock. */
@@ -112,4 +113,8 @@ test.each(LIBRARIES.map(({ name }) => name))('a lock of %s is found', async (nam
   expect(await locks()).toMatchObject([
     { confidence: 'confirmed', keyPattern: expect.stringMatching(/crane:\*$/) as string },
   ]);
+});
+
+test.each(LIBRARIES.map(({ name }) => name))('a file that names %s needs no lock word', (name) => {
+  expect(mayContainLock(`import { Gate } from '${name}';`)).toBe(true);
 });

@@ -64,8 +64,10 @@ const COMPARED_THEN_DELETED =
 /** Both patterns above need one, so most files are searched once instead of twice. */
 const DELETE = /\.(?:del|unlink)\(/;
 
+const LOCK_OR_LIBRARY = new RegExp(`${LOCK.source}|${LIBRARY_NAMES}`);
+
 const mayAcquire = (text: string): boolean =>
-  LOCK.test(text) ||
+  LOCK_OR_LIBRARY.test(text) ||
   (CONDITIONAL.test(text) && !isClientAdapter(text)) ||
   (DELETE.test(text) && (guardsWithFlag(text) || COMPARED_THEN_DELETED.test(text)));
 
