@@ -7,6 +7,7 @@ import { containsFreshRandom } from '../classify/stored-value.js';
 import { hasEffect, initialValue, stepIndexOf } from '../explore/key-context.js';
 import { keyOfRequest } from '../explore/overlap.js';
 import { localSite } from '../explore/sites.js';
+import { execute, flipBranch, type Trace } from '../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
@@ -74,7 +75,7 @@ export const releaseSurvivesNeighbour: Invariant = (request) => {
       repeats: { ...repeated.repeats, arrival },
       distinct: new Set(distinct.map(({ id }) => id)),
     };
-    const { server, stopped } = replay({ overlap });
+    const { server, stopped } = followSameBranches(replay({ overlap }), main);
     const held = keyOfRequest(server, overlap, 'A');
     return !stopped && !!held && server.keyStates.includes(held);
   };
@@ -89,3 +90,17 @@ export const releaseSurvivesNeighbour: Invariant = (request) => {
       ]
     : [];
 };
+
+/** With another id, B's conditions are new guesses. One that goes the other way, such as a cache hit, would keep B from its lock. */
+function followSameBranches(trace: Trace, path: Section, flipsLeft = 3): Trace {
+  const { baselineTrace, start } = path;
+  const ofA = baselineTrace.run.branches;
+  const strayed = trace.run.branches.find(
+    ({ id, site, value }) =>
+      ofA.every((own) => own.id !== id) &&
+      ofA.some((own) => own.eventIndex <= start && own.site === site && own.value !== value),
+  );
+  return strayed && flipsLeft > 0
+    ? followSameBranches(execute(trace.context, flipBranch(trace.plan, strayed)), path, flipsLeft - 1)
+    : trace;
+}

@@ -196,6 +196,10 @@ describe('the release removes the key', () => {
       inline('const key =', 'key =', 'let key;'),
       'undecided; releases notShown by releaseDisturbed ship.js:6',
     ],
+    'a key that requests share, behind a cache': [
+      inline('const key =', "if (await redis.get('cargo:' + id)) return; key =", 'let key;'),
+      'undecided; releases notShown by releaseDisturbed ship.js:6',
+    ],
     'a flag that requests share': [
       project(
         `try { await load(id); } finally { if (held) ${FREE} } } let held; {`,
@@ -253,14 +257,16 @@ describe('two requests store different tokens', () => {
     expect(await judge(withToken(token))).toBe('wrong; sparesSuccessor refuted by fixedValue ship.js:5');
   });
 
-  test.each(['String(Math.floor(Math.random() * 10))', 'crypto.randomUUID().slice(0, 1)'])(
-    '%s collides',
-    async (token) => {
-      expect(await judge(withToken(token))).toBe(
-        'undecided; sparesSuccessor notShown by tokensMayCollide ship.js:5',
-      );
-    },
-  );
+  test.each([
+    'String(Math.floor(Math.random() * 10))',
+    'crypto.randomUUID().slice(0, 1)',
+    "crypto.randomBytes(0).toString('hex')",
+    "crypto.randomBytes(1).toString('base64')",
+  ])('%s collides', async (token) => {
+    expect(await judge(withToken(token))).toBe(
+      'undecided; sparesSuccessor notShown by tokensMayCollide ship.js:5',
+    );
+  });
 
   test.each([
     'String(Math.floor(Math.random() * 1e15))',
