@@ -22,8 +22,6 @@ const textOf = (sample: Sample): string => (sample instanceof Opaque ? sample.te
 /** With this many, two of the tokens are almost surely equal if there are only a few dozen possible ones. */
 const REQUESTS = 24;
 const MAX_DEPTH = 12;
-/** In bytes or characters. */
-const MIN_SIZE = 2;
 
 /**
  * - `distinct`: each request had its own
@@ -68,9 +66,8 @@ function generate({ source, site }: Fresh, seed: string): Sample {
   if (source === 'random' && site?.type === 'CallExpression' && receiverName(site) === 'Math')
     return fractionFor(seed);
   const [size, other] = source === 'unique' && site?.type === 'CallExpression' ? site.arguments : [];
-  // `randomBytes(1)` and `nanoid(1)` have so few values that two requests soon get the same.
-  if (size?.type === 'Literal' && typeof size.value === 'number' && size.value < MIN_SIZE && !other)
-    return new Opaque('too short');
+  // `randomBytes(0)` is empty. Any other size may be that of one digit among many.
+  if (size?.type === 'Literal' && size.value === 0 && !other) return new Opaque('empty');
   if (!site || lastName(site) !== 'randomUUID') return new Opaque(seed);
   return 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replaceAll('x', (_, at: number) =>
     Math.floor(fractionFor(`${at} ${seed}`) * 16).toString(16),

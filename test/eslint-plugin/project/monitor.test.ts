@@ -261,7 +261,7 @@ describe('two requests store different tokens', () => {
     'String(Math.floor(Math.random() * 10))',
     'crypto.randomUUID().slice(0, 1)',
     "crypto.randomBytes(0).toString('hex')",
-    "crypto.randomBytes(1).toString('base64')",
+    "crypto.randomBytes(0).toString('base64')",
   ])('%s collides', async (token) => {
     expect(await judge(withToken(token))).toBe(
       'undecided; sparesSuccessor notShown by tokensMayCollide ship.js:5',
