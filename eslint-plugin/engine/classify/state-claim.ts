@@ -7,9 +7,9 @@ import type { Facts } from './facts.js';
 import { tracesWithKey } from './trace-index.js';
 
 /**
- * True if the acquire follows a read of another key, and a request that skips the acquire after that read still overwrites the other
- * key and deletes this one. The delete then resets a state, whoever has set it. A lock around a cache fill differs: the request that
- * finds the cached value does not write it.
+ * True for the probe key of a circuit breaker and its like. The acquire follows a read of a state key, and a request that skips the
+ * acquire still overwrites the state key and deletes the probe key. That delete is a reset, whoever holds the probe key. A lock around a
+ * cache fill differs: the request that finds the cached value does not write it.
  */
 export function isResetWithState({ keyState, baselineTrace, traces, names }: Facts): boolean {
   const { acquire, pattern } = keyState;

@@ -40,6 +40,8 @@ export interface Unknown {
   readonly from: readonly Value[];
   /** For a comparison, the fact that holds when it is true. */
   readonly predicate?: Predicate | undefined;
+  /** For the result of `replace`, how many calls of its callback the one in `from` stands for. */
+  readonly repetitions?: number;
   readonly approximation?: Approximation;
 }
 
@@ -65,6 +67,8 @@ export interface Fresh {
   readonly approximation?: Approximation;
   /** True if it does not read as a number. */
   readonly isText?: boolean;
+  /** The number of values that its generator can return, if that is known. */
+  readonly outcomes?: number | undefined;
 }
 
 /** A string with symbolic parts. */

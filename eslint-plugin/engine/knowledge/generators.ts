@@ -25,6 +25,18 @@ export function uniquenessOf(path: string): 'known' | 'guessed' | null {
   return GENERATOR_PACKAGE.test(path) || GENERATOR_FUNCTION.test(path) ? 'known' : 'guessed';
 }
 
+/** How many values each position of a result can have, for the generators whose argument is the length. */
+const ALPHABET_SIZES = new Map([
+  ['nanoid', 64],
+  ['randomBytes', 256],
+]);
+
+/** The number of different values that a call can return, if its argument tells. */
+export function countOutcomes(name: string, length: unknown): number | undefined {
+  const size = ALPHABET_SIZES.get(name);
+  return size !== undefined && typeof length === 'number' ? size ** length : undefined;
+}
+
 /** These formats contain letters, so their values do not read as numbers. */
 export const generatesText = (path: string): boolean =>
   /uuid|ulid|nano_?id|cuid|guid|ksuid|objectid|randomstring/i.test(path);

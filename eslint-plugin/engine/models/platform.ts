@@ -24,7 +24,13 @@ import {
 import { memoizeByName } from '../memoize.js';
 import { contains, memberDefinedBy, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
-import { derivesFromArguments, fillsArgument, generatesText, uniquenessOf } from '../knowledge/generators.js';
+import {
+  countOutcomes,
+  derivesFromArguments,
+  fillsArgument,
+  generatesText,
+  uniquenessOf,
+} from '../knowledge/generators.js';
 import { isReportingPath } from '../knowledge/logging.js';
 import { dependsOnInput } from './redis/keys.js';
 
@@ -168,6 +174,7 @@ export class Platform {
         site,
         isOfModule: activation.isReachedFromTopLevel(site),
         isText,
+        outcomes: args[0]?.kind === 'constant' ? countOutcomes(name, args[0].value) : undefined,
         ...(isGuessed && { approximation: 'name' }),
       };
       // `crypto.getRandomValues(bytes)`

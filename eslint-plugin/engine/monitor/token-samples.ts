@@ -29,13 +29,13 @@ const MAX_DEPTH = 12;
  * - `colliding`: some had the same
  */
 export function compareTokens(token: Value): 'colliding' | 'constant' | 'distinct' {
-  const samples = Array.from({ length: REQUESTS }, (_, request) => sample(token, request, MAX_DEPTH));
+  const samples = Array.from({ length: REQUESTS }, (_, request) => sample(token, String(request), MAX_DEPTH));
   const { size } = new Set(samples.map(textOf));
   if (size === REQUESTS) return 'distinct';
   return size === 1 && !(samples[0] instanceof Opaque) ? 'constant' : 'colliding';
 }
 
-function sample(value: Value, request: number, depth: number): Sample {
+function sample(value: Value, request: string, depth: number): Sample {
   const sampleAll = (parts: Iterable<Value>): Sample[] =>
     [...parts].map((part) => sample(part, request, depth - 1));
   if (depth === 0) return new Opaque(`part of ${request}`);
@@ -55,6 +55,13 @@ function sample(value: Value, request: number, depth: number): Sample {
     case 'object':
       return new Opaque('', sampleAll(value.properties.values()));
     case 'unknown':
+      if (value.repetitions !== undefined) {
+        const rounds = Array.from({ length: value.repetitions }, (_, round) => `${request}.${round}`);
+        return new Opaque(
+          '',
+          rounds.flatMap((round) => value.from.map((part) => sample(part, round, depth - 1))),
+        );
+      }
       return apply(value, sampleAll(value.from));
     default:
       return new Opaque(`part of ${request}`);
@@ -62,12 +69,11 @@ function sample(value: Value, request: number, depth: number): Sample {
 }
 
 /** Only `Math.random()` and `randomUUID()` have a format that is known. */
-function generate({ source, site }: Fresh, seed: string): Sample {
+function generate({ source, site, outcomes }: Fresh, seed: string): Sample {
   if (source === 'random' && site?.type === 'CallExpression' && receiverName(site) === 'Math')
     return fractionFor(seed);
-  const [size, other] = source === 'unique' && site?.type === 'CallExpression' ? site.arguments : [];
-  // `randomBytes(0)` is empty. Any other size may be that of one digit among many.
-  if (size?.type === 'Literal' && size.value === 0 && !other) return new Opaque('empty');
+  if (outcomes !== undefined && Number.isFinite(outcomes))
+    return new Opaque(String(Math.floor(fractionFor(seed) * outcomes)));
   if (!site || lastName(site) !== 'randomUUID') return new Opaque(seed);
   return 'xxxxxxxx-xxxx-4xxx-8xxx-xxxxxxxxxxxx'.replaceAll('x', (_, at: number) =>
     Math.floor(fractionFor(`${at} ${seed}`) * 16).toString(16),

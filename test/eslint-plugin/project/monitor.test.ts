@@ -262,6 +262,8 @@ describe('two requests store different tokens', () => {
     'crypto.randomUUID().slice(0, 1)',
     "crypto.randomBytes(0).toString('hex')",
     "crypto.randomBytes(0).toString('base64')",
+    "crypto.randomBytes(16 - 16).toString('hex')",
+    "'xxxxxxxx'.replace(/x/, () => Math.floor(Math.random() * 16))",
   ])('%s collides', async (token) => {
     expect(await judge(withToken(token))).toBe(
       'undecided; sparesSuccessor notShown by tokensMayCollide ship.js:5',
@@ -272,6 +274,9 @@ describe('two requests store different tokens', () => {
     'String(Math.floor(Math.random() * 1e15))',
     'Math.random().toString(36).slice(2)',
     'crypto.randomUUID().slice(0, 8)',
+    "crypto.randomBytes(8).toString('hex')",
+    "crypto.randomBytes(256).toString('hex')",
+    "'xxxxxxxx'.replace(/x/g, () => Math.floor(Math.random() * 16))",
     "crypto.randomUUID().replaceAll('-', '')",
     '`${process.pid}:${Date.now()}:${Math.random()}`',
   ])('%s stays random', async (token) => {

@@ -73,11 +73,24 @@ export function stringMethod(self: Value, name: string): Method | undefined {
     if (pieces) return pieces;
     const filled = args[1]?.kind === 'function' ? null : fillPlaceholder(of, name, given);
     if (filled) return filled;
-    return unknown(boundedId(`${of.id}.${name}(${given.map(({ id }) => id).join()})`), 'computed', {
+    const computed = unknown(boundedId(`${of.id}.${name}(${given.map(({ id }) => id).join()})`), 'computed', {
       name,
       from: [of, ...given],
     });
+    const [pattern, replacer] = args;
+    return pattern && replacer?.kind === 'function'
+      ? { ...computed, repetitions: countMatches(of, name, pattern, callSite) }
+      : computed;
   };
+}
+
+/** A text that is not known is taken for the pattern of a UUID. */
+const ASSUMED_MATCHES = 31;
+
+/** How often `replace` or `replaceAll` calls its callback. */
+function countMatches(of: Value, name: string, pattern: Value, callSite: CallSite): number {
+  const marked = evaluateNatively(of, name, [pattern, constant('\0')], callSite);
+  return marked?.kind === 'constant' ? String(marked.value).split('\0').length - 1 : ASSUMED_MATCHES;
 }
 
 /** `'lock:{id}'.replace('{id}', id)` is the same key as a template with that hole. */
