@@ -60,6 +60,12 @@ export function chainedCall(node: Node): CallExpression | null {
   return call?.type === 'CallExpression' ? call : null;
 }
 
+/** The calls that follow `start` in `start.then(…).catch(…)`. */
+export function listChain(start: Node): CallExpression[] {
+  const next = chainedCall(start);
+  return next ? [next, ...listChain(next)] : [];
+}
+
 /** Methods of arrays and promises. */
 const RUNS_CALLBACK = /^(?:map|flatMap|forEach|filter|some|every|then|catch|finally)$/;
 const RETRY_PACKAGES = new Set([

@@ -1,7 +1,7 @@
 /** Finds the reply of a queued command among those of its pipeline or MULTI. */
 import { calleeName, isOptionalChain } from '../../../semantic/ast.js';
 import { batchOf, replyNode, type RedisCommand } from '../../../semantic/commands.js';
-import { chainedCall } from '../../../semantic/functions.js';
+import { listChain } from '../../../semantic/functions.js';
 import { holderOf } from '../../../semantic/reply-uses.js';
 import { isTypeScript } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/statements.js';
@@ -63,9 +63,4 @@ function listQueuedCalls(batch: CallExpression, block: Node | undefined): (CallE
     return statement?.type === 'ExpressionStatement' && statement.parent === block ? chain : null;
   });
   return [...first, ...later];
-}
-
-function listChain(start: Node): CallExpression[] {
-  const next = chainedCall(start);
-  return next ? [next, ...listChain(next)] : [];
 }

@@ -16,13 +16,12 @@ import { pairedSitesOf, type Site } from '../../../project/description/sites/ind
 import { hasSameKey } from '../../../project/description/sites/same-key.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { invocationOf, isInvocation, resultsOf } from '../../../semantic/functions.js';
-import { isLogCall } from '../../../semantic/logging.js';
+import { invocationOf, resultsOf } from '../../../semantic/functions.js';
 import { isPure } from '../../../semantic/purity.js';
 import { referencesTo } from '../../../semantic/references.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/statements.js';
+import { fileOf, sourceOf, textOf } from '../../../semantic/sources.js';
+import { statementsIn } from '../../../semantic/statements.js';
 import { distinct, groupBy } from '../../../support/groups.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
@@ -38,6 +37,7 @@ import {
   replaceRange,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
+import { onlyReleases } from './match/only-releases.js';
 import { isReleasedAgain, listUnguardedEvents } from './match/repeated-release.js';
 
 /** A statement that releases before a `finally` does so again. */
@@ -138,7 +138,7 @@ function isNeedless(form: Repetition): boolean {
 function matchClosure(site: Site): Repetition | null {
   const { call, inner, use } = site;
   const node = functionOf(call);
-  if (!node || use.command.callback || !onlyReleases(node, call)) return null;
+  if (!node || use.command.callback || !onlyReleases(site)) return null;
   const isListener = listUnguardedEvents(call).length > 0;
   const closure = { kind: 'closure', site, node, isListener, returnsCount: false } as const;
   if (node.body.type === 'BlockStatement') {
@@ -155,13 +155,6 @@ function matchClosure(site: Site): Repetition | null {
     ? { ...closure, returnsCount: true }
     : null;
 }
-
-const onlyReleases = ({ body }: FunctionNode, release: Node): boolean =>
-  nodesIn(body).every((node) =>
-    isInvocation(node)
-      ? body.type !== 'BlockStatement' || contains(statementOf(release) ?? release, node) || isLogCall(node)
-      : node.type !== 'AssignmentExpression',
-  );
 
 /** The statement above which the flag is declared. The flag is never cleared, so it has to be new for each acquisition. */
 function findFlagPlace(request: readonly Repetition[]): Node | null {

@@ -1,15 +1,15 @@
 /** A `finally` around the acquire also runs for a refused request, whose release would report a lease that it never had as lost. */
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
 import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, textOf } from '../../../../semantic/sources.js';
+import { nodesIn } from '../../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../../semantic/statements.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import { hasSameKey } from '../../../../project/description/sites/same-key.js';
 import { chainOf, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
+import { onlyReleases } from './only-releases.js';
 
 /** A flag that says whether the lock was acquired, to be declared above the `try`. */
 export interface HeldFlag {
@@ -54,7 +54,7 @@ export const matchRefusedCallers = (site: Site): RefusedCaller[] =>
     const statement = replyNode(caller.call).parent;
     if (
       !caller.inner ||
-      chainOf(caller.inner).some(changesOtherKeys) ||
+      !chainOf(caller.inner).every(onlyReleases) ||
       statement?.type !== 'ExpressionStatement' ||
       statement.parent.type !== 'BlockStatement'
     )
@@ -62,20 +62,6 @@ export const matchRefusedCallers = (site: Site): RefusedCaller[] =>
     const flag = matchHeldFlagAt(caller);
     return flag ? { statement, flag } : [];
   });
-
-/** A clean-up that also removes other keys has to run for a refused request as it did. */
-function changesOtherKeys({ call, use }: Site): boolean {
-  return fileOf(call)
-    .facts()
-    .commands.some(
-      ({ call: other, keys: [key], op, value }) =>
-        other !== call &&
-        functionOf(other) === functionOf(call) &&
-        (op === 'del' || !!value) &&
-        !!key &&
-        textOf(key) !== textOf(use.key),
-    );
-}
 
 /** The statement before or after which the acquire is first known to have succeeded. */
 export function findSuccessBranch(acquire: CallExpression): { statement: Node; isBefore: boolean } | null {
