@@ -1,12 +1,14 @@
 /** Decides how a compare-and-delete or compare-and-expire is sent: by the runtime, or by the client's own `eval`. */
 import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { contains } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, isOptionalChain } from '../../../../semantic/ast.js';
+import { calleeName, functionOf, isOptionalChain, wrapped } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
+import { listChain } from '../../../../semantic/functions.js';
+import { listEffects } from '../../../../semantic/effects.js';
 import { fileOf, isTypeScript, nodesIn, textOf } from '../../../../semantic/sources.js';
 import { statementStartingWith } from '../../../../semantic/statements.js';
 import { hasType, mayHaveType } from '../../../../semantic/types.js';
-import type { Node } from '../../../../support/types.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
 import { mayImportRuntime } from '../../../manifest.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
@@ -70,7 +72,11 @@ export function matchSender(
   // The runtime would refuse a stub, which can be given an `eval`.
   const mayBeStub = doubts.some(({ change }) => change === 'stubClient');
   const prefersRuntime =
-    !mayBeStub && mayImportRuntime(fileOf(call)) && (isPerKey || suitsRuntime(key)) && !mayCrash();
+    !mayBeStub &&
+    mayImportRuntime(fileOf(call)) &&
+    (isPerKey || suitsRuntime(key)) &&
+    !mayCrash() &&
+    (!!ttl || !hasRacingHandler(call));
   // The runtime stores no new value, but only it can tell how an unidentified client spells `eval`.
   if (newValue || needsScript || !channel.suitsRuntime || (library && !token.isLease && !prefersRuntime)) {
     if (token.isNullable && !newValue) requires.push('token');
@@ -95,6 +101,17 @@ export function matchSender(
     requires,
     doubts,
   };
+}
+
+/**
+ * True if nothing waits for the command, and its handlers do more than log. The runtime settles later than the client, which would
+ * move their effects behind the code that follows.
+ */
+function hasRacingHandler(call: CallExpression): boolean {
+  const end = listChain(call).at(-1) ?? call;
+  const { parent } = wrapped(end);
+  const isUnawaited = parent?.type === 'ExpressionStatement' || parent?.type === 'UnaryExpression';
+  return isUnawaited && listEffects(end).some((effect) => functionOf(effect) !== functionOf(call));
 }
 
 /** The script of a release. */
