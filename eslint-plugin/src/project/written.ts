@@ -47,7 +47,10 @@ export function describeWritten({ command, effect }: TracedCommand): WrittenComm
   const words = findWords(blamed, command);
   const call = words ? (blamed as CallExpression) : site;
   const { key, value } = argumentsOf(command, call);
-  const receiver = calledOn(call);
+  // A lock library's object is no client, and it may lock a list of keys at once.
+  const isOfLibrary = command.library !== null;
+  const receiver = isOfLibrary ? null : calledOn(call);
+  const keys = isOfLibrary && key?.parent?.type === 'ArrayExpression' ? key.parent : key;
   const isAwaited = call.parent.type === 'AwaitExpression';
   const scope = functionOf(blamed);
   const last = call.arguments.at(-1);
@@ -60,7 +63,7 @@ export function describeWritten({ command, effect }: TracedCommand): WrittenComm
     scope: scope && locate(scope),
     caller: locateCaller(callStack, blamed),
     client: quoteCode(receiver),
-    key: quoteCode(key),
+    key: quoteCode(keys),
     value: quoteCode(value),
     ttl: describeTtl(isAcquire ? (effect.keyState.expiry ?? command) : command, call),
     stored: isAcquire ? describeStored(command, effect.keyState, blamed) : null,

@@ -392,3 +392,28 @@ test('--fix recommends the renewal fix only if a lock has one', async () => {
   expect(await run({ 'a.js': unrenewed })).toContain('To add renewal, run');
   expect(await run({ ...NO_FIXES, 'a.js': unrenewed })).not.toContain('renew');
 });
+
+test.each(["['seat:' + id]", "['seat:' + id, 'coach:' + id]"])(
+  "the repair of a library's lock on %s passes a Redis client and every key",
+  async (keys) => {
+    const code = `import Redis from 'ioredis';
+import Redlock from 'redlock';
+import { db } from '@acme/rail';
+const locks = new Redlock([new Redis()]);
+export async function book(id, stops) {
+  const lock = await locks.acquire(${keys}, 1000);
+  try {
+    for (const stop of stops) await fetch(stop);
+    await db.save(id);
+  } finally {
+    await lock.release().catch(console.warn);
+  }
+}`;
+    const { stdout } = await check(
+      project(['lockproof'], { ...NO_FIXES, 'a.js': code }),
+      '--preset',
+      'strict',
+    );
+    expect(stdout).toContain(`await withLock(redis, ${keys}, { ttlMs: 1000 }`);
+  },
+);
