@@ -40,7 +40,7 @@ export interface Unknown {
   readonly from: readonly Value[];
   /** For a comparison, the fact that holds when it is true. */
   readonly predicate?: Predicate | undefined;
-  /** For the result of `replace`, how many calls of its callback the one in `from` stands for. */
+  /** For the result of `replace` on a constant, how many calls of its callback the one in `from` stands for. */
   readonly repetitions?: number;
   readonly approximation?: Approximation;
 }

@@ -262,6 +262,7 @@ describe('two requests store different tokens', () => {
     'crypto.randomUUID().slice(0, 1)',
     "crypto.randomBytes(0).toString('hex')",
     "crypto.randomBytes(0).toString('base64')",
+    '`id${Math.floor(Math.random() * 4)}`.replace(/./g, (letter) => letter.toUpperCase())',
     "crypto.randomBytes(16 - 16).toString('hex')",
     "'xxxxxxxx'.replace(/x/, () => Math.floor(Math.random() * 16))",
   ])('%s collides', async (token) => {

@@ -78,19 +78,16 @@ export function stringMethod(self: Value, name: string): Method | undefined {
       from: [of, ...given],
     });
     const [pattern, replacer] = args;
-    return pattern && replacer?.kind === 'function'
+    return of.kind === 'constant' && pattern && replacer?.kind === 'function'
       ? { ...computed, repetitions: countMatches(of, name, pattern, callSite) }
       : computed;
   };
 }
 
-/** A text that is not known is taken for the pattern of a UUID. */
-const ASSUMED_MATCHES = 31;
-
-/** How often `replace` or `replaceAll` calls its callback. */
+/** How often `replace` or `replaceAll` calls its callback, or 1 if the pattern is not known. */
 function countMatches(of: Value, name: string, pattern: Value, callSite: CallSite): number {
   const marked = evaluateNatively(of, name, [pattern, constant('\0')], callSite);
-  return marked?.kind === 'constant' ? String(marked.value).split('\0').length - 1 : ASSUMED_MATCHES;
+  return marked?.kind === 'constant' ? String(marked.value).split('\0').length - 1 : 1;
 }
 
 /** `'lock:{id}'.replace('{id}', id)` is the same key as a template with that hole. */
