@@ -1,7 +1,5 @@
 /** Recognises the calls of Redis clients, and executes them on the server model. */
-import { callValue } from '../../interpreter/calls.js';
-import { raise, Thrown } from '../../interpreter/flow.js';
-import { fulfilled, rejected } from '../../interpreter/promises.js';
+import { raise } from '../../interpreter/flow.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import { Scope, type Activation } from '../../interpreter/scope.js';
 import {
@@ -27,6 +25,7 @@ import {
   type Node,
 } from '../../syntax.js';
 import { calleePath } from '../platform.js';
+import { deliverReply, endsWithCallback, type Send } from './delivery.js';
 import {
   delegatedMethod,
   hasCustomNxOption,
@@ -46,9 +45,6 @@ import { readRest, responseWith, REST_CLIENT, splitPipeline } from './rest.js';
 import { streamOf } from './scan-stream.js';
 import { runOnServer, type Scripts } from './scripts.js';
 import type { Command, Server } from './server.js';
-
-/** Sends one command and returns its reply. */
-type Send = () => Value;
 
 /** Commands that wait for `exec()`. */
 interface Batch {
@@ -101,7 +97,7 @@ export class Clients {
     if (name === 'scanStream' || name === 'scanIterator') return this.scanAll(call);
     if (name === 'defineCommand') this.scripts.define(call.args);
     const args = [...call.args];
-    const callback = isCallback(args.at(-1)) ? args.pop() : undefined;
+    const callback = endsWithCallback(call) ? args.pop() : undefined;
     const batch = self && this.batches.size > 0 ? this.batches.get(self.id) : undefined;
     if (batch && EXECS.has(canonicalName(name))) return this.exec(batch, callback, call);
     if (batch?.isWatching && canonicalName(name) === 'multi') {
@@ -373,29 +369,4 @@ function withoutSignal(call: ExternalCall): ExternalCall {
   return last?.kind === 'object' && last.properties.has('aborted')
     ? { ...call, args: call.args.slice(0, -1) }
     : call;
-}
-
-const isCallback = (value: Value | undefined): boolean =>
-  value?.kind === 'function' ||
-  (value?.kind === 'unknown' &&
-    (/^(?:cb|callback|done|next|noop|print)$/i.test(value.name) || value.path[0] === 'debug'));
-
-/** Delivers a reply through a promise, or through a Node-style callback. */
-function deliverReply(send: Send, callback: Value | undefined, { scope, site }: ExternalCall): Value {
-  let reply: Value | null = null;
-  let error: Value = NULL;
-  try {
-    reply = send();
-  } catch (thrown) {
-    if (!(thrown instanceof Thrown)) throw thrown;
-    error = thrown.value;
-  }
-  if (!callback) {
-    const id = scope.activation.idAt(site);
-    return reply ? fulfilled(id, reply) : rejected(id, error);
-  }
-  scope.run.scheduler.enqueue(() => {
-    callValue(callback, null, [error, reply ?? UNDEFINED], site, scope);
-  });
-  return UNDEFINED;
 }
