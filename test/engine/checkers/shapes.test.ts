@@ -204,6 +204,9 @@ const ADVICE = ['failingRelease', 'handWritten'];
 /** Their renewal reacts to a lost lock, so their release need not. */
 const NOTICE_LOSS = ['a middleware', 'a watchdog that aborts the work'];
 
+/** A later request ends these locks, and the release of a hold may ignore its reply. */
+const HOLDS = ['three routes'];
+
 describe.each(Object.entries(SHAPES))('%s', (shape, write) => {
   const variants = VARIANTS.filter(
     ([parts], index) => index === 0 || isInShare(0.3, shape, JSON.stringify(parts)),
@@ -213,7 +216,7 @@ describe.each(Object.entries(SHAPES))('%s', (shape, write) => {
     // Requests that cannot overlap may share a token.
     const expected = defect === 'sharedToken' && shape.includes('one request') ? null : defect;
     const found = findings.map((finding) => finding.defect).filter((one) => !ADVICE.includes(one));
-    const isNoticed = defect === 'uncheckedRelease' && NOTICE_LOSS.includes(shape);
-    expect(found).toEqual(expected && !isNoticed ? [expected] : []);
+    const isExempt = defect === 'uncheckedRelease' && [...NOTICE_LOSS, ...HOLDS].includes(shape);
+    expect(found).toEqual(expected && !isExempt ? [expected] : []);
   });
 });
