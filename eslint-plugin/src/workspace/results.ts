@@ -137,6 +137,12 @@ export class Results {
       const own = this.entries.get(key);
       if (own?.revision !== revision || own.cause !== null) this.entries.set(key, entry);
     }
+    // A run over some files leaves queries out of date. Their readers are checked only at a later revision.
+    if (
+      revision === this.inputs.revision &&
+      imported.some(({ kind, cause }) => kind === 'query' && cause !== null)
+    )
+      this.inputs.markChanged('<stored queries>');
   }
 
   private update(entry: Entry, compute: () => unknown): void {

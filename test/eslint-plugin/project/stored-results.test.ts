@@ -93,6 +93,32 @@ test.each([
 });
 
 test.each([
+  [
+    'a reader of the key',
+    'c/new.js',
+    `${CLIENT}export const holder = async (id) => show(await redis.get('dock:lock:' + id));`,
+  ],
+  [
+    'a mock of the client',
+    '__mocks__/ioredis.js',
+    "export const Redis = vi.fn(() => ({ set: async () => 'OK', del: async () => 1 }));",
+  ],
+])('%s counts, although the run that first saw it checked only another file', async (_, name, text) => {
+  const { run, runCold, write, at } = setUpCached();
+  // Old files are trusted by their stamps, so the last run finds no change at all.
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => new Date().getTime() + 60_000);
+  onTestFinished(() => {
+    clock.mockRestore();
+  });
+  await run();
+  await untilFileClockTicks();
+  write(name, text);
+  write('end.js', CORRECT.replace('dock:', 'tug:'));
+  await run({}, [at('end.js')]);
+  expect(await run()).toEqual(await runCold());
+});
+
+test.each([
   ['a new file without a lock', 'c/new.js', 'console.log(42);'],
   ['an edit of such a file', 'a/other.js', "import '../c/new.js';"],
   [
