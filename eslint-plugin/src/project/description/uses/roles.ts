@@ -253,6 +253,7 @@ export function refineRole(use: JavaScriptUse, all: readonly JavaScriptUse[]): J
     acquires.some(
       (acquire) =>
         !acquire.command.options.ttl &&
+        !acquire.command.options.hidden &&
         all[all.indexOf(acquire) + 1] === use &&
         activationOf(acquire.call) === activationOf(call),
     );

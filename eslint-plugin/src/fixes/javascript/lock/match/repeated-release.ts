@@ -1,18 +1,12 @@
 /** Finds a release that one request sends twice. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import {
-  calledOn,
-  calleeName,
-  functionOf,
-  functionsAround,
-  parentOf,
-  stringValue,
-} from '../../../../semantic/ast.js';
+import { calledOn, calleeName, functionOf, functionsAround, parentOf } from '../../../../semantic/ast.js';
 import { asParameter, invocationOf, isInCleanup } from '../../../../semantic/functions.js';
 import { referencesTo } from '../../../../semantic/references.js';
 import { conditionsOf } from '../../../../semantic/reply-uses.js';
 import { nodesIn, spanOf } from '../../../../semantic/sources.js';
 import { statementOf } from '../../../../semantic/statements.js';
+import { constantTextOf } from '../../../../semantic/strings.js';
 import { resolve } from '../../../../semantic/values.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
@@ -93,7 +87,7 @@ export function listUnguardedEvents(release: Node): string[] {
   });
 }
 
-/** A literal, or each item of the array that a `for…of` or a `forEach` walks through. */
+/** A constant, or each item of the array that a `for…of` or a `forEach` walks through. */
 function listEventNames(event: Node): string[] {
   const { node, parent } = bindingOf(event)?.defs[0] ?? {};
   const walk = (parent ?? node)?.parent;
@@ -101,7 +95,7 @@ function listEventNames(event: Node): string[] {
     walk?.type === 'ForOfStatement' ? walk.right : walk?.type === 'CallExpression' ? calledOn(walk) : null;
   const items = list && resolve(list);
   return (items?.type === 'ArrayExpression' ? items.elements : [event]).flatMap(
-    (one) => stringValue(one ?? undefined) ?? [],
+    (one) => (one && constantTextOf(one)) ?? [],
   );
 }
 
