@@ -58,19 +58,40 @@ const WITH_UNUSED_SCRIPT = new Set([
 /** Known gap: here a function that only calls the release helper is reported as a non-holder only if it imports that helper. */
 const WITH_LONE_RELEASE = 'fixes/obstacles/forced-release-that-retries.txtar';
 
-/** Known gaps, with today's result: this rule's finding is lost once this function stands in another file. The lock stays wrong. */
-const LOST_WITH_FUNCTION: Readonly<Record<string, readonly [rule: string, fn: string]>> = {
+const CHECK_IS_NOT_SEEN = { 'lockproof/no-get-then-del': 'lockproof/no-blind-release' };
+
+/**
+ * Known gaps, with today's result: once this function stands in another file, each of these rules gives way to another rule, or to
+ * none. The lock stays wrong.
+ */
+const CHANGED_WITH_FUNCTION: Readonly<
+  Record<string, readonly [fn: string, rules: Record<string, string | null>]>
+> = {
   // An imported function that only assigns to a variable is not run.
-  'fixes/renewal/write-to-module-variable.txtar': ['lockproof/require-renewal', 'put'],
+  'fixes/renewal/write-to-module-variable.txtar': ['put', { 'lockproof/require-renewal': null }],
+  // No request both acquires and ends these locks, and a part of the owner check now stands in another file.
+  'fixes/channels/callbacks-that-are-bound.txtar': ['Seat', CHECK_IS_NOT_SEEN],
+  'fixes/checks/caller-checks-and-helper-deletes.txtar': ['drop', CHECK_IS_NOT_SEEN],
+  'fixes/checks/helper-passes-the-test-to-a-callback.txtar': ['holds', CHECK_IS_NOT_SEEN],
+  'fixes/checks/set-xx-behind-a-helper.txtar': ['read', { 'lockproof/require-unique-token': null }],
+  // A later request may call an exported release, so the lock counts as a hold.
+  'fixes/ordering/finally-where-only-the-holder-calls-the-helper.txtar': [
+    'unlock',
+    { 'lockproof/require-release': null, 'lockproof/require-unique-token': null },
+  ],
 };
 
 function applyKnownGap(original: Result, { name }: Program, changed: readonly [string, string][]): Result {
-  const [lost, fn] = LOST_WITH_FUNCTION[name] ?? [];
+  const [fn, rules = {}] = CHANGED_WITH_FUNCTION[name] ?? [];
   const hasMoved =
-    fn && changed.some(([path, text]) => path.startsWith('moved-') && text.includes(`function ${fn}(`));
-  return hasMoved
-    ? { ...original, safety: new Map([...original.safety].filter(([rule]) => rule !== lost)) }
-    : original;
+    fn &&
+    changed.some(
+      ([path, text]) => path.startsWith('moved-') && new RegExp(`(?:function|const) ${fn}\\b`).test(text),
+    );
+  const safety = [...original.safety].flatMap(([rule, kind]) =>
+    rules[rule] === null ? [] : [[rules[rule] ?? rule, kind] as const],
+  );
+  return hasMoved ? { ...original, safety: new Map(safety) } : original;
 }
 
 const verdictOf = ({ verdict, safety }: Result, { name }: Program): object => ({
