@@ -112,16 +112,15 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   const findingsByKey = groupBy(analysis.findings, ({ keyState }) => keyState);
   const sightings = groupBy(analysis.sightings, ({ keyState }) => keyState);
   const bases = groupBy(analysis.bases, ({ keyState }) => localSite(keyState.acquire));
-  const merge = (paths: readonly [LockOnPath, ...LockOnPath[]]): FileLock => ({
-    sightings: paths.flatMap(({ keyState }) => sightings.get(keyState) ?? []),
-    ...mergePaths(
+  const merge = (paths: readonly [LockOnPath, ...LockOnPath[]]): FileLock =>
+    mergePaths(
       paths,
       paths.flatMap(({ keyState }) => findingsByKey.get(keyState) ?? []),
+      paths.flatMap(({ keyState }) => sightings.get(keyState) ?? []),
       [...new Set(paths.flatMap(({ keyState }) => bases.get(localSite(keyState.acquire)) ?? []))],
       calls,
       host,
-    ),
-  });
+    );
 
   const merged = groupPaths(analysis.locks).map((paths) => ({
     paths,
@@ -206,16 +205,18 @@ function findMainPath(paths: readonly [LockOnPath, ...LockOnPath[]]): LockOnPath
 function mergePaths(
   paths: readonly [LockOnPath, ...LockOnPath[]],
   findings: readonly Finding[],
+  sightings: readonly Sighting[],
   bases: readonly Basis[],
   calls: CallDescriber,
   { crossFile }: Host,
-): Omit<FileLock, 'sightings'> {
+): FileLock {
   const { keyState, ttl } = findMainPath(paths);
   const { confidence, evidence } = paths.find((path) => path.confidence === 'confirmed') ?? paths[0];
   const acquire = isAcquiredElsewhere(keyState) ? null : calls.describeCommand(keyState.acquire);
   const later = [
     ...paths.flatMap(({ uses, baselineTrace: trace }) => uses.map((use) => ({ ...use, trace }))),
     ...findings.flatMap(findReleaseAfterFailure),
+    ...sightings.flatMap(findImportedFallback),
   ];
   const expiries = new Set(paths.map((path) => path.keyState.expiry));
   const select = (test: (effect: Effect) => boolean): LockCall[] => {
@@ -234,6 +235,7 @@ function mergePaths(
     ),
     isKept: paths.some(({ isKept }) => isKept),
     token: describeToken(keyState, findings, bases),
+    sightings,
     bases,
     ttl,
     isRenewed: paths.some(({ renewed }) => renewed),
@@ -260,6 +262,13 @@ const findReleaseAfterFailure = ({ defect, site, baselineTrace, faultTrace }: Fi
   )
     .flatMap(listEffects)
     .filter(({ command, effect }) => localSite(command) === site && isRelease(effect))
+    .slice(0, 1);
+
+/** The DEL that another file's helper sends after its script has failed. */
+const findImportedFallback = ({ site, faultTrace }: Sighting): TracedCommand[] =>
+  (faultTrace?.plan.outage ? listEffects(faultTrace) : [])
+    .filter(({ command, effect }) => isRelease(effect) && command.callStack.includes(site))
+    .filter(({ command }) => localSite(command) !== command.site)
     .slice(0, 1);
 
 function locateFinding(

@@ -301,3 +301,31 @@ test.each(['docs/verdicts.md', 'docs/verdicts.zh-CN.md'])('%s lists every assump
   );
   expect(assumptions.filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
 });
+
+test.each([
+  ['blindDelete', 'try { return await SCRIPT; } catch { return redis.del(key); }'],
+  ['blindDelete', 'return SCRIPT.catch(() => redis.unlink(key));'],
+  [
+    'compareInClient',
+    'try { return await SCRIPT; } catch { return (await redis.get(key)) === token && redis.del(key); }',
+  ],
+])('an imported release has %s in `%s`', async (defect, body) => {
+  const files = {
+    'free.js': `${START}export async function free(key, token) { ${body.replace('SCRIPT', 'redis.eval(UNLOCK, 1, key, token)')} }`,
+    'ship.js': `${START}import { free } from './free.js';
+export async function ship(id) {
+  const [key, token] = ['dock:lock:' + id, crypto.randomUUID()];
+  if (!(await redis.set(key, token, 'EX', 30, 'NX'))) return;
+  try { await load(id); } finally { if (!(await free(key, token))) console.warn('lost'); }
+}`,
+  };
+  expect(await judge(files)).toContain(`sparesSuccessor refuted by ${defect}`);
+  const acquire = "redis.set(key, token, 'EX', 30, 'NX')";
+  const withAcquire = {
+    'free.js': `${files['free.js']}\nexport const acquireLock = (key, token) => ${acquire};`,
+    'ship.js': files['ship.js']
+      .replace(acquire, 'acquireLock(key, token)')
+      .replace('{ free }', '{ acquireLock, free }'),
+  };
+  expect(await judge(withAcquire)).toMatch(new RegExp(`^wrong; sparesSuccessor refuted by ${defect} \\S+$`));
+});

@@ -417,3 +417,20 @@ export async function book(id, stops) {
     expect(stdout).toContain(`await withLock(redis, ${keys}, { ttlMs: 1000 }`);
   },
 );
+
+test("the repair of an imported helper's fallback points at its DEL", async () => {
+  const files = {
+    'a.js': `import { release } from './b.js';\n${WRONG}`
+      .replace("'locked'", 'token')
+      .replace('  const ok', '  const token = crypto.randomUUID();\n$&')
+      .replace('redis.del(key)', 'release(redis, key, token)'),
+    'b.js': `export async function release(redis, key, token) {
+  try {
+    if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, token))) console.warn('lost');
+  } catch {
+    if ((await redis.get(key)) === token) await redis.del(key);
+  }
+}`,
+  };
+  expect((await check(project([], files))).stdout).toContain('(b.js:5; a.js:8)');
+});

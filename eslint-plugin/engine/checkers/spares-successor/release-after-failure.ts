@@ -13,7 +13,8 @@ export function checkReleaseAfterFailure(lock: KeyContext): void {
 /** The lock on each path through a `catch`. */
 export function listFailurePaths(lock: KeyContext): KeyContext[] {
   const { baselineTrace, keyState, replay } = lock;
-  return scanOf(baselineTrace.context).catches.flatMap((clause) => {
+  const clauses = new Set([...scanOf(baselineTrace.context).catches, ...listReleaseHandlers(lock)]);
+  return [...clauses].flatMap((clause) => {
     const fault = faultBefore(clause, lock);
     const failed = fault && replay(fault);
     const held = failed?.server.acquired.find(({ acquire }) => acquire.number === keyState.acquire.number);
@@ -27,6 +28,14 @@ export function listFailurePaths(lock: KeyContext): KeyContext[] {
     };
   });
 }
+
+/** The handlers of a failed release that have lock code of their own. An imported helper may fall back to a plain DEL there. */
+const listReleaseHandlers = ({ uses }: KeyContext): Node[] =>
+  uses
+    .filter((use) => hasEffect(use, 'delete') && comparesToken(use.command))
+    .flatMap(({ command: { activation, site } }) =>
+      scanOf(activation.module).catches.filter((clause) => clause === catchAround(site)),
+    );
 
 /** The fault that makes a `catch` run while A holds the lock: a failing release, or else failing work. */
 function faultBefore(clause: Node, { baselineTrace, keyState, uses }: KeyContext): Partial<Plan> | null {

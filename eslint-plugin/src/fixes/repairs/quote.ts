@@ -25,8 +25,9 @@ interface Reported extends Pick<FixRequest, 'cause' | 'finding' | 'node'> {
   readonly lock: FileLock | null;
 }
 
-export function quoteFinding(file: OpenFile, { node, lock, finding, cause }: Reported): WrittenFinding {
-  const traced = findCommand(file, lock, node, cause);
+export function quoteFinding(file: OpenFile, reported: Reported): WrittenFinding {
+  const { node, lock, finding, cause } = reported;
+  const traced = findCommand(file, reported);
   const site = traced?.command.site;
   const acquire = finding?.details?.acquire ?? lock?.acquire?.call;
   const release = finding?.details?.release ?? lock?.releases[0]?.call;
@@ -45,18 +46,17 @@ export function quoteFinding(file: OpenFile, { node, lock, finding, cause }: Rep
 }
 
 /** A token's finding may be at a part of its acquire. A call may also send commands on other keys, so the lock's come first. */
-function findCommand(
-  file: OpenFile,
-  lock: FileLock | null,
-  node: Node,
-  cause?: Node,
-): TracedCommand | undefined {
+function findCommand(file: OpenFile, { node, lock, finding, cause }: Reported): TracedCommand | undefined {
   const isSent = (traced: TracedCommand): boolean => {
     const { callStack, site } = traced.command;
     const isBelow = callStack.includes(node) || (findFile(site) === findFile(node) && contains(site, node));
     return isBelow && (!cause || callStack.includes(cause)) && traced.effect.kind !== 'read';
   };
-  return lock?.commands.find(isSent) ?? file.locks().commands.find(isSent);
+  const own = lock?.commands.filter(isSent) ?? [];
+  // One call may send a right script, and a wrong DEL only in the run in which that fails.
+  return (
+    own.find(({ trace }) => trace === finding?.faultTrace) ?? own[0] ?? file.locks().commands.find(isSent)
+  );
 }
 
 /** The clients of Go and Java that send a script in a way of their own, by a part of their import. */
