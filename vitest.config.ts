@@ -7,7 +7,7 @@ import { V8_FLAGS } from './test/support/v8-flags.js';
  * These start first, so a file that takes a minute or more belongs here too, as does one that a large heap would stall.
  */
 const ALONE = [
-  'test/eslint-plugin/{differential.long,properties,repairs}.test.ts',
+  'test/eslint-plugin/{differential.long,metamorphic,properties,repairs}.test.ts',
   'test/eslint-plugin/fixes/{generated,golden/*,renewal-race}.test.ts',
   'test/examples/playground.test.ts',
   'test/extension/time-limit.test.ts',
