@@ -47,7 +47,7 @@ import {
 import { mayConvertText, repliesWithText } from './custom-client.js';
 import { listOtherTargets } from './match/implementations.js';
 import { readFirst } from './read-first.js';
-import { asStored, hasTextValue } from './stored-value.js';
+import { asStored, hasTextValue, quoteOwner } from './stored-value.js';
 import { existingRef, isRecord, stringRef, type TokenPlan, type TokenRef } from './token.js';
 
 export interface Check {
@@ -86,9 +86,11 @@ const mayHideForm = ({ read, acquires }: Check): boolean =>
 
 function mergeOwner(check: Check): CheckedValue | null {
   const { use, acquires } = check;
-  const owner =
-    use.guard?.removable && hasTextValue([use, ...acquires]) && !mayHideForm(check) ? use.guard.owner : null;
-  return owner && { source: 'merged', token: asStored(existingRef(owner, use.call), [use, ...acquires]) };
+  const uses = [use, ...acquires];
+  const owner = use.guard?.removable && !mayHideForm(check) ? use.guard.owner : null;
+  if (!owner) return null;
+  const token = hasTextValue(uses) ? asStored(existingRef(owner, use.call), uses) : quoteOwner(use, acquires);
+  return token && { source: 'merged', token };
 }
 
 /**

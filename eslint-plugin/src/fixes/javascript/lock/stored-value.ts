@@ -18,7 +18,7 @@ import {
   serialisedOperandOf,
   valueParameterOf,
 } from '../../../project/description/uses/generic-wrappers.js';
-import { isRecord, stringRef, type TokenPlan, type TokenRef } from './token.js';
+import { existingRef, isRecord, stringRef, type TokenPlan, type TokenRef } from './token.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 
 /** True if the uses store and expect only values that a generated comparison can take as they are. */
@@ -64,6 +64,19 @@ export function asStored(token: TokenRef, uses: readonly JavaScriptUse[]): Token
   if (!json) return token;
   if (token.isNullable || !uses.every(agreesWithJson)) decline('convertedValue', json.call);
   return { ...stringRef(`JSON.stringify(${token.text})`), parsed: token.text };
+}
+
+/**
+ * The owner of a strict check as JSON, if the acquires store a string that way. Only that string has the same JSON, so the owner's type
+ * need not be known. It may be missing, though, and then no command is sent.
+ */
+export function quoteOwner(use: JavaScriptUse, acquires: readonly JavaScriptUse[]): TokenRef | null {
+  const owner = use.guard?.owner;
+  const uses = [{ ...use, value: null }, ...acquires];
+  if (!owner || !isStrictlyCompared(owner) || mayHaveType(owner, 'bytes', 'object')) return null;
+  if (use.command.value || !acquires.some(serialisedOperandOf) || !hasTextValue(uses)) return null;
+  const { isNullable, isString, text } = existingRef(owner, use.call);
+  return { ...asStored(stringRef(text), uses), isNullable: isNullable || !isString };
 }
 
 /** True if the use stores JSON, compares the value after parsing it, or does not look at it. */

@@ -89,7 +89,7 @@ export function matchSender(
     };
   }
   if (mayCrash()) doubts.push({ change: 'runtimeErrors', at: use });
-  if (narrowsToken(use, token)) requires.push('token');
+  if (narrowsToken(use, token) || (token.isNullable && token.parsed)) requires.push('token');
   const needsOption = ttl ? !keepsTtl || !ttl.suitsLease : throws;
   const option = ttl ? 'exact' : 'throws';
   return {

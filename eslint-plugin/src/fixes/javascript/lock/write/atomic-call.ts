@@ -50,7 +50,7 @@ export interface AtomicCall {
 
 export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCall {
   const { client, edits } = nameClient(sender, target.names);
-  const operands = { client, token: target.token.text };
+  const operands = { client, token: target.token.parsed ?? target.token.text };
   const isRuntime = sender.kind === 'runtime';
   const [name, ...args] = isRuntime
     ? writeRuntimeCall(sender, client, target)
@@ -125,7 +125,7 @@ export function callWithToken(
     outcome: '',
     recordsLoss: true,
     isBoolean: false,
-    precondition: token.isNullable ? token.text : null,
+    precondition: token.isNullable ? (token.parsed ?? token.text) : null,
     edits: [],
   };
 }

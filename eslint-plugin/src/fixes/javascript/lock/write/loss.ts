@@ -141,7 +141,7 @@ export function checkScriptReply(
   )
     return [];
   const name = names.declare(statement.parent, 'released');
-  const test = `${token.isNullable ? `${token.text} && ` : ''}${name} === 0`;
+  const test = `${token.isNullable ? `${token.parsed ?? token.text} && ` : ''}${name} === 0`;
   return [
     prepend(statement, `const ${name} = `),
     insertAfter(statement, ifStatement(statement, test, writeLossWarning(call, key))),
