@@ -220,11 +220,16 @@ export function truth(value: Value): boolean | null {
         ? true
         : null;
     case 'unknown':
-      return isTime(value) || isPieceOfRandom(value) || hasPositiveFloor(value) || null;
+      return (
+        isTime(value) || isPieceOfRandom(value) || hasPositiveFloor(value) || isJsonOfObject(value) || null
+      );
     default:
       return true;
   }
 }
+
+const isJsonOfObject = ({ name, from: [given] }: Unknown): boolean =>
+  name === 'JSON.stringify' && (given?.kind === 'object' || given?.kind === 'list');
 
 /** As in `Math.max(ttl, 1)`. Its other operands are taken to be numbers. */
 const hasPositiveFloor = ({ origin, name, from }: Unknown): boolean =>
