@@ -12,7 +12,7 @@
  *     }                                       }
  */
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
-import { pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
+import { chainOf, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
 import { hasSameKey } from '../../../project/description/sites/same-key.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
@@ -37,7 +37,7 @@ import {
   replaceRange,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
-import { onlyReleases } from './match/only-releases.js';
+import { maySkipCall, onlyReleases } from './match/only-releases.js';
 import { isReleasedAgain, listUnguardedEvents } from './match/repeated-release.js';
 
 /** A statement that releases before a `finally` does so again. */
@@ -99,8 +99,7 @@ function statementOfRelease({ call, use }: Site): Node | null {
 }
 
 function matchEarlyRelease(site: Site): Repetition | null {
-  const node = statementOfRelease(site);
-  // The release in `finally` has to be the very same, since a helper may do more than release.
+  const node = maySkipCall(site) ? statementOfRelease(site) : null;
   const [again, another] = new Set(
     site.partners
       .flatMap(({ partners }) => partners)
@@ -138,7 +137,7 @@ function isNeedless(form: Repetition): boolean {
 function matchClosure(site: Site): Repetition | null {
   const { call, inner, use } = site;
   const node = functionOf(call);
-  if (!node || use.command.callback || !onlyReleases(site)) return null;
+  if (!node || !chainOf(site).every(onlyReleases)) return null;
   const isListener = listUnguardedEvents(call).length > 0;
   const closure = { kind: 'closure', site, node, isListener, returnsCount: false } as const;
   if (node.body.type === 'BlockStatement') {

@@ -8,8 +8,8 @@ import { bindingOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import { hasSameKey } from '../../../../project/description/sites/same-key.js';
-import { chainOf, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { onlyReleases } from './only-releases.js';
+import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
+import { maySkipCall } from './only-releases.js';
 
 /** A flag that says whether the lock was acquired, to be declared above the `try`. */
 export interface HeldFlag {
@@ -54,7 +54,7 @@ export const matchRefusedCallers = (site: Site): RefusedCaller[] =>
     const statement = replyNode(caller.call).parent;
     if (
       !caller.inner ||
-      !chainOf(caller.inner).every(onlyReleases) ||
+      !maySkipCall(caller) ||
       statement?.type !== 'ExpressionStatement' ||
       statement.parent.type !== 'BlockStatement'
     )

@@ -1,29 +1,58 @@
 /** A fix may skip a call only if the release is all that the call does. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import type { Site } from '../../../../project/description/sites/index.js';
+import { chainOf, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import { calleeName, functionOf } from '../../../../semantic/ast.js';
 import { listEffects } from '../../../../semantic/effects.js';
 import { listChain } from '../../../../semantic/functions.js';
-import { nodesIn } from '../../../../semantic/sources.js';
+import { findTokenBranch } from '../../../../semantic/optional-token.js';
+import { nodesIn, textOf } from '../../../../semantic/sources.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
 
+/** True if neither the arguments of a release's call nor the helpers below it do anything else. */
+export const maySkipCall = (site: Site): boolean =>
+  !findArgumentEffect(site) && chainOf(site).slice(1).every(onlyReleases);
+
+/** A side effect in the arguments of a call, which a condition in front of the call would skip. */
+export const findArgumentEffect = (site: Site): Node | undefined =>
+  site.call.arguments.flatMap(listEffects).find((effect) => !buildsKey(effect, site));
+
 /** True if the function around a release does nothing else but find its client and key, check the owner, handle its error and log. */
-export function onlyReleases({ call, use }: Site): boolean {
+export function onlyReleases(site: Site): boolean {
+  const { call, inner, use } = site;
   const fn = functionOf(call);
-  if (!fn) return false;
-  const operands = nodesIn(call)
-    .flatMap((name): Node | Node[] => bindingOf(name)?.defs[0]?.node ?? [])
-    .filter((node) => node.type === 'VariableDeclarator' && contains(fn, node));
-  const chain = listChain(call);
+  if (!fn || use.command.callback) return false;
+  const client = inner ? [] : withDeclarations(call.callee).filter((node) => contains(fn, node));
+  const chain = [call, ...listChain(call)];
   const errorHandlers = [
     ...chain.flatMap((link) => (calleeName(link) === 'catch' ? link.arguments : [])),
     ...ancestorsOf(call).flatMap((node) =>
       node.type === 'TryStatement' && contains(node.block, call) ? (node.handler ?? []) : [],
     ),
   ];
-  const own = [call, ...operands, ...errorHandlers, ...(use.guard ? [use.guard.read.call] : [])];
+  const otherBranch = [...(use.tokenCheck?.fallback ?? []), ...(findTokenBranch(call)?.calls ?? [])];
+  const own = [...client, ...errorHandlers, ...otherBranch, ...(use.guard ? [use.guard.read.call] : [])];
   return listEffects(fn.body).every(
-    (effect) => chain.some((link) => link === effect) || own.some((part) => contains(part, effect)),
+    (effect) =>
+      chain.some((link) => link === effect) ||
+      own.some((part) => contains(part, effect)) ||
+      buildsKey(effect, site),
   );
 }
+
+/** True for a call that also builds the acquire's key. It need not be known to be pure, as with a hash. */
+const buildsKey = (effect: Node, site: Site): boolean =>
+  effect.type === 'CallExpression' &&
+  pairedSitesOf(site)
+    .flatMap(({ partners }) => partners)
+    .flatMap(({ use }) => withDeclarations(use.key))
+    .flatMap(listEffects)
+    .some((other) => other.type === 'CallExpression' && textOf(other.callee) === textOf(effect.callee));
+
+/** An expression, and the declarations of the variables in it. */
+const withDeclarations = (expression: Node): Node[] => [
+  expression,
+  ...nodesIn(expression)
+    .flatMap((name): Node | Node[] => bindingOf(name)?.defs[0]?.node ?? [])
+    .filter(({ type }) => type === 'VariableDeclarator'),
+];

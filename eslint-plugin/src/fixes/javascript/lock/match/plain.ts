@@ -28,6 +28,7 @@ import {
   type CallFacts,
   type Placement,
 } from './placement.js';
+import { findArgumentEffect } from './only-releases.js';
 import { findRepeatedRelease } from './repeated-release.js';
 import { isResultUnread } from './reply.js';
 import { matchSender, type DirectSender } from './sender.js';
@@ -92,6 +93,8 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   const sender =
     matchWrapperSender(use, site, token, needsOutcome) ?? matchClientSender(use, token, context, throws);
   const held = site ? matchHeldFlagAt(site) : null;
+  const skipped = site && (!!held || sender.requires.includes('token')) && findArgumentEffect(site);
+  if (skipped) decline('sideEffect', skipped);
   const placement = matchPlacement(use, {
     site,
     read: guard?.read.call ?? context.read,
