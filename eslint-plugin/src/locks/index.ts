@@ -167,7 +167,7 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   };
 }
 
-const listEffects = (trace: Trace): TracedCommand[] =>
+const listTracedCommands = (trace: Trace): TracedCommand[] =>
   trace.commands.flatMap((command) => command.effects.map((effect) => ({ command, effect, trace })));
 
 /** The traces of locks come first, because only there does each command show its full effect. */
@@ -175,7 +175,7 @@ function listCommands({ locks, undecided, traces, findings }: AnalysisResult): T
   const held = [...locks, ...undecided].map(({ baselineTrace }) => baselineTrace);
   return [
     ...new Set([...held, ...traces, ...findings.flatMap(({ faultTrace }) => faultTrace ?? [])]),
-  ].flatMap(listEffects);
+  ].flatMap(listTracedCommands);
 }
 
 /** A lock starts at its acquire or, if another file acquires it, at its first command. */
@@ -260,13 +260,13 @@ const findReleaseAfterFailure = ({ defect, site, baselineTrace, faultTrace }: Fi
     ? [baselineTrace, faultTrace ?? baselineTrace]
     : []
   )
-    .flatMap(listEffects)
+    .flatMap(listTracedCommands)
     .filter(({ command, effect }) => localSite(command) === site && isRelease(effect))
     .slice(0, 1);
 
 /** The DEL that another file's helper sends after its script has failed. */
 const findImportedFallback = ({ site, faultTrace }: Sighting): TracedCommand[] =>
-  (faultTrace?.plan.outage ? listEffects(faultTrace) : [])
+  (faultTrace?.plan.outage ? listTracedCommands(faultTrace) : [])
     .filter(({ command, effect }) => isRelease(effect) && command.callStack.includes(site))
     .filter(({ command }) => localSite(command) !== command.site)
     .slice(0, 1);

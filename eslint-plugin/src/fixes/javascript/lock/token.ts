@@ -38,6 +38,9 @@ export interface TokenRef {
   readonly isOptional?: boolean;
 }
 
+/** The token as the user's code holds it, without the quotes of JSON. */
+export const unquotedTextOf = ({ parsed, text }: TokenRef): string => parsed ?? text;
+
 export interface ValueNeeds {
   /** True if the stored value already differs between acquisitions. */
   readonly isUnique: boolean;

@@ -22,7 +22,7 @@ import {
 import type { Declaration, Names } from '../../text/names.js';
 import { EVAL_SIGNATURES, type ArgumentForm, type Shape } from '../channel.js';
 import type { DirectSender, Script } from '../match/sender.js';
-import type { TokenRef } from '../token.js';
+import { unquotedTextOf, type TokenRef } from '../token.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 /** The command to rewrite, and how generated code names its operands there. */
@@ -50,7 +50,7 @@ export interface AtomicCall {
 
 export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCall {
   const { client, edits } = nameClient(sender, target.names);
-  const operands = { client, token: target.token.parsed ?? target.token.text };
+  const operands = { client, token: unquotedTextOf(target.token) };
   const isRuntime = sender.kind === 'runtime';
   const [name, ...args] = isRuntime
     ? writeRuntimeCall(sender, client, target)
@@ -125,7 +125,7 @@ export function callWithToken(
     outcome: '',
     recordsLoss: true,
     isBoolean: false,
-    precondition: token.isNullable ? (token.parsed ?? token.text) : null,
+    precondition: token.isNullable ? unquotedTextOf(token) : null,
     edits: [],
   };
 }

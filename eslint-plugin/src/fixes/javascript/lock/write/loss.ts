@@ -24,7 +24,7 @@ import { writeWarning } from '../../text/logger.js';
 import type { Names } from '../../text/names.js';
 import { mayLackPromise } from '../channel.js';
 import type { WorkEnd, WorkFailure } from '../match/work-failure.js';
-import type { TokenPlan, TokenRef } from '../token.js';
+import { unquotedTextOf, type TokenPlan, type TokenRef } from '../token.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 /** @param key an expression, or the name of a variable that the fix declares */
@@ -141,7 +141,7 @@ export function checkScriptReply(
   )
     return [];
   const name = names.declare(statement.parent, 'released');
-  const test = `${token.isNullable ? `${token.parsed ?? token.text} && ` : ''}${name} === 0`;
+  const test = `${token.isNullable ? `${unquotedTextOf(token)} && ` : ''}${name} === 0`;
   return [
     prepend(statement, `const ${name} = `),
     insertAfter(statement, ifStatement(statement, test, writeLossWarning(call, key))),

@@ -6,7 +6,7 @@ import { removeNotesOfRace, requoteValue } from '../../text/comments.js';
 import { asCode, editRange, lines, replace, replaceOperand, stringLiteral } from '../../text/edits.js';
 import type { Names } from '../../text/names.js';
 import type { PlainCommand } from '../match/plain.js';
-import type { TokenRef } from '../token.js';
+import { unquotedTextOf, type TokenRef } from '../token.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { writeAtomicCall, type AtomicCall, type Target } from './atomic-call.js';
 import { joinCheck, mergeCheck, recordLossInGuard, removeCheckAround } from './check.js';
@@ -115,10 +115,10 @@ function writePlace(
 
 /** Puts the token where a command stores or expects the old value. */
 export function writeTokenAsValue({ value }: JavaScriptUse, token: TokenRef): DraftEdit[] {
-  const { isNullable, parsed: text = token.text } = token;
+  const text = unquotedTextOf(token);
   if (!value || textOf(value) === text) return [];
   return [
-    isNullable ? replaceOperand(value, `${text} ?? ${stringLiteral(value, '')}`) : replace(value, text),
+    token.isNullable ? replaceOperand(value, `${text} ?? ${stringLiteral(value, '')}`) : replace(value, text),
     ...requoteValue(value, text),
   ];
 }
