@@ -18,7 +18,14 @@ import { readsOfReply } from '../../../semantic/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { catchObstacle, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import {
+  catchObstacle,
+  decline,
+  Obstacle,
+  type Candidate,
+  type Draft,
+  type DraftEdit,
+} from '../../plan/draft.js';
 import { listCaveats } from './caveats.js';
 import { CHECKED_VALUES, findCallBeside, type Check, type CheckedValue } from './checked-value.js';
 import { liftKey, namesSameKey } from '../../../project/description/uses/generic-wrappers.js';
@@ -33,6 +40,8 @@ import {
 } from '../../../project/description/uses/index.js';
 import { isParsedAsJson } from '../../../project/description/uses/roles.js';
 import { findConcurrentUpdate, listWritesBetween } from './match/value-updates.js';
+import { recordLossInGuard } from './write/check.js';
+import { writeLossWarning } from './write/loss.js';
 
 /** Null unless the reported call sends a release or renewal behind this GET. */
 export function findCheck(
@@ -155,12 +164,19 @@ function writeCheckFix(
     needsScript: source === 'parsedReply',
     read: helperCall ?? read.call,
   });
+  const warning = source === 'merged' ? [] : recordLossInPlainCheck(use);
   const { edits: imports, importsRuntime } = plan.names.finish();
   return {
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
-    edits: [...imports, ...plan.edits, ...edits],
+    edits: [...imports, ...plan.edits, ...edits, ...warning],
     caveats: listCaveats(plan, [], [changed]),
     importsRuntime,
     onlyNarrows: true,
   };
 }
+
+/** A check that only compares the owner records a lost lock, whether or not it could be merged into the command. */
+const recordLossInPlainCheck = ({ call, guard, key, role }: JavaScriptUse): DraftEdit[] =>
+  guard?.owner && guard.removable
+    ? recordLossInGuard(guard, writeLossWarning(call, key, role === 'release' ? 'release' : 'renewal'))
+    : [];
