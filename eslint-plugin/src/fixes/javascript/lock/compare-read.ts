@@ -119,12 +119,18 @@ export const parsesValue = ({ use, read }: Check): boolean => read.role === 'rea
 export function* listCheckFixes(check: Check): Generator<Candidate> {
   for (const nameValue of CHECKED_VALUES)
     // The verifier may see code that depends on the command's error, although no handler is in sight.
-    for (const keepsRedisErrors of new Set([isErrorHandled(check.use.call), true]))
-      yield catchObstacle(() => {
+    for (const keepsRedisErrors of new Set([isErrorHandled(check.use.call), true])) {
+      const drafts = catchObstacle((): Draft[] => {
         const plan = new TokenPlan();
         const value = nameValue(check, plan);
-        return value && writeCheckFix(check, value, plan, keepsRedisErrors);
+        if (!value) return [];
+        const draft = writeCheckFix(check, value, plan, keepsRedisErrors);
+        const warning = value.source === 'merged' ? [] : recordLossInPlainCheck(check.use);
+        // The verifier objects to the warning if a request that never held the lock reaches the check.
+        return warning.length > 0 ? [{ ...draft, edits: [...draft.edits, ...warning] }, draft] : [draft];
       });
+      yield* drafts instanceof Obstacle ? [drafts] : drafts;
+    }
 }
 
 /** A finding names the first GET of a request, and a release may have its own. */
@@ -164,11 +170,10 @@ function writeCheckFix(
     needsScript: source === 'parsedReply',
     read: helperCall ?? read.call,
   });
-  const warning = source === 'merged' ? [] : recordLossInPlainCheck(use);
   const { edits: imports, importsRuntime } = plan.names.finish();
   return {
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
-    edits: [...imports, ...plan.edits, ...edits, ...warning],
+    edits: [...imports, ...plan.edits, ...edits],
     caveats: listCaveats(plan, [], [changed]),
     importsRuntime,
     onlyNarrows: true,
