@@ -12,7 +12,7 @@ const ALONE = [
   'test/examples/playground.test.ts',
   'test/extension/time-limit.test.ts',
   'test/runtime/{metrics,timelines,topologies}/**/*.test.ts',
-  'test/runtime/{contexts,contract,end-of-lease,keep-lease,lease,reentrancy,released.long,token-calls}.test.ts',
+  'test/runtime/{contexts,contract,end-of-lease,failover-client,keep-lease,keep-lease-orders,lease,reentrancy,released.long,token-calls}.test.ts',
   'test/runtime/cli/ttl.test.ts',
   'test/runtime/waiting/beside-others.test.ts',
 ];

@@ -295,6 +295,41 @@ describe('locks that share a token, kept without their keys', () => {
     expect(await store.keys()).toEqual(['a', 'b']);
   });
 
+  const UNCONFIRMED = { released: false, reason: 'unconfirmed' };
+
+  test.each<[string, (store: InMemoryRedis, token: string) => Promise<unknown>]>([
+    ['is taken', (store) => store.set('inner', 'rival', TTL_MS)],
+    ['is deleted', (store) => store.del('inner')],
+    ['is released by token', (store, token) => releaseLease(store, 'inner', token)],
+  ])('leave the outer lock alone if the inner one %s', async (_ending, end) => {
+    const { store, token } = await setUp('outer', 'inner');
+    const lease = keepLease(token);
+    await end(store, token);
+    expect([await lease?.release(), await store.get('outer')]).toEqual([UNCONFIRMED, token]);
+  });
+
+  test('leave it alone if the inner one was deleted before it was kept', async () => {
+    const { store, token } = await setUp('outer', 'inner');
+    await store.del('inner');
+    expect([await keepLease(token)?.release(), await store.get('outer')]).toEqual([UNCONFIRMED, token]);
+  });
+
+  test('leave it alone if a rival got the inner one during a pause before it was kept', async () => {
+    const { store, token } = await setUp('outer');
+    trackLease(store, 'inner', token, 1_000);
+    const now = vi.spyOn(performance, 'now').mockReturnValue(performance.now() + 2_000);
+    await store.set('inner', 'rival', TTL_MS);
+    const lease = keepLease(token);
+    now.mockRestore();
+    expect([await lease?.release(), await store.get('outer')]).toEqual([UNCONFIRMED, token]);
+  });
+
+  test('let a sole caller release its lock although the one that refused it is free by now', async () => {
+    const { store, token } = await setUp('busy', 'free');
+    await store.del('busy');
+    expect([await keepLease(token)?.release(), await store.keys()]).toEqual([{ released: true }, []]);
+  });
+
   test('may have one key on two servers', async () => {
     const { clock, store, token } = await setUp('a');
     const other = new InMemoryRedis({ clock });

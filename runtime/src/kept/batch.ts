@@ -7,7 +7,6 @@
  * caller has lost its lease as soon as fewer locks are left than callers.
  */
 import type { ReleaseOutcome } from '../commands/release.js';
-import { sendRenew } from '../commands/renew.js';
 import { LeaseLostError } from '../errors.js';
 import type { LockEvent } from '../events/publish.js';
 import { createLeaseSignal, type LeaseSignal } from '../lease-signal.js';
@@ -17,6 +16,7 @@ import { announce } from '../losses.js';
 import type { SendAs } from '../scripts/run.js';
 import { releaseLease } from '../token-calls.js';
 import { findAttempts, forgetAttempt, toAcquisition, type Attempt } from './attempts.js';
+import { askHolder, findOwnAttempt } from './own-attempt.js';
 
 /** By the id of their attempts. A batch that has lost a lock takes no more callers. */
 const batches = new Map<string, Batch>();
@@ -39,9 +39,9 @@ export function joinBatch(id: string, maxHoldMs: number): LockLease | null {
   return batch.join(maxHoldMs);
 }
 
-/** Forgets the attempt, and returns false, if Redis says that its key lacks its token. A renewal by 0 ms changes nothing. */
-async function mayHold(attempt: Attempt, { owned }: LeaseState): Promise<boolean> {
-  if ((await sendRenew(owned, 0).catch(() => 'renewed')) === 'renewed') return true;
+/** Forgets the attempt, and returns false, if Redis says that its key lacks its token. */
+async function mayHold(attempt: Attempt, lease: LeaseState): Promise<boolean> {
+  if ((await askHolder(lease)) === 'renewed') return true;
   forgetAttempt(attempt);
   leftovers.get(attempt)?.lease.end();
   return false;
@@ -56,6 +56,8 @@ class Batch {
   /** How many attempts no caller has come for. Their SETs were refused, or are still under way. */
   #unclaimed = 0;
   #joinCount = 0;
+  /** The attempt of the first caller, as far as Redis could tell when it joined. */
+  #ownAttempt: Promise<Attempt | null> | undefined;
   #loss: LeaseLostError | null = null;
 
   constructor(id: string) {
@@ -67,11 +69,13 @@ class Batch {
       .filter((attempt) => !this.members.has(attempt))
       .map((attempt) => ({ attempt, acquisition: toAcquisition(attempt, maxHoldMs) }));
     let latest = [...this.members.values()].at(-1);
+    const leases = new Map<Attempt, LeaseState>();
     for (const { attempt, acquisition } of added) {
       const observe = (event: LockEvent): void => {
         this.#observe(attempt, event);
       };
       latest = new LeaseState(acquisition, observe, () => undefined);
+      leases.set(attempt, latest);
       const leftover = leftovers.get(attempt);
       leftover?.lease.end();
       if (!latest.checkHeld()) continue;
@@ -81,6 +85,7 @@ class Batch {
     if (!latest) return null;
     this.#unclaimed += added.length - 1;
     this.#joinCount += 1;
+    this.#ownAttempt ??= findOwnAttempt(leases);
     batches.set(this.#id, this);
     const lease = new BatchLease(latest, this);
     this.callers.set(lease, null);
@@ -98,18 +103,17 @@ class Batch {
     }
   }
 
-  /** Releases the lock of a sole caller, if Redis shows that the other SETs were refused. Any other lock may still be in use. */
+  /** Releases the lock of a sole caller, if it is known and still held, and forgets the refused SETs. Any other lock may still be in use. */
   async release(caller: LockLease, throws: boolean): Promise<ReleaseOutcome> {
     const isAlone = this.#joinCount === 1 && this.callers.has(caller) && !this.checkLoss();
     caller.letExpire();
     if (!isAlone) return NOT_RELEASED;
     const members = [...this.members];
     const answers = await Promise.all(members.map(([attempt, member]) => mayHold(attempt, member)));
-    const held = members.filter((_, index) => answers[index]);
-    const [attempt] = held.at(-1) ?? [];
-    const keys = new Set(held.map(([, { owned }]) => owned.redis.keyPrefix + owned.key));
-    if (!attempt || keys.size > 1 || hasBatch(this.#id)) return NOT_RELEASED;
-    return releaseLease(attempt.client, attempt.key, attempt.token, { throws });
+    const own = await this.#ownAttempt;
+    const isHeld = members.some(([attempt], index) => attempt === own && answers[index]);
+    if (!own || !isHeld || hasBatch(this.#id)) return NOT_RELEASED;
+    return releaseLease(own.client, own.key, own.token, { throws });
   }
 
   checkLoss(): LeaseLostError | null {
