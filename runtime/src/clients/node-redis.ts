@@ -1,6 +1,7 @@
 /** node-redis 4, 5 and 6: client, cluster, pool and sentinel take keys and arguments in one object, strings only. */
 import { systemClock } from '../clock.js';
 import { builtin } from '../node.js';
+import { emitWarning } from '../warnings.js';
 import type { ClientAdapter } from './adapter.js';
 import { withResend } from './resend.js';
 import { detectStandIn } from './stand-ins.js';
@@ -33,6 +34,8 @@ interface Callable extends Partial<SingleClient> {
   isOpen?: boolean;
   /** Version 6: the only place where a client, a pool, a cluster and a sentinel all expose the prefix. */
   _self?: { _keyPrefix?: string | Buffer };
+  /** Present only on the failover clients of version 6.4, which forward each command to their active database. */
+  _mgr?: { active: Callable };
   /** Present only on a Cluster client. */
   masters?: object[];
   nodeClient?(node: object | undefined): SingleClient | Promise<SingleClient>;
@@ -44,6 +47,8 @@ interface Callable extends Partial<SingleClient> {
 
 export function nodeRedis(client: NodeRedisClient): ClientAdapter {
   const callable = client as unknown as Callable;
+  const failover = callable._mgr;
+  if (failover) warnOfSplit(failover);
   const isCluster = callable.nodeClient !== undefined;
   const needsRoute = isCluster && callable.commandsExecutor !== undefined;
   const sendBy =
@@ -52,7 +57,10 @@ export function nodeRedis(client: NodeRedisClient): ClientAdapter {
   return {
     library: 'node-redis',
     clock: systemClock,
-    keyPrefix: String(callable._self?._keyPrefix ?? ''),
+    // Each database of a failover client has its own options.
+    get keyPrefix() {
+      return String((failover?.active ?? callable)._self?._keyPrefix ?? '');
+    },
     isClosed: () => callable.isOpen === false,
     ...withResend({ eval: sendBy('eval'), evalSha: sendBy('evalSha') }),
     ...detectStandIn(client, ['eval', 'evalSha'], 'GEOSEARCHSTORE'),
@@ -61,9 +69,22 @@ export function nodeRedis(client: NodeRedisClient): ClientAdapter {
     isCluster,
     mixesReplies: true,
     maxPending: callable.options?.commandsQueueMaxLength,
-    // A pool and a sentinel can't be duplicated.
-    ...((callable.nodeClient ?? callable.unref) && { subscribe: subscriberFor(callable) }),
+    // A pool and a sentinel can't be duplicated, and a subscriber would not follow a failover client to its next database.
+    ...(!failover && (callable.nodeClient ?? callable.unref) && { subscribe: subscriberFor(callable) }),
   };
+}
+
+/** The views of a client, such as a `withAbortSignal()` for each request, share one warning. */
+const warned = new WeakSet<object>();
+
+function warnOfSplit(failover: object): void {
+  if (warned.has(failover)) return;
+  warned.add(failover);
+  emitWarning(
+    'LOCKPROOF_MULTI_DB',
+    'This failover client picks its database in each process, so after a failover a lock can have one holder on each database. ' +
+      'For locks, use a client of one database.',
+  );
 }
 
 /**
