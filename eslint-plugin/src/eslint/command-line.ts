@@ -11,13 +11,37 @@ const OPTIONS = {
   cache: { type: 'boolean' },
   fix: { type: 'boolean' },
   'fix-dry-run': { type: 'boolean' },
-  format: { type: 'string', short: 'f', default: 'stylish' },
+  format: { type: 'string', default: 'stylish' },
   'suppressions-location': { type: 'string', default: 'eslint-suppressions.json' },
   'suppress-all': { type: 'boolean' },
   'suppress-rule': { type: 'string', multiple: true },
 } as const;
 
-export const readFlags = lazy(() => parseArgs({ options: OPTIONS, strict: false }).values);
+/** The options of ESLint 8 to 10 that neither apply nor print a fix. One that is missing here only costs the time of the plans. */
+const OPTIONS_WITHOUT_FIXES = `
+  cache-location color concurrency config debug env exit-on-fatal-error ext global ignore-path ignore-pattern max-warnings
+  no-color no-config-lookup no-error-on-unmatched-pattern no-eslintrc no-ignore no-inline-config no-warn-ignored
+  output-file parser parser-options pass-on-no-patterns pass-on-unpruned-suppressions plugin prune-suppressions quiet
+  report-unused-disable-directives report-unused-disable-directives-severity report-unused-inline-configs
+  resolve-plugins-relative-to rule rulesdir stdin stdin-filename`
+  .trim()
+  .split(/\s+/);
+
+const LONG_NAMES = { c: '--config', f: '--format', o: '--output-file' };
+
+/** ESLint also accepts `--f json` and `-c=my-rules.js`, which `parseArgs` would take for another option and for a group of letters. */
+const spellOut = (arg: string): string =>
+  arg.replace(/^--?([cfo])(?==|$)/, (_, letter: keyof typeof LONG_NAMES) => LONG_NAMES[letter]);
+
+export const readFlags = lazy(
+  () => parseArgs({ args: process.argv.slice(2).map(spellOut), options: OPTIONS, strict: false }).values,
+);
+
+const isEveryOptionKnown = lazy(() =>
+  Object.keys(readFlags()).every(
+    (name) => Object.hasOwn(OPTIONS, name) || OPTIONS_WITHOUT_FIXES.includes(name),
+  ),
+);
 
 /** False for an editor, a script that uses ESLint's API, and a worker thread of `--concurrency`, which does not get the flags. */
 function isEslintProgram(): boolean {
@@ -37,4 +61,7 @@ const FORMATS_WITHOUT_FIXES: readonly unknown[] = ['stylish', 'html'];
 
 /** True if it is certain that no fix is applied or printed. With `--cache`, a later run may print these messages as JSON. */
 export const ignoresFixes = (): boolean =>
-  onlyReports() && !readFlags().cache && FORMATS_WITHOUT_FIXES.includes(readFlags().format);
+  onlyReports() &&
+  isEveryOptionKnown() &&
+  !readFlags().cache &&
+  FORMATS_WITHOUT_FIXES.includes(readFlags().format);

@@ -27,8 +27,33 @@ test('a run that only reports plans nothing and says where the fix is, and a lat
   expect(node(...ESLINT, '-f', 'json', 'a.js').stdout).toContain('"fix":{"range"');
 });
 
-test.each([['--fix-dry-run'], ['--cache'], ['--format=json-with-metadata']])('%s plans', (flag) => {
-  expect(setUpEslint()(...ESLINT, flag, 'a.js').hasPlanned).toBe(true);
+test.each([
+  '--fix-dry-run',
+  '--cache',
+  '--format=json-with-metadata',
+  '-c=lint-base.js --fix',
+  '-o=lint-report.json -f json',
+  '--f json',
+  // An option that the plugin does not know, which ESLint reads as `--fix`.
+  '--no-fix=false',
+])('%s plans', (flags) => {
+  const node = setUpEslint({ 'lint-base.js': CONFIG });
+  expect(node(...ESLINT, ...flags.split(' '), 'a.js').hasPlanned).toBe(true);
+});
+
+test('options that are known to need no fix plan nothing, in any spelling', () => {
+  const node = setUpEslint({ 'lint-base.js': CONFIG });
+  const flags = '-c=lint-base.js --f=stylish --max-warnings 0 --no-color --quiet'.split(' ');
+  expect(node(...ESLINT, ...flags, 'a.js')).toMatchObject({ status: 1, hasPlanned: false });
+});
+
+test('a suppression whose finding is gone fails the run until it is pruned, as the upgrade step says', () => {
+  const node = setUpEslint({
+    'b.js': 'export {};',
+    'eslint-suppressions.json': '{ "b.js": { "lockproof/no-unchecked-release": { "count": 1 } } }',
+  });
+  const runs = [[], ['--prune-suppressions'], []].map((flags) => node(...ESLINT, ...flags, 'b.js').status);
+  expect(runs).toEqual([2, 0, 0]);
 });
 
 test("a script that uses ESLint's API gets fixes, even if it is named like ESLint's own", () => {
