@@ -12,6 +12,7 @@ export type Runtime = Pick<typeof lockproof, 'createLocks'>;
 /**
  * The commits, by the version of their waiting queue. `plainSet` has version 3 too, and acquires a free lock without a script.
  * `receipts` names a release's receipt after its lock. `hiddenReceipts` keeps that of a release by token away from the lock's prefix.
+ * `sameFormats` stores what `hiddenReceipts` does.
  */
 export const RELEASES = {
   v1: 'a620183',
@@ -20,6 +21,7 @@ export const RELEASES = {
   plainSet: '57e6fa4',
   receipts: '52caca5',
   hiddenReceipts: '69215ec',
+  sameFormats: 'c8ce601',
 };
 
 function readHistory(command: string, commit: string, ...args: string[]): Buffer {

@@ -85,7 +85,7 @@ test("check fails on a helper's first caller", async () => {
   expect(await checkJson(folder, ...BASELINE)).toMatchObject({ code: 1, wrongFiles: ['ship.js'] });
 });
 
-test.each(['a620183', '7d99f4e', '3e93ae7', '57e6fa4', '52caca5', '69215ec', 'this version'])(
+test.each(['a620183', '7d99f4e', '3e93ae7', '57e6fa4', '52caca5', '69215ec', 'c8ce601', 'this version'])(
   'a baseline of %s holds before and after a safe fix',
   async (release) => {
     const folder = createShop(
@@ -127,6 +127,7 @@ test.each([
   // Only these recorded callers, so only their baselines can tell a new one.
   ['52caca5', [], ['require-unique-token', 'no-blind-release']],
   ['69215ec', [], ['require-unique-token', 'no-blind-release']],
+  ['c8ce601', [], ['require-unique-token', 'no-blind-release']],
 ])('a baseline of %s keeps covering the callers that omit a token', async (release, before, after) => {
   const folder = createShop(OPTIONAL, { 'known.json': written(`${release}-optional`) });
   const listRules = async () => [
@@ -154,7 +155,7 @@ describe("ESLint's bulk suppressions", () => {
     return { status, files: results.map(({ filePath }) => filePath.slice(cwd.length + 1)) };
   }
 
-  test.each(['52caca5', '69215ec'])(
+  test.each(['52caca5', '69215ec', 'c8ce601'])(
     'of %s accept the recorded locks of a helper, also after a safe fix, and no others',
     async (release) => {
       const folder = createShop(PLAIN, {
@@ -191,6 +192,7 @@ describe("ESLint's bulk suppressions", () => {
     ['57e6fa4', PASSES],
     ['52caca5', { status: 1, files: ['bill.js'] }],
     ['69215ec', { status: 1, files: ['bill.js'] }],
+    ['c8ce601', { status: 1, files: ['bill.js'] }],
   ])('of %s keep covering the callers that omit a token', (release, result) => {
     const suppressions = written(`${release}-optional.eslint`);
     const folder = createShop(OPTIONAL, { ...CONFIG, ...BILL, 'eslint-suppressions.json': suppressions });

@@ -14,6 +14,7 @@ const runtimes = {
   plainSet: loadReleasedRuntime(RELEASES.plainSet),
   receipts: loadReleasedRuntime(RELEASES.receipts),
   hiddenReceipts: loadReleasedRuntime(RELEASES.hiddenReceipts),
+  sameFormats: loadReleasedRuntime(RELEASES.sameFormats),
   current,
 };
 type Version = keyof typeof runtimes;
@@ -59,6 +60,7 @@ test.each<[string, Version[]]>([
   ['job:{4}', ['plainSet', 'plainSet', 'current', 'current']],
   ['job:{5}', ['receipts', 'receipts', 'current', 'current']],
   ['job:{6}', ['hiddenReceipts', 'hiddenReceipts', 'current', 'current']],
+  ['job:{7}', ['sameFormats', 'sameFormats', 'current', 'current']],
   ['report', ['v2', 'current', 'current', 'current']],
 ])('%s is shared by %j', async (key, versions) => {
   const { errors, smallestShare } = await compete(key, versions);
@@ -74,6 +76,8 @@ test.each<[Version, Version]>([
   ['current', 'receipts'],
   ['hiddenReceipts', 'current'],
   ['current', 'hiddenReceipts'],
+  ['sameFormats', 'current'],
+  ['current', 'sameFormats'],
 ])('without a fence, a lease of %s excludes %s, which can resume it', async (first, second) => {
   const create = (version: Version) => runtimes[version].createLocks(connect(), { ttlMs: OPTIONS.ttlMs });
   const [holder, other] = [create(first), create(second)];
@@ -121,6 +125,8 @@ test.each<[Version, Version]>([
   ['current', 'receipts'],
   ['hiddenReceipts', 'current'],
   ['current', 'hiddenReceipts'],
+  ['sameFormats', 'current'],
+  ['current', 'sameFormats'],
 ])('the receipt of %s outlasts a turn of %s before the release is resent', async (first, second) => {
   const other = runtimes[second].createLocks(connect(), { ttlMs: OPTIONS.ttlMs });
   let beforeResend = (): Promise<unknown> => Promise.resolve();
