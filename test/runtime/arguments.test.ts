@@ -126,6 +126,19 @@ describe('objects that are no client', () => {
   });
 });
 
+test('a pool that forwards every command, EXEC too, is a client', async () => {
+  const pool = { eval: redis.eval.bind(redis), exec: redis.exec.bind(redis) } as RedisClient;
+  await redis.set('pooled', 'mine');
+  expect(await releaseLease(pool, 'pooled', 'mine')).toEqual({ released: true });
+});
+
+test('a batch of an unknown library is refused when it answers with itself', async () => {
+  const batch = { eval: () => batch, exec: () => [] };
+  await expect(renewLease(batch, 'key', 'mine', 1_000)).rejects.toMatchObject({
+    cause: { message: 'the client queues its commands: pass the client itself' },
+  });
+});
+
 test('a key that holds something else than a lock', async () => {
   await redis.lpush('a-list', 'x');
   await expect(tryAcquireLease(redis, 'a-list', { ttlMs: 1_000 })).rejects.toMatchObject({

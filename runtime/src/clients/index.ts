@@ -87,8 +87,9 @@ function detect(client: object): ClientAdapter {
       ? upstash(client as UpstashClient)
       : opaque(client);
   }
-  if (!has('duplicate') && !has('connect') && (has('customCommand') || has('exec', 'eval')))
-    return refuseBatch();
+  // The batches of valkey-glide, node-redis and Upstash. `exec` alone shows none, since a pool may forward every command.
+  const isBatch = has('customCommand') || has('execAsPipeline') || has('exec', 'length');
+  if (isBatch && !has('duplicate') && !has('connect')) return refuseBatch();
   if (has('sendCommand', 'setNX', 'EVALSHA') && !has('connect')) {
     // The `.v4` of a client in legacyMode is a plain object of promise methods.
     if (Object.getPrototypeOf(client) === Object.prototype) return nodeRedis(client as NodeRedisClient);

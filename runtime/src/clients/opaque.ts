@@ -83,6 +83,7 @@ export function opaque(client: object): ClientAdapter {
           const reply = await call(invoke, script, keys, args);
           // No script returns nil: the wrapper ignored the call, or swallowed its error.
           if (reply === undefined || reply === null) continue;
+          if (reply === client) throw new TypeError('the client queues its commands: pass the client itself');
           known = call;
           return reply;
         } catch (error) {

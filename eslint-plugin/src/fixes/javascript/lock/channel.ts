@@ -92,7 +92,7 @@ export function channelOf(command: RedisCommand, isBypassed = false): Channel {
     form,
     callee: promisified ?? methodFor(form),
     reply: byCallback ? 'callback' : settings.length > 0 ? 'text' : 'promise',
-    suitsRuntime: !isOld && !isNodeStyle,
+    suitsRuntime: !isOld && !isNodeStyle && (client.certainty !== 'guessed' || !getsCallbacks(receiver)),
     doubts,
   };
 }
@@ -103,6 +103,12 @@ export function channelOfClient(command: RedisCommand): Channel {
   const receiver = (batch && calledOn(batch)) ?? command.receiver;
   return channelOf({ ...command, receiver, queued: false, keys: command.keys.slice(0, 1) }, true);
 }
+
+/** An unidentified client that answers other commands by callback may be one of redis 3, which the runtime refuses. */
+const getsCallbacks = (receiver: Node): boolean =>
+  fileOf(receiver)
+    .facts()
+    .commands.some((one) => one.callback && one.receiver && textOf(one.receiver) === textOf(receiver));
 
 const isUnsupported = (receiver: Node): boolean =>
   valuesOf(receiver).some((one) => one.kind === 'package' && UNSUPPORTED_CLIENTS.has(one.name));

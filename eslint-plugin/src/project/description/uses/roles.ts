@@ -255,7 +255,7 @@ export function refineRole(use: JavaScriptUse, all: readonly JavaScriptUse[]): J
         !acquire.command.options.ttl &&
         !acquire.command.options.hidden &&
         all[all.indexOf(acquire) + 1] === use &&
-        activationOf(acquire.call) === activationOf(call),
+        [activationOf(acquire.call), acquire.command.callback].includes(activationOf(call)),
     );
   return completesAcquire ? { ...use, role: 'testExists' } : use;
 }
