@@ -44,5 +44,6 @@ export { OPAQUE_WRAPPER } from './models/opaque-wrapper.js';
 export { patternOf } from './models/redis/keys.js';
 export type { Command, Effect, KeyState } from './models/redis/server.js';
 export type { Wrapper } from './models/wrappers.js';
+export type { TokenRoute } from './verify/arrival.js';
 export * from './verify/index.js';
 export { failsHealthyWork, findRenewalFault } from './verify/lost-lease.js';

@@ -1,6 +1,6 @@
 /** Compares a path before and after a fix: alone, contended, with Redis down, and as three requests of one process. */
 import { commonCall } from '../checkers/section/section.js';
-import { callStack, isPartOfAcquire, stepIndexOf } from '../explore/key-context.js';
+import { callStack, isPartOfAcquire, readBeforeAcquire, stepIndexOf } from '../explore/key-context.js';
 import { execute, type Plan, type Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
 import { hasFresh, leavesOf } from '../interpreter/values.js';
@@ -85,6 +85,18 @@ export class PathComparison {
     return first && second && countHeld(first) !== countHeld(second)
       ? { kind: 'lockState', site: null }
       : null;
+  }
+
+  /** Repeats the acquire while the key has the request's own value. */
+  refusesOwner(): boolean {
+    const [wasServed, isServed] = [this.before, this.after].map((trace) => {
+      const [keyState] = trace.server.acquired;
+      if (!keyState) return false;
+      const first = readBeforeAcquire(trace, keyState) ?? keyState.acquire;
+      const interleaving = { at: first.number, when: 'alreadyHeld', stores: keyState.value } as const;
+      return haveSameEffects(this.observe(trace, { interleaving }), this.observe(trace, null));
+    });
+    return !!wasServed && !isServed;
   }
 
   /**

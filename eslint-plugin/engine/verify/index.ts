@@ -23,6 +23,7 @@ import { defectsWith, hasTrait, isTokenDefect, type Defect } from '../knowledge/
 import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
+import { followToken, type Arrival, type TokenRoute } from './arrival.js';
 import { countHeld, PathComparison, type Difference } from './compare.js';
 import { listEditedHandlers } from './handlers.js';
 import {
@@ -183,6 +184,37 @@ export class FixVerifier {
     const checked = this.checkAgain(paths, new Set(defectsWith('followUp')));
     const after = listObjections(withoutKnownDefects(checked, this.analysis), this.analysis);
     return sound.map(({ keyState }) => after.get(idOfLock(keyState))).find(Boolean) ?? null;
+  }
+
+  followToken(route: TokenRoute): Arrival {
+    return followToken(route, this.analysis, (trace) => this.replay(trace));
+  }
+
+  /** True if an owner that acquires again was served as usual before the fix, and no longer is. */
+  refusesOwner({ baselineTrace }: Finding): boolean {
+    const before = pinBranches(baselineTrace);
+    const after = this.replay(before);
+    return !!after && new PathComparison(before, after, null, this.fixed.isChanged, false).refusesOwner();
+  }
+
+  /** The findings that the changed code gets and did not have, apart from the advice that most right locks get. */
+  listAddedFindings(): Finding[] {
+    const isSkipped = (defect: Defect): boolean =>
+      defect === 'handWritten' || hasTrait(defect, 'ofSection') || !!this.context.isUnreported?.(defect);
+    const skips = new Set<Defect>(defectsWith('followUp').filter(isSkipped));
+    const paths = this.selectPaths(null);
+    const added = this.checkAgain(paths, skips).findings.filter(
+      (one) =>
+        one.confidence === 'confirmed' &&
+        !isSkipped(one.defect) &&
+        this.touchesKey(one) &&
+        !this.analysis.sightings.some(isLike(one)),
+    );
+    const [first] = paths;
+    if (!first || added.length === 0) return [];
+    // A few paths by themselves may show a defect that the whole analysis rules out. They show it before the fix too.
+    const { sightings } = this.checkPlans(first.context, listPlans(paths), skips);
+    return added.filter((one) => !sightings.some(isLike(one)));
   }
 
   /** True if two requests were run on the fixed lock, so that no caller can make them share a token. */
@@ -354,12 +386,17 @@ export class FixVerifier {
   }
 
   private checkAgain(paths: readonly Trace[], skips: ReadonlySet<Defect>): AnalysisResult {
+    const plans = listPlans(paths).flatMap((plan) => this.translate(plan) ?? []);
+    return this.checkPlans(this.context, plans, skips);
+  }
+
+  private checkPlans(
+    context: AnalysisContext,
+    plans: readonly Plan[],
+    skips: ReadonlySet<Defect>,
+  ): AnalysisResult {
     const known = new Set(this.analysis.locks.map(({ keyState }) => keyState.pattern));
-    // A lock that another file acquires is searched for anew.
-    const plans = paths.flatMap(
-      ({ plan }) => this.translate(plan.preheld ? withoutFaults(plan) : plan) ?? [],
-    );
-    return checkPaths(this.context, replayPlans(this.context, plans), { known, skips });
+    return checkPaths(context, replayPlans(context, plans), { known, skips });
   }
 
   /** The paths with a finding on the lock or on changed code, and the shortest others that reach each of its remaining commands. */
@@ -395,6 +432,10 @@ export class FixVerifier {
     return [...paths];
   }
 }
+
+/** A lock that another file acquires is searched for anew. */
+const listPlans = (paths: readonly Trace[]): Plan[] =>
+  paths.map(({ plan }) => (plan.preheld ? withoutFaults(plan) : plan));
 
 const listDeletedKeys = ({ effects }: Command): string[] =>
   effects.flatMap(({ kind, key }) => (kind === 'delete' || kind === 'miss' ? patternOf(key) : []));

@@ -12,6 +12,10 @@ export const CHANGES = {
     en: 'The code needs lockproof as a production dependency',
     zh: '代码需要把 lockproof 作为生产依赖',
   },
+  addsFinding: {
+    en: 'The fixed code gets a finding that it did not have',
+    zh: '修复后的代码会出现一个原来没有的问题',
+  },
   addsTtl: {
     en: 'The lock now expires, even if the work is still running',
     zh: '锁现在会过期，即使工作还没有结束',
@@ -45,10 +49,6 @@ export const CHANGES = {
     zh: '比较的是整个值：如果持有者同时更新了这个值，命令将不会生效',
   },
   holdsLonger: { en: 'The lock is now held until the work ends', zh: '锁会一直持有到工作结束' },
-  keepsForcedRelease: {
-    en: 'Code that does not acquire the lock goes on deleting it, whoever holds it',
-    zh: '没有加锁的代码仍会删除这把锁，不论持有者是谁',
-  },
   leavesOtherUndecided: {
     en: 'Another lock goes through the changed code, and could no longer be checked completely',
     zh: '另一把锁也经过被修改的代码，修复后它将无法被完整检查',
@@ -126,6 +126,10 @@ export const CHANGES = {
   testsSignature: {
     en: 'A test uses the old signature and has to pass the token',
     zh: '有测试仍使用旧的函数签名，需要传入令牌',
+  },
+  tokenNotFollowed: {
+    en: 'No run has led from the acquire to this call, which now acts only within the same request',
+    zh: '没有一次运行从加锁处到达这个调用，而它现在只在同一个请求内才会生效',
   },
   newerClient: {
     en: 'The new call needs Spring Data Redis 2.1 or later',

@@ -187,6 +187,10 @@ export const REASONS = {
     en: 'the helpers call each other in a cycle: pass the token through each of these calls',
     zh: '辅助函数之间循环调用：请在每次调用中传递令牌',
   },
+  refusesOwner: {
+    en: 'the owner may acquire again, and would then be refused: after a refusal, go on only if the key has this owner',
+    zh: '持有者可能再次加锁，修复后它会被拒绝：加锁失败后，仅当键里存的是这个持有者时才继续',
+  },
   releasedAgainAtEnd: {
     en: 'the request releases again when its response ends, which would be reported as a lost lock: release in that listener only',
     zh: '请求在响应结束时会再释放一次，这会被报告为锁已丢失：请只在那个监听器里释放',

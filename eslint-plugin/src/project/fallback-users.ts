@@ -126,7 +126,7 @@ function findCallOf(activation: Command['activation'] | null, fn: Node): Invocat
 const hasCallers = ({ fn }: Input): boolean => callersOf(fn).calls.length > 0;
 
 /** A helper named `clearLock` makes none of its calls a forced release. The caller's own name, or a script's top level, has to. */
-function isMeantToForce(call: Node): boolean {
+export function isMeantToForce(call: Node): boolean {
   const { names } = placeOf(call);
   return !functionOf(call) || names.some((name) => isForcedName(name) || isSweepName(name));
 }

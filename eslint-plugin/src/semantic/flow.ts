@@ -15,6 +15,20 @@ export function runFlow<State>(body: Node, initial: State, analysis: FlowAnalysi
   new Flow(analysis).visit(body, initial);
 }
 
+/** True if one call of a function can evaluate `second` after `first`. Both stand in that function itself. */
+export function mayFollow(body: Node, first: Node, second: Node): boolean {
+  let follows = false;
+  runFlow(body, false, {
+    enter: () => undefined,
+    join: (a, b) => a || b,
+    transfer(node, hasPassed) {
+      follows ||= hasPassed && node === second;
+      return hasPassed || node === first;
+    },
+  });
+  return follows;
+}
+
 /** A state of null stands for code that no path reaches. */
 class Flow<State> {
   private readonly analysis: FlowAnalysis<State>;

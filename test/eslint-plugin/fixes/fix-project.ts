@@ -20,7 +20,7 @@ export interface FixOptions {
   readonly apply?: 'safe' | 'unsafe' | 'alternative' | undefined;
   /** Names of rules and message ids. Other findings are ignored. */
   readonly only?: readonly string[] | undefined;
-  /** Plans as for ESLint, which cannot edit other files. */
+  /** Fixes as `eslint --fix` does: one file after the other, with no edit in any other, and in as many runs as it takes. */
   readonly singleFile?: boolean | undefined;
 }
 
@@ -48,6 +48,11 @@ export const manifest = (hasRuntime: boolean, more: object = {}): string =>
 
 export const isScript = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
 
+/** The manual promises that ESLint's fixes rest after this many runs. */
+const MAX_RUNS = 3;
+
+const TEST_FILE = /\.(?:test|spec)\./;
+
 /** @throws if a result does not parse, or the fixes do not converge */
 export async function fixProject(given: Files, options: FixOptions = {}): Promise<Fixed> {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-fix-')));
@@ -65,17 +70,31 @@ export async function fixProject(given: Files, options: FixOptions = {}): Promis
     const paths = Object.keys(files).flatMap((name) => (languageOfFile(name) ? [join(root, name)] : []));
     const found = (await listFindings(project, paths, options)).map(inProject);
     const applied: Planned<Rewrite>[] = [];
-    const choose = async (finding: Finding): Promise<Rewrite | null> => {
-      const fix = isSelected(finding, options) ? await planFix(project, finding, options) : null;
-      return fix && mayApply(fix, options) ? fix : null;
+    const apply = async (among: readonly string[], stepIn?: string): Promise<void> => {
+      const choose = async (finding: Finding): Promise<Rewrite | null> => {
+        const fix = isSelected(finding, options)
+          ? await planFix(project, finding, { ...options, stepIn })
+          : null;
+        return fix && mayApply(fix, options) ? fix : null;
+      };
+      const targets = among.map((path) => ({ path, explicit: false }));
+      for await (const { finding, fix } of project.applyFixes(targets, { choose })) {
+        applied.push(inProject({ ...finding, fix }));
+        for (const { path, after } of fix.files) {
+          // The analysis parses only files that may contain a lock.
+          if (isScript(path)) parse(path, after);
+          files[relative(root, path)] = after;
+        }
+      }
     };
-    const targets = paths.map((path) => ({ path, explicit: false }));
-    for await (const { finding, fix } of project.applyFixes(targets, { choose })) {
-      applied.push(inProject({ ...finding, fix }));
-      for (const { path, after } of fix.files) {
-        // The analysis parses only files that may contain a lock.
-        if (isScript(path)) parse(path, after);
-        files[relative(root, path)] = after;
+    if (!options.singleFile) await apply(paths);
+    for (let run = 0, before = -1; options.singleFile && run < MAX_RUNS && before < applied.length; run++) {
+      before = applied.length;
+      for (const path of paths.toSorted()) {
+        // A file without a finding may get the step that its callers wait for.
+        const isClean = (await project.summarize(path)).findings.length === 0;
+        if (isClean && !TEST_FILE.test(path)) await apply(paths, path);
+        await apply([path]);
       }
     }
     const left: Planned[] = [];
@@ -99,9 +118,14 @@ async function listFindings(project: Project, paths: string[], options: FixOptio
 const isSelected = ({ rule, messageId }: Finding, { only }: FixOptions): boolean =>
   only?.some((id) => id === messageId || rule.endsWith(`/${id}`)) ?? true;
 
-async function planFix(project: Project, finding: Finding, { apply, singleFile }: FixOptions): Promise<Fix> {
-  const alternatives = apply === 'alternative' ? await project.planFixes(finding, { singleFile }) : [];
-  return alternatives.at(-1) ?? project.planFix(finding, { singleFile });
+async function planFix(
+  project: Project,
+  finding: Finding,
+  { apply, singleFile, stepIn }: FixOptions & { readonly stepIn?: string | undefined },
+): Promise<Fix> {
+  const alternatives =
+    apply === 'alternative' ? await project.planFixes(finding, { singleFile, stepIn }) : [];
+  return alternatives.at(-1) ?? project.planFix(finding, { singleFile, stepIn });
 }
 
 const mayApply = (fix: Fix, { apply = 'safe' }: FixOptions): fix is Rewrite =>

@@ -5,7 +5,6 @@ import { findFallbackUser } from '../../project/fallback-users.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
 import { lazy } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
-import type { Change } from '../changes.js';
 import { catchObstacle, mayBreakCallers, Obstacle, type Candidate } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
 import { fixerOf, locateFinding } from './fixers.js';
@@ -25,8 +24,8 @@ interface LockAttempt {
   readonly check: () => Check | null;
   /** A call that passes no token to a helper that takes an optional one. */
   readonly fallbackUser: () => Node | null;
-  /** Set once a fix of the whole lock has met a release outside any request. */
-  hasOtherReleaser: boolean;
+  /** Set once a fix of the whole lock has met a shutdown hook that releases it. Only a move of all requests deals with that. */
+  hasShutdownHook: boolean;
 }
 
 type Strategy = (request: FixRequest, lock: LockAttempt | null) => Iterable<Candidate>;
@@ -75,7 +74,7 @@ function startAttempt(request: LockAttempt['request']): LockAttempt {
       : null;
   });
   const fallbackUser = lazy(() => (finding && !caller ? findFallbackUser(file, finding) : null) ?? null);
-  return { request, check, fallbackUser, hasOtherReleaser: false };
+  return { request, check, fallbackUser, hasShutdownHook: false };
 }
 
 function* listHandleFixes({ request, fallbackUser }: LockAttempt): Generator<Candidate> {
@@ -86,9 +85,6 @@ function* listHandleFixes({ request, fallbackUser }: LockAttempt): Generator<Can
 
 const listChecks = (check: Check | null, isParsed: boolean): Iterable<Candidate> =>
   check && parsesValue(check) === isParsed ? listCheckFixes(check) : [];
-
-/** Code outside any request releases the lock too. Only a move of all requests deals with that. */
-const OTHER_RELEASERS = new Set<Change>(['keepsForcedRelease', 'shutdownKeepsLock']);
 
 function* listWholeRewrites(attempt: LockAttempt): Generator<Candidate> {
   const { file, messageId, node, lock, cause, caller } = attempt.request;
@@ -102,7 +98,7 @@ function* listWholeRewrites(attempt: LockAttempt): Generator<Candidate> {
     const caveats = candidate instanceof Obstacle ? [] : (candidate?.caveats ?? []);
     // Once a helper takes an optional token, nothing is gained by breaking a call that may pass none.
     if (attempt.fallbackUser() && mayBreakCallers({ caveats })) continue;
-    attempt.hasOtherReleaser ||= caveats.some(({ change }) => OTHER_RELEASERS.has(change));
+    attempt.hasShutdownHook ||= caveats.some(({ change }) => change === 'shutdownKeepsLock');
     yield candidate;
   }
 }
@@ -112,9 +108,9 @@ const isHold = ({ request }: LockAttempt): boolean => request.lock.lifetime === 
 const listStoredOwners = ({ request: { file, lock, node, messageId } }: LockAttempt): Iterable<Candidate> =>
   messageId === 'blindDelete' || messageId === 'blindRenew' ? listOwnerComparisons(file, lock, node) : [];
 
-/** Moving the only lock would leave its race with a release outside any request. */
-function listSingleMoves({ request, hasOtherReleaser }: LockAttempt): Iterable<Candidate> {
-  return !hasOtherReleaser || servesSeveralLocks(request)
+/** Moving the only lock would leave its race with a shutdown hook. */
+function listSingleMoves({ request, hasShutdownHook }: LockAttempt): Iterable<Candidate> {
+  return !hasShutdownHook || servesSeveralLocks(request)
     ? listMoves({ ...request, caller: request.caller ?? request.fallbackCaller })
     : [];
 }

@@ -16,6 +16,7 @@ import { applyEdits, normalizeEdits } from './apply.js';
 import { Obstacle, type Caveat, type Draft, type MovedRequest } from './draft.js';
 import { footprintOf } from './footprint.js';
 import { declineIfRefuted, verifyOtherLocks } from './obligations.js';
+import { assertOwnerIsLetIn, findAddedFinding, verifyArrivals } from './outcome.js';
 import { withRepairs } from './repairs.js';
 import { reflow } from '../javascript/text/reflow.js';
 import { TEST_CHANGES } from '../javascript/tests/texts.js';
@@ -30,21 +31,24 @@ const isGeneratorOutput = (text: string): boolean =>
   /@generated\b|\bDO NOT EDIT\b/.test(text.slice(0, MAX_HEADER_CHARS)) ||
   /^\/\/# sourceMappingURL=/m.test(text);
 
+export interface Assessment {
+  readonly fix: Rewrite;
+  /** True if the fix is safe, or would be but for a finding that it uncovers. No other candidate does better then. */
+  readonly isFaithful: boolean;
+}
+
 /** @throws {Obstacle} if the edits conflict, or do not remove the finding */
 export function assessDraft(
   request: FixRequest,
   draft: Draft,
   verify: boolean,
   updatesTests: boolean,
-): Rewrite {
+): Assessment {
   const { file } = request;
   const whole = updatesTests ? withRepairs(draft) : draft;
   // A prediction is never applied, so it needs no layout.
   const files = applyDraft(file, whole).map((change) => (verify ? layOut(file, change) : change));
-  const caveats = [
-    ...(whole.caveats ?? []),
-    ...(verify ? verifyDraft(request, draft, applyDraft(file, draft)) : []),
-  ];
+  const caveats = [...(whole.caveats ?? []), ...(verify ? verifyOutcome(request, draft) : [])];
   for (const { path, before } of files)
     if (isGeneratorOutput(before)) caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
   if (file.settings.fixes === 'suggest-only') caveats.push({ change: 'suggestOnly' });
@@ -55,7 +59,7 @@ export function assessDraft(
   );
   const [only, another] = files;
   const isLocal = only?.path === file.path && !another && !file.language && !draft.signatures?.length;
-  return {
+  const fix: Rewrite = {
     ...(isLocal && { footprint: footprintOf(file.facts().sourceCode, only) }),
     kind: caveats.length > 0 ? 'unsafe' : 'safe',
     id: draft.title,
@@ -65,6 +69,7 @@ export function assessDraft(
     notes: listFurtherTests(caveats).map(({ change, at }) => withLocation(CHANGES[change], file, at)),
     needsRuntime: [...new Set(draft.importsRuntime)].filter((path) => !isRuntimeInProduction(path)),
   };
+  return { fix, isFaithful: caveats.every(({ change }) => change === 'addsFinding') };
 }
 
 /** `changes` has one place for each kind of caveat, but every test file needs its own edit. */
@@ -134,6 +139,17 @@ function verifyCallers(
     if (after > (isStillReported || project.isChecked(path) ? before : 0))
       throw new Obstacle('callersToken', { path, range: [0, 0] });
   }
+}
+
+function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
+  const files = applyDraft(request.file, draft);
+  const caveats = verifyDraft(request, draft, files);
+  if (request.file.language || !(draft.moved ?? request.finding)) return caveats;
+  const verifiers = verifiersFor((draft.moved ?? request).file, draft, files);
+  if (verifiers.changed[0] && !draft.moved) assertOwnerIsLetIn(request, verifiers.changed[0]);
+  caveats.push(...verifyArrivals(draft.moved ?? request, draft, verifiers));
+  const isSafe = caveats.length === 0 && !draft.caveats?.length;
+  return isSafe ? findAddedFinding(draft.moved ?? request, verifiers) : caveats;
 }
 
 function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {

@@ -1,5 +1,5 @@
 /** What emitters hand to the planner: unverified edits, or the reason why there are none. */
-import type { FixVerifier } from 'lockproof-engine';
+import type { FixVerifier, TokenRoute } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
 import type { OpenFile } from '../../project/open-file.js';
 import type { Text } from '../../support/text.js';
@@ -48,6 +48,8 @@ export interface Draft {
   readonly isCorrection?: boolean;
   /** True if the fix only keeps a command from acting where its check no longer holds. Other uses of the key do not concern it. */
   readonly onlyNarrows?: boolean;
+  /** Set if the draft stores a new token: the way to each command that expects it. A route that nothing calls has no acquires. */
+  readonly tokenRoutes?: readonly TokenRoute[];
   /** Functions whose parameters or result change. */
   readonly signatures?: readonly Span[];
   /** The request that gets a token while others may keep the finding. It is verified instead of that. */

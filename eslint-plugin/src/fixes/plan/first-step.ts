@@ -1,7 +1,7 @@
 /** ESLint cannot edit other files. Of a fix that has to, it gets a first step, and the findings that follow have the rest. */
 import type { FixRequest } from '../request.js';
 import type { Rewrite } from '../result.js';
-import { assessDraft } from './assess.js';
+import { assessDraft, type Assessment } from './assess.js';
 import { Obstacle, type Draft } from './draft.js';
 import { createVerifiers } from './verify.js';
 
@@ -12,19 +12,25 @@ const MAX_COMPARED_CALLERS = 2;
  * have yet to move would notice it.
  * @throws {Obstacle} if the whole fix fails
  */
-export function assessFirstStep(request: FixRequest, whole: Draft, verify: boolean): Rewrite | null {
-  const step = whole.firstStep?.(request.file.path);
+export function assessFirstStep(
+  request: FixRequest,
+  whole: Draft,
+  path: string,
+  verify: boolean,
+): Assessment | null {
+  const step = whole.firstStep?.(path);
   if (!step || step instanceof Obstacle) return null;
-  const { kind, changes, notes } = assessDraft(request, whole, verify, false);
+  const end = assessDraft(request, whole, verify, false);
   const own = assessDraft({ ...request, finding: undefined }, step, verify, false);
-  if (verify && changesCallers(request, whole, own)) return null;
-  return kind === 'safe' ? own : { ...own, kind, changes, notes };
+  if (verify && changesCallers(request, whole, own.fix)) return null;
+  const { kind, changes, notes } = end.fix;
+  return kind === 'safe' ? own : { ...end, fix: { ...own.fix, kind, changes, notes } };
 }
 
 function changesCallers({ file }: FixRequest, { edits }: Draft, { files }: Rewrite): boolean {
   const verifiers = createVerifiers(file, files, []);
   return [...new Set(edits.flatMap(({ path }) => path ?? []))]
-    .filter((path) => path !== file.path && !file.project.isTest(path))
+    .filter((path) => files.every((change) => change.path !== path) && !file.project.isTest(path))
     .slice(0, MAX_COMPARED_CALLERS)
     .flatMap((path) => file.open(path) ?? [])
     .some((caller) => verifiers.forCaller(caller).findDifferences().length > 0);

@@ -5,7 +5,7 @@ import { listAlternatives, listCandidates } from '../javascript/index.js';
 import type { FixingLanguage, FixRequest } from '../request.js';
 import type { Declined, Fix, Rewrite } from '../result.js';
 import { REASONS } from '../reasons.js';
-import { assessDraft, declineFix } from './assess.js';
+import { assessDraft, declineFix, type Assessment } from './assess.js';
 import { withPlanBudget } from './budget.js';
 import { catchObstacle, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.js';
 import { fixerOf } from '../javascript/fixers.js';
@@ -19,6 +19,8 @@ export interface PlanOptions {
   readonly verify?: boolean | undefined;
   /** For ESLint, which cannot edit other files. */
   readonly singleFile?: boolean | undefined;
+  /** With `singleFile`: the file of a helper, which may be edited instead of the reported one. */
+  readonly stepIn?: string | undefined;
   /** For a helper's finding: fixes only the lock that makes this call. */
   readonly caller?: Span | undefined;
   /** For a helper's finding: fixes all of its locks if that is possible, and otherwise the one that makes this call. */
@@ -52,7 +54,7 @@ export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[]
   const others = runPlan(request, () =>
     listAlternatives(request).map((candidate) => assess(request, candidate, options)),
   );
-  return [best, ...others.filter((fix): fix is Rewrite => fix !== null && !(fix instanceof Obstacle))];
+  return [best, ...others.flatMap((one) => (one && !(one instanceof Obstacle) ? one.fix : []))];
 }
 
 export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix; draft: Draft | null } {
@@ -63,18 +65,18 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
     if (draft instanceof Obstacle)
       publishStage('match', () => ({ strategy, reason: draft.reason, at: draft.at }));
     else if (draft) publishStage('write', () => ({ strategy, ...draft, moved: undefined }));
-    if (unsafe && !mayImprove(draft, unsafe.draft)) continue;
-    const fix = assess(request, draft, options);
-    if (fix && fix !== draft)
+    if (unsafe && !mayImprove(request, draft, unsafe.draft)) continue;
+    const result = assess(request, draft, options);
+    if (result && result !== draft)
       publishStage('verify', () =>
-        fix instanceof Obstacle ? fix : [fix.kind, ...fix.changes.map(({ en }) => en)],
+        result instanceof Obstacle ? result : [result.fix.kind, ...result.fix.changes.map(({ en }) => en)],
       );
-    if (fix instanceof Obstacle && fix.reason === 'tooManySteps')
-      return unsafe ?? { fix: declineFix(request, fix), draft: null };
-    if (fix instanceof Obstacle) refusal = preferRefusal(refusal, { strategy, obstacle: fix });
-    else if (!fix || !draft || draft instanceof Obstacle) continue;
-    else if (fix.kind === 'safe') return { fix, draft };
-    else if (!unsafe || breaksFewerCallers(draft, unsafe.draft)) unsafe = { fix, draft };
+    if (result instanceof Obstacle && result.reason === 'tooManySteps')
+      return unsafe ?? { fix: declineFix(request, result), draft: null };
+    if (result instanceof Obstacle) refusal = preferRefusal(refusal, { strategy, obstacle: result });
+    else if (!result || !draft || draft instanceof Obstacle) continue;
+    else if (result.isFaithful) return { fix: result.fix, draft };
+    else if (!unsafe || isPreferred(request, draft, unsafe.draft)) unsafe = { fix: result.fix, draft };
   }
   if (unsafe) return unsafe;
   const obstacle = refusal?.obstacle ?? new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
@@ -101,12 +103,23 @@ function preferRefusal(earlier: Refusal | undefined, later: Refusal): Refusal {
   return earlier && rankOf(earlier) <= rankOf(later) ? earlier : later;
 }
 
-const breaksFewerCallers = (draft: Draft, other: Draft): boolean =>
-  mayBreakCallers(other) && !mayBreakCallers(draft);
+const breaksOnlyTests = ({ file }: FixRequest, { caveats = [] }: Draft): boolean =>
+  caveats.length > 0 && caveats.every(({ at }) => at && file.project.isTest(at.path));
+
+/** A test never decides that a new value is stored. So a draft that keeps the value wins if it would be the safe one without tests. */
+const keepsValueBetter = (request: FixRequest, draft: Draft, other: Draft): boolean =>
+  !draft.tokenRoutes && !!other.tokenRoutes && breaksOnlyTests(request, draft);
+
+const isPreferred = (request: FixRequest, draft: Draft, unsafe: Draft): boolean =>
+  (mayBreakCallers(unsafe) && !mayBreakCallers(draft)) ||
+  (keepsValueBetter(request, draft, unsafe) && !breaksOnlyTests(request, unsafe));
 
 /** A draft with a caveat is unsafe whatever its runs show, so it is verified only if it could replace the unsafe fix at hand. */
-const mayImprove = (draft: Candidate, unsafe: Draft): boolean =>
-  !!draft && !(draft instanceof Obstacle) && (!draft.caveats?.length || breaksFewerCallers(draft, unsafe));
+const mayImprove = (request: FixRequest, draft: Candidate, unsafe: Draft): boolean =>
+  !!draft &&
+  !(draft instanceof Obstacle) &&
+  !keepsValueBetter(request, unsafe, draft) &&
+  (!draft.caveats?.length || isPreferred(request, draft, unsafe));
 
 /** Each fix is verified on a new parse of its file, so the cost of all grows with the square of its locks. The reason has the number too. */
 const MAX_LOCKS_PER_FILE = 200;
@@ -125,18 +138,15 @@ function candidatesFor(request: FixRequest): Iterable<[StrategyName | null, Cand
 function assess(
   request: FixRequest,
   candidate: Candidate,
-  { verify = true, singleFile, keepsTests }: PlanOptions,
-): Rewrite | Obstacle | null {
+  { verify = true, singleFile, stepIn = request.file.path, keepsTests }: PlanOptions,
+): Assessment | Obstacle | null {
   if (!candidate || candidate instanceof Obstacle) return candidate;
-  const foreign = singleFile
-    ? candidate.edits.find(({ path }) => path && path !== request.file.path)
-    : undefined;
-  const step = foreign && catchObstacle(() => assessFirstStep(request, candidate, verify));
-  if (step) return step;
-  if (foreign?.path)
-    return new Obstacle(candidate.caveats?.length ? 'callersToken' : 'otherFiles', {
-      path: foreign.path,
-      range: foreign.range,
-    });
-  return catchObstacle(() => assessDraft(request, candidate, verify, !singleFile && !keepsTests));
+  const edited = candidate.edits.map(({ path = request.file.path, range }) => ({ path, range }));
+  const foreign = singleFile && edited.find(({ path }) => path !== stepIn);
+  if (!foreign)
+    return catchObstacle(() => assessDraft(request, candidate, verify, !singleFile && !keepsTests));
+  return (
+    catchObstacle(() => assessFirstStep(request, candidate, stepIn, verify)) ??
+    new Obstacle(candidate.caveats?.length ? 'callersToken' : 'otherFiles', foreign)
+  );
 }

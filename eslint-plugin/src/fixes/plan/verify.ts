@@ -16,6 +16,8 @@ import { withoutOtherLocks } from './other-locks.js';
 export interface Verifiers {
   /** For the reported file, then for each other changed file. */
   readonly changed: readonly FixVerifier[];
+  /** The one of those for a path. */
+  readonly forChanged: (path: string) => FixVerifier | undefined;
   /** For a file that the fix does not edit, but whose imports it does. */
   readonly forCaller: (file: OpenFile) => FixVerifier;
   /** A new verifier for such a file, which adds to `consulted` each path whose edits it may depend on. */
@@ -95,11 +97,15 @@ export function createVerifiers(
       },
     );
   };
-  return {
-    // A test asserts on the very state that the fix corrects.
-    changed: fixed
+  const changed = new Map(
+    fixed
+      // A test asserts on the very state that the fix corrects.
       .filter(({ file, path }) => file === origin || (!moved && !origin.project.isTest(path)))
-      .map(({ file, program }) => verifierOf(file, program)),
+      .map(({ file, path, program }) => [path, verifierOf(file, program)]),
+  );
+  return {
+    changed: [...changed.values()],
+    forChanged: (path) => changed.get(path),
     forCaller: once((file: OpenFile) => verifierOf(file, file.facts().sourceCode.ast)),
     watchCaller: (file, consulted) => verifierOf(file, file.facts().sourceCode.ast, consulted),
   };

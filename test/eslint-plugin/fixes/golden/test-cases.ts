@@ -1,6 +1,6 @@
 /** Runs the cases below `fixtures/fixes`. With `-u`, Vitest rewrites their expected results. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { isInShare } from '../../../support/share.js';
 import { fixProject, isScript, type Fixed } from '../fix-project.js';
@@ -17,6 +17,18 @@ const PARTS = 4;
 const names = readdirSync(FOLDER, { recursive: true, encoding: 'utf8' }).filter((name) =>
   name.endsWith('.txtar'),
 );
+
+/** The cases that `eslint --fix` leaves with more findings or temporary comments than `check --fix`. */
+const WORSE_LIST = 'worse-under-eslint.txt';
+const worseUnderEslint = readFileSync(join(FOLDER, WORSE_LIST), 'utf8').split(/\r?\n/);
+
+const spansFiles = ({ applied }: Fixed): boolean =>
+  applied.some(
+    ({ path, fix }) => isScript(path) && fix.files.some((file) => !file.path.endsWith(sep + path)),
+  );
+
+const countOpenEnds = ({ left, files }: Fixed): number =>
+  left.length + Object.values(files).filter((text) => text.includes('lockproof: optional')).length;
 
 function outcomeOf({ applied, left }: Fixed): Outcome {
   if (applied.length > 0) return left.length > 0 ? 'partly fixed' : 'fixed';
@@ -58,9 +70,14 @@ async function testCase(name: string, changed: Map<string, Versions>): Promise<v
   if (outcome === 'fixed' && fixed.applied.every(({ fix }) => fix.kind === 'safe'))
     expect(listOpenGaps(fixed), 'A safe fix leaves no lock undecided').toEqual([]);
   await expect(input + result).toMatchFileSnapshot(path);
-  if (isSameInSteps) {
+  if (isSameInSteps || spansFiles(fixed)) {
     const inSteps = await fixProject(files, { ...options, singleFile: true });
-    expect(inSteps.files, 'One file at a time ends with the same fix').toEqual(fixed.files);
+    if (isSameInSteps)
+      expect(inSteps.files, 'One file at a time ends with the same fix').toEqual(fixed.files);
+    const isWorse = countOpenEnds(inSteps) > countOpenEnds(fixed);
+    const context = `Is it listed in ${WORSE_LIST}? One file at a time gives:\n${printResult(files, inSteps)}`;
+    expect(worseUnderEslint.includes(name.replaceAll(sep, '/')), context).toBe(isWorse);
+    changed.set(`${name} in steps`, { before: files, after: inSteps.files });
     // Users may commit after any step, so the first has to compile too.
     const first = inSteps.applied[0]?.fix.files[0];
     const edited = Object.keys(files).find((file) => files[file] === first?.before);

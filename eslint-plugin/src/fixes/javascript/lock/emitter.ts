@@ -1,4 +1,5 @@
 /** The JavaScript and TypeScript side of the lock planner. */
+import type { TokenRoute } from 'lockproof-engine';
 import { perAcquisitionClass } from '../../../project/description/sites/own-object.js';
 import type { LockUse } from '../../../project/records.js';
 import { findOptionalToken, findTokenBranch } from '../../../semantic/optional-token.js';
@@ -50,6 +51,7 @@ import {
   hasPairedCaller,
   isAcquire,
   isPaired,
+  listRoutes,
   needsToken,
   withCallers,
   type Site,
@@ -311,6 +313,7 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
             : 'releaseByToken',
       edits: [...edits, ...adapters],
       ...(isKept && { equivalentEdits: restoreOldValues(plan, edits) }),
+      ...(plan.changesValue && { tokenRoutes: this.leader ? [] : this.listNewRoutes(plan) }),
       caveats: listCaveats(plan, this.sites),
       importsRuntime,
       signatures: plan.signatures,
@@ -319,13 +322,19 @@ export class JavaScriptEmitter implements LockEmitter<LockUse | JavaScriptUse, T
     return releaseOnce(draft, this.sites, plan.names);
   }
 
+  /** Without a move, a command outside any request gets its token the way it got the old value. */
+  private listNewRoutes(plan: TokenPlan): TokenRoute[] {
+    return listRoutes(this.sites).filter(({ acquires }) => acquires.length > 0 || this.moves.has(plan));
+  }
+
   private draftFirstStep(whole: TokenPlan, path: string): Draft | null {
     const move = this.moves.get(whole);
     const plan = move && writeFirstStep(move, path);
     if (!move || !plan) return null;
     plan.signatures.push(...whole.signatures);
-    const rewritten = [...plan.refs.keys()].flatMap((use) => this.rewrite(use, plan));
-    if (!worksInOneFile(rewritten, move, path)) return null;
+    const commands = Array.from(plan.refs.keys(), (use) => ({ use, edits: this.rewrite(use, plan) }));
+    if (!commands.every(({ use, edits }) => worksInOneFile(use, edits, move))) return null;
+    const rewritten = commands.flatMap(({ edits }) => edits);
     const { edits: imports, importsRuntime } = plan.names.finish();
     const edits = [...imports, ...plan.edits, ...rewritten];
     const step: Draft = { title: 'acceptToken', edits, signatures: plan.signatures, importsRuntime };

@@ -131,7 +131,7 @@ function handlesRejection(call: Node | null | undefined): boolean {
 const rethrows = (handler: Node): boolean => nodesIn(handler).some(({ type }) => type === 'ThrowStatement');
 
 /** True if nothing awaits or returns the promise. A `try` around it does not see its rejection. */
-function isFloating(promise: Node): boolean {
+export function isFloating(promise: Node): boolean {
   const parent = parentOf(wrapped(promise));
   switch (parent?.type) {
     case 'ExpressionStatement':

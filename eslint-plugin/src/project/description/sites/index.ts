@@ -1,4 +1,5 @@
 /** The call paths that lead to a lock's commands. Each path is a chain of sites, from a caller down to the command. */
+import type { TokenRoute } from 'lockproof-engine';
 import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
 import { asParameter } from '../../../semantic/functions.js';
 import { evaluateString, type CallStack, type Part } from '../../../semantic/strings.js';
@@ -38,6 +39,13 @@ export const pairedSitesOf = (site: Site): Site[] => [
     : (site.helper?.callers.flatMap(pairedSitesOf) ?? [])),
 ];
 
+/** For each request that reaches one of these releases or renewals, its calls. A command that none reaches has a route without acquires. */
+export const listRoutes = (sites: readonly Site[]): TokenRoute[] =>
+  sites
+    .filter((site) => site.use.role === 'release' || site.use.role === 'renew')
+    .flatMap((site) => (isPaired(site) ? pairedSitesOf(site) : site))
+    .map(({ call, partners }) => ({ call, acquires: partners.map((acquire) => acquire.call) }));
+
 export const hasPairedCaller = ({ helper }: Site): boolean => !!helper?.callers.some(isPaired);
 
 export const isPaired = (site: Site): boolean => pairedSitesOf(site).length > 0;
@@ -51,6 +59,15 @@ export function connect(starts: readonly Site[], neighboursOf: (site: Site) => r
 
 /** The site and every site that it is reached from. */
 export const withCallers = (site: Site): Site[] => connect([site], ({ helper }) => helper?.callers ?? []);
+
+/**
+ * True if each call path that leads to a site passes a test. A path that ends without an answer fails.
+ * @param decide returns null to leave the answer to the callers of the function around a site
+ */
+export function holdsOnEveryPath(site: Site, decide: (site: Site) => boolean | null): boolean {
+  const callers = site.helper?.callers ?? [];
+  return decide(site) ?? (callers.length > 0 && callers.every((caller) => holdsOnEveryPath(caller, decide)));
+}
 
 /** An operand of the use, as this site's arguments make it. */
 export const evaluateAt = (site: Site, operand: Node, wrappers: CallStack = []): Part[] =>

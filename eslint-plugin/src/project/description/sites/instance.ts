@@ -6,13 +6,14 @@ import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engin
 import { calleeName, classOf, functionOf, functionsAround, isClass } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { targetOf } from '../../../semantic/definitions.js';
-import { conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
+import { conditionsOf } from '../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
 import { evaluateString, type Part } from '../../../semantic/strings.js';
 import { bindingOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { expectsStoredValue } from './same-key.js';
+import { isUnderFlag, listFlagsSetBy, listLeaderFlags } from './leader.js';
 import { isSharedState } from './shared-state.js';
 import { isShutdownHook } from './shutdown.js';
 import { isAcquire, isPaired, withCallers, type Site } from './index.js';
@@ -49,30 +50,16 @@ export function findHoldingInstance(sites: readonly Site[]): Node | null {
   );
   if (!owner || (!isClass(owner) && sites.some(({ call }) => classOf(call) !== classOf(owner)))) return null;
   const hasOneKey = sites.every(({ use }) => isFixedWithin(evaluateString(use.key), owner));
-  if (!hasOneKey && !others.every((site) => site.use.value ?? isUnderFlag(site, acquires))) return null;
-  if (!hasOneKey && !acquires.every((site) => listFlagsSetBy(site).length > 0)) return null;
+  // An instance with a flag for its acquire holds one lock at a time.
+  const flags = acquires.map(({ call }) => listFlagsSetBy(call));
+  const holdsOneLock = (): boolean =>
+    flags.every(({ length }) => length > 0) &&
+    others.every((site) => site.use.value ?? flags.flat().some((flag) => isUnderFlag(site, flag)));
+  if (!hasOneKey && !holdsOneLock()) return null;
   // A lease that is neither renewed nor held until shutdown covers one piece of work, and two pieces may overlap.
   const isLongLived = others.some(({ use }) => use.role === 'renew') || releases.some(isShutdownHook);
   return isLongLived && others.every((site) => isSentByHolder(site, acquires)) ? owner : null;
 }
-
-/** The fields or outer variables that record the success of an acquire. An instance with one such flag holds one lock at a time. */
-const listFlagsSetBy = ({ call }: Site): string[] =>
-  nodesIn(functionOf(call) ?? call).flatMap((node) =>
-    node.type === 'AssignmentExpression' &&
-    node.right.type === 'Literal' &&
-    node.right.value === true &&
-    outcomeAt(node, call) === true
-      ? (stateNamedBy(node.left) ?? [])
-      : [],
-  );
-
-const isUnderFlag = ({ call }: Site, acquires: readonly Site[]): boolean =>
-  [call, ...ancestorsOf(call)]
-    .flatMap(conditionsOf)
-    .some(([condition]) =>
-      nodesIn(condition).some((node) => acquires.flatMap(listFlagsSetBy).includes(stateNamedBy(node) ?? '')),
-    );
 
 /** True if the string is the same in every call of the owner's functions. */
 export const isFixedWithin = (parts: readonly Part[], owner: Node): boolean =>
@@ -111,7 +98,9 @@ function isSentByHolder(site: Site, acquires: readonly Site[]): boolean {
       .flatMap(withCallers)
       .flatMap(({ call }) => functionsAround(call).slice(0, 1))
       .flatMap(nodesIn)
-      .flatMap((node) => (node.type === 'AssignmentExpression' ? (stateNamedBy(node.left) ?? []) : [])),
+      .flatMap((node): Node | [] => (node.type === 'AssignmentExpression' ? node.left : []))
+      .concat(listLeaderFlags(acquires))
+      .flatMap((target) => stateNamedBy(target) ?? []),
   );
   const readsState = (node: Node): boolean =>
     nodesIn(node).some((one) => written.has(stateNamedBy(one) ?? ''));

@@ -6,6 +6,7 @@
 import { ancestorsOf, contains, isFunction, isLoop, propertyName } from 'lockproof-engine/syntax';
 import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
+import { mayFollow } from '../../../semantic/flow.js';
 import { activationOf, chainedCall, isInCleanup, isInvocation } from '../../../semantic/functions.js';
 import { conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
@@ -180,6 +181,8 @@ function isInSameRequest(acquire: Site, other: Site, { record }: Search): boolea
 
 /** False if the other call runs before the acquire, or instead of it. */
 function mayReach(acquire: Node, other: Node): boolean {
+  const fn = functionOf(acquire);
+  if (fn && fn === functionOf(other) && !mayFollow(fn.body, acquire, other)) return false;
   const branches = [other, ...ancestorsOf(other)].flatMap(conditionsOf);
   const isAlternative = [acquire, ...ancestorsOf(acquire)]
     .flatMap(conditionsOf)

@@ -35,6 +35,8 @@ export interface Guard {
   readonly removable: readonly Node[] | null;
   /** Set if the command has a `.catch` that only logs. The GET and its test can then be removed. */
   readonly beforeCatch: { readonly removable: readonly Node[]; readonly caught: CallExpression } | null;
+  /** True if callers that never held the lock get here too, as a follower does. The check then stays, and its failure is no loss. */
+  readonly expectsMismatch?: boolean;
 }
 
 /** How a GET or EXISTS is tested. */
@@ -75,7 +77,11 @@ export function findComparison(read: JavaScriptUse): Comparison | null {
   };
 }
 
-export function findGuard(read: JavaScriptUse, command: CallExpression): Guard | null {
+export function findGuard(
+  read: JavaScriptUse,
+  command: CallExpression,
+  expectsMismatch = false,
+): Guard | null {
   if (functionOf(read.call) !== functionOf(command) || read.range[0] > command.range[0]) return null;
   const comparison = findComparison(read);
   if (!comparison) return null;
@@ -87,6 +93,7 @@ export function findGuard(read: JavaScriptUse, command: CallExpression): Guard |
   // Only the command itself does not notice that a missing key has passed.
   if (!branch || (comparison.isLenient && !findPlainCheck(branch, replyNode(command)))) return null;
   const isRemovable =
+    !expectsMismatch &&
     condition === conditions[0]?.[0] &&
     comparison.isReplaceable &&
     isLastTerm(test.node, condition) &&
@@ -97,6 +104,7 @@ export function findGuard(read: JavaScriptUse, command: CallExpression): Guard |
     owner,
     test,
     branch,
+    expectsMismatch,
     removable: isRemovable && !swallowsErrors && followsDirectly(command, branch) ? declarations : null,
     beforeCatch: isRemovable && caught && onlyLogsError(caught) ? { removable: declarations, caught } : null,
   };

@@ -40,6 +40,8 @@ export interface JavaScriptUse extends LockUse {
   readonly isHeldKey: boolean;
   /** The client-side check in front of a release or renewal. */
   readonly guard: Guard | null;
+  /** True for a release or renewal of a leadership. */
+  readonly isOfLeader?: boolean;
   /** The test by which a release helper chooses between a comparison and a blind DEL. */
   readonly tokenCheck?: TokenCheck;
   /** The client-side check that a release helper makes only if it is given a token. */
@@ -75,7 +77,10 @@ export function findOwnUses(lock: FileLock): JavaScriptUse[] {
     .map((node) => readSink({ node, stack: [], isDistinctive: false }, lock, listActs(lock)))
     .filter(isUse)
     .sort(byPlace);
-  return attachGuards(uses.map((use) => refineRole(use, uses)));
+  return attachGuards(
+    uses.map((use) => refineRole(use, uses)),
+    lock,
+  );
 }
 
 const listActs = ({ acquire, releases, renewals }: FileLock): LockCall[] => [
@@ -128,7 +133,10 @@ export function findTracedUses(
   const uses = listDistinctUses(found).map((use): JavaScriptUse =>
     writesSameValue(use) ? { ...use, role: 'renew' } : use,
   );
-  return attachGuards(uses.map((use) => refineRole(use, uses)));
+  return attachGuards(
+    uses.map((use) => refineRole(use, uses)),
+    lock,
+  );
 }
 
 /**
@@ -187,7 +195,12 @@ export function describeFlow(
     }
   });
   return {
-    uses: attachTokenChecks(attachGuards(uses.map((use) => refineRole(use, uses)))),
+    uses: attachTokenChecks(
+      attachGuards(
+        uses.map((use) => refineRole(use, uses)),
+        lock,
+      ),
+    ),
     findReaders,
     gaps: [
       ...gaps.map((gap) => asUse('notFollowed', gap)),
@@ -259,12 +272,15 @@ function findValueUsersAmong(flows: readonly Flow[], lock: FileLock): LockUse[] 
 }
 
 /** Merges each client-side check into the release or renewal that it guards. */
-function attachGuards(uses: readonly JavaScriptUse[]): JavaScriptUse[] {
+function attachGuards(uses: readonly JavaScriptUse[], { lifetime }: FileLock): JavaScriptUse[] {
   const reads = uses.filter(({ command }) => command.op === 'get' || command.op === 'exists');
-  const guarded = uses.map((use): JavaScriptUse => {
-    if ((use.role !== 'release' && use.role !== 'renew') || use.isAtomic) return use;
+  const guarded = uses.map((given): JavaScriptUse => {
+    if (given.role !== 'release' && given.role !== 'renew') return given;
+    const use = lifetime === 'leadership' ? { ...given, isOfLeader: true } : given;
+    if (use.isAtomic) return use;
     const sameKey = reads.filter((read) => namesSameKey(read, use));
-    const guard = sameKey.map((read) => findGuard(read, use.call)).findLast(Boolean) ?? null;
+    const guard =
+      sameKey.map((read) => findGuard(read, use.call, lifetime !== 'section')).findLast(Boolean) ?? null;
     return guard
       ? { ...use, guard, value: guard.owner ?? use.value }
       : attachOptionalCheck({ ...use, guard }, sameKey);

@@ -12,16 +12,20 @@ import { matchClaims, type Claims, type Denial } from './claims.js';
 import { matchKeptCheck, type JoinedCheck, type Refusal } from './kept-check.js';
 import { matchRenewalLoss, type RenewalLoss } from './renewal-loss.js';
 import { matchReply, type ReplyUse } from './reply.js';
+import type { StepDown } from './step-down.js';
 
 export interface Placement {
   readonly place: Claims | JoinedCheck | MergedCheck | ReplyUse;
   /** Null if a lost lease is only logged. */
-  readonly loss: Denial | Refusal | RenewalLoss | null;
+  readonly loss: Denial | Refusal | RenewalLoss | StepDown | { readonly kind: 'expected' } | null;
   readonly doubts: readonly Caveat[];
 }
 
 export interface CallFacts {
   readonly site: Site | undefined;
+  readonly stepDown: StepDown | null;
+  /** True if a process that has never led may send the command. Its failure is then no loss. */
+  readonly servesFollowers: boolean;
   /** The GET of the check in front of the command. */
   readonly read: CallExpression | undefined;
   /** True if the reply is returned, and no caller reads it. */
@@ -37,7 +41,7 @@ export function matchPlacement(use: JavaScriptUse, facts: CallFacts): Placement 
   const { site, read, isConditional, reply } = facts;
   const showsOutcome = reply !== 'opaque';
   const mayFailWork = site && role !== 'release' && onlyGuardsCommand(use) && showsOutcome;
-  const failure = mayFailWork ? matchRenewalLoss(site, isConditional) : null;
+  const failure = mayFailWork ? (facts.stepDown ?? matchRenewalLoss(site, isConditional)) : null;
   if (failure?.kind === 'inCaller' && failure.needsResult)
     return { place: { kind: 'returned' }, loss: failure, doubts: [] };
   const merged = guard && (showsOutcome || onlyGuardsCommand(use)) && matchMergedCheck(guard, call);
@@ -47,7 +51,7 @@ export function matchPlacement(use: JavaScriptUse, facts: CallFacts): Placement 
   switch (reaction?.kind) {
     case 'claimed':
     case 'joinsCheck':
-      return { place: reaction, loss: null, doubts: [] };
+      return { place: reaction, loss: facts.servesFollowers ? { kind: 'expected' } : null, doubts: [] };
     case 'kept':
       return {
         place: matchOwnPlace(use, facts, false),
@@ -57,7 +61,7 @@ export function matchPlacement(use: JavaScriptUse, facts: CallFacts): Placement 
     default:
       return {
         place: matchOwnPlace(use, facts, !!reaction && reaction.kind !== 'inCaller'),
-        loss: reaction,
+        loss: reaction ?? (facts.servesFollowers ? { kind: 'expected' } : null),
         doubts: [],
       };
   }
@@ -65,7 +69,7 @@ export function matchPlacement(use: JavaScriptUse, facts: CallFacts): Placement 
 
 function matchOwnPlace(
   { call, command, role }: JavaScriptUse,
-  { reply, isUnread, isConditional }: CallFacts,
+  { reply, isUnread, isConditional, servesFollowers }: CallFacts,
   reacts: boolean,
 ): ReplyUse {
   if ((reply === 'opaque' || reply === 'count') && !isDropped(call))
@@ -75,7 +79,7 @@ function matchOwnPlace(
     isUnread,
     isConditional,
     isCompared,
-    handlesLoss: reacts || reply === 'unlogged',
+    handlesLoss: reacts || (reply === 'unlogged' && !servesFollowers),
   });
   return place.kind === 'promise' && reply === 'runtime' && role === 'release'
     ? { ...place, emptyCatch: findEmptyCatch(call) }

@@ -34,6 +34,8 @@ import { isResultUnread } from './reply.js';
 import { matchSender, type DirectSender } from './sender.js';
 import { matchWrapperFamily, type WrapperFamily } from './wrapper-family.js';
 import { gainsResult, type WrapperCopy } from './wrapper.js';
+import { matchStepDown } from './step-down.js';
+import { isSentOnlyByLeader } from '../../../../project/description/sites/leader.js';
 
 export interface LockContext {
   /** Every acquire, release and renewal of the key. */
@@ -90,13 +92,18 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     !(isDropped(call) || (isOnRoute(context, call) && isUnread));
   // Elsewhere, a release can leave a lost lease to the copy of a wrapper, which logs it.
   const needsOutcome = role === 'renew' || (!guard && !!context.read);
+  const leader = use.isOfLeader && !guard ? site : undefined;
+  const servesFollowers = !!leader && !isSentOnlyByLeader(leader, context.all);
   const sender =
-    matchWrapperSender(use, site, token, needsOutcome) ?? matchClientSender(use, token, context, throws);
+    matchWrapperSender(use, site, token, needsOutcome) ??
+    matchClientSender(use, token, context, { throws, servesFollowers });
   const held = site ? matchHeldFlagAt(site) : null;
   const skipped = site && (!!held || sender.requires.includes('token')) && findArgumentEffect(site);
   if (skipped) decline('sideEffect', skipped);
   const placement = matchPlacement(use, {
     site,
+    stepDown: leader && role === 'renew' ? matchStepDown(leader, context.all) : null,
+    servesFollowers,
     read: guard?.read.call ?? context.read,
     isUnread,
     isConditional: !!held || sender.requires.length > 0,
@@ -174,17 +181,21 @@ function matchClientSender(
   use: JavaScriptUse,
   token: TokenRef,
   { all, within, needsScript }: LockContext,
-  throws: boolean,
+  { throws, servesFollowers }: { readonly throws: boolean; readonly servesFollowers: boolean },
 ): PlainCommand['sender'] {
   const sender = matchSender(use, token, {
     throws: throws && !findEmptyCatch(use.call),
     keepsTtl: hasOneTtl(all),
     isPerKey: !!within?.oneKey,
     needsScript,
+    isSilent: servesFollowers,
   });
   const { requires, doubts } = sender;
   const mayShare =
-    !within && token.isString && (isDropped(use.call) || (!use.guard && requires.length === 0));
+    !within &&
+    !servesFollowers &&
+    token.isString &&
+    (isDropped(use.call) || (!use.guard && requires.length === 0));
   const helper = sender.kind === 'script' && mayShare && matchLocalHelper(use, sender.script, all);
   return helper ? { kind: 'local', helper, requires, doubts } : sender;
 }

@@ -15,7 +15,7 @@ import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
 import { clientText } from '../client.js';
 import { mayBeList, suitsRuntime, ttlOf, type Ttl } from '../command-operands.js';
 import type { TokenRef } from '../token.js';
-import { mayRejectUnhandled } from '../unhandled.js';
+import { isFloating, mayRejectUnhandled } from '../unhandled.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 export interface Script {
@@ -51,12 +51,14 @@ interface Needs {
   /** True if the command names a list of keys, and the new one gets them one by one. */
   readonly isPerKey?: boolean | undefined;
   readonly needsScript?: boolean | undefined;
+  /** True if a failure is no loss. The runtime would publish one. */
+  readonly isSilent?: boolean;
 }
 
 export function matchSender(
   use: JavaScriptUse,
   token: TokenRef,
-  { throws, keepsTtl, isPerKey = false, needsScript }: Needs,
+  { throws, keepsTtl, isPerKey = false, needsScript, isSilent }: Needs,
 ): DirectSender {
   const { call, command, key, role } = use;
   const channel = channelOf(command, use.wrappers.length > 0 || isPerKey);
@@ -73,6 +75,7 @@ export function matchSender(
   const mayBeStub = doubts.some(({ change }) => change === 'stubClient');
   const prefersRuntime =
     !mayBeStub &&
+    !isSilent &&
     mayImportRuntime(fileOf(call)) &&
     (isPerKey || suitsRuntime(key)) &&
     !mayCrash() &&
@@ -88,6 +91,8 @@ export function matchSender(
       doubts,
     };
   }
+  // The old command may have answered without a promise, and nothing would handle that of the runtime.
+  if (mayCrash() && isFloating(call)) decline('otherClient', call);
   if (mayCrash()) doubts.push({ change: 'runtimeErrors', at: use });
   if (narrowsToken(use, token) || (token.isNullable && token.parsed)) requires.push('token');
   const needsOption = ttl ? !keepsTtl || !ttl.suitsLease : throws;

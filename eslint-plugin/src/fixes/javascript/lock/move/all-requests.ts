@@ -233,7 +233,6 @@ export function writeAllRequests(move: WholeMove): TokenPlan {
   ];
   plan.signatures.push(...changes.map(({ fn }) => spanOf(fn)));
   plan.caveats.push(
-    ...forced.flatMap(({ doubts }) => doubts),
     ...lock.roots
       .filter((root) => isAcquire(root) && root.partners.length === 0)
       .flatMap(({ use }) =>

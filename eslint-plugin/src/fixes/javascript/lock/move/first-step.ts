@@ -3,11 +3,11 @@
  * fallback for the callers that pass no token yet. Then each caller moves, and last the fallback goes. What is left is the whole fix.
  */
 import { familyOf } from '../../../../project/description/sites/callers.js';
-import { isAcquire } from '../../../../project/description/sites/index.js';
+import { chainOf, isAcquire } from '../../../../project/description/sites/index.js';
 import { functionsAround } from '../../../../semantic/ast.js';
 import { parametersOf } from '../../../../semantic/functions.js';
 import { fileOf, spanOf } from '../../../../semantic/sources.js';
-import type { Node } from '../../../../support/types.js';
+import type { Node, Span } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { addMarker } from '../tighten/marker.js';
 import { TokenPlan } from '../token.js';
@@ -30,9 +30,16 @@ export function mayGoInSteps(move: WholeMove): boolean {
   );
   return (
     !results ||
-    (results.suitsOldCallers && !comparesValue && !steps.some(({ from }) => isNullable(from, move)))
+    (results.suitsOldCallers &&
+      // A caller's move recognises the token only in the result of the helper that has stored it.
+      results.functions.length <= 1 &&
+      !comparesValue &&
+      !steps.some(({ from }) => isNullable(from, move)))
   );
 }
+
+/** Each file on the way from a request to its command takes one run of ESLint. */
+const MAX_FILES = 3;
 
 /**
  * True if a file has helpers that can change before the rest: each helper is declared in one file only, and this file calls none that
@@ -51,7 +58,10 @@ export function mayWidenAlone(
     ({ site: { call, inner } }) =>
       isOwn(call) && changed.some(({ fn }) => fn === inner?.helper?.fn && !isOwn(fn)),
   );
-  return isWhole && changed.some(({ fn }) => isOwn(fn)) && !waits;
+  const isShort = steps.every(
+    ({ site }) => new Set(chainOf(site).map(({ call }) => fileOf(call).path)).size <= MAX_FILES,
+  );
+  return isWhole && isShort && changed.some(({ fn }) => isOwn(fn)) && !waits;
 }
 
 /** The same move with optional tokens. Null unless the edits in this file work without the others. */
@@ -77,16 +87,16 @@ export function writeFirstStep(move: WholeMove, path: string): TokenPlan | null 
 }
 
 /**
- * False if the commands need new code in another file, such as the copy of a wrapper's method. An edit within a request does not count,
+ * False if a command needs new code outside its own file, such as the copy of a wrapper's method. An edit within a request does not count,
  * because that request makes it when it moves.
  */
-export function worksInOneFile(commands: readonly DraftEdit[], { steps }: Move, path: string): boolean {
+export function worksInOneFile({ path }: Span, edits: readonly DraftEdit[], { steps }: Move): boolean {
   const requests = steps.flatMap(({ site, from }) =>
     from.kind === 'widening' || from.kind === 'existing'
       ? []
       : spanOf(functionsAround(site.call).at(-1) ?? site.call),
   );
-  return commands.every(
+  return edits.every(
     (edit) =>
       edit.path === path ||
       requests.some(

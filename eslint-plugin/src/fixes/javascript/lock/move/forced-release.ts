@@ -1,26 +1,27 @@
 /**
  * A release helper may also serve code that never holds the lock, such as an admin route. That code has no token, and means to clear
- * the key regardless of its holder, so it gets a copy of the helper as it was: `unlock` and `forceUnlock`.
+ * the key regardless of its holder, so it gets a copy of the helper as it was: `unlock` and `forceUnlock`. The analysis trusts that
+ * name, so only a caller gets the copy that it would take for a forced release anyway. For any other, the race and its finding stay.
  */
 import { ancestorsOf, contains, functionName, isFinallyBlock, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, functionOf, unwrap } from '../../../../semantic/ast.js';
-import { libraryOf } from '../../../../semantic/clients.js';
-import { targetOf } from '../../../../semantic/definitions.js';
-import { PROJECT } from '../../../../semantic/reach.js';
-import { isInCleanup, resultsOf } from '../../../../semantic/functions.js';
+import { calleeName, unwrap } from '../../../../semantic/ast.js';
 import { conditionsOf, testsOf } from '../../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, projectOf, sourceOf, spanOf, textOf } from '../../../../semantic/sources.js';
-import { statementsIn } from '../../../../semantic/statements.js';
+import { fileOf, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { bindingOf, readsOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { decline, type Caveat, type DraftEdit } from '../../../plan/draft.js';
+import { decline, type DraftEdit } from '../../../plan/draft.js';
 import { append, insertAfter, lines, replace, insertIntoList } from '../../text/edits.js';
 import { declarationOf } from '../../text/comments.js';
 import { familyOf } from '../../../../project/description/sites/callers.js';
+import { isMeantToForce } from '../../../../project/fallback-users.js';
 import { leadsBack } from '../../../../project/description/sites/requests.js';
 import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
-import { isAcquire, isPaired, withCallers, type Site } from '../../../../project/description/sites/index.js';
-import { holdsOnEveryPath } from './callers.js';
+import {
+  holdsOnEveryPath,
+  isAcquire,
+  isPaired,
+  type Site,
+} from '../../../../project/description/sites/index.js';
 
 export interface ForcedRelease {
   readonly fn: FunctionNode;
@@ -31,7 +32,6 @@ export interface ForcedRelease {
   readonly callers: readonly Site[];
   /** The items of `export { unlock }` and `module.exports = { unlock }`, if a caller reaches the helper through one. */
   readonly listings: readonly Node[];
-  readonly doubts: readonly Caveat[];
 }
 
 /** Null if no caller can be given the copy. */
@@ -39,7 +39,10 @@ export function matchForcedRelease(site: Site, roots: readonly Site[]): ForcedRe
   const { helper, use, inner } = site;
   if (!helper || inner || use.role !== 'release' || use.value || !isPaired(site)) return null;
   const { fn, callers } = helper;
-  const forcing = callers.filter((one) => !isPaired(one) && !mayBeShutdownHook(one) && !leadsBack(one));
+  const forcing = callers.filter(
+    (one) =>
+      !isPaired(one) && !mayBeShutdownHook(one) && !leadsBack(one) && holdsOnEveryPath(one, meansToForce),
+  );
   const declared = findNameToCopy(fn);
   if (forcing.length === 0 || !declared || !roots.filter(isAcquire).every(isAlwaysReleased)) return null;
   // The copy would go on to call the original, whose parameters change.
@@ -53,10 +56,10 @@ export function matchForcedRelease(site: Site, roots: readonly Site[]): ForcedRe
   const blocked =
     calls.find((call) => !mayRedirect(call, fn)) ?? listings.find((item) => textOf(item) !== declared.name);
   if (blocked) decline('otherReleaser', blocked);
-  const doubtful = forcing.flatMap(withCallers).find(({ call }) => mayFollowWork(call));
-  const doubts: Caveat[] = doubtful ? [{ change: 'keepsForcedRelease', at: spanOf(doubtful.call) }] : [];
-  return { fn, declared, name, callers: forcing, listings, doubts };
+  return { fn, declared, name, callers: forcing, listings };
 }
+
+const meansToForce = ({ call }: Site): true | null => isMeantToForce(call) || null;
 
 /** True if no request hands the lock on. Otherwise, a release without an acquire may be that of the holder. */
 const isAlwaysReleased = (acquire: Site): boolean =>
@@ -82,32 +85,6 @@ const findFinally = (call: Node): Node | undefined =>
       (parent?.type === 'CallExpression' && calleeName(parent) === 'finally' && parent.callee !== node)
     );
   });
-
-/** A release after awaited work, or in a clean-up, looks like that of a holder. */
-function mayFollowWork(call: Node): boolean {
-  const fn = functionOf(call);
-  return (
-    isInCleanup(call) ||
-    !!findFinally(call) ||
-    (!!fn &&
-      nodesIn(fn).some(
-        (node) =>
-          node.type === 'AwaitExpression' &&
-          node.range[1] < call.range[0] &&
-          !onlySendsCommand(node.argument),
-      ))
-  );
-}
-
-/** True for `redis.ttl(key)`, and for a function that only returns such a reply. */
-function onlySendsCommand(expression: Node, isInner = false): boolean {
-  const call = unwrap(expression);
-  if (call.type !== 'CallExpression') return false;
-  const [receiver, fn] = [calledOn(call), isInner ? null : targetOf(call.callee)];
-  if (!fn) return !!receiver && !!libraryOf(receiver, PROJECT);
-  const [result, another] = resultsOf(fn);
-  return !!result && !another && (statementsIn(fn.body)?.length ?? 1) === 1 && onlySendsCommand(result, true);
-}
 
 type Name = Extract<Node, { type: 'Identifier' }>;
 

@@ -21,11 +21,12 @@ import { publishStage } from '../../../plan/stages.js';
 import type { FixRequest } from '../../../request.js';
 import { findTestDoubts } from '../../tests/index.js';
 import { doubtsOf } from '../match/command.js';
-import { chainOf, outlineSites } from '../../../../project/description/sites/index.js';
+import { chainOf, listRoutes, outlineSites } from '../../../../project/description/sites/index.js';
 import { leavesLockHeld } from '../../../../project/description/sites/requests.js';
 import { releaseOnce } from '../release-once.js';
 import { stringRef, TokenPlan } from '../token.js';
 import { matchHandle, writeHandle, type HandleRoute } from './handle.js';
+import type { Step } from './match.js';
 import { matchOneRequest, type RequestMove } from './one-request.js';
 import { writeCommand } from '../write/command.js';
 import { addTokenBranch } from './token-branch.js';
@@ -120,8 +121,8 @@ function draftMove(move: RequestMove): Draft {
   publishStage('match', () => ({ ...move, request: undefined }));
   const plan = new TokenPlan();
   writeMove(plan, move, { leavesOldValue: true });
-  const commands = writeCommands(plan, move);
-  const edits = [...skipRefusedCallers(move.refused, plan.names), ...commands];
+  const commands = steps.map((step) => ({ use: step.site.use, edits: writeStep(plan, step, move) }));
+  const edits = [...skipRefusedCallers(move.refused, plan.names), ...commands.flatMap((one) => one.edits)];
   const others = listOtherUses(request, { ...move, acquire: request.acquire });
   const moved = steps.flatMap((step) =>
     step.site.inner && step.from.kind !== 'widening'
@@ -142,27 +143,27 @@ function draftMove(move: RequestMove): Draft {
       }),
     ]),
     title: 'passToken',
+    ...(plan.changesValue && { tokenRoutes: listRoutes(request.sites) }),
     signatures: widenings.map(({ fn }) => spanOf(fn)),
     moved: asMoved(request),
   };
   const draft = releaseOnce(written, request.sites, plan.names);
   const firstStep = (path: string): Draft | null =>
-    mayWidenAlone(steps, widenings, path) && worksInOneFile(commands, move, path)
+    mayWidenAlone(steps, widenings, path) && commands.every((one) => worksInOneFile(one.use, one.edits, move))
       ? selectFile({ ...draft, title: 'acceptToken' }, path)
       : null;
   return { ...draft, firstStep };
 }
 
-const writeCommands = ({ names, refs }: TokenPlan, { steps, storesJson }: RequestMove): DraftEdit[] =>
-  steps.flatMap((step) => {
-    const { use } = step.site;
-    const token = refs.get(use);
-    if (step.kind !== 'compare' || !token) return [];
-    const stored = storesJson ? `JSON.stringify(${token.text})` : token.text;
-    return token.isOptional
-      ? addTokenBranch(names, use, step.form, token.text, stored)
-      : writeCommand(step.form, { names, use, token: stringRef(stored) });
-  });
+function writeStep({ names, refs }: TokenPlan, step: Step, { storesJson }: RequestMove): DraftEdit[] {
+  const { use } = step.site;
+  const token = refs.get(use);
+  if (step.kind !== 'compare' || !token) return [];
+  const stored = storesJson ? `JSON.stringify(${token.text})` : token.text;
+  return token.isOptional
+    ? addTokenBranch(names, use, step.form, token.text, stored)
+    : writeCommand(step.form, { names, use, token: stringRef(stored) });
+}
 
 function draftHandle(request: LockRequest, route: HandleRoute): Draft {
   const { acquire, commands, doubts } = route;

@@ -11,6 +11,7 @@ import { once } from '../../../../support/once.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import type { CommandForm } from '../match/command.js';
+import { findMarkedInput } from '../tighten/marker.js';
 import type { TokenDeclaration } from '../token/declaration.js';
 import type { HeldToken } from './held-token.js';
 import type { ExistingInput, InputFinder } from './inputs.js';
@@ -86,6 +87,8 @@ export function matchMove(
     const { fn } = site.helper ?? decline('noRequest', site.call);
     const known = policy.findInput(site) ?? findClosure(site) ?? widenings.get(fn) ?? findRetried(site);
     if (known) return known;
+    // A step has to make progress. A second token would be followed by a third, for as long as the first is not recognised.
+    if (findMarkedInput(fn)) decline('callersToken', site.call);
     const widening = policy.widen(fn, site);
     widenings.set(fn, widening);
     return widening;

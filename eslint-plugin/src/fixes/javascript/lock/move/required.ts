@@ -30,9 +30,8 @@ export const findTokenInput: (site: Site) => ExistingInput | null = once((site: 
   // Without a caller, nothing shows that the acquire is given a token.
   if (!input?.read || (isAcquire(site) && callers.length === 0)) return null;
   const operand = findOperand(site, findTokenInput);
-  const hasFallback = !site.inner && !!(site.use.tokenCheck ?? findOptionalToken(site.call));
-  const isOperand = !!operand && (hasFallback || contains(operand, input.read));
-  const mayOmit = hasFallback || !!defaultOf(input.read);
+  const isOperand = !!operand && (hasOwnFallback(site) || contains(operand, input.read));
+  const mayOmit = isOptionalBelow(site);
   const canPass = ({ call }: Site): boolean => {
     const argument = argumentFor(input, call);
     return argument === 'omitted' ? mayOmit : argument !== 'hidden';
@@ -42,6 +41,16 @@ export const findTokenInput: (site: Site) => ExistingInput | null = once((site: 
   );
   return isOperand && reads.length === 1 && !hasOtherDefaults(input) && callers.every(canPass) ? input : null;
 });
+
+/** True if the input has a default or a fallback, in this function or in a helper that it is handed on to. */
+function isOptionalBelow(site: Site): boolean {
+  const read = findInput(site, findTokenInput)?.read;
+  if (!read) return false;
+  return !!defaultOf(read) || (site.inner ? isOptionalBelow(site.inner) : hasOwnFallback(site));
+}
+
+const hasOwnFallback = ({ inner, use, call }: Site): boolean =>
+  !inner && !!(use.tokenCheck ?? findOptionalToken(call));
 
 /** True for another read that goes to the same lock: in a second attempt of the same call, or in the helper's own release. */
 function isRepeatedOperand(read: Node, own: Node | null, { call, partners }: Site): boolean {

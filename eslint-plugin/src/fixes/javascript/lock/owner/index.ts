@@ -12,7 +12,13 @@
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../../locks/index.js';
 import { descriptionOf, type LockDescription } from '../../../../project/description/lock.js';
-import { isAcquire, isPaired, withCallers, type Site } from '../../../../project/description/sites/index.js';
+import {
+  holdsOnEveryPath,
+  isAcquire,
+  isPaired,
+  withCallers,
+  type Site,
+} from '../../../../project/description/sites/index.js';
 import { leadsBack } from '../../../../project/description/sites/requests.js';
 import { isLoopItem, keyAt } from '../../../../project/description/sites/same-key.js';
 import {
@@ -35,7 +41,6 @@ import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../../pl
 import { checkSignatures } from '../../signature/change.js';
 import { listCaveats } from '../caveats.js';
 import { makeAtomic } from '../make-atomic.js';
-import { holdsOnEveryPath } from '../move/callers.js';
 import { matchMove, type TokenSource } from '../move/match.js';
 import { matchRequiredWidening } from '../move/required.js';
 import { writeMove } from '../move/write.js';
@@ -101,7 +106,9 @@ function matchRoute(file: OpenFile, fileLock: FileLock, reported: Node): Route |
   const owners = new Map<Site, Owner>();
   const getsOwner = (site: Site): boolean | null => {
     const owner = site.partners.length > 0 ? findOwnerOfRequest(site) : findNamesake(site, lock.all);
-    if (owner) return !!owners.set(site, owner);
+    // Two calls in one function belong to one request only if a run has made both.
+    const isMet = site.partners.every((acquire) => lock.search.record.findMeeting(acquire, site));
+    if (owner) return !!owners.set(site, { ...owner, isShown: owner.isShown && isMet });
     // A second parameter for the owner would stand beside one that some callers leave out.
     if (site.partners.length > 0 || !isHelperForKey(site) || variableNamed(site.call, parameter ?? 'token'))
       return false;

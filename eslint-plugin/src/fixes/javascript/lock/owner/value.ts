@@ -49,20 +49,27 @@ function withoutConversion(value: Node): Node {
   return converted ? withoutConversion(converted) : node;
 }
 
+/** True if `this` and each variable in an expression mean the same at another place. */
+export const namesSameAt = (expression: Node, place: Node): boolean =>
+  nodesIn(expression).every((node) => {
+    if (node.type === 'ThisExpression')
+      return classOf(node) === classOf(place) && isInInstanceMethod(node) && isInInstanceMethod(place);
+    const variable = bindingOf(node);
+    return !variable?.identifiers[0] || variableNamed(place, variable.name) === variable;
+  });
+
 /** True if the text of an expression yields the same value at another place. */
 const isReadableAt = (value: Node, place: Node): boolean =>
   isPure(value) &&
+  namesSameAt(value, place) &&
   nodesIn(value).every((node) => {
     if (isSharedState(node) || readsClockOrChance(node)) return false;
-    if (node.type === 'ThisExpression')
-      return classOf(node) === classOf(place) && isInInstanceMethod(node) && isInInstanceMethod(place);
     const variable = bindingOf(node);
     const declared = variable?.identifiers[0];
     return (
       !variable ||
       !declared ||
-      (variableNamed(place, variable.name) === variable &&
-        !isReassigned(variable) &&
+      (!isReassigned(variable) &&
         (functionOf(declared) !== functionOf(place) || declared.range[1] <= place.range[0]))
     );
   });

@@ -8,7 +8,7 @@ import { isOptional, parametersOf } from '../../../../semantic/functions.js';
 import { argumentFor, inputOf, type Input } from '../../../../semantic/inputs.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { isPresenceAt } from '../../../../semantic/reply-uses.js';
-import { spanOf } from '../../../../semantic/sources.js';
+import { isTypeScript, spanOf } from '../../../../semantic/sources.js';
 import { resolve } from '../../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
@@ -50,11 +50,11 @@ function alwaysGetsToken(input: Input, search: Search, settled: Set<Node>): bool
     const argument = argumentFor(input, call);
     if (typeof argument === 'string') return false;
     if (isMadeOrTested(unwrap(argument), call)) return true;
-    // A wrapper's own token has to become required first, or its type would not fit.
+    // In TypeScript, a wrapper's own token has to become required first, or its type would not fit.
     const outer = inputOf(argument);
     return (
       !!outer &&
-      (outer.fn === input.fn || isRequired(outer)) &&
+      (outer.fn === input.fn || !isTypeScript(call) || isRequired(outer)) &&
       (outer.fn === input.fn ? outer.index === input.index : alwaysGetsToken(outer, search, settled))
     );
   };

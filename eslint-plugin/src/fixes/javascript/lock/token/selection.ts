@@ -9,7 +9,6 @@ import { placeOf } from '../../../../semantic/place.js';
 import { conditionsOf, outcomeAt } from '../../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
-import { holdsOnEveryPath } from '../move/callers.js';
 import { readsClockOrChance } from '../token.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { findHoldingInstance } from '../../../../project/description/sites/instance.js';
@@ -17,6 +16,7 @@ import { expectsStoredValue } from '../../../../project/description/sites/same-k
 import { isSharedState } from '../../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
 import {
+  holdsOnEveryPath,
   chainOf,
   connect,
   isAcquire,

@@ -191,8 +191,13 @@ function assumeSuccess(reply: Node, success: string): DraftEdit[] {
 }
 
 /** A check that stays would hide the loss from the atomic call behind it, so its other branch records it. */
-export function recordLossInGuard({ branch, test }: Guard, warning: string): DraftEdit[] {
-  if (branch.type !== 'IfStatement' || branch.test !== test.node || handlesLoss(branch, test.isPositive))
+export function recordLossInGuard({ branch, test, expectsMismatch }: Guard, warning: string): DraftEdit[] {
+  if (
+    expectsMismatch ||
+    branch.type !== 'IfStatement' ||
+    branch.test !== test.node ||
+    handlesLoss(branch, test.isPositive)
+  )
     return [];
   const lost: TSESTree.Statement | null = test.isPositive ? branch.alternate : branch.consequent;
   if (!lost)

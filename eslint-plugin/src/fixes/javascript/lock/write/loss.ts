@@ -23,6 +23,7 @@ import {
 import { writeWarning } from '../../text/logger.js';
 import type { Names } from '../../text/names.js';
 import { mayLackPromise } from '../channel.js';
+import type { StepDown } from '../match/step-down.js';
 import type { WorkEnd, WorkFailure } from '../match/work-failure.js';
 import { unquotedTextOf, type TokenPlan, type TokenRef } from '../token.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
@@ -114,6 +115,14 @@ export function writeWorkFailure(failure: WorkFailure, names: Names, renewal: No
       ...insertAtEnd(end, names, ifStatement(end.statement, flag, fail)),
     ],
   };
+}
+
+export function writeStepDown({ action, leaves }: StepDown): string {
+  const code =
+    'flag' in action
+      ? `${textOf(action.flag)} = false`
+      : (action.isAsync ? 'await ' : '') + textOf(action.call);
+  return lines(`${code};`, ...(leaves ? ['return;'] : []));
 }
 
 function insertAtEnd({ position, statement }: WorkEnd, names: Names, code: string): DraftEdit[] {

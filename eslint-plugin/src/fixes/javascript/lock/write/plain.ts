@@ -13,7 +13,7 @@ import { joinCheck, mergeCheck, recordLossInGuard, removeCheckAround } from './c
 import { skipRefusedCallers, writeHeldFlag } from './held.js';
 import { writeInPlace } from './in-place.js';
 import { callLocalHelper } from './local-helper.js';
-import { checkReply, writeLossWarning, writeWorkFailure } from './loss.js';
+import { checkReply, writeLossWarning, writeStepDown, writeWorkFailure } from './loss.js';
 import { writeClaims, writeReply, type Rewriting } from './reply.js';
 import { callOwnerCheckedCopy, callOwnRelease } from './wrapper.js';
 
@@ -32,7 +32,7 @@ export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit
     call,
     atomic,
     flag: role === 'release' ? 'released' : 'renewed',
-    onLoss: statement ?? (atomic.recordsLoss ? null : warning),
+    onLoss: statement ?? (atomic.recordsLoss || form.loss?.kind === 'expected' ? null : warning),
     replies: writeReplies(form, call),
   };
   return [
@@ -69,7 +69,10 @@ function writeLoss(
 ): { statement?: string; edits?: readonly DraftEdit[] } {
   switch (loss?.kind) {
     case undefined:
+    case 'expected':
       return {};
+    case 'stepDown':
+      return { statement: writeStepDown(loss) };
     case 'denied': {
       const { result, success } = loss;
       return {

@@ -1,0 +1,110 @@
+/**
+ * Follows a new token from its acquire to a release or renewal. Two places in one function are not yet one request: here each call
+ * makes a token of its own, so the release would never match.
+ *
+ *     const token = randomUUID();
+ *     if (kind === 'book') await claim(desk, token);
+ *     if (kind === 'leave') await free(desk, token);
+ */
+import type { AnalysisResult } from '../checkers/result/findings.js';
+import { lastCallCaughtBy } from '../explore/failures.js';
+import { stepIndexOf } from '../explore/key-context.js';
+import { execute, flipBranch, type Plan, type Trace } from '../explore/trace.js';
+import type { Command } from '../models/redis/server.js';
+import { ancestorsOf, contains, isFunction, type Node } from '../syntax.js';
+
+/** The calls of one request, in the function that makes the token. */
+export interface TokenRoute {
+  readonly acquires: readonly Node[];
+  /** The call that leads to the release or renewal. */
+  readonly call: Node;
+}
+
+/** `stranded`: no run that has stored the token gets to the call, or the command then fails. */
+export type Arrival = 'arrives' | 'notFollowed' | 'stranded';
+
+const MAX_RUNS = 10;
+
+/** @param replay runs the path of a trace in the fixed program */
+export function followToken(
+  route: TokenRoute,
+  { traces, locks }: AnalysisResult,
+  replay: (trace: Trace) => Trace | null,
+): Arrival {
+  const known = [...locks.map(({ baselineTrace }) => baselineTrace), ...traces];
+  const before = known.find((trace) => isWhole(trace, route)) ?? steerToCall(route, known);
+  if (typeof before === 'string') return before;
+  const kinds = listSentAfterAcquire(before, route).flatMap(listSuccesses);
+  const after = replay(before);
+  if (!after || after.stopped) return 'arrives';
+  const now = after.commands.flatMap(listSuccesses);
+  return kinds.every((kind) => now.includes(kind)) ? 'arrives' : 'stranded';
+}
+
+const listSuccesses = ({ effects }: Command): string[] =>
+  effects.flatMap(({ kind, keyState }) => (keyState && (kind === 'delete' || kind === 'extend') ? kind : []));
+
+const findAcquire = ({ server }: Trace, { acquires }: TokenRoute): Command | undefined =>
+  server.acquired.find(({ acquire }) => acquires.some((call) => acquire.callStack.includes(call)))?.acquire;
+
+function listSentAfterAcquire(trace: Trace, route: TokenRoute): Command[] {
+  const acquire = findAcquire(trace, route);
+  return trace.commands.filter(
+    (command) =>
+      !!acquire &&
+      command.number > acquire.number &&
+      command.callStack.includes(route.call) &&
+      // A function that the request has returned belongs to it too.
+      trace.plan.steps
+        .slice(stepIndexOf(trace, acquire) + 1, stepIndexOf(trace, command) + 1)
+        .every((step) => 'returned' in step),
+  );
+}
+
+const isWhole = (trace: Trace, route: TokenRoute): boolean => listSentAfterAcquire(trace, route).length > 0;
+
+/** Repeats a path to the acquire, and heads for the call. Each further run flips one condition of the request. */
+function steerToCall(route: TokenRoute, known: readonly Trace[]): Exclude<Arrival, 'arrives'> | Trace {
+  const start = known.find((trace) => findAcquire(trace, route));
+  const acquire = start && findAcquire(start, route);
+  if (!acquire) return 'notFollowed';
+  const around = ancestorsOf(route.call);
+  const request = ancestorsOf(
+    acquire.callStack.find((call) => route.acquires.includes(call)) ?? route.call,
+  ).find(isFunction);
+  const scope = request ?? start.context.program;
+  const earlier = start.run.branches.filter(({ eventIndex }) => eventIndex <= acquire.eventIndex);
+  const branchOverrides = new Map(earlier.map(({ id, value }) => [id, value]));
+  const steered: Plan = { ...start.plan, branchOverrides, exit: route.call };
+  const handler = around.find(({ type }) => type === 'CatchClause');
+  const failingCall = handler ? lastCallCaughtBy(handler, start, [acquire]) : null;
+  const faults = [failingCall === null ? {} : { failingCall }, ...listFaults(start, acquire)];
+  const plans = faults.map((fault): Plan => ({ ...steered, ...fault }));
+  const flipped = new Set<string>();
+  for (const [index, plan] of plans.entries()) {
+    if (index === MAX_RUNS) return 'notFollowed';
+    const trace = execute(start.context, plan);
+    if (isWhole(trace, route)) return trace;
+    if (!findAcquire(trace, route)) continue;
+    // The helper has a condition of its own, or the run has ended early.
+    if (trace.stopped || trace.run.reachedCalls.has(route.call)) return 'notFollowed';
+    for (const branch of trace.run.branches.toReversed())
+      if (branch.site && contains(scope, branch.site) && !flipped.has(branch.id)) {
+        flipped.add(branch.id);
+        plans.push(flipBranch(plan, branch));
+      }
+  }
+  // A handler or a callback may wait for a failure or an event that no run has caused.
+  return handler || around.find(isFunction) !== request ? 'notFollowed' : 'stranded';
+}
+
+/** A request may release only after its work has failed, or after it was refused another key. */
+function listFaults({ events, server }: Trace, acquire: Command): Partial<Plan>[] {
+  const calls = events.flatMap(({ kind }, index) => (kind === 'call' ? index : []));
+  const work = calls.flatMap((index, ordinal) => (index > acquire.eventIndex ? ordinal + 1 : []));
+  const other = server.acquired.find((held) => held.acquire !== acquire)?.acquire;
+  return [
+    ...[...new Set([...work.slice(0, 1), ...work.slice(-1)])].map((failingCall) => ({ failingCall })),
+    ...(other ? [{ interleaving: { at: other.number, when: 'alreadyHeld' } } as const] : []),
+  ];
+}

@@ -1,0 +1,49 @@
+/** Judges a fix by where it ends: its token arrives, its owner is still let in, and it leaves no new finding behind. */
+import type { FixVerifier } from 'lockproof-engine';
+import { fileOf, spanOf } from '../../semantic/sources.js';
+import { warnWhenLost } from '../javascript/local/lease-loss.js';
+import type { FixRequest } from '../request.js';
+import { catchObstacle, decline, Obstacle, type Caveat, type Draft } from './draft.js';
+import { spanBeforeFix, type Verifiers } from './verify.js';
+
+/**
+ * A run has to lead from the acquire that stores a new token to each command that expects it. Only for a helper that nothing calls can
+ * that be left to its future callers, and not in a hold, whose later requests know nothing but the owner.
+ * @throws {Obstacle} if the token does not arrive
+ */
+export const verifyArrivals = (
+  { lock }: Pick<FixRequest, 'lock'>,
+  { tokenRoutes = [] }: Draft,
+  verifiers: Verifiers,
+): Caveat[] =>
+  tokenRoutes.flatMap((route): Caveat[] => {
+    // The calls of a test are not run.
+    const arrival =
+      route.acquires.length > 0
+        ? verifiers.forChanged(fileOf(route.call).path)?.followToken(route)
+        : 'uncalled';
+    const isDoubtful = arrival === 'notFollowed' || arrival === 'uncalled';
+    if (arrival === 'stranded' || (isDoubtful && lock?.lifetime === 'hold')) decline('noRequest', route.call);
+    return arrival === 'notFollowed' ? [{ change: 'tokenNotFollowed', at: spanOf(route.call) }] : [];
+  });
+
+/** The owner of a hold or a leadership may acquire again while it has the key. */
+export function assertOwnerIsLetIn({ lock, finding, node }: FixRequest, verifier: FixVerifier): void {
+  if (finding && lock && lock.lifetime !== 'section' && verifier.refusesOwner(finding))
+    decline('refusesOwner', node);
+}
+
+/** A new finding fails a check that has passed with a baseline. One does not count if the next safe fix removes it. */
+export function findAddedFinding({ lock }: Pick<FixRequest, 'lock'>, { changed }: Verifiers): Caveat[] {
+  const mayWarn = (offset: number): boolean => {
+    const release = lock?.releases.findLast(({ call }) => call.range[0] <= offset);
+    return (
+      !!release && !(catchObstacle(() => warnWhenLost(release, lock?.acquire ?? null)) instanceof Obstacle)
+    );
+  };
+  const added = changed
+    .flatMap((verifier) => verifier.listAddedFindings())
+    .find(({ defect, site }) => defect !== 'uncheckedRelease' || !mayWarn(Math.ceil(site.range[0])));
+  const at = added && spanBeforeFix(added.site);
+  return added ? [{ change: 'addsFinding', ...(at && { at }) }] : [];
+}

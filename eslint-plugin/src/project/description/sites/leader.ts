@@ -1,0 +1,52 @@
+/** Finds the state in which a process records that it holds a lock, and the code that runs only while it does. */
+import { targetOf } from '../../../semantic/definitions.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { isPresenceAt, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
+import { nodesIn, textOf } from '../../../semantic/sources.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { holdsOnEveryPath, isAcquire, withCallers, type Site } from './index.js';
+import { isSharedState } from './shared-state.js';
+
+/** The `leading` of `leading = true` or `leading = false`, if that is a field or an outer variable. */
+export const findFlagSetTo = (node: Node, value: boolean): Node | null =>
+  node.type === 'AssignmentExpression' &&
+  node.right.type === 'Literal' &&
+  node.right.value === value &&
+  isSharedState(node.left)
+    ? node.left
+    : null;
+
+/** The flags that record the success of an acquire: in its own function, or in one that this calls after a success. */
+export function listFlagsSetBy(acquire: CallExpression): Node[] {
+  const outcomes = testsOf(acquire).flatMap(({ node, isPositive }) => (isPositive ? node : []));
+  return nodesIn(functionOf(acquire) ?? acquire).flatMap((node) => {
+    if (node.type === 'AssignmentExpression' && outcomes.includes(node.right))
+      return isSharedState(node.left) ? node.left : [];
+    const mayRecord = node.type === 'AssignmentExpression' || node.type === 'CallExpression';
+    if (!mayRecord || outcomeAt(node, acquire) !== true) return [];
+    const called = node.type === 'CallExpression' ? targetOf(node.callee) : null;
+    return (called ? nodesIn(called) : [node]).flatMap((one) => findFlagSetTo(one, true) ?? []);
+  });
+}
+
+export const listLeaderFlags = (all: readonly Site[]): Node[] =>
+  all
+    .filter(isAcquire)
+    .flatMap(withCallers)
+    .flatMap(({ call }) => listFlagsSetBy(call));
+
+/** True if every way to a command tests this flag. */
+export const isUnderFlag = (site: Site, flag: Node): boolean =>
+  holdsOnEveryPath(site, ({ call }) => isPresenceAt(call, textOf(flag), true) || null);
+
+/** False if a process that has never led may send the command too. */
+export function isSentOnlyByLeader(site: Site, all: readonly Site[]): boolean {
+  const flags = listLeaderFlags(all);
+  return holdsOnEveryPath(
+    site,
+    ({ call, partners }) =>
+      partners.some((acquire) => outcomeAt(call, acquire.call) === true) ||
+      flags.some((flag) => isPresenceAt(call, textOf(flag), true)) ||
+      null,
+  );
+}
