@@ -56,6 +56,11 @@ function isEslintProgram(): boolean {
 /** True for a run of ESLint's own command line that changes no source file. */
 export const onlyReports = lazy(() => isEslintProgram() && !readFlags().fix && !readFlags()['fix-dry-run']);
 
+/** True for a run of ESLint's own command line that writes the last linted text of each file, once all are linted. */
+export const writesFixes = lazy(
+  () => isEslintProgram() && readFlags().fix === true && !readFlags()['fix-dry-run'],
+);
+
 /** Any other formatter may print a message's fix or suggestions. */
 const FORMATS_WITHOUT_FIXES: readonly unknown[] = ['stylish', 'html'];
 

@@ -2,6 +2,7 @@
  * Reports, in the linted file, the findings that it causes in other files. `eslint --cache` and lint-staged lint only what has
  * changed, so they would miss a lock that an edit to its token module, script or helper has broken.
  */
+import { isBlindDefect, isTokenDefect } from 'lockproof-engine';
 import { listCauses, type Cause } from '../project/causes.js';
 import { listLockImporters } from '../project/lock-importers.js';
 import type { ProjectModel } from '../project/model.js';
@@ -12,11 +13,13 @@ import {
   meetsConfidence,
   runRule,
   type Message,
+  type Report,
   type RuleDefinition,
   type RuleOptions,
 } from '../rules/define-rule.js';
 import { readDirectives } from '../rules/directives.js';
 import { resolveRule } from '../rules/presets.js';
+import { findFile } from '../semantic/sources.js';
 import { distinct } from '../support/groups.js';
 import type { Text, Texts } from '../support/text.js';
 import { attempt } from '../workspace/errors.js';
@@ -77,6 +80,8 @@ export interface ExaminedFinding extends Location {
   /** The command of a helper that has a finding of its own. */
   readonly cause: Location | null;
   readonly causes: readonly Cause[];
+  /** For a defect that a token repairs, the other files through which the lock's commands go. */
+  readonly helpers: readonly string[];
 }
 
 interface Examined {
@@ -111,10 +116,28 @@ export function examineFile(model: ProjectModel, path: string, rules: EnabledRul
         messageId: report.messageId,
         cause: locateCause(report),
         causes: report.cause ? [] : listCauses(file, report),
+        helpers: listHelperFiles(report).filter((helper) => helper !== path),
       }));
     return { isClean: reports.length === 0, findings };
   });
 }
+
+function listHelperFiles({ lock, messageId }: Report): string[] {
+  const commands = lock && (isTokenDefect(messageId) || isBlindDefect(messageId)) ? lock.commands : [];
+  const calls = commands.flatMap(({ command }) => command.callStack);
+  return [...new Set(calls.flatMap((call) => findFile(call)?.path ?? []))];
+}
+
+/** The message for a finding of another file. */
+export const describeBrokenLock = (
+  root: string,
+  { path, line }: Location,
+  { range, part }: Pick<Cause, 'part' | 'range'>,
+): Message => ({
+  range,
+  messageId: 'breaksLock',
+  data: { place: `\`${nameOfFile(root, path)}:${line}\``, part: PARTS[part] },
+});
 
 /** One message for each rule and place of the file, however many locks it breaks. Drops the linter's tree from the model. */
 export function listBrokenLocks(
@@ -136,11 +159,11 @@ export function listBrokenLocks(
       !isRecording(rule) &&
       (suppressions(rule).get(importer) ?? 0) >= findings.filter((each) => each.rule === rule).length &&
       (suppressions(rule).get(path) ?? 0) <= countOwn(rule);
-    return findings.flatMap(({ rule, line, causes }) => {
-      const cause = causes.find((each) => each.path === path);
-      if (!cause || isSuppressed(rule)) return [];
-      const data = { place: `\`${nameOfFile(root, importer)}:${line}\``, part: PARTS[cause.part] };
-      return { rule, range: cause.range, messageId: 'breaksLock', data };
+    return findings.flatMap((finding) => {
+      const cause = finding.causes.find((each) => each.path === path);
+      return cause && !isSuppressed(finding.rule)
+        ? { rule: finding.rule, ...describeBrokenLock(root, finding, cause) }
+        : [];
     });
   });
   return distinct(messages, ({ rule, range }) => `${rule} ${range[0]}`);

@@ -21,6 +21,7 @@ import { readSettings, type LockproofSettings } from '../workspace/settings.js';
 import type { Calls, SourceCode } from '../support/types.js';
 import { buildConfigSchema } from '../rules/config-schema.js';
 import { Batch } from './batch.js';
+import { writesFixes } from './command-line.js';
 import { IS_CI } from './ci-preset.js';
 import { limitHeapGrowth } from './heap.js';
 import { connectToCache, isRelevantText } from './stored-reports.js';
@@ -134,9 +135,11 @@ const maySupplyLocks = ({ settings, filename, sourceCode }: Rule.RuleContext): b
   settings[IS_CI] === true ||
   (LOCK_SUPPLY.test(sourceCode.text) && Object.keys(majorsFor(filename)).length > 0);
 
+/** A fixed text that ESLint has yet to write stays, so that the callers of a helper can follow it in the same run. */
 function setBuffer(current: Session, path: string, text: string): void {
   const { store } = current.workspace;
-  if (current.buffer !== undefined && current.buffer !== path) store.setText(current.buffer, null);
+  if (current.buffer !== undefined && current.buffer !== path && !writesFixes())
+    store.setText(current.buffer, null);
   store.setText((current.buffer = path), text);
 }
 

@@ -1,5 +1,6 @@
 /** Runs a rule on the linted file, and passes its reports to ESLint. */
 import type { Rule } from 'eslint';
+import { isTokenDefect } from 'lockproof-engine';
 import {
   hasExcludedCause,
   locateCause,
@@ -23,10 +24,18 @@ import { fill, inLanguage, type Text } from '../support/text.js';
 import { openLintedFile, runningRulesOf, type LintedFile } from './linted-file.js';
 import { adviseByHand, withRepair } from './advice.js';
 import { hidesSuppressed, isRecording, readSuppressions, stampOfSuppressions } from './bulk-suppressions.js';
-import { BREAKS_LOCK, examineFile, listBrokenLocks, type EnabledRules } from './dependent-locks.js';
+import { writesFixes } from './command-line.js';
+import {
+  BREAKS_LOCK,
+  describeBrokenLock,
+  examineFile,
+  listBrokenLocks,
+  type EnabledRules,
+} from './dependent-locks.js';
+import { planHelperStep, type HelperStep } from './helper-steps.js';
 import { judgeFile } from './verdicts.js';
 import { deferToFormerRule } from './former-rules.js';
-import { offerFix } from './offer.js';
+import { offerFix, toFixer } from './offer.js';
 import { deferReports, rememberReport } from './reports.js';
 import { recallReports } from './stored-reports.js';
 import { SUPPRESSED_HELPER, SuppressedHelpers } from './suppressed-helpers.js';
@@ -107,6 +116,30 @@ function reportAcrossFiles(path: string, linted: LintedFile): void {
     if (context)
       reportAll(context, describeUnfixable({ ...rule, messages }, context, all, settings.language));
   }
+  const step = suppliesLocks && writesFixes() ? planHelperStep(model, path, rules) : null;
+  if (step && !suppressions(step.rule.name).has(step.finding.path)) reportHelperStep(step, linted, model);
+}
+
+function reportHelperStep(
+  { rule, finding, fix }: HelperStep,
+  linted: LintedFile,
+  { workspace }: ProjectModel,
+): void {
+  const context = runningRulesOf(linted).get(rule.name);
+  const range = fix.files[0]?.edits.at(-1)?.range;
+  if (!context || !range) return;
+  const part = isTokenDefect(finding.messageId) ? 'token' : 'comparison';
+  const messages = [describeBrokenLock(workspace.root, finding, { range, part })];
+  const described = describeUnfixable(
+    { ...rule, messages: { breaksLock: BREAKS_LOCK } },
+    context,
+    messages,
+    linted.settings.language,
+  );
+  reportAll(
+    context,
+    described.map((descriptor) => ({ ...descriptor, fix: toFixer(fix) })),
+  );
 }
 
 const describeUnfixable = (

@@ -75,7 +75,7 @@ function adviseBeyondFile(request: FixRequest): Text {
   return error ? adviseByHand(error.text) : adviseOn(respectDisableComments(request.file, planFix(request)));
 }
 
-const toFixer =
+export const toFixer =
   ({ files }: Rewrite): Rule.ReportFixer =>
   (fixer) =>
     files.flatMap(({ edits }) => edits.map(({ range, text }) => fixer.replaceTextRange([...range], text)));

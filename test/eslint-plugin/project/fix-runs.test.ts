@@ -1,0 +1,29 @@
+/** `eslint --fix` takes one run for each file on the way from a request to its command. */
+import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { ESLINT } from '../../runtime/cli/lockproof.js';
+import { LINTER, project } from '../../runtime/cli/project.js';
+import { fixProject, manifest } from '../fixes/fix-project.js';
+import { readCase } from '../fixes/golden/case-file.js';
+
+const CONFIG = "import plugin from 'eslint-plugin-lockproof';\nexport default [plugin.configs.ci];";
+
+test.each([
+  ['helper-that-retries-another', 2],
+  ['attempt-in-a-file-without-a-finding', 3],
+])('%s is repaired as its golden case expects after %i runs', async (name, runs) => {
+  const path = join(import.meta.dirname, `../fixtures/fixes/steps/${name}.txtar`);
+  const { files } = readCase(readFileSync(path, 'utf8'));
+  const cwd = project(LINTER, { ...files, 'package.json': manifest(true), 'eslint.config.mjs': CONFIG });
+  const statuses = Array.from(
+    { length: runs },
+    () => spawnSync(process.execPath, [...ESLINT, '--fix', '.'], { cwd }).status,
+  );
+  expect(statuses.at(-1)).toBe(0);
+  const expected = await fixProject(files, { singleFile: true });
+  expect(expected.left).toEqual([]);
+  for (const file of Object.keys(files))
+    expect(readFileSync(join(cwd, file), 'utf8')).toBe(expected.files[file]);
+});
