@@ -1,4 +1,5 @@
 /** Finds out whether a program's lock is right by running it on a real Redis. It shares no judgement with the analysis. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { startRedisServer } from 'lockproof/testing';
 import { withClients, type Files, type Lifetime } from '../seeds.js';
@@ -24,6 +25,9 @@ export interface Oracle {
 
 const UNUSABLE: Behaviour = { kind: 'unusable', breaches: {} };
 
+/** The events that would end a program's own process. ioredis throws the error of a command's callback from a real timer. */
+const CRASH_EVENTS = ['unhandledRejection', 'uncaughtException'] as const;
+
 /** Starts a Redis, which needs to be version 7 or later. */
 export async function startOracle(): Promise<Oracle> {
   const server = await startRedisServer();
@@ -33,13 +37,15 @@ export async function startOracle(): Promise<Oracle> {
     const stage = new Stage(withClients(files), await Store.open(redis), server.url);
     const crashes: unknown[] = [];
     const onCrash = (error: unknown): void => void crashes.push(error);
-    process.on('unhandledRejection', onCrash);
+    for (const event of CRASH_EVENTS) process.on(event, onCrash);
     try {
       const result = await scenario(stage);
+      // Timers of one delay fire in order, so each error that ioredis has put off belongs to this scenario.
+      await sleep(0);
       const isObservable = !stage.isEndless && !stage.store.hadShortTtl;
       return { result, isObservable, hasCrashed: crashes.length > 0, store: stage.store };
     } finally {
-      process.off('unhandledRejection', onCrash);
+      for (const event of CRASH_EVENTS) process.off(event, onCrash);
     }
   }
 
