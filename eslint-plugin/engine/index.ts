@@ -16,6 +16,7 @@ export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewh
 export * from './classify/public.js';
 export { keyNamesOf, type KeyNames } from './classify/key-names.js';
 export { argumentsOf } from './explore/arguments.js';
+export { catchAround } from './explore/failures.js';
 export type { Gap } from './explore/gaps.js';
 export { MAP_METHODS } from './explore/prescan/call-graph.js';
 export { listExportedHelpers, type Helper } from './explore/prescan/imported-helpers.js';
