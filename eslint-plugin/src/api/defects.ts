@@ -1,5 +1,5 @@
 /** Groups findings by the change that removes them, so that every view shows one entry per defect. */
-import { isSameLanguage } from '../fixes/repairs/code.js';
+import { isSameLanguage } from '../fixes/repairs/previews.js';
 import { rewritesCommands } from '../fixes/repairs/table.js';
 import { RULE_PREFIX } from '../rules/prefix.js';
 import { groupBy } from '../support/groups.js';
@@ -28,6 +28,8 @@ const EXIT_MESSAGES = new Set(['leavesLocked', 'throwsLocked']);
 
 const rankOf = ({ rule }: Finding): number => OWNERSHIP_RULES.indexOf(rule);
 const isAboutToken = (finding: Finding): boolean => rankOf(finding) === OWNERSHIP_RULES.length - 1;
+const isBesideHandler = ({ messageId, origin, path }: Finding): boolean =>
+  messageId === 'uncheckedAcquire' && origin?.path === path;
 const idOf = (finding: Finding): string => `${idOfLocation(finding)} ${finding.messageId}`;
 
 export const isAboutOwnership = (finding: Finding): boolean => rankOf(finding) >= 0;
@@ -89,6 +91,7 @@ export function groupDefects<Item extends Finding>(
       const [first] = group.sort(
         (a, b) =>
           Number(!!a.cause) - Number(!!b.cause) ||
+          Number(isBesideHandler(b)) - Number(isBesideHandler(a)) ||
           Number(b.severity === 'error') - Number(a.severity === 'error') ||
           rankOf(a) - rankOf(b) ||
           compareLocations(a, b),
@@ -142,7 +145,7 @@ export function joinByRepair<Item extends Finding>(defects: readonly Defect<Item
   return joined;
 }
 
-/** A token that one line makes or keeps for many locks is one defect. */
+/** A token that one line makes or keeps for many locks is one defect. So is a `catch` that swallows their refusals. */
 function mergeByOrigin<Item extends Finding>(groups: Set<[Item, ...Item[]]>): void {
   const shared = [...groups].filter((group) => group.every(({ origin }) => origin));
   for (const [kept, ...others] of groupBy(

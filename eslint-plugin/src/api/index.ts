@@ -1,4 +1,5 @@
 /** `eslint-plugin-lockproof/project`: the project model for command lines and editors. It needs neither ESLint nor TypeScript. */
+import { dirname } from 'node:path';
 import { pageOf } from '../support/page.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import type { Program } from '../support/types.js';
@@ -16,7 +17,7 @@ export { CONFIG_FILE } from '../workspace/config.js';
 export { buildConfigSchema, validateSettings } from '../rules/config-schema.js';
 export type { CompletionOptions } from './complete-fix.js';
 export { groupDefects, joinByRepair, type Defect } from './defects.js';
-export { describeRepair, leavesDecision, type Repair, type RepairStep } from '../fixes/repairs/index.js';
+export { leavesDecision, type Repair, type RepairStep } from '../fixes/repairs/index.js';
 export { decode, encode, type FileContent, type FileEncoding } from '../workspace/encoding.js';
 export { CancelledError, ConfigError, ParseError } from '../workspace/errors.js';
 export { foldersAbove } from '../workspace/files.js';
@@ -37,6 +38,10 @@ export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from 
 export { pageOf };
 
 export const createProject = (options: ProjectOptions): Project => new Project(options);
+
+/** For a host without a project. It reads the files from disk, whereas the project's method also knows unsaved texts. */
+export const describeRepair: Project['describeRepair'] = (defect, language) =>
+  createProject({ root: dirname(defect.findings[0].path) }).describeRepair(defect, language);
 
 /** Parses JavaScript or TypeScript to ESTree with parents, comments and tokens. @throws ParseError */
 export const parse = (path: string, text: string): Program =>

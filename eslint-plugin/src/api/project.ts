@@ -4,6 +4,7 @@ import type { Read } from 'lockproof-engine/reads';
 import { findAffectedLocks, type AffectedLocks } from '../fixes/affected-locks.js';
 import { fixedRace, type FixRequest, type PlanOptions } from '../fixes/index.js';
 import { supportsRuntime } from '../fixes/manifest.js';
+import { writeRepair, type Repair, type RepairedDefect } from '../fixes/repairs/index.js';
 import type { Fix, Rewrite } from '../fixes/result.js';
 import { listCallerRaces, type CallerRace } from '../locks/caller-race.js';
 import type { LockRace } from '../locks/race-diagram.js';
@@ -135,6 +136,12 @@ export class Project {
   /** The fix that `planFix` would give, to describe or show. It may come from an earlier run, so it is not for applying. */
   previewFix(finding: FindingId, options: RequestOptions = {}): Promise<Fix> {
     return this.session.run(finding.path, options, () => recallFix(this.session, finding).fix);
+  }
+
+  /** What to write by hand for findings without a fix. Null if they report no defect. */
+  describeRepair(defect: RepairedDefect, language: keyof Text): Repair | null {
+    const { session } = this;
+    return session.runNow(defect.findings[0].path, {}, () => writeRepair(session.model, defect, language));
   }
 
   /** The best fix, then its alternatives. */

@@ -69,19 +69,24 @@ export class Session {
   async run<T>(path: string | undefined, options: RequestOptions, compute: () => T): Promise<T> {
     for (;;) {
       try {
-        this.request = options;
-        this.workspace.poll(this.options.revalidateMs ?? Infinity);
-        // Consecutive requests on one file share its analysis, even if that alone fills the caches.
-        if (path !== this.lastPath) this.model.trim();
-        this.lastPath = path;
-        this.model.checkCancelled();
-        this.model.refresh();
-        return options.reads ? track(options.reads, compute) : compute();
+        return this.runNow(path, options, compute);
       } catch (error) {
         if (!(error instanceof FrontendNeeded)) throw error;
         this.frontends.set(error.language, await this.loadFrontend(error.language));
       }
     }
+  }
+
+  /** For a computation that needs no frontend. */
+  runNow<T>(path: string | undefined, options: RequestOptions, compute: () => T): T {
+    this.request = options;
+    this.workspace.poll(this.options.revalidateMs ?? Infinity);
+    // Consecutive requests on one file share its analysis, even if that alone fills the caches.
+    if (path !== this.lastPath) this.model.trim();
+    this.lastPath = path;
+    this.model.checkCancelled();
+    this.model.refresh();
+    return options.reads ? track(options.reads, compute) : compute();
   }
 
   /** For a request that concerns no file of its own, and so should evict nothing. */

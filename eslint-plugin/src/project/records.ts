@@ -49,7 +49,7 @@ export interface Finding extends Location {
   /** The lock's commands in this file. */
   readonly outline: LockOutline | null;
   readonly race: LockRace | null;
-  /** For a token that requests share: where it is made or kept. */
+  /** The line that causes this finding in many locks: where a shared token is made or kept, or the `catch` that swallows a refusal. */
   readonly origin?: Location | null;
   /** The command of another file that makes this call wrong: that of a helper which gets no token, or of a `.lua` script. */
   readonly cause?: Location;
@@ -57,71 +57,51 @@ export interface Finding extends Location {
   readonly isAtShutdown?: true;
   /** The other place that the fault needs, such as the work that follows a refusal, or the call that may throw. */
   readonly counterpart?: Location;
-  /** What a repair quotes. Absent for a `.lua` file. */
+  /** The places that a repair changes. Absent for a `.lua` file. */
   readonly written?: WrittenFinding;
 }
 
-/** A command that changes a lock, as its author wrote it. It is located at the call that sends it. Unknown texts are null. */
+/** Where a command that changes a lock is written. It is located at the call that sends it. An operand is null unless the call spells it out. */
 export interface WrittenCommand extends Location {
   readonly role: 'acquire' | 'release' | 'renew';
-  /** The name of the enclosing function. */
-  readonly within: string | null;
-  /** If that function is a general wrapper, such as `cache.del`: the lock's call of it. */
-  readonly wrapperCall: (Location & { readonly within: string | null }) | null;
-  /** The lock's function that has the call. */
+  /** In lower case, such as `setnx`. Null for a call of a lock library. */
+  readonly name: string | null;
+  /** If the enclosing function is a general wrapper, such as `cache.del`: the lock's call of it. */
+  readonly wrapperCall: Location | null;
+  /** The function around the call. */
   readonly scope: Location | null;
-  /** The call of that function in one run. */
-  readonly caller: Location | null;
-  readonly client: string | null;
-  readonly key: string | null;
-  readonly value: string | null;
-  readonly ttl: { readonly text: string; readonly unit: 'ms' | 's' } | null;
+  readonly client: Location | null;
+  readonly key: Location | null;
+  /** The value that is stored or compared. */
+  readonly value: Location | null;
+  /** The same value in the lock's own call, which differs for a wrapper. */
+  readonly passed: Location | null;
+  readonly ttl: (Location & { readonly unit: 'ms' | 's' }) | null;
+  /** The separate command that gives an acquire its TTL. */
+  readonly expiry: Location | null;
   /** Null except for an acquire. */
   readonly stored: StoredValue | null;
-  /** For a call that takes a command as words: its text before the command's name, after that, and after the last word. */
-  readonly words:
-    (Readonly<Record<'after' | 'before' | 'between', string>> & { readonly isLowerCase: boolean }) | null;
   /** True if Redis compares the owner. */
   readonly isCompared: boolean;
-  /** True if the lock's function gets the stored or compared value as a parameter without a default. */
-  readonly takesValue: boolean;
   readonly isScript: boolean;
-  readonly isAwaited: boolean;
-  /** True after Go's `defer`. */
-  readonly isDeferred: boolean;
-  /** True if the call is a statement of its own. */
-  readonly isDropped: boolean;
-  readonly hasCallback: boolean;
 }
 
 export interface StoredValue {
   /** `given` comes from a caller, and may be a token. An `id` is any other value that is neither constant nor random. */
   readonly kind: 'constant' | 'given' | 'id' | 'random';
-  /** As the lock's own code passes it; for a record, its `ownerField`. */
-  readonly text: string | null;
-  /** The lock's call, as its text before and after the value. */
-  readonly acquire: readonly string[] | null;
-  /** True if a wrapper changes it before it is stored. */
-  readonly isEncoded: boolean;
   /** True for an object that is stored as JSON. */
   readonly isRecord: boolean;
   readonly ownerField: string | null;
 }
 
 export interface WrittenFinding {
-  /** The reported code. */
-  readonly text: string | null;
-  /** The command that it sends. */
+  /** The command that the reported code sends. */
   readonly command: WrittenCommand | null;
-  /** True if nothing uses the result of the reported call. */
-  readonly isDropped: boolean;
-  /** True if the command is queued in a pipeline. */
-  readonly isQueued: boolean;
   /** True if it is a helper's branch for calls without a token. */
   readonly isFallback: boolean;
   /** The calls by which the finding's request acquires and releases the lock. */
   readonly acquire: Location | null;
-  readonly release: (Location & { readonly text: string | null }) | null;
+  readonly release: Location | null;
   readonly style: CodeStyle;
 }
 
@@ -134,9 +114,6 @@ export interface CodeStyle {
   readonly hasPromises: boolean;
   /** False on a platform without EVAL. */
   readonly hasScripts: boolean;
-  readonly hasRuntime: boolean;
-  readonly random: 'globalUuid' | 'randomBytes' | 'randomUUID';
-  readonly isCommonJs: boolean;
 }
 
 export type Confidence = 'confirmed' | 'likely' | 'undecided';

@@ -1,7 +1,4 @@
-/**
- * Wrong programs, with the edits of a user who follows the printed repair. In `«old|new»`, `$2` is the code of step 2, and
- * `$2<work>` puts `work` at its `…`. Other new text is what a step asks for in words. The steps' headers go to the top of the file.
- */
+/** Wrong programs, for a user who pastes the code of each printed step at its place. */
 export type Scenario =
   'commits' | 'excludes' | 'expires' | 'frees' | 'renews' | 'spares' | 'sparesAtOnce' | 'stops';
 
@@ -12,6 +9,8 @@ export interface RepairCase {
   /** The id of the printed repair. */
   readonly repair: string;
   readonly code: string;
+  /** What the steps ask for in words, as replacements in the result. `QUOTED` is the call that a step's sentence quotes. */
+  readonly inWords?: readonly (readonly [from: RegExp | string, to: string])[];
   /** Fails before the repair, and holds after it. */
   readonly scenario: Scenario;
   /** One life of the lock. Defaults to the export `run`. */
@@ -55,19 +54,18 @@ const leadOneTerm: RepairCase['live'] = async (app, work) => {
 };
 
 const BLIND_HELPERS = `
-async function lock(«|token») {
-  return (await «ACQUIRE|$2») === 'OK';
+async function lock() {
+  return (await ACQUIRE) === 'OK';
 }
-async function unlock(«|token») {
-  «await redis.del(key);|$3»
+async function unlock() {
+  await redis.del(key);
 }
 export async function run(work) {
-  «|$1»
-  if (!(await lock(«|token»))) return;
+  if (!(await lock())) return;
   try {
     await work();
   } finally {
-    await unlock(«|token»);
+    await unlock();
   }
 }`;
 
@@ -121,13 +119,12 @@ ${IOREDIS}${BLIND_HELPERS.replace('ACQUIRE', "exec(redis, 'set', key, '1', 'EX',
     scenario: 'spares',
     code: `${IOREDIS}
 export async function run(work) {
-  «|$1»
-  if (!(await «redis.set(key, '1', 'EX', 30, 'NX')|$2»)) return;
+  if (!(await redis.set(key, '1', 'EX', 30, 'NX'))) return;
   try {
     await work();
   } finally {
     await new Promise((resolve) => {
-      «redis.del(key, () => resolve());|$3<resolve();>»
+      redis.del(key, () => resolve());
     });
   }
 }`,
@@ -145,15 +142,51 @@ const cache = {
   async del(name) {
     await redis.del(name);
   },
-  «|async setIfAbsent(name, value, seconds) { $2 }, async delIfOwner(name, token) { $3 },»
 };
 export async function run(work) {
-  «if (await cache.get(key)) return;|$1»
-  «await cache.set(key, 'busy', 30);|if (!(await cache.setIfAbsent(key, token, 30))) return;»
+  if (await cache.get(key)) return;
+  await cache.set(key, 'busy', 30);
   try {
     await work();
   } finally {
-    await «cache.del(key)|cache.delIfOwner(key, token)»;
+    await cache.del(key);
+  }
+}`,
+  },
+  {
+    name: 'an acquire in a `try`, beside a variable named token',
+    repair: 'newToken',
+    scenario: 'spares',
+    code: `${IOREDIS}
+export async function run(work, token = 'session') {
+  let isHeld = false;
+  try {
+    isHeld = (await redis.set(key, '1', 'EX', 30, 'NX')) === 'OK';
+    if (isHeld) await work(token);
+  } finally {
+    if (isHeld) await redis.del(key);
+  }
+}`,
+  },
+  {
+    name: 'promisified commands, with a TTL from a setting',
+    repair: 'newToken',
+    scenario: 'spares',
+    inWords: [['await setLife(key, settings.seconds);', '']],
+    code: `import { promisify } from 'node:util';
+${IOREDIS}
+const settings = { seconds: 30 };
+const setIfFree = promisify(redis.setnx).bind(redis);
+const setLife = promisify(redis.expire).bind(redis);
+const remove = promisify(redis.del).bind(redis);
+export async function run(work) {
+  const created = await setIfFree(key, 'busy');
+  if (created !== 1) return;
+  await setLife(key, settings.seconds);
+  try {
+    await work();
+  } finally {
+    await remove(key);
   }
 }`,
   },
@@ -167,12 +200,11 @@ export { redis };
 const key = '${KEY}';
 export async function run(work) {
   const expiration = new Date(Date.now() + 30_000);
-  «|$1»
-  if (!(await «redis.set(key, '1', { nx: true, expiration })|$2»)) return;
+  if (!(await redis.set(key, '1', { nx: true, expiration }))) return;
   try {
     await work();
   } finally {
-    «await redis.del(key);|$3»
+    await redis.del(key);
   }
 }`,
   },
@@ -187,26 +219,31 @@ export async function run(work) {
   try {
     await work();
   } finally {
-    «if ((await redis.get(key)) === mine) await redis.del(key);|$1»
+    if ((await redis.get(key)) === mine) await redis.del(key);
   }
 }`,
   },
   {
     name: 'a hold with a fixed value',
+    inWords: [
+      ['create({ user })', 'create({ user, token })'],
+      ['pay({ user })', 'pay({ user, token })'],
+      ['await redis.del(key);', "if (!(await QUOTED)) console.warn('expired');"],
+      ['…', 'token'],
+    ],
     repair: 'savedToken',
     scenario: 'spares',
     live: holdThenPay,
     code: `${IOREDIS}
 const bookings = { create: async (row) => { await redis.hset('bookings', row.user, 'open'); return row; } };
 export async function hold(user) {
-  «|$1»
-  if (!(await «redis.set(key, 'held', 'EX', 600, 'NX')|$2»)) throw new Error('taken');
+  if (!(await redis.set(key, 'held', 'EX', 600, 'NX'))) throw new Error('taken');
   await redis.incr('holds');
-  return await bookings.create({ user«|, token» });
+  return await bookings.create({ user });
 }
-export async function pay({ user«|, token» }) {
+export async function pay({ user }) {
   await redis.hset('bookings', user, 'paid');
-  «await redis.del(key);|$3»
+  await redis.del(key);
 }`,
   },
   {
@@ -221,7 +258,7 @@ export async function hold(userId, save) {
 }
 export async function pay({ userId }) {
   await redis.hset('bookings', userId, 'paid');
-  «await redis.del(key);|$1»
+  await redis.del(key);
 }`,
   },
   {
@@ -230,18 +267,16 @@ export async function pay({ userId }) {
     scenario: 'spares',
     live: leadOneTerm,
     code: `${IOREDIS}
-«|$1»
 export let isLeader = false;
-const stepDown = () => { isLeader = false; };
 export async function elect() {
-  isLeader = (await «redis.set(key, 'leader', 'EX', 30, 'NX')|$2») === 'OK';
+  isLeader = (await redis.set(key, 'leader', 'EX', 30, 'NX')) === 'OK';
   return isLeader;
 }
 export async function renew() {
-  «await redis.expire(key, 5);|$4»
+  await redis.expire(key, 5);
 }
 export async function resign() {
-  «await redis.del(key);|$3»
+  await redis.del(key);
 }`,
   },
   {
@@ -256,25 +291,26 @@ export async function resign() {
     code: `${IOREDIS}
 const NODE_ID = crypto.randomUUID();
 export let isLeader = false;
-const stepDown = () => { isLeader = false; };
 export async function elect() {
   isLeader = (await redis.set(key, JSON.stringify({ nodeId: NODE_ID, seen: Date.now() }), 'EX', 30, 'NX')) === 'OK';
   return isLeader;
 }
 export async function renew() {
-  «await redis.set(key, JSON.stringify({ nodeId: NODE_ID, seen: Date.now() }), 'EX', 30, 'XX');|$1»
+  await redis.set(key, JSON.stringify({ nodeId: NODE_ID, seen: Date.now() }), 'EX', 30, 'XX');
 }`,
   },
   {
     name: 'an acquire without a TTL',
+    inWords: [
+      ['redis.setnx(key, token)', 'QUOTED'],
+      ['…', '30_000'],
+    ],
     repair: 'atomicAcquire',
     scenario: 'expires',
     code: `${WITH_TOKEN}
-const ttlMs = 30_000;
-const refuse = () => undefined;
 export async function run(work) {
   const token = crypto.randomUUID();
-  «if (!(await redis.setnx(key, token))) return;|$1»
+  if (!(await redis.setnx(key, token))) return;
   try {
     await work();
   } finally {
@@ -289,7 +325,7 @@ export async function run(work) {
     code: `${WITH_TOKEN}
 export async function run(work) {
   const token = crypto.randomUUID();
-  «await redis.set(key, token, 'EX', 30, 'NX');|$1»
+  await redis.set(key, token, 'EX', 30, 'NX');
   try {
     await work();
   } finally {
@@ -299,6 +335,7 @@ export async function run(work) {
   },
   {
     name: 'work after the last retry',
+    inWords: [['  return work();', "  throw new Error('busy');"]],
     repair: 'stopWhenRefused',
     scenario: 'excludes',
     code: `${WITH_TOKEN}
@@ -313,29 +350,31 @@ export async function run(work) {
       }
     }
   }
-  «return work();|$1»
+  return work();
 }`,
   },
   {
     name: 'exits that skip the release',
+    inWords: [[/\/\/ …([^]*?)(const result[^]*)await unlock\(token\);/, '$2$1']],
     repair: 'releaseOnEveryExit',
     scenario: 'frees',
     code: `${WITH_TOKEN}
 export async function run(work) {
   const token = crypto.randomUUID();
   if (!(await redis.set(key, token, 'EX', 30, 'NX'))) return;
-  «const result = await work().catch(() => 'failed');
+  const result = await work().catch(() => 'failed');
   if (result === 'failed') return;
   if (result === 'skipped') return;
   await redis.incr('done');
-  await unlock(token);|$1<const result = await work().catch(() => 'failed');
-  if (result === 'failed') return;
-  if (result === 'skipped') return;
-  await redis.incr('done');>»
+  await unlock(token);
 }`,
   },
   {
     name: 'a release before the commit',
+    inWords: [
+      [/try \{\s+(await tx.*)\s+\} finally \{\s+await unlock\(token\);\s+\}/, '$1'],
+      [/\/\/ …([^]*?)(await prisma[^]*\}\);)/, '$2$1'],
+    ],
     repair: 'releaseAfterCommit',
     scenario: 'commits',
     live: (app, work) =>
@@ -350,19 +389,18 @@ export async function run(work) {
 export async function run(prisma) {
   const token = crypto.randomUUID();
   if (!(await redis.set(key, token, 'EX', 30, 'NX'))) return;
-  «await prisma.$transaction(async (tx) => {
+  await prisma.$transaction(async (tx) => {
     try {
       await tx.account.update({ where: { id: 1 }, data: { paid: true } });
     } finally {
       await unlock(token);
     }
-  });|$1<await prisma.$transaction(async (tx) => {
-    await tx.account.update({ where: { id: 1 }, data: { paid: true } });
-  });>»
+  });
 }`,
   },
   {
     name: 'a renewal whose failure is dropped',
+    inWords: [["await redis.incr('writes');", 'lost.signal.throwIfAborted(); $&']],
     repair: 'stopOnLoss',
     scenario: 'stops',
     code: `${WITH_TOKEN}
@@ -370,13 +408,11 @@ const RENEW = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('
 export async function run(work) {
   const token = crypto.randomUUID();
   if (!(await redis.set(key, token, 'EX', 30, 'NX'))) return;
-  «|$1»
   const timer = setInterval(async () => {
-    «await redis.eval(RENEW, 1, key, token);|$2»
+    await redis.eval(RENEW, 1, key, token);
   }, 20);
   try {
     await work();
-    «|$3»
     await redis.incr('writes');
   } finally {
     clearInterval(timer);
@@ -399,11 +435,10 @@ const RENEW = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('
 const id = crypto.randomUUID();
 let isLeader = false;
 let timer;
-const stepDown = () => { isLeader = false; };
 export async function elect() {
   isLeader = (await redis.set(key, id, 'EX', 30, 'NX')) === 'OK';
   if (isLeader) timer = setInterval(async () => {
-    «await redis.eval(RENEW, 1, key, id);|$1»
+    await redis.eval(RENEW, 1, key, id);
   }, 20);
   return isLeader;
 }
@@ -412,12 +447,18 @@ export async function tick() {
 }
 export async function resign() {
   clearInterval(timer);
-  stepDown();
+  isLeader = false;
   await unlock(id);
 }`,
   },
   {
     name: 'a lease that nothing renews',
+    inWords: [
+      [
+        /\/\/ …([^]*?)if \(!\(await redis.set[^]*?(await prisma.*)\s+(await prisma.*)[^]*unlock\(token\);\s+\}/,
+        '$2 lease.throwIfLost(); $3$1',
+      ],
+    ],
     repair: 'renewDuringWork',
     scenario: 'renews',
     dependencies: ['ioredis', 'lockproof'],
@@ -425,16 +466,14 @@ export async function resign() {
     live: (app, work) => call(app, 'run', { order: { findMany: work, update: () => Promise.resolve() } }),
     code: `${WITH_TOKEN}
 export async function run(prisma) {
-  «const token = crypto.randomUUID();
+  const token = crypto.randomUUID();
   if (!(await redis.set(key, token, 'PX', 1500, 'NX'))) return;
   try {
     await prisma.order.findMany();
     await prisma.order.update({ where: { id: 1 }, data: { paid: true } });
   } finally {
     await unlock(token);
-  }|$1<await prisma.order.findMany();
-    lease.throwIfLost();
-    await prisma.order.update({ where: { id: 1 }, data: { paid: true } });>»
+  }
 }`,
   },
 ];

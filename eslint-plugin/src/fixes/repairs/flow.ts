@@ -1,158 +1,161 @@
 /** The repairs of the code around a lock's commands: where the work stops, and where the release stands. */
-import type { Finding } from '../../project/records.js';
+import { contains, isJump } from 'lockproof-engine/syntax';
+import type { Finding, Location } from '../../project/records.js';
+import { functionOf } from '../../semantic/ast.js';
+import { replyNode } from '../../semantic/commands.js';
+import { isCondition, isDropped, testsOf } from '../../semantic/reply-uses.js';
+import { nodesIn } from '../../semantic/sources.js';
+import { firstCommonStatement, statementOf } from '../../semantic/statements.js';
+import type { CallExpression, Node } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
-import { writeImport } from './code.js';
-import { writeDisableComment, type Step, type Subject } from './step.js';
+import { RUNTIME } from '../manifest.js';
+import { THROW_BUSY } from './acquire.js';
+import { describeStop, writeStop } from './guard.js';
+import { checkReply, findCallback, writeIf } from './replace-command.js';
+import { findChannel, findSite, inMilliseconds, quoteTtl } from './sites.js';
+import { giveUp, writeDisableComment, type Subject } from './step.js';
+import {
+  awaitingStatement,
+  block,
+  copyOf,
+  HOLE,
+  homeOf,
+  insert,
+  isInScopeAt,
+  replaceStatement,
+} from './syntax.js';
+import { FLOW_STEPS as STEPS } from './texts.js';
+import type { StepWriter } from './writer.js';
 
-const WORK = '…';
+const WORK = `// ${HOLE}`;
 
-/** Null where only a sentence can be given: in another language, and for code that is too long to quote. */
-const inJavaScript = (
-  { path }: Finding,
-  quoted: string | null | undefined,
-  write: (code: string) => string[],
-) => (isScript(path) && quoted ? { lines: write(quoted).flatMap((line) => line.split('\n')) } : null);
-
-export function stopWhenRefused({ findings: [finding] }: Subject): Step[] {
-  const { written, counterpart } = finding;
-  const { command, text } = written ?? {};
-  // Only a command's reply is known to be falsy after a refusal. A helper may return an object.
-  const isCommand = [command, command?.wrapperCall].some(
-    (call) => call?.path === finding.path && call.range[0] === finding.range[0],
-  );
-  const stop = "throw new Error('The lock is busy');";
-  if (isCommand && written?.isDropped && !command?.hasCallback && !command?.isScript)
-    return [
-      {
-        text: { en: 'Test the reply, and throw or return.', zh: '检查返回值，然后抛出异常或返回。' },
-        places: [finding],
-        code: inJavaScript(finding, text, (call) => [
-          `const acquired = await ${call};`,
-          `if (!acquired) ${stop}`,
-        ]),
-      },
-    ];
-  return [
-    {
-      text: {
-        en: 'Throw or return before a refused request gets to the work: where the result shows the refusal, or after the last retry.',
-        zh: '在加锁失败的请求执行到业务之前抛出异常或返回：写在结果表明加锁被拒绝的分支里，或最后一次重试之后。',
-      },
-      places: [counterpart ?? finding],
-      code: inJavaScript(finding, stop, (line) => [line]),
-    },
-  ];
+function callAt(writer: StepWriter, place: Location | null | undefined): CallExpression {
+  const node = place && writer.nodeAt(place);
+  return node?.type === 'CallExpression' ? node : giveUp('no call');
 }
 
-export function releaseOnEveryExit(subject: Subject): Step[] {
-  const { findings, writerAt } = subject;
-  const [finding] = findings;
-  const writer = writerAt(finding);
-  const { acquire, release } = finding.written ?? {};
-  const work = `${writer.comment} ${WORK}`;
-  return [
-    {
-      text: {
-        en: 'Start the guarded block directly after the acquire has succeeded, and put all the work at `…`.',
-        zh: '加锁成功后立即进入受保护的代码块，并把全部工作放到 `…` 处。',
-      },
-      places: [acquire],
-      code: release?.text ? writer.always(work, release.text) : null,
-    },
-    {
-      text: {
-        en: 'Remove the releases that this replaces. If a path is meant to keep the lock, leave its code as it is, and write this above its reported line instead.',
-        zh: '删掉被它取代的那些释放。如果某条路径有意保留锁，请保持它的代码不变，改为在被报告的行上方写这条注释。',
-      },
-      places: [release],
-      code: writeDisableComment(subject),
-    },
-  ];
+/** Only a command's reply is known to be falsy after a failure. A helper may return an object. */
+function isCommand({ written, path, range }: Finding): boolean {
+  const { command } = written ?? {};
+  return !!command?.name && command.path === path && command.range[0] === range[0];
 }
 
-export function releaseAfterCommit({ findings: [finding], writerAt }: Subject): Step[] {
-  const writer = writerAt(finding);
-  const { written, counterpart } = finding;
-  const release = written?.release?.text;
-  return [
-    {
-      text: {
-        en: 'Put the whole transaction, with its commit, at `…`. If a decorator starts it, move the work and the decorator to a new method, and call that there. If the transaction takes several locks, collect their keys and tokens, skip the acquire of a key that the request holds already, and release them all at the end.',
-        zh: '把整个事务连同提交放到 `…` 处。如果事务由装饰器开启，请把工作和装饰器移到新方法里，再在那里调用它。如果事务要拿多把锁，请收集它们的键和令牌，本请求已持有的键不再加锁，最后一并释放。',
-      },
-      places: [counterpart, finding],
-      code: release ? writer.always(`${writer.comment} ${WORK}`, release) : null,
-    },
-  ];
+export function stopWhenRefused(writer: StepWriter, { findings: [finding] }: Subject): void {
+  const { path, written, counterpart, origin } = finding;
+  const call =
+    isScript(path) && isCommand(finding) && !written?.command?.isScript ? callAt(writer, finding) : null;
+  const statement = call && awaitingStatement(call);
+  if (origin) writer.say({ text: STEPS.rethrow, places: [origin] });
+  else if (statement)
+    writer.write(replaceStatement(statement, [writeIf(`!(await ${copyOf(call)})`, [THROW_BUSY])]), [
+      STEPS.testReply,
+    ]);
+  else writer.say({ text: STEPS.stopBeforeWork, places: [counterpart ?? finding] });
 }
 
-export function stopOnLoss({ findings: [finding], lifetime }: Subject): Step[] {
-  const { command, text } = finding.written ?? {};
-  const renewal = command?.hasCallback ? null : text;
-  if (lifetime === 'leadership')
-    return [
-      {
-        text: {
-          en: 'Test the reply of the renewal, which a callback gets as its second argument. If it is 0 or false, stop acting as the leader, as `stepDown` would.',
-          zh: '检查续期的返回值，回调函数的第二个参数就是它。如果是 0 或 false，请停止主节点的工作，`stepDown` 代表这一步。',
-        },
-        places: [finding],
-        code: inJavaScript(finding, renewal, (call) => [`if (!(await ${call})) stepDown();`]),
-      },
-    ];
-  return [
-    {
-      text: {
-        en: 'Give each acquire a signal that its renewal and its work can both reach.',
-        zh: '为每次加锁准备一个信号，续期代码和工作代码都要能访问它。',
-      },
-      places: [finding.written?.acquire],
-      code: inJavaScript(finding, renewal, () => ['const lost = new AbortController();']),
-    },
-    {
-      text: {
-        en: 'Abort it when a renewal fails, and wherever else the timer finds the lock gone or catches an error.',
-        zh: '续期失败时触发它；定时器在其他地方发现锁已不在或捕获到错误时，也都要触发它。',
-      },
-      places: [finding],
-      code: inJavaScript(finding, renewal, (call) => [`if (!(await ${call})) lost.abort();`]),
-    },
-    {
-      text: {
-        en: 'In the work, test it before the first write that cannot be undone. A later test would leave the work half done.',
-        zh: '在工作代码里，在第一次无法撤销的写入之前检查它。在那之后检查会让工作只完成一半。',
-      },
-      code: inJavaScript(finding, renewal, () => ['lost.signal.throwIfAborted();']),
-    },
-  ];
+/** A `try` whose `finally` has the user's own release, with the test of its reply. */
+function writeFinally(release: CallExpression, place: Node, offset: number): string {
+  const statement = statementOf(release);
+  const isTested =
+    statement?.type === 'IfStatement' &&
+    contains(statement.test, release) &&
+    !nodesIn(statement).some((node) => isJump(node));
+  const quoted = isTested || statement?.type === 'ExpressionStatement' ? statement : replyNode(release);
+  if (functionOf(place)?.async === false || !isInScopeAt(quoted, place, offset))
+    giveUp('a release that cannot move');
+  return `${block('try', [WORK])} ${block('finally', [copyOf(quoted) + (quoted === statement ? '' : ';')])}\n`;
 }
 
-export function renewDuringWork({ findings: [finding], locks: [lock] }: Subject): Step[] {
-  const acquire = lock?.written.find(({ stored }) => stored);
-  const client = acquire?.path === finding.path ? acquire.client : null;
-  const key = acquire?.path === finding.path && !acquire.caller ? acquire.key : null;
-  return [
-    {
-      text: {
-        en: 'Replace the acquire and the release by `withLock` of the lockproof package, and put the work at `…`. It also takes a list of keys. It throws `LockBusyError` while the lock is busy.',
-        zh: '用 lockproof 包的 `withLock` 取代加锁和释放，并把工作放到 `…` 处。它也接受一组键。锁被占用时，它会抛出 `LockBusyError`。',
-      },
-      places: [finding.written?.acquire ?? finding],
-      code: {
-        header: [writeImport('withLock', 'lockproof', !!finding.written?.style.isCommonJs)],
-        lines: [
-          `await withLock(${client ?? 'redis'}, ${key ?? 'key'}, { ttlMs: ${lock?.ttlMs ?? 'ttlMs'} }, async (lease) => {`,
-          `  // ${WORK}`,
-          '});',
-        ],
-      },
-    },
-    {
-      text: {
-        en: 'Call `lease.throwIfLost()` just before the first write.',
-        zh: '在紧挨着第一次写入之前调用 `lease.throwIfLost()`。',
-      },
-      places: [finding.counterpart],
-    },
+export function releaseOnEveryExit(writer: StepWriter, subject: Subject): void {
+  const { findings } = subject;
+  const { acquire, release } = findings[0].written ?? {};
+  if (isScript(findings[0].path)) {
+    const acquired = callAt(writer, acquire);
+    // The block starts after the test of the reply, where only the holder is left.
+    const test = testsOf(acquired).find(
+      ({ node }) => isCondition(node) && functionOf(node) === functionOf(acquired),
+    );
+    const statement = statementOf(test?.node ?? acquired) ?? giveUp('no statement');
+    const call = callAt(writer, release);
+    // With the release in a branch of the acquire's test, that branch is the holder's.
+    const branch =
+      statement.type === 'IfStatement' && contains(statement.consequent, call) ? statement.consequent : null;
+    if (branch && branch.type !== 'BlockStatement') giveUp('no block');
+    const [place, offset] = branch ? [branch, branch.range[0] + 1] : [statement, statement.range[1]];
+    writer.write(insert(place, offset, writeFinally(call, place, offset)), [STEPS.guardWork]);
+  } else writer.say({ text: STEPS.guardInWords, places: [acquire] });
+  writer.say({ text: STEPS.removeReleases, places: [release], code: writeDisableComment(subject) });
+}
+
+export function releaseAfterCommit(writer: StepWriter, { findings: [finding] }: Subject): void {
+  const { counterpart, written, path } = finding;
+  const statement = isScript(path) && counterpart ? statementOf(writer.nodeAt(counterpart)) : null;
+  const release = statement && callAt(writer, written?.release);
+  const isAcquiredBefore =
+    !!written?.acquire && !!statement && written.acquire.range[1] <= statement.range[0];
+  if (release && isAcquiredBefore && contains(statement, release) && isInScopeAt(release, statement))
+    writer.write(
+      insert(statement, statement.range[0], writeFinally(release, statement, statement.range[0])),
+      [STEPS.wrapTransaction],
+    );
+  else writer.say({ text: STEPS.moveTransaction, places: [counterpart, finding] });
+}
+
+export function stopOnLoss(writer: StepWriter, subject: Subject): void {
+  const [finding] = subject.findings;
+  const renewal = callAt(writer, finding);
+  const acquires = subject.locks.flatMap(({ written }) => written.filter(({ stored }) => stored));
+  const check = (onFailure: string[]) => {
+    if (!findCallback(renewal) && !isDropped(renewal)) giveUp('a reply that is used');
+    return checkReply(writer, renewal, findCallback(renewal) ? withoutCallback(renewal) : copyOf(renewal), {
+      name: 'renewed',
+      onFailure,
+    });
+  };
+  if (subject.lifetime === 'leadership') {
+    const onFailure = writeStop(
+      acquires.map((record) => findSite(writer, record).own),
+      renewal,
+      subject,
+    );
+    writer.write(check(onFailure), [STEPS.testRenewal, describeStop(subject)]);
+    return;
+  }
+  const acquire = callAt(writer, finding.written?.acquire);
+  const [home, statement] = [homeOf(acquire), firstCommonStatement([acquire, renewal])];
+  if (!home || !statement?.parent || !contains(home, statement)) giveUp('a renewal in another function');
+  const name = writer.declare(statement.parent, 'lost', 'lockLost');
+  writer.write(insert(statement, statement.range[0], `const ${name} = new AbortController();\n`), [
+    STEPS.createSignal,
+  ]);
+  writer.write(check([`${name}.abort();`]), [STEPS.abortSignal]);
+  writer.say({ text: STEPS.testSignal, data: { call: `${name}.signal.throwIfAborted()` } });
+}
+
+const withoutCallback = ({ callee, arguments: args }: CallExpression): string =>
+  `${copyOf(callee)}(${args.slice(0, -1).map(copyOf).join(', ')})`;
+
+export function renewDuringWork(
+  writer: StepWriter,
+  { findings: [finding], locks: [lock], style }: Subject,
+): void {
+  const site = findSite(writer, lock?.written.find(({ stored }) => stored) ?? giveUp('no acquire'));
+  const { call, key, record } = site;
+  const isOwn =
+    finding.written?.acquire?.path === record.path && finding.written.acquire.range[0] === call.range[0];
+  if (!isOwn || !key || !record.name) giveUp('an acquire in a helper or a library');
+  const [{ client }, ttl] = [findChannel(site, style), quoteTtl(site)];
+  if (!client || ttl.text === HOLE || !functionOf(call)?.async) giveUp('no operand');
+  const [withLock, lease] = [
+    writer.import(call, 'withLock', RUNTIME),
+    writer.declare(functionOf(call) ?? call, 'lease'),
   ];
+  const head = `await ${withLock}(${client}, ${copyOf(key)}, { ttlMs: ${inMilliseconds(ttl)} }, async (${lease}) =>`;
+  const statement = statementOf(call) ?? giveUp('no statement');
+  writer.write(insert(call, statement.range[0], `${block(head, [WORK])});\n`), [STEPS.useWithLock]);
+  writer.say({
+    text: STEPS.checkLease,
+    data: { call: `${lease}.throwIfLost()` },
+    places: [finding.counterpart],
+  });
 }

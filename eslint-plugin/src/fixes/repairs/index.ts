@@ -1,24 +1,27 @@
-/** What to write for findings without an automatic fix. It follows from the lock's records, so it costs no plan. */
+/** What to write for findings without an automatic fix. Its steps are checked as changes of the user's files, but cost no run. */
 import { joinLifetimes } from 'lockproof-engine/lifetimes';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { FileLock } from '../../locks/index.js';
 import { idOfLocation } from '../../project/fragments.js';
+import type { ProjectModel } from '../../project/model.js';
 import type { CodeStyle, Location, StoredValue, WrittenCommand } from '../../project/records.js';
 import { listWritten } from '../../project/written.js';
 import { annotationFor } from '../../semantic/annotations.js';
-import { distinct } from '../../support/groups.js';
+import { distinct, groupBy } from '../../support/groups.js';
 import { fill, inLanguage, type Text } from '../../support/text.js';
+import { attempt } from '../../workspace/errors.js';
 import { languageOfFile } from '../../workspace/languages.js';
 import type { Reason } from '../reasons.js';
-import { isSameLanguage, writerFor, type Writer } from './code.js';
 import { writeDisableComment, type Step, type Subject } from './step.js';
 import { chooseRepair } from './table.js';
+import { StepWriter } from './writer.js';
 
 export interface RepairStep {
   /** Whole sentences. Backticks mark code. */
   readonly text: string;
+  /** The ranges that `code` replaces. An empty one is an insertion. A comment goes above its places instead. */
   readonly places: readonly Location[];
-  /** Imports and constants for the top of the file. Each is given once. */
+  /** Imports and constants for the top of the places' file. Each file gets each once. */
   readonly header: string;
   /** Empty if the text says it all. */
   readonly code: string;
@@ -28,6 +31,7 @@ export interface Repair {
   readonly id: string;
   /** An instruction in one clause, without a full stop. */
   readonly summary: string;
+  /** Empty if the summary says it all, or if no right steps can be written. */
   readonly steps: readonly RepairStep[];
   /** What to do instead if the finding does not apply. */
   readonly unless: RepairStep | null;
@@ -55,20 +59,12 @@ const KEEP_VALUE = new Set(['atomicAcquire', 'compareLeaderId', 'compareOwnerId'
 export const leavesDecision = (reason: string | undefined, repair?: Repair | null): boolean =>
   reason === 'ownerRead' ? !KEEP_VALUE.has(repair?.id ?? '') : DECISIONS.has(reason ?? '');
 
-/** For a file without a finding of its own. */
-const ANY_STYLE: CodeStyle = {
-  library: null,
-  isClient: true,
-  hasPromises: true,
-  hasScripts: true,
-  hasRuntime: false,
-  random: 'randomUUID',
-  isCommonJs: false,
-};
+/** For a finding in a `.lua` file. */
+const ANY_STYLE: CodeStyle = { library: null, isClient: true, hasPromises: true, hasScripts: true };
 
 const WEAKEST_FIRST: readonly StoredValue['kind'][] = ['constant', 'id', 'given', 'random'];
 
-function describeValue(commands: readonly WrittenCommand[]): Pick<Subject, 'isCompared' | 'value'> {
+function describeValue(commands: readonly WrittenCommand[]): Pick<Subject, 'mayBeCompared' | 'value'> {
   // A SET that renews the lock looks like an acquire in a run that starts there.
   const idOf = (command: WrittenCommand): string => idOfLocation(command.wrapperCall ?? command);
   const renewals = new Set(commands.filter(({ role }) => role === 'renew').map(idOf));
@@ -77,53 +73,61 @@ function describeValue(commands: readonly WrittenCommand[]): Pick<Subject, 'isCo
   const kinds = (acquires.length > 0 ? acquires : stores).map(({ stored }) => stored?.kind);
   return {
     value: WEAKEST_FIRST.find((kind) => kinds.includes(kind)) ?? null,
-    isCompared: commands.some(({ isCompared }) => isCompared),
+    mayBeCompared: commands.some(({ isCompared, name }) => isCompared || name === 'hsetnx'),
   };
 }
 
-/** @param defect its findings, and the locks that have them */
-export function describeRepair(
-  { findings, locks }: Pick<Subject, 'findings' | 'locks'>,
+/** Some findings, and the locks that have them. */
+export type RepairedDefect = Pick<Subject, 'findings' | 'locks'>;
+
+export function writeRepair(
+  model: ProjectModel,
+  { findings, locks }: RepairedDefect,
   language: keyof Text,
 ): Repair | null {
-  const [{ path }] = findings;
-  const writerAt = (place: Location): Writer => {
-    const styles = findings.flatMap((each) =>
-      isSameLanguage(each, place) ? (each.written?.style ?? []) : [],
-    );
-    return writerFor(place.path, styles.find(({ library }) => library) ?? styles[0] ?? ANY_STYLE);
-  };
+  const styles = findings.flatMap(({ written }) => written?.style ?? []);
   const subject: Subject = {
     findings,
     locks,
     messageIds: findings.map(({ messageId }) => messageId),
     lifetime: joinLifetimes(locks.map(({ lifetime }) => ({ lifetime, depth: 0 }))),
     ...describeValue(locks.flatMap(({ written }) => written)),
-    writerAt,
+    style: styles.find(({ library }) => library) ?? styles[0] ?? ANY_STYLE,
   };
   const row = chooseRepair(subject);
   if (!row) return null;
-  const declared = new Set<string>();
-  const word = ({ text, data = {}, places = [], code }: Step): RepairStep => {
-    const header = (code?.header ?? []).filter((line) => !declared.has(line));
-    for (const line of header) declared.add(line);
-    return {
-      text: fill(text[language], inLanguage(data, language)),
-      places: distinct(
-        places.filter((place) => !!place),
-        idOfLocation,
-      ).map(toLocation),
-      header: header.join('\n'),
-      code: code?.lines.join('\n') ?? '',
-    };
-  };
+  const word = ({ text, data = {}, places = [], header = [], code = '' }: Step): RepairStep => ({
+    text: fill(text[language], inLanguage(data, language)),
+    places: places.filter((place) => !!place).map(toLocation),
+    header: header.join('\n'),
+    code,
+  });
+  // A search that is too large, or a file that has changed, also leaves the summary alone.
+  const steps = attempt(() => {
+    const writer = new StepWriter(model);
+    if (languageOfFile(findings[0].path) !== 'lua') row.steps?.(writer, subject);
+    return writer.finish();
+  });
   const unless = findAlternative(subject);
   return {
     id: row.id,
     summary: row.summary[language],
-    steps: languageOfFile(path) === 'lua' ? [] : (row.steps?.(subject) ?? []).map(word),
-    unless: unless && word(unless),
+    steps: steps instanceof Error ? [] : joinAlike(steps.map(word)),
+    unless: unless && (joinAlike([word(unless)])[0] ?? null),
   };
+}
+
+/** The same change in several places of a file is one step. */
+function joinAlike(steps: readonly RepairStep[]): RepairStep[] {
+  const idOf = ({ text, code, places }: RepairStep): string => JSON.stringify([text, code, places[0]?.path]);
+  return [...groupBy(steps, idOf).values()].map((alike) => ({
+    ...alike[0],
+    header: alike.flatMap(({ header }) => header || []).join('\n'),
+    places: distinct(
+      alike.flatMap(({ places }) => places),
+      idOfLocation,
+    ),
+  }));
 }
 
 const toLocation = ({ path, range, line, column, endLine, endColumn }: Location): Location => ({
@@ -153,7 +157,7 @@ function findAlternative(subject: Subject): Step | null {
         en: 'If the work is meant to run without the lock, write this above the acquire instead.',
         zh: '如果有意让业务在没有锁时也执行，请改为在加锁语句上方写这条注释。',
       },
-      places: [findings[0]],
+      places: findings,
       code: writeDisableComment(subject),
     };
   if (locks.length === 0 || !locks.every((lock) => mayBeNoLock(lock, subject))) return null;
@@ -163,14 +167,14 @@ function findAlternative(subject: Subject): Step | null {
       zh: '如果这个键不是锁，而是冷却时间、计数器或标记，请改为在写入它的调用上方写这条注释。',
     },
     places: locks.map(({ uses }) => uses.find(({ role }) => role === 'acquire')),
-    code: { lines: [annotationFor(path, 'not-a-lock')] },
+    code: annotationFor(path, 'not-a-lock'),
   };
 }
 
 /** A cooldown, a counter or a marker names no owner, and is written without NX or kept after its request. */
 function mayBeNoLock(
   { confidence, evidence, keyPattern, lifetime }: Subject['locks'][number],
-  { messageIds, value, isCompared }: Subject,
+  { messageIds, value, mayBeCompared }: Subject,
 ): boolean {
   if (confidence !== 'confirmed') return true;
   const isNamed = hasLockWord(keyPattern ?? 'lock') || evidence.some(({ name }) => name === 'annotatedLock');
@@ -178,7 +182,7 @@ function mayBeNoLock(
   return (
     lifetime !== 'leadership' &&
     !isNamed &&
-    !isCompared &&
+    !mayBeCompared &&
     value !== 'random' &&
     (isPlain || (lifetime === 'hold' && value === 'constant'))
   );

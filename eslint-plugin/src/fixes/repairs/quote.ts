@@ -1,4 +1,5 @@
-/** Collects what the repair of a finding quotes, while its file's tree and traces are at hand. */
+/** Collects the places that the repair of a finding changes, while its file's traces are at hand. */
+import { catchAround, type Trace } from 'lockproof-engine';
 import {
   dialectOf,
   libraryOfSpelling,
@@ -7,18 +8,16 @@ import {
   returnsPromises,
   type ClientLibrary,
 } from 'lockproof-engine/clients';
-import { contains } from 'lockproof-engine/syntax';
+import { contains, endsWithThrow, protectedBlockOf } from 'lockproof-engine/syntax';
 import type { FileLock, TracedCommand } from '../../locks/index.js';
 import { isFallback } from '../../project/helper-defects.js';
 import type { OpenFile } from '../../project/open-file.js';
 import type { CodeStyle, WrittenFinding } from '../../project/records.js';
-import { describeWritten, quoteCode } from '../../project/written.js';
-import { isDropped } from '../../semantic/reply-uses.js';
+import { describeWritten } from '../../project/written.js';
 import { clientOf } from '../../semantic/clients.js';
 import { findFile, importsReach, locate } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
 import { dependsOn, installedMajor } from '../../workspace/packages.js';
-import { isRuntimeInProduction, mayLackRandomUuid, supportsRuntime, targetsEdge } from '../manifest.js';
 import type { FixRequest } from '../request.js';
 
 interface Reported extends Pick<FixRequest, 'cause' | 'finding' | 'node'> {
@@ -31,18 +30,30 @@ export function quoteFinding(file: OpenFile, reported: Reported): WrittenFinding
   const site = traced?.command.site;
   const acquire = finding?.details?.acquire ?? lock?.acquire?.call;
   const release = finding?.details?.release ?? lock?.releases[0]?.call;
-  const releasePlace = release && locate(release);
-  const isOwn = !!site && findFile(site)?.path === file.path;
   return {
-    text: quoteCode(node),
     command: traced ? describeWritten(traced) : null,
-    isDropped: node.type === 'CallExpression' && isDropped(node),
-    isQueued: isOwn && !!file.facts().commandOf.get(site)?.queued,
     isFallback: !file.language && isFallback(cause ?? node),
     acquire: acquire ? locate(acquire) : null,
-    release: releasePlace ? { ...releasePlace, text: quoteCode(release) } : null,
+    release: release ? locate(release) : null,
     style: describeStyle(file, lock, site),
   };
+}
+
+/** The handler that catches the error by which an acquire is refused, and lets the request go on. */
+export function findSwallowingHandler({ finding }: Pick<Reported, 'finding'>): Node | undefined {
+  const trace = finding?.defect === 'uncheckedAcquire' ? finding.faultTrace : null;
+  const refused = finding && trace?.commands[finding.keyState.acquire.number];
+  if (!trace || !refused) return undefined;
+  const handler = refused.callStack
+    .flatMap((call) => catchAround(call) ?? [])
+    .find((one) => !endsWithThrow(one.type === 'CatchClause' ? one.body : one));
+  const guarded = handler && protectedBlockOf(handler);
+  if (!guarded) return undefined;
+  // An empty handler leaves no event, so the error itself has to show that it has run.
+  const showsHandler = ({ kind, site }: Trace['events'][number]): boolean =>
+    contains(handler, site) || (kind === 'throw' && contains(guarded, site));
+  const isRejected = refused.library !== null && !refused.reply;
+  return isRejected || trace.events.slice(refused.eventIndex).some(showsHandler) ? handler : undefined;
 }
 
 /** A token's finding may be at a part of its acquire. A call may also send commands on other keys, so the lock's come first. */
@@ -52,7 +63,10 @@ function findCommand(file: OpenFile, { node, lock, finding, cause }: Reported): 
     const isBelow = callStack.includes(node) || (findFile(site) === findFile(node) && contains(site, node));
     return isBelow && (!cause || callStack.includes(cause)) && traced.effect.kind !== 'read';
   };
-  const own = lock?.commands.filter(isSent) ?? [];
+  const sent = lock?.commands.filter(isSent) ?? [];
+  // A command in the callback of another lies within that call too.
+  const direct = sent.filter(({ command }) => command.callStack.includes(node));
+  const own = direct.length > 0 ? direct : sent;
   // One call may send a right script, and a wrong DEL only in the run in which that fails.
   return (
     own.find(({ trace }) => trace === finding?.faultTrace) ?? own[0] ?? file.locks().commands.find(isSent)
@@ -79,9 +93,6 @@ function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undef
       isClient: true,
       hasPromises: true,
       hasScripts: true,
-      hasRuntime: false,
-      random: 'randomUUID',
-      isCommonJs: false,
     };
   const named = site?.type === 'CallExpression' ? file.locks().libraryAt(site) : null;
   const traced = dialectOf(named).script ? named : null;
@@ -91,16 +102,11 @@ function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undef
   const library = traced ?? installed.find((one) => one === spelled) ?? installed[0] ?? spelled;
   const hasPromises = returnsPromises(library, installedMajor(path, 'redis'));
   const receiver = site && file.facts().commandOf.get(site)?.receiver;
-  const isEdge = !hasScripts || targetsEdge(path);
   return {
     library,
     isClient:
       !hasScripts || (!!library && !(receiver && clientOf(receiver, importsReach(receiver)) === 'adapter')),
     hasPromises,
     hasScripts,
-    hasRuntime: hasScripts && hasPromises && isRuntimeInProduction(path) && supportsRuntime(file),
-    random: isEdge ? 'globalUuid' : mayLackRandomUuid(file) ? 'randomBytes' : 'randomUUID',
-    isCommonJs:
-      !/\.[cm]?tsx?$/.test(path) && !sourceCode.ast.body.some(({ type }) => /^(?:Import|Export)/.test(type)),
   };
 }

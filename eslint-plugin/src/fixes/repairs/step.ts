@@ -1,8 +1,9 @@
 /** What the rows of the table of repairs are given, and what they return. */
 import type { Lifetime } from 'lockproof-engine/lifetimes';
-import type { Finding, Location, Lock, LockFragment, StoredValue } from '../../project/records.js';
+import type { CodeStyle, Finding, Location, Lock, LockFragment, StoredValue } from '../../project/records.js';
+import type { Range } from '../../support/types.js';
 import type { Text, TextData } from '../../support/text.js';
-import type { Code, Writer } from './code.js';
+import { languageOfFile } from '../../workspace/languages.js';
 
 /** All that the choice of a repair depends on. */
 export interface Situation {
@@ -10,32 +11,46 @@ export interface Situation {
   readonly lifetime: Lifetime;
   /** Null if the acquire is unknown. */
   readonly value: StoredValue['kind'] | null;
-  /** True if a script compares the value already. */
-  readonly isCompared: boolean;
+  /** True if a script compares the value already, or if the lock is a field of a hash, whose readers are not searched for. */
+  readonly mayBeCompared: boolean;
 }
 
 export interface Subject extends Situation {
   readonly findings: readonly [Finding, ...Finding[]];
   readonly locks: readonly (LockFragment & Partial<Pick<Lock, 'suppressed'>>)[];
-  /** A lock may have commands in several languages. */
-  readonly writerAt: (place: Location) => Writer;
+  readonly style: CodeStyle;
+}
+
+/** Code that replaces a range of a file. An empty range is an insertion. */
+export interface Change {
+  readonly path: string;
+  readonly range: Range;
+  readonly text: string;
 }
 
 export interface Step {
   readonly text: Text;
   readonly data?: TextData;
   readonly places?: readonly (Location | null | undefined)[];
-  readonly code?: Code | null;
+  /** Imports and constants for the file of the first place. */
+  readonly header?: readonly string[];
+  /** It replaces each place, unless it is a comment. */
+  readonly code?: string;
 }
 
 /** Joins the sentences that apply. */
-export function sentences(...parts: readonly (Text | false | null)[]): Text {
+export function sentences(...parts: readonly (Text | false | null | undefined)[]): Text {
   const texts = parts.filter((part) => !!part);
   return { en: texts.map(({ en }) => en).join(' '), zh: texts.map(({ zh }) => zh).join('') };
 }
 
 /** The comment that turns the findings' rules off for the next line. */
-export function writeDisableComment({ findings, writerAt }: Subject): Code {
+export function writeDisableComment({ findings }: Subject): string {
   const rules = [...new Set(findings.map(({ rule }) => rule))].join(', ');
-  return { lines: [`${writerAt(findings[0]).comment} eslint-disable-next-line ${rules}`] };
+  return `${languageOfFile(findings[0].path) === 'python' ? '#' : '//'} eslint-disable-next-line ${rules}`;
+}
+
+/** For where a step would be wrong. The repair is then its summary alone. */
+export function giveUp(reason: string): never {
+  throw new Error(`No right step: ${reason}`);
 }

@@ -4,7 +4,7 @@
  */
 import type { Defect } from 'lockproof-engine';
 import type { Text } from '../../support/text.js';
-import { listCommandSteps, summarizeCommands } from './commands.js';
+import { writeCommandSteps } from './commands.js';
 import {
   releaseAfterCommit,
   releaseOnEveryExit,
@@ -12,12 +12,14 @@ import {
   stopOnLoss,
   stopWhenRefused,
 } from './flow.js';
-import type { Situation, Step, Subject } from './step.js';
+import type { Situation, Subject } from './step.js';
+import { summarizeCommands } from './summary.js';
+import type { StepWriter } from './writer.js';
 
 interface Row {
   readonly id: string;
   readonly summary: Text;
-  readonly steps?: (subject: Subject) => Step[];
+  readonly steps?: (writer: StepWriter, subject: Subject) => void;
 }
 
 type Choice = (situation: Situation) => Row;
@@ -45,7 +47,7 @@ const row =
   (id: string, en: string, zh: string, steps?: Row['steps']): Choice =>
   () => ({ id, summary: { en, zh }, ...(steps && { steps }) });
 
-const COMMANDS: Choice = (situation) => ({ ...summarizeCommands(situation), steps: listCommandSteps });
+const COMMANDS: Choice = (situation) => ({ ...summarizeCommands(situation), steps: writeCommandSteps });
 
 const IF_ACQUIRED = row(
   'releaseIfAcquired',

@@ -1,4 +1,4 @@
-/** The texts for the repair of a lock's commands. */
+/** The texts of the steps, and the summaries of the repair of a lock's commands. */
 import type { Texts } from '../../support/text.js';
 
 export const COMMAND_SUMMARIES = {
@@ -41,112 +41,108 @@ export const COMMAND_STEPS = {
     en: 'If it lacks those, put each check and its change under one mutex that all processes share. The analysis does not see that mutex, so then write this above each reported line.',
     zh: '如果它没有这些能力，请把每次检查连同随后的改动放到所有进程共用的同一个互斥锁下。分析看不到这个互斥锁，因此还要在每个被报告的行上方写这条注释。',
   },
-  createToken: { en: 'Create a token before each acquire.', zh: '每次加锁之前生成一个令牌。' },
-  createInCaller: {
-    en: 'Either the caller passes it to `{{helper}}`, or that function returns it.',
-    zh: '可以由调用方把它传给 `{{helper}}`，也可以由该函数返回它。',
-  },
+
+  createToken: { en: 'Create a token, above this line.', zh: '在这一行上方生成一个令牌。' },
+  createFirst: { en: 'Create a token at the start of this function.', zh: '在这个函数的开头生成一个令牌。' },
   createId: {
-    en: 'Create the id once, when the process starts, in place of the present value.',
-    zh: '在进程启动时生成一次 id，取代现在的值。',
+    en: 'Create one id for the process, at the top of this file.',
+    zh: '在这个文件的顶部为进程生成一个 id。',
   },
-  addField: {
-    en: 'Add it to the stored record, as the field `token`.',
-    zh: '把它作为 `token` 字段加入存入的记录。',
+  replaceValue: { en: 'Replace the value by a random one.', zh: '把这个值换成随机值。' },
+  addParameter: {
+    en: 'Give `{{helper}}` the parameter `{{owner}}`.',
+    zh: '给 `{{helper}}` 增加参数 `{{owner}}`。',
   },
-  fillField: {
-    en: "Put it into the record's field `token`, in place of the present value.",
-    zh: '把它放入记录的 `token` 字段，取代现在的值。',
+  otherCalls: {
+    en: 'Calls that no step lists have to pass it too.',
+    zh: '各步骤没有列出的调用也必须传入它。',
   },
+  passOn: { en: 'Pass `{{owner}}` in this call.', zh: '在这次调用中传入 `{{owner}}`。' },
+  storeToken: { en: 'Store `{{owner}}` as the value.', zh: '把 `{{owner}}` 作为值存入。' },
+  addField: { en: 'Add the token to the stored record.', zh: '把令牌加入存入的记录。' },
+  compareToken: { en: 'Compare with `{{owner}}`.', zh: '改为与 `{{owner}}` 比较。' },
   storeInScript: {
     en: 'This script sets the key. If the key outlives the script, pass `{{owner}}` as one more argument, and store that entry of `ARGV` as the value.',
     zh: '这段脚本会写入该键。如果脚本结束后键仍然存在，请把 `{{owner}}` 作为新增的参数传入，并把 `ARGV` 中的这一项作为值存入。',
   },
-  storeToken: { en: 'Store `{{owner}}` as the value.', zh: '把 `{{owner}}` 作为值存入。' },
 
   replaceAcquire: { en: 'Replace the acquire.', zh: '替换加锁命令。' },
-  acquireInWrapper: {
-    en: 'The lock goes through the wrapper `{{wrapper}}`. If a method beside it already sends NX and a TTL, call that one. Otherwise call a new copy of the wrapper, which sends this command. If that returns false, the lock is busy.',
-    zh: '这把锁经过封装函数 `{{wrapper}}`。如果它旁边已有发送 NX 和 TTL 的方法，请改为调用那个方法。否则请复制一份该函数，在副本里发送这条命令，并改为调用副本。它返回 false 就表示锁被占用。',
-  },
-  passTtl: {
-    en: 'If `{{wrapper}}` takes a TTL, it may set none when that argument is 0 or missing. Then it is enough to always pass a positive one, as in `ttl || 60`.',
-    zh: '如果 `{{wrapper}}` 接收 TTL 参数，那么该参数为 0 或缺失时它可能不设置 TTL。这种情况下，只要总是传入正数即可，例如 `ttl || 60`。',
-  },
-  passAsValue: { en: 'Pass `{{owner}}` as the value.', zh: '把 `{{owner}}` 作为值传入。' },
   acquireInScript: {
-    en: "In the script, acquire with `redis.call('set', key, token, 'NX', 'PX', ttlMs)`, and return whether it succeeded.",
-    zh: "在脚本里用 `redis.call('set', key, token, 'NX', 'PX', ttlMs)` 加锁，并返回是否成功。",
+    en: 'In the script, acquire with one SET that has NX and PX, and return whether it succeeded.',
+    zh: '在脚本里用一条带 NX 和 PX 的 SET 加锁，并返回是否成功。',
   },
-  dropCheck: {
-    en: 'Remove the check before it. If that check lets the owner in again, renew after a refusal instead, with a script that compares the owner.',
-    zh: '删掉它之前的检查。如果该检查允许持有者再次加锁，请改为在被拒绝后用比较持有者的脚本续期。',
+  replaceTest: { en: 'Replace the test of its reply.', zh: '替换对它的返回值的判断。' },
+  replyIsOk: {
+    en: "This code now gets 'OK' or null in place of 1 or 0, so adapt it.",
+    zh: "这些代码现在得到的是 'OK' 或 null，而不是 1 或 0，请相应修改。",
   },
-  dropExpire: { en: 'Remove the separate EXPIRE.', zh: '删掉单独的 EXPIRE。' },
-  chooseTtl: {
-    en: 'Choose a `ttlMs` that is longer than the work can take.',
-    zh: '`ttlMs` 要大于工作可能花费的最长时间。',
+  stopIfRefused: {
+    en: 'An empty reply means that the lock is busy: the request has to stop then.',
+    zh: '返回值为空说明锁被占用：这时请求必须终止。',
   },
-  refuse: {
-    en: '`refuse` stands for your answer while the lock is busy.',
-    zh: '`refuse` 代表锁被占用时你的处理方式。',
+  dropExpire: {
+    en: 'Remove the separate EXPIRE, but keep any code that waits for it.',
+    zh: '删掉单独的 EXPIRE，但保留等它完成后才执行的代码。',
   },
 
   replaceRelease: { en: 'Replace the release.', zh: '替换释放命令。' },
   replaceRenewal: { en: 'Replace the renewal.', zh: '替换续期命令。' },
-  guardInWrapper: {
-    en: 'The lock goes through the wrapper `{{wrapper}}`. Give it a copy of that function which also takes a `token` and sends this command. Call the copy with `{{owner}}`.',
-    zh: '这把锁经过封装函数 `{{wrapper}}`。请为它复制一份该函数，让副本多接收一个 `token`，并发送这条命令。调用副本时传入 `{{owner}}`。',
-  },
-  keepScript: {
-    en: "If your script does more, keep it, and put this script's test before its command on the key.",
-    zh: '如果你的脚本还做别的事，请保留它，并把这段脚本的判断放到它操作该键的命令之前。',
-  },
+  replaceBy: { en: 'Replace the command by `{{call}}`.', zh: '把这条命令换成 `{{call}}`。' },
   leavePipeline: {
-    en: 'Take it out of its pipeline, and send it after the other commands.',
-    zh: '把它移出 pipeline，在其他命令之后单独发送。',
+    en: 'Take the command out of its pipeline, and send `{{call}}` by itself.',
+    zh: '把这条命令移出 pipeline，改为单独发送 `{{call}}`。',
   },
-  encode: {
-    en: 'The wrapper encodes what it stores, so encode the token in the same way.',
-    zh: '封装函数会对存入的值编码，因此令牌也要用同样的方式编码。',
+  leaveOtherKeys: {
+    en: "Take the lock's key out of this command, and send `{{call}}` for it.",
+    zh: '把锁的键从这条命令中去掉，改为对它发送 `{{call}}`。',
   },
+  fillOwner: {
+    en: "At `…`, put the value that the holder's acquire has stored, as a string.",
+    zh: '在 `…` 处填入持有者加锁时存入的值（字符串）。',
+  },
+  fillTtl: {
+    en: 'For the TTL at `…`, choose more milliseconds than the work can take.',
+    zh: '`…` 处的 TTL 以毫秒计，要大于工作可能花费的最长时间。',
+  },
+  logLoss: { en: 'Log a warning if it answers 0.', zh: '它返回 0 时请记录警告。' },
+  guardInScript: {
+    en: "Send this command from a script that first reads the stored value, and returns 0 unless that is the caller's. Test that reply.",
+    zh: '请在脚本里发送这条命令：脚本先读取已存入的值，如果不是调用方的值就返回 0。调用方要检查这个返回值。',
+  },
+  copyWrapper: {
+    en: 'Other keys go through `{{wrapper}}` too, so add a copy for the lock above it.',
+    zh: '其他键也经过 `{{wrapper}}`，因此请在它上方为这把锁添加一个副本。',
+  },
+  exportCopy: { en: 'Export the copy as you do the original.', zh: '请像导出原函数那样导出这个副本。' },
+  callCopy: { en: 'Call the copy.', zh: '改为调用这个副本。' },
   stopWork: {
     en: 'A failed renewal means that the lock is lost: stop the work there, or tell the caller.',
     zh: '续期失败说明锁已丢失：请在那里停止工作，或告知调用方。',
   },
   stepDown: {
-    en: 'A failed renewal means that another process may lead: stop acting as the leader there.',
-    zh: '续期失败说明其他进程可能已成为主节点：请在那里停止主节点的工作。',
+    en: 'A failed renewal means that another process may lead: stop there all that only the leader does.',
+    zh: '续期失败说明其他进程可能已成为主节点：请在那里停止所有只有主节点才做的工作。',
   },
-  keepCallback: { en: 'Keep the code of your callback at `…`.', zh: '把原回调里的代码保留在 `…` 处。' },
   dropFallback: {
-    en: 'Remove this branch of `{{helper}}`, which runs without a token, and make the token required, in the acquire too.',
-    zh: '删掉 `{{helper}}` 中这个没有令牌时执行的分支，并把令牌改为必填，加锁函数也一样。',
+    en: 'Remove this branch, which runs without a token, and make the token required, in the acquire too.',
+    zh: '删掉 这个没有令牌时执行的分支，并把令牌改为必填，加锁函数也一样。',
   },
 
-  ownerIsStored: {
-    en: '`{{owner}}` is the value that the acquire stored.',
-    zh: '`{{owner}}` 是加锁时存入的值。',
-  },
-  ownerIsChecked: {
-    en: '`{{owner}}` stands for the value that your check compares now. That check can then go.',
-    zh: '`{{owner}}` 代表你现在的检查所比较的值。改完之后可以删掉那个检查。',
-  },
   passToken: {
-    en: 'Pass `{{owner}}` as an argument from the request that acquired the lock, and not through a field that requests share. If other code finishes the work, send it along with the job. Code that never holds the lock must not release it.',
-    zh: '由拿到锁的请求把 `{{owner}}` 作为参数传下去，不要经过多个请求共用的字段。如果工作由其他代码收尾，请把它随任务一起传过去。从不持有这把锁的代码不应释放它。',
+    en: "This code needs the acquire's token. Pass it from the request that acquired the lock, and not through a field that requests share. If other code finishes the work, send it along with the job. Code that never holds the lock must not release it.",
+    zh: '这些代码需要加锁时的令牌。请由拿到锁的请求把它传过来，不要经过多个请求共用的字段。如果工作由其他代码收尾，请把它随任务一起传过去。从不持有这把锁的代码不应释放它。',
   },
   saveToken: {
-    en: "Save the token with this attempt (the payment, the session or the job), or return it to the client: a new token never matches, and one that is looked up by the resource may be the next holder's. A schema needs a field for it, and records from before this change have none, so their holds wait for the TTL.",
-    zh: '把令牌随本次操作（这笔支付、这个会话或这个任务）一起保存，或返回给客户端：新生成的令牌永远不会匹配，而按资源查到的令牌可能属于下一个持有者。schema 需要为它增加字段；改动之前的记录没有令牌，它们的占位要等 TTL 到期。',
+    en: "This code has to pass the token. Save it with this attempt (the payment, the session or the job), or return it to the client: a new token never matches, and one that is looked up by the resource may be the next holder's. A schema needs a field for it, and records from before this change have none, so their holds wait for the TTL.",
+    zh: '这些代码必须传入令牌。请把令牌随本次操作（这笔支付、这个会话或这个任务）一起保存，或返回给客户端：新生成的令牌永远不会匹配，而按资源查到的令牌可能属于下一个持有者。schema 需要为它增加字段；改动之前的记录没有令牌，它们的占位要等 TTL 到期。',
   },
   passOwnerId: {
-    en: "A request passes the id of the one whose hold it ends. A job or an administrator takes that id from the hold's record, and not from Redis.",
-    zh: '请求要传入它所结束的那个占位的持有者 id。定时任务或管理员应从占位的记录中取得该 id，而不是从 Redis 读取。',
+    en: "This code has to pass the id of the one whose hold it ends. A job or an administrator takes that id from the hold's record, and not from Redis.",
+    zh: '这些代码必须传入它所结束的那个占位的持有者 id。定时任务或管理员应从占位的记录中取得该 id，而不是从 Redis 读取。',
   },
-  requireParameter: {
-    en: 'Make it a required parameter of {{helpers}}, and update every call, listed here or not.',
-    zh: '把它设为 {{helpers}} 的必填参数，并更新每一处调用，包括这里没有列出的。',
+  dropSlot: {
+    en: 'Remove the field or map that has kept the token, and any test of it before the release.',
+    zh: '删掉原来保存令牌的字段或 Map，以及释放之前对它的判断。',
   },
   skipRelease: {
     en: 'A request that has not acquired the lock must not reach this release. After a refusal, return or throw before the block that releases.',
@@ -160,8 +156,57 @@ export const COMMAND_STEPS = {
     en: "This code writes to the lock's key too. Let it store the same value, or move its data to a key of its own.",
     zh: '这些代码也会写入锁的键。请让它们存入相同的值，或者把数据移到单独的键。',
   },
-  checkReaders: {
-    en: 'This code reads the value, so make sure that it accepts a token.',
-    zh: '这些代码会读取锁的值，请确认它们能接受令牌。',
+} satisfies Texts<string>;
+
+export const FLOW_STEPS = {
+  testReply: { en: 'Test the reply, and throw or return.', zh: '检查返回值，然后抛出异常或返回。' },
+  stopBeforeWork: {
+    en: 'Throw or return before a refused request gets to the work: where the result shows the refusal, or after the last retry.',
+    zh: '在加锁失败的请求执行到业务之前抛出异常或返回：写在结果表明加锁被拒绝的分支里，或最后一次重试之后。',
+  },
+  rethrow: {
+    en: 'This handler catches the refusal, and the request goes on without the lock. Throw the error again there, and run no work in it.',
+    zh: '这段异常处理捕获了加锁被拒绝的错误，请求于是在没有锁的情况下继续执行。请在那里重新抛出该错误，并且不要在其中执行业务。',
+  },
+  guardWork: {
+    en: 'Start this block directly after the check of the acquire, and move all the work to `…`.',
+    zh: '在检查加锁结果之后立即进入这个代码块，并把全部工作移到 `…` 处。',
+  },
+  guardInWords: {
+    en: 'Directly after the acquire has succeeded, put the release in a `finally` around all the work, or in a `defer`.',
+    zh: '加锁成功后，立即用 `finally` 包住全部工作并在其中释放，或者用 `defer` 释放。',
+  },
+  removeReleases: {
+    en: 'Remove the releases that this replaces. If a path is meant to keep the lock, leave its code as it is, and write this above its reported line instead.',
+    zh: '删掉被它取代的那些释放。如果某条路径有意保留锁，请保持它的代码不变，改为在被报告的行上方写这条注释。',
+  },
+  wrapTransaction: {
+    en: 'Move the whole transaction to `…`, and remove the release inside it.',
+    zh: '把整个事务移到 `…` 处，并删掉事务内部的释放。',
+  },
+  moveTransaction: {
+    en: 'Acquire before the transaction starts, and release in a `finally` after its commit. If a decorator starts it, move the work and the decorator to a new method, and call that under the lock. If the transaction takes several locks, collect their keys and tokens, skip the acquire of a key that the request holds already, and release them all at the end.',
+    zh: '在事务开始之前加锁，提交之后在 `finally` 里释放。如果事务由装饰器开启，请把工作和装饰器移到新方法里，并在持锁期间调用它。如果事务要拿多把锁，请收集它们的键和令牌，本请求已持有的键不再加锁，最后一并释放。',
+  },
+  testRenewal: { en: 'Test the reply of the renewal.', zh: '检查续期的返回值。' },
+  createSignal: {
+    en: 'Above this line, create a signal that the renewal and the work can both reach.',
+    zh: '在这一行上方创建一个信号，续期代码和工作代码都要能访问它。',
+  },
+  abortSignal: {
+    en: 'Abort it when a renewal fails, and wherever else the timer finds the lock gone or catches an error.',
+    zh: '续期失败时触发它；定时器在其他地方发现锁已不在或捕获到错误时，也都要触发它。',
+  },
+  testSignal: {
+    en: 'In the work, call `{{call}}` before the first write that cannot be undone. A later test would leave the work half done.',
+    zh: '在工作代码里，在第一次无法撤销的写入之前调用 `{{call}}`。在那之后检查会让工作只完成一半。',
+  },
+  useWithLock: {
+    en: 'Replace the acquire and the release by `withLock` of the lockproof package, and move the work to `…`. It throws `LockBusyError` while the lock is busy.',
+    zh: '用 lockproof 包的 `withLock` 取代加锁和释放，并把工作移到 `…` 处。锁被占用时，它会抛出 `LockBusyError`。',
+  },
+  checkLease: {
+    en: 'Call `{{call}}` just before the first write.',
+    zh: '在紧挨着第一次写入之前调用 `{{call}}`。',
   },
 } satisfies Texts<string>;

@@ -1,0 +1,116 @@
+/**
+ * The steps that make an acquire one SET with NX and a TTL.
+ *
+ *     if ((await redis.setnx(key, id)) !== 1) return;          if ((await redis.set(key, id, 'EX', ttl, 'NX')) !== 'OK') return;
+ *     await redis.expire(key, ttl);
+ */
+import { contains } from 'lockproof-engine/syntax';
+import { functionOf } from '../../semantic/ast.js';
+import { isDropped, testsOf } from '../../semantic/reply-uses.js';
+import { nodesIn, spanOf, textOf } from '../../semantic/sources.js';
+import { onlyStatementOf } from '../../semantic/statements.js';
+import type { CallExpression, Node } from '../../support/types.js';
+import { copyWrapper, findCallback, keepCallback, returnOutcome, writeIf } from './replace-command.js';
+import { listValueUses } from './replies.js';
+import { findChannel, quoteTtl, type Site } from './sites.js';
+import { giveUp, sentences, type Change, type Subject } from './step.js';
+import {
+  awaitingStatement,
+  copyOf,
+  HOLE,
+  quoteAt,
+  replace,
+  replaceOperand,
+  replaceStatement,
+  rewrite,
+  rewriteRange,
+} from './syntax.js';
+import { WITHOUT_NX } from './summary.js';
+import { COMMAND_STEPS as STEPS } from './texts.js';
+import type { StepWriter } from './writer.js';
+
+export const THROW_BUSY = "throw new Error('The lock is busy');";
+
+/** What the user's own check does when it finds the key, if that can be written again at the acquire. */
+function quoteRefusal(checks: readonly CallExpression[], acquire: Node): string | null {
+  const tests = checks.filter((check) => functionOf(check) === functionOf(acquire)).flatMap(testsOf);
+  for (const { node, isPositive } of tests) {
+    const { parent } = node;
+    const exit =
+      isPositive && parent?.type === 'IfStatement' ? onlyStatementOf(parent.consequent) : undefined;
+    const usesReply =
+      exit && nodesIn(exit).some((one) => tests.some((test) => textOf(test.node) === textOf(one)));
+    if (!usesReply && (exit?.type === 'ReturnStatement' || exit?.type === 'ThrowStatement'))
+      return quoteAt(exit, acquire);
+  }
+  return null;
+}
+
+/** What SET answers in place of the replies of SETNX. */
+const SET_REPLIES: Partial<Record<string, string>> = { 0: 'null', 1: "'OK'", false: 'null', true: "'OK'" };
+
+/** SETNX answers 1 or 0, so each comparison with those has to change with it. */
+function replaceSetnx(writer: StepWriter, call: CallExpression, change: Change): void {
+  const uses = listValueUses(call).map(({ node, comparison, operand }) => {
+    const reply = operand && SET_REPLIES[textOf(operand)];
+    return { node: comparison ?? node, change: reply ? replace(operand, reply) : null };
+  });
+  const around = uses.find((use) => use.change && contains(use.node, call));
+  writer.write(around?.change ? rewrite(around.node, [change, around.change]) : change, [
+    STEPS.replaceAcquire,
+  ]);
+  for (const use of uses)
+    if (use.change && use !== around) writer.write(rewrite(use.node, [use.change]), [STEPS.replaceTest]);
+  const places = uses.flatMap((use) => (use.change ? [] : writer.locate(spanOf(use.node))));
+  if (places.length > 0) writer.say({ text: STEPS.replyIsOk, places });
+}
+
+/**
+ * @param token the new value, if there is one
+ * @param checks the reads by which a request looks whether the key is free
+ */
+export function rewriteAcquire(
+  writer: StepWriter,
+  { style, messageIds }: Subject,
+  site: Site,
+  token: string | null,
+  checks: readonly CallExpression[],
+): void {
+  const { call, own, record, passed } = site;
+  const [channel, ttl] = [findChannel(site, style), quoteTtl(site)];
+  const value = (own === call ? token : null) ?? copyOf(site.value ?? giveUp('no value'));
+  let send = channel.set(copyOf(site.key ?? giveUp('no key')), value, ttl);
+  const isDecided = ttl.text !== HOLE && !channel.isQueued;
+  if (own !== call) {
+    if (!isDecided) giveUp('the TTL of a wrapper');
+    const rename = copyWrapper(writer, site, 'IfAbsent', () => returnOutcome(call, send));
+    send = rewriteRange(own, own.range, [
+      rename,
+      ...(token ? [replaceOperand(passed ?? giveUp('no value'), token)] : []),
+    ]).text;
+  }
+  // Other code decides what follows an acquire that has NX already.
+  const lacksNx = messageIds.some((id) => WITHOUT_NX.has(id));
+  const statement = lacksNx ? awaitingStatement(own) : null;
+  const isTested = !lacksNx || (!findCallback(own) && !isDropped(own));
+  if (isDecided && statement) {
+    const stop = writeIf(`!(await ${send})`, [quoteRefusal(checks, own) ?? THROW_BUSY]);
+    writer.write(replaceStatement(statement, [stop]), [own === call ? STEPS.replaceAcquire : STEPS.callCopy]);
+  } else if (isDecided && isTested && own === call) {
+    if (record.name === 'setnx') replaceSetnx(writer, call, keepCallback(call, send));
+    else
+      writer.write(keepCallback(call, send), [
+        STEPS.replaceAcquire,
+        checks.length > 0 && STEPS.stopIfRefused,
+      ]);
+  } else
+    writer.say({
+      text: sentences(
+        channel.isQueued ? STEPS.leavePipeline : STEPS.replaceBy,
+        ttl.text === HOLE && STEPS.fillTtl,
+        STEPS.stopIfRefused,
+      ),
+      data: { call: send },
+      places: [writer.locate(spanOf(own))],
+    });
+}

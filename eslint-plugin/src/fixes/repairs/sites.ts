@@ -1,0 +1,215 @@
+/** Finds a lock's recorded commands in the syntax tree, and how another command can be sent in their place. */
+import { dialectOf, type ClientLibrary, type ScriptForm } from 'lockproof-engine/clients';
+import { propertyName } from 'lockproof-engine/syntax';
+import type { CodeStyle, Location, WrittenCommand } from '../../project/records.js';
+import { findWord } from '../../project/written.js';
+import {
+  calledOn,
+  calleeName,
+  isOptionalChain,
+  objectProperty,
+  stringValue,
+  unwrap,
+} from '../../semantic/ast.js';
+import { qualifiedNameOf } from '../../semantic/built-ins.js';
+import { batchOf, takenMethod } from '../../semantic/commands.js';
+import { valuesOf } from '../../semantic/definitions.js';
+import { argumentFor, inputOf } from '../../semantic/inputs.js';
+import { nodesIn, sourceOf } from '../../semantic/sources.js';
+import { resolve } from '../../semantic/values.js';
+import { bindingOf, writesOf } from '../../semantic/variables.js';
+import type { CallExpression, Node, TSESTree } from '../../support/types.js';
+import { giveUp } from './step.js';
+import { copyOf, HOLE, homeOf, isInScopeAt, quoteAt, referencesIn, replace, rewriteRange } from './syntax.js';
+import type { StepWriter } from './writer.js';
+
+export interface Site {
+  readonly record: WrittenCommand;
+  /** The call that sends the command. */
+  readonly call: CallExpression;
+  /** The lock's own call: `call`, or that of the general wrapper around it. */
+  readonly own: CallExpression;
+  readonly key: Node | null;
+  readonly value: Node | null;
+  readonly ttl: Node | null;
+  /** The value in `own`. */
+  readonly passed: Node | null;
+  /** True if a wrapper stores that value as JSON. */
+  readonly isEncoded: boolean;
+}
+
+function findJsonOperand(expression: Node | null): Node | undefined {
+  const node = expression && resolve(expression);
+  const isJson = node?.type === 'CallExpression' && qualifiedNameOf(node.callee) === 'JSON.stringify';
+  return isJson ? node.arguments[0] : undefined;
+}
+
+export function findSite(writer: StepWriter, record: WrittenCommand): Site {
+  const find = (place: Location | null): Node | null => place && writer.nodeAt(place);
+  const [call, own] = [record, record.wrapperCall ?? record].map(find);
+  if (call?.type !== 'CallExpression' || own?.type !== 'CallExpression') giveUp('no call');
+  const [key = null, value = null, ttl = null] = [record.key, record.value, record.ttl].map(find);
+  const encoded = own !== call && !record.passed ? findJsonOperand(value) : undefined;
+  const input = encoded && inputOf(encoded);
+  const argument = input ? argumentFor(input, own) : find(record.passed);
+  const passed = typeof argument === 'string' ? null : argument;
+  return { record, call, own, key, value, ttl, passed, isEncoded: !!input && !record.stored?.isRecord };
+}
+
+/** The object that an acquire stores as JSON. */
+export function findRecord({ passed }: Site): TSESTree.ObjectExpression | null {
+  const record = passed && resolve(findJsonOperand(passed) ?? passed);
+  return record?.type === 'ObjectExpression' ? record : null;
+}
+
+/** The expression by which an acquire names its owner. */
+export function findStoredOwner(acquire: Site): Node | null {
+  const { isRecord, ownerField } = acquire.record.stored ?? {};
+  if (!isRecord) return acquire.passed;
+  const record = findRecord(acquire);
+  return record && ownerField ? (objectProperty(record, ownerField)?.value ?? null) : null;
+}
+
+export interface Ttl {
+  readonly text: string;
+  readonly unit: 'ms' | 's';
+}
+
+/** The TTL may come from a separate EXPIRE, whose names need not be in scope at the acquire. */
+export function quoteTtl({ record, call, ttl }: Site): Ttl {
+  const variables = record.expiry && ttl ? referencesIn(ttl).flatMap((name) => bindingOf(name) ?? []) : [];
+  const isSetLater = variables.some((variable) =>
+    writesOf(variable).some(
+      ({ identifier }) => homeOf(identifier) === homeOf(call) && identifier.range[0] > call.range[0],
+    ),
+  );
+  const text = isSetLater ? null : quoteAt(ttl, call);
+  return text && record.ttl ? { text, unit: record.ttl.unit } : { text: HOLE, unit: 'ms' };
+}
+
+export const inMilliseconds = ({ text, unit }: Ttl): string =>
+  unit === 'ms' ? text : /^[\w.$]+$/.test(text) ? `${text} * 1000` : `(${text}) * 1000`;
+
+export interface Channel {
+  /** The client, if the runtime can take it. */
+  readonly client: string | null;
+  /** True if the command is queued in a pipeline, whose client sends the new one. */
+  readonly isQueued: boolean;
+  /** True if the new call answers only a callback. */
+  readonly needsCallback: boolean;
+  readonly set: (key: string, value: string, ttl: Ttl) => string;
+  readonly evaluate: (script: string, key: string, values: readonly string[]) => string;
+}
+
+const asWord = (text: string): string => (text === HOLE ? text : `String(${text})`);
+const unitOf = ({ unit }: Ttl): string => (unit === 's' ? 'EX' : 'PX');
+
+/** For `send('DEL', key)` and `sendCommand(['DEL', key])`. A function may call `client[name]`, so the name keeps its case. */
+function sendAsWords({ call }: Site, word: Node): Channel {
+  const before = rewriteRange(call, [call.range[0], word.range[0]], []).text.replaceAll(/\s+/g, ' ');
+  const hasList = word.parent === call && call.arguments.at(-1)?.type === 'ArrayExpression';
+  const isLowerCase = stringValue(word) === stringValue(word)?.toLowerCase();
+  const send = (name: string, ...words: string[]): string =>
+    `${before}'${isLowerCase ? name.toLowerCase() : name}', ${hasList ? '[' : ''}${words.join(', ')}${hasList || word.parent !== call ? '])' : ')'}`;
+  return {
+    client: null,
+    isQueued: false,
+    needsCallback: false,
+    set: (key, value, ttl) => send('SET', key, value, `'${unitOf(ttl)}'`, asWord(ttl.text), "'NX'"),
+    evaluate: (script, key, values) => send('EVAL', script, "'1'", key, ...values),
+  };
+}
+
+interface Callee extends Omit<Channel, 'evaluate' | 'set'> {
+  readonly of: (method: string) => string;
+}
+
+/** For `promisify(client.del).bind(client)`, wherever that is written. */
+function findTakenCallee({ call }: Site, { hasPromises }: CodeStyle): Callee | null {
+  const [made, taken] =
+    valuesOf(call.callee)
+      .map(({ node }) => node)
+      .concat(resolve(call.callee))
+      .flatMap((node) => (node?.type === 'CallExpression' ? [[node, takenMethod(node)] as const] : []))
+      .find(([, method]) => method) ?? [];
+  if (!made || !taken?.receiver) return null;
+  if (!isInScopeAt(made, call)) giveUp('the client of a bound method');
+  const client = copyOf(taken.receiver);
+  const names = nodesIn(made).filter((node) => node.type === 'Identifier' && node.name === taken.method);
+  const rename = (method: string): string =>
+    rewriteRange(
+      made,
+      made.range,
+      names.map((name) => replace(name, method)),
+    ).text;
+  return hasPromises
+    ? { client, isQueued: false, needsCallback: false, of: (method) => `${client}.${method}` }
+    : { client: null, isQueued: false, needsCallback: false, of: rename };
+}
+
+function findCallee(site: Site, style: CodeStyle): Callee {
+  const { call } = site;
+  const taken = findTakenCallee(site, style);
+  if (taken) return taken;
+  const callee = unwrap(call.callee);
+  if (callee.type !== 'MemberExpression' || callee.computed) giveUp('no client');
+  const batch = batchOf(callee.object);
+  if (batch) {
+    const client = quoteAt(calledOn(batch), call) ?? giveUp('the client of a pipeline');
+    return {
+      client,
+      isQueued: true,
+      needsCallback: !style.hasPromises,
+      of: (method) => `${client}.${method}`,
+    };
+  }
+  if (
+    calleeName(call)
+      ?.toLowerCase()
+      .replace(/async$/, '') !== site.record.name &&
+    !site.record.isScript
+  )
+    giveUp('a method that is no command');
+  // Bluebird's `promisifyAll` gives every command a second method.
+  const suffix = propertyName(callee)?.endsWith('Async') ? 'Async' : '';
+  const receiver = sourceOf(call)
+    .text.slice(call.range[0], callee.property.range[0])
+    .replaceAll(/\s*\n\s*/g, '');
+  return {
+    client: suffix || isOptionalChain(call) || callee.object.type === 'Super' ? null : copyOf(callee.object),
+    isQueued: false,
+    needsCallback: !style.hasPromises && !suffix,
+    of: (method) => receiver + method + suffix,
+  };
+}
+
+export function findChannel(site: Site, style: CodeStyle): Channel {
+  const word = findWord(site.call, site.record.name);
+  if (word) return sendAsWords(site, word);
+  const { of, ...channel } = findCallee(site, style);
+  const library = style.hasPromises ? (style.library as ClientLibrary | null) : 'ioredis';
+  const { script: form = 'count', spellings: [spelling] = [] } = dialectOf(library);
+  const writeOptions = (ttl: Ttl): string => {
+    if (!style.hasScripts) return `{ nx: true, expiration: new Date(Date.now() + ${inMilliseconds(ttl)}) }`;
+    if (spelling === 'upper') return `{ NX: true, ${unitOf(ttl)}: ${ttl.text} }`;
+    if (spelling === 'lower') return `{ nx: true, ${unitOf(ttl).toLowerCase()}: ${ttl.text} }`;
+    return spelling === 'glide'
+      ? giveUp('options that need an import')
+      : `'${unitOf(ttl)}', ${ttl.text}, 'NX'`;
+  };
+  return {
+    ...channel,
+    set: (key, value, ttl) => `${of('set')}(${key}, ${value}, ${writeOptions(ttl)})`,
+    evaluate(script, key, list) {
+      const values = list.join(', ');
+      const calls: Record<ScriptForm, string> = {
+        count: `${of('eval')}(${script}, 1, ${key}, ${values})`,
+        object: `${of('eval')}(${script}, { keys: [${key}], arguments: [${values}] })`,
+        lists: `${of('eval')}(${script}, [${key}], [${values}])`,
+        customCommand: `${of('customCommand')}(['EVAL', ${script}, '1', ${key}, ${values}])`,
+        send: `${of('send')}('EVAL', [${script}, '1', ${key}, ${values}])`,
+      };
+      return calls[form];
+    },
+  };
+}

@@ -1,0 +1,171 @@
+/** Quotes the user's code for a step, and changes parts of it. */
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { classOf, functionsAround, isCallback, wrapped } from '../../semantic/ast.js';
+import { isOptional, parametersOf } from '../../semantic/functions.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../semantic/sources.js';
+import { statementsIn } from '../../semantic/statements.js';
+import { bindingOf, variableNamed } from '../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node, Range } from '../../support/types.js';
+import { applyEdits, normalizeEdits } from '../plan/apply.js';
+import { giveUp, type Change } from './step.js';
+
+/** Stands for an operand that only the user knows. Code with it is no code to copy, so it goes into the step's sentence. */
+export const HOLE = '…';
+
+export const changeRange = (at: Node, range: Range, text: string): Change => ({
+  path: fileOf(at).path,
+  range,
+  text,
+});
+
+export const replace = (node: Node, text: string): Change => changeRange(node, node.range, text);
+
+export const insert = (at: Node, offset: number, text: string): Change =>
+  changeRange(at, [offset, offset], text);
+
+/** A shorthand property keeps its name. */
+export const replaceOperand = (node: Node, text: string): Change =>
+  replace(
+    node,
+    node.parent?.type === 'Property' && node.parent.shorthand ? `${textOf(node)}: ${text}` : text,
+  );
+
+/** Several statements, or an `if`, need braces as the branch of another statement. */
+export const replaceStatement = (statement: Node, lines: readonly string[]): Change =>
+  replace(statement, statementsIn(statement.parent) ? lines.join('\n') : block('', lines).trimStart());
+
+export const indent = (code: string): string => code.replaceAll(/^(?=.)/gm, '  ');
+
+export const block = (head: string, lines: readonly string[]): string =>
+  [`${head} {`, ...lines.map(indent), '}'].join('\n');
+
+/** The statement that only awaits the call. */
+export function awaitingStatement(call: Node): Node | null {
+  const { parent } = wrapped(call);
+  return parent?.type === 'AwaitExpression' && parent.parent.type === 'ExpressionStatement'
+    ? parent.parent
+    : null;
+}
+
+/** A part of a file with some changes, without the indentation of its first line. */
+export const rewriteRange = (at: Node, range: Range, changes: readonly Change[]): Change =>
+  changeRange(at, range, rewriteText(sourceOf(at).text, range, changes));
+
+export function rewriteText(text: string, [start, end]: Range, changes: readonly Change[]): string {
+  const marginAt = (offset: number): string =>
+    /^[ \t]*/.exec(text.slice(text.lastIndexOf('\n', offset - 1) + 1, offset))?.[0] ?? '';
+  const edits = changes.map(({ range, text: code }) => ({
+    range: [range[0] - start, range[1] - start] as const,
+    text: code.replaceAll('\n', `\n${marginAt(range[0])}`),
+  }));
+  const edited = applyEdits(text.slice(start, end), normalizeEdits(edits) ?? giveUp('changes overlap'));
+  return edited.replaceAll('\r', '').replaceAll(`\n${marginAt(start)}`, '\n');
+}
+
+/** A node with some changes. The body of a function that follows them stays out of it, since it may be long. */
+export function rewrite(node: Node, changes: readonly Change[] = []): Change {
+  const last = Math.max(...changes.map(({ range }) => range[1]));
+  const body = nodesIn(node)
+    .filter(isFunction)
+    .find((fn) => fn.body.type === 'BlockStatement' && changes.length > 0 && fn.body.range[0] >= last)?.body;
+  return rewriteRange(node, [node.range[0], body ? body.range[0] + 1 : node.range[1]], changes);
+}
+
+export const copyOf = (node: Node): string => rewrite(node).text;
+
+function isReference(node: Node): boolean {
+  const { parent } = node;
+  if (parent?.type === 'MemberExpression') return parent.object === node || parent.computed;
+  return parent?.type !== 'Property' || parent.value === node || parent.computed;
+}
+
+export const referencesIn = (expression: Node): Node[] =>
+  nodesIn(expression).filter((node) => node.type === 'Identifier' && isReference(node));
+
+/** The class, object or function that gives `this` its value. */
+function ownerOfThis(node: Node): Node | null {
+  const fn = functionsAround(node).find(({ type }) => type !== 'ArrowFunctionExpression');
+  if (!fn || fn.parent.type === 'MethodDefinition') return classOf(node);
+  return fn.parent.type === 'Property' ? fn.parent.parent : fn;
+}
+
+/** True if each name of an expression means the same at another place, and has been declared by then. */
+export function isInScopeAt(expression: Node, place: Node, offset = place.range[0]): boolean {
+  const isSameThere = (name: Node): boolean => {
+    const variable = bindingOf(name);
+    const [definition] = variable?.defs ?? [];
+    if (definition && contains(expression, definition.name)) return true;
+    const isLater =
+      definition?.node.type === 'VariableDeclarator' &&
+      definition.node.range[1] > offset &&
+      functionsAround(definition.node)[0] === functionsAround(place)[0];
+    return !isLater && variableNamed(place, textOf(name)) === variable;
+  };
+  const usesThis = nodesIn(expression).some(({ type }) => type === 'ThisExpression');
+  return (
+    fileOf(expression).path === fileOf(place).path &&
+    referencesIn(expression).every(isSameThere) &&
+    (!usesThis || ownerOfThis(expression) === ownerOfThis(place))
+  );
+}
+
+/** The user's own expression for another place. */
+export const quoteAt = (expression: Node | null | undefined, place: Node): string | null =>
+  expression && isInScopeAt(expression, place) ? copyOf(expression) : null;
+
+/** Adds an item to a list of arguments or parameters, whose opening parenthesis is the first one from an offset on. */
+function insertItem(at: Node, items: readonly Node[], index: number, text: string, from: number): Change {
+  const source = sourceOf(at);
+  const before = items.slice(0, index).at(-1);
+  const [first] = items;
+  const separator = first && sourceOf(at).text.slice(from, first.range[0]).includes('\n') ? ',\n' : ', ';
+  const added = [...Array.from({ length: index - items.length }, () => 'undefined'), text].join(separator);
+  if (!before) return insert(at, source.text.indexOf('(', from) + 1, first ? `${added}, ` : added);
+  // An argument may have parentheses of its own.
+  let end = before.range[1];
+  for (const closing of at.type === 'CallExpression'
+    ? source.text.slice(end, at.range[1] - 1).matchAll(/\s*\)/gy)
+    : [])
+    end += closing[0].length;
+  return insert(at, end, separator + added);
+}
+
+export function insertArgument(call: CallExpression, index: number, text: string): Change {
+  if (call.arguments.slice(0, index).some(({ type }) => type === 'SpreadElement')) giveUp('spread arguments');
+  return insertItem(call, call.arguments, index, text, (call.typeArguments ?? call.callee).range[1]);
+}
+
+/** A required parameter stands before the optional ones, and before a callback. */
+export function indexOfNewParameter(fn: FunctionNode): number {
+  const parameters = parametersOf(fn);
+  const index = parameters.findIndex((parameter) => isOptional(parameter) || isCallback(parameter));
+  return index < 0 ? parameters.length : index;
+}
+
+export function insertParameter(fn: FunctionNode, name: string): Change {
+  const declared = isTypeScript(fn) ? `${name}: string` : name;
+  const [first] = fn.params;
+  const isBare = first && !sourceOf(fn).text.slice(fn.range[0], first.range[0]).includes('(');
+  if (isBare) return replace(first, `(${textOf(first)}, ${declared})`);
+  const index = indexOfNewParameter(fn) + fn.params.length - parametersOf(fn).length;
+  return insertItem(fn, fn.params, index, declared, (fn.typeParameters ?? fn.id)?.range[1] ?? fn.range[0]);
+}
+
+/** The member or statement that defines a function, and the node of its name. Null for a function without a name of its own. */
+export function findDefinition(fn: FunctionNode): { whole: Node; name: Node } | null {
+  const { parent } = fn;
+  const withExport = (node: Node): Node =>
+    node.parent?.type === 'ExportNamedDeclaration' ? node.parent : node;
+  if (fn.type === 'FunctionDeclaration') return fn.id && { whole: withExport(fn), name: fn.id };
+  if (parent.type === 'VariableDeclarator') return { whole: withExport(parent.parent), name: parent.id };
+  if (parent.type === 'AssignmentExpression' && parent.left.type === 'MemberExpression')
+    return { whole: parent.parent, name: parent.left.property };
+  return 'key' in parent && parent.key.type === 'Identifier' ? { whole: parent, name: parent.key } : null;
+}
+
+/** The innermost function that is no callback within another. */
+export const homeOf = (node: Node): FunctionNode | undefined =>
+  functionsAround(node).find(
+    (fn) =>
+      !['CallExpression', 'NewExpression'].includes(fn.parent.type) || !ancestorsOf(fn).some(isFunction),
+  );
