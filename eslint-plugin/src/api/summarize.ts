@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { isTokenAdvice, obligationRefutedBy } from 'lockproof-engine';
 import { track, type Read } from 'lockproof-engine/reads';
-import { quoteFinding } from '../fixes/repairs/quote.js';
+import { findSwallowingHandler, quoteFinding } from '../fixes/repairs/quote.js';
 import type { FileLock } from '../locks/index.js';
 import { isSentAtShutdown } from '../project/description/sites/shutdown.js';
 import {
@@ -298,13 +298,14 @@ function attachLock(file: OpenFile, { report, finding }: Reported<Report>): Stor
   const written = quoteFinding(file, { ...report, lock });
   if (!lock) return { ...finding, within, ...(cause && { cause }), written, race: report.race ?? null };
   const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
+  const origin = report.finding?.origin ?? (file.language ? null : findSwallowingHandler(report));
   return {
     ...finding,
     within,
     keyPattern: soleKeyPatternOf(lock),
     lockId: idOfLock(file, lock),
     outline: outlineOf(lock),
-    ...(report.finding?.origin && { origin: locate(report.finding.origin) }),
+    ...(origin && { origin: locate(origin) }),
     ...(cause && { cause }),
     ...(report.messageId === 'blindDelete' && isSentAtShutdown(file, report.node) && { isAtShutdown: true }),
     ...(counterpart && { counterpart }),

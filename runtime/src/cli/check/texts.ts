@@ -186,6 +186,7 @@ export const catalog = {
     en: (text: string, clause: string) => `${text} ${clause}.`,
     zh: (text, clause) => `${text}${clause}。`,
   }),
+  swallowsRefusal: { en: 'goes on without the lock', zh: '没有拿到锁却继续执行' },
   /** The label of the other place that a fault needs, by message id. */
   counterparts: {
     lockOrder: { en: 'takes them in the opposite order', zh: '按相反的顺序加锁' },

@@ -30,12 +30,15 @@ export async function formatDefect(defect: Entry, showsPreview: boolean, run: Ru
   const [finding] = findings;
   const { severity, rule, headline, harm } = finding;
   const level = terminal.styled(COLORS[severity], texts.check.levels[severity]);
-  const unframed = findings.slice(MAX_FRAMED_FINDINGS).map(formatPosition);
+  const handler = findHandler(finding);
+  // The helper's own analysis may lack the work, and so report nothing.
+  const place = handler && handler.path !== finding.path ? handler : finding;
+  const unframed = findings.slice(countFramed(finding)).map(formatPosition);
   const places = [unframed.length > 0 && texts.check.alsoAt(unframed), describeCallers(defect, run)];
   return [
-    `${formatPosition(finding)}  ${level}  ${rule}`,
+    `${formatPosition(place)}  ${level}  ${rule}`,
     terminal.styled('bold', paragraph(headline, run)),
-    ...drawFrame(listLabels(defect, run), finding.path, run),
+    ...drawFrame(listLabels(defect, run), place.path, run),
     ...(harm ? [paragraph(harm, run)] : []),
     ...formatRace(finding, run),
     ...places.flatMap((sentence) => (sentence ? paragraph(sentence, run) : [])),
@@ -44,6 +47,12 @@ export async function formatDefect(defect: Entry, showsPreview: boolean, run: Ru
     ...(showsPreview ? await formatPreview(defect, run) : []),
   ];
 }
+
+/** The `catch` that swallows a refusal is the one place to change, however many callers it makes wrong. */
+const findHandler = ({ messageId, origin }: Finding): Finding['origin'] =>
+  messageId === 'uncheckedAcquire' ? origin : null;
+
+const countFramed = (first: Finding): number => (findHandler(first) ? 1 : MAX_FRAMED_FINDINGS);
 
 const startsAt = (call: Place, { path, range }: Place): boolean =>
   call.path === path && call.range[0] === range[0];
@@ -65,11 +74,13 @@ function listLabels({ findings, locks }: Entry, { texts: { check } }: Run): Labe
     rolesAt(place)
       .map((role) => check.roles[role])
       .join(check.comma);
-  const labels = findings.slice(0, MAX_FRAMED_FINDINGS).map((finding): Label => {
+  const labels = findings.slice(0, countFramed(first)).map((finding): Label => {
     const remark = finding.rule !== first.rule && check.withRule(finding.headline, ruleName(finding));
     const text = [nameRoles(finding), remark].filter(Boolean).join(check.colon);
     return { path: finding.path, range: finding.range, text, isReported: true };
   });
+  const handler = findHandler(first);
+  if (handler) labels.unshift({ ...handler, text: check.swallowsRefusal, isReported: true });
   const counterparts: Partial<Record<string, string>> = check.counterparts;
   const [cause, remark] = [first.counterpart, counterparts[first.messageId]];
   if (cause && remark && !labels.some((label) => startsAt(label, cause)))
