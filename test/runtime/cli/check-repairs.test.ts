@@ -14,20 +14,34 @@ const { server, redis } = await ownRedis();
 
 type Steps = NonNullable<CheckJson['findings'][number]['repair']>['steps'];
 
-const EDIT = /«([^|»]*)\|([^»]*)»/g;
 /** Every finding then needs its repair by hand, however good the fixer is. */
 const NO_FIXES = { 'lockproof.config.json': JSON.stringify({ fixes: 'none' }) };
 
 const withAddress = (code: string): string => code.replace('ADDRESS', JSON.stringify(server.url));
-const beforeRepair = (code: string): string => withAddress(code).replaceAll(EDIT, '$1');
 
-function follow(code: string, steps: Steps): string {
-  const paste = (text: string): string =>
-    text.replaceAll(/\$(\d)(?:<([^]*)>$)?/g, (_, number: string, work = '') =>
-      (steps[Number(number) - 1]?.code ?? '').replace(/(?:\/\/|#) …/, () => work as string),
-    );
-  const headers = steps.map(({ header }) => `${header}\n`).join('');
-  return headers + withAddress(code).replaceAll(EDIT, (_, _old, text: string) => paste(text));
+/** Pastes the code of each step at its places, and the headers at the top. */
+function follow(code: string, steps: Steps, inWords: RepairCase['inWords'] = []): string {
+  const offsetOf = (line: number, column: number): number =>
+    code.split('\n', line - 1).reduce((sum, text) => sum + text.length + 1, column - 1);
+  const edits = steps
+    .filter((step) => step.code && !step.code.includes('eslint-disable'))
+    .flatMap((step) =>
+      step.places.map(({ line, column, endLine, endColumn }) => ({
+        start: offsetOf(line, column),
+        end: offsetOf(endLine, endColumn),
+        text: step.code,
+      })),
+    )
+    .sort((a, b) => b.start - a.start || b.end - a.end);
+  let result = code;
+  for (const { start, end, text } of edits)
+    result = result.slice(0, start) + text + (start === end ? '\n' : '') + result.slice(end);
+  const quoted = steps.map(({ text }) => /by `(.+\))`/.exec(text)?.[1]).find(Boolean) ?? '';
+  for (const [from, to] of inWords) {
+    expect(result).toMatch(from);
+    result = result.replace(from, to.replace('QUOTED', quoted));
+  }
+  return steps.map(({ header }) => `${header}\n`).join('') + result;
 }
 
 interface Request {
@@ -170,7 +184,7 @@ describe.each(CASES)('$name', (repairCase) => {
         'node_modules/@devvit/redis/index.js': withAddress(DEVVIT),
       }),
       ...repairCase.files,
-      'app.js': beforeRepair(code),
+      'app.js': withAddress(code),
     });
     const race = async (name: string, text: string): Promise<boolean> => {
       writeFileSync(join(cwd, name), text);
@@ -186,7 +200,7 @@ describe.each(CASES)('$name', (repairCase) => {
     for (const line of steps.flatMap((step) => `${step.header}\n${step.code}`.split('\n')))
       expect(stdout).toContain(line);
 
-    const repaired = follow(code, steps);
+    const repaired = follow(withAddress(code), steps, repairCase.inWords);
     writeFileSync(join(cwd, 'app.js'), repaired);
     const after = await checkJson(cwd, ...flags);
     expect(
@@ -197,10 +211,16 @@ describe.each(CASES)('$name', (repairCase) => {
       new Set(['pass']),
     );
 
-    expect(await race('before.js', beforeRepair(code))).toBe(false);
+    expect(await race('before.js', withAddress(code))).toBe(false);
     expect(await race('after.js', repaired), repaired).toBe(true);
   });
 });
+
+const EDIT = /«([^|»]*)\|([^»]*)»/g;
+/** In `«old|new»`, `$2` is the code of step 2. */
+const beforeEdits = (code: string): string => code.replaceAll(EDIT, '$1');
+const afterEdits = (code: string, codes: readonly string[]): string =>
+  code.replaceAll(EDIT, (_, _old, text: string) => codes[Number(text.slice(1)) - 1] ?? text);
 
 const OTHER_LANGUAGES = {
   'locks.py': `import redis
@@ -244,15 +264,15 @@ class Locks {
 test.each(Object.entries(OTHER_LANGUAGES))(
   '%s passes after the repair in its own language',
   async (name, code) => {
-    const cwd = project([], { ...NO_FIXES, [name]: beforeRepair(code) });
+    const cwd = project([], { ...NO_FIXES, [name]: beforeEdits(code) });
     const steps = (await checkJson(cwd)).findings[0]?.repair?.steps ?? [];
     expect(steps.filter((step) => step.code)).toHaveLength(3);
     const [imports = '', , script = ''] = steps.map(({ header }) => header);
     const margin = name.endsWith('.py') ? ' '.repeat(8) : '';
-    const body = follow(
+    const body = afterEdits(
       code,
-      steps.map((step) => ({ ...step, header: '', code: step.code.replaceAll('\n', `\n${margin}`) })),
-    ).trimStart();
+      steps.map((step) => step.code.replaceAll('\n', `\n${margin}`)),
+    );
     const text = body.includes('HEADER') ? body.replace('HEADER', () => script) : `${script}\n${body}`;
     writeFileSync(
       join(cwd, name),
@@ -279,22 +299,28 @@ test('a store without NX or eval gets no Redis code, and a comment that settles 
     if (stored?.token === token) await kv.del('job:lock');
   }
 }`;
-  const cwd = project([], { ...NO_FIXES, 'a.js': beforeRepair(code) });
+  const cwd = project([], { ...NO_FIXES, 'a.js': beforeEdits(code) });
   const steps = await stepsIn(cwd);
   expect(steps.map((step) => step.text.slice(0, 28))).toEqual([
     'These commands go to a store',
     'If it lacks those, put each ',
     'Search for other releases an',
   ]);
-  writeFileSync(join(cwd, 'a.js'), follow(code, steps));
+  writeFileSync(
+    join(cwd, 'a.js'),
+    afterEdits(
+      code,
+      steps.map((step) => step.code),
+    ),
+  );
   expect((await checkJson(cwd)).findings).toEqual([]);
 });
 
 test('an exit that is meant to keep the lock gets the comment that settles it', async () => {
   const code = CASES.find(({ repair }) => repair === 'releaseOnEveryExit')?.code ?? '';
-  const cwd = project([], { ...NO_FIXES, 'a.js': beforeRepair(code) });
+  const cwd = project([], { ...NO_FIXES, 'a.js': withAddress(code) });
   const comment = (await stepsIn(cwd))[1]?.code ?? '';
-  writeFileSync(join(cwd, 'a.js'), beforeRepair(code).replaceAll('if (result', `${comment}\n$&`));
+  writeFileSync(join(cwd, 'a.js'), withAddress(code).replaceAll('if (result', `${comment}\n$&`));
   expect((await checkJson(cwd)).findings).toEqual([]);
 });
 
@@ -327,12 +353,12 @@ test('the agent format has the steps once, and SARIF and JSON have the summary',
 test("the user's code stays as it is written, even if it looks like a placeholder", async () => {
   const key = "'{{owner}}:$&:lock'";
   const cwd = project([], { ...NO_FIXES, 'a.js': WRONG.replaceAll(/(?<=set\(|del\()key/g, () => key) });
-  expect((await check(cwd)).stdout).toContain(`await redis.eval(RELEASE_LOCK, 1, ${key}, token);`);
+  expect((await check(cwd)).stdout).toContain(`await redis.eval(RELEASE_LOCK, 1, ${key}, token)`);
 });
 
 test('the frame marks the work that follows the last refusal', async () => {
   const code = CASES.find(({ name }) => name === 'work after the last retry')?.code ?? '';
-  const { stdout } = await check(project([], { 'a.js': beforeRepair(code) }));
+  const { stdout } = await check(project([], { 'a.js': withAddress(code) }));
   expect(stdout).toMatch(/\| return work\(\);\n +\| +\^{6} runs after a refusal\n/);
 });
 
@@ -355,7 +381,7 @@ export async function run(work) {
 test('--fix names the locks that it has fixed, and those that are left', async () => {
   const withKey = (key: string): string => WRONG.replaceAll(/(?<=set\(|del\()key/g, `'${key}'`);
   const busy = CASES.find(({ name }) => name === 'work after the last retry')?.code ?? '';
-  const cwd = project(['lockproof'], { 'a.js': withKey('order:lock'), 'b.js': beforeRepair(busy) });
+  const cwd = project(['lockproof'], { 'a.js': withKey('order:lock'), 'b.js': withAddress(busy) });
   expect((await check(cwd, '--fix')).stdout).toMatch(
     /^a\.js:4 {2}fix {2}`order:lock`: .+\nFixed 1 file: a\.js\nStill wrong: `job:lock` \(b\.js:\d+\)$/m,
   );
@@ -388,13 +414,13 @@ test('a repair that changes the value names the code that reads it', async () =>
 test('--fix recommends the renewal fix only if a lock has one', async () => {
   const run = async (files: Record<string, string>): Promise<string> =>
     (await check(project(['lockproof'], files), '--fix')).stdout;
-  const unrenewed = beforeRepair(CASES.find(({ repair }) => repair === 'renewDuringWork')?.code ?? '');
+  const unrenewed = withAddress(CASES.find(({ repair }) => repair === 'renewDuringWork')?.code ?? '');
   expect(await run({ 'a.js': unrenewed })).toContain('To add renewal, run');
   expect(await run({ ...NO_FIXES, 'a.js': unrenewed })).not.toContain('renew');
 });
 
 test.each(["['seat:' + id]", "['seat:' + id, 'coach:' + id]"])(
-  "the repair of a library's lock on %s passes a Redis client and every key",
+  "the repair of a library's lock on %s is a sentence, since the code names no client",
   async (keys) => {
     const code = `import Redis from 'ioredis';
 import Redlock from 'redlock';
@@ -414,7 +440,10 @@ export async function book(id, stops) {
       '--preset',
       'strict',
     );
-    expect(stdout).toContain(`await withLock(redis, ${keys}, { ttlMs: 1000 }`);
+    expect(stdout).toMatch(
+      /Repair by hand: run the work under a lease that renews;[^]*explain\s+require-renewal/,
+    );
+    expect(stdout).not.toContain('withLock(');
   },
 );
 
@@ -432,5 +461,131 @@ test("the repair of an imported helper's fallback points at its DEL", async () =
   }
 }`,
   };
-  expect((await check(project([], files))).stdout).toContain('(b.js:5; a.js:8)');
+  expect((await check(project([], files))).stdout).toContain('(b.js:5)');
+});
+
+const HEAD = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
+
+const codeOf = async (files: Record<string, string>): Promise<string> =>
+  (await stepsIn(project([], { ...NO_FIXES, ...files }))).map(({ header, code }) => header + code).join('\n');
+
+test('an edge route gets the global crypto', async () => {
+  const code = await codeOf({ 'route.js': `${WRONG}\nexport const runtime = 'edge';` });
+  expect(code).toContain('const token = crypto.randomUUID();');
+  expect(code).not.toContain('node:crypto');
+});
+
+test('a value that another request compares gets the sentence alone', async () => {
+  const reader = "export const isBusy = async () => (await redis.get('order:lock')) === 'locked';\n";
+  const cwd = project([], {
+    ...NO_FIXES,
+    'a.js': WRONG.replaceAll(/(?<=set\(|del\()key/g, "'order:lock'") + reader,
+  });
+  expect(await stepsIn(cwd)).toEqual([]);
+  expect((await check(cwd)).stdout).toMatch(/Repair by hand: store a new [^]*explain\s+no-blind-release/);
+});
+
+test("a lock in a hash's field keeps its owner", async () => {
+  const code = `${HEAD}export async function lockRow(row, order, closesAt) {
+  const [[, created]] = await redis.multi().hsetnx('lock:rows', row, order).expireat('lock:rows', closesAt).exec();
+  if (created !== 1) throw new Error('taken');
+}
+export async function unlockRow(row) {
+  await redis.hdel('lock:rows', row);
+}`;
+  const { findings } = await checkJson(project([], { ...NO_FIXES, 'a.js': code }));
+  expect(findings.map(({ repair }) => repair?.id)).toContainEqual(expect.stringMatching(/^compare/));
+  expect(findings.flatMap(({ repair }) => repair?.steps.map((step) => step.code)).join('')).not.toMatch(
+    /random|hsetnx/,
+  );
+});
+
+test('a later EXPIRE is guarded with the release', async () => {
+  const code = `${HEAD}export async function run(load, save) {
+  if (!(await redis.set('job:lock', '1', 'EX', 30, 'NX'))) return;
+  try {
+    await load();
+    await redis.expire('job:lock', 30);
+    await save();
+  } finally {
+    await redis.del('job:lock');
+  }
+}`;
+  const { findings } = await checkJson(
+    project([], { ...NO_FIXES, 'a.js': code }),
+    '--rule',
+    'no-blind-release',
+  );
+  expect(findings[0]?.repair?.steps.map((step) => step.code).join()).toMatch(
+    /RELEASE_LOCK[^]*RENEW_LOCK|RENEW_LOCK[^]*RELEASE_LOCK/,
+  );
+});
+
+test('the steps leave out what --fix has done', async () => {
+  const code = await codeOf({
+    'lock.js': `${HEAD}export async function lock(key, token = 'locked') {
+  return (await redis.set(key, token, 'EX', 30, 'NX')) === 'OK';
+}
+export async function unlock(key, token) {
+  if (token === undefined) await redis.del(key);
+  else if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, token))) console.warn('lost');
+}`,
+    'run.js': `import { lock, unlock } from './lock.js';
+export async function moved(work) {
+  const token = crypto.randomUUID();
+  if (!(await lock('a:lock', token))) return;
+  try { await work(); } finally { await unlock('a:lock', token); }
+}
+export async function left(work) {
+  if (!(await lock('b:lock'))) return;
+  try { await work(); } finally { await unlock('b:lock'); }
+}`,
+  });
+  expect(code.trim().split('\n')).toEqual([
+    'const token = crypto.randomUUID();',
+    "if (!(await lock('b:lock', token))) return;",
+    "try { await work(); } finally { await unlock('b:lock', token); }",
+  ]);
+});
+
+test.each([
+  [
+    'runs the work',
+    'let lock; try { lock = await redlock.acquire([key], 5000); } catch {} try { return await work(); } finally { await lock?.release(); }',
+    'await guard(KEY, work);',
+  ],
+  [
+    'returns null',
+    'try { return await redlock.acquire([key], 5000); } catch { return null; }',
+    'const lock = await guard(KEY); try { await work(); } finally { await lock?.release(); }',
+  ],
+])('a helper that catches the refusal and %s is one entry, at its catch', async (_, body, use) => {
+  const caller = (name: string): string =>
+    `import { guard } from './lock.js';\nimport { work } from '@acme/jobs';\nexport async function run() { ${use.replace('KEY', `'${name}:lock'`)} }`;
+  const cwd = project([], {
+    'a.js': caller('a'),
+    'b.js': caller('b'),
+    'lock.js': `${HEAD}import Redlock from 'redlock';\nconst redlock = new Redlock([redis]);\nexport async function guard(key, work) {\n${body.replace('catch', '\ncatch')}\n}`,
+  });
+  const { stdout } = await check(cwd, '--rule', 'no-unchecked-acquire');
+  expect(stdout.match(/^\S+(?=:\d+:\d+ {2}error)/gm)).toEqual(['lock.js']);
+  expect(stdout).toMatch(/7 \| catch .*\n.*\n?.*goes on without the lock/);
+  const { findings } = await checkJson(cwd, '--rule', 'no-unchecked-acquire');
+  expect(findings.map(({ file }) => file)).toEqual(expect.arrayContaining(['a.js', 'b.js']));
+  expect(stdout).toContain(`${findings.length} problems`);
+});
+
+test('two defects that one rewrite removes are one entry, and a small project has the fix of each entry', async () => {
+  const withKey = (key: string): string => WRONG.replaceAll(/(?<=set\(|del\()key/g, `'${key}:lock'`);
+  const cwd = project(['lockproof'], {
+    ...Object.fromEntries(['b', 'c', 'd', 'e'].map((name) => [`${name}.js`, withKey(name)])),
+    'a.js': `${HEAD}export async function run(work) {
+  if (!(await redis.setnx('a:lock', '1'))) return;
+  await redis.expire('a:lock', 30);
+  try { await work(); } finally { await redis.del('a:lock'); }
+}`,
+  });
+  const { stdout } = await check(cwd);
+  expect(stdout.match(/^\S+(?=:\d+:\d+ {2}error)/gm)).toEqual(['a.js', 'b.js', 'c.js', 'd.js', 'e.js']);
+  expect(stdout).not.toContain('no fix was planned');
 });

@@ -9,8 +9,12 @@ import { project, WRONG } from './project.js';
 
 const workOf = (cwd: string, ...args: string[]) => recordWork(() => check(cwd, '--no-cache', ...args));
 
-const withLocks = (count: number): string =>
+const listEmptyFiles = (length: number): Record<string, string> =>
+  Object.fromEntries(Array.from({ length }, (_, index) => [`lib/${index}.js`, 'export {};']));
+
+const withLocks = (count: number, otherFiles = 0): string =>
   project([], {
+    ...listEmptyFiles(otherFiles),
     'jobs.js':
       CLIENT +
       Array.from({ length: count }, (_, index) =>
@@ -28,8 +32,8 @@ test.each([[[]], [['--fix']]])(
   },
 );
 
-test('a plain check plans three fixes and names the command for the rest, and --json plans all', async () => {
-  const cwd = withLocks(5);
+test('a plain check of many files plans three fixes and names the command for the rest, and --json plans all', async () => {
+  const cwd = withLocks(5, 100);
   const { stdout } = await check(cwd);
   expect(stdout.match(/Fix with --fix/g)).toHaveLength(3);
   expect(stdout).toMatch(/no fix was planned for the last 2 entries.* check --fix-dry-run --unsafe-fixes/);
@@ -37,8 +41,7 @@ test('a plain check plans three fixes and names the command for the rest, and --
 });
 
 test('a plain check of very many files plans no fix, unless it is given a few of them', async () => {
-  const others = Array.from({ length: 1_000 }, (_, index) => [`lib/${index}.js`, 'export {};'] as const);
-  const cwd = project([], { 'a.js': WRONG, ...Object.fromEntries(others) });
+  const cwd = project([], { 'a.js': WRONG, ...listEmptyFiles(1_000) });
   const { stdout } = await check(cwd);
   expect(stdout).not.toContain('Fix with --fix');
   expect(stdout).toContain('Repair by hand');

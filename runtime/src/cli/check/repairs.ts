@@ -7,8 +7,28 @@ export interface Entry extends Defect<ReportedFinding> {
   readonly repair: Repair | null;
 }
 
-/** Findings that one repair removes are one entry. */
-export function listEntries({ model, result, analyzer }: Run): Entry[] {
+/** Two defects of one lock, such as a separate EXPIRE and a blind DEL, may end in the same rewrite. */
+async function joinByFix(defects: readonly Defect<ReportedFinding>[], { analyzer }: Run): Promise<Entry[]> {
+  const resultOf = async ({ findings: [finding] }: Defect<ReportedFinding>): Promise<string | undefined> => {
+    const fix = finding.fix && (await analyzer.project.previewCompleteFix(finding));
+    return fix?.files.map(({ path, after }) => path + after).join();
+  };
+  const entries: Entry[] = [];
+  for (const defect of defects) {
+    const index = entries.findLastIndex(({ locks }) => locks.some((lock) => defect.locks.includes(lock)));
+    const other = entries[index];
+    const result =
+      other && other.findings[0].fix?.kind === defect.findings[0].fix?.kind && (await resultOf(defect));
+    if (other && result && result === (await resultOf(other)))
+      entries[index] = { ...other, findings: [...other.findings, ...defect.findings] };
+    else entries.push({ ...defect, repair: null });
+  }
+  return entries;
+}
+
+/** Findings that one fix or one repair removes are one entry. */
+export async function listEntries(run: Run): Promise<Entry[]> {
+  const { model, result, analyzer } = run;
   const defects = model.groupDefects(result.findings, result.locks);
   const kindOf = ({ findings }: Defect<ReportedFinding>) => findings[0].fix?.kind;
   // Where no planned entry has a fix, `--fix` has probably run already, and the unplanned entries have none either.
@@ -17,10 +37,14 @@ export function listEntries({ model, result, analyzer }: Run): Entry[] {
   const order = new Map(defects.map(({ findings }, index) => [findings[0], index]));
   const positionOf = ({ findings }: Entry): number => order.get(findings[0]) ?? 0;
   return [
-    ...defects.filter((defect) => !isByHand(defect)).map((defect) => ({ ...defect, repair: null })),
-    ...model
-      .joinByRepair(defects.filter(isByHand))
-      .map((defect) => ({ ...defect, repair: model.describeRepair(defect, analyzer.setup.language) })),
+    ...(await joinByFix(
+      defects.filter((defect) => !isByHand(defect)),
+      run,
+    )),
+    ...model.joinByRepair(defects.filter(isByHand)).map((defect) => ({
+      ...defect,
+      repair: analyzer.project.describeRepair(defect, analyzer.setup.language),
+    })),
   ].sort((a, b) => positionOf(a) - positionOf(b));
 }
 
@@ -29,7 +53,7 @@ export function mapRepairs({ model, result, analyzer }: Run): Map<ReportedFindin
   const declined = result.findings.filter(({ fix }) => fix?.kind === 'declined');
   return new Map(
     model.joinByRepair(model.groupDefects(declined, result.locks)).flatMap((defect) => {
-      const repair = model.describeRepair(defect, analyzer.setup.language);
+      const repair = analyzer.project.describeRepair(defect, analyzer.setup.language);
       return repair ? defect.findings.map((finding) => [finding, repair] as const) : [];
     }),
   );

@@ -3,7 +3,9 @@ import type { Model } from '../plugin.js';
 import type { Pool } from './pool.js';
 import { countChecked, type CheckResult, type ReportedFinding } from './result.js';
 
-/** A plain check plans this many fixes, since a reader starts with the first entries. */
+/** In a project of up to this many files, a plan is cheap, so a plain check makes them all. */
+const MAX_FILES_WITH_ALL_PLANS = 100;
+/** In a larger one it plans this many fixes, since a reader starts with the first entries. */
 const MAX_PLANNED_ENTRIES = 3;
 /** A plan searches the project for callers, readers and tests. In more files than this, three plans add up to half of the check's time. */
 const MAX_FILES_WITH_PLANS = 1_000;
@@ -16,13 +18,15 @@ export async function planShownFixes(
 ): Promise<CheckResult> {
   const { findings, locks } = result;
   const { showsFixPer } = analyzer.setup;
-  const plannedEntries = countChecked(result) > MAX_FILES_WITH_PLANS ? 0 : MAX_PLANNED_ENTRIES;
+  const files = countChecked(result);
+  const plansAll = showsFixPer === 'defect' || (files <= MAX_FILES_WITH_ALL_PLANS && !result.isNarrowed);
+  const plannedEntries = files > MAX_FILES_WITH_PLANS ? 0 : MAX_PLANNED_ENTRIES;
   const groups =
     showsFixPer === 'finding'
       ? findings.map((finding) => [finding] as const)
       : model
           .groupDefects(findings, locks)
-          .slice(0, showsFixPer === 'defect' ? Infinity : plannedEntries)
+          .slice(0, plansAll ? Infinity : plannedEntries)
           .map((defect) => defect.findings);
   const fixes = new Map<ReportedFinding, ReportedFinding['fix']>();
   for (const [index, group] of groups.entries()) {

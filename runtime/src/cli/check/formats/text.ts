@@ -23,7 +23,7 @@ export async function printText(run: Run): Promise<void> {
   // A preview prints the patch in place of the findings, so that `git apply` can read the output.
   if (options.fix !== 'preview') {
     if (options.listsLocks) printLocks(run);
-    const defects = listEntries(run);
+    const defects = await listEntries(run);
     const previewed = defects
       .filter(({ findings }) => findings[0].fix && findings[0].fix.kind !== 'declined')
       .slice(0, MAX_PREVIEWS);
