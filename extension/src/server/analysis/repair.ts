@@ -1,6 +1,5 @@
 /** Finds the repair by hand of a finding: the one that `lockproof check` prints for its entry. */
 import {
-  describeRepair,
   groupDefects,
   joinByRepair,
   overlaps,
@@ -19,5 +18,5 @@ export async function findRepair(
   const locks = await project.locks([summary], options);
   const findings = [...new Set([...summary.findings, ...locks.flatMap((lock) => lock.findings)])];
   const entry = joinByRepair(groupDefects(findings, locks)).find((each) => each.findings.some(isRecord));
-  return describeRepair(entry ?? { findings: [record], locks: [] }, scope.language);
+  return project.describeRepair(entry ?? { findings: [record], locks: [] }, scope.language);
 }
