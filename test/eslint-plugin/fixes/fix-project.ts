@@ -22,6 +22,8 @@ export interface FixOptions {
   readonly only?: readonly string[] | undefined;
   /** Fixes as `eslint --fix` does: one file after the other, with no edit in any other, and in as many runs as it takes. */
   readonly singleFile?: boolean | undefined;
+  /** Gets the findings that have no fix, while their project still exists. */
+  readonly onDeclined?: (project: Project, findings: readonly Finding[], locks: readonly Lock[]) => void;
 }
 
 /** A finding whose path is relative to the project, with its best plan. */
@@ -102,6 +104,12 @@ export async function fixProject(given: Files, options: FixOptions = {}): Promis
       left.push(inProject({ ...finding, fix: await planFix(project, finding, options) }));
     if (left.some(({ fix }) => mayApply(fix, options))) throw new Error('The fixes do not converge');
     const locks = await project.locks(await Promise.all(paths.map((path) => project.summarize(path))));
+    const declined = left.filter(({ fix }) => fix.kind === 'declined');
+    options.onDeclined?.(
+      project,
+      declined.map((one) => ({ ...one, path: join(root, one.path) })),
+      locks,
+    );
     return { files, found, applied, left, locks };
   } finally {
     rmSync(root, { recursive: true, force: true });

@@ -4,6 +4,7 @@ import { join, sep } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { isInShare } from '../../../support/share.js';
 import { fixProject, isScript, type Fixed } from '../fix-project.js';
+import { expectRightAdvice } from './advice.js';
 import { readCase, type Outcome } from './case-file.js';
 import { printResult, printVerdict } from './print-result.js';
 import { renameLocals } from './rename-locals.js';
@@ -62,7 +63,7 @@ export function testGoldenCases(part: 1 | 2 | 3 | 4): void {
 async function testCase(name: string, changed: Map<string, Versions>): Promise<void> {
   const path = join(FOLDER, name);
   const { input, files, outcome, options, isSameInSteps, keepNames } = readCase(readFileSync(path, 'utf8'));
-  const fixed = await fixProject(files, options);
+  const fixed = await fixProject(files, { ...options, onDeclined: expectRightAdvice });
   const result = printResult(files, fixed);
   if (fixed.applied.length > 0) changed.set(name, { before: files, after: fixed.files });
   // An update cannot change the header, so it never turns a refusal into a fix unnoticed.
