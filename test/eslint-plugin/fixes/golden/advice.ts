@@ -27,11 +27,7 @@ const isComment = (code: string): boolean => /^(?:\/\/|#) [^…]/.test(code);
 const QUOTED_CALL = /(?:by|send) `(.+\))`/;
 
 /** A file with a repair's code at its places, and where that code stands afterwards. */
-export function applySteps(
-  { steps }: Repair,
-  path: string,
-  before: string,
-): { after: string; pasted: Pasted[] } {
+function applySteps({ steps }: Repair, path: string, before: string): { after: string; pasted: Pasted[] } {
   const start = /^#!.*\n/.exec(before)?.[0].length ?? 0;
   const edits = steps.flatMap(({ text, places, header, code }) => {
     const ranges = places.filter((place) => place.path === path).map(({ range }) => range);
@@ -111,14 +107,14 @@ function listBrokenComparisons({ steps }: Repair, locks: readonly Lock[]): strin
     .map(({ line }) => `line ${line} still compares the old value`);
 }
 
-export interface Advice {
+interface Advice {
   readonly repair: Repair;
   readonly finding: Finding;
   readonly faults: readonly string[];
 }
 
 /** The repairs that `check` prints for findings without a fix. */
-export function listAdvice(project: Project, findings: readonly Finding[], locks: readonly Lock[]): Advice[] {
+function listAdvice(project: Project, findings: readonly Finding[], locks: readonly Lock[]): Advice[] {
   return joinByRepair(groupDefects(findings, locks)).flatMap((defect) => {
     const repair = project.describeRepair(defect, 'en');
     if (!repair) return [];
