@@ -14,8 +14,9 @@ import type { FileSummary, Finding, Lock } from '../project/records.js';
 import { resolveRule } from '../rules/presets.js';
 import { groupBy } from '../support/groups.js';
 import type { Text } from '../support/text.js';
-import { CONFIG_FILE } from '../workspace/config.js';
+import { CONFIG_FILE, type ProjectConfig } from '../workspace/config.js';
 import type { FileContent } from '../workspace/encoding.js';
+import { consultBaseline, type Acceptance } from './baseline/configured.js';
 import { completeFix, type CompletionOptions } from './complete-fix.js';
 import { previewCompleteFix } from './complete-preview.js';
 import { applyFixes, type AppliedRewrite, type ChooseFix, type FileToFix } from './fix-loop.js';
@@ -74,6 +75,26 @@ export class Project {
   isRuleChosen(name: string, folder: string): boolean {
     const { rules } = this.session.workspace.configOf(join(folder, CONFIG_FILE));
     return (resolveRule({ name }, [rules]).severity ?? 'off') !== 'off';
+  }
+
+  /** The baseline that the configuration of a file names. */
+  baselineOf(path: string): ProjectConfig['baseline'] {
+    return this.session.workspace.configOf(path).baseline;
+  }
+
+  /** What that baseline accepts of a summarized file. */
+  consultBaseline(summary: FileSummary, options: RequestOptions = {}): Promise<Acceptance> {
+    const helpers = summary.locks.flatMap(({ uses }) => uses.flatMap(({ callStack }) => callStack));
+    return this.session.run(summary.path, options, () =>
+      consultBaseline(this.session.model, summary.path, {
+        helpers: helpers.map(({ path }) => path),
+        resultOf: (path) => {
+          const { findings, locks } =
+            path === summary.path ? summary : summarizeFile(this.session.requestFor(path), false);
+          return { findings, fragments: locks };
+        },
+      }),
+    );
   }
 
   /** The other files whose result depends on one of the paths, which may have been deleted. `among` defaults to their repository. */

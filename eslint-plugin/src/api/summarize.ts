@@ -52,7 +52,7 @@ import { listInputs, pathOfInput } from '../workspace/inputs.js';
 import { defineFact } from '../workspace/text-facts.js';
 import { MAX_FILE_BYTES, type ProjectModel } from '../project/model.js';
 import { LineMap } from '../frontends/parse/lines.js';
-import type { FailureReason, FileSummary, Gap, SkipReason } from '../project/records.js';
+import type { FailureReason, FileSummary, Finding, Gap, SkipReason } from '../project/records.js';
 import { createGap, OUTCOMES, UNKNOWN_SYNTAX } from '../project/texts.js';
 import { applyFormerRules } from './rule-layers.js';
 import { wordResult, type StoredFinding, type StoredResult, type Worded } from './wording.js';
@@ -133,7 +133,7 @@ function addCallerGaps(request: SummaryRequest, result: Worded, gaps: CallerGaps
   return { ...result, locks };
 }
 
-const listLocks = (file: OpenFile): FileLock[] => [...file.locks().locks, ...file.locks().undecided];
+export const listLocks = (file: OpenFile): FileLock[] => [...file.locks().locks, ...file.locks().undecided];
 
 function failInternally(request: SummaryRequest, { message }: Error): StoredResult {
   request.model.hasFailed = true;
@@ -289,20 +289,25 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): StoredResult {
 const isAdvice = ({ finding, lock }: Report): boolean =>
   !!finding && lock?.confidence === 'confirmed' && isTokenAdvice(finding.defect, finding.keyState);
 
+/** The names by which a baseline knows the lock of a report. */
+export function nameLock(file: OpenFile, report: Report): Pick<Finding, 'keyPattern' | 'within'> {
+  const lock = report.lock ?? file.locks().at(report.node);
+  return { keyPattern: lock ? soleKeyPatternOf(lock) : null, within: placeOf(report.node).names[0] ?? null };
+}
+
 function attachLock(file: OpenFile, { report, finding }: Reported<Report>): StoredFinding {
   const lock = report.lock ?? file.locks().at(report.node);
-  const within = placeOf(report.node).names[0] ?? null;
+  const names = nameLock(file, report);
   const cause = locateCause(report);
   const other = report.counterpart ?? report.finding?.details?.counterpart;
   const counterpart = other && locate(other);
   const written = quoteFinding(file, { ...report, lock });
-  if (!lock) return { ...finding, within, ...(cause && { cause }), written, race: report.race ?? null };
+  if (!lock) return { ...finding, ...names, ...(cause && { cause }), written, race: report.race ?? null };
   const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
   const origin = report.finding?.origin ?? (file.language ? null : findSwallowingHandler(report));
   return {
     ...finding,
-    within,
-    keyPattern: soleKeyPatternOf(lock),
+    ...names,
     lockId: idOfLock(file, lock),
     outline: outlineOf(lock),
     ...(origin && { origin: locate(origin) }),

@@ -20,8 +20,8 @@ const BY_HAND: Text = {
 const DECISION: Text = { en: '; {{reason}}', zh: '；{{reason}}' };
 const RUN: Text = { en: 'Run `{{command}}`', zh: '请运行 `{{command}}`' };
 const RUN_UNPLANNED: Text = {
-  en: 'Run `{{command}}` for its fix, or {{repair}}',
-  zh: '请运行 `{{command}}` 查看修复，或者{{repair}}',
+  en: 'Run `{{command}}` for the repair, or {{repair}}',
+  zh: '请运行 `{{command}}` 查看修复方法，或者{{repair}}',
 };
 const ENDING: Text = { en: ' {{advice}}.', zh: '{{advice}}。' };
 const NEEDS_REVIEW: Text = { en: 'the fix needs a review', zh: '这项修复需要人工确认' };

@@ -9,6 +9,7 @@ import { parseJsonObject } from '../workspace/json.js';
 
 const OPTIONS = {
   cache: { type: 'boolean' },
+  'cache-location': { type: 'string', default: '.eslintcache' },
   fix: { type: 'boolean' },
   'fix-dry-run': { type: 'boolean' },
   format: { type: 'string', default: 'stylish' },
@@ -19,7 +20,7 @@ const OPTIONS = {
 
 /** The options of ESLint 8 to 10 that neither apply nor print a fix. One that is missing here only costs the time of the plans. */
 const OPTIONS_WITHOUT_FIXES = `
-  cache-location color concurrency config debug env exit-on-fatal-error ext global ignore-path ignore-pattern max-warnings
+  color concurrency config debug env exit-on-fatal-error ext global ignore-path ignore-pattern max-warnings
   no-color no-config-lookup no-error-on-unmatched-pattern no-eslintrc no-ignore no-inline-config no-warn-ignored
   output-file parser parser-options pass-on-no-patterns pass-on-unpruned-suppressions plugin prune-suppressions quiet
   report-unused-disable-directives report-unused-disable-directives-severity report-unused-inline-configs

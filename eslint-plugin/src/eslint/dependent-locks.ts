@@ -3,6 +3,8 @@
  * changed, so they would miss a lock that an edit to its token module, script or helper has broken.
  */
 import { isBlindDefect, isTokenDefect } from 'lockproof-engine';
+import { nameLock } from '../api/summarize.js';
+import type { FileLock } from '../locks/index.js';
 import { listCauses, type Cause } from '../project/causes.js';
 import { listLockImporters } from '../project/lock-importers.js';
 import type { ProjectModel } from '../project/model.js';
@@ -77,6 +79,8 @@ export type EnabledRules = ReadonlyMap<RuleDefinition, RuleOptions>;
 export interface ExaminedFinding extends Location {
   readonly rule: string;
   readonly messageId: string;
+  readonly keyPattern: string | null;
+  readonly within: string | null;
   /** The command of a helper that has a finding of its own. */
   readonly cause: Location | null;
   readonly causes: readonly Cause[];
@@ -88,6 +92,8 @@ interface Examined {
   /** True if no rule has a report, not even a disabled one. */
   readonly isClean: boolean;
   readonly findings: readonly ExaminedFinding[];
+  /** The files through which the commands of its locks go. */
+  readonly helpers: readonly string[];
 }
 
 /** A file's findings with their causes. Its own lint asks too, so that a clean file is analysed once. */
@@ -96,7 +102,7 @@ export function examineFile(model: ProjectModel, path: string, rules: EnabledRul
   return model.deriveMovable(`examined ${variant}`, path, () => {
     const config = model.workspace.configOf(path);
     const file = config.excludes(path) ? null : model.open(path);
-    if (!file) return { isClean: false, findings: [] };
+    if (!file) return { isClean: false, findings: [], helpers: [] };
     const { text, comments } = directivesIn(file.sourceCode);
     const directives = readDirectives(text, comments);
     const reports = [...rules].flatMap(([rule, given]) => {
@@ -114,19 +120,22 @@ export function examineFile(model: ProjectModel, path: string, rules: EnabledRul
         rule: rule.name,
         ...file.lines.locate(path, report.range),
         messageId: report.messageId,
+        ...nameLock(file, report),
         cause: locateCause(report),
         causes: report.cause ? [] : listCauses(file, report),
         helpers: listHelperFiles(report).filter((helper) => helper !== path),
       }));
-    return { isClean: reports.length === 0, findings };
+    return { isClean: reports.length === 0, findings, helpers: file.locks().locks.flatMap(listFilesOf) };
   });
 }
 
-function listHelperFiles({ lock, messageId }: Report): string[] {
-  const commands = lock && (isTokenDefect(messageId) || isBlindDefect(messageId)) ? lock.commands : [];
+function listFilesOf({ commands }: FileLock): string[] {
   const calls = commands.flatMap(({ command }) => command.callStack);
   return [...new Set(calls.flatMap((call) => findFile(call)?.path ?? []))];
 }
+
+const listHelperFiles = ({ lock, messageId }: Report): string[] =>
+  lock && (isTokenDefect(messageId) || isBlindDefect(messageId)) ? listFilesOf(lock) : [];
 
 /** The message for a finding of another file. */
 export const describeBrokenLock = (
@@ -145,6 +154,7 @@ export function listBrokenLocks(
   path: string,
   rules: EnabledRules,
   suppressions: Suppressions,
+  isInBaseline: (finding: ExaminedFinding) => boolean,
 ): (Message & { rule: string })[] {
   const { root } = model.workspace;
   const countOwn = (rule: string): number =>
@@ -161,7 +171,7 @@ export function listBrokenLocks(
       (suppressions(rule).get(path) ?? 0) <= countOwn(rule);
     return findings.flatMap((finding) => {
       const cause = finding.causes.find((each) => each.path === path);
-      return cause && !isSuppressed(finding.rule)
+      return cause && !isSuppressed(finding.rule) && !isInBaseline(finding)
         ? { rule: finding.rule, ...describeBrokenLock(root, finding, cause) }
         : [];
     });

@@ -22,12 +22,19 @@ export interface HelperStep {
 }
 
 /** Null if the file has findings of its own, which bring their step along. Drops the linter's tree from the model. */
-export function planHelperStep(model: ProjectModel, path: string, rules: EnabledRules): HelperStep | null {
+export function planHelperStep(
+  model: ProjectModel,
+  path: string,
+  rules: EnabledRules,
+  isInBaseline: (finding: ExaminedFinding) => boolean,
+): HelperStep | null {
   if (examineFile(model, path, rules).findings.length > 0) return null;
   const waiting = listLockImporters(model, path).flatMap((importer) => {
     model.trim();
     const examined = attempt(() => examineFile(model, importer, rules));
-    return examined instanceof Error ? [] : examined.findings.filter(({ helpers }) => helpers.includes(path));
+    return examined instanceof Error
+      ? []
+      : examined.findings.filter((finding) => finding.helpers.includes(path) && !isInBaseline(finding));
   });
   for (const finding of distinct(waiting, (one) => one.path).slice(0, MAX_TRIED_CALLERS)) {
     const file = model.open(finding.path);

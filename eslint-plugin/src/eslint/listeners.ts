@@ -23,6 +23,7 @@ import { OUTCOMES } from '../project/texts.js';
 import { fill, inLanguage, type Text } from '../support/text.js';
 import { openLintedFile, runningRulesOf, type LintedFile } from './linted-file.js';
 import { adviseByHand, withRepair } from './advice.js';
+import { Baseline, omitAcceptedInScript, RECORDED_HELPER } from './baseline.js';
 import { hidesSuppressed, isRecording, readSuppressions, stampOfSuppressions } from './bulk-suppressions.js';
 import { writesFixes } from './command-line.js';
 import {
@@ -32,6 +33,7 @@ import {
   listBrokenLocks,
   type EnabledRules,
 } from './dependent-locks.js';
+import { discardEslintCache } from './eslint-cache.js';
 import { planHelperStep, type HelperStep } from './helper-steps.js';
 import { judgeFile } from './verdicts.js';
 import { deferToFormerRule } from './former-rules.js';
@@ -73,7 +75,10 @@ export function createListeners(rule: RuleDefinition, context: Rule.RuleContext)
 
 const enabledRulesOf = once<LintedFile, Map<RuleDefinition, RuleOptions>>(() => new Map());
 
+const baselineOf = once((model: ProjectModel) => once((rules: EnabledRules) => new Baseline(model, rules)));
+
 function reportAll(context: Rule.RuleContext, descriptors: readonly object[]): void {
+  if (writesFixes() && descriptors.some((descriptor) => 'fix' in descriptor)) discardEslintCache();
   for (const descriptor of descriptors) context.report(descriptor as Rule.ReportDescriptor);
 }
 
@@ -84,7 +89,7 @@ function checkFile(
   options: RuleOptions,
 ): readonly object[] {
   const { model, file, settings } = linted;
-  if (!model) return checkLua(rule, context, settings.language);
+  if (!model) return checkLua(rule, context, linted);
   if (!file) return [];
   if (rule.checkVerdicts)
     return describeUnfixable(
@@ -104,19 +109,25 @@ function reportAcrossFiles(path: string, linted: LintedFile): void {
   if (!model) return;
   const rules = enabledRulesOf(linted);
   const suppressions = readSuppressions(model.workspace.root);
+  const baseline = baselineOf(model)(rules);
   const listCalls = ({ name }: RuleDefinition): Message[] =>
-    file ? new SuppressedHelpers(model, rules, name, suppressions).listReports(path) : [];
+    file
+      ? [
+          ...new SuppressedHelpers(model, rules, name, suppressions).listReports(path),
+          ...baseline.listNewCalls(path, name),
+        ]
+      : [];
   // These need the linter's tree, which the search for broken locks drops.
   const calls = new Map(Array.from(rules.keys(), (rule) => [rule, listCalls(rule)]));
-  const broken = suppliesLocks ? listBrokenLocks(model, path, rules, suppressions) : [];
-  const messages = { breaksLock: BREAKS_LOCK, ...SUPPRESSED_HELPER };
+  const broken = suppliesLocks ? listBrokenLocks(model, path, rules, suppressions, baseline.accepts) : [];
+  const messages = { breaksLock: BREAKS_LOCK, ...SUPPRESSED_HELPER, ...RECORDED_HELPER };
   for (const [rule, own] of calls) {
     const context = runningRulesOf(linted).get(rule.name);
     const all = [...own, ...broken.filter((message) => message.rule === rule.name)];
     if (context)
       reportAll(context, describeUnfixable({ ...rule, messages }, context, all, settings.language));
   }
-  const step = suppliesLocks && writesFixes() ? planHelperStep(model, path, rules) : null;
+  const step = suppliesLocks && writesFixes() ? planHelperStep(model, path, rules, baseline.accepts) : null;
   if (step && !suppressions(step.rule.name).has(step.finding.path)) reportHelperStep(step, linted, model);
 }
 
@@ -193,6 +204,7 @@ function recallCode(
       stampOfSuppressions(code.file.root),
       isRecording(rule.name),
       hidesSuppressed(),
+      baselineOf(code.model)(code.rules).listAccepted(code.file.path, rule.name),
     ],
     compute,
   );
@@ -217,7 +229,9 @@ function checkCode(
       cause.path,
     );
   };
-  const shown = reports.filter((report) => !isCovered(report));
+  const isInBaseline = ({ messageId, range }: Report): boolean =>
+    baselineOf(model)(rules).accepts({ path: file.path, rule: rule.name, messageId, range });
+  const shown = reports.filter((report) => !isCovered(report) && !isInBaseline(report));
   const isSuppressed =
     hidesSuppressed() && shown.length <= (readSuppressions(file.root)(rule.name).get(file.path) ?? 0);
   return shown.map((report) => {
@@ -234,13 +248,18 @@ function checkCode(
   });
 }
 
-const checkLua = (rule: RuleDefinition, context: Rule.RuleContext, language: keyof Text): object[] =>
-  runLuaRule(rule, context.sourceCode.text, context.filename)
-    .filter((message) => isEnabled(rule, context, message))
-    .map((message) => {
-      const data = { ...message.data, byHand: withRepair(adviseByHand(), message.messageId) };
-      return describe(rule, context, { ...message, data }, language);
-    });
+function checkLua(
+  rule: RuleDefinition,
+  context: Rule.RuleContext,
+  { config, settings }: LintedFile,
+): object[] {
+  const { filename: path, sourceCode } = context;
+  const messages = runLuaRule(rule, sourceCode.text, path).filter((each) => isEnabled(rule, context, each));
+  return omitAcceptedInScript(rule, messages, { path, text: sourceCode.text, config }).map((message) => {
+    const data = { ...message.data, byHand: withRepair(adviseByHand(), message.messageId) };
+    return describe(rule, context, { ...message, data }, settings.language);
+  });
+}
 
 /** English messages are reported by id; Chinese ones as literal text. */
 const describe = (

@@ -5,6 +5,7 @@ import { optionsSchema } from '../rules/config-schema.js';
 import { collectOptions, type RuleDefinition } from '../rules/define-rule.js';
 import { pageOf } from '../support/page.js';
 import { localize } from '../support/text.js';
+import { RECORDED_HELPER } from './baseline.js';
 import { BREAKS_LOCK } from './dependent-locks.js';
 import { ADVICE, createListeners } from './listeners.js';
 import { SUPPRESSED_HELPER } from './suppressed-helpers.js';
@@ -33,6 +34,7 @@ export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
         ...Object.fromEntries(messages),
         breaksLock: BREAKS_LOCK.en,
         ...localize(SUPPRESSED_HELPER, 'en'),
+        ...localize(RECORDED_HELPER, 'en'),
         ...localize(SUGGESTIONS, 'en'),
       },
     },

@@ -63,6 +63,7 @@ export const buildConfigSchema = (): Schema => ({
       ...NAMES,
       description: 'Files not to report on, as .gitignore patterns relative to this file.',
     },
+    baseline: { ...NAME, description: 'The file of accepted findings, relative to this file.' },
     ...SETTINGS,
   }),
 });

@@ -1,5 +1,5 @@
 /** `lockproof.config.json`, and how it combines with a preset and with ESLint's configuration. */
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import type { Preset } from './settings.js';
 import { ConfigError } from './errors.js';
 import { isObject, parseJsonc } from './json.js';
@@ -17,6 +17,8 @@ export interface ProjectConfig {
   /** In the format of `settings.lockproof`. */
   readonly settings: Readonly<Record<string, unknown>>;
   readonly excludes: (path: string) => boolean;
+  /** The absolute paths of the baseline, and of the configuration file. */
+  readonly baseline: { readonly file: string; readonly namedIn: string } | null;
 }
 
 export const NO_CONFIG: ProjectConfig = {
@@ -24,6 +26,7 @@ export const NO_CONFIG: ProjectConfig = {
   rules: {},
   settings: {},
   excludes: () => false,
+  baseline: null,
 };
 
 /** @param text null if the file cannot be read */
@@ -37,11 +40,13 @@ export function readConfig(path: string, text: string | null, schema: Schema): P
     preset = NO_CONFIG.preset,
     rules = {},
     exclude,
+    baseline,
     ...settings
   } = json as {
     preset?: Preset;
     rules?: RuleEntries;
     exclude?: string[];
+    baseline?: string;
   };
   const match =
     exclude &&
@@ -49,7 +54,13 @@ export function readConfig(path: string, text: string | null, schema: Schema): P
       dirname(path),
       exclude.map((each) => each.replace(/^(!?)\.\//, '$1/')),
     );
-  return { preset, rules, settings, excludes: (file) => match?.(file) === true };
+  return {
+    preset,
+    rules,
+    settings,
+    excludes: (file) => match?.(file) === true,
+    baseline: baseline === undefined ? null : { file: resolve(dirname(path), baseline), namedIn: path },
+  };
 }
 
 function parseConfig(path: string, text: string | null): unknown {

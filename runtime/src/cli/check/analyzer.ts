@@ -97,12 +97,7 @@ export class Analyzer {
 
   #quote(finding: Finding): ReportedFinding {
     const text = this.project.read(finding.path)?.text ?? '';
-    return {
-      ...finding,
-      code: /.*/.exec(text.slice(finding.range[0] - finding.column + 1))?.[0].trim() ?? '',
-      expression: text.slice(...finding.range),
-      fix: null,
-    };
+    return { ...finding, ...this.#model.quoteCode(finding, text), fix: null };
   }
 
   #configFor(path: string): HostConfig {

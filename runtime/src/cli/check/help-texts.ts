@@ -54,6 +54,10 @@ export const help = {
       zh: '只报告 FILE 中没有的问题；文件不存在时自动创建',
     },
     'require-baseline': { en: 'fail if the baseline is missing', zh: '基线文件不存在时报错' },
+    'no-baseline': {
+      en: 'also report the findings in the baseline that lockproof.config.json names',
+      zh: '同时报告 lockproof.config.json 所指基线中的问题',
+    },
     sarif: {
       en: 'also write a SARIF 2.1.0 report for code scanning',
       zh: '同时生成供代码扫描使用的 SARIF 2.1.0 报告',

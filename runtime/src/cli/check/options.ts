@@ -26,6 +26,7 @@ export const FLAGS = {
   format: { type: 'string', value: FORMATS.join('|') },
   baseline: { type: 'string', value: 'FILE' },
   'require-baseline': { type: 'boolean' },
+  'no-baseline': { type: 'boolean' },
   sarif: { type: 'string', value: 'FILE' },
   gitlab: { type: 'string', value: 'FILE' },
   'no-cache': { type: 'boolean' },
@@ -52,6 +53,8 @@ export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'gitlab' |
   readonly usesCache: boolean;
   readonly listsLocks: boolean;
   readonly requiresBaseline: boolean;
+  /** True if the baselines that the configuration names apply. A flag's baseline replaces them. */
+  readonly usesConfiguredBaseline: boolean;
   readonly threads: { readonly count: number; readonly isForced: boolean };
 }
 
@@ -89,6 +92,7 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     listsLocks: flags.locks ?? false,
     trustsProject: !flags['no-eslint-config'],
     requiresBaseline: flags['require-baseline'] ?? false,
+    usesConfiguredBaseline: baseline === undefined && !flags['no-baseline'],
     threads: readThreads(flags.threads, texts),
   };
 }

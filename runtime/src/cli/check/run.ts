@@ -1,4 +1,5 @@
 /** The stages of `check`: select files, read the configuration, fix in memory, analyse, write. */
+import { resolve } from 'node:path';
 import { mayContainLock } from 'eslint-plugin-lockproof/gate';
 import type { FileSummary } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
@@ -7,8 +8,7 @@ import { ancestorsOf, findRepository, relativePath } from '../paths.js';
 import { findModel, type Model } from '../plugin.js';
 import type { Texts } from '../texts/index.js';
 import { Analyzer, type AnalyzerSetup, type FileReport } from './analyzer.js';
-import { subtractBaseline } from './baseline-subtract.js';
-import { readBaseline, writeBaseline, type Entry } from './baseline.js';
+import { applyBaseline, findConfiguredBaseline, writeBaseline } from './baseline.js';
 import type { SourceFile } from './discover.js';
 import { listSettingMistakes, readEslintConfigs } from './eslint-config.js';
 import { createFixPlan, writeReplacements } from './fix-plan.js';
@@ -36,7 +36,7 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
   const { terminal, texts } = session;
   const { baseline, fix } = options;
   assertKnownRules(model, options, texts);
-  const entries = baseline === undefined ? null : readBaseline(baseline, model, texts);
+  const entries = baseline === undefined ? null : model.readBaseline(baseline);
   if (baseline !== undefined && !entries) {
     if (options.requiresBaseline) throw new Problem(texts.check.missingBaseline(baseline));
     const partial = options.since === undefined ? options.rules && '--rule' : '--since';
@@ -66,8 +66,10 @@ export async function runCheck(model: Model, options: CheckOptions, session: Ses
     baseline: null,
   };
 
-  const fresh =
-    baseline && entries ? applyBaseline(result, baseline, entries, { model, options, texts }) : result;
+  const accepted = options.usesConfiguredBaseline
+    ? findConfiguredBaseline(result, analyzer.project, model)
+    : baseline && entries && { file: baseline, entries };
+  const fresh = accepted ? applyBaseline(result, accepted, { model, options, texts }) : result;
   // A mistyped path would leave an incomplete baseline that later runs never replace.
   const writesBaseline = baseline && !entries && result.unmatched.length === 0;
   const shown = writesBaseline ? fresh : await planShownFixes(fresh, model, pool);
@@ -112,6 +114,9 @@ async function prepareAnalyzer(
   const { preset, rules, trustsProject } = options;
   const homes = trustsProject ? ancestorsOf(process.cwd(), root) : [];
   const cacheFolder = options.usesCache ? model.findCacheFolder(homes) : undefined;
+  const hasBaseline = options.usesConfiguredBaseline
+    ? model.createProject({ root }).baselineOf(resolve(model.CONFIG_FILE)) !== null
+    : options.baseline !== undefined;
   const configure = async (paths: readonly string[]): Promise<Omit<Prepared, 'files'>> => {
     const { configs, failures } = await readEslintConfigs(trustsProject ? paths : [], texts);
     const setup: AnalyzerSetup = {
@@ -123,7 +128,7 @@ async function prepareAnalyzer(
       cacheFolder,
       isNarrowed: selection.narrowedTo !== null,
       showsFixPer: isTextOnly ? (options.fix ? 'defect' : 'firstDefects') : 'finding',
-      hasBaseline: options.baseline !== undefined,
+      hasBaseline,
     };
     return { analyzer: new Analyzer(model, setup, progress), failures };
   };
@@ -203,23 +208,4 @@ function toOutcome({ path, outcome }: FileReport, { analyzer }: Pool): FileOutco
   const isCode = outcome.reason === 'unsupported' && !/\.(?:mdx?|txt|json|ya?ml|lock)$/.test(path);
   const fails = isCode && mayContainLock(analyzer.project.read(path)?.text ?? '');
   return { path, ...outcome, status: fails ? 'failed' : outcome.status };
-}
-
-function applyBaseline(
-  result: CheckResult,
-  file: string,
-  entries: readonly Entry[],
-  { model, options, texts }: Pick<Run, 'model' | 'options' | 'texts'>,
-): CheckResult {
-  const { findings } = result;
-  const { fresh, repaired } = subtractBaseline(result, entries, model, options.rules);
-  return {
-    ...result,
-    findings: fresh.map(({ finding, newCalls }) => {
-      if (newCalls.length === 0) return finding;
-      const note = texts.check.newCallers(newCalls.map(({ path, line }) => `${relativePath(path)}:${line}`));
-      return { ...finding, message: finding.message + note, harm: finding.harm + note };
-    }),
-    baseline: { file, written: null, old: findings.length - fresh.length, repaired },
-  };
 }

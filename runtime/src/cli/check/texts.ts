@@ -215,20 +215,6 @@ export const catalog = {
     zh: (files, first, reason) => `跳过 ${files} 个文件（${first}${files > 1 ? ' 等' : ''}）：${reason}`,
   }),
 
-  noBaseline: message({
-    en: (file: string) => `${file} is not a baseline. Name a new file to create one`,
-    zh: (file) => `${file} 不是基线文件。要创建基线，请指定一个新文件名`,
-  }),
-  invalidEntry: message({
-    en: (file: string, entry: number) =>
-      `entry ${entry} of ${file} needs the strings "file", "rule" and "code", and an integer "count"`,
-    zh: (file, entry) => `${file} 的第 ${entry} 项必须包含字符串 "file"、"rule"、"code" 和整数 "count"`,
-  }),
-  newerBaseline: message({
-    en: (file: string, version: number) =>
-      `${file} has format version ${version}, which needs a newer Lockproof`,
-    zh: (file, version) => `${file} 的格式版本为 ${version}，请升级 Lockproof`,
-  }),
   missingBaseline: message({
     en: (file: string) =>
       `the baseline ${file} does not exist. Run once without --require-baseline to create it`,
@@ -243,11 +229,6 @@ export const catalog = {
     en: (flag: string, path: string) =>
       `${flag} needs the name of a report to write, and ${path} is a folder or a source file`,
     zh: (flag, path) => `${flag} 后面应是要生成的报告文件名，而 ${path} 是目录或源文件`,
-  }),
-  folderAsBaseline: message({
-    en: (folder: string, file: string) =>
-      `--baseline needs a file, and ${folder} is a folder: write --baseline ${file}`,
-    zh: (folder, file) => `--baseline 需要一个文件，而 ${folder} 是目录：请写 --baseline ${file}`,
   }),
   baselineWritten: message({
     en: (file: string, count: number) =>
@@ -267,8 +248,9 @@ export const catalog = {
   }),
   baselineFixed: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'known problem')} no longer ${count === 1 ? 'occurs' : 'occur'}: delete ${file} and run again to update it.`,
-    zh: (file, count) => `基线中的 ${count} 个问题已不再出现：删除 ${file} 后重新运行，即可更新基线。`,
+      `${plural(count, 'known problem')} no longer ${count === 1 ? 'occurs' : 'occur'}: delete ${file} and record it again with --baseline.`,
+    zh: (file, count) =>
+      `基线中的 ${count} 个问题已不再出现：删除 ${file} 后用 --baseline 重新记录，即可更新基线。`,
   }),
 
   fixKinds: {

@@ -21,6 +21,7 @@ const formatWith = (options: CheckOptions, ...flags: string[]): string =>
     ...flag('preset', options.preset),
     ...flag('rule', options.rules),
     ...flag('baseline', options.baseline),
+    ...(options.usesConfiguredBaseline || options.baseline ? [] : ['--no-baseline']),
     ...flags,
   );
 

@@ -1,8 +1,27 @@
 /** Describes the findings of a run in the terms of a baseline's entries. */
-import type { HelperCall } from 'eslint-plugin-lockproof/project';
-import { groupBy } from '../groups.js';
-import type { Model } from '../plugin.js';
-import type { CheckResult, ReportedFinding } from './result.js';
+import { listHelperCallers } from '../../project/helper-callers.js';
+import type { Finding, HelperCall, Location, LockFragment } from '../../project/records.js';
+import { groupBy } from '../../support/groups.js';
+import { overlaps } from '../../support/spans.js';
+
+interface Quote {
+  /** The finding's first line, trimmed. */
+  readonly code: string;
+  /** The text of the finding's range. */
+  readonly expression: string;
+}
+
+/** @param text of the finding's file */
+export const quoteCode = ({ range, column }: Location, text: string): Quote => ({
+  code: /.*/.exec(text.slice(range[0] - column + 1))?.[0].trim() ?? '',
+  expression: text.slice(...range),
+});
+
+/** What a baseline needs to know of a finding. */
+export type BareFinding = Location &
+  Pick<Finding, 'cause' | 'formerRules' | 'keyPattern' | 'messageId' | 'rule' | 'within'>;
+
+export type QuotedFinding = BareFinding & Quote;
 
 /** Drops what formatters change: white space, quotes, parentheses, separators and the case of numbers. */
 export const normalize = (code: string): string =>
@@ -10,7 +29,7 @@ export const normalize = (code: string): string =>
 
 /** A finding of this run, with its code normalized. */
 export interface Candidate {
-  readonly finding: ReportedFinding;
+  readonly finding: QuotedFinding;
   readonly code: string;
   readonly expression: string;
   readonly calls: readonly HelperCall[];
@@ -18,12 +37,13 @@ export interface Candidate {
   readonly keyText: string | undefined;
 }
 
-export type Findings = Pick<CheckResult, 'findings' | 'fragments'>;
+export interface Findings<Item = QuotedFinding> {
+  readonly findings: readonly Item[];
+  /** The locks of the same files. */
+  readonly fragments: readonly Pick<LockFragment, 'helperCalls' | 'key' | 'uses'>[];
+}
 
-export function listCandidates(
-  { findings, fragments }: Findings,
-  { listHelperCallers, overlaps }: Model,
-): Candidate[] {
+export function listCandidates({ findings, fragments }: Findings): Candidate[] {
   const usesIn = groupBy(
     fragments.flatMap(({ key, uses }) => uses.map((use) => ({ key, use }))),
     ({ use }) => use.path,

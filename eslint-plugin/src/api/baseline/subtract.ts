@@ -1,32 +1,29 @@
 /** Decides which findings a baseline leaves, and how many of its entries are repaired. */
-import type { HelperCall } from 'eslint-plugin-lockproof/project';
-import { groupBy } from '../groups.js';
-import type { Model } from '../plugin.js';
-import { listNewCalls } from './baseline-callers.js';
-import type { Candidate, Findings } from './baseline-candidates.js';
-import { matchEntries } from './baseline-match.js';
-import type { Entry } from './baseline.js';
-import { ruleName, type CheckResult, type ReportedFinding } from './result.js';
+import type { HelperCall } from '../../project/records.js';
+import { RULE_PREFIX } from '../../rules/prefix.js';
+import { groupBy } from '../../support/groups.js';
+import { overlaps } from '../../support/spans.js';
+import { listNewCalls } from './callers.js';
+import type { Candidate, Findings, QuotedFinding } from './candidates.js';
+import type { Entry } from './format.js';
+import { matchEntries } from './match.js';
 
-/** A finding that the baseline lacks, or a helper's recorded one with the calls that the baseline lacks. */
-interface FreshFinding {
-  readonly finding: ReportedFinding;
-  readonly newCalls: readonly HelperCall[];
-}
+/** The findings that the baseline lacks, each with no call, and a helper's recorded ones with the calls that it lacks. */
+type Fresh = ReadonlyMap<QuotedFinding, readonly HelperCall[]>;
 
 /** A finding that has claimed an entry. */
-interface Accepted extends Candidate, FreshFinding {
+interface Accepted extends Candidate {
   readonly entry: Entry;
+  readonly newCalls: readonly HelperCall[];
 }
 
 /** Only entries of the analysed files, and of the `rules` that ran, can count as repaired. */
 export function subtractBaseline(
-  result: Findings & Pick<CheckResult, 'analysed'>,
+  result: Findings & { readonly analysed: readonly string[] },
   entries: readonly Entry[],
-  model: Model,
   rules?: readonly string[],
-): { fresh: readonly FreshFinding[]; repaired: number } {
-  const { matched, left } = matchEntries(result, entries, model);
+): { fresh: Fresh; repaired: number } {
+  const { matched, left } = matchEntries(result, entries);
   const accepted = Array.from(matched, ([candidate, entry]) => ({
     ...candidate,
     entry,
@@ -34,27 +31,29 @@ export function subtractBaseline(
   }));
   const analysed = new Set(result.analysed);
   const repaired = left
-    .filter((entry) => analysed.has(entry.file) && (rules?.includes(ruleName(entry)) ?? true))
+    .filter(
+      (entry) => analysed.has(entry.file) && (rules?.includes(entry.rule.replace(RULE_PREFIX, '')) ?? true),
+    )
     .reduce((sum, { count }) => sum + count, 0);
-  return { fresh: listFresh(result.findings, accepted, entries, model), repaired };
+  return { fresh: findFresh(result.findings, accepted, entries), repaired };
 }
 
-function listFresh(
-  findings: readonly ReportedFinding[],
+function findFresh(
+  findings: readonly QuotedFinding[],
   accepted: readonly Accepted[],
   entries: readonly Entry[],
-  model: Model,
-): FreshFinding[] {
+): Fresh {
   const newCallsOf = new Map(accepted.map(({ finding, newCalls }) => [finding, newCalls]));
   const reported = groupBy(findings, ({ rule, path }) => rule + path);
-  const isCovered = createHelperCover(accepted, entries, model);
-  return findings.flatMap((finding) => {
+  const isCovered = createHelperCover(accepted, entries);
+  const fresh = findings.flatMap((finding) => {
     const hasOwnFinding = (call: HelperCall): boolean =>
-      !!reported.get(finding.rule + call.path)?.some((other) => model.overlaps(call, other));
+      !!reported.get(finding.rule + call.path)?.some((other) => overlaps(call, other));
     const newCalls = newCallsOf.get(finding)?.filter((call) => !hasOwnFinding(call));
     const isFresh = newCalls ? newCalls.length > 0 : !isCovered(finding);
-    return isFresh ? { finding, newCalls: newCalls ?? [] } : [];
+    return isFresh ? [[finding, newCalls ?? []] as const] : [];
   });
+  return new Map(fresh);
 }
 
 /**
@@ -64,18 +63,14 @@ function listFresh(
 function createHelperCover(
   accepted: readonly Accepted[],
   entries: readonly Entry[],
-  { overlaps }: Model,
-): (finding: ReportedFinding) => boolean {
+): (finding: QuotedFinding) => boolean {
   const acceptedIn = groupBy(accepted, ({ finding }) => finding.rule + finding.path);
   const causesIn = groupBy(
     accepted.flatMap(({ finding }) => finding.cause ?? []),
     ({ path }) => path,
   );
   const recorded = new Set(entries.map(({ rule, file }) => rule + file));
-  const covers = (
-    { finding: helper, entry, calls, newCalls }: Accepted,
-    finding: ReportedFinding,
-  ): boolean => {
+  const covers = ({ finding: helper, entry, calls, newCalls }: Accepted, finding: QuotedFinding): boolean => {
     const own = calls.filter((call) => overlaps(call, finding));
     if (entry.callers) return own.some((call) => !newCalls.includes(call));
     // An earlier release recorded callers only by their own findings. If it has none, its entry has to stand for all.

@@ -1,9 +1,14 @@
 /** Assigns the findings of a run to the entries of a baseline. */
-import { groupBy } from '../groups.js';
-import type { Model } from '../plugin.js';
-import { listCandidates, normalize, type Candidate, type Findings } from './baseline-candidates.js';
-import type { Entry, LockName } from './baseline.js';
-import type { ReportedFinding } from './result.js';
+import { groupBy } from '../../support/groups.js';
+import { overlaps } from '../../support/spans.js';
+import {
+  listCandidates,
+  normalize,
+  type Candidate,
+  type Findings,
+  type QuotedFinding,
+} from './candidates.js';
+import type { Entry, LockName } from './format.js';
 
 /** The key survives renamed functions, so the function counts only where a key is unknown, or is that of one of a helper's callers. */
 function isSameLock({ key, within }: LockName, { finding, calls }: Candidate): boolean {
@@ -39,7 +44,7 @@ interface Assignment {
   readonly left: readonly Entry[];
 }
 
-export function matchEntries(result: Findings, entries: readonly Entry[], model: Model): Assignment {
+export function matchEntries(result: Findings, entries: readonly Entry[]): Assignment {
   const left = entries.map((entry) => ({ ...entry, code: normalize(entry.code) }));
   const groups = groupBy(left, ({ rule, file }) => rule + file);
   const matched = new Map<Candidate, Entry>();
@@ -51,7 +56,7 @@ export function matchEntries(result: Findings, entries: readonly Entry[], model:
     entry.count -= 1;
     matched.set(candidate, entry);
   };
-  const candidates = listCandidates(result, model);
+  const candidates = listCandidates(result);
   for (const matches of MATCHERS)
     for (const byFormerRule of [false, true])
       for (const candidate of candidates.filter((each) => !matched.has(each))) {
@@ -62,21 +67,21 @@ export function matchEntries(result: Findings, entries: readonly Entry[], model:
           (entry) => isSameLock(entry, candidate) && matches(entry, candidate),
         );
       }
-  for (const helper of listUnreportedHelpers(result, model)) claim(helper, [helper.finding.rule], () => true);
+  for (const helper of listUnreportedHelpers(result)) claim(helper, [helper.finding.rule], () => true);
   return { matched, left };
 }
 
 /** After a fix, a helper's fallback may be reported only at its callers. These stand for the finding that the helper had. */
-function listUnreportedHelpers({ findings, fragments }: Findings, model: Model): Candidate[] {
+function listUnreportedHelpers({ findings, fragments }: Findings): Candidate[] {
   const known = groupBy(findings, ({ rule, path }) => rule + path);
-  const helpers: ReportedFinding[] = [];
+  const helpers: QuotedFinding[] = [];
   for (const { cause, ...finding } of findings) {
     if (!cause) continue;
     const beside = known.get(finding.rule + cause.path) ?? [];
-    if (beside.some((other) => model.overlaps(other, cause))) continue;
+    if (beside.some((other) => overlaps(other, cause))) continue;
     const helper = { ...finding, ...cause };
     known.set(finding.rule + cause.path, [helper, ...beside]);
     helpers.push(helper);
   }
-  return listCandidates({ findings: helpers, fragments }, model);
+  return listCandidates({ findings: helpers, fragments });
 }

@@ -1,0 +1,26 @@
+/** `eslint --cache --fix` reaches the callers that it has cached as clean before their helper took a token. */
+import { spawnSync } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { IMPORT, PLAIN, section } from './helper-project.js';
+import { ESLINT } from './lockproof.js';
+import { LINTER, project } from './project.js';
+
+test.each([
+  ['a file', [], '.eslintcache'],
+  ['a folder', ['--cache-location', 'cache/'], 'cache/notes.txt'],
+])('with the cache in %s', (_name, flags, kept) => {
+  const cwd = project([...LINTER, 'lockproof'], {
+    'eslint.config.js':
+      "import lockproof from 'eslint-plugin-lockproof';\nexport default [lockproof.configs.ci];\n",
+    'bill.js': IMPORT + section('bill'),
+    'locks.js': PLAIN,
+    'cache/notes.txt': '',
+  });
+  const fix = () =>
+    spawnSync(process.execPath, [...ESLINT, '--cache', ...flags, '--fix', '.'], { cwd }).status;
+  expect([fix(), fix(), fix()].at(-1)).toBe(0);
+  expect(readFileSync(join(cwd, 'bill.js'), 'utf8')).toContain('unlock(key, token)');
+  expect(existsSync(join(cwd, kept))).toBe(true);
+});
