@@ -7,7 +7,7 @@ import { packageFolder } from './installation.js';
 const SCRIPT = join(packageFolder, 'bin/lockproof.js');
 
 /** Quotes a word for a POSIX shell. */
-function quote(word: string): string {
+export function quote(word: string): string {
   // A line break or an escape in a file's name must not reach the terminal, or a CI runner.
   if (/\p{Cc}/u.test(word)) return `$'${word.replaceAll(/[\p{Cc}'\\]/gu, escapeBytes)}'`;
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;

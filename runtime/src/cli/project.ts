@@ -66,5 +66,7 @@ export function installing(packages: readonly string[], folder: string = process
   return [name, add, dev, ...packages].join(' ');
 }
 
+export const managerOf = (folder: string): string => detectManager(folder).name;
+
 /** The command that installs what `package.json` lists. */
-export const installingAll = (folder: string): string => `${detectManager(folder).name} install`;
+export const installingAll = (folder: string): string => `${managerOf(folder)} install`;

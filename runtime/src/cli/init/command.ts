@@ -12,14 +12,16 @@ import { runCheck } from '../check/run.js';
 import { defineCommand, EXIT, limitArguments, Problem, type Call } from '../command.js';
 import { findDockerFaults, type DockerFault } from '../docker/faults.js';
 import { createEslint, describeConfigError, type ConfigKind } from '../eslint.js';
-import { formatCommand } from '../invocation.js';
+import { formatCommand, quote } from '../invocation.js';
 import { listTarballs, manifestFor } from '../manifest.js';
 import { relativePath } from '../paths.js';
 import { loadModel } from '../plugin.js';
 import { findInstallRoot, installingAll, listLockFiles } from '../project.js';
 import type { Replacement } from '../replace-files.js';
 import type { Texts } from '../texts/index.js';
-import { listChangedLines } from './edits.js';
+import { NO_CI_SETUP, setUpCi } from './ci.js';
+import { showChanges } from './edits.js';
+import { listIgnoredByGit } from './ignored.js';
 import { planConfig, type ConfigPlan } from './plan.js';
 
 const FLAGS = { yes: { type: 'boolean', short: 'y' }, ci: { type: 'boolean' } } as const;
@@ -51,30 +53,42 @@ export const command = defineCommand(FLAGS, async (call) => {
     terminal.say(texts.init.offerCi(formatCommand('init', '--ci')));
   terminal.say(`${problem === null ? (changed ? written : configured)(config) : unconfigured}\n`);
   const run = await runCheck(model, readOptions([], { 'no-eslint-config': problem !== null }, texts), call);
-  const docker = await checkDockerBuilds();
-  if (terminal.json) terminal.result({ config, changed, problem, install, docker, check: toJson(run) });
-  else await printText(run);
-  if (!plan.eslint) terminal.say(`\n${texts.init.runInCi(formatCommand('check'))}`);
-  for (const { kind, path, line, remedy } of docker)
-    terminal.say(`\n${terminal.styled('yellow', texts.init.docker[kind](`${path}:${line}`, remedy))}`);
   // The findings of the first check are no failure of the set-up.
-  return problem === null && exitCodeOf(run.result, run.options) !== EXIT.failed ? EXIT.fine : EXIT.failed;
+  const isSetUp = problem === null && exitCodeOf(run.result, run.options) !== EXIT.failed;
+  if (!terminal.json) await printText(run);
+  const ci = values.ci && isSetUp ? await setUpCi(run, values.yes ?? false) : NO_CI_SETUP;
+  if (!values.ci && run.result.findings.length > 0)
+    terminal.say(`\n${texts.init.offerBaseline(formatCommand('init', '--ci'))}`);
+  if (!plan.eslint && ci.jobs.length === 0) terminal.say(`\n${texts.init.runInCi(formatCommand('check'))}`);
+  const { docker, ignored } = await checkTarballs();
+  if (terminal.json)
+    terminal.result({ config, changed, problem, install, ...ci, docker, ignored, check: toJson(run) });
+  const warnings = [
+    ...(ignored.length > 0 ? [texts.init.ignored(ignored.map(quote).join(' '))] : []),
+    ...docker.map(({ kind, path, line, remedy }) => texts.init.docker[kind](`${path}:${line}`, remedy)),
+  ];
+  for (const warning of warnings) terminal.say(`\n${terminal.styled('yellow', warning)}`);
+  return isSetUp ? EXIT.fine : EXIT.failed;
 });
 
-/** The paths are relative to the working directory. */
-async function checkDockerBuilds(): Promise<DockerFault[]> {
+/** Finds the Docker builds and the commits that would lack Lockproof's tarballs. The paths are relative to the working directory. */
+async function checkTarballs(): Promise<{ docker: DockerFault[]; ignored: string[] }> {
+  const none = { docker: [], ignored: [] };
   const manifest = manifestFor(resolve('package.json'));
-  if (manifest === null) return [];
+  if (manifest === null) return none;
   const { root } = findInstallRoot(dirname(manifest));
   // An install at the root of a workspace covers all of its packages.
   const manifests = [...new Set([manifest, join(root, 'package.json')])];
   const tarballs = manifests.flatMap(listTarballs);
-  if (tarballs.length === 0) return [];
+  if (tarballs.length === 0) return none;
   const faults = await findDockerFaults(root, tarballs, [
     ...manifests,
     ...listLockFiles(manifest).filter(existsSync),
   ]);
-  return faults.map((fault) => ({ ...fault, path: relativePath(fault.path) }));
+  return {
+    docker: faults.map((fault) => ({ ...fault, path: relativePath(fault.path) })),
+    ignored: listIgnoredByGit([...new Set(tarballs)]),
+  };
 }
 
 async function confirm(
@@ -84,15 +98,7 @@ async function confirm(
 ): Promise<boolean> {
   const files = changes.map(({ path }) => relativePath(path)).join(', ');
   terminal.sayFirst([[texts.writes, files || texts.nothing]]);
-  for (const { before, after } of changes) {
-    for (const line of listChangedLines(
-      Buffer.from(before ?? '').toString(),
-      Buffer.from(after ?? '').toString(),
-    )) {
-      terminal.say(`  ${terminal.styled(line.startsWith('+') ? 'green' : 'red', line)}`);
-    }
-    terminal.say();
-  }
+  showChanges(changes, terminal);
   const answer = changes.length === 0 || (yes ?? (await terminal.ask(texts.init.question(files))));
   if (answer === null)
     throw new Problem(texts.init.notInteractive(formatCommand('init', ...(ci ? ['--ci'] : []), '--yes')));

@@ -1,9 +1,18 @@
 /** Text edits, and their preview. */
 import { linesOf, runsBetween } from '../lines.js';
+import { relativePath } from '../paths.js';
+import type { Terminal } from '../terminal.js';
 
 export interface Edit {
   readonly range: readonly [start: number, end: number];
   readonly text: string;
+}
+
+export interface TextChange {
+  readonly path: string;
+  /** Null for a new file. */
+  readonly before: string | null;
+  readonly after: string;
 }
 
 /** @param edits must not overlap */
@@ -19,4 +28,19 @@ export function listChangedLines(before: string, after: string): string[] {
     ...oldLines.slice(...run.before).map((line) => `- ${line}`.trimEnd()),
     ...newLines.slice(...run.after).map((line) => `+ ${line}`.trimEnd()),
   ]);
+}
+
+type Content = string | Uint8Array | null;
+
+export function showChanges(
+  changes: readonly { path: string; before: Content; after: Content }[],
+  terminal: Terminal,
+): void {
+  const textOf = (content: Content): string => Buffer.from(content ?? '').toString();
+  for (const { path, before, after } of changes) {
+    terminal.say(relativePath(path));
+    for (const line of listChangedLines(textOf(before), textOf(after)))
+      terminal.say(`  ${terminal.styled(line.startsWith('+') ? 'green' : 'red', line)}`);
+    terminal.say();
+  }
 }

@@ -14,6 +14,8 @@ import { exported, type Node } from './syntax.js';
 const PLUGIN_SPECIFIERS = [PLUGIN, 'lockproof/eslint-plugin'];
 const SCHEMAS = PLUGIN_SPECIFIERS.map((name) => `./node_modules/${name}/dist/config.schema.json`);
 
+export const findSchema = (): string | undefined => SCHEMAS.find(existsSync);
+
 type EslintPreset = 'ci' | 'recommended';
 
 export interface ConfigPlan {
@@ -104,7 +106,7 @@ function switchPreset(text: string, preset: EslintPreset): Edit[] | null {
 
 function planOwnConfig(path: string): ConfigPlan {
   const before = existsSync(path) ? readFileSync(path, 'utf8') : null;
-  const config = { $schema: SCHEMAS.find(existsSync), preset: 'recommended', exclude: [], rules: {} };
+  const config = { $schema: findSchema(), preset: 'recommended', exclude: [], rules: {} };
   return { path, eslint: null, before, after: before ?? `${JSON.stringify(config, null, 2)}\n` };
 }
 

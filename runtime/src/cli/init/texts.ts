@@ -12,8 +12,8 @@ export const catalog = {
   options: {
     yes: { en: 'write without asking', zh: '不询问，直接写入' },
     ci: {
-      en: 'use the ESLint preset ci, which fails where check does',
-      zh: '使用 ESLint 预设 ci：check 失败时它也失败',
+      en: 'use the ESLint preset ci, and offer a baseline and a CI job',
+      zh: '使用 ESLint 预设 ci，并询问是否记录基线、添加 CI 作业',
     },
   },
   examples: ['lockproof init', 'lockproof init --yes', 'lockproof init --ci'],
@@ -37,6 +37,43 @@ export const catalog = {
     en: (command: string) =>
       `This project does not use ESLint. To fail CI on a wrong lock, run there: ${command}`,
     zh: (command) => `此项目没有使用 ESLint。要让 CI 在锁有错误时失败，请在 CI 中运行：${command}`,
+  }),
+  offerBaseline: message({
+    en: (command: string) =>
+      `Fix what you can. Then let CI accept the rest and fail on new problems: ${command}`,
+    zh: (command) => `请先尽量修复，再让 CI 接受剩余的问题、只对新问题报错：${command}`,
+  }),
+  recordBaseline: message({
+    en: (file: string, count: number) =>
+      `Record ${count === 1 ? 'this problem' : `these ${count} problems`} in ${file}, so that only new ones fail?`,
+    zh: (file, count) => `把这 ${count} 个问题记入 ${file}，之后只对新问题报错吗？`,
+  }),
+  useBaseline: message({
+    en: (file: string) => `Let check, ESLint and the editor accept the problems in ${file}?`,
+    zh: (file) => `让 check、ESLint 和编辑器接受 ${file} 中的问题吗？`,
+  }),
+  baselineNamed: message({
+    en: (file: string, command: string) =>
+      `check, ESLint and the editor now accept the problems in ${file}. Commit it with the configuration. To see them again, run: ${command}`,
+    zh: (file, command) =>
+      `check、ESLint 和编辑器现在会接受 ${file} 中的问题。请把它和配置一起提交。要再次查看这些问题，请运行：${command}`,
+  }),
+  notAsked: message({
+    en: (question: string, command: string) => `${question} To agree in a script, run: ${command}`,
+    zh: (question, command) => `${question}要在脚本中表示同意，请运行：${command}`,
+  }),
+  addJob: message({
+    en: (files: string) => `Add this job to ${files}?`,
+    zh: (files) => `把这个作业写入 ${files} 吗？`,
+  }),
+  jobAdded: message({
+    en: (files: string) => `Wrote a job that runs the check to ${files}.`,
+    zh: (files) => `已把运行检查的作业写入 ${files}。`,
+  }),
+  ignored: message({
+    en: (files: string) =>
+      `Git ignores Lockproof's tarballs, so an install from a fresh checkout would fail. Run: git add --force ${files}`,
+    zh: (files) => `Git 忽略了 Lockproof 的压缩包，重新检出后将无法安装。请运行：git add --force ${files}`,
   }),
   docker: DOCKER_TEXTS,
   cancelled: { en: 'Nothing was written.', zh: '没有写入任何内容。' },

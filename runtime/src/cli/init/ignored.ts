@@ -1,0 +1,10 @@
+/** CI installs Lockproof from tarballs in the repository, and many projects let Git ignore `*.tgz`. */
+import { spawnSync } from 'node:child_process';
+import { relativePath } from '../paths.js';
+
+/** The files that a commit would leave out, relative to the working directory. Empty without Git or a repository. */
+export function listIgnoredByGit(paths: readonly string[]): string[] {
+  const input = paths.map((path) => `${relativePath(path)}\0`).join('');
+  const { status, stdout } = spawnSync('git', ['check-ignore', '-z', '--stdin'], { input, encoding: 'utf8' });
+  return status === 0 ? stdout.split('\0').filter(Boolean) : [];
+}
