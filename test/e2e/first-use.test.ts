@@ -238,7 +238,7 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       });
     });
 
-    it('says what Fix All has left, and shows its repair in the hover', async () => {
+    it('says what Fix All has left, and its hover leads to the repair', async () => {
       const reader = "export const isBusy = async () => (await redis.get('order:lock:1')) === 'locked';\n";
       outer.write('jobs/stock.ts', wrongLock + reader);
       await workbench.openFile('stock.ts');
@@ -255,12 +255,11 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
         const opened = await workbench.openHover(8, column);
         return (await opened.getByText(repair).count()) > 0 && opened;
       });
-      const text = (await hover.innerText()).replaceAll('\u00A0', ' ');
-      expect(text).toContain('const token = randomUUID();');
-      expect(text).toContain('stock.ts:15');
       expect(await hover.getByRole('link', { name: fix, exact: true }).count()).toBe(0);
       await keepScreen('repair');
-      await workbench.page.keyboard.press('Escape');
+      await hover.locator('a[data-href^="command:lockproof.showRepair"]').click();
+      await workbench.webview.getByText('const token = randomUUID();').waitFor();
+      await workbench.webview.getByRole('link', { name: 'stock.ts:15' }).first().waitFor();
     });
 
     it('shows a mistake in the configuration', async () => {

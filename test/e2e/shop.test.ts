@@ -88,9 +88,9 @@ it('fixes a lock and its callers after a preview, and undoes that in one step', 
     return false;
   });
   await workbench.pickQuickFix(byHand);
-  await workbench.waitForNotification(/^Repair by hand: store a new random token/);
+  await workbench.webview.getByText(/^store a new random token/).waitFor();
   await workbench.screenshot('repair-refused');
-  await page.getByRole('button', { name: 'Open finish.ts:2' }).click();
+  await workbench.webview.getByRole('link', { name: 'finish.ts:2' }).first().click();
   await page.locator('.tab.active[data-resource-name="finish.ts"]').waitFor();
 });
 

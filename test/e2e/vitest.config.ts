@@ -7,6 +7,7 @@ const LATER = [
   'complete-fix.test.ts',
   'large-repository.test.ts',
   'pictures.test.ts',
+  'repair.test.ts',
   'restart.test.ts',
   'typing.test.ts',
   'walkthrough.test.ts',

@@ -10,8 +10,8 @@ import {
   type LogOutputChannel,
 } from 'vscode';
 import { ExecuteCommandRequest, type Position } from 'vscode-languageclient/node';
-import { DebugInfoRequest, type FindingParams } from '../protocol/messages.js';
-import { EXPLAIN, FIX_FINDING, LOCKPROOF, SHOW_RACE } from '../protocol/names.js';
+import { DebugInfoRequest, type FindingParams, type RepairByHand } from '../protocol/messages.js';
+import { EXPLAIN, FIX_FINDING, LOCKPROOF, SHOW_RACE, SHOW_REPAIR } from '../protocol/names.js';
 import { deprecatedCommands } from './deprecated.js';
 import { openExample } from './example.js';
 import {
@@ -49,8 +49,7 @@ export function registerCommands(
     addRuntime: (finding: FindingParams) => addRuntime(server, finding),
     markAsLock: (row?: Row) => annotateLock(server, row, 'lock'),
     markAsNotLock: (row?: Row) => annotateLock(server, row, 'not-a-lock'),
-    explain: (explanation: object) =>
-      server.client.sendRequest(ExecuteCommandRequest.type, { command: EXPLAIN, arguments: [explanation] }),
+    explain: (explanation: { repair?: RepairByHand }) => explain(server, explanation),
     openExample,
     restartServer: () => server.restart(),
     showOutput: () => {
@@ -67,6 +66,13 @@ export function registerCommands(
   return Object.entries(handlers).map(([name, handler]) =>
     commands.registerCommand(`${LOCKPROOF}.${name}`, handler),
   );
+}
+
+async function explain({ client }: Server, explanation: { repair?: RepairByHand }): Promise<void> {
+  const finding = explanation.repair?.finding;
+  if (finding)
+    await commands.executeCommand(SHOW_REPAIR, finding.textDocument.uri, finding.position, finding.findingId);
+  else await client.sendRequest(ExecuteCommandRequest.type, { command: EXPLAIN, arguments: [explanation] });
 }
 
 /** A report to paste into an issue. It includes the versions even if the server is down. */

@@ -22,7 +22,7 @@ import {
 } from 'vscode-languageclient/node';
 import { EDITOR_LANGUAGES } from '../protocol/languages.js';
 import type { InitializationOptions } from '../protocol/messages.js';
-import { FIX_FINDING, LOCKPROOF, SHOW_RACE } from '../protocol/names.js';
+import { FIX_FINDING, LOCKPROOF, SHOW_RACE, SHOW_REPAIR } from '../protocol/names.js';
 import type { Findings } from './findings.js';
 import { Restarts } from './restarts.js';
 import { openRulePage, ruleOfPage } from './rule-pages.js';
@@ -46,7 +46,7 @@ export function createClient(
   const options: LanguageClientOptions = {
     documentSelector: DOCUMENTS,
     outputChannel: log,
-    markdown: { isTrusted: { enabledCommands: [FIX_FINDING, SHOW_RACE] } },
+    markdown: { isTrusted: { enabledCommands: [FIX_FINDING, SHOW_RACE, SHOW_REPAIR] } },
     initializationOptions: (): InitializationOptions => ({
       trusted: workspace.isTrusted,
       drawsRace: true,

@@ -1,5 +1,12 @@
 /** Lockproof's extensions to the Language Server Protocol. */
-import type { Annotation, Finding, Lock, ObligationRow, Role } from 'eslint-plugin-lockproof/project';
+import type {
+  Annotation,
+  Finding,
+  Lock,
+  ObligationRow,
+  RepairStep,
+  Role,
+} from 'eslint-plugin-lockproof/project';
 import {
   ProgressType,
   ProtocolNotificationType,
@@ -191,12 +198,42 @@ export interface RaceStep {
   readonly isHarm: boolean;
 }
 
+export interface Place {
+  readonly uri: string;
+  /** The file's name. */
+  readonly name: string;
+  /** Counts from 1. */
+  readonly line: number;
+}
+
+export interface EditorStep extends Omit<RepairStep, 'places'> {
+  readonly places: readonly Place[];
+  /** True for what to do instead of the other steps. */
+  readonly isAlternative: boolean;
+}
+
+export interface RepairByHand {
+  readonly finding: FindingParams;
+  readonly rule: string;
+  /** Of its quick fix. */
+  readonly title: string;
+  /** What to do, in one clause, and why there is no fix if the user can act on that. */
+  readonly summary: string;
+  /** The code that stands in the way of a fix. */
+  readonly obstacle: Place | null;
+  /** The language of the steps' code. */
+  readonly language: string;
+  /** May be empty. */
+  readonly steps: readonly EditorStep[];
+}
+
 export interface FixableRace extends Race {
   readonly findingId: string;
   /** False until the finding's fix has been planned on the current code. Until then, `advice` is empty and `fixed` is null. */
   readonly isPlanned: boolean;
   /** What the fix does, or why there is none. */
   readonly advice: string;
+  readonly repair?: RepairByHand | undefined;
   readonly fixed: {
     /** By URI. The client compares them with its documents to see that this very fix was applied. */
     readonly texts: Readonly<Record<string, string>>;
@@ -210,7 +247,10 @@ export interface FindingParams extends TextDocumentPositionParams {
   readonly findingId?: string | undefined;
 }
 
-/** Client to server: the race of a finding in an open document. It starts no plan; `FixRequest` does. */
+/**
+ * Client to server: the race of a finding in an open document. It starts no plan; `FixRequest` does.
+ * A finding that is named by its id and has no race gets one without steps, which carries its repair.
+ */
 export const RaceRequest = {
   type: new ProtocolRequestType<FindingParams, FixableRace | null, never, void, void>('lockproof/race'),
 } as const;
@@ -220,7 +260,7 @@ export interface PlannedRace {
   readonly race: FixableRace;
 }
 
-/** Server to client: the fix of a finding with a race has been planned. It precedes the answer that holds the fix. */
+/** Server to client: the fix of a finding with a race or a repair has been planned. It precedes the answer that holds the fix. */
 export const PlannedRaceNotification = {
   type: new ProtocolNotificationType<PlannedRace, void>('lockproof/plannedRace'),
 } as const;

@@ -6,6 +6,8 @@ export const FIX_ALL = 'source.fixAll.lockproof';
 
 /** Commands of the extension. Their arguments are a URI, a position and optionally a finding's id. */
 export const SHOW_RACE = 'lockproof.showRace';
+/** Opens the same panel, with the repair by hand before the race. */
+export const SHOW_REPAIR = 'lockproof.showRepair';
 export const FIX_FINDING = 'lockproof.fixFinding';
 
 /** Installs the runtime, and then fixes a finding. Its argument is the finding's `FindingParams`. */
@@ -22,6 +24,9 @@ export const FIX_LOCKS = 'lockproof.fixLocksOfHelper';
 
 /** The server's command for actions that edit nothing. It shows a message and offers to open related files. */
 export const EXPLAIN = 'lockproof.explain';
+
+/** Splits a step's text at its code spans, which get the odd indexes and keep their backticks. */
+export const splitAtCode = (text: string): string[] => text.split(/(`[^`\n]*`)/);
 
 export const withoutPrefix = (rule: string): string => rule.replace(`${LOCKPROOF}/`, '');
 

@@ -45,7 +45,7 @@ export function handleFindingRequests(session: Session): void {
     const { uri } = params.textDocument;
     const { findings } = await reportOf(session, uri, token);
     const finding = selectFinding(
-      findings.filter(({ race }) => race),
+      findings.filter(({ race }) => race !== null || params.findingId !== undefined),
       params,
     );
     return finding ? replays.raceOf(uri, finding) : null;

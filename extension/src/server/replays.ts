@@ -1,6 +1,7 @@
 /** Remembers what the last plan of each finding adds to its race, so that showing a race never needs a plan. */
 import type { Connection } from 'vscode-languageserver/node';
 import { PlannedRaceNotification, type FixableRace } from '../protocol/messages.js';
+import { withoutPrefix } from '../protocol/names.js';
 import type { EditorFinding, Replay } from './analysis/types.js';
 
 export class Replays {
@@ -11,15 +12,17 @@ export class Replays {
     this.#connection = connection;
   }
 
-  raceOf(uri: string, { id, race }: EditorFinding): FixableRace | null {
+  raceOf(uri: string, { id, race, rule, message }: EditorFinding): FixableRace {
     const replay = this.#replays.get(`${uri} ${id}`);
-    return race && { ...race, findingId: id, advice: '', fixed: null, ...replay, isPlanned: !!replay };
+    const shown = race ?? { key: withoutPrefix(rule), steps: [], cost: message };
+    return { ...shown, findingId: id, advice: '', fixed: null, ...replay, isPlanned: !!replay };
   }
 
   add(uri: string, finding: EditorFinding, replay: Replay): void {
     this.#replays.set(`${uri} ${finding.id}`, replay);
+    if (!finding.race && !replay.repair) return;
     const race = this.raceOf(uri, finding);
-    if (race) void this.#connection.sendNotification(PlannedRaceNotification.type, { uri, race });
+    void this.#connection.sendNotification(PlannedRaceNotification.type, { uri, race });
   }
 
   /** Any edit may change a fix. */

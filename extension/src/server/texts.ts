@@ -17,12 +17,21 @@ const catalog = {
       `${key === null ? 'This call' : `“${key}”`} goes through ${place}. ${finding}`,
     zh: (finding, place, key) => `${key === null ? '这个调用' : `“${key}”`}会经过 ${place}。${finding}`,
   }),
+  inBaseline: message({
+    en: (finding: string) => `In the baseline: ${finding}`,
+    zh: (finding) => `已记入基线：${finding}`,
+  }),
 
   fix: { en: 'Fix', zh: '修复' },
   showRace: { en: 'Show the race', zh: '显示竞态' },
   showRaceOf: message({
     en: (rule: string) => `Show the race of ${rule}`,
     zh: (rule) => `显示 ${rule} 的竞态`,
+  }),
+  showRepair: message({
+    en: (steps: number) =>
+      `Repair by hand${steps > 0 ? ` (${steps} ${steps === 1 ? 'step' : 'steps'})` : ''}`,
+    zh: (steps) => `手动修复${steps > 0 ? `（共 ${steps} 步）` : ''}`,
   }),
   openHelper: { en: 'Open the helper', zh: '打开辅助函数' },
   readMore: { en: 'Read more', zh: '了解更多' },
@@ -67,8 +76,8 @@ const catalog = {
     zh: '其余各处的原因见各自的快速修复。',
   },
   needsRepair: {
-    en: 'it needs a repair by hand, which its hover shows',
-    zh: '它需要手动修复，步骤见该处的悬停提示',
+    en: 'it needs a repair by hand, which its quick fix shows',
+    zh: '它需要手动修复，步骤见该处的快速修复',
   },
   needsReview: {
     en: 'its fix needs your review: choose it from the quick fixes',
@@ -107,8 +116,12 @@ const catalog = {
   review: { en: 'Apply all edits of this fix together', zh: '请同时应用这项修复的所有修改' },
   addTest: { en: 'Add a test that replays the race on this lock', zh: '添加一个测试，对这把锁重演竞态' },
   byHand: message({
-    en: (repair: string, reason: string | null) => `Repair by hand: ${repair}${reason ? `; ${reason}` : ''}`,
-    zh: (repair, reason) => `手动修复：${repair}${reason ? `；${reason}` : ''}`,
+    en: (repair: string) => `Repair by hand: ${repair}`,
+    zh: (repair) => `手动修复：${repair}`,
+  }),
+  withReason: message({
+    en: (repair: string, reason: string | null) => (reason ? `${repair}; ${reason}` : repair),
+    zh: (repair, reason) => (reason ? `${repair}；${reason}` : repair),
   }),
   otherEncoding: message({
     en: (file: string) => `${file} is not UTF-8; or open it in its encoding first`,

@@ -1,4 +1,4 @@
-/** The race panel. It follows its finding through edits, and shows the race ending well once the fix is applied. */
+/** The race panel. It follows its finding through edits, and shows the race ending well once the fix is applied. Without a fix, it shows the repair by hand. */
 import { posix } from 'node:path';
 import {
   CancellationTokenSource,
@@ -12,24 +12,37 @@ import {
   window,
   workspace,
   type CancellationToken,
+  type TextDocumentChangeEvent,
   type WebviewPanel,
 } from 'vscode';
-import type { Position, Range } from 'vscode-languageclient';
+import { Range, type Position } from 'vscode-languageclient/node';
 import {
   FixRequest,
   RaceRequest,
   type FindingParams,
   type FixableRace,
   type PlannedRace,
+  type RepairByHand,
 } from '../../protocol/messages.js';
-import { commandLink, FIX_FINDING, LOCKPROOF, SHOW_RACE, withoutLinks } from '../../protocol/names.js';
+import {
+  commandLink,
+  FIX_FINDING,
+  LOCKPROOF,
+  SHOW_RACE,
+  SHOW_REPAIR,
+  withoutLinks,
+} from '../../protocol/names.js';
 import { hideHover, showSource } from '../fixes.js';
 import { showPlanning, showProgress } from '../progress.js';
 import type { Server } from '../server.js';
 import { renderPage, type PageContent } from './page.js';
+import { followEdit, type RepairSection } from './repair.js';
 
 const OPEN_STEP = `${LOCKPROOF}.openLine`;
+const COPY_CODE = `${LOCKPROOF}.copyCode`;
+const OPEN_RULE = `${LOCKPROOF}.openRulePage`;
 const PAUSE_MS = 300;
+const COPIED_MS = 3_000;
 
 interface Shown {
   readonly panel: WebviewPanel;
@@ -38,6 +51,9 @@ interface Shown {
   race: FixableRace;
   /** The last one that came with a fix. Its texts show whether that fix has been applied. */
   planned: FixableRace;
+  /** The first one that was planned. Its first step may change or end the finding, and the user still needs the others. */
+  repair: RepairByHand | undefined;
+  readonly isRepairFirst: boolean;
 }
 
 export class RacePanel implements Disposable {
@@ -57,7 +73,10 @@ export class RacePanel implements Disposable {
     this.#server = server;
     this.#subscriptions = Disposable.from(
       this.#highlight,
-      commands.registerCommand(SHOW_RACE, this.#show.bind(this)),
+      commands.registerCommand(SHOW_RACE, this.#show.bind(this, { isRepairFirst: false })),
+      commands.registerCommand(SHOW_REPAIR, this.#show.bind(this, { isRepairFirst: true })),
+      commands.registerCommand(COPY_CODE, copyCode),
+      workspace.onDidChangeTextDocument(this.#followEdits.bind(this)),
       commands.registerCommand(OPEN_STEP, this.#openStep.bind(this)),
       server.onDidPlan(this.#addFix.bind(this)),
       server.onDidCheck(this.#refreshSoon.bind(this)),
@@ -70,6 +89,7 @@ export class RacePanel implements Disposable {
   }
 
   async #show(
+    { isRepairFirst }: Pick<Shown, 'isRepairFirst'>,
     uri = window.activeTextEditor?.document.uri.toString(),
     cursor: Position | undefined = window.activeTextEditor?.selection.active,
     findingId?: string,
@@ -93,7 +113,14 @@ export class RacePanel implements Disposable {
       return;
     }
     const panel = this.#shown?.panel ?? this.#createPanel();
-    const shown = { panel, race, planned: race, params: { ...params, findingId: race.findingId } };
+    const shown = {
+      panel,
+      race,
+      planned: race,
+      repair: race.repair,
+      isRepairFirst,
+      params: { ...params, findingId: race.findingId },
+    };
     this.#shown = shown;
     this.#render(shown, describeRace(shown));
     panel.reveal(undefined, true);
@@ -110,7 +137,15 @@ export class RacePanel implements Disposable {
     const shown = this.#shown;
     if (shown?.params.textDocument.uri !== uri || shown.params.findingId !== race.findingId) return;
     shown.race = shown.planned = race;
+    shown.repair ??= race.repair;
     this.#render(shown, describeRace(shown));
+  }
+
+  #followEdits({ document, contentChanges }: TextDocumentChangeEvent): void {
+    const shown = this.#shown;
+    if (!shown?.repair) return;
+    const isEdited = (uri: string): boolean => Uri.parse(uri).toString() === document.uri.toString();
+    for (const change of contentChanges) shown.repair = followEdit(shown.repair, isEdited, change);
   }
 
   #createPanel(): WebviewPanel {
@@ -118,7 +153,7 @@ export class RacePanel implements Disposable {
       `${LOCKPROOF}.race`,
       'Lockproof',
       { viewColumn: ViewColumn.Beside, preserveFocus: true },
-      { enableCommandUris: [OPEN_STEP, FIX_FINDING], localResourceRoots: [] },
+      { enableCommandUris: [OPEN_STEP, FIX_FINDING, COPY_CODE, OPEN_RULE], localResourceRoots: [] },
     );
     panel.onDidDispose(() => {
       this.#shown = undefined;
@@ -156,9 +191,10 @@ export class RacePanel implements Disposable {
         };
   }
 
-  #render({ panel, race, params }: Shown, content: PageContent): void {
-    panel.title = l10n.t('The race for {0}', race.key);
-    const html = renderPage(content, {
+  #render({ panel, race, params, repair, isRepairFirst }: Shown, content: PageContent): void {
+    panel.title = race.steps.length > 0 ? l10n.t('The race for {0}', race.key) : race.key;
+    const page = { ...content, repair: repair && describeRepair(repair, isRepairFirst) };
+    const html = renderPage(page, {
       language: env.language,
       nonce: this.#nonce,
       title: panel.title,
@@ -196,17 +232,44 @@ export class RacePanel implements Disposable {
 
 const nameOf = (uri: string): string => posix.basename(Uri.parse(uri).path);
 
-function describeRace({ race, params: { textDocument, position, findingId } }: Shown): PageContent {
+async function copyCode(code: string): Promise<void> {
+  await env.clipboard.writeText(code);
+  window.setStatusBarMessage(l10n.t('Lockproof: code copied to the clipboard'), COPIED_MS);
+}
+
+const describeRepair = (repair: RepairByHand, isFirst: boolean): RepairSection => ({
+  ...repair,
+  isFirst,
+  texts: {
+    heading: l10n.t('Repair by hand'),
+    obstacle: l10n.t('This line prevents an automatic fix:'),
+    topOfFile: l10n.t('At the top of the file'),
+    copy: l10n.t('Copy'),
+    example: l10n.t("See the rule's example"),
+  },
+  links: {
+    open: ({ uri, line }) =>
+      commandLink(OPEN_STEP, Uri.parse(uri).toString(), Range.create(line - 1, 0, line - 1, 0)),
+    copy: (code) => commandLink(COPY_CODE, code),
+    example: commandLink(OPEN_RULE, repair.rule),
+  },
+});
+
+function describeRace({ race, repair, params: { textDocument, position, findingId } }: Shown): PageContent {
   const { steps, cost, advice, fixed, isPlanned } = race;
+  // Beside a repair, only a fix that a plan has found is offered.
+  const hasAction = !repair || (isPlanned && advice !== race.repair?.title);
   return {
     heading: steps.find(({ isHarm }) => isHarm)?.text ?? race.key,
     summary: cost,
     steps,
-    action: {
-      advice,
-      canFix: !isPlanned || fixed !== null,
-      href: commandLink(FIX_FINDING, textDocument.uri, position, findingId),
-    },
+    action: hasAction
+      ? {
+          advice,
+          canFix: !isPlanned || fixed !== null,
+          href: commandLink(FIX_FINDING, textDocument.uri, position, findingId),
+        }
+      : undefined,
   };
 }
 

@@ -9,6 +9,7 @@ import {
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
 import type { FixableRace } from '../../protocol/messages.js';
+import { toParams } from '../answers/diagnostics.js';
 import { linkTo } from '../answers/explanations.js';
 import { textsIn } from '../texts.js';
 import { planRaceTest } from './additions.js';
@@ -72,22 +73,32 @@ interface Refusal extends Pick<Declined, 'blockedAt'> {
 
 function explainRepair(
   { scope, sources }: Context,
-  { record, finding }: Described,
+  { record, finding, call }: Described,
   { repair, reason, blockedAt }: Refusal,
 ): Explanation {
   const texts = textsIn(scope.language);
-  const title = texts.byHand(toPlainText(repair?.summary ?? ''), reason);
+  const summary = texts.withReason(toPlainText(repair?.summary ?? ''), reason);
+  const title = texts.byHand(summary);
   const steps = [...(repair?.steps ?? []), ...(repair?.unless ? [repair.unless] : [])].map((step) => ({
     ...step,
     places: step.places.map((place) => sources.placeOf(place)),
     isAlternative: step === repair?.unless,
   }));
-  const place = blockedAt ? sources.placeOf(blockedAt) : steps.flatMap(({ places }) => places)[0];
+  const obstacle = blockedAt ? sources.placeOf(blockedAt) : null;
+  const place = obstacle ?? steps.flatMap(({ places }) => places)[0];
   return {
     title,
     message: title,
     links: [...(place ? [linkTo(place, scope.language)] : []), { title: texts.showHow, uri: finding.page }],
-    repair: { language: languageOfFile(record.path) ?? 'javascript', steps },
+    repair: {
+      finding: toParams(sources.uriOf((call ?? record).path), finding),
+      rule: record.rule,
+      title,
+      summary,
+      obstacle,
+      language: languageOfFile(record.path) ?? 'javascript',
+      steps,
+    },
   };
 }
 

@@ -3,6 +3,7 @@ import { basename, extname, join } from 'node:path';
 import {
   pageOf,
   overlaps,
+  type Acceptance,
   type FileSummary,
   type Finding,
   type Lock,
@@ -60,6 +61,7 @@ export async function describeFile(
   const summary = await project.summarize(path, { ...options, explicit: isOpen });
   const isJoined = isOpen && (summary.findings.length === 0 || callsHelper(summary));
   const locks = isJoined || summary.findings.some(isSplit) ? await project.locks([summary], options) : [];
+  const baseline = await project.consultBaseline(summary, options);
   const counts = new Map<string, number>();
   const describe = (record: Finding, call?: HelperCall): Described => {
     const name = [
@@ -73,12 +75,13 @@ export async function describeFile(
     const parts = { record, lock, racing: findRacing(record, lock) };
     const racingAtCall = call?.own ? { ...record, ...call.own, path } : undefined;
     const shown = racingAtCall ? { ...parts, racing: racingAtCall, lock: undefined } : parts;
-    const finding = describeFinding(context, shown, `${name} ${ordinal}`);
+    const own = describeFinding(context, shown, `${name} ${ordinal}`);
+    const finding = call ? moveToCall(context, own, record, call) : own;
     return {
       ...parts,
       racingAtCall,
       call: call && { path, range: call.range },
-      finding: call ? moveToCall(context, finding, record, call) : finding,
+      finding: isAccepted(baseline, record, call) ? asAccepted(context, finding) : finding,
     };
   };
   const described = summary.findings.map((record) => describe(record));
@@ -88,6 +91,25 @@ export async function describeFile(
     );
   return { summary, locks, described };
 }
+
+/** A helper's finding keeps its level while its own file has a new call of it, because such a call is not underlined. */
+function isAccepted({ accepted, newCalls }: Acceptance, record: Finding, call?: HelperCall): boolean {
+  const isRecord = (other: Acceptance['accepted'][number]): boolean =>
+    other.messageId === record.messageId &&
+    other.path === record.path &&
+    other.range.join() === record.range.join();
+  return (
+    accepted.some(isRecord) &&
+    !newCalls.some((each) => (call ? overlaps(each.call, call) : isRecord(each.finding)))
+  );
+}
+
+/** A hint is not listed among the problems, but still has its fixes and its race. */
+const asAccepted = ({ scope }: Context, finding: EditorFinding): EditorFinding => ({
+  ...finding,
+  severity: 'hint',
+  message: textsIn(scope.language).inBaseline(finding.message),
+});
 
 const callsHelper = ({ path, locks }: FileSummary): boolean =>
   locks.some(({ uses }) => uses.some(({ callStack }) => callStack.some((call) => call.path !== path)));

@@ -31,12 +31,14 @@ export async function listOffers(
   const [best = step] = fixes;
   const canReplay = described.finding.race && step.kind !== 'declined' && best.kind !== 'declined';
   const fixed = canReplay ? await replayFix(context, described, move ?? step, best) : null;
+  const [first] = offers;
+  const repair = first && 'repair' in first ? first.repair : undefined;
   return {
     fixes: [
       ...own,
       ...(target.isBestOnly ? [] : await offerRuntime(projects, target, described, [step, ...alternatives])),
     ],
-    replay: { advice: own[0]?.title ?? '', fixed },
+    replay: { advice: own[0]?.title ?? '', fixed, repair },
     ...offerDisabling(context, described),
   };
 }

@@ -1,10 +1,12 @@
 /** The plain data that the server exchanges with its analysis thread. */
 import type { LockStep } from 'eslint-plugin-lockproof';
-import type { HostConfig, Outcome, Preset, RepairStep } from 'eslint-plugin-lockproof/project';
+import type { HostConfig, Outcome, Preset } from 'eslint-plugin-lockproof/project';
 import type { Location, Range, TextDocumentEdit } from 'vscode-languageserver/node';
-import type { FindingParams, FixableRace, Race } from '../../protocol/messages.js';
+import type { FindingParams, FixableRace, Place, Race, RepairByHand } from '../../protocol/messages.js';
 import type { Level } from '../../protocol/settings.js';
 import type { Language } from '../texts.js';
+
+export type { Place };
 
 /** Files with equal scopes share a project model and its caches. */
 export interface Scope extends HostConfig {
@@ -87,14 +89,8 @@ export interface Explanation {
   readonly title: string;
   readonly message: string;
   readonly links: readonly { readonly title: string; readonly uri: string; readonly line?: number }[];
-  /** For a finding without a fix: the steps of its repair by hand, and the language of their code. */
-  readonly repair?: { readonly language: string; readonly steps: readonly EditorStep[] };
-}
-
-export interface EditorStep extends Omit<RepairStep, 'places'> {
-  readonly places: readonly Place[];
-  /** True for what to do instead of the other steps. */
-  readonly isAlternative: boolean;
+  /** For a finding without a fix. The extension shows it in its panel, in place of the message. */
+  readonly repair?: RepairByHand;
 }
 
 /** A fix that is planned only once the user has chosen it. */
@@ -111,7 +107,7 @@ export interface ConfigMistake {
 }
 
 /** What a plan adds to the race of its finding. */
-export type Replay = Pick<FixableRace, 'advice' | 'fixed'>;
+export type Replay = Pick<FixableRace, 'advice' | 'fixed' | 'repair'>;
 
 export interface Offers {
   /** The best one first. */
@@ -120,14 +116,6 @@ export interface Offers {
   readonly replay?: Replay;
   readonly disableLine?: TextDocumentEdit | null;
   readonly disableFile?: TextDocumentEdit | null;
-}
-
-export interface Place {
-  readonly uri: string;
-  /** The file's name. */
-  readonly name: string;
-  /** Counts from 1. */
-  readonly line: number;
 }
 
 /** A lock without a safe fix, or all the locks of a helper that has none. */

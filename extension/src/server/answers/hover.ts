@@ -1,9 +1,16 @@
-/** The hover of a finding: one sentence on the harmful moment, links, and the repair by hand if there is no fix. */
+/** The hover of a finding: one sentence on the harmful moment, links, and the repair by hand if there is no fix. The extension shows its steps in the panel. */
 import { posix } from 'node:path';
 import { MarkupKind, type Hover } from 'vscode-languageserver/node';
-import type { RaceStep } from '../../protocol/messages.js';
-import { commandLink, encodeLink, FIX_FINDING, SHOW_RACE } from '../../protocol/names.js';
-import type { EditorFinding, EditorStep, Explanation } from '../analysis/types.js';
+import type { EditorStep, RaceStep } from '../../protocol/messages.js';
+import {
+  commandLink,
+  encodeLink,
+  FIX_FINDING,
+  SHOW_RACE,
+  SHOW_REPAIR,
+  splitAtCode,
+} from '../../protocol/names.js';
+import type { EditorFinding, Explanation } from '../analysis/types.js';
 import { textsIn } from '../texts.js';
 import type { Window } from '../window.js';
 import { raceTextsIn } from './race-texts.js';
@@ -12,8 +19,7 @@ const escapeMarkdown = (text: string): string => text.replaceAll(/[\\`*_[\]()<>$
 
 /** Escapes a step's text, but keeps its code spans. */
 const escapeAroundCode = (text: string): string =>
-  text
-    .split(/(`[^`\n]*`)/)
+  splitAtCode(text)
     .map((part, index) => (index % 2 === 1 ? part : escapeMarkdown(part)))
     .join('');
 
@@ -65,17 +71,20 @@ export function createHover(
     .map(
       ({ uri: file, range: { start } }) => `[${texts.openHelper}](${encodeLink(file)}#L${start.line + 1})`,
     );
+  const repair = byHand?.repair;
+  const repairLabel = texts.showRepair(
+    repair?.steps.filter(({ isAlternative }) => !isAlternative).length ?? 0,
+  );
   const links = [
-    ...(byHand ? [] : [link(texts.fix, FIX_FINDING)]),
+    repair ? link(repairLabel, SHOW_REPAIR) : link(texts.fix, FIX_FINDING),
     race ? link(texts.showRace, SHOW_RACE) : readMore,
     ...helpers,
   ];
   const rest = isExtension ? [links.join(' · ')] : [steps?.join('\n'), readMore];
-  const repair = byHand?.repair;
   const advice = repair
     ? [
         `**${escapeMarkdown(byHand.title)}**`,
-        ...repair.steps.map((step, index) => formatStep(step, index, repair.language)),
+        ...(isExtension ? [] : repair.steps.map((step, index) => formatStep(step, index, repair.language))),
       ]
     : [];
   return {

@@ -1,0 +1,75 @@
+/** A lock without a fix: from its hover and its quick fix to the steps in the panel. */
+import { afterAll, describe, expect, it } from 'vitest';
+import { createProject } from '../extension/support/project.js';
+import { violationsIn } from './workbench/accessibility.js';
+import { poll } from './workbench/poll.js';
+import { ownVscode } from './workbench/vscode.js';
+
+const MARKUP = '</script><img src=x onerror=alert(1)>';
+const KEY = `'sweep:lock:${MARKUP}'`;
+const SWEEP = `import { Redis } from 'ioredis';
+const redis = new Redis();
+export async function sweep(work) {
+  if (!(await redis.set(${KEY}, 'on', 'PX', 8000, 'NX'))) return;
+  try {
+    await work();
+  } finally {
+    await redis.del(${KEY});
+  }
+}
+export const isOn = async () => (await redis.mget(${KEY}, 'mode')).includes('on');
+`;
+
+describe.each([
+  { locale: 'en', theme: 'Default Dark Modern', byHand: 'Repair by hand', copy: 'Copy' },
+  { locale: 'zh-cn', theme: 'Default Light Modern', byHand: '手动修复', copy: '复制' },
+] as const)('in $locale', async ({ locale, theme, byHand, copy }) => {
+  const vscode = await ownVscode({ locale });
+  const project = createProject();
+  afterAll(project.remove);
+  project.write('sweep.js', SWEEP);
+  project.write('.vscode/settings.json', JSON.stringify({ 'workbench.colorTheme': theme }));
+
+  it('shows every step as text, copies its code, and keeps it through an edit', async () => {
+    const workbench = await vscode.open(project.folder);
+    const { page, webview } = workbench;
+    await workbench.openFile('sweep.js');
+    await workbench.waitForSquiggle('error');
+    // A hover does not wait long for its plan.
+    const link = await poll('the repair', async () => {
+      await page.keyboard.press('Escape');
+      const found = (await workbench.openHover(8, 18)).getByRole('link', { name: byHand });
+      return (await found.count()) > 0 && found;
+    });
+    const count = Number(/\d+/.exec(await link.innerText())?.[0]);
+    await workbench.saveArtifact(`repair-hover.${locale}`);
+    await page.keyboard.press('Escape');
+
+    const titles = await workbench.openQuickFixes(8, 18);
+    await workbench.pickQuickFix(titles.find((title) => title.startsWith(byHand)) ?? byHand);
+    await webview.getByRole('heading', { name: byHand }).waitFor();
+    await workbench.saveArtifact(`repair-panel.${locale}`);
+    expect(await webview.locator('.repair li').count()).toBe(count);
+    expect(await webview.locator('.race li.harm').count()).toBe(1);
+    expect(await webview.locator('main :is(img, script)').count()).toBe(0);
+    expect(await violationsIn(webview)).toEqual([]);
+
+    const block = webview.locator('figure', { hasText: MARKUP }).last();
+    const code = await block.locator('pre').textContent();
+    await block.getByRole('link', { name: copy }).click();
+    await expect.poll(() => page.evaluate('navigator.clipboard.readText()')).toBe(code);
+
+    await workbench.openFile('sweep.js');
+    await page.keyboard.press('Control+Home');
+    await page.keyboard.press('Enter');
+    await webview.getByRole('link', { name: 'sweep.js:9' }).first().click();
+    await page.locator('.line-numbers.active-line-number', { hasText: /^9$/ }).waitFor();
+    expect(await webview.locator('.repair li').count()).toBe(count);
+
+    await page.setViewportSize({ width: 2200, height: 1000 });
+    await webview.locator('.race li.harm').scrollIntoViewIfNeeded();
+    await workbench.saveArtifact(`repair-wide.${locale}`);
+    await webview.locator('.repair > p:last-child a').click();
+    await page.locator('.tab', { hasText: 'no-blind-release' }).waitFor();
+  });
+});

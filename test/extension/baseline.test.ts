@@ -1,0 +1,37 @@
+/** The editor reads the baseline that the configuration names. */
+import { symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { DiagnosticSeverity } from 'vscode-languageserver/node';
+import { check } from '../runtime/cli/lockproof.js';
+import type { OpenDocument } from './support/open-document.js';
+import { MUTEX, mutexCaller } from './support/samples.js';
+import { createWorkspace, shareServer } from './support/workspace.js';
+
+const server = await shareServer({ isExtension: true });
+const { Error: ERROR, Hint: HINT } = DiagnosticSeverity;
+
+const levelsIn = async (document: OpenDocument) =>
+  (await document.diagnostics()).map(({ severity }) => severity);
+
+it('shows recorded findings as hints with their fixes, and new ones as problems', async () => {
+  const { folder, open, write, changeOnDisk } = createWorkspace(server, {
+    'mutex.js': MUTEX,
+    'backup.js': mutexCaller('backup'),
+  });
+  await check(folder, '--no-eslint-config', '--baseline', 'known.json');
+  write('lockproof.config.json', '{ "baseline": "known.json" }');
+  write('sweep.js', mutexCaller('sweep'));
+  const helper = await open('mutex.js');
+  expect(await levelsIn(helper)).toEqual([HINT, HINT]);
+  expect(await levelsIn(await open('backup.js'))).toEqual([HINT, HINT]);
+  expect(await levelsIn(await open('sweep.js'))).toContain(ERROR);
+  expect((await helper.diagnostics())[0]?.message).toMatch(/^In the baseline: /);
+  expect((await helper.codeActions(helper.rangeOf('redis.del')))[0]?.title).toMatch(/^Fix/);
+
+  symlinkSync(folder, join(folder, 'link'));
+  expect(await levelsIn(await open('link/stock.ts'))).toEqual([HINT, HINT]);
+
+  await changeOnDisk('known.json', '{ "version": 2, "findings": [] }');
+  await expect.poll(() => levelsIn(helper), { timeout: 60_000 }).toContain(ERROR);
+});

@@ -1,0 +1,97 @@
+/** The repair by hand in the hover and in the panel. */
+import { expect, it } from 'vitest';
+import { renderPage } from '../../extension/src/client/race/page.js';
+import { followEdit, type RepairSection } from '../../extension/src/client/race/repair.js';
+import { RaceRequest, type RepairByHand } from '../../extension/src/protocol/messages.js';
+import { commandLink } from '../../extension/src/protocol/names.js';
+import type { OpenDocument } from './support/open-document.js';
+import { REDIS } from './support/samples.js';
+import { createWorkspace, shareServer } from './support/workspace.js';
+
+const server = await shareServer({ isExtension: true });
+
+const WITH_READER = `${REDIS}export async function sweep(work) {
+  if (!(await redis.set('sweep:lock', 'on', 'PX', 8000, 'NX'))) return;
+  try { await work(); } finally { await redis.del('sweep:lock'); }
+}
+export const isOn = async () => (await redis.mget('sweep:lock', 'mode')).includes('on');
+`;
+
+/** Chooses the quick fix, and asks for the panel's content as the extension then does. */
+async function openPanel(document: OpenDocument, code: string) {
+  const [action] = await document.codeActions(document.rangeOf(code));
+  const { repair } = action?.command?.arguments?.[0] as { repair: RepairByHand };
+  return { repair, race: await server.connection.sendRequest(RaceRequest.type, repair.finding) };
+}
+
+it('sends all steps with the race, and counts them in the hover', async () => {
+  const document = await createWorkspace(server, { 'sweep.js': WITH_READER }).open('sweep.js');
+  const { repair, race } = await openPanel(document, 'redis.del');
+  expect(race).toMatchObject({ key: 'sweep:lock', repair, advice: repair.title });
+  const steps = repair.steps.filter(({ isAlternative }) => !isAlternative);
+  expect(steps.length).toBeGreaterThan(1);
+  expect(steps.flatMap(({ places }) => places.map(({ uri }) => uri))).toContain(document.uri);
+  await expect
+    .poll(async () => JSON.stringify(await document.hover('redis.del')), { timeout: 60_000 })
+    .toContain(`[Repair by hand (${steps.length} steps)](command:lockproof.showRepair?`);
+});
+
+it('has a panel for a repair without a race and without steps', async () => {
+  const script = "-- KEYS[1]: lock of the order\nreturn redis.call('DEL', KEYS[1])\n";
+  const document = await createWorkspace(server, { 'release.lua': script }).open('release.lua');
+  const { race } = await openPanel(document, 'redis.call');
+  expect(race).toMatchObject({ steps: [], repair: { steps: [], rule: 'lockproof/no-unguarded-script' } });
+});
+
+const MARKUP = '</script><img src=x onerror="alert(1)">';
+const place = (line: number, uri = 'file:///a.js') => ({ uri, name: MARKUP, line });
+const step = { text: `${MARKUP} \`${MARKUP}\``, header: MARKUP, code: MARKUP, isAlternative: false };
+
+function render(steps: RepairSection['steps']): string {
+  const repair: RepairSection = {
+    summary: MARKUP,
+    obstacle: place(1),
+    steps,
+    isFirst: true,
+    texts: { heading: 'Repair', obstacle: '', topOfFile: '', copy: 'Copy', example: 'Example' },
+    links: { open: () => `">${MARKUP}`, copy: (code) => commandLink('copy', code), example: 'rule' },
+  };
+  const texts = { request: String, lock: '', fix: '', holds: String, isFree: '' };
+  return renderPage(
+    { heading: '', summary: '', steps: [], repair },
+    { language: 'en', nonce: '1', title: '', texts, linkTo: () => ({ label: '', href: '' }) },
+  );
+}
+
+it('keeps code as text, and copies it unchanged', () => {
+  const page = render([
+    { ...step, places: [place(2)] },
+    { ...step, places: [], header: '', isAlternative: true },
+  ]);
+  expect(page).not.toMatch(/<\/?(?:script|img)/);
+  expect(page).toContain('<pre><code>&lt;/script&gt;&lt;img src=x onerror=&quot;alert(1)&quot;&gt;</code>');
+  expect(page.match(/<li>/g)).toHaveLength(1);
+  const copied = Array.from(page.matchAll(/"command:copy\?([^"]*)"/g), ([, args = '']) => args);
+  expect(copied.map((args): unknown => JSON.parse(decodeURIComponent(args)))).toEqual(
+    Array(3).fill([MARKUP]),
+  );
+});
+
+it('links to the example of a repair that has no steps', () => {
+  const page = render([]);
+  expect(page).toContain('<a href="rule">Example</a>');
+  expect(page).not.toContain('<ol');
+});
+
+it.each([
+  ['a line is added at the top', [0, 0, 0, 0], 'import x;\n', [4, 6, 9]],
+  ['a line is added at the end of the first place', [2, 9, 2, 9], '\nnext', [3, 6, 9]],
+  ['the second place is replaced by two lines', [4, 0, 4, 7], 'a\nb', [3, 5, 9]],
+  ['lines with the second place are deleted', [3, 0, 6, 0], '', [3, 4, 5]],
+] as const)('the links follow when %s', (_name, [line, character, endLine, endCharacter], text, lines) => {
+  const places = [place(3), place(5), place(8), place(8, 'file:///b.js')];
+  const repair = { obstacle: null, steps: [{ ...step, places }] } as unknown as RepairByHand;
+  const range = { start: { line, character }, end: { line: endLine, character: endCharacter } };
+  const { steps } = followEdit(repair, (uri) => uri === 'file:///a.js', { range, text });
+  expect(steps[0]?.places.map((each) => each.line)).toEqual([...lines, 8]);
+});
