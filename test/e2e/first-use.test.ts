@@ -258,8 +258,7 @@ describe.each(LANGUAGES.slice(0, process.env.FULL ? 2 : 1))(
       expect(await hover.getByRole('link', { name: fix, exact: true }).count()).toBe(0);
       await keepScreen('repair');
       await hover.locator('a[data-href^="command:lockproof.showRepair"]').click();
-      await workbench.webview.getByText('const token = randomUUID();').waitFor();
-      await workbench.webview.getByRole('link', { name: 'stock.ts:15' }).first().waitFor();
+      await workbench.webview.getByRole('link', { name: 'stock.ts:18' }).first().waitFor();
     });
 
     it('shows a mistake in the configuration', async () => {

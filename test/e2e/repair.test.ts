@@ -9,15 +9,17 @@ const MARKUP = '</script><img src=x onerror=alert(1)>';
 const KEY = `'sweep:lock:${MARKUP}'`;
 const SWEEP = `import { Redis } from 'ioredis';
 const redis = new Redis();
-export async function sweep(work) {
+export async function begin(queue) {
   if (!(await redis.set(${KEY}, 'on', 'PX', 8000, 'NX'))) return;
+  await queue.add('sweep', { day: 1 });
+}
+export async function finish(job, db) {
   try {
-    await work();
+    await db.sweep(job.data.day);
   } finally {
     await redis.del(${KEY});
   }
 }
-export const isOn = async () => (await redis.mget(${KEY}, 'mode')).includes('on');
 `;
 
 describe.each([
@@ -38,14 +40,14 @@ describe.each([
     // A hover does not wait long for its plan.
     const link = await poll('the repair', async () => {
       await page.keyboard.press('Escape');
-      const found = (await workbench.openHover(8, 18)).getByRole('link', { name: byHand });
+      const found = (await workbench.openHover(11, 18)).getByRole('link', { name: byHand });
       return (await found.count()) > 0 && found;
     });
     const count = Number(/\d+/.exec(await link.innerText())?.[0]);
     await workbench.saveArtifact(`repair-hover.${locale}`);
     await page.keyboard.press('Escape');
 
-    const titles = await workbench.openQuickFixes(8, 18);
+    const titles = await workbench.openQuickFixes(11, 18);
     await workbench.pickQuickFix(titles.find((title) => title.startsWith(byHand)) ?? byHand);
     await webview.getByRole('heading', { name: byHand }).waitFor();
     await workbench.saveArtifact(`repair-panel.${locale}`);
@@ -59,11 +61,12 @@ describe.each([
     await block.getByRole('link', { name: copy }).click();
     await expect.poll(() => page.evaluate('navigator.clipboard.readText()')).toBe(code);
 
-    await workbench.openFile('sweep.js');
+    await webview.getByRole('link', { name: 'sweep.js:4' }).first().click();
+    await page.locator('.monaco-editor.focused .active-line-number', { hasText: /^4$/ }).waitFor();
     await page.keyboard.press('Control+Home');
     await page.keyboard.press('Enter');
-    await webview.getByRole('link', { name: 'sweep.js:9' }).first().click();
-    await page.locator('.line-numbers.active-line-number', { hasText: /^9$/ }).waitFor();
+    await webview.getByRole('link', { name: 'sweep.js:12' }).first().click();
+    await page.locator('.line-numbers.active-line-number', { hasText: /^12$/ }).waitFor();
     expect(await webview.locator('.repair li').count()).toBe(count);
 
     await page.setViewportSize({ width: 2200, height: 1000 });

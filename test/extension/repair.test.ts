@@ -10,11 +10,13 @@ import { createWorkspace, shareServer } from './support/workspace.js';
 
 const server = await shareServer({ isExtension: true });
 
-const WITH_READER = `${REDIS}export async function sweep(work) {
-  if (!(await redis.set('sweep:lock', 'on', 'PX', 8000, 'NX'))) return;
-  try { await work(); } finally { await redis.del('sweep:lock'); }
+/** Another request releases the lock, so no fix can carry a token there. */
+const JOB = `${REDIS}export async function begin(queue) {
+  if (await redis.set('sweep:lock', 'on', 'PX', 8000, 'NX')) await queue.add('sweep', { day: 1 });
 }
-export const isOn = async () => (await redis.mget('sweep:lock', 'mode')).includes('on');
+export async function finish(job, db) {
+  try { await db.sweep(job.data.day); } finally { await redis.del('sweep:lock'); }
+}
 `;
 
 /** Chooses the quick fix, and asks for the panel's content as the extension then does. */
@@ -25,7 +27,7 @@ async function openPanel(document: OpenDocument, code: string) {
 }
 
 it('sends all steps with the race, and counts them in the hover', async () => {
-  const document = await createWorkspace(server, { 'sweep.js': WITH_READER }).open('sweep.js');
+  const document = await createWorkspace(server, { 'sweep.js': JOB }).open('sweep.js');
   const { repair, race } = await openPanel(document, 'redis.del');
   expect(race).toMatchObject({ key: 'sweep:lock', repair, advice: repair.title });
   const steps = repair.steps.filter(({ isAlternative }) => !isAlternative);

@@ -21,7 +21,7 @@ export function findConfiguredBaseline(
 ): Baseline | null {
   const paths = [...analysed, ...findings.map(({ path }) => path)];
   const named = paths.flatMap((path) => project.baselineOf(path) ?? []);
-  const baselines = [...groupBy(named, ({ file }) => file).values()].flatMap((group) => group[0] ?? []);
+  const baselines = [...groupBy(named, ({ file }) => file).values()].map(([first]) => first);
   if (baselines.length === 0) return null;
   return {
     file: baselines.map(({ file }) => relativePath(file)).join(', '),
