@@ -127,7 +127,8 @@ function reportAcrossFiles(path: string, linted: LintedFile): void {
     if (context)
       reportAll(context, describeUnfixable({ ...rule, messages }, context, all, settings.language));
   }
-  const step = suppliesLocks && writesFixes() ? planHelperStep(model, path, rules, baseline.accepts) : null;
+  const hasHelpers = writesFixes() && (suppliesLocks || model.helpers.exportedBy(path).length > 0);
+  const step = hasHelpers ? planHelperStep(model, path, rules, baseline.accepts) : null;
   if (step && !suppressions(step.rule.name).has(step.finding.path)) reportHelperStep(step, linted, model);
 }
 

@@ -8,7 +8,7 @@ import { LINTER, project } from '../../runtime/cli/project.js';
 import { fixProject, manifest } from '../fixes/fix-project.js';
 import { readCase } from '../fixes/golden/case-file.js';
 
-const CONFIG = "import plugin from 'eslint-plugin-lockproof';\nexport default [plugin.configs.ci];";
+const CONFIG = "import plugin from 'eslint-plugin-lockproof';\nexport default [plugin.configs.recommended];";
 
 test.each([
   ['helper-that-retries-another', 2],
