@@ -168,7 +168,7 @@ function parseFixed(file: OpenFile, change: FileChange | undefined, isAlone: boo
 }
 
 /** Globals that fixes write. */
-const GLOBALS = [
+export const GLOBALS = [
   'Boolean',
   // The type in `as const`.
   'const',

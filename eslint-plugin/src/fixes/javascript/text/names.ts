@@ -248,7 +248,7 @@ function resolveImport({ at, source, names }: Import): ImportedNames | null {
   return ensureImport(sourceCode, request);
 }
 
-function isPropertyName(node: Node): boolean {
+export function isPropertyName(node: Node): boolean {
   const { parent } = node;
   if (parent?.type === 'MemberExpression') return parent.property === node && !parent.computed;
   return parent?.type === 'Property' && parent.key === node && !parent.shorthand && !parent.computed;
