@@ -177,6 +177,8 @@ export const catalog = {
       `Repair by hand: ${repair}${decision ? `; ${decision}` : ''}`,
     zh: (repair, decision) => `手动修复：${repair}${decision ? `；${decision}` : ''}`,
   }),
+  atTopOfClass: { en: 'At the top of the class:', zh: '在类的开头：' },
+  atTop: { en: 'At the top of the file:', zh: '在文件顶部：' },
   stepAt: message({
     en: (step: string, places: string) => `${step} (${places})`,
     zh: (step, places) => `${step}（${places}）`,

@@ -33,7 +33,10 @@ export async function formatDefect(defect: Entry, showsPreview: boolean, run: Ru
   const handler = findHandler(finding);
   // The helper's own analysis may lack the work, and so report nothing.
   const place = handler && handler.path !== finding.path ? handler : finding;
-  const unframed = findings.slice(countFramed(finding)).map(formatPosition);
+  const positions = findings.map(formatPosition);
+  const unframed = positions.filter(
+    (one, index) => index >= countFramed(finding) && positions.indexOf(one) === index,
+  );
   const places = [unframed.length > 0 && texts.check.alsoAt(unframed), describeCallers(defect, run)];
   return [
     `${formatPosition(place)}  ${level}  ${rule}`,

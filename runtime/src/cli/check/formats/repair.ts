@@ -16,6 +16,10 @@ export function summarizeRepair(repair: Repair, { fix }: ReportedFinding, { mode
 const describeStep = (step: RepairStep, { texts }: Run): string =>
   step.places.length > 0 ? texts.check.stepAt(step.text, formatPlaces(step.places)) : step.text;
 
+/** Java has nothing but imports outside its classes. */
+const describeHeader = ({ header, places }: RepairStep, { texts: { check } }: Run): string =>
+  places[0]?.path.endsWith('.java') && !header.startsWith('import') ? check.atTopOfClass : check.atTop;
+
 /** Code is neither wrapped nor cut, and has no gutter, so that it can be copied. */
 export function formatSteps({ steps, unless }: Repair, run: Run): string[] {
   const { terminal } = run;
@@ -25,8 +29,8 @@ export function formatSteps({ steps, unless }: Repair, run: Run): string[] {
     ...steps.flatMap((step, index) => [
       `${index + 1}. `.padStart(STEP_INDENT.length) +
         wrapped(describeStep(step, run), STEP_INDENT, terminal.width).trimStart(),
-      ...formatCode(step.header),
       ...formatCode(step.code),
+      ...(step.header ? [STEP_INDENT + describeHeader(step, run), ...formatCode(step.header)] : []),
     ]),
     ...(unless ? [paragraph(describeStep(unless, run), run), ...formatCode(unless.code)] : []),
   ];
