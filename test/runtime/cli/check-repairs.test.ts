@@ -475,13 +475,13 @@ test('an edge route gets the global crypto', async () => {
   expect(code).not.toContain('node:crypto');
 });
 
-test('a value that another request compares gets the sentence alone', async () => {
+test('a value that another request compares gets no code', async () => {
   const reader = "export const isBusy = async () => (await redis.get('order:lock')) === 'locked';\n";
   const cwd = project([], {
     ...NO_FIXES,
     'a.js': WRONG.replaceAll(/(?<=set\(|del\()key/g, "'order:lock'") + reader,
   });
-  expect(await stepsIn(cwd)).toEqual([]);
+  expect((await stepsIn(cwd)).map(({ header, code }) => header + code).join('')).toBe('');
   expect((await check(cwd)).stdout).toMatch(/Repair by hand: store a new [^]*explain\s+no-blind-release/);
 });
 

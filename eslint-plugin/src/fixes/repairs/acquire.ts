@@ -4,11 +4,11 @@
  *     if ((await redis.setnx(key, id)) !== 1) return;          if ((await redis.set(key, id, 'EX', ttl, 'NX')) !== 'OK') return;
  *     await redis.expire(key, ttl);
  */
-import { contains } from 'lockproof-engine/syntax';
+import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { functionOf } from '../../semantic/ast.js';
 import { isDropped, testsOf } from '../../semantic/reply-uses.js';
-import { nodesIn, spanOf, textOf } from '../../semantic/sources.js';
-import { onlyStatementOf } from '../../semantic/statements.js';
+import { locate, nodesIn, textOf } from '../../semantic/sources.js';
+import { statementsIn } from '../../semantic/statements.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import { copyWrapper, findCallback, keepCallback, returnOutcome, writeIf } from './replace-command.js';
 import { listValueUses } from './replies.js';
@@ -18,9 +18,8 @@ import {
   awaitingStatement,
   copyOf,
   HOLE,
-  quoteAt,
+  isInScopeAt,
   replace,
-  replaceOperand,
   replaceStatement,
   rewrite,
   rewriteRange,
@@ -31,17 +30,16 @@ import type { StepWriter } from './writer.js';
 
 export const THROW_BUSY = "throw new Error('The lock is busy');";
 
-/** What the user's own check does when it finds the key, if that can be written again at the acquire. */
-function quoteRefusal(checks: readonly CallExpression[], acquire: Node): string | null {
+/** The statements by which the user's own check leaves when it finds the key, if they can be written again at the acquire. */
+function quoteRefusal(checks: readonly CallExpression[], acquire: Node): string[] | null {
   const tests = checks.filter((check) => functionOf(check) === functionOf(acquire)).flatMap(testsOf);
+  const staysThere = (node: Node): boolean =>
+    ['BreakStatement', 'ContinueStatement'].includes(node.type) ||
+    tests.some((test) => textOf(test.node) === textOf(node));
   for (const { node, isPositive } of tests) {
-    const { parent } = node;
-    const exit =
-      isPositive && parent?.type === 'IfStatement' ? onlyStatementOf(parent.consequent) : undefined;
-    const usesReply =
-      exit && nodesIn(exit).some((one) => tests.some((test) => textOf(test.node) === textOf(one)));
-    if (!usesReply && (exit?.type === 'ReturnStatement' || exit?.type === 'ThrowStatement'))
-      return quoteAt(exit, acquire);
+    const branch = isPositive && node.parent?.type === 'IfStatement' ? node.parent.consequent : null;
+    if (branch && alwaysExits(branch) && !nodesIn(branch).some(staysThere) && isInScopeAt(branch, acquire))
+      return (statementsIn(branch) ?? [branch]).map(copyOf);
   }
   return null;
 }
@@ -61,8 +59,8 @@ function replaceSetnx(writer: StepWriter, call: CallExpression, change: Change):
   ]);
   for (const use of uses)
     if (use.change && use !== around) writer.write(rewrite(use.node, [use.change]), [STEPS.replaceTest]);
-  const places = uses.flatMap((use) => (use.change ? [] : writer.locate(spanOf(use.node))));
-  if (places.length > 0) writer.say({ text: STEPS.replyIsOk, places });
+  const others = uses.flatMap((use) => (use.change ? [] : use.node));
+  writer.sayAt(STEPS.replyIsOk, others.map(locate));
 }
 
 /**
@@ -77,7 +75,7 @@ export function rewriteAcquire(
   checks: readonly CallExpression[],
 ): void {
   const { call, own, record, passed } = site;
-  const [channel, ttl] = [findChannel(site, style), quoteTtl(site)];
+  const [channel, ttl] = [findChannel(site, style), quoteTtl(site, style)];
   const value = (own === call ? token : null) ?? copyOf(site.value ?? giveUp('no value'));
   let send = channel.set(copyOf(site.key ?? giveUp('no key')), value, ttl);
   const isDecided = ttl.text !== HOLE && !channel.isQueued;
@@ -86,15 +84,16 @@ export function rewriteAcquire(
     const rename = copyWrapper(writer, site, 'IfAbsent', () => returnOutcome(call, send));
     send = rewriteRange(own, own.range, [
       rename,
-      ...(token ? [replaceOperand(passed ?? giveUp('no value'), token)] : []),
+      ...(token ? [replace(passed ?? giveUp('no value'), token)] : []),
     ]).text;
   }
   // Other code decides what follows an acquire that has NX already.
   const lacksNx = messageIds.some((id) => WITHOUT_NX.has(id));
   const statement = lacksNx ? awaitingStatement(own) : null;
   const isTested = !lacksNx || (!findCallback(own) && !isDropped(own));
-  if (isDecided && statement) {
-    const stop = writeIf(`!(await ${send})`, [quoteRefusal(checks, own) ?? THROW_BUSY]);
+  const refusal = checks.length > 0 ? quoteRefusal(checks, own) : [THROW_BUSY];
+  if (isDecided && statement && refusal) {
+    const stop = writeIf(`!(await ${send})`, refusal);
     writer.write(replaceStatement(statement, [stop]), [own === call ? STEPS.replaceAcquire : STEPS.callCopy]);
   } else if (isDecided && isTested && own === call) {
     if (record.name === 'setnx') replaceSetnx(writer, call, keepCallback(call, send));
@@ -109,8 +108,9 @@ export function rewriteAcquire(
         channel.isQueued ? STEPS.leavePipeline : STEPS.replaceBy,
         ttl.text === HOLE && STEPS.fillTtl,
         STEPS.stopIfRefused,
+        checks.length > 0 && STEPS.refuseAsCheck,
       ),
       data: { call: send },
-      places: [writer.locate(spanOf(own))],
+      places: [locate(own)],
     });
 }

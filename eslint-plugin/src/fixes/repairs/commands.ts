@@ -2,13 +2,14 @@
 import { commandSpec } from 'lockproof-engine/commands';
 import { idOfLocation } from '../../project/fragments.js';
 import type { Finding, Location, WrittenCommand } from '../../project/records.js';
-import { spanOf, textOf } from '../../semantic/sources.js';
+import { findOptionalToken } from '../../semantic/optional-token.js';
+import { locate, textOf } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/values.js';
 import { distinct } from '../../support/groups.js';
-import type { Text } from '../../support/text.js';
 import type { Node } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
 import { rewriteAcquire } from './acquire.js';
+import { listCallers, listHeartbeats } from './callers.js';
 import { GuardWriter } from './guard.js';
 import { isRepeatable, OwnerRoute } from './owner.js';
 import { writePreviewSteps } from './previews.js';
@@ -95,10 +96,9 @@ export function writeCommandSteps(writer: StepWriter, subject: Subject): void {
   const overwrites = uses.filter(
     ({ role, callStack }) => role === 'overwrite' && !callStack.some(isRewritten),
   );
-  if (changesOwner(subject) && overwrites.length > 0)
-    writer.say({ text: STEPS.moveData, places: overwrites });
+  if (changesOwner(subject)) writer.sayAt(STEPS.moveData, overwrites);
   const refused = findings.filter(({ messageId }) => WITHOUT_LOCK.has(messageId));
-  if (refused.length > 0) writer.say({ text: STEPS.skipRelease, places: refused });
+  writer.sayAt(STEPS.skipRelease, refused);
   if (blind.length > 0) writer.say({ text: STEPS.findOthers });
 }
 
@@ -140,18 +140,43 @@ class CommandSteps {
   }
 
   write(): void {
-    const { acquires, blind, compared, value, stored } = this;
+    const { writer, subject, acquires, blind, compared, value, stored } = this;
+    const later = [...blind, ...compared];
+    // The readers of a record do not mind another field.
+    const reads = this.isNew && !acquires[0]?.record.stored?.isRecord ? this.reads.others : [];
+    const unchecked = acquires.filter((site) => this.isNeverRefused(site));
+    const [callers, heartbeats] = [listCallers(subject, unchecked), listHeartbeats(unchecked, later)];
+    if (heartbeats.length > 0) {
+      writer.sayAt(
+        STEPS.splitHeartbeat,
+        unchecked.map(({ record }) => record),
+      );
+      writer.sayAt(STEPS.renewInHeartbeat, heartbeats.map(locate));
+      writer.sayAt(
+        STEPS.guardInScript,
+        blind.map(({ record }) => record),
+      );
+      return;
+    }
+    writer.fallback.push(...value.describeReaders(acquires, later, reads), {
+      text: STEPS.handleRefusal,
+      places: callers,
+    });
     if (this.isHalfMoved) for (const node of stored) value.storeInCallers(node);
     for (const site of acquires) this.writeAcquire(site);
-    if (this.isNew) {
-      // The readers of a record do not mind another field.
-      const reads = (acquires[0] ?? giveUp('no acquire')).record.stored?.isRecord ? [] : this.reads.others;
-      value.updateComparisons(compared, reads, [...blind, ...compared], stored);
-    }
+    if (this.isNew && acquires.length === 0) giveUp('no acquire');
+    if (this.isNew) value.updateComparisons(compared, reads, later, stored);
     for (const site of blind)
       if (this.isFallback(site)) value.supplyFallback(site);
       else this.writeGuard(site);
+    writer.sayAt(STEPS.handleRefusal, callers);
     this.sayRest();
+  }
+
+  /** True for a SET without NX whose own function does not look whether the key is free. */
+  private isNeverRefused({ call }: Site): boolean {
+    const isChecked = this.reads.checks.some((check) => homeOf(check.call) === homeOf(call));
+    return !isChecked && this.subject.messageIds.some((id) => WITHOUT_NX.has(id));
   }
 
   private isReported({ record }: Site, test: (finding: Finding) => boolean): boolean {
@@ -197,7 +222,7 @@ class CommandSteps {
     if (record.role === 'renew' && passed && (field ? isNew : !storesOwner)) giveUp('a write of other data');
     if (first && first.own !== first.call && !first.passed && !field)
       giveUp('a wrapper that changes the value');
-    const owner = checked?.owner ?? route.bring(own);
+    const owner = checked?.operand ? route.quote(checked.operand) : route.bring(own);
     if (!owner) route.open.push(own);
     const comparison = { field, isEncoded: !!first?.isEncoded && !field };
     if (isPlain(record)) new GuardWriter(writer, this.subject, site, comparison, acquires).write(owner);
@@ -215,25 +240,26 @@ class CommandSteps {
   private sayRest(): void {
     const { writer, subject, isNew } = this;
     const { findings, lifetime } = subject;
-    const sayAt = (text: Text, places: readonly Location[]): void => {
-      if (places.length > 0) writer.say({ text, places });
-    };
-    sayAt(
+    writer.sayAt(
       STEPS.guardInScript,
       findings.filter(({ messageId, written }) => messageId === 'blindRenew' && !written?.command),
     );
-    const open = this.route.open.map((node) => writer.locate(spanOf(node)));
+    const open = this.route.open.map(locate);
     if (lifetime === 'leadership' && isNew && open.length > 0) giveUp('commands in several files');
-    if (lifetime !== 'hold') sayAt(STEPS.passToken, open);
+    if (lifetime !== 'hold') writer.sayAt(STEPS.passToken, open);
     else if (isNew) writer.say({ text: STEPS.saveToken, places: open });
-    else sayAt(needsToken(subject) || subject.value === 'random' ? STEPS.saveToken : STEPS.passOwnerId, open);
-    sayAt(
+    else
+      writer.sayAt(
+        needsToken(subject) || subject.value === 'random' ? STEPS.saveToken : STEPS.passOwnerId,
+        open,
+      );
+    writer.sayAt(
       STEPS.dropSlot,
       findings.flatMap((one) => (IN_SLOT.has(one.messageId) ? (one.origin ?? one) : [])),
     );
-    sayAt(
-      STEPS.dropFallback,
-      this.blind.flatMap((site) => (this.isFallback(site) ? site.record : [])),
-    );
+    const fallbacks = this.blind.flatMap((site) => (this.isFallback(site) ? site.record : []));
+    const defaults = this.acquires.flatMap(({ call, record }) => (findOptionalToken(call) ? record : []));
+    writer.sayAt(STEPS.dropFallback, fallbacks);
+    if (fallbacks.length > 0) writer.sayAt(STEPS.dropDefault, defaults);
   }
 }

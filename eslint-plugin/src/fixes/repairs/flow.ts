@@ -13,7 +13,7 @@ import { THROW_BUSY } from './acquire.js';
 import { describeStop, writeStop } from './guard.js';
 import { checkReply, findCallback, writeIf } from './replace-command.js';
 import { findChannel, findSite, inMilliseconds, quoteTtl } from './sites.js';
-import { giveUp, writeDisableComment, type Subject } from './step.js';
+import { giveUp, sentences, writeDisableComment, type Subject } from './step.js';
 import {
   awaitingStatement,
   block,
@@ -49,8 +49,13 @@ export function stopWhenRefused(writer: StepWriter, { findings: [finding] }: Sub
   else if (statement)
     writer.write(replaceStatement(statement, [writeIf(`!(await ${copyOf(call)})`, [THROW_BUSY])]), [
       STEPS.testReply,
+      STEPS.waitAndRead,
     ]);
-  else writer.say({ text: STEPS.stopBeforeWork, places: [counterpart ?? finding] });
+  else
+    writer.say({
+      text: sentences(STEPS.stopBeforeWork, STEPS.waitAndRead),
+      places: [counterpart ?? finding],
+    });
 }
 
 /** A `try` whose `finally` has the user's own release, with the test of its reply. */
@@ -144,7 +149,7 @@ export function renewDuringWork(
   const isOwn =
     finding.written?.acquire?.path === record.path && finding.written.acquire.range[0] === call.range[0];
   if (!isOwn || !key || !record.name) giveUp('an acquire in a helper or a library');
-  const [{ client }, ttl] = [findChannel(site, style), quoteTtl(site)];
+  const [{ client }, ttl] = [findChannel(site, style), quoteTtl(site, style)];
   if (!client || ttl.text === HOLE || !functionOf(call)?.async) giveUp('no operand');
   const [withLock, lease] = [
     writer.import(call, 'withLock', RUNTIME),

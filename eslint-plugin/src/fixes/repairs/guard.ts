@@ -9,7 +9,7 @@ import { functionOf } from '../../semantic/ast.js';
 import { replyNode } from '../../semantic/commands.js';
 import { isReplyTested } from '../../semantic/replies.js';
 import { isCondition, isDropped, outcomeAt, testsOf } from '../../semantic/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, spanOf, textOf } from '../../semantic/sources.js';
+import { fileOf, isTypeScript, locate, nodesIn, textOf } from '../../semantic/sources.js';
 import { statementsAfter } from '../../semantic/statements.js';
 import type { Text } from '../../support/text.js';
 import type { CallExpression, Node } from '../../support/types.js';
@@ -127,7 +127,7 @@ export class GuardWriter {
     this.channel = findChannel(site, subject.style);
     this.isRelease = site.record.role === 'release';
     this.key = copyOf(site.key ?? giveUp('no key'));
-    this.ttl = quoteTtl(site);
+    this.ttl = quoteTtl(site, subject.style);
     this.onFailure = this.isRelease
       ? [`console.warn('The lock had expired:', ${this.key});`]
       : writeStop(
@@ -276,7 +276,7 @@ export class GuardWriter {
     ]);
     const stop = !isRelease && describeStop(this.subject);
     if (!owner) {
-      const places = [writer.locate(spanOf(site.own))];
+      const places = [locate(site.own)];
       writer.say({
         text: sentences(STEPS.replaceBy, STEPS.fillOwner, stop),
         data: { call: call.text },

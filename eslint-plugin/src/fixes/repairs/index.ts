@@ -31,7 +31,7 @@ export interface Repair {
   readonly id: string;
   /** An instruction in one clause, without a full stop. */
   readonly summary: string;
-  /** Empty if the summary says it all, or if no right steps can be written. */
+  /** Empty if the summary says it all. If no right code can be written, they have none, or are left out. */
   readonly steps: readonly RepairStep[];
   /** What to do instead if the finding does not apply. */
   readonly unless: RepairStep | null;
@@ -102,9 +102,9 @@ export function writeRepair(
     header: header.join('\n'),
     code,
   });
-  // A search that is too large, or a file that has changed, also leaves the summary alone.
+  // A search that is too large, or a file that has changed, also leaves no code.
+  const writer = new StepWriter(model);
   const steps = attempt(() => {
-    const writer = new StepWriter(model);
     if (languageOfFile(findings[0].path) !== 'lua') row.steps?.(writer, subject);
     return writer.finish();
   });
@@ -112,7 +112,11 @@ export function writeRepair(
   return {
     id: row.id,
     summary: row.summary[language],
-    steps: steps instanceof Error ? [] : joinAlike(steps.map(word)),
+    steps: joinAlike(
+      (steps instanceof Error ? writer.fallback.filter(({ places }) => places?.length !== 0) : steps).map(
+        word,
+      ),
+    ),
     unless: unless && (joinAlike([word(unless)])[0] ?? null),
   };
 }

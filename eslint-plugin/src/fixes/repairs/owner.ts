@@ -14,10 +14,10 @@ import { calleeName, functionOf, functionsAround, unwrap } from '../../semantic/
 import { replyNode } from '../../semantic/commands.js';
 import { isEmptyValue } from '../../semantic/definitions.js';
 import { parametersOf, patternOf, resultsOf } from '../../semantic/functions.js';
-import { argumentFor, inputOf } from '../../semantic/inputs.js';
+import { argumentFor, defaultOf, inputOf } from '../../semantic/inputs.js';
 import { callersOf } from '../../semantic/references.js';
 import { holderOf } from '../../semantic/reply-uses.js';
-import { fileOf, nodesIn, spanOf, textOf } from '../../semantic/sources.js';
+import { fileOf, locate, nodesIn, textOf } from '../../semantic/sources.js';
 import { firstCommonStatement, statementOf } from '../../semantic/statements.js';
 import { hasType } from '../../semantic/types.js';
 import { readsOf, variableNamed } from '../../semantic/variables.js';
@@ -96,10 +96,6 @@ function listAliases(stored: Node, depth = MAX_DEPTH): Node[] {
   );
 }
 
-/** Redis compares texts. */
-export const asText = (code: string, node: Node): string =>
-  hasType(node, 'string') ? code : `String(${code})`;
-
 interface Declared {
   readonly name: string;
   readonly scope: Node;
@@ -120,6 +116,7 @@ export class OwnerRoute {
   private readonly later: readonly Node[];
   private readonly names: [string, ...string[]];
   private readonly declared: Declared[] = [];
+  private readonly supplied = new Set<Node>();
 
   /** @param stored the expressions for the owner in those acquires that keep their value */
   constructor(
@@ -160,7 +157,8 @@ export class OwnerRoute {
 
   /** The owner's value at a release or renewal. Null if no step can bring it there. */
   bring(node: Node, depth = MAX_DEPTH): string | null {
-    const [known, home] = [this.find(node), homeOf(node)];
+    const [alias, home] = [this.findAlias(node) ?? this.findNamesake(node), homeOf(node)];
+    const known = this.findDeclared(node) ?? (alias && this.quote(alias));
     if (known || depth === 0 || !takesNewParameter(home)) return known;
     const calls = listCalls(home);
     const isSupplied = calls.length > 0 && calls.every((call) => this.reaches(call));
@@ -174,7 +172,9 @@ export class OwnerRoute {
 
   /** True if the value is in scope at the node, or at a call that leads there. */
   reaches(node: Node): boolean {
-    return listWayUp(node).some((one) => this.find(one));
+    return listWayUp(node).some(
+      (one) => this.findDeclared(one) ?? this.findAlias(one) ?? this.findNamesake(one),
+    );
   }
 
   findDeclared(node: Node): string | null {
@@ -183,30 +183,39 @@ export class OwnerRoute {
     );
   }
 
-  private find(node: Node): string | null {
-    return this.findDeclared(node) ?? this.findAlias(node) ?? this.findNamesake(node);
+  /** The user's expression for the owner, as the text that Redis compares. If it is an optional input, the calls that omit it get a step. */
+  quote(owner: Node): string {
+    const [input, preset] = [inputOf(owner), defaultOf(owner)];
+    const isNeeded =
+      input && (!preset || isEmptyValue(preset)) && !this.acquires.some((node) => contains(input.fn, node));
+    if (isNeeded)
+      for (const call of listCalls(input.fn)) {
+        if (argumentFor(input, call) !== 'omitted' || this.supplied.has(call)) continue;
+        this.supplied.add(call);
+        this.pass(call, input.index, input.option === null ? this.bring(call) : null);
+      }
+    const code = owner.type === 'Identifier' ? owner.name : copyOf(owner);
+    return hasType(owner, 'string') ? code : `String(${code})`;
   }
 
   /** A function that takes two locks through one helper has a value for each, so the key's argument has to choose. */
-  private findAlias(node: Node): string | null {
+  private findAlias(node: Node): Node | undefined {
     const keyOf = (call: Node | undefined): string | undefined =>
       call?.type === 'CallExpression' && call.arguments[0] ? textOf(call.arguments[0]) : undefined;
     const visible = this.aliases.filter((alias) => isInScopeAt(alias, node));
-    const alias =
-      distinct(visible, textOf).length > 1 && visible.some(({ parent }) => keyOf(parent))
-        ? visible.find(({ parent }) => keyOf(parent) === keyOf(node))
-        : visible[0];
-    return alias ? asText(copyOf(alias), alias) : null;
+    return distinct(visible, textOf).length > 1 && visible.some(({ parent }) => keyOf(parent))
+      ? visible.find(({ parent }) => keyOf(parent) === keyOf(node))
+      : visible[0];
   }
 
   /** Heuristic: a helper that ends a lock, and any request that ends a hold, take the owner under the name that the acquire uses. */
-  private findNamesake(node: Node): string | null {
+  private findNamesake(node: Node): Node | null {
     const home = homeOf(node);
     if (this.subject.lifetime !== 'hold' && !(home && isNamedAsHelper(home))) return null;
     for (const alias of this.aliases.map(unwrap)) {
       const variable = alias.type === 'Identifier' ? variableNamed(node, alias.name) : null;
       const [name] = variable?.identifiers ?? [];
-      if (variable && name && inputOf(name)) return asText(variable.name, readsOf(variable)[0] ?? name);
+      if (variable && name && inputOf(name)) return readsOf(variable)[0] ?? name;
     }
     return null;
   }
@@ -216,7 +225,7 @@ export class OwnerRoute {
     if (this.declared.length > 0) giveUp('acquires in several files');
     const value = writer.randomToken(at, subject.style.hasScripts);
     const name = writer.define(at, 'instanceId', (id) => `const ${id} = ${value};`);
-    writer.say({ text: STEPS.createId, places: [writer.locate(spanOf(at))] });
+    writer.say({ text: STEPS.createId, places: [locate(at)] });
     this.declared.push({ name, scope: fileOf(at).sourceCode.ast, from: 0 });
     return name;
   }

@@ -81,7 +81,7 @@ const OTHER_CLIENTS = [
   ['jedis', 'redis.clients'],
 ] as const;
 
-/** In this order, a project's dependencies stand in for a client that could not be traced. */
+/** A project's dependencies stand in for a client that could not be traced. */
 const COMMON_CLIENTS: readonly ClientLibrary[] = ['ioredis', 'node-redis', 'upstash'];
 
 function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undefined): CodeStyle {
@@ -99,14 +99,19 @@ function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undef
   const hasScripts = !!traced || !PLATFORMS_WITHOUT_SCRIPTS.some((name) => dependsOn(path, name));
   const installed = COMMON_CLIENTS.filter((one) => packagesOf(one).some((name) => dependsOn(path, name)));
   const spelled = libraryOfSpelling(lock?.acquire?.command?.options.spelling ?? 'none');
-  const library = traced ?? installed.find((one) => one === spelled) ?? installed[0] ?? spelled;
-  const hasPromises = returnsPromises(library, installedMajor(path, 'redis'));
+  const hasPromises = (one: ClientLibrary | null): boolean =>
+    returnsPromises(one, installedMajor(path, 'redis'));
+  // A node-redis without promises spells SET as ioredis does.
+  const fitting = installed.filter((one) => (hasPromises(one) ? one : 'ioredis') === spelled);
+  const possible = traced ? [traced] : ([fitting, installed].find(({ length }) => length > 0) ?? [spelled]);
+  const isAlike = possible.every((one) => one === 'ioredis' || !hasPromises(one));
   const receiver = site && file.facts().commandOf.get(site)?.receiver;
   return {
-    library,
+    library: possible.length === 1 || isAlike ? (possible[0] ?? null) : null,
     isClient:
-      !hasScripts || (!!library && !(receiver && clientOf(receiver, importsReach(receiver)) === 'adapter')),
-    hasPromises,
+      !hasScripts ||
+      (!!possible[0] && !(receiver && clientOf(receiver, importsReach(receiver)) === 'adapter')),
+    hasPromises: possible.every(hasPromises),
     hasScripts,
   };
 }

@@ -7,12 +7,11 @@ import { isEmptyValue } from '../../semantic/definitions.js';
 import { fileOf, textOf } from '../../semantic/sources.js';
 import { distinct } from '../../support/groups.js';
 import type { CallExpression, Node } from '../../support/types.js';
-import { asText } from './owner.js';
 import { listValueUses, type ValueUse } from './replies.js';
 import type { Site } from './sites.js';
 import { giveUp, type Subject } from './step.js';
 import { WITHOUT_NX } from './summary.js';
-import { homeOf, isInScopeAt, quoteAt, referencesIn } from './syntax.js';
+import { homeOf, isInScopeAt, referencesIn } from './syntax.js';
 import type { StepWriter } from './writer.js';
 
 export interface Read {
@@ -75,11 +74,8 @@ function admitsOthers({ node, comparison }: ValueUse): boolean {
   );
 }
 
-/** What the client's own check compares before a command. Null if that is not in scope there. */
-export function findChecked(
-  reads: readonly Read[],
-  command: Node,
-): { owner: string; field: string | null } | null {
+/** What the client's own check compares before a command. Undefined if that is not in scope there. */
+export function findChecked(reads: readonly Read[], command: Node): ValueUse | undefined {
   const comparisons = reads
     .flatMap(({ uses }) => uses)
     .filter(({ operand }) => operand && operand.type !== 'Literal' && isInScopeAt(operand, command));
@@ -89,6 +85,5 @@ export function findChecked(
   if (nearest.some(admitsOthers)) giveUp('a check that admits others');
   const [use, another] = distinct(nearest, ({ operand }) => operand && textOf(operand));
   if (another) giveUp('several checks');
-  const code = quoteAt(use?.operand, command);
-  return use?.operand && code ? { owner: asText(code, use.operand), field: use.field } : null;
+  return use;
 }

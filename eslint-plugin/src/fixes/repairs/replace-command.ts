@@ -1,10 +1,10 @@
 /** Puts a new command in the place of an old one, so that the code around it keeps working. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { calledOn, functionOf, isCallback, stringValue, unwrap, wrapped } from '../../semantic/ast.js';
+import { calledOn, functionOf, isCallback, unwrap, wrapped } from '../../semantic/ast.js';
 import { replyNode } from '../../semantic/commands.js';
 import { isDropped } from '../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, textOf } from '../../semantic/sources.js';
-import { bindingOf } from '../../semantic/variables.js';
+import { importOf } from '../../semantic/values.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import type { Site } from './sites.js';
 import { giveUp, type Change } from './step.js';
@@ -117,14 +117,6 @@ export function findWrapper({ call }: Site): FunctionNode {
     : giveUp('the wrapper');
 }
 
-/** The module from which a function is imported or required by its name. */
-function findModuleOf(name: Node): string | null {
-  const { parent, node } = bindingOf(name)?.defs[0] ?? {};
-  if (parent?.type === 'ImportDeclaration') return parent.source.value;
-  const required = node?.type === 'VariableDeclarator' && node.init && unwrap(node.init);
-  return required && required.type === 'CallExpression' ? stringValue(required.arguments[0]) : null;
-}
-
 const copies = new WeakMap<StepWriter, Map<Node, string>>();
 
 /**
@@ -161,6 +153,6 @@ export function copyWrapper(
   if (calledOn(site.own) || fileOf(callee).path === fileOf(name).path) return replace(called, copy);
   return replace(
     called,
-    writer.import(callee, copy, findModuleOf(callee) ?? giveUp('the import of a wrapper')),
+    writer.import(callee, copy, importOf(callee)?.module ?? giveUp('the import of a wrapper')),
   );
 }

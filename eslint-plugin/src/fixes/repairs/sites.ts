@@ -15,11 +15,12 @@ import { qualifiedNameOf } from '../../semantic/built-ins.js';
 import { batchOf, takenMethod } from '../../semantic/commands.js';
 import { valuesOf } from '../../semantic/definitions.js';
 import { argumentFor, inputOf } from '../../semantic/inputs.js';
-import { nodesIn, sourceOf } from '../../semantic/sources.js';
+import { fileOf, nodesIn, sourceOf } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/values.js';
 import { bindingOf, writesOf } from '../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../support/types.js';
-import { giveUp } from './step.js';
+import { isBoundToPromiseClient } from '../javascript/lock/client.js';
+import { giveUp, type Change } from './step.js';
 import { copyOf, HOLE, homeOf, isInScopeAt, quoteAt, referencesIn, replace, rewriteRange } from './syntax.js';
 import type { StepWriter } from './writer.js';
 
@@ -72,23 +73,33 @@ export function findStoredOwner(acquire: Site): Node | null {
 
 export interface Ttl {
   readonly text: string;
-  readonly unit: 'ms' | 's';
+  /** A `date` is the moment at which the key expires. */
+  readonly unit: 'date' | 'ms' | 's';
 }
 
 /** The TTL may come from a separate EXPIRE, whose names need not be in scope at the acquire. */
-export function quoteTtl({ record, call, ttl }: Site): Ttl {
+export function quoteTtl({ record, call, ttl }: Site, { hasScripts }: CodeStyle): Ttl {
+  const options = resolve(call.arguments[2] ?? call);
+  // On a platform without scripts, SET takes the date at which its key expires.
+  const date = !hasScripts && options.type === 'ObjectExpression' && objectProperty(options, 'expiration');
+  if (date) return { text: quoteAt(date.value, call) ?? giveUp('no date'), unit: 'date' };
   const variables = record.expiry && ttl ? referencesIn(ttl).flatMap((name) => bindingOf(name) ?? []) : [];
   const isSetLater = variables.some((variable) =>
     writesOf(variable).some(
       ({ identifier }) => homeOf(identifier) === homeOf(call) && identifier.range[0] > call.range[0],
     ),
   );
-  const text = isSetLater ? null : quoteAt(ttl, call);
+  // A run takes any option named like a TTL for seconds. Only the reader of SET's options knows which are.
+  const isDuration =
+    ttl?.parent?.type !== 'Property' || !!fileOf(call).facts().commandOf.get(call)?.options.ttl;
+  const text = isSetLater || !isDuration ? null : quoteAt(ttl, call);
   return text && record.ttl ? { text, unit: record.ttl.unit } : { text: HOLE, unit: 'ms' };
 }
 
-export const inMilliseconds = ({ text, unit }: Ttl): string =>
-  unit === 'ms' ? text : /^[\w.$]+$/.test(text) ? `${text} * 1000` : `(${text}) * 1000`;
+export function inMilliseconds({ text, unit }: Ttl): string {
+  if (unit === 'date') giveUp('a date for a duration');
+  return unit === 'ms' ? text : /^[\w.$]+$/.test(text) ? `${text} * 1000` : `(${text}) * 1000`;
+}
 
 export interface Channel {
   /** The client, if the runtime can take it. */
@@ -122,10 +133,12 @@ function sendAsWords({ call }: Site, word: Node): Channel {
 
 interface Callee extends Omit<Channel, 'evaluate' | 'set'> {
   readonly of: (method: string) => string;
+  /** True if the client takes callbacks. All such clients spell their commands as ioredis does. */
+  readonly isPromisified?: boolean;
 }
 
-/** For `promisify(client.del).bind(client)`, wherever that is written. */
-function findTakenCallee({ call }: Site, { hasPromises }: CodeStyle): Callee | null {
+/** For `promisify(client.del).bind(client)`, wherever that is written. The new command is taken in the same way, unless the client is known to return promises. */
+function findTakenCallee({ call }: Site): Callee | null {
   const [made, taken] =
     valuesOf(call.callee)
       .map(({ node }) => node)
@@ -134,22 +147,22 @@ function findTakenCallee({ call }: Site, { hasPromises }: CodeStyle): Callee | n
       .find(([, method]) => method) ?? [];
   if (!made || !taken?.receiver) return null;
   if (!isInScopeAt(made, call)) giveUp('the client of a bound method');
-  const client = copyOf(taken.receiver);
-  const names = nodesIn(made).filter((node) => node.type === 'Identifier' && node.name === taken.method);
-  const rename = (method: string): string =>
-    rewriteRange(
-      made,
-      made.range,
-      names.map((name) => replace(name, method)),
-    ).text;
-  return hasPromises
-    ? { client, isQueued: false, needsCallback: false, of: (method) => `${client}.${method}` }
-    : { client: null, isQueued: false, needsCallback: false, of: rename };
+  const client = isBoundToPromiseClient(call, taken.receiver) ? copyOf(taken.receiver) : null;
+  const names = nodesIn(made).filter((node) => node.type === 'Identifier');
+  const rename = (method: string): Change[] =>
+    names.flatMap((node) => (node.name === taken.method ? replace(node, method) : []));
+  return {
+    client,
+    isQueued: false,
+    needsCallback: false,
+    isPromisified: names.some(({ name }) => name === 'promisify'),
+    of: (method) => (client ? `${client}.${method}` : rewriteRange(made, made.range, rename(method)).text),
+  };
 }
 
 function findCallee(site: Site, style: CodeStyle): Callee {
   const { call } = site;
-  const taken = findTakenCallee(site, style);
+  const taken = findTakenCallee(site);
   if (taken) return taken;
   const callee = unwrap(call.callee);
   if (callee.type !== 'MemberExpression' || callee.computed) giveUp('no client');
@@ -186,16 +199,15 @@ function findCallee(site: Site, style: CodeStyle): Callee {
 export function findChannel(site: Site, style: CodeStyle): Channel {
   const word = findWord(site.call, site.record.name);
   if (word) return sendAsWords(site, word);
-  const { of, ...channel } = findCallee(site, style);
-  const library = style.hasPromises ? (style.library as ClientLibrary | null) : 'ioredis';
-  const { script: form = 'count', spellings: [spelling] = [] } = dialectOf(library);
+  const { of, isPromisified, ...channel } = findCallee(site, style);
+  const library = style.hasPromises && !isPromisified ? (style.library as ClientLibrary | null) : 'ioredis';
+  const { script: form, spellings: [spelling] = [] } = dialectOf(library);
   const writeOptions = (ttl: Ttl): string => {
-    if (!style.hasScripts) return `{ nx: true, expiration: new Date(Date.now() + ${inMilliseconds(ttl)}) }`;
+    if (!style.hasScripts)
+      return `{ nx: true, expiration: ${ttl.unit === 'date' ? ttl.text : `new Date(Date.now() + ${inMilliseconds(ttl)})`} }`;
     if (spelling === 'upper') return `{ NX: true, ${unitOf(ttl)}: ${ttl.text} }`;
     if (spelling === 'lower') return `{ nx: true, ${unitOf(ttl).toLowerCase()}: ${ttl.text} }`;
-    return spelling === 'glide'
-      ? giveUp('options that need an import')
-      : `'${unitOf(ttl)}', ${ttl.text}, 'NX'`;
+    return spelling === 'positional' ? `'${unitOf(ttl)}', ${ttl.text}, 'NX'` : giveUp('the options of SET');
   };
   return {
     ...channel,
@@ -209,7 +221,7 @@ export function findChannel(site: Site, style: CodeStyle): Channel {
         customCommand: `${of('customCommand')}(['EVAL', ${script}, '1', ${key}, ${values}])`,
         send: `${of('send')}('EVAL', [${script}, '1', ${key}, ${values}])`,
       };
-      return calls[form];
+      return calls[form ?? giveUp('one of several clients')];
     },
   };
 }

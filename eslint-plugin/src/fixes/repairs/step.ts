@@ -50,7 +50,7 @@ export function writeDisableComment({ findings }: Subject): string {
   return `${languageOfFile(findings[0].path) === 'python' ? '#' : '//'} eslint-disable-next-line ${rules}`;
 }
 
-/** For where a step would be wrong. The repair is then its summary alone. */
+/** For where a step would be wrong. The repair then has no code. */
 export function giveUp(reason: string): never {
   throw new Error(`No right step: ${reason}`);
 }

@@ -6,6 +6,8 @@ import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../semantic/
 import { statementsIn } from '../../semantic/statements.js';
 import { bindingOf, variableNamed } from '../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, Range } from '../../support/types.js';
+import { insertIntoList } from '../javascript/text/edits.js';
+import { isPropertyName } from '../javascript/text/names.js';
 import { applyEdits, normalizeEdits } from '../plan/apply.js';
 import { giveUp, type Change } from './step.js';
 
@@ -18,17 +20,14 @@ export const changeRange = (at: Node, range: Range, text: string): Change => ({
   text,
 });
 
-export const replace = (node: Node, text: string): Change => changeRange(node, node.range, text);
+/** A shorthand property keeps its name. */
+export function replace(node: Node, text: string): Change {
+  const isShorthand = node.parent?.type === 'Property' && node.parent.shorthand;
+  return changeRange(node, node.range, isShorthand ? `${textOf(node)}: ${text}` : text);
+}
 
 export const insert = (at: Node, offset: number, text: string): Change =>
   changeRange(at, [offset, offset], text);
-
-/** A shorthand property keeps its name. */
-export const replaceOperand = (node: Node, text: string): Change =>
-  replace(
-    node,
-    node.parent?.type === 'Property' && node.parent.shorthand ? `${textOf(node)}: ${text}` : text,
-  );
 
 /** Several statements, or an `if`, need braces as the branch of another statement. */
 export const replaceStatement = (statement: Node, lines: readonly string[]): Change =>
@@ -73,14 +72,8 @@ export function rewrite(node: Node, changes: readonly Change[] = []): Change {
 
 export const copyOf = (node: Node): string => rewrite(node).text;
 
-function isReference(node: Node): boolean {
-  const { parent } = node;
-  if (parent?.type === 'MemberExpression') return parent.object === node || parent.computed;
-  return parent?.type !== 'Property' || parent.value === node || parent.computed;
-}
-
 export const referencesIn = (expression: Node): Node[] =>
-  nodesIn(expression).filter((node) => node.type === 'Identifier' && isReference(node));
+  nodesIn(expression).filter((node) => node.type === 'Identifier' && !isPropertyName(node));
 
 /** The class, object or function that gives `this` its value. */
 function ownerOfThis(node: Node): Node | null {
@@ -94,12 +87,12 @@ export function isInScopeAt(expression: Node, place: Node, offset = place.range[
   const isSameThere = (name: Node): boolean => {
     const variable = bindingOf(name);
     const [definition] = variable?.defs ?? [];
-    if (definition && contains(expression, definition.name)) return true;
+    if (definition && name !== expression && contains(expression, definition.name)) return true;
     const isLater =
       definition?.node.type === 'VariableDeclarator' &&
       definition.node.range[1] > offset &&
       functionsAround(definition.node)[0] === functionsAround(place)[0];
-    return !isLater && variableNamed(place, textOf(name)) === variable;
+    return !isLater && variableNamed(place, variable?.name ?? textOf(name)) === variable;
   };
   const usesThis = nodesIn(expression).some(({ type }) => type === 'ThisExpression');
   return (
@@ -115,19 +108,14 @@ export const quoteAt = (expression: Node | null | undefined, place: Node): strin
 
 /** Adds an item to a list of arguments or parameters, whose opening parenthesis is the first one from an offset on. */
 function insertItem(at: Node, items: readonly Node[], index: number, text: string, from: number): Change {
-  const source = sourceOf(at);
-  const before = items.slice(0, index).at(-1);
-  const [first] = items;
-  const separator = first && sourceOf(at).text.slice(from, first.range[0]).includes('\n') ? ',\n' : ', ';
-  const added = [...Array.from({ length: index - items.length }, () => 'undefined'), text].join(separator);
-  if (!before) return insert(at, source.text.indexOf('(', from) + 1, first ? `${added}, ` : added);
-  // An argument may have parentheses of its own.
-  let end = before.range[1];
-  for (const closing of at.type === 'CallExpression'
-    ? source.text.slice(end, at.range[1] - 1).matchAll(/\s*\)/gy)
-    : [])
-    end += closing[0].length;
-  return insert(at, end, separator + added);
+  const open =
+    sourceOf(at).getFirstToken(at, ({ value, range }) => value === '(' && range[0] >= from) ??
+    giveUp('no list');
+  const added = [...Array.from({ length: index - items.length }, () => 'undefined'), text].join(', ');
+  const edit =
+    items.length > 0 ? insertIntoList(items, index, added, open) : insert(at, open.range[1], added);
+  // The code of a step has no margin.
+  return changeRange(at, edit.range, edit.text.replace(/\r?\n[ \t]*/, '\n'));
 }
 
 export function insertArgument(call: CallExpression, index: number, text: string): Change {

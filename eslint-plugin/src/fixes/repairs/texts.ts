@@ -66,6 +66,19 @@ export const COMMAND_STEPS = {
     zh: '这段脚本会写入该键。如果脚本结束后键仍然存在，请把 `{{owner}}` 作为新增的参数传入，并把 `ARGV` 中的这一项作为值存入。',
   },
 
+  keepPrefix: {
+    en: 'Other code reads this value, so keep it as a prefix: store it with a separator and the random part after it.',
+    zh: '其他代码会读取这个值，因此请把它保留为前缀：在它后面加上分隔符和随机部分再存入。',
+  },
+  compareWhole: {
+    en: "This code depends on the owner. A release, a renewal and a test whether the lock is one's own have to compare the whole new value, and any other test only the prefix.",
+    zh: '这些代码依赖持有者。释放、续期和判断锁是否属于自己时必须比较完整的新值，其他判断只比较前缀。',
+  },
+  readPrefix: {
+    en: 'This code shows or uses the value, so give it only the prefix.',
+    zh: '这些代码会显示或使用该值，因此只应把前缀交给它们。',
+  },
+
   replaceAcquire: { en: 'Replace the acquire.', zh: '替换加锁命令。' },
   acquireInScript: {
     en: 'In the script, acquire with one SET that has NX and PX, and return whether it succeeded.',
@@ -79,6 +92,22 @@ export const COMMAND_STEPS = {
   stopIfRefused: {
     en: 'An empty reply means that the lock is busy: the request has to stop then.',
     zh: '返回值为空说明锁被占用：这时请求必须终止。',
+  },
+  refuseAsCheck: {
+    en: 'Do there what the check above does when it finds the key.',
+    zh: '请在那里执行上方的检查发现键已存在时的处理。',
+  },
+  handleRefusal: {
+    en: 'The acquire has never been refused until now. These callers will get its answer for a busy lock, such as null, false or an error, so let each handle that. One that needs the result of the work has to wait and try again.',
+    zh: '这次加锁以前从不会被拒绝。这些调用方今后会在锁被占用时得到 null、false 或错误之类的结果，请让它们逐一处理。需要工作结果的调用方必须等待后重试。',
+  },
+  splitHeartbeat: {
+    en: 'This SET is both the acquire and the heartbeat, so with NX it would refuse its own holder. Let it only acquire: with NX, a TTL and a new token. Await it once before the work, and stop or wait if it is refused.',
+    zh: '这条 SET 既是加锁又是心跳，加上 NX 后会拒绝持有者自己。请让它只负责加锁：带上 NX、TTL 和新的令牌。在工作之前等待它执行一次，被拒绝时终止或等待。',
+  },
+  renewInHeartbeat: {
+    en: 'Here, renew by a script that compares the token. If that fails, abort a signal, and call its `throwIfAborted()` in the work, before the first write.',
+    zh: '在这里改用比较令牌的脚本续期。续期失败时触发一个信号，并在工作代码第一次写入之前调用它的 `throwIfAborted()`。',
   },
   dropExpire: {
     en: 'Remove the separate EXPIRE, but keep any code that waits for it.',
@@ -124,9 +153,10 @@ export const COMMAND_STEPS = {
     zh: '续期失败说明其他进程可能已成为主节点：请在那里停止所有只有主节点才做的工作。',
   },
   dropFallback: {
-    en: 'Remove this branch, which runs without a token, and make the token required, in the acquire too.',
-    zh: '删掉 这个没有令牌时执行的分支，并把令牌改为必填，加锁函数也一样。',
+    en: 'Remove this branch, which runs without a token, and make the token required.',
+    zh: '删掉这个没有令牌时执行的分支，并把令牌改为必填。',
   },
+  dropDefault: { en: 'Make it required in the acquire too.', zh: '加锁函数的令牌也要改为必填。' },
 
   passToken: {
     en: "This code needs the acquire's token. Pass it from the request that acquired the lock, and not through a field that requests share. If other code finishes the work, send it along with the job. Code that never holds the lock must not release it.",
@@ -163,6 +193,10 @@ export const FLOW_STEPS = {
   stopBeforeWork: {
     en: 'Throw or return before a refused request gets to the work: where the result shows the refusal, or after the last retry.',
     zh: '在加锁失败的请求执行到业务之前抛出异常或返回：写在结果表明加锁被拒绝的分支里，或最后一次重试之后。',
+  },
+  waitAndRead: {
+    en: 'If the lock only keeps several requests from filling one cache entry, let a refused request wait, read the cache again and retry instead.',
+    zh: '如果这把锁只是为了避免多个请求填充同一个缓存项，请改为让被拒绝的请求等待、重新读取缓存并重试。',
   },
   rethrow: {
     en: 'This handler catches the refusal, and the request goes on without the lock. Throw the error again there, and run no work in it.',

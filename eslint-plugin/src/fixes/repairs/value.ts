@@ -7,7 +7,7 @@ import { isLogCall } from '../../semantic/logging.js';
 import { findPreferredRead, findTokenBranch } from '../../semantic/optional-token.js';
 import { callersOf } from '../../semantic/references.js';
 import { isEquality } from '../../semantic/reply-uses.js';
-import { sourceOf, spanOf, textOf } from '../../semantic/sources.js';
+import { locate, sourceOf, spanOf, textOf } from '../../semantic/sources.js';
 import { includesString } from '../../semantic/types.js';
 import { bindingOf, isReassigned, readsOf } from '../../semantic/variables.js';
 import { overlaps } from '../../support/spans.js';
@@ -17,8 +17,8 @@ import { listCalls, listWayUp, type OwnerRoute } from './owner.js';
 import type { Read } from './readers.js';
 import { listValueUses } from './replies.js';
 import { findRecord, type Site } from './sites.js';
-import { giveUp, type Subject } from './step.js';
-import { homeOf, insert, replace, replaceOperand, rewrite } from './syntax.js';
+import { giveUp, type Step, type Subject } from './step.js';
+import { homeOf, insert, replace, rewrite } from './syntax.js';
 import { COMMAND_STEPS as STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
 
@@ -174,6 +174,34 @@ export class NewValue {
     }
   }
 
+  /** For where the readers of the old value allow no code. */
+  describeReaders(acquires: readonly Site[], later: readonly Site[], reads: readonly Read[]): Step[] {
+    const uses = reads.flatMap((read) => read.uses);
+    if (uses.length === 0) return [];
+    // A run may not reach every comparison, so the other uses of the stored variable count too.
+    const others = acquires.flatMap(({ own, key, passed }) => {
+      const variable = passed && bindingOf(unwrap(passed));
+      const hasKey = (call: Node | undefined): boolean =>
+        call !== own &&
+        call?.type === 'CallExpression' &&
+        call.arguments.some((one) => key && textOf(one) === textOf(key));
+      return variable ? readsOf(variable).filter(({ parent }) => isEquality(parent) || hasKey(parent)) : [];
+    });
+    const comparisons = uses.flatMap(({ comparison }) => comparison ?? []);
+    return [
+      { text: STEPS.keepPrefix, places: acquires.map(({ own }) => locate(own)) },
+      {
+        text: STEPS.compareWhole,
+        places: [...comparisons, ...later.map(({ own }) => own), ...others].map(locate),
+      },
+      {
+        text: STEPS.readPrefix,
+        places: uses.flatMap(({ comparison, node }) => (comparison ? [] : locate(node))),
+      },
+      { text: STEPS.findOthers },
+    ];
+  }
+
   /** Gives a token to each call that gets into a helper's branch for calls without one. */
   supplyFallback({ call }: Site): void {
     const { input } = findTokenBranch(call) ?? {};
@@ -206,6 +234,6 @@ export class NewValue {
   }
 
   private replaceIn(place: Node, operand: Node, owner: string, text: Text): void {
-    this.writer.write(rewrite(place, [replaceOperand(operand, owner)]), [text], { owner });
+    this.writer.write(rewrite(place, [replace(operand, owner)]), [text], { owner });
   }
 }

@@ -11,24 +11,9 @@ import { syntaxOf } from '../javascript/import/syntax.js';
 import { Names } from '../javascript/text/names.js';
 import { mayLackRandomUuid } from '../manifest.js';
 import { applyEdits, normalizeEdits } from '../plan/apply.js';
+import { GLOBALS } from '../plan/verify.js';
 import { giveUp, sentences, type Change, type Step } from './step.js';
 import { rewriteText } from './syntax.js';
-
-/** The globals that steps use. */
-const BUILT_INS = [
-  'AbortController',
-  'Boolean',
-  'console',
-  'crypto',
-  'Date',
-  'Error',
-  'JSON',
-  'Math',
-  'Number',
-  'require',
-  'String',
-  'undefined',
-];
 
 /** The characters of its lines that a step repeats around its change. */
 const MAX_CONTEXT = 120;
@@ -43,6 +28,8 @@ export class StepWriter {
   private readonly defined = new Map<string, string>();
   /** The imports and constants that the next step brings. */
   private header: string[] = [];
+  /** Steps in words, which are printed in place of the others if those give up. One without a place is left out. */
+  readonly fallback: Step[] = [];
 
   constructor(model: ProjectModel) {
     this.model = model;
@@ -108,13 +95,17 @@ export class StepWriter {
     this.steps.push({ header: this.header.splice(0), ...step });
   }
 
+  sayAt(text: Text, places: NonNullable<Step['places']>): void {
+    if (places.length > 0) this.say({ text, places });
+  }
+
   /** A step whose code replaces its place. */
   write(change: Change, parts: readonly (Text | false | null | undefined)[], data: TextData = {}): void {
     this.changes.push(change);
     this.steps.push({ text: sentences(...parts), data, header: this.header.splice(0), change });
   }
 
-  locate({ path, range }: Span): Location {
+  private locate({ path, range }: Span): Location {
     const file = this.model.parse(path);
     return file instanceof Error ? giveUp('unreadable file') : file.lines.locate(path, range);
   }
@@ -126,7 +117,7 @@ export class StepWriter {
       const edits = normalizeEdits(changes) ?? giveUp('steps overlap');
       const after: Program | null = this.model.parseEdited(path, applyEdits(this.readText(path), edits));
       if (!after || before instanceof Error) giveUp('the result does not parse');
-      const known = new Set([...BUILT_INS, ...listFaultyNames(before.sourceCode)]);
+      const known = new Set([...GLOBALS, 'AbortController', 'Date', ...listFaultyNames(before.sourceCode)]);
       const faulty = listFaultyNames(sourceOf(after)).find((name) => !known.has(name));
       if (faulty) giveUp(`the name ${faulty}`);
     }

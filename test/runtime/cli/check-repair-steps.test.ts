@@ -1,0 +1,208 @@
+/** The facts about the user's code that the steps of a repair depend on: its client, its units, its readers and its callers. */
+import { describe, expect, test } from 'vitest';
+import { check, checkJson } from './lockproof.js';
+import { project, WRONG } from './project.js';
+
+const HEAD = "import { Redis } from 'ioredis';\nconst redis = new Redis();\n";
+
+const projectOf = (files: Record<string, string>, dependencies: Record<string, string> = {}): string =>
+  project([], {
+    'lockproof.config.json': JSON.stringify({ fixes: 'none' }),
+    'package.json': JSON.stringify({ type: 'module', dependencies }),
+    ...files,
+  });
+
+/** Each step of the first repair as `PLACES TEXT CODE`. */
+async function stepsOf(...args: Parameters<typeof projectOf>): Promise<string> {
+  const { findings } = await checkJson(projectOf(...args));
+  expect(findings[0]?.repair).toBeDefined();
+  return (findings[0]?.repair?.steps ?? [])
+    .map(
+      ({ places, text, code }) =>
+        `${places.map(({ file, line }) => `${file}:${line}`).join()} ${text} ${code}`,
+    )
+    .join('\n');
+}
+
+describe('a client that cannot be traced, in a project with two libraries', () => {
+  const withCommands = (setup: string, prefix: string): Record<string, string> => ({
+    'a.js': `import { promisify } from 'node:util';
+const { redis } = globalThis.connections;
+${setup}
+export async function run(work) {
+  if (!(await ${prefix}setnx('job:lock', '1'))) return;
+  await ${prefix}expire('job:lock', 30);
+  try { await work(); } finally { await ${prefix}del('job:lock'); }
+}`,
+  });
+
+  test.each(['^3.1.2', '^4.6.0'])('stays promisified beside redis %s', async (redis) => {
+    const setup = ['setnx', 'expire', 'del'].map(
+      (name) => `const ${name} = promisify(redis.${name}).bind(redis);`,
+    );
+    const steps = await stepsOf(withCommands(setup.join('\n'), ''), {
+      ioredis: '^5.4.1',
+      redis,
+      lockproof: '*',
+    });
+    expect(steps).toContain("await promisify(redis.set).bind(redis)('job:lock', token, 'EX', 30, 'NX')");
+    expect(steps).toContain("await promisify(redis.eval).bind(redis)(RELEASE_LOCK, 1, 'job:lock', token)");
+  });
+
+  test('gets no code if they spell it differently', async () => {
+    expect(await stepsOf(withCommands('', 'redis.'), { ioredis: '^5.4.1', redis: '^4.6.0' })).toBe('');
+  });
+});
+
+describe('a SET after a check', () => {
+  const stepsWith = (busy: string, expiration: string): Promise<string> =>
+    stepsOf(
+      {
+        'a.js': `import { redis } from '@devvit/redis';
+import { addHours, later } from '@acme/dates';
+export async function run(work) {
+  const holder = await redis.exists('job:lock');
+  if (holder) { ${busy} }
+  await redis.set('job:lock', '1', { expiration: ${expiration} });
+  try { await work(); } finally { await redis.del('job:lock'); }
+}`,
+      },
+      { '@devvit/redis': '*' },
+    );
+
+  test.each(['addHours(new Date(), 1)', 'later.soon', 'new Date(Date.now() + 5000)'])(
+    'keeps the date %s, and the branch for a busy lock',
+    async (date) => {
+      expect(await stepsWith("console.log('busy'); return;", date)).toContain(
+        `{ nx: true, expiration: ${date} }))) {\n  console.log('busy');\n  return;\n}`,
+      );
+    },
+  );
+
+  test('names a branch that it cannot repeat', async () => {
+    const steps = await stepsWith('return { holder };', 'later.soon');
+    expect(steps).toContain('what the check above does');
+    expect(steps).not.toContain('throw');
+  });
+});
+
+test('imports stand apart from the statements of their step', async () => {
+  expect((await check(projectOf({ 'a.js': WRONG }))).stdout).toMatch(
+    /above this line\. .*\n +const token = randomUUID\(\);\n +At the top of the file:\n +import \{ randomUUID \}/,
+  );
+});
+
+test('a helper that could not refuse before names its callers', async () => {
+  const caller = (name: string): string =>
+    `import { guard } from './lock.js';\nexport const run = (work) => guard('${name}:lock', work);`;
+  const steps = await stepsOf({
+    'one.js': caller('one'),
+    'two.js': caller('two'),
+    'lock.js': `${HEAD}export async function guard(lockKey, work) {
+  const reply = await redis.setex(lockKey, 30, '1');
+  if (reply !== 'OK') return null;
+  try { return await work(); } finally { await redis.del(lockKey); }
+}`,
+  });
+  expect(steps).toMatch(/^one\.js:2,two\.js:2 The acquire has never been refused/m);
+});
+
+test("a wrapper's copy is imported from the wrapper's module", async () => {
+  const cwd = projectOf({
+    'cache.js': `${HEAD}export async function del(key) {\n  await redis.del(key);\n}`,
+    'a.js': `import { del } from './cache.js';\n${WRONG.replace('set(key', "set('job:lock'").replace('redis.del(key)', "del('job:lock')")}`,
+  });
+  expect((await check(cwd)).stdout).toContain("import { delIfOwner } from './cache.js';");
+});
+
+test('a refused request may wait and read again', async () => {
+  const code = WRONG.replace('const ok = ', '').replace('if (!ok) return;', '');
+  const { stdout } = await check(projectOf({ 'a.js': code }), '--rule', 'no-unchecked-acquire');
+  expect(stdout.replaceAll(/\s+/g, ' ')).toContain('wait, read the cache again');
+});
+
+test('a value with readers stays as a prefix, and the steps list them', async () => {
+  const steps = await stepsOf({
+    'a.js': `${HEAD}export async function run(work) {
+  if (!(await redis.set('job:lock', 'import', 'EX', 30, 'NX'))) return;
+  try { await work(); } finally { await redis.del('job:lock'); }
+}
+export const isImporting = async () => (await redis.get('job:lock')) === 'import';
+export const show = async (page) => page.render((await redis.get('job:lock')).toUpperCase());`,
+  });
+  expect(steps.split('\n')).toEqual([
+    expect.stringMatching(/^a\.js:4 .* keep it as a prefix/),
+    expect.stringMatching(/^a\.js:7,a\.js:5 This code depends on the owner/),
+    expect.stringMatching(/^a\.js:8 This code shows or uses the value/),
+    expect.stringContaining('Search for other releases'),
+  ]);
+});
+
+test('a call that omits the token which a release now compares gets a step', async () => {
+  const steps = await stepsOf({
+    'a.js': `${HEAD}export async function hold(seat) {
+  const token = crypto.randomUUID();
+  if (!(await redis.set('seat:lock:' + seat, token, 'EX', 300, 'NX'))) return null;
+  return token;
+}
+async function unlock(seat, token = null) {
+  if (token) {
+    const stored = await redis.get('seat:lock:' + seat);
+    if (stored !== token) return;
+  }
+  await redis.del('seat:lock:' + seat);
+}
+export async function pay(seat, isLate) {
+  const token = await hold(seat);
+  if (!token) return;
+  if (isLate) return unlock(seat);
+  await unlock(seat, token);
+}
+export async function sweep(req) {
+  await unlock(req.seat);
+}`,
+  });
+  expect(steps).toMatch(/^a\.js:18 Pass .* return unlock\(seat, (?:String\()?token\)/m);
+  expect(steps).toMatch(/^a\.js:22 This code needs the acquire's token/m);
+});
+
+test('a SET that is also the heartbeat is split, and no place is listed twice', async () => {
+  const files = {
+    'a.js': `${HEAD}async function lock(key) {
+  await redis.setex(key, 10, '1');
+}
+export async function run(work) {
+  if (await redis.get('job:lock')) return;
+  await lock('job:lock');
+  const timer = setInterval(() => lock('job:lock'), 3000);
+  try { await work(); } finally { clearInterval(timer); await redis.del('job:lock'); }
+}`,
+  };
+  const steps = await stepsOf(files);
+  expect(steps).toMatch(/^a\.js:4 This SET is both the acquire and the heartbeat/m);
+  expect(steps).toMatch(/^a\.js:9 Here, renew by a script/m);
+  const places = (await check(projectOf(files))).stdout.match(/a\.js:\d+:\d+/g) ?? [];
+  expect(places).toEqual([...new Set(places)]);
+});
+
+test.each([
+  ['token', false],
+  ["token = '1'", true],
+])('an acquire that takes `%s` is asked to require it: %s', async (parameter, isAsked) => {
+  const steps = await stepsOf({
+    'a.js': `${HEAD}export async function lock(key, ${parameter}) {
+  return (await redis.set(key, token, 'EX', 30, 'NX')) === 'OK';
+}
+export async function unlock(key, token) {
+  if (token === undefined) await redis.del(key);
+  else if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, token))) console.warn('lost');
+}
+export async function run(work) {
+  const token = crypto.randomUUID();
+  if (!(await lock('job:lock', token))) return;
+  try { await work(); } finally { await unlock('job:lock'); }
+}`,
+  });
+  expect(steps).toContain('Remove this branch');
+  expect(steps.includes('in the acquire too')).toBe(isAsked);
+});
