@@ -102,8 +102,8 @@ export const COMMAND_STEPS = {
     zh: '这次加锁以前从不会被拒绝。这些调用方今后会在锁被占用时得到 null、false 或错误之类的结果，请让它们逐一处理。需要工作结果的调用方必须等待后重试。',
   },
   splitHeartbeat: {
-    en: 'This SET is both the acquire and the heartbeat, so with NX it would refuse its own holder. Let it only acquire: with NX, a TTL and a new token. Await it once before the work, and stop or wait if it is refused.',
-    zh: '这条 SET 既是加锁又是心跳，加上 NX 后会拒绝持有者自己。请让它只负责加锁：带上 NX、TTL 和新的令牌。在工作之前等待它执行一次，被拒绝时终止或等待。',
+    en: 'This SET is both the acquire and the heartbeat, so with NX it would refuse its own holder. Let it only acquire: with NX, a TTL and a new token. Await it once before the work, and stop or wait if it is refused. Release in a `finally` that also ends the heartbeat.',
+    zh: '这条 SET 既是加锁又是心跳，加上 NX 后会拒绝持有者自己。请让它只负责加锁：带上 NX、TTL 和新的令牌。在工作之前等待它执行一次，被拒绝时终止或等待。在 `finally` 里释放，并同时结束心跳。',
   },
   renewInHeartbeat: {
     en: 'Here, renew by a script that compares the token. If that fails, abort a signal, and call its `throwIfAborted()` in the work, before the first write.',
