@@ -9,6 +9,7 @@ import { REDIS } from './support/samples.js';
 import { createWorkspace, shareServer } from './support/workspace.js';
 
 const server = await shareServer({ isExtension: true });
+const otherEditor = await shareServer();
 
 /** Another request releases the lock, so no fix can carry a token there. */
 const JOB = `${REDIS}export async function begin(queue) {
@@ -36,6 +37,14 @@ it('sends all steps with the race, and counts them in the hover', async () => {
   await expect
     .poll(async () => JSON.stringify(await document.hover('redis.del')), { timeout: 60_000 })
     .toContain(`[Repair by hand (${steps.length} steps)](command:lockproof.showRepair?`);
+});
+
+it('prints the steps in the hover of another editor, with their imports apart', async () => {
+  const document = await createWorkspace(otherEditor, { 'sweep.js': JOB }).open('sweep.js');
+  await document.codeActions(document.rangeOf('redis.del'));
+  await expect
+    .poll(async () => JSON.stringify(await document.hover('redis.del')), { timeout: 60_000 })
+    .toMatch(/At the top of the file:\\n\\n```\w+\\nimport /);
 });
 
 it('has a panel for a repair without a race and without steps', async () => {

@@ -33,6 +33,7 @@ const catalog = {
       `Repair by hand${steps > 0 ? ` (${steps} ${steps === 1 ? 'step' : 'steps'})` : ''}`,
     zh: (steps) => `手动修复${steps > 0 ? `（共 ${steps} 步）` : ''}`,
   }),
+  atTop: { en: 'At the top of the file:', zh: '在文件顶部：' },
   openHelper: { en: 'Open the helper', zh: '打开辅助函数' },
   readMore: { en: 'Read more', zh: '了解更多' },
   showHow: { en: 'Show how', zh: '查看修复方法' },

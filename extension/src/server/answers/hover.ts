@@ -23,19 +23,28 @@ const escapeAroundCode = (text: string): string =>
     .map((part, index) => (index % 2 === 1 ? part : escapeMarkdown(part)))
     .join('');
 
+function formatCode(code: string, language: string): string {
+  // The user's code may hold a fence of its own.
+  const fence = '`'.repeat(Math.max(2, ...(code.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
+  return `${fence}${language}\n${code}\n${fence}`;
+}
+
 function formatStep(
   { text, places, header, code, isAlternative }: EditorStep,
   index: number,
-  language: string,
+  { language, atTop }: { language: string; atTop: string },
 ): string {
   const links = new Set(
     places.map(({ uri, name, line }) => `[${escapeMarkdown(name)}:${line}](${encodeLink(uri)}#L${line})`),
   );
-  const block = [header, code].filter(Boolean).join('\n');
-  // The user's code may hold a fence of its own.
-  const fence = '`'.repeat(Math.max(2, ...(block.match(/`+/g) ?? []).map(({ length }) => length)) + 1);
   const sentence = `${isAlternative ? '' : `${index + 1}\\. `}${escapeAroundCode(text)} ${[...links].join(', ')}`;
-  return block ? `${sentence}\n\n${fence}${language}\n${block}\n${fence}` : sentence;
+  return [
+    sentence,
+    code && formatCode(code, language),
+    header && `${atTop}\n\n${formatCode(header, language)}`,
+  ]
+    .filter(Boolean)
+    .join('\n\n');
 }
 
 /** @param byHand the explanation of a finding that is known to have no fix */
@@ -84,7 +93,11 @@ export function createHover(
   const advice = repair
     ? [
         `**${escapeMarkdown(byHand.title)}**`,
-        ...(isExtension ? [] : repair.steps.map((step, index) => formatStep(step, index, repair.language))),
+        ...(isExtension
+          ? []
+          : repair.steps.map((step, index) =>
+              formatStep(step, index, { language: repair.language, atTop: texts.atTop }),
+            )),
       ]
     : [];
   return {
