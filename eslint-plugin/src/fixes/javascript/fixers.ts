@@ -134,6 +134,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
     ),
   },
   deleteAfterLost: { write: inTrace(({ reportedCall }) => removeDelete(reportedCall)) },
+  deposedLeaderWorks: null,
   droppedRenewal: {
     write: inTrace(({ reportedCall, finding }) => throwWhenLost(reportedCall.call, finding)),
   },
@@ -143,9 +144,11 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   },
   errorCountsAsAcquired: null,
   exitsLocked: { otherwise: 'workNotInTry' },
+  failedRelease: null,
   failingRelease: null,
   fixedValue: WHOLE_LOCK,
   floatingRelease: { write: awaitRelease, otherwise: 'cannotAwait' },
+  followerWorks: null,
   handWritten: {
     write: inTrace(({ file, lock }) => swapInRuntime(file, lock, 'useLease')),
     offersWithLock: true,
@@ -155,6 +158,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   leavesLocked: { write: releaseInFinally, otherwise: 'workNotInTry' },
   lockOrder: null,
   loggedToken: { write: ({ node }) => hashLoggedToken(node) },
+  lostHoldWorks: null,
   lostRelease: WHOLE_LOCK,
   missingExpiry: { write: fixExpiry },
   missingMethod: {

@@ -135,6 +135,11 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     'remove this DEL, and keep the release that compares the token',
     '删掉这条 DEL，保留比较令牌的那次释放',
   ),
+  deposedLeaderWorks: row(
+    'stepDownOnLoss',
+    'renew the key at each tick, and stop this work when a renewal is refused',
+    '每个周期都为该键续期，续期被拒绝时停止这项任务',
+  ),
   droppedRenewal: LOSS,
   earlyRelease: AWAIT_WORK,
   endlessRenewal: row(
@@ -152,6 +157,11 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     'await the release, and end the process after that',
     '先等待释放完成，再结束进程',
   ),
+  failedRelease: row(
+    'deleteOwnKey',
+    'make this release delete the key when its token matches',
+    '让这次释放在令牌一致时删除该键',
+  ),
   failingRelease: CATCH,
   fixedValue: COMMANDS,
   floatingRelease: CATCH,
@@ -159,6 +169,11 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     'ioredisClient',
     'create an ioredis client for the same server, and pass that to redlock',
     '为同一台服务器创建 ioredis 客户端，并把它传给 redlock',
+  ),
+  followerWorks: row(
+    'workOnlyAsLeader',
+    'start this work only while the process holds the key',
+    '只在本进程持有该键时才执行这项任务',
   ),
   handWritten: RENEWAL,
   invertedCheck: REPLY,
@@ -170,6 +185,11 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     '在所有地方按相同的顺序获取这两把锁',
   ),
   loggedToken: row('hashToken', 'log a hash of the token', '改为记录令牌的哈希'),
+  lostHoldWorks: row(
+    'checkHoldFirst',
+    'before this work, renew the hold if its owner matches, and stop if it does not',
+    '执行这项业务之前，先在占用者一致时为占用续期，不一致则停止',
+  ),
   lostRelease: COMMANDS,
   missingArgument: row(
     'scriptArguments',
