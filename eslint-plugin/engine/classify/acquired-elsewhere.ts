@@ -3,7 +3,14 @@ import { isDeclaredLock } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import { branchesToFlip } from '../explore/flips.js';
-import { callStack, creationKind, entryOf, hasEffect, usesOf, type KeyUse } from '../explore/key-context.js';
+import {
+  callStack,
+  comparesToken,
+  creationKind,
+  hasEffect,
+  usesOf,
+  type KeyUse,
+} from '../explore/key-context.js';
 import { callerNames, entryNames, wordsOf } from '../explore/names.js';
 import { lastSegment, unreachedBy } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
@@ -25,8 +32,8 @@ import { nodesWithin } from '../syntax.js';
 import { enclosingHandler } from './behaviour.js';
 import { isHold, isOwnerCheck } from './holds.js';
 import { mutationsOf, type KeyOnPath } from './key-on-path.js';
+import { listLaterRequests } from './later-requests.js';
 import { isSetByLockFunction } from './names.js';
-import { tracesWithKey } from './trace-index.js';
 
 const MAX_FLIPS = 4;
 
@@ -50,9 +57,8 @@ export function* findPreheldKeys(
   isKnownLock: (pattern: string) => boolean,
 ): Generator<HeldKey> {
   const setHere = new Set(traces.flatMap(({ server }) => server.acquired.map(({ pattern }) => pattern)));
+  yield* findReleasedHolds(traces);
   for (const trace of traces) {
-    const released = findReleasedHold(trace, traces);
-    if (released) yield released;
     yield* findRenewalsAfterRefusal(trace, traces);
     yield* findRenewalOnOtherBranch(trace, isKnownLock);
     const isUnlock = isUnlockFunction(trace, traces);
@@ -82,18 +88,22 @@ export function* findPreheldKeys(
   }
 }
 
-/** Another branch of the function that takes a hold may read its owner and delete it. No pair of entries shows that. */
-function findReleasedHold(trace: Trace, traces: readonly Trace[]): HeldKey | null {
-  const read = foreignAccesses(trace).find(({ command, key }) => isOwnerCheck(command, key));
-  if (!read || trace.context.hasThreads || trace.server.acquired.some(isHold)) return null;
-  const pattern = patternOf(read.key);
-  const isTakenHere = tracesWithKey(traces, pattern).some(({ server }) =>
-    server.keyStates.some(
-      (held) => held.pattern === pattern && isHold(held) && entryOf(held.acquire) === entryOf(read.command),
-    ),
+/** Other branches of the function that takes a hold may end it, as in a dispatcher. No pair of entries shows that. */
+function findReleasedHolds(traces: readonly Trace[]): HeldKey[] {
+  const holds = traces.flatMap(({ context, server, plan }) =>
+    context.hasThreads ? [] : server.keyStates.filter(isHold).map((held) => ({ held, step: plan.steps[0] })),
   );
-  const held = isTakenHere ? replayAsHolder(trace, read) : null;
-  return held && isMutated(held) ? held : null;
+  return [...new Map(holds.map(({ held }) => [held.pattern, held]))].flatMap(([pattern, key]) => {
+    const taking = traces.filter(({ plan }) =>
+      holds.some(({ held, step }) => held.pattern === pattern && step === plan.steps[0]),
+    );
+    return listLaterRequests(taking, key)
+      .map(({ trace, keyState, uses }) => ({ baselineTrace: trace, keyState, uses }))
+      .filter((held) => isAcquiredElsewhere(held.keyState) && isMutated(held))
+      .filter(({ keyState, uses }) =>
+        uses.some(({ command }) => comparesToken(command) || isOwnerCheck(command, keyState.key)),
+      );
+  });
 }
 
 /**

@@ -4,9 +4,13 @@ import { wordsOf } from '../explore/names.js';
 import { roleOf } from '../explore/roles.js';
 import { isArgument } from '../interpreter/approximations.js';
 import { unwrapTemplate, type Value } from '../interpreter/values.js';
-import { isMarkerWord, isSecretName } from '../knowledge/vocabulary.js';
+import { isMarkerWord, isPartyName, isSecretName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
+import { rejectsCompetitor } from './behaviour.js';
+import type { Facts } from './facts.js';
+import type { KeyOnPath } from './key-on-path.js';
+import { findIdleScript, listLaterRequests } from './later-requests.js';
 
 export const isHold = (keyState: KeyState): boolean =>
   creationKind(keyState) === 'acquire' &&
@@ -15,6 +19,23 @@ export const isHold = (keyState: KeyState): boolean =>
   isArgument(unwrapTemplate(keyState.value)) &&
   // A one-time secret is stored, compared and deleted in the same way.
   ![isMarkerWord, isSecretName].some((test) => test(wordsOf(keyState)));
+
+/**
+ * A later request compares the stored owner before it deletes the key. So does one that checks a one-time code, which is why the
+ * value has to be the id of a person or a session, or the key has to be one that two requests compete for.
+ */
+export function isOwnedHold(facts: Facts): boolean {
+  const { keyState } = facts;
+  if (!isHold(keyState) || !facts.comparesOwner) return false;
+  const owner = wordsOf({ key: keyState.value });
+  return (
+    isPartyName(owner) || (rejectsCompetitor(facts.contended) && !isPartyName(wordsOf({ key: keyState.key })))
+  );
+}
+
+/** True if a later request means to release the key with a script that changes nothing. No pair of entries shows such a release. */
+export const hasIdleRelease = ({ traces, keyState }: KeyOnPath): boolean =>
+  !keyState.acquire.library && listLaterRequests(traces, keyState).some(findIdleScript);
 
 /** True for a GET of the key whose reply is compared with another value. */
 export const isOwnerCheck = (command: Command, key: Value): boolean =>

@@ -24,6 +24,7 @@ import {
 } from './deliberate-release.js';
 import type { Classification, EvidenceName, Verdict } from './evidence.js';
 import type { Facts } from './facts.js';
+import { hasIdleRelease, isHold, isOwnedHold } from './holds.js';
 import {
   guardsWorkWithoutNx,
   hasAnySignOfLock,
@@ -167,6 +168,7 @@ const TWO_FUNCTIONS: Section = {
     ['notALock', 'storesData', (f) => !f.names.release && !f.comparesOwner && isValueUsed(f)],
     ['notALock', 'markerName', (f) => f.names.marker],
     ['confirmed', 'pairedRelease', (f) => f.names.lock],
+    ['confirmed', 'ownerCompared', isOwnedHold],
     ['notALock', 'oneTimeCode', isOneTimeCode],
     ['notALock', 'excludesNoRequest', (f) => !f.names.release && !rejectsCompetitor(f.contended)],
     ['confirmed', 'ownerCompared', (f) => f.comparesOwner],
@@ -224,6 +226,7 @@ const ACQUIRE_ONLY: Section = {
     ['confirmed', 'excludesCompetitor', ignoresRespectedAcquire],
     ['confirmed', 'conditionalAcquire', (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState)],
     ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
+    ['confirmed', 'ownerCompared', (f) => isHold(f.keyState) && hasIdleRelease(f)],
     ['undecided', 'noReleaseFound', hasSignOfRelease],
     ['notALock', 'leftToExpire', isCooldownThroughHelper],
     ['likely', 'excludesCompetitor', worksWhenRedisFails],

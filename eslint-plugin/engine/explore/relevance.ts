@@ -54,18 +54,22 @@ export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
 export class GuidedEnvironment extends Environment implements Externals {
   readonly opaqueCalls: OpaqueCall[] = [];
   private readonly isolated: boolean;
+  private readonly follows: ((code: Node) => boolean) | undefined;
   private readonly files: Files;
   private readonly receivers: Receivers;
 
   constructor(
     options: EnvironmentOptions & {
       readonly isolated: boolean;
+      /** Selects further functions and files to run. */
+      readonly follows: ((code: Node) => boolean) | undefined;
       readonly files: Files;
       readonly receivers: Receivers;
     },
   ) {
     super(options);
     this.isolated = options.isolated;
+    this.follows = options.follows;
     this.files = options.files;
     this.receivers = options.receivers;
   }
@@ -141,6 +145,7 @@ export class GuidedEnvironment extends Environment implements Externals {
   /** In other files, only functions that lead to Redis or build a key or token are entered. */
   shouldEnter(fn: Function, caller: Scope, site: Node): boolean {
     const { tag, program, path, files } = fn.scope.activation.module;
+    if (this.follows?.(fn.node)) return true;
     if (isWarmUp(fn, site) || isDistantSection(fn, caller)) return false;
     if (isCheckedInOwnFile(fn) && !this.server.keyStates.some(isLockCandidate)) return false;
     const scan = scanOf({ files, program });
@@ -182,12 +187,13 @@ export class GuidedEnvironment extends Environment implements Externals {
   }
 
   canSkip(fn: Function): boolean {
-    return !this.reachesLock(fn);
+    return !this.reachesLock(fn) && !this.follows?.(fn.node);
   }
 
   /** Loads lock code, clients, re-exports, and constants such as keys and scripts. */
   shouldLoad(program: Program, name: string): boolean {
     if (isClientStub(program, name)) return false;
+    if (this.follows?.(program)) return true;
     if (!this.isolated && (isConstant(program, name) || exportsClient(program, name))) return true;
     const { lockFunctions, holders, scripts } = scanOf({ files: this.files, program });
     const hasLockCode = lockFunctions.size > 0;

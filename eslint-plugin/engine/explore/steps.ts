@@ -93,10 +93,10 @@ function runStep(start: () => Value, { run, scope, program }: Module, server: Se
 }
 
 /** @param results those of the request's earlier steps */
-function startStep(
+export function startStep(
   step: Step,
   [first]: readonly Step[],
-  results: readonly StepResult[],
+  results: readonly Pick<StepResult, 'result'>[],
   module: Module,
   environment: Environment,
 ): Value {
@@ -108,7 +108,7 @@ function startStep(
 
 function callReturned(
   step: ReturnedStep,
-  results: readonly StepResult[],
+  results: readonly Pick<StepResult, 'result'>[],
   { scope, program }: Module,
   server: Server,
 ): Value {

@@ -1,5 +1,5 @@
 /** Executes a plan (entry points, branch choices and injected faults) and returns its trace. */
-import type { Files, Resolve } from '../interpreter/files.js';
+import type { Files, Resolve, SourceFile } from '../interpreter/files.js';
 import { Module } from '../interpreter/module.js';
 import { Run, type Branch, type TraceEvent } from '../interpreter/run.js';
 import type { Steering } from '../interpreter/steering.js';
@@ -13,6 +13,7 @@ import type { Entry } from './entries.js';
 import type { Meanwhile, Overlap } from './overlap.js';
 import type { Helper } from './prescan/imported-helpers.js';
 import { ScannedFiles, scanOf } from './prescan/scanned-files.js';
+import { runProcess, type Process } from './process.js';
 import { Receivers, type ReceiverHost } from './receivers.js';
 import { GuidedEnvironment, type OpaqueCall } from './relevance.js';
 import { runSteps, type StepResult } from './steps.js';
@@ -36,6 +37,10 @@ export interface Plan extends Steering {
   readonly overlap?: Overlap;
   readonly meanwhile?: Meanwhile;
   readonly preheld?: PreheldKey;
+  /** Runs the steps as the start of a process. The trace then has one result for each tick. */
+  readonly process?: Process;
+  /** Selects the functions and files that are run although they do not lead to Redis. */
+  readonly follows?: (code: Node) => boolean;
   /** Loads only constants from other files. */
   readonly isolated?: boolean;
   /** The range of command numbers during which Redis is unreachable, with an exclusive end. */
@@ -68,7 +73,7 @@ export interface Trace {
 export interface AnalysisContext extends Omit<Host, 'resolve' | 'receivers'> {
   readonly budget: Budget;
   readonly program: Program;
-  readonly files: Files;
+  readonly files: ScannedFiles;
   readonly receivers: Receivers;
   /** The traces so far, by their first step. Many checks ask for the same run. */
   readonly runs: Map<object | undefined, Trace[]>;
@@ -97,6 +102,8 @@ export interface Host {
   readonly referencesTo?: (fn: FunctionNode) => readonly Node[] | null;
   /** True for a defect that no enabled rule reports. Its checker and replays are left out, unless other results rest on them. */
   readonly isUnreported?: (defect: Defect) => boolean;
+  /** The other application files that may use a module, and mention this name. */
+  readonly usersOf?: (path: string, name: string) => readonly SourceFile[];
   readonly crossFile?: CrossFileFacts;
   /** False for a language that returns errors instead of throwing them. */
   readonly throws?: boolean;
@@ -140,6 +147,7 @@ export function startRun(
     preheld: plan.preheld ?? null,
     outage: plan.outage ?? null,
     isolated: plan.isolated ?? false,
+    follows: plan.follows,
     receivers,
     files,
     scripts: (each) => scanOf({ files, program: each }).scripts,
@@ -159,7 +167,9 @@ export function execute(context: AnalysisContext, plan: Plan): Trace {
   context.checkCancelled?.();
   const { module, environment, run } = startRun(context, plan);
   const { server, opaqueCalls } = environment;
-  const stepResults = runSteps(plan, module, environment);
+  const stepResults = plan.process
+    ? runProcess(plan.steps, plan.process, module, environment)
+    : runSteps(plan, module, environment);
   context.budget.charge(run.steps + run.hiddenSteps);
   const { events, stopped } = run;
   const trace: Trace = {
@@ -186,6 +196,8 @@ const isSamePlan = (a: Plan, b: Plan): boolean =>
   [...(a.branchOverrides ?? [])].every(([id, value]) => b.branchOverrides?.get(id) === value) &&
   originOf(a.meanwhile?.step) === originOf(b.meanwhile?.step) &&
   a.meanwhile?.acquire === b.meanwhile?.acquire &&
+  a.process === b.process &&
+  a.follows === b.follows &&
   a.goal === b.goal &&
   a.exit === b.exit &&
   a.until === b.until &&

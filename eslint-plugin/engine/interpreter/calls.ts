@@ -59,6 +59,7 @@ export function callFunction(
   const own = node.type === 'ArrowFunctionExpression' ? fn.scope.activation.self : receiver;
   const activation = new Activation(run, fn.scope.activation.module, own, node, caller, site, background);
   activation.args = args;
+  if (run.steering.process) run.entered.add(node);
   if (fromOutside)
     activation.repeat = () => callFunction(fn, self, passed, site, caller, { fromOutside, background });
   const flow = bodyOf(fn, args, new Scope(fn.scope, activation), fromOutside);

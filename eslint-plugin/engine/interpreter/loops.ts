@@ -37,6 +37,11 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
       ? executeStatement(node.init, scope)
       : evaluate(node.init, scope);
   const defaultRounds = test && testsLength(test) ? ITEMS_OF_MANY : 1;
+  // The loop of a process that waits for the next tick in each round has to last for all of them.
+  const maxOpenRounds = run.steering.process ? MAX_TRIES : MAX_OPEN_ROUNDS;
+  const { length: delayCount } = run.delays;
+  const isMainLoop = (): boolean =>
+    !!run.steering.process && run.delays.length > delayCount && defaultRounds === 1;
   const { prefersExit } = activation;
   const { widenings } = run;
   const { length: eventCount } = run.events;
@@ -50,7 +55,7 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
         const value = yield* evaluate(test, scope);
         open ||= run.truthOf(value) === null;
         const counted = run.events.length > eventCount ? MAX_TRIES : MAX_COUNTED_ROUNDS;
-        if (round > (open ? MAX_OPEN_ROUNDS : counted)) {
+        if (round > (open ? maxOpenRounds : counted)) {
           // A polling loop with no bound of its own never exits: `while (!(await redis.set(…, 'NX'))) await sleep(10)`.
           const isBound =
             open ||
@@ -63,16 +68,16 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
           for (const change of run.widenings ?? []) change();
           return null;
         }
-        if (!run.decide(value, round <= defaultRounds, test)) return null;
+        if (!run.decide(value, round <= defaultRounds || isMainLoop(), test)) return null;
       } else if (!test) {
         // The exit depends on external state.
         open ||= run.events.length > eventCount || run.branches.length > branchCount;
-        if (round > (open ? MAX_OPEN_ROUNDS : MAX_COUNTED_ROUNDS)) {
+        if (round > (open ? maxOpenRounds : MAX_COUNTED_ROUNDS)) {
           if (endsOnAbort(node, scope)) raise(abortError(scope));
           yield pending('for ever');
         }
       }
-      activation.prefersExit = open && round === MAX_OPEN_ROUNDS;
+      activation.prefersExit = open && round === maxOpenRounds;
       run.widenings = [];
       last = valuesIn(node, scope);
       const end = afterRound(yield* executeStatement(node.body, scope), labels);

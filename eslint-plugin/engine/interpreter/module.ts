@@ -55,7 +55,7 @@ export class Module {
   }
 
   read(name: string): Value {
-    if (!this.loaded.has(name))
+    if (!this.loaded.has(name) || this.isLiveImport(name))
       // Another file's binding may have been loaded for an import, which later runs take from the cache.
       this.run[this.tag === '' ? 'whileLoading' : 'untraced'](() => {
         this.whileUnfinished(() => {
@@ -63,6 +63,15 @@ export class Module {
         });
       });
     return this.scope.names.get(name) ?? UNDEFINED;
+  }
+
+  /** An exporting module may assign its variable again, as in `export let isLeader`. Only a process lives long enough to see that. */
+  private isLiveImport(name: string): boolean {
+    return (
+      !!this.run.steering.process &&
+      this.bindings.get(name)?.declaration?.type === 'Import' &&
+      this.scope.names.get(name)?.kind === 'constant'
+    );
   }
 
   /** The imported factory whose result the file assigns to a variable or property (`.client`), if any. */
@@ -130,6 +139,8 @@ export class Module {
   /** Evaluates an export outside the trace. Later runs reuse an immutable one. */
   loadOnce(id: string, load: () => Value | null): Value | null {
     const { run, files } = this;
+    // A process has state of its own, also in what a module exports.
+    if (run.steering.process) return run.untraced(load);
     const isExtended = (value: Value): boolean =>
       [...run.expandos.keys()].some((key) => key.startsWith(`${value.id}.`));
     return files.onceForAllRuns(id, () => run.untraced(load), isExtended);
@@ -201,6 +212,8 @@ export class Module {
   private *initialise({ id, init }: TSESTree.VariableDeclarator): Flow {
     const { program, scope, tag } = this;
     const value = init ? yield* evaluate(init, scope) : UNDEFINED;
+    if (id.type === 'Identifier' && value.kind !== 'object' && this.run.isInitial(id.name))
+      return yield* bind(id, value, scope, 'declare');
     if (value.kind === 'object') {
       if (id.type === 'Identifier') addAssignedProperties(value, id.name, this);
       widenFields(value, this);

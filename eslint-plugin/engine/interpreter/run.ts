@@ -106,7 +106,7 @@ export const TOO_DEEP = 'nested too deeply';
 const CUT_SHORT = unknown('error of long work', 'member', { name: 'Error' });
 
 export class Run extends PathCondition {
-  readonly scheduler = new Scheduler();
+  readonly scheduler: Scheduler;
   readonly events: TraceEvent[] = [];
   readonly branches: Branch[] = [];
   /** Properties that the program assigned to external values. */
@@ -141,6 +141,8 @@ export class Run extends PathCondition {
   exit: Marker | null = null;
   /** The call expressions that were evaluated. */
   readonly reachedCalls: Set<Node> = new Set<Node>();
+  /** The functions that a process has called. */
+  readonly entered: Set<Node> = new Set<Node>();
   /** The calls that leave a parameter of a lock's function undefined. */
   readonly incompleteCalls: Set<Node> = new Set<Node>();
   /** The jumps and compound statements that were started, each with the number of branches before its first start. */
@@ -169,6 +171,7 @@ export class Run extends PathCondition {
     super();
     this.externals = externals;
     this.steering = steering;
+    this.scheduler = new Scheduler(!!steering.process);
   }
 
   /** Counts an external call, and returns true if the plan makes it fail. Calls that are no events do not count. */
@@ -200,6 +203,17 @@ export class Run extends PathCondition {
   startSecondRequest<Result>(call: () => Result): Result | undefined {
     this.stepLimit = 2 * MAX_STEPS;
     return this.secondRequest?.start(call);
+  }
+
+  /** Starts the next tick of a process, which has its own share of steps. */
+  tick(): void {
+    this.stepLimit = this.steps + MAX_STEPS;
+    this.scheduler.tick();
+  }
+
+  /** True if a variable or field still has its initial value, because no earlier request can have changed it. */
+  isInitial(name: string): boolean {
+    return this.steering.process?.isInitial(name) ?? false;
   }
 
   parkSecondRequest(): void {

@@ -2,6 +2,8 @@
  * A simulated event loop with a virtual clock.
  * External work is slow, and timers that lead to a lock fire during it. Other timers wait until no work is left, because
  * a timeout that always won would hide the code after it.
+ *
+ * In the life of a process, time passes in ticks instead: work ends within its tick, and each timer fires at the next one.
  */
 import { Thrown } from './flow.js';
 
@@ -35,6 +37,20 @@ export class Scheduler {
   private readonly tasks = new Set<Task>();
   private readonly idleTasks: (() => void)[] = [];
   private interrupt: Pick<Task, 'isDue' | 'action'> | null = null;
+  private readonly isTicking: boolean;
+
+  constructor(isTicking: boolean) {
+    this.isTicking = isTicking;
+  }
+
+  get taskCount(): number {
+    return this.tasks.size;
+  }
+
+  /** Makes the pending timers due. */
+  tick(): void {
+    this.now++;
+  }
 
   /** True if only timers and external work are left. */
   get isWaiting(): boolean {
@@ -65,7 +81,8 @@ export class Scheduler {
 
   /** Schedules the completion of external work. */
   afterWork(action: () => void): void {
-    this.schedule({ at: this.now + WORK_MS, kind: 'work', interruptsWork: true, isDue: always, action });
+    const at = this.now + (this.isTicking ? 0 : WORK_MS);
+    this.schedule({ at, kind: 'work', interruptsWork: true, isDue: always, action });
   }
 
   /** Schedules an assumed external wake-up, which runs only if the request would otherwise wait forever. */
@@ -91,12 +108,12 @@ export class Scheduler {
   ): Timer {
     let ticks = 0;
     let task: Task | null = null;
-    const delay = Math.min(ms ?? WORK_MS / 4, interruptsWork ? WORK_MS / 4 : Infinity);
+    const delay = this.isTicking ? 1 : Math.min(ms ?? WORK_MS / 4, interruptsWork ? WORK_MS / 4 : Infinity);
     const arm = (): void => {
       const fire = (): void => {
         // A parked task is not removed when its timer is cancelled.
         if (ticks >= MAX_TICKS) return;
-        if (repeats && ++ticks < MAX_TICKS) arm();
+        if (repeats && (this.isTicking || ++ticks < MAX_TICKS)) arm();
         action();
       };
       task = this.schedule({ at: this.now + delay, kind: 'timer', interruptsWork, isDue, action: fire });
@@ -149,7 +166,7 @@ export class Scheduler {
     for (const { kind } of this.tasks) working ||= kind === 'work';
     let first: Task | undefined;
     for (const each of this.tasks) {
-      const can = each.isDue() && (each.interruptsWork || !working);
+      const can = this.isTicking ? each.at <= this.now : each.isDue() && (each.interruptsWork || !working);
       if (can && (!first || each.at < first.at)) first = each;
     }
     if (!first) return undefined;

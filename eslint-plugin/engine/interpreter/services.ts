@@ -30,6 +30,7 @@ function widenAll(
   from: readonly Value[] = [],
 ): void {
   for (const [name, value] of values) {
+    if (module.run.isInitial(name)) continue;
     if (value.kind === 'collection') value.open = true;
     const written = dot + name.replace(/^#/, '');
     if (value.kind === 'constant' && mayHaveChanged(module.program, written, value.value))

@@ -40,6 +40,8 @@ export interface Steering {
   readonly completedCall?: Node;
   /** The index, among the run's delays, of a timer that fires before any other. */
   readonly earlyDelay?: number;
+  /** Set if the run follows a process from its start, tick by tick. */
+  readonly process?: { readonly isInitial: (name: string) => boolean };
 }
 
 /** Stands for an argument that the program does not pass. */

@@ -50,6 +50,31 @@ export const BASES = {
     'Each exit after the acquire was run, or a `finally` releases for it',
     '加锁之后的每条退出路径都已运行过，或由 `finally` 负责释放',
   ),
+  endedLater: run(
+    ['releases', 'exits'],
+    "A later request was run as the hold's owner, and its release removed the key",
+    '已以占用者的身份运行之后的请求，它的释放操作删除了该键',
+  ),
+  lateOwnerStops: run(
+    ['excludes'],
+    'After the hold had expired and another request had taken it, the former owner did not start its work',
+    '占用过期并被其他请求获取之后，原占用者没有执行业务',
+  ),
+  followerStops: run(
+    ['excludes'],
+    "A process that was refused the key did none of the leader's work, also not from a timer",
+    '加锁失败的进程没有执行主节点的任务，定时器触发时也没有',
+  ),
+  deposedStops: run(
+    ['excludes'],
+    "After another process had taken the key, the leader's work stopped",
+    '该键被其他进程获取之后，主节点的任务停止了',
+  ),
+  resigned: run(
+    ['releases', 'exits'],
+    'The leader was run until it resigned, and then the key was gone',
+    '已运行主节点直至其卸任，之后该键已不存在',
+  ),
   twoRequests: run(
     ['sparesSuccessor'],
     'Two overlapping requests were run, and each had its own token',
@@ -69,6 +94,16 @@ export const BASES = {
     ['excludes'],
     'callers stop when the acquire tells them of a refusal',
     '得知加锁失败后，调用方会停止执行',
+  ),
+  recordDecides: assumption(
+    ['excludes'],
+    'a read or a conditional write of the database stops a request whose hold has ended',
+    '占用已经结束的请求会被数据库的读取或条件写入拦下',
+  ),
+  onlyCancels: assumption(
+    ['excludes'],
+    'this request only gives the hold up, so its work does not need the hold',
+    '这个请求只是放弃占用，因此它的业务不需要持有该键',
   ),
   ownerReenters: assumption(
     ['excludes'],
@@ -217,6 +252,11 @@ export const BASES = {
     'This release got the token, but did not remove the key in a run without faults',
     '这次释放拿到了令牌，但在没有故障的运行中并未删除该键',
   ),
+  releaseNotSent: gap(
+    ['releases'],
+    "This script could release the leader's key, but no run has sent it",
+    '这段脚本可以释放主节点的键，但没有哪次运行发送过它',
+  ),
   releaseSkipped: gap(
     ['exits'],
     'If this condition goes the other way, the lock is not released',
@@ -306,6 +346,16 @@ export const BASES = {
     ['excludes'],
     'In a run in which another request held the key, the refused request did this work',
     '在另一个请求持有该键的那次运行中，加锁失败的请求执行了这项业务',
+  ),
+  lateOwnerWorks: gap(
+    ['excludes'],
+    'In a run in which the hold had expired and another request had taken it, the former owner still did its work',
+    '在占用已过期并被其他请求获取的那次运行中，原占用者仍然执行了业务',
+  ),
+  deposedWorks: gap(
+    ['excludes'],
+    'In a run in which another process had taken the key, the former leader went on working',
+    '在该键已被其他进程获取的那次运行中，原主节点仍在继续执行任务',
   ),
   acquireMissesKey: gap(
     ['releases'],

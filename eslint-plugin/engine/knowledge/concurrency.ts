@@ -11,6 +11,9 @@ export const isRegistrationName = words(
   'schedule(?: job)?|cron|worker|consumer|handler',
 );
 
+/** A function or class that calls its callback at fixed times. */
+export const isSchedulerName = words('^(?:schedule(?: job)?|cron(?: job)?)$');
+
 /** A registration name that is also used for running one callback, as in `await pool.use(work)`. */
 export const isAmbiguousRegistration = words('^(?:use|handle|work|get|all)$|handler');
 

@@ -34,19 +34,23 @@ const DEFECTS = {
   compareThenRenew: { refutes: 'sparesSuccessor', traits: ['ofCommand'] },
   deafLoop: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
   deleteAfterLost: { refutes: 'sparesSuccessor', traits: [] },
+  deposedLeaderWorks: { refutes: 'excludes', traits: [] },
   droppedRenewal: { refutes: null, traits: ['followUp'] },
   endlessRenewal: { refutes: 'ends', traits: [] },
   errorCountsAsAcquired: { refutes: null, traits: ['ofSection', 'followUp'] },
   exitsLocked: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
+  failedRelease: { refutes: 'releases', traits: ['keepsExclusion'] },
   failingRelease: { refutes: null, traits: ['ofSection', 'keepsExclusion', 'followUp'] },
   fixedValue: { refutes: 'sparesSuccessor', traits: ['token'] },
   floatingRelease: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
+  followerWorks: { refutes: 'excludes', traits: [] },
   handWritten: { refutes: null, traits: ['followUp'] },
   invertedCheck: { refutes: 'excludes', traits: [] },
   invertedReply: { refutes: 'excludes', traits: [] },
   leavesLocked: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
   lockOrder: { refutes: null, traits: ['followUp'] },
   loggedToken: { refutes: null, traits: ['keepsExclusion', 'followUp'] },
+  lostHoldWorks: { refutes: 'excludes', traits: [] },
   lostRelease: { refutes: 'releases', traits: ['token'] },
   missingExpiry: { refutes: 'ends', traits: [] },
   missingMethod: { refutes: 'releases', traits: [] },
@@ -130,6 +134,8 @@ export interface DefectDetails {
   readonly isWaitedFor?: boolean;
   /** For a private key, true if the requests of one process share it. */
   readonly isOfProcess?: boolean;
+  /** True if a later request of a hold has the defect. */
+  readonly isLater?: boolean;
   /** The duration of a wait. */
   readonly ms?: number;
   readonly ttlMs?: number;

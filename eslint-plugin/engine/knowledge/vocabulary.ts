@@ -78,6 +78,11 @@ export const isOwnerName: NameTest = words(
 
 export const isBusinessName: NameTest = words('(?:\\w*id|key|no|\\w*name|code)$|num(?:ber)?|email|user');
 
+/** Somebody who can own a hold. */
+export const isPartyName: NameTest = words(
+  'user|owner|holder|customer|client|buyer|guest|member|player|account|session|socket|agent|uid|e?mail|phone',
+);
+
 export const isDurationName: NameTest = words('(?:time ?out|ttl|get property|to millis)$');
 
 export const isBusyWord: NameTest = words(
@@ -156,6 +161,27 @@ const isEndName = words('^(?:finish|end|exit)');
 /** A pair such as `startImport` and `finishImport`. */
 export const isStartAndEnd = (first: string, second: string): boolean =>
   isStartName(first) && isEndName(second);
+
+/** A request that gives a hold up, or the state in which it leaves its record. */
+export const isCancellationName: NameTest = words(
+  'cancel\\w*|abandon\\w*|abort\\w*|expir(?:e[ds]?|y|ation)|time[d]? ?out|sweep\\w*|reap\\w*|clean\\w*|purge|stale',
+  'release[ds]?|un(?:lock|hold|reserve|select|claim|assign)\\w*|deselect|free[d]?|available|give (?:up|back)|drop|leave|vacate',
+  'delete|remove|clear|reset|discard|withdraw|revoke|reject\\w*|declin\\w+|refund\\w*|void|fail\\w*|roll ?back|undo',
+  'disconnect\\w*|close|stop|log ?out',
+);
+
+/** A request that turns a hold into what it was taken for. */
+export const isCompletionName: NameTest = words(
+  'confirm\\w*|pay|paid|check ?out|book(?:ed)?|buy|purchase[d]?|sell|sold|complete[d]?|finali[sz]e|commit|settle|redeem',
+);
+
+/** A function that throws unless its check holds. */
+export const isValidationName: NameTest = words(
+  '^(?:assert|ensure|require|validate|verify|check)',
+  'or (?:throw|fail)$',
+);
+
+export const isStopName: NameTest = words('stop|shut ?down|destroy|step down|abdicate|quit');
 
 export const isFailureName: NameTest = words('fail\\w*|errors?|roll ?back|abort\\w*|cancel\\w*|retry');
 

@@ -6,6 +6,7 @@ import { JobQueues } from './job-queues.js';
 import { Libraries } from './libraries/index.js';
 import { callOpaqueWrapper } from './opaque-wrapper.js';
 import { Platform, platformMember } from './platform.js';
+import { ProcessEvents } from './process-events.js';
 import { Clients } from './redis/client.js';
 import { readScriptFile } from './redis/script-files.js';
 import { Scripts, type ScriptDefinitions } from './redis/scripts.js';
@@ -38,6 +39,7 @@ export const NO_NAMES: ProjectNames = { clients: [], wrappers: [], ignoreKeys: [
 
 export class Environment {
   readonly server: Server;
+  readonly processEvents = new ProcessEvents();
   private readonly clients: Clients;
   private readonly libraries: Libraries;
   private readonly platform: Platform;
@@ -65,6 +67,7 @@ export class Environment {
       callAsyncStorage(call) ??
       readScriptFile(call) ??
       this.jobQueues.call(call) ??
+      this.processEvents.call(call) ??
       this.platform.call(call)
     );
   }

@@ -224,7 +224,7 @@ export class Platform {
     const ms = delay?.kind === 'constant' ? Number(delay.value) : delay ? null : 0;
     const reachesLock = fn.kind === 'function' && run.externals.reachesLock(fn);
     // A timer that re-arms itself is bounded like an interval.
-    if (activation.background) {
+    if (activation.background && !run.steering.process) {
       const armed = this.armed.get(site) ?? 0;
       this.armed.set(site, armed + 1);
       if (armed >= MAX_ARMED) {
@@ -305,9 +305,10 @@ export function platformMember(of: Unknown, name: string): Value | undefined {
 const isEarlyDelay = ({ delays, loading, steering }: Run): boolean =>
   !loading && delays.length === steering.earlyDelay;
 
-/** A sleep takes as long as other external work, unless the plan ends it early. */
+/** A sleep takes as long as other external work, unless the plan ends it early or counts ticks. */
 function sleep({ scope: { run, activation }, site, name, args }: ExternalCall): Value {
-  if (!isEarlyDelay(run)) return unknown(activation.idAt(site), 'result', { name, from: args });
+  if (!isEarlyDelay(run) && !run.steering.process)
+    return unknown(activation.idAt(site), 'result', { name, from: args });
   const promise = pending(activation.idAt(site));
   run.scheduler.timer(0, false, true, () => {
     resolve(run, promise, args[1] ?? UNDEFINED);

@@ -22,9 +22,7 @@ import { runContended } from '../explore/contended-run.js';
 import {
   callStack,
   comparesToken,
-  creationKind,
   hasSameCalls,
-  readsKey,
   stepIndexOf,
   type LockContext,
 } from '../explore/key-context.js';
@@ -34,7 +32,7 @@ import { truth } from '../interpreter/values.js';
 import type { AssumptionName } from '../knowledge/basis.js';
 import type { Command } from '../models/redis/server.js';
 import { alwaysExits, childrenOf, contains, type Node, type TSESTree } from '../syntax.js';
-import { isRepeated, type Invariant, type Outcome, type Request, type Violation } from './invariant.js';
+import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
 
 /** A flipped branch may skip the work or back out, so one path that works under the lock, or keeps it, is enough. */
 export const workEndsUnderLock: Invariant = ({ paths }) => {
@@ -160,7 +158,8 @@ const EXCUSES: readonly AssumptionName[] = [
 ];
 
 export const refusalStopsWork: Invariant = (request) => {
-  if (isRepeated(request) || isRenewalBySet(request)) return [];
+  // A candidate goes on whether or not it leads, so its whole process is run instead.
+  if (isRepeated(request) || request.main.lifetime === 'leadership') return [];
   // The main path may back out before the work.
   const main = [request.main, ...request.paths].find(hasWork) ?? request.main;
   const lock = { ...main, contended: runContended(main) };
@@ -173,27 +172,13 @@ export const refusalStopsWork: Invariant = (request) => {
   const isBounded = main.lifetime === 'section' && !!main.release;
   const shared = omitted.length === 0 ? guarded[0] : isBounded ? repeated.find(isAwaitedChange) : undefined;
   if (!shared) return [{ basis: 'refusalStops', path: main }];
-  // A candidate goes on whether or not it leads, and a helper may count its attempts. Both still tell their callers.
-  // So does a hold that answers both requests through one function, as in `return Response.json(…)`.
+  // A helper may count its attempts, and still tells its caller. So does a hold that answers both requests through one function, as in `return Response.json(…)`.
   const isAnswer =
     main.lifetime === 'hold' && !repeated.includes(shared) && promiseUseOf(shared.site) === 'returned';
-  if (main.lifetime === 'leadership' || isAnswer || (!isBounded && !isAwaitedChange(shared)))
-    return judgeWithoutWork(refusal, lock);
+  if (isAnswer || (!isBounded && !isAwaitedChange(shared))) return judgeWithoutWork(refusal, lock);
   if (fallsBackAfterCacheMiss(lock)) return [{ basis: 'fallbackIntended', path: main }];
   return [{ gap: 'refusedRequestWorks', path: main, site: localSite(shared), excuses: EXCUSES }];
 };
-
-/**
- * A leader that acquires with NX may renew with a script that compares its id and sets the key again. A run that starts there takes
- * the script for the acquire, and the leader's stepping down for the work of a refused request.
- */
-const isRenewalBySet = ({ main: { keyState, lifetime }, neighbours }: Request): boolean =>
-  lifetime === 'leadership' &&
-  creationKind(keyState) === 'write' &&
-  readsKey(keyState.acquire, keyState) &&
-  neighbours.some(
-    ({ keyState: other }) => other.pattern === keyState.pattern && creationKind(other) === 'acquire',
-  );
 
 const hasWork = ({ baselineTrace: trace, keyState }: Section): boolean =>
   !trace.plan.failingCall &&
@@ -228,9 +213,6 @@ function judgeWithoutWork({ attempt, instead }: Refusal, lock: LockContext & Sec
     const report = certain && { defect: 'invertedCheck' as const, site, faultTrace: trace };
     return [{ gap: 'refusedRequestWorks', path: lock, site: localSite(work), excuses: EXCUSES, report }];
   }
-  const isTold =
-    release || lock.lifetime === 'leadership'
-      ? contended.changesBehaviour
-      : !refused || rejectsCompetitor(contended);
+  const isTold = release ? contended.changesBehaviour : !refused || rejectsCompetitor(contended);
   return isTold ? [{ basis: 'callerStops', path: lock }] : [];
 }

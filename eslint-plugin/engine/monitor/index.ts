@@ -12,6 +12,7 @@ import { withLockBudget } from '../explore/budget.js';
 import { localSite } from '../explore/sites.js';
 import { BASES } from '../knowledge/basis.js';
 import { obligationRefutedBy } from '../knowledge/defects.js';
+import { sharedPattern } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
 import { heldKeyHasTtl } from './ends.js';
 import { refusalStopsWork, workEndsUnderLock } from './excludes.js';
@@ -19,6 +20,7 @@ import { everyExitReleases } from './exits/index.js';
 import { acquireIsElsewhere } from './halves.js';
 import type { Invariant, Outcome, Request, Violation } from './invariant.js';
 import { releaseRemovesKey, releaseSurvivesNeighbour } from './releases.js';
+import { playLife } from './scenarios/index.js';
 import { overlappingTokensDiffer, takeoverIsSpared, tokenStaysRandom } from './spares-successor.js';
 
 const OF_WHOLE_LOCK: readonly Invariant[] = [
@@ -43,9 +45,10 @@ export function monitorLocks(keys: readonly ClassifiedKey[], collector: FindingC
   const locks = keys.filter(isLock);
   const acquired = locks.filter(({ keyState }) => !isAcquiredElsewhere(keyState));
   const others = findOtherPaths(acquired, new Set(keys.map(({ keyState }) => keyState)));
-  const outcomes = groupByRequest([...locks, ...others], collector)
-    .flatMap(checkInvariants)
-    .filter((outcome) => 'basis' in outcome || !isExplained(outcome, collector));
+  const requests = groupByRequest([...locks, ...others], collector);
+  const outcomes = [...requests.flatMap(checkInvariants), ...playScenarios(requests)].filter(
+    (outcome) => 'basis' in outcome || !isExplained(outcome, collector),
+  );
   for (const outcome of outcomes) record(outcome, collector);
   const violated = new Set(outcomes.flatMap((outcome) => ('gap' in outcome ? outcome.path.keyState : [])));
   return others.filter(({ keyState }) => violated.has(keyState));
@@ -67,6 +70,25 @@ function checkInvariants(request: Request): Outcome[] {
   const countsInPreview = (outcome: Outcome): boolean =>
     'gap' in outcome ? !!outcome.report : BASES[outcome.basis].obligations.includes('sparesSuccessor');
   return context.hasThreads ? outcomes.filter(countsInPreview) : outcomes;
+}
+
+/** Each key is played once, from its outermost acquire if this file has one. */
+function playScenarios(requests: readonly Request[]): Outcome[] {
+  const depthOf = ({ keyState }: Section): number =>
+    isAcquiredElsewhere(keyState) ? 0 : keyState.acquire.callStack.length;
+  const paths = requests.map(({ main }) => main).sort((a, b) => depthOf(b) - depthOf(a));
+  const played = new Set<string>();
+  return paths.flatMap((path) => {
+    const {
+      lifetime,
+      keyState,
+      baselineTrace: { context },
+    } = path;
+    const pattern = sharedPattern(keyState.pattern) ?? localSite(keyState.acquire).range.join();
+    if (lifetime === 'section' || context.hasThreads || played.has(pattern)) return [];
+    played.add(pattern);
+    return withLockBudget(context, keyState, () => playLife(path)) ?? [];
+  });
 }
 
 function record(outcome: Outcome, collector: FindingCollector): void {

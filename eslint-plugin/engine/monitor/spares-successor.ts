@@ -18,6 +18,7 @@ import { localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import { hasFresh, somePart, type Value } from '../interpreter/values.js';
 import type { AssumptionName } from '../knowledge/basis.js';
+import type { KeyState } from '../models/redis/server.js';
 import { isRepeated, type Invariant, type Outcome } from './invariant.js';
 import { compareTokens } from './token-samples.js';
 
@@ -73,17 +74,22 @@ export const takeoverIsSpared: Invariant = (request) => {
   );
   for (const { command } of points) {
     const trace = replay({ interleaving: { at: command.number, when: 'expiredAndTaken' } });
-    // A script that is sent the value just read carries out an owner check of the client, which the run has only guessed.
-    const harm = damageToCompetitor(trace, command.number, keyState).find(
-      (use) => !comparesWithOwnRead(use.command, trace),
-    );
-    if (harm)
-      return [{ gap: 'successorChanged', path: main, site: localSite(harm.command), excuses: EXCUSES }];
+    const harm = judgeSuccessor(trace, keyState, main, command.number);
+    if (harm.length > 0) return harm;
   }
   // Without a run of two requests, this one is enough for a token that no other request can get hold of.
   const isOwn = !!release && !keyState.acquire.library && keepsTokenToItself(main, release);
   return points.length > 0 && !isOverlapped && isOwn ? [{ basis: 'ownToken', path: main }] : [];
 };
+
+/** In a run in which B has taken the key, no command from `from` on changes it. */
+export function judgeSuccessor(trace: Trace, keyState: KeyState, path: Section, from = 0): Outcome[] {
+  // A script that is sent the value just read carries out an owner check of the client, which the run has only guessed.
+  const harm = damageToCompetitor(trace, from, keyState).find(
+    (use) => !comparesWithOwnRead(use.command, trace),
+  );
+  return harm ? [{ gap: 'successorChanged', path, site: localSite(harm.command), excuses: EXCUSES }] : [];
+}
 
 /** The key cannot expire between the acquire and a command that follows it at once. */
 const mayComeLate = (use: KeyUse, { keyState, start }: Section): boolean =>

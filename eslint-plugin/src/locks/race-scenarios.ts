@@ -5,6 +5,7 @@
 import { callStack, type DefectDetails } from 'lockproof-engine';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
 import { locateStep, RELEASES, rivalDeeds, type RaceRun } from './race-steps.js';
+import { findFile } from '../semantic/sources.js';
 import type { Text } from '../support/text.js';
 import type { Node } from '../support/types.js';
 
@@ -89,7 +90,67 @@ const failsAfterWork = (cause: Step): Scenario => ({
 const OUTLIVES = step('outlives', null, 'works past the TTL', '执行时间超过了 TTL');
 const SCRIPT_FAILS = harm('throws', 'site', 'runs the script, which fails', '执行脚本失败');
 
+/** The steps of B in the life of a hold or a leadership. The monitor has played them, so they need no further run. */
+const byB = (...args: Parameters<typeof step>): Step => ({ ...step(...args), who: 'B' });
+
+const TAKES_HOLD = step('takes', 'acquire', 'takes the hold', '占用成功');
+const B_TAKES_HOLD = byB('takes', 'acquire', 'takes the hold', '占用成功');
+const BOTH_GET_IT = costs(
+  'bothWork',
+  'A and B both get what only one of them may have.',
+  'A 和 B 都得到了只能属于一方的资源。',
+);
+const TWO_LEADERS = costs('bothWork', "A and B both do the leader's work.", 'A 和 B 都在执行主节点的任务。');
+
 const SCENARIOS = {
+  lostHoldWorks: {
+    steps: [
+      TAKES_HOLD,
+      step('outlives', null, 'stays away until the hold has expired', '迟迟没有回来，占用已经过期'),
+      B_TAKES_HOLD,
+      harm('writes', 'site', 'comes back, and does the work all the same', '回来之后，照常执行业务'),
+    ],
+    ...BOTH_GET_IT,
+  },
+  holdReleasedEarly: {
+    steps: [
+      TAKES_HOLD,
+      RELEASE,
+      B_TAKES_HOLD,
+      harm('writes', 'site', 'works without the hold', '已不再占用，却在执行业务'),
+    ],
+    ...BOTH_GET_IT,
+  },
+  followerWorks: {
+    steps: [
+      byB('takes', 'acquire', 'becomes the leader', '成为主节点'),
+      STEPS_OF_B.isRefused,
+      harm(
+        'writes',
+        'counterpart',
+        "does the leader's work at its next tick",
+        '在下一个周期执行主节点的任务',
+      ),
+    ],
+    ...TWO_LEADERS,
+  },
+  deposedLeaderWorks: {
+    steps: [
+      step('takes', 'acquire', 'becomes the leader', '成为主节点'),
+      step('outlives', null, 'lets its term expire', '的任期过期'),
+      byB('takes', 'acquire', 'becomes the leader', '成为主节点'),
+      harm('writes', 'counterpart', 'goes on working, tick after tick', '仍然一个周期接一个周期地执行任务'),
+    ],
+    ...TWO_LEADERS,
+  },
+  failedRelease: {
+    steps: [
+      ACQUIRE,
+      harm('leaves', 'site', 'means to release, but leaves the key', '本想释放锁，却留下了该键'),
+      { ...STEPS_OF_B.isRefused, who: 'B' },
+    ],
+    ...STAYS_HELD,
+  },
   abandonedWait: {
     steps: [
       STEPS_OF_B.isRefused,
@@ -309,7 +370,9 @@ export function scenarioRace(
       .map(({ at, ...rest }) => {
         if (rest.deed === 'takes') holder = rest.who;
         if (rest.deed === 'deletes' || rest.deed === 'outlives') holder = null;
-        return { ...locateStep((at && sites[at]) ?? null), ...rest, holder };
+        const place = at && sites[at];
+        const isHere = !!place && findFile(place) === findFile(sites.site);
+        return { ...locateStep(isHere ? place : null), ...rest, holder };
       }),
   };
 }

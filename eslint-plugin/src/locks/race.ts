@@ -90,6 +90,7 @@ export function raceOf(finding: Finding, lock: FileLock): LockRace | null {
 
 function scenarioNameOf({ defect, details }: Finding): string {
   if (defect === 'wrongUnit') return details?.msPerUnit === 1 ? 'tooShort' : 'tooLong';
+  if (defect === 'workOutsideLock' && details?.isLater) return 'holdReleasedEarly';
   return details?.isOfProcess ? 'processKey' : defect;
 }
 

@@ -93,6 +93,12 @@ const ABOUT_CALLERS: ReadonlySet<string> = new Set([
 /** One file may assume these. They are false if any file releases the lock. */
 const WITHOUT_RELEASE: ReadonlySet<string> = new Set<BasisName>(['leftToExpire', 'notReleased']);
 
+/** What a file assumes of the rest of a hold or a leadership, and the scenarios that show it instead, in whichever file. */
+const PLAYED_AS: Readonly<Record<string, readonly BasisName[]>> = {
+  callerReleases: ['endedLater', 'resigned'],
+  callerStops: ['followerStops'],
+};
+
 const isSamePlace = (a: Location, b: Location): boolean => a.path === b.path && a.range[0] === b.range[0];
 
 /** Lists each kind once, runs first. */
@@ -108,8 +114,12 @@ export function mergeBases(bases: readonly Basis[], uses: readonly Use[]): Basis
             callStack.some((call) => isSamePlace(call, basis)) &&
             bases.some((other) => other.path === path),
         );
+  const isPlayed = ({ kind }: Basis): boolean =>
+    bases.some((other) => PLAYED_AS[kind]?.some((name) => name === other.kind));
   return distinct(
-    bases.filter((basis) => !isReplaced(basis) && !(hasRelease && WITHOUT_RELEASE.has(basis.kind))),
+    bases.filter(
+      (basis) => !isReplaced(basis) && !isPlayed(basis) && !(hasRelease && WITHOUT_RELEASE.has(basis.kind)),
+    ),
     ({ kind }) => kind,
   ).sort((a, b) => Number(a.isAssumption) - Number(b.isAssumption));
 }

@@ -1,5 +1,7 @@
 /** Finds the files that may call a lock helper. */
+import type { SourceFile } from 'lockproof-engine';
 import { propertyName } from 'lockproof-engine/syntax';
+import type { ProjectModel } from './model.js';
 import type { OpenFile } from './open-file.js';
 import { classOf } from '../semantic/ast.js';
 import { placeOf } from '../semantic/place.js';
@@ -30,6 +32,20 @@ export function listUserFiles(
       (namingOwner.has(other) || project.mayUse(other, path)),
   );
 }
+
+const MAX_USERS = 6;
+
+const askUsers = defineQuery('users', (model, module: string, name: string): string[] =>
+  model
+    .search(module, [name])
+    .filter((path) => path !== module && model.isApplicationCode(path) && model.mayUse(path, module)),
+);
+
+/** The other application files that mention a name, and whose imports lead to a module. */
+export const listUsers = (model: ProjectModel, module: string, name: string): SourceFile[] =>
+  askUsers(model, module, name)
+    .slice(0, MAX_USERS)
+    .flatMap((path) => model.parseModule(path) ?? []);
 
 /** `release` for `free` in `export { free as release }`. */
 const listExportAliases = ({ body }: Program, name: string): string[] =>

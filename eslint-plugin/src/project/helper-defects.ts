@@ -21,6 +21,7 @@ const INSIDE_HELPERS: ReadonlySet<Sighting['defect']> = new Set([
   'cannotFail',
   'clearedExpiry',
   'compareInClient',
+  'failedRelease',
   'invertedCheck',
   'invertedReply',
   'missingExpiry',

@@ -5,6 +5,7 @@ import type { Language } from '../frontends/traits.js';
 import { findLocks, type FileLock, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
 import { findAnnotation } from '../semantic/annotations.js';
+import { listUsers } from './caller-files.js';
 import { findConfirmedByCallers } from './callers.js';
 import { withoutUnusedFallbacks } from './fallback-users.js';
 import { crossCheck } from './key-search/index.js';
@@ -127,7 +128,11 @@ function createHost(
     ...(!traits.language && {
       helpersReceivedBy: (program) => helpersReceivedBy(model, findFile(program)),
       receivers: createReceiverHost(model),
-      ...(settings.imports && { scripts: createScriptFiles(model), referencesTo: listFunctionReferences }),
+      ...(settings.imports && {
+        scripts: createScriptFiles(model),
+        referencesTo: listFunctionReferences,
+        usersOf: (module, name) => listUsers(model, module, name),
+      }),
     }),
     names: settings,
     throws: traits.throws,

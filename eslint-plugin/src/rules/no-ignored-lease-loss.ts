@@ -5,9 +5,11 @@ import type { Node } from '../support/types.js';
 import { orderingProblems } from './ordering.js';
 
 type MessageId =
+  | 'deposedLeaderWorks'
   | 'droppedRenewal'
   | 'earlyRelease'
   | 'endlessRenewal'
+  | 'lostHoldWorks'
   | 'swallowedLoss'
   | 'deafLoop'
   | 'unawaitedWork'
@@ -45,6 +47,14 @@ export default defineRule<MessageId>({
       en: 'A failed renewal of {{key}} does not stop the work: request A keeps working after it has lost the lock, while B holds it.',
       zh: '{{key}} 续期失败后任务没有停止：请求 A 丢了锁还在继续执行，而锁已被请求 B 持有。',
     },
+    deposedLeaderWorks: {
+      en: 'Losing {{key}} does not stop the work on line {{counterpart}}: process B becomes the leader, and A goes on working.',
+      zh: '失去 {{key}} 之后，第 {{counterpart}} 行的任务不会停止：进程 B 成为主节点，A 仍在继续执行。',
+    },
+    lostHoldWorks: {
+      en: "Nothing stops the work on line {{counterpart}} once {{key}} has expired: A's hold ends, B takes it, and A still does that work.",
+      zh: '{{key}} 过期之后，没有代码拦下第 {{counterpart}} 行的业务：A 的占用结束，B 占用成功，A 却照常执行。',
+    },
     endlessRenewal: {
       en: 'Nothing stops this timer: it keeps renewing after the lock was released or lost.',
       zh: '没有代码停掉这个定时器：锁释放或丢失之后，它还会继续续期。',
@@ -80,6 +90,7 @@ export default defineRule<MessageId>({
     for (const { reportedCall, lock, finding } of locks.findingsOf('endlessRenewal')) {
       report({ node: reportedCall.call, lock, messageId: 'endlessRenewal', data: {}, finding });
     }
+    orderingProblems(locks, 'deposedLeaderWorks', 'lostHoldWorks').forEach(report);
     const unawaited = orderingProblems(locks, 'unawaitedWork')
       .map((problem) => ({ ...problem, node: returnedChain(problem.node) ?? problem.node }))
       .filter(({ node }) => options.checkDetachedWork === true || isReturned(node));

@@ -17,7 +17,7 @@ const DEFECTS = [
   'setWithoutNx',
 ] as const;
 
-type MessageId = (typeof DEFECTS)[number] | 'errorCountsAsAcquired';
+type MessageId = (typeof DEFECTS)[number] | 'errorCountsAsAcquired' | 'followerWorks';
 
 export default defineRule<MessageId>({
   name: 'no-unchecked-acquire',
@@ -46,6 +46,10 @@ export default defineRule<MessageId>({
       en: 'A refusal of this acquire of {{key}} does not stop the work: if request B holds the lock, A works anyway{{harm}}.',
       zh: '这里对 {{key}} 加锁失败时，任务不会停止：请求 B 持有锁时，A 仍会执行{{harm}}。',
     },
+    followerWorks: {
+      en: 'A process that is refused {{key}} here still does the work on line {{counterpart}}: every follower works beside the leader.',
+      zh: '在这里没有拿到 {{key}} 的进程仍会执行第 {{counterpart}} 行的任务：每个从节点都和主节点同时执行。',
+    },
     cannotFail: {
       en: "This check can't tell whether {{key}} was acquired (line {{line}}): {{reason}}.",
       zh: '这个条件无法判断是否拿到了 {{key}}（第 {{line}} 行）：{{reason}}。',
@@ -69,6 +73,7 @@ export default defineRule<MessageId>({
   },
   check({ language, locks, options, report }) {
     if (options.checkRedisError) orderingProblems(locks, 'errorCountsAsAcquired').forEach(report);
+    orderingProblems(locks, 'followerWorks').forEach(report);
     for (const { defect, reportedCall, lock, relatedCall, finding, cause } of locks.findingsOf(...DEFECTS)) {
       const isUnchecked = defect === 'uncheckedAcquire';
       const release = isUnchecked ? lock.releases[0] : null;

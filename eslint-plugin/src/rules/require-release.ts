@@ -9,6 +9,7 @@ export default defineRule<
   | 'abandonedWait'
   | 'cancellableRelease'
   | 'exitsLocked'
+  | 'failedRelease'
   | 'floatingRelease'
   | 'leavesLocked'
   | 'neverReleased'
@@ -55,6 +56,10 @@ export default defineRule<
       en: 'This ends the process while it holds {{key}}, so the release does not run: {{consequence}}. Exit after the release.',
       zh: '这里在持有 {{key}} 时结束进程，释放锁的代码不会执行：{{consequence}}。请先释放锁，再退出。',
     },
+    failedRelease: {
+      en: 'When the holder of {{key}} gives it up, the release on line {{counterpart}} does not delete the key: {{consequence}}.',
+      zh: '{{key}} 的持有者放弃它时，第 {{counterpart}} 行的释放并没有删除该键：{{consequence}}。',
+    },
     floatingRelease: {
       en: 'Nothing awaits or catches this release of {{key}}: if it fails, the unhandled rejection can end the process.',
       zh: '对 {{key}} 的释放既没有 await，也没有 catch：一旦失败，未处理的 rejection 可能导致进程退出。',
@@ -90,6 +95,7 @@ export default defineRule<
       'abandonedWait',
       'cancellableRelease',
       'exitsLocked',
+      'failedRelease',
       'leavesLocked',
       'neverSent',
       'otherKeyReleased',

@@ -1,6 +1,7 @@
 /** Recognises a hold: a request keeps its key, and a later request ends it. */
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
 import { isSameRequest } from '../../classify/behaviour.js';
+import { hasIdleRelease } from '../../classify/holds.js';
 import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { isRead } from '../../classify/stored-value.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
@@ -45,6 +46,7 @@ export function isEndedLater(kept: Course, courses: readonly Course[], onKey: re
   return (
     onKey.flatMap(listLaterReleases).some(isRequest) ||
     isReleasedByOtherRoute(kept.path) ||
+    hasIdleRelease(kept.path) ||
     kept.work.some((event) => passesOn(event, keyState.key) && passesOn(event, keyState.value))
   );
 }

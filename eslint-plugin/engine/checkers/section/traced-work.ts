@@ -174,7 +174,7 @@ export function listWrites(section: Section): Write[] {
     .sort((a, b) => a.eventIndex - b.eventIndex);
 }
 
-const isWritingQuery = ({ calls, sql, nouns, operation }: Query): boolean =>
+export const isWritingQuery = ({ calls, sql, nouns, operation }: Query): boolean =>
   !nouns.some(isBookkeepingName) &&
   (operation === 'read' && calls.length > 1 ? false : calls.some((call) => mayWrite(methodOf(call), sql)));
 

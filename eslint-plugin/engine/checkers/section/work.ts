@@ -43,10 +43,18 @@ export const isWork = ({ kind, name, values }: TraceEvent): boolean =>
 /** True for work that may reach beyond the process. */
 export const isExternal = ({ kind }: Work): boolean => kind !== 'sleep' && kind !== 'write';
 
-/** The work of the whole step in which a request attempts to acquire a key, in the order in which it starts. */
-export function listWork(trace: Trace, attempt: Command, lock: KeyState): Work[] {
+/**
+ * The work of the whole step in which a request attempts to acquire a key, in the order in which it starts.
+ * @param range other events than those of that step
+ */
+export function listWork(
+  trace: Trace,
+  attempt: Command,
+  lock: KeyState,
+  range?: readonly [number, number],
+): Work[] {
   const { events, commands, stepResults, run } = trace;
-  const [first, next] = stepResults[stepIndexOf(trace, attempt)]?.events ?? [0, events.length];
+  const [first, next] = range ?? stepResults[stepIndexOf(trace, attempt)]?.events ?? [0, events.length];
   const onKey = commands.filter((command) => isOnKey(command, lock));
   // The same calls lock the next item of a loop.
   const locking = commands.filter(

@@ -1,5 +1,5 @@
 /** The files of one analysis, each with its prescan. Another analysis may scan the same tree with other helpers. */
-import { Files } from '../../interpreter/files.js';
+import { Files, type SourceFile } from '../../interpreter/files.js';
 import { isLibrary } from '../../knowledge/libraries.js';
 import type { Program } from '../../syntax.js';
 import type { Host } from '../trace.js';
@@ -8,7 +8,7 @@ import type { Prescan } from './index.js';
 
 export class ScannedFiles extends Files {
   private readonly scans = new Map<Program, Prescan>();
-  private readonly paths: ReadonlyMap<Program, string>;
+  private readonly paths: Map<Program, string>;
   private readonly host: Host;
 
   constructor(program: Program, host: Host) {
@@ -24,6 +24,11 @@ export class ScannedFiles extends Files {
     );
     this.paths = paths;
     this.host = host;
+  }
+
+  /** Admits a file that no import leads to, because it uses the analysed one. */
+  admit({ path, program }: SourceFile): void {
+    this.paths.set(program, path);
   }
 
   /** A file that only supplies constants is never scanned. */

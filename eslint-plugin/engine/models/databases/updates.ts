@@ -1,5 +1,6 @@
 /** Recognises database updates and their conditions, in ORMs and in SQL. */
 import type { Value } from '../../interpreter/values.js';
+import type { Query } from './queries.js';
 
 export interface DatabaseCall {
   readonly name: string;
@@ -56,6 +57,22 @@ export function isUnconditionalUpdate(call: DatabaseCall): boolean {
   const condition = Object.hasOwn(UPDATES, call.name) ? UPDATES[call.name]?.(call) : undefined;
   return condition !== undefined && namesRowAlone(condition);
 }
+
+/** True if an update has a condition beside its row's id, such as the status that it expects. */
+export function isConditionalWrite({ calls, sql }: Pick<Query, 'calls' | 'sql'>): boolean {
+  if (sql !== null) return /\bwhere\b[\s\S]*\b(?:and|exists)\b|\bon conflict\b/i.test(sql);
+  return calls.some(({ name, values, self }) => {
+    const method = name.slice(name.lastIndexOf('.') + 1);
+    const condition = Object.hasOwn(UPDATES, method)
+      ? UPDATES[method]?.({ name: method, args: values, self })
+      : undefined;
+    return condition?.kind === 'object'
+      ? [...condition.properties.keys()].some((key) => STATE.test(key))
+      : condition?.kind === 'unknown' && condition.name === 'and';
+  });
+}
+
+const STATE = /stat(?:us|e)|version|expir|^is[A-Z_]|^\$?(?:or|and)$/i;
 
 /** The text of a query, with `?` for interpolated values. */
 export function sqlIn(query: Value | undefined): string | null {

@@ -232,7 +232,8 @@ export class Server {
     return number >= first && number < next;
   }
 
-  private expireAll(): void {
+  /** A's keys expire, and B acquires them. */
+  expireAll(): void {
     if (!this.hasExpired)
       for (const keyState of this.keyStates) if (keyState.holder === 'A') this.handOver(keyState);
     this.hasExpired = true;

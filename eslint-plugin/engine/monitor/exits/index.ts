@@ -32,10 +32,12 @@ import { contradictsAcquire, explainKeptKey, explainKeptKeyAfterFailure } from '
 import { localSiteOf, runExits, type ExitRun } from './run-exits.js';
 
 export const everyExitReleases: Invariant = (request) => {
-  const { main, distinctSections, neighbours } = request;
+  const { main, paths, distinctSections, neighbours } = request;
   if (main.keyState.acquire.library === OPAQUE_WRAPPER) return [];
-  // A hold and a leadership outlive their request, so no exit has to release them.
-  if (main.lifetime !== 'section') return judgeLongLived(request);
+  // A hold and a leadership outlive their request, so no exit has to release them. Their scenarios show how they end.
+  if (main.lifetime === 'hold' && !paths.some(canBeReleasedByOthers))
+    return [{ gap: 'endsHeld', path: main }];
+  if (main.lifetime !== 'section') return [];
   if (!main.owner?.fn || main.baselineTrace.plan.failingCall) return judgeOpenSection(request);
   return distinctSections.flatMap((path) => {
     const early = runExits(path, listKnownRuns(path, neighbours)).flatMap((run) => judgeExit(run, path));
@@ -44,12 +46,6 @@ export const everyExitReleases: Invariant = (request) => {
     return [...early, ...(isReported ? [] : judgeFailures(path)), { basis: 'exitsReleased', path }];
   });
 };
-
-function judgeLongLived({ main, paths }: Request): Outcome[] {
-  if (main.lifetime === 'hold' && !paths.some(canBeReleasedByOthers))
-    return [{ gap: 'endsHeld', path: main }];
-  return paths.map((path) => ({ basis: path.release ? 'keptOnPurpose' : 'callerReleases', path }));
-}
 
 /** The explored paths, and those on which a second lock inside this one is refused. */
 const listKnownRuns = (path: Section, neighbours: readonly Section[]): Trace[] => [

@@ -1,0 +1,136 @@
+/** Finds the requests that come to a key after the one that has acquired it, and runs each as the key's owner. */
+import { callStack, stepIndexOf, usesOf, type KeyUse } from '../explore/key-context.js';
+import { callerNames } from '../explore/names.js';
+import { scanOf } from '../explore/prescan/scanned-files.js';
+import { execute, type Trace } from '../explore/trace.js';
+import type { Value } from '../interpreter/values.js';
+import { isCancellationName, isReleaseName, isStopName } from '../knowledge/vocabulary.js';
+import { isSpecificPattern, patternOf, sharedPattern, symbolicKeyOf } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { nodesWithin } from '../syntax.js';
+import { enclosingHandler } from './behaviour.js';
+import { tracesWithKey } from './trace-index.js';
+
+export interface LaterRequest {
+  /** The run in which the key is still the owner's. */
+  readonly trace: Trace;
+  readonly keyState: KeyState;
+  /** Its first command that names the key, and all of its commands from there on. */
+  readonly first: Command;
+  readonly commands: readonly Command[];
+  readonly uses: readonly KeyUse[];
+}
+
+type Key = Pick<KeyState, 'pattern' | 'symbolicKey'>;
+
+/** The branches of one entry that are steered to, such as the cases of a dispatcher. */
+const MAX_BRANCHES = 8;
+
+/** Each request spells the key from its own inputs. A key without a literal part has to be the very same value. */
+export function isSameKey(value: Value, { pattern, symbolicKey }: Key): boolean {
+  const shared = isSpecificPattern(pattern) ? sharedPattern(pattern) : null;
+  return shared === null ? symbolicKeyOf(value) === symbolicKey : sharedPattern(patternOf(value)) === shared;
+}
+
+/** A script or a library may be given the key in a place where it has no effect. */
+const findKey = ({ args, effects, library, name }: Command, key: Key): Value | undefined =>
+  [...effects.map((effect) => effect.key), ...(name === 'eval' || library ? args : [])]
+    .flatMap((value) => (value.kind === 'list' ? value.items : value))
+    .find((value) => isSameKey(value, key));
+
+/** The outermost later requests among a file's entries. */
+export function listLaterRequests(traces: readonly Trace[], key: Key): LaterRequest[] {
+  const defaults = traces.filter(({ plan }) => !plan.branchOverrides && !plan.goal && !plan.failingCall);
+  const requests = defaults
+    .filter(({ commands }) => commands.some((command) => findKey(command, key)))
+    .flatMap((trace) => listBranches(trace, key));
+  const runs = [...requests.map(({ trace }) => trace), ...tracesWithKey(traces, key.pattern)];
+  return requests.filter(({ first }) => !isCalledByOther(first, runs));
+}
+
+/** True if the entry that sends a command is a mere helper in one of the traces. */
+export function isCalledByOther(command: Command, traces: readonly Trace[]): boolean {
+  const entry = callStack(command).findLast(({ fn }) => fn);
+  return traces.some(({ commands }) =>
+    commands.some((other) => {
+      const calls = callStack(other).filter(({ fn }) => fn);
+      const root = calls.at(-1);
+      // An entry is called at its own node, unlike the same function when top-level code passes it on.
+      const isOtherRoot = root?.fn !== entry?.fn || (root?.site !== root?.fn && entry?.site === entry?.fn);
+      return isOtherRoot && calls.some(({ fn }) => fn === entry?.fn);
+    }),
+  );
+}
+
+/** The default path of an entry, and those to its other calls that may lead to the key. */
+function listBranches(trace: Trace, key: Key): LaterRequest[] {
+  const { context, plan } = trace;
+  const found = runAsOwner(trace, key);
+  const runs = [trace, ...found.map((request) => request.trace)];
+  const calls = plan.steps.flatMap((step) =>
+    'entry' in step ? nodesWithin(step.entry.node, scanOf(context).relevantCalls) : [],
+  );
+  for (const exit of calls) {
+    if (runs.length > 2 * MAX_BRANCHES || runs.some(({ run }) => run.reachedCalls.has(exit))) continue;
+    const steered = execute(context, { ...plan, exit });
+    const others = runAsOwner(steered, key).filter((request) => request.trace.run.reachedCalls.has(exit));
+    runs.push(steered, ...others.map((request) => request.trace));
+    found.push(...others);
+  }
+  return found;
+}
+
+/** The requests of a run that name the key without acquiring it. There are several if one function registers all routes. */
+export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
+  const { commands, context, plan, server } = trace;
+  const naming = commands.filter(
+    (command) => findKey(command, key) && stepIndexOf(trace, command) === plan.steps.length - 1,
+  );
+  const acquires = server.acquired
+    .map(({ acquire }) => acquire)
+    .filter((acquire) => naming.includes(acquire));
+  return naming
+    .filter((command, index) => naming.findIndex((other) => isInSameHandler(other, command)) === index)
+    .filter((command) => !acquires.some((acquire) => isStartedWith(command, acquire)))
+    .flatMap((command) => {
+      const named = findKey(command, key);
+      const isHeld = command.effects.some(({ keyState }) => keyState && isSameKey(keyState.key, key));
+      const own =
+        !named || isHeld ? trace : execute(context, { ...plan, preheld: { at: command.number, key: named } });
+      const first = own.commands[command.number];
+      const keyState = own.server.acquired.findLast(
+        (held) =>
+          isSameKey(held.key, key) &&
+          held.acquire.number < command.number &&
+          (isHeld || held.acquire.number < 0),
+      );
+      if (!first || !keyState) return [];
+      const sent = own.commands.slice(first.number).filter((other) => isInSameHandler(other, first));
+      const uses = usesOf(own, keyState).filter((use) => sent.includes(use.command));
+      return { trace: own, keyState, first, commands: sent, uses };
+    });
+}
+
+const isInSameHandler = (a: Command, b: Command): boolean => enclosingHandler(a) === enclosingHandler(b);
+
+/** True for a command of the acquiring request itself, or of a timer that it has started. */
+const isStartedWith = (command: Command, acquire: Command): boolean =>
+  isInSameHandler(command, acquire) ||
+  (command.activation.background &&
+    callStack(command).some((call) => call.fn && callStack(acquire).includes(call)));
+
+/**
+ * Finds a script that is meant as the request's release, and changes nothing. One such as `isOwner` only reads too, but its answer is
+ * needed before the work. So this one has to end the request's work, or stand in a function that is named as a release.
+ */
+export function findIdleScript({ trace, keyState, first, commands }: LaterRequest): Command | undefined {
+  const script = commands.findLast((command) => findKey(command, keyState));
+  if (script?.script === undefined || script.effects.some(({ kind }) => kind !== 'read')) return undefined;
+  const waits = (from: number, to?: number): boolean =>
+    trace.events.slice(from, to).some(({ result }) => trace.run.settledAt.has(result?.id ?? ''));
+  const endsWork = waits(first.eventIndex, script.eventIndex) && !waits(script.eventIndex);
+  const [name] = callerNames(script);
+  return endsWork || [isReleaseName, isCancellationName, isStopName].some((test) => test(name))
+    ? script
+    : undefined;
+}

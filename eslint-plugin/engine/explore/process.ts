@@ -1,0 +1,79 @@
+/**
+ * Runs one process from its start, tick by tick. At each tick its timers fire once. A function that has left no timer behind is called
+ * again instead, as a scheduler or the next request would call it.
+ */
+import { ignoreThrown } from '../interpreter/background.js';
+import { Stopped } from '../interpreter/flow.js';
+import type { Module } from '../interpreter/module.js';
+import { UNDEFINED, type Value } from '../interpreter/values.js';
+import type { Environment } from '../models/index.js';
+import { isFunction } from '../syntax.js';
+import { startStep, type StepResult } from './steps.js';
+import type { Step } from './trace.js';
+
+export interface Process {
+  readonly ticks: number;
+  /** True for a variable or field that starts with its initial value. The others may have been set by code that is not run. */
+  readonly isInitial: (name: string) => boolean;
+  /** The tick before which the process's keys expire, and B acquires them. */
+  readonly takeoverAt?: number;
+  /** The step that ends the process, before its exit hooks run. No step is called again from that tick on. */
+  readonly stop?: { readonly at: number; readonly step: Step | null };
+}
+
+/** @returns one result for each tick, whose value lists what the steps have returned in it */
+export function runProcess(
+  steps: readonly Step[],
+  { ticks, takeoverAt, stop }: Process,
+  module: Module,
+  environment: Environment,
+): StepResult[] {
+  const { run } = module;
+  const { scheduler } = run;
+  const { server, processEvents } = environment;
+  const returned: Pick<StepResult, 'result'>[] = [];
+  const call = (step: Step, index = steps.length): Value => {
+    let value: Value = UNDEFINED;
+    ignoreThrown(() => (value = startStep(step, [], returned.slice(0, index), module, environment)));
+    scheduler.runUntil();
+    returned[index] = { result: settledValueOf(value) };
+    return settledValueOf(value);
+  };
+  const results: StepResult[] = [];
+  let due = [...steps.entries()];
+  try {
+    for (let tick = 0; tick < ticks && !run.exit && !run.stopped; tick++) {
+      const [events, commands] = [run.events.length, server.commands.length];
+      if (tick === takeoverAt) server.expireAll();
+      if (tick === stop?.at) {
+        due = [];
+        if (stop.step) call(stop.step);
+        processEvents.exit();
+      }
+      run.tick();
+      scheduler.runUntil();
+      const items: Value[] = [];
+      due = due.filter(([index, step]) => {
+        const { taskCount } = scheduler;
+        items.push(call(step, index));
+        return scheduler.taskCount <= taskCount && isRepeatable(step, steps[index + 1]);
+      });
+      results.push({
+        events: [events, run.events.length],
+        commands: [commands, server.commands.length],
+        result: { kind: 'list', id: `tick ${tick}`, items, open: false },
+        threw: false,
+      });
+    }
+  } catch (error) {
+    if (!(error instanceof Stopped)) throw error;
+    run.stopped = error.message;
+  }
+  return results;
+}
+
+const settledValueOf = (value: Value): Value => (value.kind === 'promise' ? value.value : value);
+
+/** Top-level code runs once, and so does a factory whose result the next step uses. */
+const isRepeatable = (step: Step, next: Step | undefined): boolean =>
+  !(next && 'returned' in next) && (!('entry' in step) || isFunction(step.entry.node));

@@ -1,0 +1,67 @@
+/** Finds the release by which an owner means to give a key up, if it leaves that key in place. */
+import type { Section } from '../../checkers/section/section.js';
+import { findIdleScript, isSameKey, type LaterRequest } from '../../classify/later-requests.js';
+import { comparesToken, hasEffect, triesToRelease } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import { isSpecificPattern, patternOf } from '../../models/redis/keys.js';
+import type { Command } from '../../models/redis/server.js';
+import type { Node } from '../../syntax.js';
+import type { Violation } from '../invariant.js';
+
+/** The release, if the run has removed the key with it. The run lets any value pass for the unknown token, even a constant. */
+export const findRelease = ({ uses }: LaterRequest): Command | undefined =>
+  uses.find((use) => hasEffect(use, 'delete') && !offersConstant(use.command))?.command;
+
+const offersConstant = ({ ownerChecks }: Command): boolean =>
+  ownerChecks.length > 0 &&
+  ownerChecks.every(({ offered, stored }) => offered.kind === 'constant' && stored.kind !== 'constant');
+
+/** The command that is meant as the request's release, whether or not it succeeds. */
+export const findAttempt = (request: LaterRequest): Command | undefined =>
+  request.uses.find(triesToRelease)?.command ??
+  findIdleScript(request) ??
+  request.commands.find((command) => isMisdirected(command, request));
+
+/**
+ * True for a compare-and-delete of a key that nobody holds, if it is given the owner's key in another place, or makes its key of nothing
+ * but the values of the owner check. A request that frees its old seat for a new one uses another input.
+ */
+function isMisdirected(command: Command, { keyState, commands }: LaterRequest): boolean {
+  const missed = command.effects.find(({ attempted, keyState: found }) => attempted === 'delete' && !found);
+  if (!missed || !comparesToken(command)) return false;
+  const known = commands.filter(({ number }) => number < command.number).flatMap(({ args }) => args);
+  const isKnown = (leaf: Value): boolean =>
+    leaf.kind === 'constant' || known.some((value) => derivesFrom(value, leaf));
+  const isOfOtherLock = isSpecificPattern(patternOf(missed.key)) && !isSameKey(missed.key, keyState);
+  return (
+    command.args
+      .flatMap((arg) => (arg.kind === 'list' ? arg.items : arg))
+      .some(({ id }) => id === keyState.key.id) ||
+    (!isOfOtherLock && leavesOf(missed.key).every(isKnown))
+  );
+}
+
+/** A script that cannot delete is wrong where it is sent. Any other release is wrong where it gets its operands. */
+export function describeFailedRelease(
+  release: Command,
+  trace: Trace,
+  path: Section,
+  counterpart?: Node,
+): Violation {
+  const isOfScript = release.effects.every(({ keyState }) => keyState) && !offersConstant(release);
+  const local = localSite(release);
+  const details = {
+    acquire: localSite(path.keyState.acquire),
+    release: local,
+    counterpart: counterpart ?? local,
+  };
+  const site = isOfScript && !counterpart ? release.site : local;
+  return {
+    gap: 'releaseFailed',
+    path,
+    site: local,
+    report: { defect: 'failedRelease', site, details, faultTrace: counterpart ? null : trace },
+  };
+}
