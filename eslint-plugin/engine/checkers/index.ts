@@ -93,7 +93,9 @@ function checkAcquireOnly(lock: LockContext): void {
   checkExpiry(lock);
   checkErrorAsAcquired(lock);
   // A fixed value is harmless in a lock that is left to expire.
-  if (fileWithPattern(baselineTrace.context.crossFile?.released, keyState.pattern)) checkUniqueToken(lock);
+  const isReleased =
+    lock.lifetime === 'hold' || fileWithPattern(baselineTrace.context.crossFile?.released, keyState.pattern);
+  if (isReleased) checkUniqueToken(lock);
 }
 
 function checkReleaseOnly(key: KeyContext, reason: Evidence | undefined): void {

@@ -17,6 +17,7 @@ import { fileWithPattern, findPreheldKeys } from './acquired-elsewhere.js';
 import { isDeliberateRelease } from './deliberate-release.js';
 import type { Classification } from './evidence.js';
 import { collectFacts } from './facts.js';
+import { isHold } from './holds.js';
 import { keyOnPath, mutationsOf, type KeyOnPath } from './key-on-path.js';
 import { classify } from './table.js';
 import { isWaiterNote } from './waiter-note.js';
@@ -58,7 +59,11 @@ export function classifyKeys(
     assumedLocks,
   );
   const releaseOnly = classifyReleaseOnly(context, traces, paired);
-  return [...paired, ...releaseOnly, ...classifyAcquireOnly(context, keys, paired)];
+  return [
+    ...paired,
+    ...releaseOnly,
+    ...classifyAcquireOnly(context, keys, paired, confirmedPatterns(releaseOnly)),
+  ];
 }
 
 function classifyKey(key: KeyOnPath, isKnownLock: boolean): ClassifiedKey {
@@ -158,6 +163,7 @@ function classifyAcquireOnly(
   context: AnalysisContext,
   keys: readonly KeyOnPath[],
   paired: readonly ClassifiedKey[],
+  releasedApart: ReadonlySet<string>,
 ): ClassifiedKey[] {
   const covered = sitesOf(paired.filter(isLock), ({ site }) => site);
   const results = new Map<string, ClassifiedKey>();
@@ -167,6 +173,7 @@ function classifyAcquireOnly(
     if (results.has(id) || mutationsOf(key).length > 0) continue;
     if (covered.has(acquire.site) && !isOtherLockOfHelper(key, paired)) continue;
     const isReleasedElsewhere =
+      (releasedApart.has(pattern) && isHold(key.keyState)) ||
       fileWithPattern(context.crossFile?.released, pattern) !== null ||
       !!context.isConfirmedByCaller?.(acquire.site);
     results.set(id, classifyKey(key, isReleasedElsewhere));

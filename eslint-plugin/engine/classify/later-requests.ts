@@ -3,9 +3,16 @@ import { callStack, stepIndexOf, usesOf, type KeyUse } from '../explore/key-cont
 import { callerNames } from '../explore/names.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import { execute, type Trace } from '../explore/trace.js';
-import type { Value } from '../interpreter/values.js';
+import { identifiersIn } from '../interpreter/facts.js';
+import { leavesOf, type Value } from '../interpreter/values.js';
 import { isCancellationName, isReleaseName, isStopName } from '../knowledge/vocabulary.js';
-import { isSpecificPattern, patternOf, sharedPattern, symbolicKeyOf } from '../models/redis/keys.js';
+import {
+  isSpecificPattern,
+  mayAlias,
+  patternOf,
+  sharedPattern,
+  symbolicKeyOf,
+} from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { nodesWithin } from '../syntax.js';
 import { enclosingHandler } from './behaviour.js';
@@ -21,7 +28,7 @@ export interface LaterRequest {
   readonly uses: readonly KeyUse[];
 }
 
-type Key = Pick<KeyState, 'pattern' | 'symbolicKey'>;
+type Key = Pick<KeyState, 'key' | 'pattern' | 'symbolicKey'>;
 
 /** The branches of one entry that are steered to, such as the cases of a dispatcher. */
 const MAX_BRANCHES = 8;
@@ -32,11 +39,21 @@ export function isSameKey(value: Value, { pattern, symbolicKey }: Key): boolean 
   return shared === null ? symbolicKeyOf(value) === symbolicKey : sharedPattern(patternOf(value)) === shared;
 }
 
+/** True for a key that is made of a missing value, such as `seat:undefined`, or of something that is no text at all. */
+export const isBlankKey = (key: Value): boolean =>
+  /(?:^|\W)(?:undefined|null|false)$/.test(patternOf(key)) ||
+  [key, ...leavesOf(key)].some(({ kind }) => kind === 'object' || kind === 'function');
+
 /** A script or a library may be given the key in a place where it has no effect. */
 const findKey = ({ args, effects, library, name }: Command, key: Key): Value | undefined =>
   [...effects.map((effect) => effect.key), ...(name === 'eval' || library ? args : [])]
     .flatMap((value) => (value.kind === 'list' ? value.items : value))
-    .find((value) => isSameKey(value, key));
+    .find((value) => isSameKey(value, key)) ??
+  (effects.some(
+    (effect) => isBlankKey(effect.key) && key.pattern !== '*' && mayAlias(key.pattern, patternOf(effect.key)),
+  )
+    ? key.key
+    : undefined);
 
 /** The outermost later requests among a file's entries. */
 export function listLaterRequests(traces: readonly Trace[], key: Key): LaterRequest[] {
@@ -121,7 +138,8 @@ const isStartedWith = (command: Command, acquire: Command): boolean =>
 
 /**
  * Finds a script that is meant as the request's release, and changes nothing. One such as `isOwner` only reads too, but its answer is
- * needed before the work. So this one has to end the request's work, or stand in a function that is named as a release.
+ * needed before the work. So this one has to end the request's work, or be sent by a function that stops
+ * timers or is named as a release.
  */
 export function findIdleScript({ trace, keyState, first, commands }: LaterRequest): Command | undefined {
   const script = commands.findLast((command) => findKey(command, keyState));
@@ -129,8 +147,11 @@ export function findIdleScript({ trace, keyState, first, commands }: LaterReques
   const waits = (from: number, to?: number): boolean =>
     trace.events.slice(from, to).some(({ result }) => trace.run.settledAt.has(result?.id ?? ''));
   const endsWork = waits(first.eventIndex, script.eventIndex) && !waits(script.eventIndex);
+  const stopsTimer = callStack(script).some(({ fn }) => fn && identifiersIn(fn).has('clearInterval'));
   const [name] = callerNames(script);
-  return endsWork || [isReleaseName, isCancellationName, isStopName].some((test) => test(name))
+  return endsWork ||
+    (stopsTimer && script === first) ||
+    [isReleaseName, isCancellationName, isStopName].some((test) => test(name))
     ? script
     : undefined;
 }

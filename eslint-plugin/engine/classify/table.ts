@@ -3,6 +3,7 @@
  * checked. The first matching row decides: the user's declarations, then behaviour, then names.
  */
 import { annotationOf, isToken, matchesSetting, mayBeLock } from '../explore/candidates.js';
+import { isCompareAndDelete } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { isAcquiredElsewhere, isUnlockFunction } from './acquired-elsewhere.js';
@@ -108,6 +109,8 @@ const DECLARED: readonly Row[] = [
   ['confirmed', 'configuredKey', (f) => matchesSetting(f.keyState.key, 'lockKeys', f.baselineTrace)],
 ];
 
+const hasGuardedScript = ({ mutations }: Facts): boolean => mutations.some(isCompareAndDelete);
+
 /** Shared by all keys that are set and then deleted or renewed. */
 const PAIRED: readonly Row[] = [
   ['notALock', 'deliberateRelease', isUnrelatedToLibraryLock],
@@ -130,6 +133,7 @@ const PAIRED: readonly Row[] = [
   ['notALock', 'writtenUnderLock', isWrittenUnderLock],
   ['confirmed', 'releasedAfterWork', isFlagAroundWork],
   ['confirmed', 'releasedAfterWork', isScopedCheckThenSet],
+  ['confirmed', 'ownerCompared', (f) => hasGuardedScript(f) && isOwnedHold(f)],
   ['notALock', 'excludesNoRequest', ignoresContention],
   ['notALock', 'storesData', isCacheFill],
   ['notALock', 'storesData', (f) => isDocument(f) || isStateFlag(f)],

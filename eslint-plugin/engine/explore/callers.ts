@@ -15,6 +15,7 @@ import {
   isFunction,
   listResults,
   propertyName,
+  type FunctionNode,
   type Node,
   type Statement,
 } from '../syntax.js';
@@ -59,6 +60,15 @@ export const listAccessors = ({ name, file }: Subject): Subject[] =>
       !!fn && ancestorsOf(fn).some(isFunction) && listResults(fn).some((result) => contains(result, use));
     return fn && (isMember || isNested) ? [{ name: functionName(fn) ?? '', file }] : [];
   });
+
+/** The entries of the analysed file whose function passes a test, whether or not it leads to Redis. */
+export function findFunctions(context: AnalysisContext, test: (fn: FunctionNode) => boolean): Entry[] {
+  const visit = (node: Node): Node[] =>
+    isFunction(node) ? (test(node) ? [node] : []) : childrenOf(node).flatMap(visit);
+  const functions = new Set(visit(context.program));
+  const entries = functions.size > 0 ? findEntries(startRun(context, { steps: [] }).module, functions) : [];
+  return entries.filter(({ node }) => functions.has(node));
+}
 
 /** The entries of one file that use a name. */
 export function findUsersIn(context: AnalysisContext, file: SourceFile, name: string): Caller[] {

@@ -8,11 +8,11 @@ import { openSection, siteIn, type Section } from '../checkers/section/section.j
 import { isTokenAdvice } from '../checkers/spares-successor/token-sources.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { isLock, type ClassifiedKey } from '../classify/index.js';
+import { isSameKey } from '../classify/later-requests.js';
 import { withLockBudget } from '../explore/budget.js';
 import { localSite } from '../explore/sites.js';
 import { BASES } from '../knowledge/basis.js';
 import { obligationRefutedBy } from '../knowledge/defects.js';
-import { sharedPattern } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
 import { heldKeyHasTtl } from './ends.js';
 import { refusalStopsWork, workEndsUnderLock } from './excludes.js';
@@ -72,27 +72,37 @@ function checkInvariants(request: Request): Outcome[] {
   return context.hasThreads ? outcomes.filter(countsInPreview) : outcomes;
 }
 
-/** Each key is played once, from its outermost acquire if this file has one. */
+/** Each key is played once, from its outermost acquire if this file has one. What that shows holds for all of its paths. */
 function playScenarios(requests: readonly Request[]): Outcome[] {
   const depthOf = ({ keyState }: Section): number =>
     isAcquiredElsewhere(keyState) ? 0 : keyState.acquire.callStack.length;
-  const paths = requests.map(({ main }) => main).sort((a, b) => depthOf(b) - depthOf(a));
-  const played = new Set<string>();
-  return paths.flatMap((path) => {
-    const {
-      lifetime,
-      keyState,
-      baselineTrace: { context },
-    } = path;
-    const pattern = sharedPattern(keyState.pattern) ?? localSite(keyState.acquire).range.join();
-    if (lifetime === 'section' || context.hasThreads || played.has(pattern)) return [];
-    played.add(pattern);
-    return withLockBudget(context, keyState, () => playLife(path)) ?? [];
+  const paths = requests
+    .map(({ main }) => main)
+    .filter(({ lifetime, baselineTrace }) => lifetime !== 'section' && !baselineTrace.context.hasThreads)
+    .sort((a, b) => depthOf(b) - depthOf(a));
+  const played = paths.filter(
+    (path) => path === paths.find((other) => isSameKey(other.keyState.key, path.keyState)),
+  );
+  return played.flatMap((main) => {
+    const { baselineTrace, keyState } = main;
+    const alike = paths.filter(
+      (path) =>
+        path === main || (!isAcquiredElsewhere(path.keyState) && isSameKey(path.keyState.key, keyState)),
+    );
+    const outcomes = withLockBudget(baselineTrace.context, keyState, () => playLife(main)) ?? [];
+    return outcomes.flatMap((outcome): Outcome[] =>
+      'basis' in outcome ? alike.map((path) => ({ ...outcome, path })) : [outcome],
+    );
   });
 }
 
 function record(outcome: Outcome, collector: FindingCollector): void {
   const { path, site } = outcome;
+  // A leader may drop the reply of its renewal if it learns of a loss in another way.
+  if ('basis' in outcome && outcome.basis === 'deposedStops')
+    for (const sighting of collector.sightings)
+      if (sighting.defect === 'droppedRenewal' && isSameKey(sighting.keyState.key, path.keyState))
+        path.clear(sighting);
   if ('basis' in outcome) collector.addBasis(outcome.basis, path.keyState, site);
   else if (outcome.report) path.report(outcome.report);
   else path.restOn(outcome.gap, site);
@@ -131,11 +141,12 @@ function isExplained(
   { gap, path, report, excuses = [] }: Violation,
   { sightings, bases }: FindingCollector,
 ): boolean {
-  // Each exit is a finding of its own.
-  if (report && gap === 'endsHeld') return false;
+  // Each exit is a finding of its own, and so is each piece of work that goes on after a takeover.
+  if (report && ['deposedWorks', 'endsHeld', 'lateOwnerWorks'].includes(gap)) return false;
   const { obligations } = BASES[gap];
   const isOfLock = ({ keyState }: { readonly keyState: KeyState }): boolean =>
-    localSite(keyState.acquire) === localSite(path.keyState.acquire);
+    localSite(keyState.acquire) === localSite(path.keyState.acquire) ||
+    (path.lifetime !== 'section' && isSameKey(keyState.key, path.keyState));
   return (
     sightings.filter(isOfLock).some(
       ({ defect, keyState }) =>

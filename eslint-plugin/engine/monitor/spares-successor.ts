@@ -74,7 +74,7 @@ export const takeoverIsSpared: Invariant = (request) => {
   );
   for (const { command } of points) {
     const trace = replay({ interleaving: { at: command.number, when: 'expiredAndTaken' } });
-    const harm = judgeSuccessor(trace, keyState, main, command.number);
+    const harm = judgeSuccessor(trace, keyState, main, { from: command.number });
     if (harm.length > 0) return harm;
   }
   // Without a run of two requests, this one is enough for a token that no other request can get hold of.
@@ -83,12 +83,18 @@ export const takeoverIsSpared: Invariant = (request) => {
 };
 
 /** In a run in which B has taken the key, no command from `from` on changes it. */
-export function judgeSuccessor(trace: Trace, keyState: KeyState, path: Section, from = 0): Outcome[] {
+export function judgeSuccessor(
+  trace: Trace,
+  keyState: KeyState,
+  path: Section,
+  { from = 0, mayBeForced = true } = {},
+): Outcome[] {
   // A script that is sent the value just read carries out an owner check of the client, which the run has only guessed.
   const harm = damageToCompetitor(trace, from, keyState).find(
     (use) => !comparesWithOwnRead(use.command, trace),
   );
-  return harm ? [{ gap: 'successorChanged', path, site: localSite(harm.command), excuses: EXCUSES }] : [];
+  const excuses = mayBeForced ? EXCUSES : [];
+  return harm ? [{ gap: 'successorChanged', path, site: localSite(harm.command), excuses }] : [];
 }
 
 /** The key cannot expire between the acquire and a command that follows it at once. */

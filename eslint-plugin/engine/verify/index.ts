@@ -413,6 +413,7 @@ export class FixVerifier {
         keyState.pattern === pattern &&
         !faultTrace.plan.interleaving &&
         !faultTrace.plan.overlap &&
+        !faultTrace.plan.follows &&
         faultTrace.plan.failingCall === undefined
       )
         paths.add(faultTrace);

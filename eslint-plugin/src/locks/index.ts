@@ -170,11 +170,18 @@ export function findLocks(file: FileFacts, host: Host): Locks {
 const listTracedCommands = (trace: Trace): TracedCommand[] =>
   trace.commands.flatMap((command) => command.effects.map((effect) => ({ command, effect, trace })));
 
-/** The traces of locks come first, because only there does each command show its full effect. */
+/**
+ * The traces of locks come first, because only there does each command show its full effect. A scenario that follows other files
+ * adds no command of this one.
+ */
 function listCommands({ locks, undecided, traces, findings }: AnalysisResult): TracedCommand[] {
   const held = [...locks, ...undecided].map(({ baselineTrace }) => baselineTrace);
   return [
-    ...new Set([...held, ...traces, ...findings.flatMap(({ faultTrace }) => faultTrace ?? [])]),
+    ...new Set([
+      ...held,
+      ...traces,
+      ...findings.flatMap(({ faultTrace }) => (faultTrace?.plan.follows ? [] : (faultTrace ?? []))),
+    ]),
   ].flatMap(listTracedCommands);
 }
 

@@ -84,7 +84,10 @@ const readHolds = defineQuery('holds', (model, path: string): Hold[] => {
 function findCandidates(model: ProjectModel, pattern: string, { file, acts, isLock }: FileGroup): string[] {
   const isLockLike =
     isLock ||
-    acts.some(({ words, names }) => hasLockWord([words, ...names].join(' ')) || names.some(isReleaseName));
+    acts.some(
+      ({ words, names, compares }) =>
+        compares || hasLockWord([words, ...names].join(' ')) || names.some(isReleaseName),
+    );
   // Most unpaired commands are cache writes and deletes, which justify only a narrow search.
   if (isLockLike) return findKeyFiles(model, pattern, file);
   const filter = acts[0]?.role === 'acquire' ? undefined : acquiresNear(pattern);

@@ -26,6 +26,15 @@ export function isTokenJudgedAtCallers(file: OpenFile, lock: FileLock): boolean 
   return callers.length > 0 && !callers.some((locks) => locks?.some(passesArgumentOn));
 }
 
+/** True if each file that calls the helper keeps the key beyond its request, as a hold or a leadership does. */
+export function isKeptByCallers(file: OpenFile, lock: FileLock): boolean {
+  const acquire = lock.acquire?.call;
+  const locks = acquire
+    ? listCallerFiles(file, lock).flatMap((path) => locksThrough(acquire, file, path) ?? [])
+    : [];
+  return locks.length > 0 && locks.every(({ lifetime, isKept }) => lifetime !== 'section' || isKept);
+}
+
 const KEEPS_TOKENS_APART: ReadonlySet<BasisName> = new Set(['noOverlap', 'singleHolder', 'twoRequests']);
 
 /** The offsets of the acquires whose token two requests may share in this file, but in none of the files that call them. */

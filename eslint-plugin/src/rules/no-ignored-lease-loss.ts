@@ -90,7 +90,10 @@ export default defineRule<MessageId>({
     for (const { reportedCall, lock, finding } of locks.findingsOf('endlessRenewal')) {
       report({ node: reportedCall.call, lock, messageId: 'endlessRenewal', data: {}, finding });
     }
-    orderingProblems(locks, 'deposedLeaderWorks', 'lostHoldWorks').forEach(report);
+    orderingProblems(locks, 'lostHoldWorks').forEach(report);
+    // A dropped reply is the reason why the work goes on, and has its own report.
+    if (locks.findingsOf('droppedRenewal', 'swallowedLoss').length === 0)
+      orderingProblems(locks, 'deposedLeaderWorks').forEach(report);
     const unawaited = orderingProblems(locks, 'unawaitedWork')
       .map((problem) => ({ ...problem, node: returnedChain(problem.node) ?? problem.node }))
       .filter(({ node }) => options.checkDetachedWork === true || isReturned(node));

@@ -1,4 +1,5 @@
 import { defineRule } from './define-rule.js';
+import { isKeptByCallers } from '../project/token-callers.js';
 import { describeRelease } from './messages.js';
 import { isReplyTested } from '../semantic/replies.js';
 import { orderingProblems } from './ordering.js';
@@ -44,12 +45,14 @@ export default defineRule<'failingRelease' | 'rejectingRelease' | 'uncheckedRele
       zh: '释放 {{key}} 的结果被忽略了：返回 0 表示任务结束前锁就已丢失，可能有别的请求同时在执行。',
     },
   },
-  check({ locks, language, options, report }) {
+  check({ locks, language, openFile, options, report }) {
     if (!language && options.checkRejection) orderingProblems(locks, 'rejectingRelease').forEach(report);
     if (!language && options.checkFailure) orderingProblems(locks, 'failingRelease').forEach(report);
     for (const { reportedCall, lock, finding } of locks.findingsOf('uncheckedRelease')) {
       // A test with an empty branch shows that the loss is ignored on purpose.
       if (isReplyTested(reportedCall.call)) continue;
+      // A helper's own file takes its lock for a section.
+      if (!language && isKeptByCallers(openFile, lock)) continue;
       report({
         node: reportedCall.call,
         lock,

@@ -40,6 +40,11 @@ export function isLeadership({ keyState }: KeyOnPath, { courses, kept, onKey }: 
   if ([pattern, ...callerNames(acquire)].some(isElectionName)) return true;
   const ownRenewals = renewals.filter(({ command }) => shareFunction(command, acquire));
   // The owner of a hold may come back to extend it too, but not from a timer.
+  // A process that keeps a timer running and resigns in another function leads, even if it has forgotten to renew.
+  const resigns = onKey.some(({ uses, baselineTrace }) =>
+    uses.some((use) => hasEffect(use, 'delete') && baselineTrace.plan.steps.length > 1),
+  );
+  if (hasProcessId && hasOneKey && resigns && kept?.path.baselineTrace.run.activeIntervals.size) return true;
   return isKeptAlive || ownRenewals.some((use) => hasProcessId || hasOneKey || isSentByTimer(use.command));
 }
 

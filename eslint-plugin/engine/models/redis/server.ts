@@ -260,6 +260,7 @@ export class Server {
 
   private prehold(key: Value, first: Command): KeyState {
     const token = unknown('token of the caller', 'state', { name: 'token' });
+    first.activation.run.assume(token);
     const acquire: Command = { ...first, number: -1, effects: [] };
     const keyState = this.put(acquire, key, token);
     this.expire(keyState, acquire, null);

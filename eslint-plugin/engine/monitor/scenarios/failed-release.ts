@@ -1,9 +1,10 @@
 /** Finds the release by which an owner means to give a key up, if it leaves that key in place. */
 import type { Section } from '../../checkers/section/section.js';
-import { findIdleScript, isSameKey, type LaterRequest } from '../../classify/later-requests.js';
+import { findIdleScript, isBlankKey, isSameKey, type LaterRequest } from '../../classify/later-requests.js';
 import { comparesToken, hasEffect, triesToRelease } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
+import { isArgument } from '../../interpreter/approximations.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import { isSpecificPattern, patternOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
@@ -25,22 +26,22 @@ export const findAttempt = (request: LaterRequest): Command | undefined =>
   request.commands.find((command) => isMisdirected(command, request));
 
 /**
- * True for a compare-and-delete of a key that nobody holds, if it is given the owner's key in another place, or makes its key of nothing
- * but the values of the owner check. A request that frees its old seat for a new one uses another input.
+ * True for a compare-and-delete of a key that nobody holds, if it is given the owner's key or its id in the wrong place, or makes its
+ * key of nothing but the values of the owner check. A request that frees its old seat for a new one uses another input.
  */
 function isMisdirected(command: Command, { keyState, commands }: LaterRequest): boolean {
   const missed = command.effects.find(({ attempted, keyState: found }) => attempted === 'delete' && !found);
   if (!missed || !comparesToken(command)) return false;
+  const operands = command.args.flatMap((arg) => (arg.kind === 'list' ? arg.items : arg));
+  if (isBlankKey(missed.key) || operands.some(({ id }) => id === keyState.key.id)) return true;
+  if (isSpecificPattern(patternOf(missed.key)) && !isSameKey(missed.key, keyState)) return false;
   const known = commands.filter(({ number }) => number < command.number).flatMap(({ args }) => args);
   const isKnown = (leaf: Value): boolean =>
     leaf.kind === 'constant' || known.some((value) => derivesFrom(value, leaf));
-  const isOfOtherLock = isSpecificPattern(patternOf(missed.key)) && !isSameKey(missed.key, keyState);
-  return (
-    command.args
-      .flatMap((arg) => (arg.kind === 'list' ? arg.items : arg))
-      .some(({ id }) => id === keyState.key.id) ||
-    (!isOfOtherLock && leavesOf(missed.key).every(isKnown))
+  const offersKeyPart = operands.some(
+    (each) => isArgument(each) && each.id !== missed.key.id && derivesFrom(keyState.key, each),
   );
+  return offersKeyPart || leavesOf(missed.key).every(isKnown);
 }
 
 /** A script that cannot delete is wrong where it is sent. Any other release is wrong where it gets its operands. */
@@ -62,6 +63,6 @@ export function describeFailedRelease(
     gap: 'releaseFailed',
     path,
     site: local,
-    report: { defect: 'failedRelease', site, details, faultTrace: counterpart ? null : trace },
+    report: { defect: 'failedRelease', site, details, faultTrace: trace },
   };
 }

@@ -115,10 +115,9 @@ export const lateOwnerStaysOut = ({ path, endings }: Hold): Outcome[] =>
     const release = findAttempt(ending);
     const interleaving = { at: first.number, when: 'expiredAndTaken' } as const;
     const late = execute(trace.context, { ...trace.plan, interleaving });
-    return [
-      ...judgeSuccessor(late, keyState, path),
-      ...(release ? judgeWork(ending, late, release, path) : []),
-    ];
+    // A release that looks at the owner is not meant to be forced, whatever it is called.
+    const harm = judgeSuccessor(late, keyState, path, { mayBeForced: !release?.ownerChecks.length });
+    return [...harm, ...(release ? judgeWork(ending, late, release, path) : [])];
   });
 
 function judgeWork(request: LaterRequest, late: Trace, release: Command, path: Section): Outcome[] {
@@ -262,7 +261,7 @@ function describe(
   defect: 'lostHoldWorks' | 'workOutsideLock',
   work: Work,
   release: Command,
-  { trace, caller }: Ending,
+  { trace }: LaterRequest,
   path: Section,
 ): Outcome {
   const owner = commonCall(work, release);
@@ -284,6 +283,6 @@ function describe(
     gap,
     path,
     site,
-    report: isReportedThere ? undefined : { defect, site, details, faultTrace: caller ? null : trace },
+    report: isReportedThere ? undefined : { defect, site, details, faultTrace: trace },
   };
 }

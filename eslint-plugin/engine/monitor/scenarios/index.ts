@@ -5,7 +5,8 @@ import { runContended } from '../../explore/contended-run.js';
 import type { Outcome } from '../invariant.js';
 import { stageLeadership, type Leadership } from './candidate.js';
 import { lateOwnerStaysOut, ownerEndsHold, stageHold, type Hold } from './hold.js';
-import { deposedLeaderStops, followerStaysOut, resignationFreesKey } from './leadership.js';
+import { deposedLeaderStops, followerStaysOut } from './leadership.js';
+import { resignationFreesKey } from './resignation.js';
 
 /** Each scenario gets the code that takes part, which is found once for all scenarios of a lock. */
 type Scenarios<Stage> = Readonly<Record<string, (stage: Stage) => Outcome[]>>;

@@ -61,11 +61,9 @@ export function judge(lock: KeyContext): boolean {
       release && !hasThreads && leavesTokenToProgram(acquire.library, acquire.name) && overlap(lock);
     return !!run && judgeRun(lock, run);
   }
-  // The loop of a leader never ends, so its run does not get to the function that resigns.
+  // No single path need show how a hold or a leadership ends.
   const mayBeReleased =
-    !!release ||
-    (lock.lifetime === 'leadership' && !!baselineTrace.stopped) ||
-    fileWithPattern(crossFile?.released, pattern) !== null;
+    !!release || lock.lifetime !== 'section' || fileWithPattern(crossFile?.released, pattern) !== null;
   const exemption = mayBeReleased ? findTokenExemption(lock) : 'notReleased';
   if (exemption) {
     restOn(exemption);

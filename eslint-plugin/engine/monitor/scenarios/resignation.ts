@@ -1,0 +1,96 @@
+/** The last scenario of a leadership: the leader resigns. The key is gone, unless it has become B's. */
+import type { Section } from '../../checkers/section/section.js';
+import { runsAtExit } from '../../classify/behaviour.js';
+import { comparesToken, hasSameCalls } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import { analyzeScript } from '../../lua/standalone/analyze.js';
+import { dependsOnInput } from '../../models/redis/keys.js';
+import type { Command } from '../../models/redis/server.js';
+import { isFunction, type Node } from '../../syntax.js';
+import type { Outcome } from '../invariant.js';
+import { judgeSuccessor } from '../spares-successor.js';
+import { listOnKey, MIDTERM, replay, tickOf, type Candidate, type Leadership } from './candidate.js';
+import { describeFailedRelease } from './failed-release.js';
+import type { Part } from './parts.js';
+
+export function resignationFreesKey({ path, own, stops }: Leadership): Outcome[] {
+  const hasHooks =
+    own.parts.some(({ role, name }) => role === 'listener' || name === '') || stops.length === 0;
+  const outcomes = [...stops, ...(hasHooks ? [null] : [])].flatMap((stop) =>
+    judgeResignation(stop, own, path),
+  );
+  if (outcomes.length > 0) return outcomes;
+  if (path.release) return [{ basis: 'keptOnPurpose', path }];
+  const unsent = stops.length > 0 && findUnsentRelease(path);
+  return [unsent ? { gap: 'releaseNotSent', path, site: unsent } : { basis: 'callerReleases', path }];
+}
+
+/** @param stop null for the exit hooks alone */
+function judgeResignation(stop: Part | null, own: Candidate, path: Section): Outcome[] {
+  const { leader, keyState } = own;
+  const last = stop?.steps.at(-1) ?? null;
+  const by = own.plan.steps.findIndex((each) => 'entry' in each && each.entry.node === stop?.node);
+  const step = last && 'returned' in last ? { ...last, by } : last;
+  // A loop needs another tick to notice that it has been stopped.
+  const ending = { stop: { at: MIDTERM, step }, ticks: MIDTERM + 2 };
+  const trace = replay(own, ending);
+  const isLate = ({ eventIndex }: Pick<Command, 'eventIndex'>): boolean =>
+    tickOf(trace, eventIndex) >= MIDTERM;
+  const release = listOnKey(trace, keyState).find(
+    (command) => isLate(command) && command.effects.some(({ kind }) => kind === 'delete'),
+  );
+  if (release) {
+    // A function that also ends the campaign is no administrator's forced release, whatever it is called.
+    const endsCampaign = trace.run.scheduler.taskCount < leader.run.scheduler.taskCount;
+    const deposed = endsCampaign && replay(own, { ...ending, takeoverAt: MIDTERM });
+    const harm = deposed ? judgeSuccessor(deposed, keyState, path, { mayBeForced: false }) : [];
+    return [{ basis: 'resigned', path, site: localSite(release) }, ...harm];
+  }
+  const isOfStop = (command: Command): boolean =>
+    isLate(command) &&
+    leader.commands.every((usual) => !hasSameCalls(usual, command)) &&
+    (!command.activation.background || runsAtExit(command));
+  const isOfLock = ({ args }: Command): boolean =>
+    args
+      .flatMap(leavesOf)
+      .some(
+        (part) =>
+          part.id === keyState.key.id || (part.kind !== 'constant' && derivesFrom(keyState.value, part)),
+      );
+  const attempt = trace.commands.findLast(
+    (command) => isOfStop(command) && comparesToken(command) && isOfLock(command),
+  );
+  const isHeld = trace.server.keyStates.some(({ symbolicKey }) => symbolicKey === keyState.symbolicKey);
+  const isGuessed = trace.run.branches.some(
+    (guess) => isLate(guess) && leader.run.branches.every(({ site }) => site !== guess.site),
+  );
+  // The caller of `resign(name)` may well pass the right key.
+  const isOpen =
+    !!stop &&
+    isFunction(stop.node) &&
+    step === stop.steps[0] &&
+    stop.node.params.length > 0 &&
+    !!attempt?.args.some((arg) => dependsOnInput(arg));
+  if (!attempt || !isHeld || isGuessed || trace.stopped || isOpen) return [];
+  return [describeFailedRelease(attempt, trace, path)];
+}
+
+/** A script at the top of the file that deletes a key, and that no run has sent. */
+function findUnsentRelease({ traces, baselineTrace: { context } }: Section): Node | undefined {
+  const sent = new Set(traces.flatMap(({ commands }) => commands.map(({ script }) => script)));
+  const deletes = (script: string): boolean =>
+    analyzeScript(script).effects.some(
+      ({ command }) => commandSpec(command.toLowerCase())?.kind === 'delete',
+    );
+  return context.program.body
+    .flatMap((statement) => (statement.type === 'VariableDeclaration' ? statement.declarations : []))
+    .find(({ init }) => {
+      const text =
+        init?.type === 'TemplateLiteral' && init.expressions.length === 0
+          ? init.quasis[0]?.value.cooked
+          : init?.type === 'Literal' && init.value;
+      return typeof text === 'string' && text.includes('redis.') && !sent.has(text) && deletes(text);
+    });
+}
