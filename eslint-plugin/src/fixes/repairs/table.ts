@@ -188,7 +188,7 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
   lostHoldWorks: row(
     'checkHoldFirst',
     'before this work, renew the hold if its owner matches, and stop if it does not',
-    '执行这项业务之前，先在占用者一致时为占用续期，不一致则停止',
+    '执行这项业务之前，先在持有者一致时为占位续期，不一致则停止',
   ),
   lostRelease: COMMANDS,
   missingArgument: row(
