@@ -216,3 +216,37 @@ export async function run(key, work) {
 }`;
   expect(deedsOf('require-release', code)).toEqual(['A takes | A', 'A throws | A !']);
 });
+
+it('a hold that has expired: B takes it, and A still pays', () => {
+  const hold = "redis.set(`seat:hold:${seat}`, userId, 'EX', 300, 'NX')";
+  const code = `export const hold = (seat, userId) => ${hold};
+export async function pay(seat, userId) {
+  await charge(seat, userId);
+  await redis.eval(UNLOCK, 1, \`seat:hold:\${seat}\`, userId);
+}`;
+  expect(raceOf('no-ignored-lease-loss', code)?.steps).toEqual([
+    `A takes: ${hold} | A`,
+    'A outlives | free',
+    `B takes: ${hold} | B`,
+    'A writes: charge(seat, userId) | B !',
+  ]);
+});
+
+it("a follower: B leads, and A's timer works all the same", () => {
+  const campaign = "redis.set('mail:leader', id, 'PX', 9000, 'NX')";
+  const code = `const id = randomUUID();
+let leads = false;
+export async function start() {
+  leads = !!(await ${campaign});
+  setInterval(async () => (leads = !!(await redis.set('mail:leader', id, 'IFEQ', id, 'PX', 9000))), 3000);
+  setInterval(async () => {
+    if (!leads) console.info('following');
+    await sendMail();
+  }, 1000);
+}`;
+  expect(raceOf('no-unchecked-acquire', code)?.steps).toEqual([
+    `B takes: ${campaign} | B`,
+    `A isRefused: ${campaign} | B`,
+    'A writes: sendMail() | B !',
+  ]);
+});

@@ -1,5 +1,5 @@
 /** Recognises a hold, as on a seat: one request stores its owner, and a later one compares that and deletes the key. It needs no lock word. */
-import { creationKind } from '../explore/key-context.js';
+import { creationKind, isCompareAndDelete } from '../explore/key-context.js';
 import { wordsOf } from '../explore/names.js';
 import { roleOf } from '../explore/roles.js';
 import { isArgument } from '../interpreter/approximations.js';
@@ -21,15 +21,16 @@ export const isHold = (keyState: KeyState): boolean =>
   ![isMarkerWord, isSecretName].some((test) => test(wordsOf(keyState)));
 
 /**
- * A later request compares the stored owner before it deletes the key. So does one that checks a one-time code, which is why the
- * value has to be the id of a person or a session, or the key has to be one that two requests compete for.
+ * A later request compares the stored owner before it deletes the key. So does one that checks a one-time code. But the value of a
+ * hold is an id, and two requests compete for its key, or it is deleted by a script, which no code needs.
  */
 export function isOwnedHold(facts: Facts): boolean {
-  const { keyState } = facts;
-  if (!isHold(keyState) || !facts.comparesOwner) return false;
-  const owner = wordsOf({ key: keyState.value });
+  const { keyState, mutations } = facts;
+  const isOwner = isHold(keyState) && isPartyName(wordsOf({ key: keyState.value }));
   return (
-    isPartyName(owner) || (rejectsCompetitor(facts.contended) && !isPartyName(wordsOf({ key: keyState.key })))
+    isOwner &&
+    facts.comparesOwner &&
+    (mutations.some(isCompareAndDelete) || rejectsCompetitor(facts.contended))
   );
 }
 

@@ -2,9 +2,9 @@
 import { callStack, stepIndexOf, usesOf, type KeyUse } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
-import { execute, type Trace } from '../explore/trace.js';
+import { execute, flipBranch, type AnalysisContext, type Plan, type Trace } from '../explore/trace.js';
 import { identifiersIn } from '../interpreter/facts.js';
-import { leavesOf, type Value } from '../interpreter/values.js';
+import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { isCancellationName, isReleaseName, isStopName } from '../knowledge/vocabulary.js';
 import {
   isSpecificPattern,
@@ -113,7 +113,9 @@ export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
       const named = findKey(command, key);
       const isHeld = command.effects.some(({ keyState }) => keyState && isSameKey(keyState.key, key));
       const own =
-        !named || isHeld ? trace : execute(context, { ...plan, preheld: { at: command.number, key: named } });
+        !named || isHeld
+          ? trace
+          : passOwnerChecks(context, { ...plan, preheld: { at: command.number, key: named } });
       const first = own.commands[command.number];
       const keyState = own.server.acquired.findLast(
         (held) =>
@@ -126,6 +128,23 @@ export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
       const uses = usesOf(own, keyState).filter((use) => sent.includes(use.command));
       return { trace: own, keyState, first, commands: sent, uses };
     });
+}
+
+/** The token of a key that was acquired elsewhere is unknown, so a run may guess that it is not the owner's. */
+function passOwnerChecks(context: AnalysisContext, plan: Plan): Trace {
+  const trace = execute(context, plan);
+  const token = trace.server.acquired.find(({ acquire }) => acquire.number < 0)?.value;
+  const isMismatch = (condition: Value, holds: boolean): boolean => {
+    const test = condition.kind === 'unknown' ? condition.predicate : undefined;
+    if (test?.kind === 'not') return isMismatch(test.of, !holds);
+    const sides = test && !holds ? [test.left, test.right] : [];
+    return (
+      sides.every(({ kind }) => kind !== 'constant') &&
+      sides.some((side) => !!token && derivesFrom(side, token))
+    );
+  };
+  const guess = trace.run.branches.find(({ condition, value }) => isMismatch(condition, value));
+  return guess ? execute(context, flipBranch(plan, guess)) : trace;
 }
 
 const isInSameHandler = (a: Command, b: Command): boolean => enclosingHandler(a) === enclosingHandler(b);

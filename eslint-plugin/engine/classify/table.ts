@@ -109,8 +109,6 @@ const DECLARED: readonly Row[] = [
   ['confirmed', 'configuredKey', (f) => matchesSetting(f.keyState.key, 'lockKeys', f.baselineTrace)],
 ];
 
-const hasGuardedScript = ({ mutations }: Facts): boolean => mutations.some(isCompareAndDelete);
-
 /** Shared by all keys that are set and then deleted or renewed. */
 const PAIRED: readonly Row[] = [
   ['notALock', 'deliberateRelease', isUnrelatedToLibraryLock],
@@ -133,7 +131,7 @@ const PAIRED: readonly Row[] = [
   ['notALock', 'writtenUnderLock', isWrittenUnderLock],
   ['confirmed', 'releasedAfterWork', isFlagAroundWork],
   ['confirmed', 'releasedAfterWork', isScopedCheckThenSet],
-  ['confirmed', 'ownerCompared', (f) => hasGuardedScript(f) && isOwnedHold(f)],
+  ['confirmed', 'ownerCompared', (f) => f.mutations.some(isCompareAndDelete) && isOwnedHold(f)],
   ['notALock', 'excludesNoRequest', ignoresContention],
   ['notALock', 'storesData', isCacheFill],
   ['notALock', 'storesData', (f) => isDocument(f) || isStateFlag(f)],

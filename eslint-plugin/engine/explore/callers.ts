@@ -84,11 +84,12 @@ export function findUsersIn(context: AnalysisContext, file: SourceFile, name: st
     const enter: Entry['enter'] = (module, args) => entry.enter(module.openFile(file), args);
     return [{ ...subjectOf(entry, file), entry: { ...entry, enter }, use }];
   });
-  return callers.filter((caller) => caller.name !== name || caller.entry.node !== declarationOf(caller));
+  return callers.filter((caller) => caller.name !== name || isOfOtherObject(caller.use));
 }
 
-const declarationOf = ({ entry, use }: Caller): Node | null =>
-  use.parent?.type === 'MemberExpression' && use.parent.object.type !== 'ThisExpression' ? null : entry.node;
+/** `start() { elector.start(); }` calls another function, whereas `start() { this.start(); }` calls itself. */
+const isOfOtherObject = ({ parent }: Node): boolean =>
+  parent?.type === 'MemberExpression' && parent.object.type !== 'ThisExpression';
 
 const isCall = ({ type }: Node): boolean => type === 'CallExpression' || type === 'NewExpression';
 

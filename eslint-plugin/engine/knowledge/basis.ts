@@ -53,12 +53,12 @@ export const BASES = {
   endedLater: run(
     ['releases', 'exits'],
     "A later request was run as the hold's owner, and its release removed the key",
-    '已以占用者的身份运行之后的请求，它的释放操作删除了该键',
+    '已以持有者的身份运行之后的请求，它的释放操作删除了该键',
   ),
   lateOwnerStops: run(
     ['excludes'],
     'After the hold had expired and another request had taken it, the former owner did not start its work',
-    '占用过期并被其他请求获取之后，原占用者没有执行业务',
+    '占位过期并被其他请求获取之后，原持有者没有执行业务',
   ),
   followerStops: run(
     ['excludes'],
@@ -98,12 +98,17 @@ export const BASES = {
   recordDecides: assumption(
     ['excludes'],
     'a read or a conditional write of the database stops a request whose hold has ended',
-    '占用已经结束的请求会被数据库的读取或条件写入拦下',
+    '占位已经结束的请求会被数据库的读取或条件写入拦下',
   ),
   onlyCancels: assumption(
     ['excludes'],
     'this request only gives the hold up, so its work does not need the hold',
-    '这个请求只是放弃占用，因此它的业务不需要持有该键',
+    '这个请求只是放弃占位，因此它的业务不需要持有该键',
+  ),
+  startsInTime: assumption(
+    ['excludes'],
+    'the job that is handed the key runs before the TTL ends',
+    '接手该键的任务会在 TTL 到期之前执行',
   ),
   ownerReenters: assumption(
     ['excludes'],
@@ -350,7 +355,7 @@ export const BASES = {
   lateOwnerWorks: gap(
     ['excludes'],
     'In a run in which the hold had expired and another request had taken it, the former owner still did its work',
-    '在占用已过期并被其他请求获取的那次运行中，原占用者仍然执行了业务',
+    '在占位已过期并被其他请求获取的那次运行中，原持有者仍然执行了业务',
   ),
   deposedWorks: gap(
     ['excludes'],

@@ -78,9 +78,10 @@ export const isOwnerName: NameTest = words(
 
 export const isBusinessName: NameTest = words('(?:\\w*id|key|no|\\w*name|code)$|num(?:ber)?|email|user');
 
-/** Somebody who can own a hold. */
+/** Somebody who can own a hold, or the id of anything, such as a cart. */
 export const isPartyName: NameTest = words(
-  'user|owner|holder|customer|client|buyer|guest|member|player|account|session|socket|agent|uid|e?mail|phone',
+  'user|owner|holder|customer|client|buyer|guest|member|player|account|session|socket|agent|e?mail|phone',
+  'u?id$',
 );
 
 export const isDurationName: NameTest = words('(?:time ?out|ttl|get property|to millis)$');

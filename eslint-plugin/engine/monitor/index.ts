@@ -10,6 +10,7 @@ import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { isLock, type ClassifiedKey } from '../classify/index.js';
 import { isSameKey } from '../classify/later-requests.js';
 import { withLockBudget } from '../explore/budget.js';
+import { creationKind } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
 import { BASES } from '../knowledge/basis.js';
 import { obligationRefutedBy } from '../knowledge/defects.js';
@@ -76,10 +77,12 @@ function checkInvariants(request: Request): Outcome[] {
 function playScenarios(requests: readonly Request[]): Outcome[] {
   const depthOf = ({ keyState }: Section): number =>
     isAcquiredElsewhere(keyState) ? 0 : keyState.acquire.callStack.length;
+  // A run that starts at a renewal by SET takes that for an acquire.
+  const isPlainWrite = ({ keyState }: Section): boolean => creationKind(keyState) !== 'acquire';
   const paths = requests
     .map(({ main }) => main)
     .filter(({ lifetime, baselineTrace }) => lifetime !== 'section' && !baselineTrace.context.hasThreads)
-    .sort((a, b) => depthOf(b) - depthOf(a));
+    .sort((a, b) => Number(isPlainWrite(a)) - Number(isPlainWrite(b)) || depthOf(b) - depthOf(a));
   const played = paths.filter(
     (path) => path === paths.find((other) => isSameKey(other.keyState.key, path.keyState)),
   );

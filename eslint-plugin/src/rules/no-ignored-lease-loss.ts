@@ -53,7 +53,7 @@ export default defineRule<MessageId>({
     },
     lostHoldWorks: {
       en: "Nothing stops the work on line {{counterpart}} once {{key}} has expired: A's hold ends, B takes it, and A still does that work.",
-      zh: '{{key}} 过期之后，没有代码拦下第 {{counterpart}} 行的业务：A 的占用结束，B 占用成功，A 却照常执行。',
+      zh: '{{key}} 过期之后，没有代码拦下第 {{counterpart}} 行的业务：A 的占位结束，B 占位成功，A 却照常执行。',
     },
     endlessRenewal: {
       en: 'Nothing stops this timer: it keeps renewing after the lock was released or lost.',

@@ -272,14 +272,17 @@ describe('a lock without a defect of its token rests on', () => {
   const OTHER_BASES = new Set([
     'callerReleases',
     'callerStops',
+    'endedLater',
     'exitsReleased',
     'expires',
+    'followerStops',
     'keptOnPurpose',
     'leftToExpire',
     'ownerReenters',
     'refusalStops',
     'released',
     'releaseOnly',
+    'resigned',
     'workNotAwaited',
   ]);
   const CASES: Readonly<Record<string, readonly [code: string, ...bases: string[]]>> = {

@@ -11,13 +11,16 @@ import type { Command } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import type { Violation } from '../invariant.js';
 
-/** The release, if the run has removed the key with it. The run lets any value pass for the unknown token, even a constant. */
-export const findRelease = ({ uses }: LaterRequest): Command | undefined =>
-  uses.find((use) => hasEffect(use, 'delete') && !offersConstant(use.command))?.command;
+/** True if the request has removed the key. The run lets any value pass for the unknown token, even a missing one. */
+export const isReleased = ({ uses }: LaterRequest): boolean =>
+  uses.some((use) => hasEffect(use, 'delete') && !offersNoToken(use.command));
 
-const offersConstant = ({ ownerChecks }: Command): boolean =>
+const offersNoToken = ({ ownerChecks }: Command): boolean =>
   ownerChecks.length > 0 &&
-  ownerChecks.every(({ offered, stored }) => offered.kind === 'constant' && stored.kind !== 'constant');
+  ownerChecks.every(
+    ({ offered }) =>
+      offered.kind === 'constant' && /^(?:|0|false|null|undefined)$/.test(String(offered.value)),
+  );
 
 /** The command that is meant as the request's release, whether or not it succeeds. */
 export const findAttempt = (request: LaterRequest): Command | undefined =>
@@ -51,7 +54,7 @@ export function describeFailedRelease(
   path: Section,
   counterpart?: Node,
 ): Violation {
-  const isOfScript = release.effects.every(({ keyState }) => keyState) && !offersConstant(release);
+  const isOfScript = release.effects.every(({ keyState }) => keyState) && !offersNoToken(release);
   const local = localSite(release);
   const details = {
     acquire: localSite(path.keyState.acquire),

@@ -1,5 +1,6 @@
 /** Finds the code that makes up the process of a candidate: what starts its campaign, and what asks whether it leads. */
 import type { Section } from '../../checkers/section/section.js';
+import { isSameRequest } from '../../classify/behaviour.js';
 import {
   isCalledByOther,
   isSameKey,
@@ -14,12 +15,13 @@ import {
   type Caller,
   type Subject,
 } from '../../explore/callers.js';
-import { hasEffect, stepIndexOf, usesOf } from '../../explore/key-context.js';
+import { callStack, hasEffect, stepIndexOf, usesOf } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { execute, type AnalysisContext, type Step, type Trace } from '../../explore/trace.js';
 import { identifiersIn, writtenIn } from '../../interpreter/facts.js';
 import type { SourceFile } from '../../interpreter/files.js';
 import { isReleaseName, isStopName } from '../../knowledge/vocabulary.js';
+import type { KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, functionName, isFunction, type Node } from '../../syntax.js';
 import { findAttempt } from './failed-release.js';
 
@@ -71,11 +73,8 @@ export function listOwnParts(path: Section): { parts: Part[]; stops: Part[] } {
     ...releasing,
     ...named.filter((stop) => isOutermost(stop) && releasing.every(({ node }) => node !== stop.node)),
   ];
-  const campaigns = traces.flatMap((trace) => findCampaign(trace, path));
-  // The default path of a `tick` may guess that it leads already, and renew.
-  const renewals = later
-    .filter(renews)
-    .flatMap(({ trace }) => partOf(trace, campaigns.length > 0 ? 'renewal' : 'campaign'));
+  const campaigns = listCampaigns(path);
+  const renewals = later.filter(renews).flatMap(({ trace }) => partOf(trace, 'renewal'));
   const running = [...campaigns, ...renewals].filter(
     (part) => part.steps.length > 1 || stops.every(({ node }) => node !== part.node),
   );
@@ -85,25 +84,48 @@ export function listOwnParts(path: Section): { parts: Part[]; stops: Part[] } {
   };
 }
 
-/** A `stop` may acquire too, only to find out whether it leads, and then releases at once. */
-function findCampaign(trace: Trace, { keyState, traces }: Section): Part[] {
-  const held = trace.server.acquired.find(
-    ({ acquire, key }) => acquire.site === keyState.acquire.site && isSameKey(key, keyState),
+/** The outermost entries around those that acquire. Their own path may have guessed that the process leads already, and have renewed. */
+function listCampaigns({ keyState, traces }: Section): Part[] {
+  const acquirers = new Set<Node>(
+    traces.flatMap((trace) =>
+      trace.server.acquired
+        .filter(
+          (held) =>
+            held.acquire.site === keyState.acquire.site &&
+            isSameKey(held.key, keyState) &&
+            !isProbe(held, trace),
+        )
+        .map(({ acquire }) => callStack(acquire).findLast(({ fn }) => fn)?.fn ?? acquire.site),
+    ),
   );
-  if (!held || isCalledByOther(held.acquire, traces)) return [];
-  const step = stepIndexOf(trace, held.acquire);
+  return traces.flatMap((trace) => {
+    const { commands, plan } = trace;
+    const command = commands.find((each) =>
+      callStack(each).some((call) => acquirers.has(call.fn ?? each.site)),
+    );
+    if (
+      !command ||
+      isCalledByOther(command, traces) ||
+      trace.server.acquired.some((held) => isProbe(held, trace))
+    )
+      return [];
+    const step = stepIndexOf(trace, command);
+    return partOf(trace, 'campaign', step < 0 ? plan.steps : plan.steps.slice(0, step + 1));
+  });
+}
+
+/** A `stop` may acquire too, only to find out whether it leads, and then releases at once. */
+function isProbe(held: KeyState, trace: Trace): boolean {
   const [next] = usesOf(trace, held);
-  const isProbe =
-    next &&
-    hasEffect(next, 'delete') &&
-    stepIndexOf(trace, next.command) === step &&
-    !next.command.activation.background &&
-    !trace.events
-      .slice(held.acquire.eventIndex, next.command.eventIndex)
-      .some(({ result }) => trace.run.settledAt.has(result?.id ?? ''));
-  return isProbe
-    ? []
-    : partOf(trace, 'campaign', step < 0 ? trace.plan.steps : trace.plan.steps.slice(0, step + 1));
+  if (
+    !next ||
+    !hasEffect(next, 'delete') ||
+    !isSameRequest(next.command, held.acquire, trace) ||
+    next.command.activation.background
+  )
+    return false;
+  const between = trace.events.slice(held.acquire.eventIndex, next.command.eventIndex);
+  return !between.some(({ result }) => trace.run.settledAt.has(result?.id ?? ''));
 }
 
 /** A function that only passes another one to a timer sends no command as far as the prescan can tell, so it is no entry yet. */

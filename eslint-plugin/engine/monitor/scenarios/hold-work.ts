@@ -1,0 +1,141 @@
+/** Judges the work of a hold's later request, by comparing its run as the owner with the one in which B has taken the key. */
+import { promiseUseOf } from '../../checkers/section/promise-use.js';
+import { commonCall, type Located, type Section } from '../../checkers/section/section.js';
+import { isInHelper, listWork, type Work } from '../../checkers/section/work.js';
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
+import { enclosingHandler } from '../../classify/behaviour.js';
+import type { LaterRequest } from '../../classify/later-requests.js';
+import { dependsOnReply } from '../../explore/control-dependence.js';
+import { callStack, readsKey } from '../../explore/key-context.js';
+import { scanOf } from '../../explore/prescan/scanned-files.js';
+import { localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
+import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import type { AssumptionName } from '../../knowledge/basis.js';
+import { isValidationName } from '../../knowledge/vocabulary.js';
+import { methodOf, someInput, type Query } from '../../models/databases/queries.js';
+import { isConditionalWrite } from '../../models/databases/updates.js';
+import type { Command } from '../../models/redis/server.js';
+import { contains, isInFinally, type Node } from '../../syntax.js';
+import type { Outcome } from '../invariant.js';
+import { isAmong, isChange, queryOf } from './changes.js';
+import { findPurpose } from './purpose.js';
+
+export interface Ending extends LaterRequest {
+  /** The command that is meant as its release. */
+  readonly release: Command;
+}
+
+export function judgeWork(ending: Ending, late: Trace, path: Section): Outcome[] {
+  const { trace, first, release } = ending;
+  const site = localSite(release);
+  const assume = (basis: AssumptionName): Outcome[] => [{ basis, path, site }];
+  const changes = listChanges(ending, trace);
+  const awaited = changes.filter(({ end }) => end !== null);
+  const underHold = awaited.filter(({ start }) => start < release.eventIndex);
+  const work = underHold.at(-1) ?? awaited[0] ?? changes[0];
+  if (!work) return [];
+  const purpose = findPurpose(underHold[0] ?? work, release, trace);
+  // A request that releases first and then tells others about it is the usual cancellation.
+  if (purpose === 'cancels' || (purpose === null && underHold.length === 0))
+    return awaited.length > 0 ? assume('onlyCancels') : [];
+  if (work.end === null) {
+    const isLeftRunning = work.start < release.eventIndex && promiseUseOf(work.site) !== 'kept';
+    return isLeftRunning ? [{ gap: 'workNotAwaited', path, site }] : [];
+  }
+  if (underHold.length === 0)
+    return reliesOnRecord(ending, trace)
+      ? assume('recordDecides')
+      : [report('workOutsideLock', work, ending, path)];
+  if (awaited.some((again) => !underHold.includes(again) && underHold.some(({ id }) => id === again.id)))
+    return [{ gap: 'workOutsideLock', path, site }];
+  const repeated = listChanges(ending, late);
+  if (underHold.some((each) => !isAmong(each, repeated)))
+    return [{ basis: 'lateOwnerStops', path, site: localSite(first) }];
+  if (reliesOnRecord(ending, late)) return assume('recordDecides');
+  if (mayBeStoppedUnseen(ending, late)) return assume('refusalHandled');
+  // A job that is handed the key and frees it in a `finally` is the second half of a section. There, too, the TTL has to cover the work.
+  if (purpose === null && first === release && release.callStack.some(isInFinally))
+    return assume('startsInTime');
+  return [report('lostHoldWorks', work, ending, path)];
+}
+
+/** The work of one request, in its own run or in a replay of it. */
+function listOwnWork({ first, keyState }: LaterRequest, trace: Trace): Work[] {
+  const attempt = trace.commands[first.number];
+  return attempt ? listWork(trace, attempt, keyState).filter(({ isInBackground }) => !isInBackground) : [];
+}
+
+/** A helper may keep a list of its holds in Redis, which is no work of its caller. */
+function listChanges(request: LaterRequest, trace: Trace): Work[] {
+  const onKey = trace.commands.filter(({ site }) =>
+    request.uses.some(({ command }) => command.site === site),
+  );
+  const isBookkeeping = (work: Work): boolean =>
+    work.kind === 'command' && isInHelper(work, callStack(work).findLast(({ fn }) => fn) ?? null, onKey);
+  return listOwnWork(request, trace).filter((work) => isChange(work, trace) && !isBookkeeping(work));
+}
+
+/**
+ * True if a read or a conditional write decides whether the request works. It has to come before any other change. Unless it plainly goes
+ * to a database, it has to be about what the key is made of, which the check of a session or of a request's body is not.
+ */
+function reliesOnRecord(request: LaterRequest, trace: Trace): boolean {
+  const { key } = request.keyState;
+  const work = listOwnWork(request, trace).filter(({ end }) => end !== null);
+  const until = work.find((each) => isChange(each, trace))?.start ?? Infinity;
+  const isResultOf = ({ results }: Query, value: Value): boolean =>
+    someInput(value, (input) => results.some(({ id }) => id === input.id));
+  const isGivenId = ({ args }: Query): boolean =>
+    leavesOf(key).some((id) => id.kind !== 'constant' && args.some((arg) => derivesFrom(arg, id)));
+  const isOfRecord = (query: Query): boolean =>
+    query.isCertain || (query.operation !== undefined && (isGivenId(query) || isResultOf(query, key)));
+  return work
+    .flatMap((each) => (each.start <= until ? (queryOf(each, trace) ?? []) : []))
+    .some(
+      (query) =>
+        isConditionalWrite(query) ||
+        (isValidationName(methodOf(query.event)) && (isGivenId(query) || isOfRecord(query))) ||
+        (isOfRecord(query) && trace.run.branches.some(({ condition }) => isResultOf(query, condition))),
+    );
+}
+
+/** True if the run has only guessed at a test of B's value, or has called a handler although its middleware has checked the key. */
+function mayBeStoppedUnseen({ first, keyState }: LaterRequest, { commands, run }: Trace): boolean {
+  const route = enclosingHandler(first)?.site;
+  const isOfMiddleware = (read: Command): boolean =>
+    read.number < first.number && callStack(read).some(({ site }) => site === route);
+  const isGuessedAt = ({ name, reply }: Command): boolean =>
+    name !== 'eval' &&
+    !!reply &&
+    run.branches.some(({ condition }) => !comparesOrder(condition) && dependsOnReply(condition, reply));
+  return commands.some(
+    (command) => readsKey(command, keyState) && (isOfMiddleware(command) || isGuessedAt(command)),
+  );
+}
+
+/** B's value has not expired, so a test such as `hold.expiresAt < now` stops nobody. */
+const comparesOrder = (condition: Value): boolean =>
+  condition.kind === 'unknown' &&
+  (condition.predicate?.kind === 'not' ? comparesOrder(condition.predicate.of) : condition.name === '<');
+
+/** The finding stands at the work, in the function that also releases. Another file that is analysed for that function reports it itself. */
+function report(
+  defect: 'lostHoldWorks' | 'workOutsideLock',
+  work: Work,
+  { trace, release }: Ending,
+  path: Section,
+): Outcome {
+  const owner = commonCall(work, release);
+  const callOf = (inner: Located): Node =>
+    [inner, ...callStack(inner)].findLast(({ site }) => site && owner?.fn && contains(owner.fn.body, site))
+      ?.site ?? inner.site;
+  const counterpart = callOf(work);
+  const isHere = contains(trace.context.program, counterpart);
+  const site = isHere ? counterpart : localSite(release);
+  const gap = defect === 'lostHoldWorks' ? 'lateOwnerWorks' : defect;
+  if (!isHere && owner?.fn && scanOf(owner.module).lockFunctions.has(owner.fn)) return { gap, path, site };
+  const acquire = isAcquiredElsewhere(path.keyState) ? site : localSite(path.keyState.acquire);
+  const details = { acquire, release: isHere ? callOf(release) : site, counterpart, isLater: true };
+  return { gap, path, site, report: { defect, site, details, faultTrace: trace } };
+}

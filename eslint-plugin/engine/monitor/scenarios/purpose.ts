@@ -1,0 +1,51 @@
+/**
+ * Heuristic: `cancel` and `pay` may both write a row and then release, so only their words tell them apart. These are the `case` and
+ * the names of the request and of its work, and the states that the work is given. The first word that says either decides.
+ */
+import { commonCall, siteIn } from '../../checkers/section/section.js';
+import type { Work } from '../../checkers/section/work.js';
+import { callStack } from '../../explore/key-context.js';
+import type { Trace } from '../../explore/trace.js';
+import { leavesOf, type Value } from '../../interpreter/values.js';
+import { isCancellationName, isCompletionName } from '../../knowledge/vocabulary.js';
+import type { Command } from '../../models/redis/server.js';
+import { ancestorsOf, functionName, lastName, type Node } from '../../syntax.js';
+import { queryOf } from './changes.js';
+
+export function findPurpose(work: Work, release: Command, trace: Trace): 'cancels' | 'completes' | null {
+  const owner = commonCall(work, release);
+  const site = siteIn(owner, work);
+  const calls = owner ? callStack({ activation: owner }) : [];
+  const texts = [
+    ...listLabelsAround(site),
+    ...calls.flatMap(({ fn, site: call }) => [
+      fn && functionName(fn),
+      // The method of a route, as in `app.delete(…)`, is the name of its call.
+      ...(call ? [lastName(call), ...listLabelsAround(call)] : []),
+    ]),
+    lastName(site),
+    ...(queryOf(work, trace)?.args ?? []).flatMap(leavesOf).map(stateOf),
+  ];
+  const decisive = texts.find((text) => isCancellationName(text) || isCompletionName(text));
+  if (decisive === undefined) return null;
+  return isCancellationName(decisive) ? 'cancels' : 'completes';
+}
+
+/** The words by which a dispatcher has chosen a branch: `case 'cancel':`, `if (action === Action.Cancel)`. */
+const listLabelsAround = (site: Node): string[] =>
+  ancestorsOf(site).flatMap((node) => {
+    const { parent } = node;
+    const test = parent?.type === 'IfStatement' && parent.consequent === node ? parent.test : null;
+    const isEquality = test?.type === 'BinaryExpression' && test.operator.startsWith('==');
+    const label = node.type === 'SwitchCase' ? node.test : isEquality ? test.right : null;
+    if (!label) return [];
+    return label.type === 'Literal' ? String(label.value) : lastName(label);
+  });
+
+/** `'expired'`, or `Status.EXPIRED` of an enum that was not read. */
+function stateOf(value: Value): string | null {
+  if (value.kind === 'constant') return String(value.value);
+  return value.kind === 'unknown' && value.origin === 'member' && /^[A-Z]/.test(value.name)
+    ? value.name
+    : null;
+}
