@@ -182,7 +182,7 @@ export const isValidationName: NameTest = words(
   'or (?:throw|fail)$',
 );
 
-export const isStopName: NameTest = words('stop|shut ?down|destroy|step down|abdicate|quit');
+export const isStopName: NameTest = words('stop|shut ?down|destroy|step down|abdicate|quit|^end$');
 
 export const isFailureName: NameTest = words('fail\\w*|errors?|roll ?back|abort\\w*|cancel\\w*|retry');
 

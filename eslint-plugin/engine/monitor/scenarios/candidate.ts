@@ -7,6 +7,7 @@ import { callStack, initialValue } from '../../explore/key-context.js';
 import type { Process } from '../../explore/process.js';
 import { execute, type Plan, type Trace } from '../../explore/trace.js';
 import { identifiersIn } from '../../interpreter/facts.js';
+import { derivesFrom, type Value } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains, type Node } from '../../syntax.js';
 import { isAmong } from './changes.js';
@@ -119,12 +120,15 @@ function runCandidate(
   return { parts, plan, leader, follower, keyState, exclusive };
 }
 
-/** The variables and fields in which a leader differs from a follower, and their accessors. */
-function listState({ leader, follower }: Candidate): Subject[] {
+/** The flags in which the lock's own files record that a process leads, and their accessors. What its work stores is no such flag. */
+function listState({ leader, follower, keyState }: Candidate): Subject[] {
   const ofFollower = new Set(follower.events.map(({ id }) => id));
-  const writes = leader.events.filter(
-    ({ kind, id, name }) => kind === 'write' && name !== '' && !ofFollower.has(id),
-  );
+  const modules = callStack(keyState.acquire).map(({ module }) => module);
+  const isFlag = (value: Value): boolean =>
+    value.kind === 'constant' || value.kind === 'reply' || derivesFrom(keyState.value, value);
+  const writes = leader.events
+    .filter(({ kind, id, name }) => kind === 'write' && name !== '' && !ofFollower.has(id))
+    .filter(({ scope, values }) => modules.includes(scope.activation.module) && values.every(isFlag));
   const variables = [
     ...new Map(writes.map(({ name, scope }) => [name, { name, file: scope.activation.module }])).values(),
   ];

@@ -12,7 +12,7 @@ import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
-import { isValidationName } from '../../knowledge/vocabulary.js';
+import { isCompletionName, isValidationName } from '../../knowledge/vocabulary.js';
 import { methodOf, someInput, type Query } from '../../models/databases/queries.js';
 import { isConditionalWrite } from '../../models/databases/updates.js';
 import type { Command } from '../../models/redis/server.js';
@@ -35,7 +35,7 @@ export function judgeWork(ending: Ending, late: Trace, path: Section): Outcome[]
   const underHold = awaited.filter(({ start }) => start < release.eventIndex);
   const work = underHold.at(-1) ?? awaited[0] ?? changes[0];
   if (!work) return [];
-  const purpose = findPurpose(underHold[0] ?? work, release, trace);
+  const purpose = findPurpose(underHold.length > 0 ? underHold : [work], release, trace);
   // A request that releases first and then tells others about it is the usual cancellation.
   if (purpose === 'cancels' || (purpose === null && underHold.length === 0))
     return awaited.length > 0 ? assume('onlyCancels') : [];
@@ -66,15 +66,25 @@ function listOwnWork({ first, keyState }: LaterRequest, trace: Trace): Work[] {
   return attempt ? listWork(trace, attempt, keyState).filter(({ isInBackground }) => !isInBackground) : [];
 }
 
-/** A helper may keep a list of its holds in Redis, which is no work of its caller. */
+/** A helper may keep a list of its holds in Redis, and an unknown call may only look the key up. Neither is work of the request. */
 function listChanges(request: LaterRequest, trace: Trace): Work[] {
   const onKey = trace.commands.filter(({ site }) =>
     request.uses.some(({ command }) => command.site === site),
   );
   const isBookkeeping = (work: Work): boolean =>
     work.kind === 'command' && isInHelper(work, callStack(work).findLast(({ fn }) => fn) ?? null, onKey);
-  return listOwnWork(request, trace).filter((work) => isChange(work, trace) && !isBookkeeping(work));
+  const isLookUp = (query: Query | undefined): boolean =>
+    !!query &&
+    !query.operation &&
+    !isCompletionName(methodOf(query.event)) &&
+    isResultOf(query, request.keyState.key);
+  return listOwnWork(request, trace).filter(
+    (work) => isChange(work, trace) && !isBookkeeping(work) && !isLookUp(queryOf(work, trace)),
+  );
 }
+
+const isResultOf = ({ results }: Query, value: Value): boolean =>
+  someInput(value, (input) => results.some(({ id }) => id === input.id));
 
 /**
  * True if a read or a conditional write decides whether the request works. It has to come before any other change. Unless it plainly goes
@@ -84,8 +94,6 @@ function reliesOnRecord(request: LaterRequest, trace: Trace): boolean {
   const { key } = request.keyState;
   const work = listOwnWork(request, trace).filter(({ end }) => end !== null);
   const until = work.find((each) => isChange(each, trace))?.start ?? Infinity;
-  const isResultOf = ({ results }: Query, value: Value): boolean =>
-    someInput(value, (input) => results.some(({ id }) => id === input.id));
   const isGivenId = ({ args }: Query): boolean =>
     leavesOf(key).some((id) => id.kind !== 'constant' && args.some((arg) => derivesFrom(arg, id)));
   const isOfRecord = (query: Query): boolean =>

@@ -8,6 +8,7 @@ import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Branch } from '../../interpreter/run.js';
+import type { Activation } from '../../interpreter/scope.js';
 import { fingerprint, type Value } from '../../interpreter/values.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
@@ -136,20 +137,27 @@ export function deposedLeaderStops({ path, whole }: Leadership): Outcome[] {
   const isUnsure =
     after.some((each) => !isAmong(each, listAllWork(leader, keyState))) ||
     trace.run.branches.some((branch) => mayTestLock(branch, work)) ||
-    (!renewal &&
-      (whole.parts.some(({ role }) => role === 'renewal') || keyState.renews || runsLockCode(trace, work)));
+    (!renewal && mayRenewUnseen(whole, trace, work));
   if (isUnsure) return [{ basis: 'lossHandled', path }];
   const site = localSite(renewal ?? keyState.acquire);
   const details = { acquire: localSite(keyState.acquire), release: null, counterpart: work.site };
   return [{ gap: 'deposedWorks', path, site, report: { defect: 'deposedLeaderWorks', site, details } }];
 }
 
-/** True if another timer of the deposed leader leads to Redis, and may renew only every so many ticks. */
-const runsLockCode = (trace: Trace, work: Work): boolean =>
-  trace.events.some(
-    ({ scope: { activation } }, index) =>
-      tickOf(trace, index) >= MIDTERM &&
-      !!activation.fn &&
-      callStack(work).every(({ fn }) => fn !== activation.fn) &&
-      scanOf(activation.module).lockFunctions.has(activation.fn),
+/**
+ * True if a leader that has sent nothing since the takeover may still renew: through a library or a caller, from a timer that does so
+ * only every so many ticks, or after a call that the run could not finish.
+ */
+function mayRenewUnseen({ parts, keyState }: Candidate, trace: Trace, work: Work): boolean {
+  const isOtherLockCode = ({ fn, module }: Activation): boolean =>
+    !!fn && scanOf(module).lockFunctions.has(fn) && callStack(work).every((call) => call.fn !== fn);
+  const isStuck = (call: Activation): boolean => call.endedAt === null && isOtherLockCode(call);
+  return (
+    keyState.renews ||
+    parts.some(({ role }) => role === 'renewal') ||
+    trace.events.some(
+      ({ scope }, index) => tickOf(trace, index) >= MIDTERM && isOtherLockCode(scope.activation),
+    ) ||
+    listOnKey(trace, keyState).flatMap(callStack).some(isStuck)
   );
+}

@@ -185,7 +185,11 @@ export function widenParts(
     const callers = usersOf(part, part.role).slice(0, part.role === 'campaign' ? 1 : undefined);
     return callers.length > 0 ? callers : part;
   });
-  const readers = [...state.flatMap((subject) => usersOf(subject, 'reader')), ...gates.filter(isNew)];
+  const startsAnother = ({ node }: Part): boolean =>
+    parts.some(({ role, name }) => role === 'campaign' && identifiersIn(node).has(name));
+  const readers = [...state.flatMap((subject) => usersOf(subject, 'reader')), ...gates.filter(isNew)].filter(
+    (reader) => !startsAnother(reader),
+  );
   const files = outer.map(({ file }) => file);
   const all = [...outer, ...readers, ...listListeners(files, context)];
   return all.some(isNew) ? all : null;

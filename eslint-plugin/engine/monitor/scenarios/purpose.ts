@@ -2,7 +2,7 @@
  * Heuristic: `cancel` and `pay` may both write a row and then release, so only their words tell them apart. These are the `case` and
  * the names of the request and of its work, and the states that the work is given. The first word that says either decides.
  */
-import { commonCall, siteIn } from '../../checkers/section/section.js';
+import { callsBelow, commonCall, siteIn } from '../../checkers/section/section.js';
 import type { Work } from '../../checkers/section/work.js';
 import { callStack } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
@@ -12,11 +12,26 @@ import type { Command } from '../../models/redis/server.js';
 import { ancestorsOf, functionName, lastName, type Node } from '../../syntax.js';
 import { queryOf } from './changes.js';
 
-export function findPurpose(work: Work, release: Command, trace: Trace): 'cancels' | 'completes' | null {
+export function findPurpose(
+  all: readonly Work[],
+  release: Command,
+  trace: Trace,
+): 'cancels' | 'completes' | null {
+  const texts = all.flatMap((work) => listTexts(work, release, trace));
+  const decisive = texts.find((text) => isCancellationName(text) || isCompletionName(text));
+  if (decisive === undefined) return null;
+  return isCancellationName(decisive) ? 'cancels' : 'completes';
+}
+
+function listTexts(work: Work, release: Command, trace: Trace): (string | null)[] {
   const owner = commonCall(work, release);
   const site = siteIn(owner, work);
   const calls = owner ? callStack({ activation: owner }) : [];
-  const texts = [
+  const args = [
+    ...(queryOf(work, trace)?.args ?? []),
+    ...callsBelow(owner, work).flatMap((call) => call.args),
+  ];
+  return [
     ...listLabelsAround(site),
     ...calls.flatMap(({ fn, site: call }) => [
       fn && functionName(fn),
@@ -24,11 +39,8 @@ export function findPurpose(work: Work, release: Command, trace: Trace): 'cancel
       ...(call ? [lastName(call), ...listLabelsAround(call)] : []),
     ]),
     lastName(site),
-    ...(queryOf(work, trace)?.args ?? []).flatMap(leavesOf).map(stateOf),
+    ...args.flatMap(leavesOf).map(stateOf),
   ];
-  const decisive = texts.find((text) => isCancellationName(text) || isCompletionName(text));
-  if (decisive === undefined) return null;
-  return isCancellationName(decisive) ? 'cancels' : 'completes';
 }
 
 /** The words by which a dispatcher has chosen a branch: `case 'cancel':`, `if (action === Action.Cancel)`. */
