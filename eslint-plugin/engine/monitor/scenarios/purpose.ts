@@ -4,6 +4,7 @@
  */
 import { callsBelow, commonCall, siteIn } from '../../checkers/section/section.js';
 import type { Work } from '../../checkers/section/work.js';
+import { isInCatch } from '../../classify/success-path.js';
 import { callStack } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import { leavesOf, type Value } from '../../interpreter/values.js';
@@ -17,6 +18,8 @@ export function findPurpose(
   release: Command,
   trace: Trace,
 ): 'cancels' | 'completes' | null {
+  // A request that has failed gives the hold up.
+  if (release.callStack.some(isInCatch)) return 'cancels';
   const texts = all.flatMap((work) => listTexts(work, release, trace));
   const decisive = texts.find((text) => isCancellationName(text) || isCompletionName(text));
   if (decisive === undefined) return null;
