@@ -97,7 +97,8 @@ function reliesOnRecord(request: LaterRequest, trace: Trace): boolean {
   const isGivenId = ({ args }: Query): boolean =>
     leavesOf(key).some((id) => id.kind !== 'constant' && args.some((arg) => derivesFrom(arg, id)));
   const isOfRecord = (query: Query): boolean =>
-    query.isCertain || (query.operation !== undefined && (isGivenId(query) || isResultOf(query, key)));
+    query.isCertain ||
+    (query.operation !== undefined && (query.calls.length > 1 || isGivenId(query) || isResultOf(query, key)));
   return work
     .flatMap((each) => (each.start <= until ? (queryOf(each, trace) ?? []) : []))
     .some(
