@@ -13,7 +13,7 @@ import type { Trace } from '../../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
 import { isCompletionName, isValidationName } from '../../knowledge/vocabulary.js';
-import { methodOf, someInput, type Query } from '../../models/databases/queries.js';
+import { methodOf, queriesOf, someInput, type Query } from '../../models/databases/queries.js';
 import { isConditionalWrite } from '../../models/databases/updates.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains, isInFinally, type Node } from '../../syntax.js';
@@ -91,6 +91,7 @@ const isResultOf = ({ results }: Query, value: Value): boolean =>
  * to a database, it has to be about what the key is made of, which the check of a session or of a request's body is not.
  */
 function reliesOnRecord(request: LaterRequest, trace: Trace): boolean {
+  if (readsInTransaction(trace)) return true;
   const { key } = request.keyState;
   const work = listOwnWork(request, trace).filter(({ end }) => end !== null);
   const until = work.find((each) => isChange(each, trace))?.start ?? Infinity;
@@ -107,6 +108,13 @@ function reliesOnRecord(request: LaterRequest, trace: Trace): boolean {
         (isValidationName(methodOf(query.event)) && (isGivenId(query) || isOfRecord(query))) ||
         (isOfRecord(query) && trace.run.branches.some(({ condition }) => isResultOf(query, condition))),
     );
+}
+
+/** A transaction that reads before it writes leaves the decision to the database. */
+function readsInTransaction({ run }: Trace): boolean {
+  const operations = queriesOf(run).flatMap(({ operation }) => operation ?? []);
+  const first = operations.includes('begin') ? operations[operations.indexOf('begin') + 1] : undefined;
+  return first === 'read' || first === 'lockRow';
 }
 
 /** True if the run has only guessed at a test of B's value, or has called a handler although its middleware has checked the key. */
