@@ -93,7 +93,12 @@ export class PathComparison {
       const [keyState] = trace.server.acquired;
       if (!keyState) return false;
       const first = readBeforeAcquire(trace, keyState) ?? keyState.acquire;
-      const interleaving = { at: first.number, when: 'alreadyHeld', stores: keyState.value } as const;
+      const interleaving = {
+        at: first.number,
+        when: 'alreadyHeld',
+        stores: keyState.value,
+        isAlike: true,
+      } as const;
       return haveSameEffects(this.observe(trace, { interleaving }), this.observe(trace, null));
     });
     return !!wasServed && !isServed;

@@ -1,5 +1,6 @@
 /** A helper's own file runs it on one object for all requests. Its callers show whether requests really share one. */
 import type { BasisName } from 'lockproof-engine';
+import type { Lifetime } from 'lockproof-engine/lifetimes';
 import type { FileLock } from '../locks/index.js';
 import { locate } from '../semantic/sources.js';
 import type { Node } from '../support/types.js';
@@ -33,6 +34,19 @@ export function isKeptByCallers(file: OpenFile, lock: FileLock): boolean {
     ? listCallerFiles(file, lock).flatMap((path) => locksThrough(acquire, file, path) ?? [])
     : [];
   return locks.length > 0 && locks.every(({ lifetime, isKept }) => lifetime !== 'section' || isKept);
+}
+
+/** A helper's own file takes its lock for a section. It is none if all its callers keep the key. */
+export function lifetimeOf(file: OpenFile, lock: FileLock): Lifetime {
+  const acquire = lock.acquire?.call;
+  if (lock.lifetime !== 'section' || !acquire) return lock.lifetime;
+  let lifetime: Lifetime = 'section';
+  for (const path of listCallerFiles(file, lock))
+    for (const caller of locksThrough(acquire, file, path) ?? []) {
+      if (caller.lifetime === 'section') return 'section';
+      lifetime = caller.lifetime;
+    }
+  return lifetime;
 }
 
 const KEEPS_TOKENS_APART: ReadonlySet<BasisName> = new Set(['noOverlap', 'singleHolder', 'twoRequests']);

@@ -28,7 +28,7 @@ export interface Interleaving {
     | 'reportedLost';
   /** If the command is a read, the value that A would store. B's value derives from it. */
   readonly stores?: Value;
-  /** True if B stores the same value as A when it takes over. */
+  /** True if B stores the same value as A. */
   readonly isAlike?: boolean;
 }
 
@@ -329,12 +329,9 @@ export class Server {
       !['alreadyHeld', 'heldBriefly', 'heldWithoutTtl'].includes(interleaving.when)
     )
       return keyState;
-    const competing = this.put(
-      command,
-      key,
-      interleaving.stores ? competitorValue(interleaving.stores, key) : competitorToken(value, key),
-      'B',
-    );
+    const { stores, isAlike } = interleaving;
+    const other = stores ? competitorValue(stores, key) : competitorToken(value, key);
+    const competing = this.put(command, key, isAlike ? (stores ?? value) : other, 'B');
     competing.expires = !isDead;
     if (interleaving.when === 'heldBriefly') this.remove(competing);
     return competing;

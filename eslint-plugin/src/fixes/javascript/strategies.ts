@@ -1,7 +1,9 @@
 /** The kinds of fix for JavaScript and TypeScript, in the order in which they are tried. `explain-fix` prints their names. */
+import { hasTrait } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
 import { findFallbackUser } from '../../project/fallback-users.js';
+import { lifetimeOf } from '../../project/token-callers.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
 import { lazy } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
@@ -103,10 +105,10 @@ function* listWholeRewrites(attempt: LockAttempt): Generator<Candidate> {
   }
 }
 
-const isHold = ({ request }: LockAttempt): boolean => request.lock.lifetime === 'hold';
+const isHold = ({ request: { file, lock } }: LockAttempt): boolean => lifetimeOf(file, lock) === 'hold';
 
 const listStoredOwners = ({ request: { file, lock, node, messageId } }: LockAttempt): Iterable<Candidate> =>
-  messageId === 'blindDelete' || messageId === 'blindRenew' ? listOwnerComparisons(file, lock, node) : [];
+  hasTrait(messageId, 'ofCommand') ? listOwnerComparisons(file, lock, node) : [];
 
 /** Moving the only lock would leave its race with a shutdown hook. */
 function listSingleMoves({ request, hasShutdownHook }: LockAttempt): Iterable<Candidate> {

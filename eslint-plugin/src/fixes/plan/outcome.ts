@@ -1,5 +1,6 @@
 /** Judges a fix by where it ends: its token arrives, its owner is still let in, and it leaves no new finding behind. */
 import type { FixVerifier } from 'lockproof-engine';
+import { lifetimeOf } from '../../project/token-callers.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
 import { warnWhenLost } from '../javascript/local/lease-loss.js';
 import type { FixRequest } from '../request.js';
@@ -12,7 +13,7 @@ import { spanBeforeFix, type Verifiers } from './verify.js';
  * @throws {Obstacle} if the token does not arrive
  */
 export const verifyArrivals = (
-  { lock }: Pick<FixRequest, 'lock'>,
+  { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
   { tokenRoutes = [] }: Draft,
   verifiers: Verifiers,
 ): Caveat[] =>
@@ -23,13 +24,14 @@ export const verifyArrivals = (
         ? verifiers.forChanged(fileOf(route.call).path)?.followToken(route)
         : 'uncalled';
     const isDoubtful = arrival === 'notFollowed' || arrival === 'uncalled';
-    if (arrival === 'stranded' || (isDoubtful && lock?.lifetime === 'hold')) decline('noRequest', route.call);
+    if (arrival === 'stranded' || (isDoubtful && lock && lifetimeOf(file, lock) === 'hold'))
+      decline('noRequest', route.call);
     return arrival === 'notFollowed' ? [{ change: 'tokenNotFollowed', at: spanOf(route.call) }] : [];
   });
 
 /** The owner of a hold or a leadership may acquire again while it has the key. */
-export function assertOwnerIsLetIn({ lock, finding, node }: FixRequest, verifier: FixVerifier): void {
-  if (finding && lock && lock.lifetime !== 'section' && verifier.refusesOwner(finding))
+export function assertOwnerIsLetIn({ file, lock, finding, node }: FixRequest, verifier: FixVerifier): void {
+  if (finding && lock && lifetimeOf(file, lock) !== 'section' && verifier.refusesOwner(finding))
     decline('refusesOwner', node);
 }
 

@@ -13,7 +13,7 @@ import { bindingOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { expectsStoredValue } from './same-key.js';
-import { isUnderFlag, listFlagsSetBy, listLeaderFlags } from './leader.js';
+import { isUnderFlag, listFlagsSetBy, listLeaderFlags, servesOwnTerm } from './leader.js';
 import { isSharedState } from './shared-state.js';
 import { isShutdownHook } from './shutdown.js';
 import { isAcquire, isPaired, withCallers, type Site } from './index.js';
@@ -49,7 +49,9 @@ export function findHoldingInstance(sites: readonly Site[]): Node | null {
     (node) => (isClass(node) || isFunction(node) || node.type === 'Program') && isAroundAll(node),
   );
   if (!owner || (!isClass(owner) && sites.some(({ call }) => classOf(call) !== classOf(owner)))) return null;
-  const hasOneKey = sites.every(({ use }) => isFixedWithin(evaluateString(use.key), owner));
+  const hasOneKey =
+    others.every(({ use }) => use.isOfLeader) ||
+    sites.every(({ use }) => isFixedWithin(evaluateString(use.key), owner));
   // An instance with a flag for its acquire holds one lock at a time.
   const flags = acquires.map(({ call }) => listFlagsSetBy(call));
   const holdsOneLock = (): boolean =>
@@ -108,7 +110,9 @@ function isSentByHolder(site: Site, acquires: readonly Site[]): boolean {
     withCallers(site).some(({ call }) => {
       const conditions = [call, ...ancestorsOf(call)].flatMap(conditionsOf);
       return conditions.some(([condition]) => readsState(condition)) || readsState(functionOf(call) ?? call);
-    }) || isShutdownHook(site)
+    }) ||
+    isShutdownHook(site) ||
+    servesOwnTerm(site)
   );
 }
 

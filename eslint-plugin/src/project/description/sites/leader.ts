@@ -1,6 +1,6 @@
 /** Finds the state in which a process records that it holds a lock, and the code that runs only while it does. */
 import { targetOf } from '../../../semantic/definitions.js';
-import { functionOf } from '../../../semantic/ast.js';
+import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { isPresenceAt, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -38,6 +38,22 @@ export const listLeaderFlags = (all: readonly Site[]): Node[] =>
 /** True if every way to a command tests this flag. */
 export const isUnderFlag = (site: Site, flag: Node): boolean =>
   holdsOnEveryPath(site, ({ call }) => isPresenceAt(call, textOf(flag), true) || null);
+
+const CLEARS_TIMER: ReadonlySet<string | null> = new Set(['clearInterval', 'clearTimeout']);
+
+/**
+ * True for a command that a candidate sends for its own process, unlike a script that evicts the leader: a renewal, or a release on whose
+ * way the process stops its timers or changes its state.
+ */
+export function servesOwnTerm(site: Site): boolean {
+  const actsOnProcess = (node: Node): boolean =>
+    node.type === 'AssignmentExpression'
+      ? isSharedState(node.left)
+      : node.type === 'CallExpression' && CLEARS_TIMER.has(calleeName(node));
+  const stops = ({ call }: Site): true | null =>
+    nodesIn(functionOf(call) ?? call).some(actsOnProcess) || null;
+  return !!site.use.isOfLeader && (site.use.role === 'renew' || holdsOnEveryPath(site, stops));
+}
 
 /** False if a process that has never led may send the command too. */
 export function isSentOnlyByLeader(site: Site, all: readonly Site[]): boolean {

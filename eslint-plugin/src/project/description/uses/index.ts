@@ -15,6 +15,7 @@ import { fileOf, findFile, openProgram, SearchTooLarge, spanOf, textOf } from '.
 import { namesSameKey, wholeKeyOf } from './generic-wrappers.js';
 import { findGuard, type Guard } from './guard.js';
 import type { KeyFlow } from '../../key-search/flow.js';
+import { lifetimeOf } from '../../token-callers.js';
 import { recordOf, type LockRecord } from '../../key-search/index.js';
 import { isWrapper, listKeys } from '../../key-search/keys.js';
 import { describeReader } from './readers.js';
@@ -57,7 +58,9 @@ export interface KeyUses {
 
 export function findUses(file: OpenFile, lock: FileLock): KeyUses {
   const record = recordOf(file, lock);
-  const found = described.get(record) ?? describeFlow(lock, record.flow(), record.uses);
+  const found =
+    described.get(record) ??
+    describeFlow({ ...lock, lifetime: lifetimeOf(file, lock) }, record.flow(), record.uses);
   described.set(record, found);
   return found;
 }

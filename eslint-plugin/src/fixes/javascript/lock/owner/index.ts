@@ -26,6 +26,7 @@ import {
   serialisedOperandOf,
 } from '../../../../project/description/uses/generic-wrappers.js';
 import { findUses, type JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { lifetimeOf } from '../../../../project/token-callers.js';
 import type { OpenFile } from '../../../../project/open-file.js';
 import { rootOf } from '../../../../semantic/ast.js';
 import { activationOf, asParameter } from '../../../../semantic/functions.js';
@@ -99,7 +100,7 @@ function matchRoute(file: OpenFile, fileLock: FileLock, reported: Node): Route |
       ? { lock, command, owners: new Map([[command, own]]), parameter: null }
       : null;
   // The requests of a section get a token of their own. Only a renewal that none of them sends is left to follow.
-  const isSection = fileLock.lifetime === 'section' && (!!fileLock.acquire || isPaired(command));
+  const isSection = lifetimeOf(file, fileLock) === 'section' && (!!fileLock.acquire || isPaired(command));
   const isUnused = isUnusedSibling(command, acquires);
   if (isSection && !(isRenewal && isUnused)) return null;
   const parameter = isSection ? null : (nameOwner(acquires) ?? 'owner');

@@ -25,6 +25,7 @@ import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../sem
 import type { Node } from '../../../../support/types.js';
 import { convertedBy, readsClockOrChance } from '../token.js';
 import { takesOver } from '../token/selection.js';
+import { isGivenAsOwner } from './origin.js';
 
 export interface Owner {
   readonly value: Node;
@@ -145,7 +146,7 @@ export function findNamesake(site: Site, all: readonly Site[]): Owner | null {
         identityOf(evaluateAt(acquire, acquire.use.value)) === identityOf(evaluateAt(request, value)),
     );
   if (!pairedSitesOf(site).every(isStored)) return null;
-  return { value, isShown: isAlwaysPaired(site) };
+  return { value, isShown: isAlwaysPaired(site) || (!site.inner && isGivenAsOwner(site, value, all)) };
 }
 
 /** The objects from which a site takes its key, nearest first: `seat` and `booking` for the `seat.id` of each of `booking.seats`. */
