@@ -61,7 +61,9 @@ function listSentAfterAcquire(trace: Trace, route: TokenRoute): Command[] {
   );
 }
 
-const isWhole = (trace: Trace, route: TokenRoute): boolean => listSentAfterAcquire(trace, route).length > 0;
+/** A command that finds no key shows nothing: it may belong to the next round of a loop, which handles another message. */
+const isWhole = (trace: Trace, route: TokenRoute): boolean =>
+  listSentAfterAcquire(trace, route).flatMap(listSuccesses).length > 0;
 
 /** Repeats a path to the acquire, and heads for the call. Each further run flips one condition of the request. */
 function steerToCall(route: TokenRoute, known: readonly Trace[]): Exclude<Arrival, 'arrives'> | Trace {
@@ -80,22 +82,22 @@ function steerToCall(route: TokenRoute, known: readonly Trace[]): Exclude<Arriva
   const failingCall = handler ? lastCallCaughtBy(handler, start, [acquire]) : null;
   const faults = [failingCall === null ? {} : { failingCall }, ...listFaults(start, acquire)];
   const plans = faults.map((fault): Plan => ({ ...steered, ...fault }));
+  // A handler or a callback may wait for a failure or an event that no run causes.
+  let isInDoubt = !!handler || around.find(isFunction) !== request;
   const flipped = new Set<string>();
   for (const [index, plan] of plans.entries()) {
     if (index === MAX_RUNS) return 'notFollowed';
     const trace = execute(start.context, plan);
     if (isWhole(trace, route)) return trace;
     if (!findAcquire(trace, route)) continue;
-    // The helper has a condition of its own, or the run has ended early.
-    if (trace.stopped || trace.run.reachedCalls.has(route.call)) return 'notFollowed';
+    isInDoubt ||= !!trace.stopped || trace.run.reachedCalls.has(route.call);
     for (const branch of trace.run.branches.toReversed())
       if (branch.site && contains(scope, branch.site) && !flipped.has(branch.id)) {
         flipped.add(branch.id);
         plans.push(flipBranch(plan, branch));
       }
   }
-  // A handler or a callback may wait for a failure or an event that no run has caused.
-  return handler || around.find(isFunction) !== request ? 'notFollowed' : 'stranded';
+  return isInDoubt ? 'notFollowed' : 'stranded';
 }
 
 /** A request may release only after its work has failed, or after it was refused another key. */

@@ -18,7 +18,7 @@ export const verifyArrivals = (
   verifiers: Verifiers,
 ): Caveat[] =>
   tokenRoutes.flatMap((route): Caveat[] => {
-    // The calls of a test are not run.
+    // A test has no verifier, so its routes pass.
     const arrival =
       route.acquires.length > 0
         ? verifiers.forChanged(fileOf(route.call).path)?.followToken(route)
