@@ -9,7 +9,7 @@ import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Branch } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
-import { fingerprint, type Value } from '../../interpreter/values.js';
+import { fingerprint, leavesOf, type Value } from '../../interpreter/values.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
 import { someInput } from '../../models/databases/queries.js';
@@ -25,14 +25,18 @@ import {
   type Candidate,
   type Leadership,
 } from './candidate.js';
-import { isAmong, isChange } from './changes.js';
+import { isAmong, isChange, queryOf } from './changes.js';
 
 /** A process is refused, and its timers fire. It does none of the leader's work. */
 export function followerStaysOut({ path, whole }: Leadership): Outcome[] {
   const { leader, follower, keyState, exclusive } = whole;
   const [ofLeader, ofFollower] = [listAllWork(leader, keyState), listAllWork(follower, keyState)];
   const recurring = [...listRecurring(ofLeader, leader), ...listRecurring(ofFollower, follower)];
-  const jobs = ofFollower.filter((work) => isJob(work, follower) && isAmong(work, recurring));
+  const isToldRole = (work: Work): boolean =>
+    ofLeader.some((same) => same.site === work.site && listFlags(same, leader) !== listFlags(work, follower));
+  const jobs = ofFollower.filter(
+    (work) => isJob(work, follower) && isAmong(work, recurring) && !isToldRole(work),
+  );
   // A process may have work that needs no key. But if the leader has none of its own, the key can only be meant for that work.
   const isUnguarded = (work: Work): boolean =>
     exclusive.length === 0 &&
@@ -66,6 +70,13 @@ export function followerStaysOut({ path, whole }: Leadership): Outcome[] {
 /** A call whose result is kept may only compute a value. */
 const isJob = (work: Work, trace: Trace): boolean =>
   isChange(work, trace) && (work.end !== null || promiseUseOf(work.site) !== 'kept');
+
+/** The booleans that a call is given. One that is told who leads, as `announce({ leads })` is, decides for itself. */
+const listFlags = (work: Work, trace: Trace): string =>
+  (queryOf(work, trace)?.args ?? [])
+    .flatMap(leavesOf)
+    .flatMap((leaf) => (leaf.kind === 'constant' && typeof leaf.value === 'boolean' ? [leaf.value] : []))
+    .join();
 
 /** True if, from this tick on, the functions that the run calls return the same to a leader as to a follower. */
 function answersAlike({ leader, follower }: Candidate, from: number): boolean {
