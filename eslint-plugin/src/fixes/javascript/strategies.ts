@@ -45,15 +45,15 @@ const STRATEGIES = [
   // Makes a check atomic that has to stay, because it parses the value.
   ['parsedCheck', onLock(({ check }) => listChecks(check(), true))],
   // Lets the requests of a hold compare the owner that it stores. A new token would not reach the later ones.
-  ['ownerOfHold', onLock((attempt) => (isHold(attempt) ? listStoredOwners(attempt) : []))],
+  ['ownerOfHold', onLock((attempt) => (isUncheckedHold(attempt) ? listStoredOwners(attempt) : []))],
   // Gives all requests a token at once: one that they have, a lease, a field or a parameter. See `planLock`.
   ['wholeLock', onLock(listWholeRewrites)],
   // Makes any other check atomic, and leaves the stored value as it is.
   ['atomicCheck', onLock(({ check }) => listChecks(check(), false))],
   // Moves the requests to a token one by one. It stays optional until the last has moved.
   ['oneRequest', onLock(listSingleMoves)],
-  // Lets any other blind command compare the value that is stored already, such as a leader's id.
-  ['storedOwner', onLock((attempt) => (isHold(attempt) ? [] : listStoredOwners(attempt)))],
+  // Lets any other command compare the value that is stored already, such as a leader's id.
+  ['storedOwner', onLock((attempt) => (isUncheckedHold(attempt) ? [] : listStoredOwners(attempt)))],
   // Edits only the code around the finding. See `fixers.ts`.
   ['local', listLocalFixes],
 ] as const satisfies readonly (readonly [string, Strategy])[];
@@ -105,10 +105,14 @@ function* listWholeRewrites(attempt: LockAttempt): Generator<Candidate> {
   }
 }
 
-const isHold = ({ request: { file, lock } }: LockAttempt): boolean => lifetimeOf(file, lock) === 'hold';
+const isUncheckedHold = ({ request: { file, lock }, check }: LockAttempt): boolean =>
+  lifetimeOf(file, lock) === 'hold' && !check();
 
-const listStoredOwners = ({ request: { file, lock, node, messageId } }: LockAttempt): Iterable<Candidate> =>
-  hasTrait(messageId, 'ofCommand') ? listOwnerComparisons(file, lock, node) : [];
+const listStoredOwners = ({
+  request: { file, lock, node, messageId },
+  check,
+}: LockAttempt): Iterable<Candidate> =>
+  hasTrait(messageId, 'ofCommand') ? listOwnerComparisons(file, lock, node, { isChecked: !!check() }) : [];
 
 /** Moving the only lock would leave its race with a shutdown hook. */
 function listSingleMoves({ request, hasShutdownHook }: LockAttempt): Iterable<Candidate> {

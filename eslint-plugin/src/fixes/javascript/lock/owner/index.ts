@@ -65,8 +65,14 @@ interface Route {
   readonly parameter: string | null;
 }
 
-export function* listOwnerComparisons(file: OpenFile, lock: FileLock, reported: Node): Generator<Candidate> {
-  const route = catchObstacle(() => matchRoute(file, lock, reported));
+/** @param isChecked true if the client checks the owner before the command. Its callers then need no further parameter for it. */
+export function* listOwnerComparisons(
+  file: OpenFile,
+  lock: FileLock,
+  reported: Node,
+  { isChecked }: { isChecked: boolean },
+): Generator<Candidate> {
+  const route = catchObstacle(() => matchRoute(file, lock, reported, isChecked));
   if (!route || route instanceof Obstacle) return;
   // The verifier may see code that depends on the command's error, although no handler is in sight.
   for (const keepsRedisErrors of [false, true])
@@ -85,7 +91,7 @@ function storesOwner(acquire: JavaScriptUse): boolean {
   );
 }
 
-function matchRoute(file: OpenFile, fileLock: FileLock, reported: Node): Route | null {
+function matchRoute(file: OpenFile, fileLock: FileLock, reported: Node, isChecked: boolean): Route | null {
   const stores = findUses(file, fileLock).uses.filter(({ role }) => role === 'acquire');
   if (stores.length === 0 || !stores.every(storesOwner)) return null;
   const lock = descriptionOf(file, fileLock, PROJECT);
@@ -101,7 +107,7 @@ function matchRoute(file: OpenFile, fileLock: FileLock, reported: Node): Route |
       : null;
   // The requests of a section get a token of their own. Only a renewal that none of them sends is left to follow.
   const isSection = lifetimeOf(file, fileLock) === 'section' && (!!fileLock.acquire || isPaired(command));
-  const isUnused = isUnusedSibling(command, acquires);
+  const isUnused = !isChecked && isUnusedSibling(command, acquires);
   if (isSection && !(isRenewal && isUnused)) return null;
   const parameter = isSection ? null : (nameOwner(acquires) ?? 'owner');
   const owners = new Map<Site, Owner>();
