@@ -127,7 +127,7 @@ function reportAcrossFiles(path: string, linted: LintedFile): void {
     if (context)
       reportAll(context, describeUnfixable({ ...rule, messages }, context, all, settings.language));
   }
-  const hasHelpers = writesFixes() && (suppliesLocks || model.helpers.exportedBy(path).length > 0);
+  const hasHelpers = writesFixes() && (!!suppliesLocks || model.helpers.exportedBy(path).length > 0);
   const step = hasHelpers ? planHelperStep(model, path, rules, baseline.accepts) : null;
   if (step && !suppressions(step.rule.name).has(step.finding.path)) reportHelperStep(step, linted, model);
 }

@@ -47,6 +47,6 @@ export function isGivenAsOwner(command: Site, value: Node, all: readonly Site[])
   const sites = withCallers(command).filter(({ partners }) => partners.length === 0);
   return (
     sites.every(({ call, helper }) => !helper?.escape && !isMeantToForce(call)) &&
-    sites.every((site) => site.helper?.callers.length || known.includes(originAt(site, value) ?? ''))
+    sites.every((site) => !!site.helper?.callers.length || known.includes(originAt(site, value) ?? ''))
   );
 }
