@@ -11,9 +11,11 @@ import {
 import type { TracedCommand } from '../locks/index.js';
 import { calledOn, calleeName, functionOf, stringValue } from '../semantic/ast.js';
 import { commandName } from '../semantic/commands.js';
+import { placeOf } from '../semantic/place.js';
 import { findFile, locate } from '../semantic/sources.js';
 import { distinct } from '../support/groups.js';
 import type { CallExpression, Node } from '../support/types.js';
+import { quoteCommand, quoteStored } from './quoted.js';
 import type { Location, StoredValue, WrittenCommand } from './records.js';
 
 const locateIfKnown = (node: Node | null | undefined): Location | null => (node ? locate(node) : null);
@@ -33,25 +35,32 @@ export function describeWritten({ command, effect }: TracedCommand): WrittenComm
   // The EXPIRE that completes an acquire is part of that.
   if (role === 'acquire' && !held && effect.kind === 'extend') return null;
   const blamed = blameSite(command, effect.key);
-  const call = blamed.type === 'CallExpression' && findWord(blamed, command.name) ? blamed : site;
+  const word = blamed.type === 'CallExpression' ? findWord(blamed, command.name) : undefined;
+  const call = word ? (blamed as CallExpression) : site;
   const { key, value } = argumentsOf(command, call);
   // A lock library's object is no client, and it may lock a list of keys at once.
   const isOfLibrary = command.library !== null;
+  const client = isOfLibrary ? null : calledOn(call);
+  const keys = isOfLibrary && key?.parent?.type === 'ArrayExpression' ? key.parent : key;
+  const wrapperCall = blamed === call ? null : locate(blamed);
   const expiry = held?.expiry === command ? null : held?.expiry;
   const expiryCall = expiry && blameSite(expiry, effect.key);
   return {
     ...(locate(call) ?? location),
+    ...quoteCommand(command, expiry ?? command, { call, blamed, word, client, key: keys }),
     role: role === 'overwrite' ? 'renew' : role,
     name: isOfLibrary ? null : nameOf(command, site),
-    wrapperCall: blamed === call ? null : locate(blamed),
-    scope: locateIfKnown(functionOf(call)),
-    client: isOfLibrary ? null : locateIfKnown(calledOn(call)),
-    key: locateIfKnown(isOfLibrary && key?.parent?.type === 'ArrayExpression' ? key.parent : key),
-    value: locateIfKnown(value),
-    passed: locateIfKnown(argumentsOf(command, blamed).value),
-    ttl: locateTtl(expiry ?? command, expiryCall ?? call),
+    wrapperCall: wrapperCall && { ...wrapperCall, within: placeOf(blamed).names[0] ?? null },
+    operands: {
+      scope: locateIfKnown(functionOf(call)),
+      client: locateIfKnown(client),
+      key: locateIfKnown(keys),
+      value: locateIfKnown(value),
+      passed: locateIfKnown(argumentsOf(command, blamed).value),
+      ttl: locateTtl(expiry ?? command, expiryCall ?? call),
+    },
     expiry: locateIfKnown(expiryCall),
-    stored: held && describeStored(held),
+    stored: held && describeStored(held, blamed),
     isCompared: comparesToken(command),
     isScript: effect.range !== null,
   };
@@ -73,7 +82,7 @@ export const findWord = (call: CallExpression, name: string | null): Node | unde
         )
         .find((argument) => stringValue(argument)?.toLowerCase() === name);
 
-function locateTtl(command: Command, call: Node): WrittenCommand['ttl'] {
+function locateTtl(command: Command, call: Node): WrittenCommand['operands']['ttl'] {
   const unit = command.effects.find((effect) => effect.ttl)?.ttl?.unit;
   const place = locateIfKnown(argumentsOf(command, call).ttl);
   return place && (unit === 'EX' || unit === 'PX') ? { ...place, unit: unit === 'EX' ? 's' : 'ms' } : null;
@@ -82,15 +91,16 @@ function locateTtl(command: Command, call: Node): WrittenCommand['ttl'] {
 /** Heuristic, best first: the names of a record's field that says who owns the lock. */
 const OWNER_FIELDS = [/token/i, /lock_?id|owner|holder/i, /id$/i];
 
-function describeStored(keyState: KeyState): StoredValue {
+function describeStored(keyState: KeyState, call: Node): StoredValue {
   const { followsFromKey, isUnique, isOwn } = tokenOf(keyState);
   const { value } = keyState;
   const record = value.kind === 'unknown' && value.name === 'JSON.stringify' ? value.from[0] : value;
   const fields = record?.kind === 'object' ? [...record.properties.keys()] : null;
   const [ownerField = null] = OWNER_FIELDS.flatMap((name) => fields?.find((field) => name.test(field)) ?? []);
+  const shape = { isRecord: !!fields, ownerField };
   return {
     kind: followsFromKey ? 'constant' : isUnique ? 'random' : isOwn ? 'given' : 'id',
-    isRecord: !!fields,
-    ownerField,
+    ...shape,
+    ...quoteStored(keyState.acquire, call, shape),
   };
 }

@@ -33,6 +33,15 @@ test('a record has its key, TTL, evidence, uses and verdict', async () => {
   expect(wrong?.evidence[0]?.message).toMatch(/\w/);
 });
 
+test('a record quotes its commands as they are written', async () => {
+  const [lock] = await setUp({ 'a.js': WRONG }).locks();
+  expect(lock?.written).toMatchObject([
+    { role: 'acquire', within: 'load', client: 'redis', key: 'key', ttl: { text: '8000', unit: 'ms' } },
+    { role: 'release', within: 'load', client: 'redis', key: 'key', isAwaited: true, isDropped: true },
+  ]);
+  expect(lock?.findings.map(({ written }) => written?.text)).toContain('redis.del(key)');
+});
+
 test.each<[string, Record<string, string>, string[]]>([
   ['a reader', { 'b.js': using(`redis.get(${KEY})`) }, ['readValue b.js:2']],
   [

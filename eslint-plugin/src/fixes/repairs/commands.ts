@@ -46,10 +46,14 @@ function listCommands(subject: Subject): Commands {
   const recorded = [...reported, ...locks.flatMap(({ written }) => written)];
   // A general wrapper has a record of its own, which knows nothing of the lock that calls it.
   const wrappers = new Set(
-    recorded.flatMap(({ wrapperCall, scope }) => (wrapperCall && scope ? idOfLocation(scope) : [])),
+    recorded.flatMap(({ wrapperCall, operands: { scope } }) =>
+      wrapperCall && scope ? idOfLocation(scope) : [],
+    ),
   );
   const all = distinct(
-    recorded.filter(({ wrapperCall, scope }) => wrapperCall ?? !(scope && wrappers.has(idOfLocation(scope)))),
+    recorded.filter(
+      ({ wrapperCall, operands: { scope } }) => wrapperCall ?? !(scope && wrappers.has(idOfLocation(scope))),
+    ),
     idOf,
   );
   const later = all.filter(({ role, stored }) => role !== 'acquire' && !stored);
@@ -70,7 +74,11 @@ function listCommands(subject: Subject): Commands {
 }
 
 /** Only Upstash takes an object as a value, so any other receiver is a store of its own. */
-const storesObject = (writer: StepWriter, { style }: Subject, { path, value }: WrittenCommand): boolean =>
+const storesObject = (
+  writer: StepWriter,
+  { style }: Subject,
+  { path, operands: { value } }: WrittenCommand,
+): boolean =>
   style.library !== 'upstash' &&
   !!value &&
   isScript(path) &&

@@ -60,7 +60,15 @@ export const leavesDecision = (reason: string | undefined, repair?: Repair | nul
   reason === 'ownerRead' ? !KEEP_VALUE.has(repair?.id ?? '') : DECISIONS.has(reason ?? '');
 
 /** For a finding in a `.lua` file. */
-const ANY_STYLE: CodeStyle = { library: null, isClient: true, hasPromises: true, hasScripts: true };
+const ANY_STYLE: CodeStyle = {
+  library: null,
+  isClient: true,
+  hasPromises: true,
+  hasScripts: true,
+  hasRuntime: false,
+  random: 'randomUUID',
+  isCommonJs: false,
+};
 
 const WEAKEST_FIRST: readonly StoredValue['kind'][] = ['constant', 'id', 'given', 'random'];
 

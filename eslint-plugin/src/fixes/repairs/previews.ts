@@ -81,13 +81,14 @@ export function writePreviewSteps(
   blind: readonly WrittenCommand[],
 ): void {
   const [acquire, another] = acquires;
-  const { path, scope, passed } = acquire ?? giveUp('no acquire');
+  const { path, operands } = acquire ?? giveUp('no acquire');
+  const { scope, passed } = operands;
   const [id, text] = [languageOfFile(path), writer.readText(path)];
   const isBeside = (command: WrittenCommand): boolean =>
     command.role === 'release' &&
     !command.isScript &&
     !command.wrapperCall &&
-    !!command.scope &&
+    !!command.operands.scope &&
     !!scope &&
     command.path === path &&
     scope.range[0] <= command.range[0] &&
@@ -130,8 +131,8 @@ export function writePreviewSteps(
     const keyword = text.slice(text.lastIndexOf('\n', command.range[0]), command.range[0]).trim();
     if (!['', 'await', 'defer'].includes(keyword)) giveUp('a release whose reply is used');
     const release = {
-      client: quote(command.client),
-      key: quote(command.key),
+      client: quote(command.operands.client),
+      key: quote(command.operands.key),
       library: subject.style.library,
       keyword,
     };

@@ -12,12 +12,15 @@ import { contains, endsWithThrow, protectedBlockOf } from 'lockproof-engine/synt
 import type { FileLock, TracedCommand } from '../../locks/index.js';
 import { isFallback } from '../../project/helper-defects.js';
 import type { OpenFile } from '../../project/open-file.js';
+import { quoteCode } from '../../project/quoted.js';
 import type { CodeStyle, WrittenFinding } from '../../project/records.js';
 import { describeWritten } from '../../project/written.js';
 import { clientOf } from '../../semantic/clients.js';
+import { isDropped } from '../../semantic/reply-uses.js';
 import { findFile, importsReach, locate } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
 import { dependsOn, installedMajor } from '../../workspace/packages.js';
+import { isRuntimeInProduction, mayLackRandomUuid, supportsRuntime, targetsEdge } from '../manifest.js';
 import type { FixRequest } from '../request.js';
 
 interface Reported extends Pick<FixRequest, 'cause' | 'finding' | 'node'> {
@@ -30,11 +33,16 @@ export function quoteFinding(file: OpenFile, reported: Reported): WrittenFinding
   const site = traced?.command.site;
   const acquire = finding?.details?.acquire ?? lock?.acquire?.call;
   const release = finding?.details?.release ?? lock?.releases[0]?.call;
+  const releasePlace = release && locate(release);
+  const isOwn = !!site && findFile(site)?.path === file.path;
   return {
+    text: quoteCode(node),
     command: traced ? describeWritten(traced) : null,
+    isDropped: node.type === 'CallExpression' && isDropped(node),
+    isQueued: isOwn && !!file.facts().commandOf.get(site)?.queued,
     isFallback: !file.language && isFallback(cause ?? node),
     acquire: acquire ? locate(acquire) : null,
-    release: release ? locate(release) : null,
+    release: releasePlace ? { ...releasePlace, text: quoteCode(release) } : null,
     style: describeStyle(file, lock, site),
   };
 }
@@ -93,6 +101,9 @@ function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undef
       isClient: true,
       hasPromises: true,
       hasScripts: true,
+      hasRuntime: false,
+      random: 'randomUUID',
+      isCommonJs: false,
     };
   const named = site?.type === 'CallExpression' ? file.locks().libraryAt(site) : null;
   const traced = dialectOf(named).script ? named : null;
@@ -106,6 +117,7 @@ function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undef
   const possible = traced ? [traced] : ([fitting, installed].find(({ length }) => length > 0) ?? [spelled]);
   const isAlike = possible.every((one) => one === 'ioredis' || !hasPromises(one));
   const receiver = site && file.facts().commandOf.get(site)?.receiver;
+  const isEdge = !hasScripts || targetsEdge(path);
   return {
     library: possible.length === 1 || isAlike ? (possible[0] ?? null) : null,
     isClient:
@@ -113,5 +125,10 @@ function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undef
       (!!possible[0] && !(receiver && clientOf(receiver, importsReach(receiver)) === 'adapter')),
     hasPromises: possible.every(hasPromises),
     hasScripts,
+    hasRuntime:
+      hasScripts && possible.every(hasPromises) && isRuntimeInProduction(path) && supportsRuntime(file),
+    random: isEdge ? 'globalUuid' : mayLackRandomUuid(file) ? 'randomBytes' : 'randomUUID',
+    isCommonJs:
+      !/\.[cm]?tsx?$/.test(path) && !sourceCode.ast.body.some(({ type }) => /^(?:Import|Export)/.test(type)),
   };
 }

@@ -49,10 +49,11 @@ export function findSite(writer: StepWriter, record: WrittenCommand): Site {
   const find = (place: Location | null): Node | null => place && writer.nodeAt(place);
   const [call, own] = [record, record.wrapperCall ?? record].map(find);
   if (call?.type !== 'CallExpression' || own?.type !== 'CallExpression') giveUp('no call');
-  const [key = null, value = null, ttl = null] = [record.key, record.value, record.ttl].map(find);
-  const encoded = own !== call && !record.passed ? findJsonOperand(value) : undefined;
+  const { operands } = record;
+  const [key = null, value = null, ttl = null] = [operands.key, operands.value, operands.ttl].map(find);
+  const encoded = own !== call && !operands.passed ? findJsonOperand(value) : undefined;
   const input = encoded && inputOf(encoded);
-  const argument = input ? argumentFor(input, own) : find(record.passed);
+  const argument = input ? argumentFor(input, own) : find(operands.passed);
   const passed = typeof argument === 'string' ? null : argument;
   return { record, call, own, key, value, ttl, passed, isEncoded: !!input && !record.stored?.isRecord };
 }
@@ -93,7 +94,8 @@ export function quoteTtl({ record, call, ttl }: Site, { hasScripts }: CodeStyle)
   const isDuration =
     ttl?.parent?.type !== 'Property' || !!fileOf(call).facts().commandOf.get(call)?.options.ttl;
   const text = isSetLater || !isDuration ? null : quoteAt(ttl, call);
-  return text && record.ttl ? { text, unit: record.ttl.unit } : { text: HOLE, unit: 'ms' };
+  const unit = record.operands.ttl?.unit;
+  return text && unit ? { text, unit } : { text: HOLE, unit: 'ms' };
 }
 
 export function inMilliseconds({ text, unit }: Ttl): string {
