@@ -1,7 +1,9 @@
 /** Judges a fix by where it ends: its token arrives, its owner is still let in, and it leaves no new finding behind. */
 import type { FixVerifier } from 'lockproof-engine';
 import { lifetimeOf } from '../../project/token-callers.js';
+import { isReplyTested } from '../../semantic/replies.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
+import type { Node } from '../../support/types.js';
 import { warnWhenLost } from '../javascript/local/lease-loss.js';
 import type { FixRequest } from '../request.js';
 import { catchObstacle, decline, Obstacle, type Caveat, type Draft } from './draft.js';
@@ -43,9 +45,12 @@ export function findAddedFinding({ lock }: Pick<FixRequest, 'lock'>, { changed }
       !!release && !(catchObstacle(() => warnWhenLost(release, lock?.acquire ?? null)) instanceof Obstacle)
     );
   };
+  // The rule does not report a reply that is tested.
+  const isSettled = (site: Node): boolean =>
+    (site.type === 'CallExpression' && isReplyTested(site)) || mayWarn(Math.ceil(site.range[0]));
   const added = changed
     .flatMap((verifier) => verifier.listAddedFindings())
-    .find(({ defect, site }) => defect !== 'uncheckedRelease' || !mayWarn(Math.ceil(site.range[0])));
+    .find(({ defect, site }) => defect !== 'uncheckedRelease' || !isSettled(site));
   const at = added && spanBeforeFix(added.site);
   return added ? [{ change: 'addsFinding', ...(at && { at }) }] : [];
 }
