@@ -150,8 +150,13 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
     lock.submitOverlap(outcome.trace);
     const caveat = caveatOfRun(outcome, keyState);
     if (caveat) restOn(caveat);
-    if (outcome.kind === 'separate' && outcome.doubtfulCheck)
-      restOn('releaseNotFollowed', localSite(outcome.doubtfulCheck));
+    const check = outcome.kind === 'separate' ? outcome.doubtfulCheck : undefined;
+    // Both calls of the run are in one process, so they share the random id that tells a leader from its rivals.
+    const hasRandomId = check?.args
+      .flatMap(leavesOf)
+      .some((leaf) => leaf.kind === 'fresh' && leaf.source === 'unique');
+    if (lock.lifetime === 'leadership' && hasRandomId) restOn('singleHolder');
+    else if (check) restOn('releaseNotFollowed', localSite(check));
     const callback = outcome.kind === 'separate' ? findCallbackAfterToken(lock, repeated) : null;
     if (callback?.site)
       restOn(mayBeRegistered(callback) ? 'overlapNotFollowed' : 'calledOnce', callback.site);
