@@ -9,6 +9,12 @@ import { readFile } from 'node:fs/promises';
 const UNUSED =
   /^\/\/ src\/(?:(?:services(?!\/(?:services|utilities)\.ts)|server|jsTyping)\/(?!_namespaces)|compiler\/(?:checker|emitter|program|builder|tsbuild|watch|transformer|moduleSpecifiers|resolutionCache|executeCommandLine|expressionToTypeNode))/;
 
+/** Most entries of the table `Diagnostics` are the checker's. */
+function withoutUnusedMessages(code) {
+  const used = new Set(Array.from(code.matchAll(/\bDiagnostics\.(\w+)/g), ([, name]) => name));
+  return code.replaceAll(/^ {2}(\w+): diag\(.*\),\r?\n/gm, (entry, name) => (used.has(name) ? entry : ''));
+}
+
 /** A plugin for esbuild. Whether what is left reads all code as before is claimed by the tests. */
 export const slimTypescript = {
   name: 'slim-typescript',
@@ -18,7 +24,7 @@ export const slimTypescript = {
       const used = modules.filter((module) => !UNUSED.test(module));
       if (modules.length - used.length < 100)
         throw new Error('typescript.js is no longer made of named modules');
-      return { contents: used.join('') };
+      return { contents: withoutUnusedMessages(used.join('')) };
     });
   },
 };
