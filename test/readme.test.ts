@@ -47,9 +47,9 @@ function lintProject(cwd: string, ...flags: string[]): Record<string, string[]> 
 describe('the ESLint configuration', () => {
   const config = configIn('README.md');
 
-  test('is the same in every README, and is what init writes', () => {
-    for (const readme of READMES.flatMap((name) => [name, `eslint-plugin/${name}`]))
-      expect(configIn(readme)).toBe(newConfig('eslint-plugin-lockproof', 'ci'));
+  test.each(READMES)("is what init writes in %s, and what init --ci writes in the plugin's", (name) => {
+    expect(configIn(name)).toBe(newConfig('eslint-plugin-lockproof', 'recommended'));
+    expect(configIn(`eslint-plugin/${name}`)).toBe(newConfig('eslint-plugin-lockproof', 'ci'));
   });
 
   test('finds and fixes the race in JavaScript and TypeScript, without a further package', () => {

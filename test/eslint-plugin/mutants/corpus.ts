@@ -29,12 +29,14 @@ export const listExamples = (): [string, Files][] =>
     ]);
 
 export const listGoldenResults = (): [string, Files][] =>
-  listFiles(GOLDEN).flatMap((name) => {
-    const text = readFileSync(join(GOLDEN, name), 'utf8');
-    const { files, outcome } = readCase(text);
-    const isScript = Object.keys(files).some((file) => /\.[cm]?[jt]s$/.test(file));
-    return outcome === 'fixed' && isScript && !text.includes('␍') ? [[name, applyDiff(files, text)]] : [];
-  });
+  listFiles(GOLDEN)
+    .filter((name) => name.endsWith('.txtar'))
+    .flatMap((name) => {
+      const text = readFileSync(join(GOLDEN, name), 'utf8');
+      const { files, outcome } = readCase(text);
+      const isScript = Object.keys(files).some((file) => /\.[cm]?[jt]s$/.test(file));
+      return outcome === 'fixed' && isScript && !text.includes('␍') ? [[name, applyDiff(files, text)]] : [];
+    });
 
 /** Applies the `== diff ==` section of a golden case, from its last hunk to its first. */
 function applyDiff(files: Files, text: string): Files {

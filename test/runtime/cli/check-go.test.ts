@@ -23,7 +23,8 @@ function goProject(files: Readonly<Record<string, string>>): string {
 
 test('findings are printed with their places and the right code, in both languages', async () => {
   const folder = goProject({ 'order/order.go': WRONG });
-  const release = 'defer func() {\n         \treleased, err := rdb.Eval(context.Background(), releaseScript,';
+  const release =
+    'defer func() {\n         \tif released, err := rdb.Eval(context.Background(), releaseScript,';
   const english = await check(folder);
   expect(english).toMatchObject({ code: 1, stderr: '' });
   expect(english.stdout).toMatch(/^ +5 \| .*SetNX[^]*\(require-unique-token\)$/m);

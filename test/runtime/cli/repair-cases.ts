@@ -40,10 +40,10 @@ async function unlock(token) {
 const call = (app: App, name: string, ...args: unknown[]): Promise<unknown> =>
   app[name]?.(...args) ?? Promise.reject(new Error(`no export ${name}`));
 
-const holdThenPay: RepairCase['live'] = async (app, work, user) => {
+const holdThenCancel: RepairCase['live'] = async (app, work, user) => {
   const booking = await call(app, 'hold', user, (row: unknown) => Promise.resolve(row));
   await work();
-  await call(app, 'pay', booking);
+  await call(app, 'cancel', booking);
 };
 
 const leadOneTerm: RepairCase['live'] = async (app, work) => {
@@ -227,13 +227,13 @@ export async function run(work) {
     name: 'a hold with a fixed value',
     inWords: [
       ['create({ user })', 'create({ user, token })'],
-      ['pay({ user })', 'pay({ user, token })'],
+      ['cancel({ user })', 'cancel({ user, token })'],
       ['await redis.del(key);', "if (!(await QUOTED)) console.warn('expired');"],
       ['…', 'token'],
     ],
     repair: 'savedToken',
     scenario: 'spares',
-    live: holdThenPay,
+    live: holdThenCancel,
     code: `${IOREDIS}
 const bookings = { create: async (row) => { await redis.hset('bookings', row.user, 'open'); return row; } };
 export async function hold(user) {
@@ -241,8 +241,8 @@ export async function hold(user) {
   await redis.incr('holds');
   return await bookings.create({ user });
 }
-export async function pay({ user }) {
-  await redis.hset('bookings', user, 'paid');
+export async function cancel({ user }) {
+  await redis.hset('bookings', user, 'cancelled');
   await redis.del(key);
 }`,
   },
@@ -250,14 +250,14 @@ export async function pay({ user }) {
     name: "a hold with its owner's id",
     repair: 'compareOwnerId',
     scenario: 'spares',
-    live: holdThenPay,
+    live: holdThenCancel,
     code: `${IOREDIS}
 export async function hold(userId, save) {
   if (!(await redis.set(key, userId, 'EX', 600, 'NX'))) throw new Error('taken');
   return save({ userId });
 }
-export async function pay({ userId }) {
-  await redis.hset('bookings', userId, 'paid');
+export async function cancel({ userId }) {
+  await redis.hset('bookings', userId, 'cancelled');
   await redis.del(key);
 }`,
   },
