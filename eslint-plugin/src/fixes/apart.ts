@@ -8,9 +8,9 @@ import { isDropped } from '../semantic/reply-uses.js';
 import { isTypeScript, textOf } from '../semantic/sources.js';
 import { isScript } from '../workspace/languages.js';
 import { ensureImport } from './javascript/import/index.js';
-import { identifyClient } from './javascript/lock/client.js';
+import { identifyClient } from './javascript/command/client.js';
 import { RUNTIME } from './manifest.js';
-import { ttlOf } from './javascript/lock/command-operands.js';
+import { ttlOf } from './javascript/command/operands.js';
 
 /** Null unless one function acquires the lock, others delete it unchecked, and it has no further uses. */
 export function partsOf(

@@ -1,6 +1,6 @@
 /** What an unsafe fix changes, or leaves to a review. */
 import type { Texts } from '../support/text.js';
-import { COMMAND_CHANGES } from './javascript/lock/match/texts.js';
+import { COMMAND_CHANGES } from './javascript/command/match/texts.js';
 import { RENEWAL_CHANGES } from './javascript/renewal/texts.js';
 import { TEST_CHANGES } from './javascript/tests/texts.js';
 

@@ -1,6 +1,6 @@
 /** The reasons for declining a fix. */
 import type { Texts } from '../support/text.js';
-import { COMMAND_REASONS } from './javascript/lock/match/texts.js';
+import { COMMAND_REASONS } from './javascript/command/match/texts.js';
 import { RENEWAL_REASONS } from './javascript/renewal/texts.js';
 
 /** Each is read after "because". */

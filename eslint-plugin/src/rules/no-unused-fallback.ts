@@ -1,5 +1,5 @@
 import { planFix } from '../fixes/index.js';
-import { listMarkedInputs } from '../fixes/javascript/lock/tighten/marker.js';
+import { listMarkedInputs } from '../fixes/javascript/token/tighten/marker.js';
 import { parametersOf } from '../semantic/functions.js';
 import { defineRule } from './define-rule.js';
 

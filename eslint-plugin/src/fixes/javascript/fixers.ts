@@ -28,8 +28,8 @@ import {
 } from './local/lease-loss.js';
 import { hashLoggedToken, keepExtendedLock, renameMethod } from './local/libraries.js';
 import { addNx, passKeysAsArray, respellOptions, respellScriptKeys } from './local/options.js';
-import { swapInRuntime } from './lock/index.js';
-import { tightenToken } from './lock/tighten/index.js';
+import { swapInRuntime } from './token/index.js';
+import { tightenToken } from './token/tighten/index.js';
 import { awaitRelease, canAwait, catchRejection, correctUnit } from './ordering/expressions.js';
 import { releaseAfterCommit } from './ordering/release-after-commit.js';
 import { releaseInFinally } from './ordering/release-in-finally.js';

@@ -10,12 +10,12 @@ import type { Node } from '../../support/types.js';
 import { catchObstacle, mayBreakCallers, Obstacle, type Candidate } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
 import { fixerOf, locateFinding } from './fixers.js';
-import type { Check } from './lock/checked-value.js';
-import { findCheck, listCheckFixes, parsesValue } from './lock/compare-read.js';
-import { fixOwnership } from './lock/index.js';
-import { carryInHandle, listMoves, servesSeveralLocks } from './lock/move/index.js';
-import { listOwnerComparisons } from './lock/owner/index.js';
-import { noteUncheckedChanges } from './lock/unchecked-changes.js';
+import type { Check } from './atomic/checked-value.js';
+import { findCheck, listCheckFixes, parsesValue } from './atomic/index.js';
+import { fixOwnership } from './token/index.js';
+import { carryInHandle, listMoves, servesSeveralLocks } from './token/move/index.js';
+import { listOwnerComparisons } from './owner/index.js';
+import { noteUncheckedChanges } from './token/unchecked-changes.js';
 import { listRenewals } from './renewal/index.js';
 import { noteBrokenTests } from './tests/index.js';
 

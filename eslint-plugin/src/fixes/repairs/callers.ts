@@ -4,7 +4,7 @@ import { idOfLocation } from '../../project/fragments.js';
 import type { Location } from '../../project/records.js';
 import { functionOf, functionsAround } from '../../semantic/ast.js';
 import type { Node } from '../../support/types.js';
-import { isOnTimer } from '../javascript/lock/match/work-failure.js';
+import { isOnTimer } from '../javascript/command/match/work-failure.js';
 import { listWayUp } from './owner.js';
 import type { Site } from './sites.js';
 import type { Subject } from './step.js';

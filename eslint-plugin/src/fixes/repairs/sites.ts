@@ -19,7 +19,7 @@ import { fileOf, nodesIn, sourceOf } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/values.js';
 import { bindingOf, writesOf } from '../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../support/types.js';
-import { isBoundToPromiseClient } from '../javascript/lock/client.js';
+import { isBoundToPromiseClient } from '../javascript/command/client.js';
 import { giveUp, type Change } from './step.js';
 import { copyOf, HOLE, homeOf, isInScopeAt, quoteAt, referencesIn, replace, rewriteRange } from './syntax.js';
 import type { StepWriter } from './writer.js';

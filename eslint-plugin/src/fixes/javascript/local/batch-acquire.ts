@@ -9,7 +9,7 @@ import { fileOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
-import { identifyClient } from '../lock/client.js';
+import { identifyClient } from '../command/client.js';
 import { isPure } from '../../../semantic/purity.js';
 import { writeCall, operandText, replace, replaceRange, withParentheses } from '../text/edits.js';
 import { Names } from '../text/names.js';

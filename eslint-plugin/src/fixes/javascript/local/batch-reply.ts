@@ -8,7 +8,7 @@ import { statementOf } from '../../../semantic/statements.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
-import { identifyClient } from '../lock/client.js';
+import { identifyClient } from '../command/client.js';
 import { dialectOf } from 'lockproof-engine/clients';
 
 export interface BatchReply {

@@ -9,7 +9,7 @@ import type { Draft } from '../../plan/draft.js';
 import { holderOf, isCondition, outcomeAt, readsOfReply, widenTest } from '../../../semantic/reply-uses.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { mayLackPromise } from '../lock/channel.js';
+import { mayLackPromise } from '../command/channel.js';
 import {
   append,
   ifStatement,

@@ -26,7 +26,7 @@ import { mayHaveType } from '../../../semantic/types.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { identifyClient, onlyForwards, repliesWithBooleans } from '../lock/client.js';
+import { identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
 import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import { removeExpiryStatement } from '../text/comments.js';
 import { isPure } from '../../../semantic/purity.js';

@@ -11,7 +11,7 @@ import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
-import { existingRef } from '../lock/token.js';
+import { existingRef } from '../token/plan.js';
 import {
   insertAfter,
   insertAt,
@@ -28,10 +28,10 @@ import {
 import { matchRenewalHelper, type RenewalHelper } from './renewal-helper.js';
 import { findBatchReply } from './batch-reply.js';
 import { Names } from '../text/names.js';
-import { matchHeldFlag } from '../lock/match/held.js';
-import { writeHeldFlag } from '../lock/write/held.js';
-import { writeLossWarning, checkReply, writeIsFailure, writeWorkFailure } from '../lock/write/loss.js';
-import { matchWorkFailure, isOnTimer } from '../lock/match/work-failure.js';
+import { matchHeldFlag } from '../command/match/held.js';
+import { writeHeldFlag } from '../command/write/held.js';
+import { writeLossWarning, checkReply, writeIsFailure, writeWorkFailure } from '../command/write/loss.js';
+import { matchWorkFailure, isOnTimer } from '../command/match/work-failure.js';
 
 export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: LockCall | null): Draft {
   const names = new Names();

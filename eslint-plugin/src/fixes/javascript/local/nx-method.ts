@@ -15,7 +15,7 @@ import { targetsOf } from '../../../semantic/targets.js';
 import { hasType } from '../../../semantic/types.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { isPrivate } from '../clean-up/private-members.js';
-import { findDeclaringType, listDeclaredTypes } from '../lock/match/wrapper-family.js';
+import { findDeclaringType, listDeclaredTypes } from '../command/match/wrapper-family.js';
 import { operandText, writeCall } from '../text/edits.js';
 
 interface Sent {

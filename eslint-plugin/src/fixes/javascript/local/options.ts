@@ -10,7 +10,7 @@ import { isDropped } from '../../../semantic/reply-uses.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
 import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
-import { assertDeclaredAsProvided } from '../lock/client.js';
+import { assertDeclaredAsProvided } from '../command/client.js';
 import { clientOf } from '../../../semantic/clients.js';
 import { hasType } from '../../../semantic/types.js';
 import { PROJECT } from '../../../semantic/reach.js';

@@ -14,7 +14,7 @@ import { fileOf, nodesIn } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
-import { isOnTimer, matchWorkFailure } from '../lock/match/work-failure.js';
+import { isOnTimer, matchWorkFailure } from '../command/match/work-failure.js';
 
 export interface RenewalHelper {
   /** The helper's last statement, which awaits the renewal. */

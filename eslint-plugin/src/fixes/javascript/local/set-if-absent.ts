@@ -19,9 +19,9 @@ import {
   findWrapperDeclaration,
   hasCopy,
   type WrapperDeclaration,
-} from '../lock/match/wrapper-declaration.js';
-import { findDeclaringType, listDeclaredTypes } from '../lock/match/wrapper-family.js';
-import { declareCopy } from '../lock/write/wrapper.js';
+} from '../command/match/wrapper-declaration.js';
+import { findDeclaringType, listDeclaredTypes } from '../command/match/wrapper-family.js';
+import { declareCopy } from '../command/write/wrapper.js';
 import { replace, stringLiteral, writeCall } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 

@@ -6,7 +6,7 @@ import type { Node } from '../../../support/types.js';
 import type { Candidate } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { isTypeScript, textOf } from '../../../semantic/sources.js';
-import { mayLackPromise } from '../lock/channel.js';
+import { mayLackPromise } from '../command/channel.js';
 import { append, block, operandText, prepend, replace } from '../text/edits.js';
 import { writeOwnWarning } from '../text/logger.js';
 

@@ -36,7 +36,7 @@ import { statementsIn } from '../../../semantic/statements.js';
 import { resolve } from '../../../semantic/values.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { catchObstacle, Obstacle } from '../../plan/draft.js';
-import { followRejection, followThrow, type ErrorStop } from '../lock/unhandled.js';
+import { followRejection, followThrow, type ErrorStop } from '../command/unhandled.js';
 
 /** The way of an error out of one function of the work. Each method returns what stands in that way, or null. */
 export class ErrorPath {

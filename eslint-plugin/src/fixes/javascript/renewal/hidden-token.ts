@@ -18,8 +18,8 @@ import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { OPTION } from '../lock/move/widening.js';
-import { addTokenMember } from '../lock/move/write.js';
+import { OPTION } from '../token/move/widening.js';
+import { addTokenMember } from '../token/move/write.js';
 import { findOwnShape, type Shape } from '../signature/shapes.js';
 import {
   append,

@@ -15,8 +15,8 @@ import { findFile, nodesIn, spanOf, textOf } from '../../../semantic/sources.js'
 import { statementsIn } from '../../../semantic/statements.js';
 import type { Node } from '../../../support/types.js';
 import { catchObstacle, Obstacle, type Caveat, type DraftEdit } from '../../plan/draft.js';
-import { ttlOf } from '../lock/command-operands.js';
-import { identifyClient } from '../lock/client.js';
+import { ttlOf } from '../command/operands.js';
+import { identifyClient } from '../command/client.js';
 import { findClientDoubts } from '../tests/index.js';
 import { writeCall, insertAfter, lines, replaceRange, withParentheses } from '../text/edits.js';
 import type { Names } from '../text/names.js';

@@ -11,7 +11,7 @@ import { calleeName } from '../../../semantic/ast.js';
 import { fileOf } from '../../../semantic/sources.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
-import { channelOf, type ArgumentForm } from '../lock/channel.js';
+import { channelOf, type ArgumentForm } from '../command/channel.js';
 import { hasStore, isOwnerCheckReplayable } from './answering.js';
 import type { ChangedUse } from './change.js';
 import { addMethod, type NewMethod } from './new-members.js';

@@ -24,9 +24,9 @@ import {
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';
-import { findClientText } from '../lock/client.js';
-import { matchOwnRelease } from '../lock/match/own-release.js';
-import { listDeclaredTypes } from '../lock/match/wrapper-family.js';
+import { findClientText } from '../command/client.js';
+import { matchOwnRelease } from '../command/match/own-release.js';
+import { listDeclaredTypes } from '../command/match/wrapper-family.js';
 import { block, insertAfter, stringLiteral } from '../text/edits.js';
 import type { ChangedUse } from './change.js';
 import { callsIn, isCallOf } from './frameworks.js';

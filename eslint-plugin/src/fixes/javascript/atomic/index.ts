@@ -1,0 +1,187 @@
+/**
+ * Makes the command behind a client-side check atomic, whatever the check does with the value:
+ *
+ *     const raw = await redis.get(key);                 const raw = await redis.get(key);
+ *     if (isMine(raw)) await redis.del(key);            if (isMine(raw)) await releaseLease(redis, key, raw);
+ *
+ * What the code concluded from a value holds while the key still has that value. The new code does nothing that the old could not, so
+ * no reader, writer or caller is an obstacle. A token that two requests share stays a finding of its own.
+ */
+import type { Finding } from 'lockproof-engine';
+import { commandSpec } from 'lockproof-engine/commands';
+import { contains } from 'lockproof-engine/syntax';
+import type { FileLock } from '../../../locks/index.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { activationOf, isErrorHandled } from '../../../semantic/functions.js';
+import { readsOfReply } from '../../../semantic/reply-uses.js';
+import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { statementOf } from '../../../semantic/statements.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import {
+  catchObstacle,
+  decline,
+  Obstacle,
+  type Candidate,
+  type Draft,
+  type DraftEdit,
+} from '../../plan/draft.js';
+import { listCaveats } from '../token/caveats.js';
+import { CHECKED_VALUES, findCallBeside, type Check, type CheckedValue } from './checked-value.js';
+import { liftKey, namesSameKey } from '../../../project/description/uses/generic-wrappers.js';
+import { makeAtomic } from '../command/make-atomic.js';
+import { assertValueFits } from '../command/stored-value.js';
+import { TokenPlan } from '../token/plan.js';
+import {
+  findOwnUses,
+  findTracedUses,
+  findUses,
+  type JavaScriptUse,
+} from '../../../project/description/uses/index.js';
+import { isParsedAsJson } from '../../../project/description/uses/roles.js';
+import { findConcurrentUpdate, listWritesBetween } from '../command/match/value-updates.js';
+import { recordLossInGuard } from '../command/write/check.js';
+import { writeLossWarning } from '../command/write/loss.js';
+
+/** Null unless the reported call sends a release or renewal behind this GET. */
+export function findCheck(
+  file: OpenFile,
+  lock: FileLock,
+  reported: Node,
+  get: CallExpression,
+  finding: Finding,
+): Check | null {
+  const found = catchObstacle(() => findUses(file, lock));
+  // Other uses matter only in that an acquire may store bytes, which JSON is not.
+  const searched = !(found instanceof Obstacle)
+    ? found.uses
+    : lock.acquire || readsOfReply(get).some(isParsedAsJson)
+      ? findOwnUses(lock)
+      : [];
+  const [toRead, toCommand] = [finding.related?.callStack ?? [], listCallsToCommand(finding, reported)];
+  // If another file spells the key and sends all commands, only the run leads to them.
+  const isSearched = searched.some(({ call }) => call === reported || toCommand.includes(call));
+  const uses = isSearched || toCommand.length < 2 ? searched : findTracedUses(lock, lock.commands);
+  const own = uses.find(({ call }) => call === reported) ?? uses.find(({ call }) => toCommand.includes(call));
+  const read =
+    own &&
+    (own.guard?.read ??
+      findLastRead(own, uses) ??
+      uses.find(({ call }) => call === get) ??
+      uses.find(({ call }) => toRead.includes(call)));
+  if (!own || !read || !['overwrite', 'release', 'renew'].includes(own.role) || own.isAtomic) return null;
+  const calls = toRead.includes(read.call) ? toRead : [read.command.call, ...read.wrappers];
+  const use = liftToCheck(own, toCommand, calls);
+  const acquires = uses.filter(({ role }) => role === 'acquire');
+  return { use, read, uses, acquires, calls };
+}
+
+/** The command that follows the finding's GET on its key, then the calls that have led to it. */
+function listCallsToCommand(
+  { related, baselineTrace, faultTrace }: Finding,
+  reported: Node,
+): readonly Node[] {
+  const { commands = [] } =
+    [faultTrace, baselineTrace].find((trace) => related && trace?.commands.includes(related)) ?? {};
+  const sent = commands.find(
+    ({ number, callStack, name, effects }) =>
+      !!related &&
+      number > related.number &&
+      callStack.includes(reported) &&
+      commandSpec(name)?.kind !== 'read' &&
+      effects.some(({ key }) => related.effects.some((read) => read.key.id === key.id)),
+  );
+  return sent?.callStack ?? [];
+}
+
+/**
+ * A helper that only sends the command has no value to compare, because its caller makes the check. It is treated as a wrapper, so
+ * that the caller gets a copy which takes that value.
+ */
+function liftToCheck(use: JavaScriptUse, toCommand: readonly Node[], toRead: readonly Node[]): JavaScriptUse {
+  const call = toCommand.includes(use.call) ? toCommand[toCommand.indexOf(use.call) + 1] : null;
+  const helper = activationOf(use.call);
+  const doesMore = nodesIn(helper).some(
+    (node) => node.type === 'AwaitExpression' && !contains(node, use.call),
+  );
+  const hasCheck = toRead.some((one) => contains(helper, one) || contains(one, helper));
+  if (call?.type !== 'CallExpression' || doesMore || hasCheck) return use;
+  const key = liftKey(use.key, [call]) ?? call.arguments[0] ?? use.key;
+  return findCallBeside(call, toRead)
+    ? { ...use, ...spanOf(call), call, key, wrappers: [...use.wrappers, call] }
+    : use;
+}
+
+/** True if the check parses the value and so has to stay. Passing the token as well would leave its GET without a purpose. */
+export const parsesValue = ({ use, read }: Check): boolean => read.role === 'readValue' && !use.guard?.owner;
+
+/** One for each value that the command could compare, best first. */
+export function* listCheckFixes(check: Check): Generator<Candidate> {
+  for (const nameValue of CHECKED_VALUES)
+    // The verifier may see code that depends on the command's error, although no handler is in sight.
+    for (const keepsRedisErrors of new Set([isErrorHandled(check.use.call), true])) {
+      const drafts = catchObstacle((): Draft[] => {
+        const plan = new TokenPlan();
+        const value = nameValue(check, plan);
+        if (!value) return [];
+        const draft = writeCheckFix(check, value, plan, keepsRedisErrors);
+        const warning = value.source === 'merged' ? [] : recordLossInPlainCheck(check.use);
+        // The verifier objects to the warning if a request that never held the lock reaches the check.
+        return warning.length > 0 ? [{ ...draft, edits: [...draft.edits, ...warning] }, draft] : [draft];
+      });
+      yield* drafts instanceof Obstacle ? [drafts] : drafts;
+    }
+}
+
+/** A finding names the first GET of a request, and a release may have its own. */
+const findLastRead = (use: JavaScriptUse, uses: readonly JavaScriptUse[]): JavaScriptUse | undefined =>
+  uses.findLast(
+    (read) =>
+      read.command.op === 'get' &&
+      functionOf(read.call) === functionOf(use.call) &&
+      read.range[1] <= use.range[0] &&
+      contains(statementOf(read.call)?.parent ?? read.call, use.call) &&
+      textOf(read.key) === textOf(use.key) &&
+      (use.wrappers.length === 0 || namesSameKey(read, use)),
+  );
+
+function writeCheckFix(
+  { use, read, uses, acquires }: Check,
+  { token, source, helperCall }: CheckedValue,
+  plan: TokenPlan,
+  keepsRedisErrors: boolean,
+): Draft {
+  const compared = [token.text, use.guard?.owner && textOf(use.guard.owner)];
+  const write = listWritesBetween(helperCall ?? read.call, use.call, uses).find(
+    ({ value }) => !value || !compared.includes(textOf(value)),
+  );
+  if (write) decline('writtenAfterRead', write.call);
+  plan.comparesReply = source === 'reply' || source === 'parsedReply';
+  const update = plan.comparesReply && findConcurrentUpdate(use, uses);
+  if (update) plan.caveats.push({ change: 'holderUpdatesValue', at: update });
+  if (plan.comparesReply) assertValueFits(plan, [use, ...acquires]);
+  // A SET that stores anything but the value that was compared is more than a renewal.
+  const { value } = use.command;
+  const role = value && textOf(value) !== token.text ? 'overwrite' : use.role;
+  const changed = { ...use, role, guard: source === 'merged' ? use.guard : null };
+  const edits = makeAtomic(plan, changed, token, {
+    all: [],
+    keepsRedisErrors: keepsRedisErrors || source === 'merged',
+    needsScript: source === 'parsedReply',
+    read: helperCall ?? read.call,
+  });
+  const { edits: imports, importsRuntime } = plan.names.finish();
+  return {
+    title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
+    edits: [...imports, ...plan.edits, ...edits],
+    caveats: listCaveats(plan, [], [changed]),
+    importsRuntime,
+    onlyNarrows: true,
+  };
+}
+
+/** A check that only compares the owner records a lost lock, whether or not it could be merged into the command. */
+const recordLossInPlainCheck = ({ call, guard, key, role }: JavaScriptUse): DraftEdit[] =>
+  guard?.owner && guard.removable
+    ? recordLossInGuard(guard, writeLossWarning(call, key, role === 'release' ? 'release' : 'renewal'))
+    : [];

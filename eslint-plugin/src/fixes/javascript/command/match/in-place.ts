@@ -1,0 +1,86 @@
+/** Matches a command in a batch or with a callback. The script replies 1 or 0 as the command did, so the batch or the callback stays. */
+import { dialectOf } from 'lockproof-engine/clients';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { unwrap } from '../../../../semantic/ast.js';
+import { execOf, type RedisCommand } from '../../../../semantic/commands.js';
+import { isDropped } from '../../../../semantic/reply-uses.js';
+import { isTypeScript } from '../../../../semantic/sources.js';
+import type { Node } from '../../../../support/types.js';
+import { catchObstacle, Obstacle, type Caveat } from '../../../plan/draft.js';
+import { channelOf, channelOfClient, findCallback } from '../channel.js';
+import { hasSpread, repliesWithBooleans } from '../client.js';
+import { mayBeList, ttlOf } from '../operands.js';
+import type { TokenRef } from '../../token/plan.js';
+import { matchScript, type Script } from './sender.js';
+
+/** The script takes the place of this method. */
+export type ScriptInPlace = {
+  readonly method: Node;
+  readonly script: Script;
+  readonly doubts: readonly Caveat[];
+} & (
+  | { readonly kind: 'queued' }
+  /** `last` is the command's last operand. Without a callback, the script gets one that logs a lost lease. */
+  | { readonly kind: 'callback'; readonly last: Node; readonly hasCallback: boolean }
+);
+
+/** The name in `client.del(key)`, if `eval` can take its place. */
+function findMethodName({ call, wrappers }: JavaScriptUse): Node | null {
+  const callee = unwrap(call.callee);
+  return wrappers.length === 0 && callee.type === 'MemberExpression' ? callee.property : null;
+}
+
+/** @param keepsCheck true if the token is what a check in front of the command has read or compared */
+export function matchQueued(use: JavaScriptUse, token: TokenRef, keepsCheck: boolean): ScriptInPlace | null {
+  const { command, role } = use;
+  if (
+    command.keys.length > 1 ||
+    hasSpread(use.call) ||
+    mayBeList(use.key) ||
+    (token.isNullable && !keepsCheck)
+  )
+    return null;
+  const channel = channelOfClient(command);
+  const method = channel.suitsRuntime && dialectOf(channel.library).batchItem && findMethodName(use);
+  const exec = execOf(command);
+  const keepsReply = (!!exec && isDropped(exec)) || !repliesWithBooleans(command, channel.library);
+  const ttl = keepsCheck && role === 'renew' && command.op === 'expire' && keepsReply ? ttlOf(use) : null;
+  return method && (role === 'release' || ttl)
+    ? { kind: 'queued', method, doubts: channel.doubts, script: { ...matchScript(channel, method), ttl } }
+    : null;
+}
+
+/** True for a command with a callback, and for any of a client that returns no promises. */
+export function answersCallback({ call, command, wrappers }: JavaScriptUse): boolean {
+  if (wrappers.length > 0 || command.queued) return false;
+  const channel = !findCallback(call) && catchObstacle(() => channelOf(command));
+  return !channel || (!(channel instanceof Obstacle) && channel.reply === 'callback');
+}
+
+/** In TypeScript, the callback of `eval` gets an unknown reply, so one that takes the reply of a command would not compile. */
+export const readsTypedReply = ({ call, callback }: RedisCommand): boolean =>
+  isTypeScript(call) && !!findCallback(call) && (callback?.params.length ?? 2) > 1;
+
+/** @param keepsCheck true if the token is what a check in front of the command has read or compared */
+export function matchCallback(
+  use: JavaScriptUse,
+  token: TokenRef,
+  keepsCheck: boolean,
+): ScriptInPlace | null {
+  const { call, command, key, guard, role } = use;
+  const callback = findCallback(call);
+  const operands = call.arguments.filter((one) => one !== callback);
+  const [isRelease, last] = [role === 'release' && command.op === 'del', operands.at(-1)];
+  const channel = channelOf({ ...command, keys: [key] });
+  const ttl =
+    keepsCheck && role === 'renew' && command.op === 'expire' && operands.length === 2
+      ? ttlOf({ ...use, command: { ...command, args: operands.slice(1) } })
+      : null;
+  const method = findMethodName(use);
+  if (!method || !last || guard || readsTypedReply(command) || operands[0] !== key || mayBeList(key))
+    return null;
+  if (!(isRelease ? operands.length === 1 : ttl) || (token.isNullable && !keepsCheck)) return null;
+  if (!callback && !isDropped(call)) return null;
+  const script = { ...matchScript(channel, method), ttl };
+  return { kind: 'callback', method, last, hasCallback: !!callback, doubts: channel.doubts, script };
+}

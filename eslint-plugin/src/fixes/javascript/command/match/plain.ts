@@ -1,0 +1,238 @@
+/** Matches a release or renewal of one key that returns a promise: who sends it, where it goes, and what a lost lease does. */
+import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { functionOf } from '../../../../semantic/ast.js';
+import { isErrorHandled, isInvocation } from '../../../../semantic/functions.js';
+import { isLogCall } from '../../../../semantic/logging.js';
+import { isDropped } from '../../../../semantic/reply-uses.js';
+import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
+import type { CallExpression, Node, Span } from '../../../../support/types.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
+import { channelOf } from '../channel.js';
+import { findClientText, repliesWithBooleans } from '../client.js';
+import { ttlOf } from '../operands.js';
+import type { Guard } from '../../../../project/description/uses/guard.js';
+import { restoresString, returnsRawValue } from '../../../../project/description/uses/generic-wrappers.js';
+import { connect, isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
+import { stringRef, type TokenRef } from '../../token/plan.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { findCaughtCommand } from './check.js';
+import { matchHeldFlagAt, matchRefusedCallers, type HeldFlag, type RefusedCaller } from './held.js';
+import { matchCallback, type ScriptInPlace } from './in-place.js';
+import { matchLocalHelper, type LocalHelper } from './local-helper.js';
+import { checkImplementations } from './implementations.js';
+import { matchOwnRelease, type OwnRelease } from './own-release.js';
+import {
+  findEmptyCatch,
+  matchPlacement,
+  onlyGuardsCommand,
+  type CallFacts,
+  type Placement,
+} from './placement.js';
+import { findArgumentEffect } from './only-releases.js';
+import { findRepeatedRelease } from './repeated-release.js';
+import { isResultUnread } from './reply.js';
+import { matchSender, type DirectSender } from './sender.js';
+import { matchWrapperFamily, type WrapperFamily } from './wrapper-family.js';
+import { gainsResult, type WrapperCopy } from './wrapper.js';
+import { matchStepDown } from './step-down.js';
+import { isSentOnlyByLeader } from '../../../../project/description/sites/leader.js';
+
+export interface LockContext {
+  /** Every acquire, release and renewal of the key. */
+  readonly all: readonly Site[];
+  /** Makes each release reject when Redis fails, as DEL did, even where no handler is in sight. */
+  readonly keepsRedisErrors: boolean;
+  /** True if the token is a record, which only the client's own `eval` serialises. */
+  readonly needsScript?: boolean;
+  /** The GET of a check that stays, or the call of its helper, if the use has no guard. */
+  readonly read?: CallExpression;
+  /** The functions whose parameters or result change. */
+  readonly signatures?: readonly Span[];
+  /** Set for the command within the copy of a wrapper, whose callers are among those of the original. */
+  readonly within?: WrapperCopy;
+}
+
+/** A function of the project sends the script. `inner` has the command of each copy that does not exist yet. */
+type FunctionSender = Pick<DirectSender, 'doubts' | 'requires'> &
+  (
+    | {
+        readonly kind: 'copy';
+        readonly family: WrapperFamily;
+        readonly inner: ReadonlyMap<WrapperCopy, PlainCommand | ScriptInPlace>;
+      }
+    | { readonly kind: 'own'; readonly release: OwnRelease }
+    | { readonly kind: 'local'; readonly helper: LocalHelper }
+  );
+
+export interface PlainCommand extends Placement {
+  readonly kind: 'plain';
+  readonly sender: DirectSender | FunctionSender;
+  /** What the old command replied for success. */
+  readonly success: 'OK' | true | 1;
+  readonly held: HeldFlag | null;
+  readonly refusedCallers: readonly RefusedCaller[];
+  /** The statement with the command and its `.catch`, if that replaces the check. */
+  readonly caught: Node | null;
+}
+
+export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: LockContext): PlainCommand {
+  const { call, command, guard, role } = use;
+  const site = context.all.find((one) => one.call === call);
+  assertComparable(use, token, site);
+  const ofTargets = checkImplementations(use, site);
+  // The verifier may call the function by itself and see its result change, so the cautious draft keeps that.
+  const mayChangeResult =
+    (!!context.within && !context.within.keepsResult && role === 'release') ||
+    isOnRoute(context, call) ||
+    !context.keepsRedisErrors;
+  const isUnread = mayChangeResult && isResultUnread(call);
+  const throws =
+    dependsOnError(context, site) ||
+    !onlyGuardsCommand(use) ||
+    !(isDropped(call) || (isOnRoute(context, call) && isUnread));
+  // Elsewhere, a release can leave a lost lease to the copy of a wrapper, which logs it.
+  const needsOutcome = role === 'renew' || (!guard && !!context.read);
+  const leader = use.isOfLeader && !guard ? site : undefined;
+  const servesFollowers = !!leader && !isSentOnlyByLeader(leader, context.all);
+  const sender =
+    matchWrapperSender(use, site, token, needsOutcome) ??
+    matchClientSender(use, token, context, { throws, servesFollowers });
+  const held = site ? matchHeldFlagAt(site) : null;
+  const skipped = site && (!!held || sender.requires.includes('token')) && findArgumentEffect(site);
+  if (skipped) decline('sideEffect', skipped);
+  const placement = matchPlacement(use, {
+    site,
+    stepDown: leader && role === 'renew' ? matchStepDown(leader, context.all) : null,
+    servesFollowers,
+    read: guard?.read.call ?? context.read,
+    isUnread,
+    isConditional: !!held || sender.requires.length > 0,
+    reply: replyOf(sender),
+  });
+  return {
+    kind: 'plain',
+    sender,
+    ...placement,
+    success: command.value
+      ? 'OK'
+      : (command.op === 'expire' && repliesWithBooleans(command, channelOf(command).library)) || 1,
+    held,
+    refusedCallers: site && !token.isNullable ? matchRefusedCallers(site) : [],
+    caught: guard && sender.kind !== 'copy' ? findCaughtCommand(guard) : null,
+    doubts: [
+      ...sender.doubts,
+      ...ofTargets,
+      ...placement.doubts,
+      ...(site && role === 'release' ? findRepeatedRelease(site) : []),
+      ...findScriptFallback(call, context.all),
+    ],
+  };
+}
+
+/** Declines if comparing the token in Redis would not do what the command and its check did. */
+function assertComparable(
+  { call, command, guard, role, wrappers }: JavaScriptUse,
+  token: TokenRef,
+  site: Site | undefined,
+): void {
+  // Outside a request, GETDEL may be meant to consume the key whatever it holds.
+  if (
+    command.op === 'getdel' &&
+    (!site || !isPaired(site) || wrappers.length > 0 || (guard && !isDropped(call)))
+  )
+    decline('consumesKey', call);
+  if (guard && !seesToken(guard, token)) decline('convertedValue', guard.read.call);
+  if (role === 'renew' && command.value && guard?.owner && textOf(command.value) !== textOf(guard.owner))
+    decline('newValue', call);
+}
+
+/** True if a check passes exactly when the key holds the token. */
+function seesToken({ read, owner }: Guard, { parsed, isString }: TokenRef): boolean {
+  if (!owner || !isString) return returnsRawValue(read);
+  return restoresString(read, parsed ? 'json' : 'text');
+}
+
+/** Null if the command is no wrapper's, or if the wrapper can be bypassed. */
+function matchWrapperSender(
+  use: JavaScriptUse,
+  site: Site | undefined,
+  token: TokenRef,
+  needsOutcome: boolean,
+): FunctionSender | null {
+  const requires = token.isNullable ? ['token' as const] : [];
+  const release = token.isLease ? null : matchOwnRelease(use);
+  if (release && isDropped(use.call)) return { kind: 'own', release, requires, doubts: [] };
+  if (use.wrappers.length === 0 || findClientText(use) !== null) return null;
+  const family = matchWrapperFamily(use, site, needsOutcome);
+  const inner = new Map(family.senders.map((copy) => [copy, matchCommandOfCopy(copy)]));
+  const doubts = [family, ...inner.values()].flatMap((one) => one.doubts);
+  return { kind: 'copy', family, inner, requires, doubts };
+}
+
+function matchCommandOfCopy(copy: WrapperCopy): PlainCommand | ScriptInPlace {
+  const [{ inner }, token] = [copy, stringRef('token')];
+  if (inner.command.callback)
+    return matchCallback(inner, token, true) ?? decline('answersCallback', inner.call);
+  const form = matchPlainCommand(inner, token, { all: [], keepsRedisErrors: true, within: copy });
+  return gainsResult(copy) ? { ...form, place: { kind: 'returned' } } : form;
+}
+
+function matchClientSender(
+  use: JavaScriptUse,
+  token: TokenRef,
+  { all, within, needsScript }: LockContext,
+  { throws, servesFollowers }: { readonly throws: boolean; readonly servesFollowers: boolean },
+): PlainCommand['sender'] {
+  const sender = matchSender(use, token, {
+    throws: throws && !findEmptyCatch(use.call),
+    keepsTtl: hasOneTtl(all),
+    isPerKey: !!within?.oneKey,
+    needsScript,
+    isSilent: servesFollowers,
+  });
+  const { requires, doubts } = sender;
+  const mayShare =
+    !within &&
+    !servesFollowers &&
+    token.isString &&
+    (isDropped(use.call) || (!use.guard && requires.length === 0));
+  const helper = sender.kind === 'script' && mayShare && matchLocalHelper(use, sender.script, all);
+  return helper ? { kind: 'local', helper, requires, doubts } : sender;
+}
+
+function replyOf(sender: PlainCommand['sender']): CallFacts['reply'] {
+  if (sender.kind === 'copy') return sender.family.showsOutcome ? 'count' : 'opaque';
+  if (sender.kind === 'own') return sender.release.returnsOutcome ? 'unlogged' : 'opaque';
+  return ({ local: 'count', runtime: 'runtime', script: 'unlogged' } as const)[sender.kind];
+}
+
+export const dependsOnError = ({ keepsRedisErrors }: LockContext, site: Site | undefined): boolean =>
+  keepsRedisErrors ||
+  connect(site ? [site] : [], ({ helper, partners }) =>
+    partners.length > 0 ? [] : (helper?.callers ?? []),
+  ).some(({ call }) => isErrorHandled(call));
+
+/** True in a helper whose signature changes. Only then are the error handlers of its callers known. */
+function isOnRoute({ signatures = [] }: LockContext, call: CallExpression): boolean {
+  const { path, range } = spanOf(functionOf(call) ?? call);
+  return signatures.some((one) => one.path === path && one.range === range);
+}
+
+const hasOneTtl = (sites: readonly Site[]): boolean =>
+  sites.some(isAcquire) &&
+  new Set(
+    sites.flatMap(({ use }) =>
+      use.role === 'acquire' || use.role === 'renew' ? [ttlOf(use)?.identity] : [],
+    ),
+  ).size === 1;
+
+/** In the `catch` of nothing but a script, the command may serve a server that refuses scripts. */
+function findScriptFallback(call: Node, all: readonly Site[]): Caveat[] {
+  const region = ancestorsOf(call).find((node) => node.type === 'CatchClause')?.parent;
+  const sent =
+    region?.type === 'TryStatement'
+      ? nodesIn(region.block).filter((node) => isInvocation(node) && !isLogCall(node))
+      : [];
+  const isScript = (node: Node): boolean => all.some(({ use }) => use.isAtomic && contains(use.call, node));
+  return sent.length > 0 && sent.every(isScript) ? [{ change: 'behaviour', at: spanOf(call) }] : [];
+}

@@ -1,0 +1,67 @@
+/**
+ * Decides how a leader steps down when its renewal finds another holder.
+ *
+ *     if (leading) await redis.pexpire(KEY, ttl);        if (leading) {
+ *                                                          const renewed = await renewLease(redis, KEY, me, ttl);
+ *                                                          if (!renewed) leading = false;
+ *                                                        }
+ */
+import { contains } from 'lockproof-engine/syntax';
+import { withCallers, type Site } from '../../../../project/description/sites/index.js';
+import { findFlagSetTo, isUnderFlag, listLeaderFlags } from '../../../../project/description/sites/leader.js';
+import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
+import { functionOf } from '../../../../semantic/ast.js';
+import { replyNode } from '../../../../semantic/commands.js';
+import { targetOf } from '../../../../semantic/definitions.js';
+import { resultsOf } from '../../../../semantic/functions.js';
+import { isDropped } from '../../../../semantic/reply-uses.js';
+import { nodesIn, textOf } from '../../../../semantic/sources.js';
+import { statementsAfter, upToExit } from '../../../../semantic/statements.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
+import { namesSameAt } from '../../owner/value.js';
+
+export interface StepDown {
+  readonly kind: 'stepDown';
+  /** The leader's flag, or a call by which the project clears that elsewhere. */
+  readonly action: { readonly flag: Node } | { readonly call: CallExpression; readonly isAsync: boolean };
+  /** True if work follows the renewal in its function, and has to be skipped. */
+  readonly leaves: boolean;
+}
+
+/** Null unless the renewal's reply is dropped, and the process has a flag that says whether it leads. */
+export function matchStepDown(renewal: Site, all: readonly Site[]): StepDown | null {
+  const { call } = renewal;
+  const fn = functionOf(call);
+  const flags = listLeaderFlags(all).filter((flag) => namesSameAt(flag, call));
+  if (!fn || !isDropped(call) || flags.length === 0) return null;
+  const leaves = upToExit(statementsAfter(call)).some(
+    (statement) => statement.type !== 'ReturnStatement' && !isLogStatement(statement),
+  );
+  if (leaves && (replyNode(call).type !== 'AwaitExpression' || resultsOf(fn).length > 0)) return null;
+  // Without a test of the flag, the renewals would go on after it is cleared. Only the project's own function may stop their timer.
+  const flag = flags.find((one) => isUnderFlag(renewal, one));
+  const action = findOwnStepDown(flags, call, all) ?? (flag && { flag });
+  return action ? { kind: 'stepDown', action, leaves } : null;
+}
+
+/** A function without arguments that clears the flag and sends no command of the lock, and that the election itself calls. */
+function findOwnStepDown(
+  flags: readonly Node[],
+  renewal: Node,
+  all: readonly Site[],
+): StepDown['action'] | null {
+  const sites = all.flatMap(withCallers);
+  const names = flags.map(textOf);
+  const election = sites.flatMap(({ call, use }) => (use.role === 'release' ? [] : (functionOf(call) ?? [])));
+  for (const call of [...new Set(election)].flatMap(nodesIn)) {
+    if (call.type !== 'CallExpression' || call.arguments.length > 0 || !namesSameAt(call.callee, renewal))
+      continue;
+    const target = targetOf(call.callee);
+    if (!target || sites.some((site) => contains(target, site.call))) continue;
+    const cleared = nodesIn(target).flatMap((node) => findFlagSetTo(node, false) ?? []);
+    const isAsync = target.async;
+    if (cleared.some((flag) => names.includes(textOf(flag))) && (!isAsync || functionOf(renewal)?.async))
+      return { call, isAsync };
+  }
+  return null;
+}

@@ -1,0 +1,116 @@
+/** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that function which compares the token. */
+import { contains, propertyName } from 'lockproof-engine/syntax';
+import { isOptionalChain } from '../../../../semantic/ast.js';
+import { replyNode, type RedisCommand } from '../../../../semantic/commands.js';
+import type { Signature } from '../../../../semantic/contracts.js';
+import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
+import { fileOf, isTypeScript, nodesIn, spanOf } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
+import { formOf, isSkipped, type StringArgument } from '../../../../semantic/string-argument.js';
+import { hasType, mayHaveType } from '../../../../semantic/types.js';
+import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
+import { mayBeList, suitsRuntime } from '../operands.js';
+import { keyParameterOf, wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
+import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { matchOneKey, type Reduction } from './one-key.js';
+import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
+
+export interface WrapperCopy {
+  readonly fn: FunctionNode;
+  readonly declaration: WrapperDeclaration;
+  /** The wrapper's own command. */
+  readonly inner: JavaScriptUse;
+  /** True if a type or another implementation depends on what the copy returns. */
+  readonly keepsResult?: boolean;
+  readonly doubts: readonly Caveat[];
+  /** Set if the original takes a list of keys. The copy takes one. */
+  readonly oneKey: { readonly parameter: TSESTree.Identifier; readonly steps: readonly Reduction[] } | null;
+}
+
+export function matchWrapperCopy(use: JavaScriptUse, site: Site | undefined): WrapperCopy {
+  const { call, command } = use;
+  const fn = wrapperAround(command.call, command);
+  const [key] = command.keys;
+  if (!fn || !key || !mayCopy(fn, use, keyParameterOf(key))) decline('wrapperDoesMore', call);
+  const oneKey = matchListParameter(use, key, site);
+  const declaration = findWrapperDeclaration(fn, call) ?? decline('wrapperOutOfReach', call);
+  const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
+  // A second store, such as an in-memory fallback, goes on deleting unconditionally.
+  const fallback = nodesIn(fn).find(
+    (node) => node.type === 'MemberExpression' && propertyName(node) === 'delete',
+  );
+  const doubts: Caveat[] = fallback ? [{ change: 'uncheckedChange', at: spanOf(fallback) }] : [];
+  return { fn, declaration, doubts, inner, oneKey };
+}
+
+/** True for a wrapper whose only result is the reply of its command. */
+export const returnsReply = ({ fn, inner: { call } }: WrapperCopy): boolean =>
+  resultsOf(fn).length === 1 && resultsOf(fn)[0] === replyNode(call) && !isErrorHandled(call);
+
+/** True for a wrapper that ends with a renewal and returns nothing. Its copy returns the outcome, which the caller has to act on. */
+export function gainsResult({ fn, keepsResult, inner: { call, role } }: WrapperCopy): boolean {
+  const reply = replyNode(call);
+  return (
+    !keepsResult &&
+    role === 'renew' &&
+    reply.type === 'AwaitExpression' &&
+    !isOptionalChain(call) &&
+    statementsIn(fn.body)?.at(-1) === reply.parent &&
+    !nodesIn(fn).some(({ type }) => type === 'ReturnStatement')
+  );
+}
+
+const listOtherCommands = (fn: FunctionNode, command: RedisCommand): RedisCommand[] =>
+  fileOf(fn)
+    .facts()
+    .commands.filter((other) => other !== command && contains(fn, other.call));
+
+/** True if a token can follow the arguments of a call. It takes the place of further keys in a rest parameter. */
+export function takesToken(fn: FunctionNode | Signature, call: CallExpression): boolean {
+  const last = fn.params.at(-1);
+  return (
+    (last?.type === 'RestElement' || (last?.type === 'Identifier' && !last.optional)) &&
+    call.arguments.length === fn.params.length &&
+    call.arguments.every(({ type }) => type !== 'SpreadElement') &&
+    !nodesIn(fn).some((node) => node.type === 'Identifier' && node.name === 'arguments')
+  );
+}
+
+/** True if the wrapper sends only this command, and can take a token. */
+function mayCopy(fn: FunctionNode, { call, command }: JavaScriptUse, given: StringArgument | null): boolean {
+  const hasOtherRest = fn.params.at(-1)?.type === 'RestElement' && !given?.isRest;
+  const sendsMore = listOtherCommands(fn, command).some((other) => !given || !isSkipped(other.call, given));
+  return !command.value && takesToken(fn, call) && !hasOtherRest && !sendsMore;
+}
+
+function matchListParameter(use: JavaScriptUse, key: Node, site: Site | undefined): WrapperCopy['oneKey'] {
+  const given = keyParameterOf(key);
+  const [parameter] = given?.variable.identifiers ?? [];
+  if (!given || !parameter) return null;
+  const type = parameter.typeAnnotation?.typeAnnotation;
+  const takesList =
+    given.isRest ||
+    listOtherCommands(given.fn, use.command).length > 0 ||
+    formOf(key, given) === 'list' ||
+    (isTypeScript(key) ? !!type && mayHaveType(key, 'object') : mayBeList(key));
+  if (!takesList) return null;
+  const steps =
+    (!type || acceptsAnyString(type)) && passesOneKey(use, site) && matchOneKey(given, use.command.call);
+  return steps ? { parameter, steps } : decline('severalKeys', use.call);
+}
+
+/** The copy's key is a `string`. A narrower or generic type may be needed by the wrapper's other code. */
+const acceptsAnyString = (type: Node): boolean =>
+  type.type === 'TSUnionType' ? type.types.some(acceptsAnyString) : type.type === 'TSStringKeyword';
+
+/** JavaScript declares no types, so there it is enough that each request passes the key of its acquire. */
+const passesOneKey = ({ key }: JavaScriptUse, site: Site | undefined): boolean =>
+  hasType(key, 'string') ||
+  (!isTypeScript(key) &&
+    suitsRuntime(key) &&
+    (site ? pairedSitesOf(site) : []).every((one) =>
+      one.partners.some((acquire) => hasSameKey(acquire, one)),
+    ));

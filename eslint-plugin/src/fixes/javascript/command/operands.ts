@@ -1,0 +1,92 @@
+/** The key and the TTL of a command, as far as a rewritten command depends on them. */
+import { isWrittenAsRaw } from 'lockproof-engine';
+import { calledOn, calleeName, stringValue, unwrap } from '../../../semantic/ast.js';
+import { commandName, takenMethod } from '../../../semantic/commands.js';
+import { resolve } from '../../../semantic/values.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { valuesOf } from '../../../semantic/definitions.js';
+import { isTypeScript, textOf } from '../../../semantic/sources.js';
+import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { hasType, mayHaveType } from '../../../semantic/types.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { operandText } from '../text/edits.js';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
+import { convertedBy } from '../token/plan.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+
+export const mayBeList = (key: Node): boolean =>
+  valuesOf(key).some(
+    ({ node }) => node?.type === 'ArrayExpression' || (node?.type === 'CallExpression' && returnsList(node)),
+  );
+
+function returnsList(call: CallExpression): boolean {
+  const [name, receiver] = [calleeName(call) ?? '', calledOn(call)];
+  // Strings have these two methods too.
+  if (name === 'slice' || name === 'concat') return !!receiver && mayHaveType(receiver, 'object');
+  return (
+    /^(?:map|flatMap|flat|keys|values|filter|split|sort|toSorted)$/.test(name) ||
+    qualifiedNameOf(call.callee) === 'Array.from'
+  );
+}
+
+/** Clients take other keys than strings too. */
+export const suitsRuntime = (key: Node): boolean => !mayHaveType(key, 'bytes', 'number', 'object');
+
+/** The runtime refuses shorter leases. */
+const MIN_LEASE_MS = 100;
+
+export interface Ttl {
+  /** An expression in milliseconds. */
+  readonly text: string;
+  readonly identity: string;
+  readonly suitsLease: boolean;
+}
+
+/** The method that a call names, also through `promisify`, or the first word of a raw command. */
+function sentNameOf(call: CallExpression): string {
+  const [name, made] = [calleeName(call) ?? '', resolve(call.callee)];
+  const [first] = call.arguments;
+  if (isWrittenAsRaw(name))
+    return stringValue(first?.type === 'ArrayExpression' ? first.elements[0] : first) ?? '';
+  return (made.type === 'CallExpression' ? takenMethod(made)?.method : null) ?? name;
+}
+
+/** The TTL that an acquire or renewal sets; null for a deadline, and for an EXPIRE that is conditional or deletes. */
+export function ttlOf({
+  command: { options, args, call },
+  wrappers,
+}: Pick<JavaScriptUse, 'command' | 'wrappers'>): Ttl | null {
+  const method = /^(p?)expire$/.exec(commandName(sentNameOf(call)));
+  const unit = method ? (method[1] ? 'ms' : 's') : options.ttl?.unit;
+  const node = liftOperand(method ? args[0] : options.ttl?.node, wrappers);
+  if (!node || options.hidden || (unit !== 's' && unit !== 'ms') || args.length > 1) return null;
+  const identity = identityOf(evaluateString(node));
+  const ms = Number(identity) * (unit === 's' ? 1000 : 1);
+  if (ms <= 0) return null;
+  const text =
+    unit === 'ms'
+      ? (writeNumber(node) ?? textOf(node))
+      : unwrap(node).type === 'Literal'
+        ? String(ms)
+        : `${writeFactor(node)} * 1000`;
+  return {
+    text,
+    identity: Number.isNaN(ms) ? identity + unit : String(ms),
+    suitsLease: Number.isNaN(ms) ? unit === 's' && hasType(node, 'number', 'string') : ms >= MIN_LEASE_MS,
+  };
+}
+
+/** Clients take a TTL as a string too, or do without one, but TypeScript multiplies only numbers. */
+const writeNumber = (node: Node): string | null =>
+  isTypeScript(node) && !hasType(node, 'number') ? `Number(${textOf(node)})` : null;
+
+function writeFactor(seconds: Node): string {
+  // A raw command takes only strings, as in `String(seconds)`.
+  const inner = seconds.type === 'CallExpression' ? convertedBy(seconds) : null;
+  if (inner && inner.type !== 'SpreadElement')
+    return hasType(inner, 'number') ? writeFactor(inner) : `Number(${textOf(inner)})`;
+  return (
+    writeNumber(seconds) ??
+    (seconds.type === 'BinaryExpression' && seconds.operator === '*' ? textOf(seconds) : operandText(seconds))
+  );
+}

@@ -1,0 +1,223 @@
+/**
+ * Writes the call that compares the token and changes the key in one step.
+ *
+ *     redis.del(key)        releaseLease(redis, key, token)
+ *                           redis.eval(RELEASE_LOCK_SCRIPT, 1, key, token)
+ */
+import { dialectOf } from 'lockproof-engine/clients';
+import { isTypeScript, textOf } from '../../../../semantic/sources.js';
+import { statementsIn } from '../../../../semantic/statements.js';
+import type { Node } from '../../../../support/types.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import {
+  append,
+  editRange,
+  insertAfter,
+  insertBefore,
+  operandText,
+  replace,
+  stringLiteral,
+  writeCall,
+} from '../../text/edits.js';
+import type { Declaration, Names } from '../../text/names.js';
+import { EVAL_SIGNATURES, type ArgumentForm, type Shape } from '../channel.js';
+import type { DirectSender, Script } from '../match/sender.js';
+import { unquotedTextOf, type TokenRef } from '../../token/plan.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+
+/** The command to rewrite, and how generated code names its operands there. */
+export interface Target {
+  readonly names: Names;
+  readonly use: JavaScriptUse;
+  readonly token: TokenRef;
+  /** The name for one key, if the command acts on a list of them. */
+  readonly element?: string | undefined;
+}
+
+export interface AtomicCall {
+  readonly code: string;
+  /** The property of the result that says whether it succeeded; empty if the result itself does. */
+  readonly outcome: '.released' | '';
+  /** The runtime records a lost lease by itself. */
+  readonly recordsLoss: boolean;
+  /** False if the outcome is only truthy or falsy. */
+  readonly isBoolean: boolean;
+  /** Guard for the generated call, such as `token`. Null if the call always runs. */
+  readonly precondition: string | null;
+  /** The declarations that the call needs. */
+  readonly edits: readonly DraftEdit[];
+}
+
+export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCall {
+  const { client, edits } = nameClient(sender, target.names);
+  const operands = { client, token: unquotedTextOf(target.token) };
+  const isRuntime = sender.kind === 'runtime';
+  const [name, ...args] = isRuntime
+    ? writeRuntimeCall(sender, client, target)
+    : writeScriptCall(sender.script, target);
+  const callee = isRuntime ? { name, edits: [] } : declareCallee(sender.script, `${client}.${name}`, target);
+  const isText = !isRuntime && sender.script.channel.reply === 'text';
+  return {
+    code: writeCall(callee.name, args) + (isText ? '.then(Number)' : ''),
+    outcome: isRuntime && !sender.ttl ? '.released' : '',
+    recordsLoss: isRuntime,
+    isBoolean: isRuntime,
+    precondition: sender.requires.map((operand) => operands[operand]).join(' && ') || null,
+    edits: [...edits, ...callee.edits],
+  };
+}
+
+/** What sends the script, with the declaration that it needs. @param method the client's method, as it is called here */
+function declareCallee(
+  { channel: { callee }, form }: Script,
+  method: string,
+  { names }: Target,
+): Declaration {
+  if (callee.kind === 'function') return { name: callee.text, edits: [] };
+  if (callee.kind === 'method') {
+    const { lacking } = callee;
+    const shared =
+      lacking && names.share(lacking, () => ({ name: 'eval', edits: declareEval(lacking, form) }));
+    return { name: method, edits: shared?.edits ?? [] };
+  }
+  const { id, init, parent: statement } = callee.declarator;
+  const write = (name: string): string =>
+    editRange(
+      statement,
+      [id.range[0], (init ?? id).range[1]],
+      [replace(id, name), replace(callee.method, 'eval')],
+    );
+  const known = statementsIn(statement.parent)
+    ?.flatMap((one) => (one.type === 'VariableDeclaration' ? one.declarations : []))
+    .find((one) => textOf(one) === write(textOf(one.id)));
+  if (known) return { name: textOf(known.id), edits: [] };
+  return names.share(
+    statement.parent,
+    () => {
+      const name = names.declare(statement.parent, 'evalAsync');
+      return { name, edits: [insertAfter(statement, `${statement.kind} ${write(name)};`)] };
+    },
+    write(''),
+  );
+}
+
+function declareEval(shape: Shape, form: ArgumentForm): DraftEdit[] {
+  const signature = `eval(script: string, ${EVAL_SIGNATURES[form] ?? ''}): Promise<unknown>`;
+  return (shape.type === 'TSTypeLiteral' ? shape.members : shape.body)
+    .slice(-1)
+    .map((last) =>
+      last.loc.end.line === shape.loc.end.line
+        ? append(last, `${/[,;]$/.test(textOf(last)) ? '' : ';'} ${signature}`)
+        : insertAfter(last, `${signature};`),
+    );
+}
+
+/** The call of a function of the project that takes the token after its own arguments, and records a lost lease. */
+export function callWithToken(
+  callee: string,
+  args: readonly Node[],
+  { use, token }: Target,
+  ttlMs?: string,
+): AtomicCall {
+  const last = token.isString || !isTypeScript(use.call) ? token.text : `String(${token.text})`;
+  return {
+    code: writeCall(callee, [...args.map(textOf), last, ...(ttlMs ? [ttlMs] : [])]),
+    outcome: '',
+    recordsLoss: true,
+    isBoolean: false,
+    precondition: token.isNullable ? unquotedTextOf(token) : null,
+    edits: [],
+  };
+}
+
+function nameClient({ client }: DirectSender, names: Names): { client: string; edits: DraftEdit[] } {
+  if (typeof client === 'string') return { client, edits: [] };
+  const { computed, statement } = client;
+  const name = names.declare(statement.parent ?? statement, 'client', 'lockClient');
+  return { client: name, edits: [insertBefore(statement, `const ${name} = ${textOf(computed)};`)] };
+}
+
+/** An argument that is a list stands for the properties of an object. */
+type Call = readonly [callee: string, ...args: (string | readonly string[])[]];
+
+function writeRuntimeCall(
+  { ttl, option, convertsToken }: Extract<DirectSender, { kind: 'runtime' }>,
+  client: string,
+  {
+    names,
+    use: {
+      call,
+      command: { receiver },
+      key,
+    },
+    token,
+    element,
+  }: Target,
+): Call {
+  const bare = receiver && client === operandText(receiver) ? textOf(receiver) : client;
+  return [
+    names.import(call, ttl ? 'renewLease' : 'releaseLease'),
+    ...(token.isLease ? [] : [bare, element ?? textOf(key)]),
+    convertsToken ? `String(${token.text})` : token.text,
+    ...(ttl ? [ttl.text] : []),
+    ...(option ? [[`${option}: true`]] : []),
+  ];
+}
+
+/** The method and the arguments with which a client runs the script itself. */
+export function writeScriptCall(script: Script, target: Target): Call {
+  const { use, element: key = textOf(use.key) } = target;
+  const [name, values] = [declareScript(script, target), writeScriptArguments(script, target)];
+  const [command, raw] = [
+    stringLiteral(use.call, 'EVAL'),
+    [name, stringLiteral(use.call, '1'), key, ...values],
+  ];
+  const forms: Record<ArgumentForm, (string | string[])[]> = {
+    count: [name, '1', key, ...values],
+    object: [name, [`keys: [${key}]`, `arguments: [${values.join(', ')}]`]],
+    lists: [name, `[${key}]`, `[${values.join(', ')}]`],
+    customCommand: [`[${[command, ...raw].join(', ')}]`],
+    send: [command, `[${raw.join(', ')}]`],
+    words: [command, ...raw],
+  };
+  const { callee } = script.channel;
+  return [callee.kind === 'method' ? callee.name : 'eval', ...forms[script.form]];
+}
+
+function declareScript({ ttl, newValue }: Script, { names, use: { call, command }, token }: Target): string {
+  // With XX, a missing key stays missing.
+  if (newValue)
+    return names.script(
+      call,
+      'UPDATE_LOCK_SCRIPT',
+      ifOwner("'set', KEYS[1], ARGV[3], 'PX', ARGV[2]", token.isNullable && !command.options.xx),
+    );
+  return ttl
+    ? names.script(call, 'RENEW_LOCK_SCRIPT', ifOwner("'pexpire', KEYS[1], ARGV[2]"))
+    : names.script(call, 'RELEASE_LOCK_SCRIPT', ifOwner("'del', KEYS[1]"));
+}
+
+/** @param mayBeMissing lets an empty string stand for a missing key */
+const ifOwner = (command: string, mayBeMissing = false): string[] => [
+  `\tif ${mayBeMissing ? "(redis.call('get', KEYS[1]) or '')" : "redis.call('get', KEYS[1])"} == ARGV[1] then`,
+  `\t\treturn redis.call(${command})`,
+  '\tend',
+  '\treturn 0',
+];
+
+function writeScriptArguments(
+  { channel: { library }, form, ttl, newValue }: Script,
+  { use: { call }, token }: Target,
+): string[] {
+  // node-redis 3 has the form of ioredis, and converts arguments as that does.
+  const { converts } = dialectOf(form === 'count' ? 'ioredis' : library);
+  const isAccepted = token.isString || converts === 'json' || (converts && !isTypeScript(call));
+  const fallback = newValue && token.isNullable ? ` ?? ${stringLiteral(call, '')}` : '';
+  const asText = (ms: string): string =>
+    Number.isInteger(Number(ms)) ? stringLiteral(call, ms) : `String(${ms})`;
+  return [
+    isAccepted ? token.text + fallback : `String(${token.text})`,
+    ...(ttl ? [converts ? ttl.text : asText(ttl.text)] : []),
+    ...(newValue ? [textOf(newValue)] : []),
+  ];
+}

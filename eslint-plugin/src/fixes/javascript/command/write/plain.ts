@@ -1,0 +1,127 @@
+/** Puts together the rewrite of a plain release or renewal: its call, its reaction to a lost lease, and the code around it. */
+import { textOf } from '../../../../semantic/sources.js';
+import type { Node } from '../../../../support/types.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import { removeNotesOfRace, requoteValue } from '../../text/comments.js';
+import { asCode, editRange, lines, replace, replaceOperand, stringLiteral } from '../../text/edits.js';
+import type { Names } from '../../text/names.js';
+import type { PlainCommand } from '../match/plain.js';
+import { unquotedTextOf, type TokenRef } from '../../token/plan.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { writeAtomicCall, type AtomicCall, type Target } from './atomic-call.js';
+import { joinCheck, mergeCheck, recordLossInGuard, removeCheckAround } from './check.js';
+import { skipRefusedCallers, writeHeldFlag } from './held.js';
+import { writeInPlace } from './in-place.js';
+import { callLocalHelper } from './local-helper.js';
+import { checkReply, writeLossWarning, writeStepDown, writeWorkFailure } from './loss.js';
+import { writeClaims, writeReply, type Rewriting } from './reply.js';
+import { callOwnerCheckedCopy, callOwnRelease } from './wrapper.js';
+
+export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit[] {
+  const {
+    names,
+    use: { call, guard, key, role },
+    element,
+  } = target;
+  const atomic = requireHeld(writeSender(form, target), form, names);
+  const skipped = skipRefusedCallers(form.refusedCallers, names);
+  const warning = writeLossWarning(call, element ?? key, role === 'release' ? 'release' : 'renewal');
+  const { statement, edits = [] } = writeLoss(form, target, atomic.recordsLoss ? [] : [warning]);
+  const rewriting: Rewriting = {
+    names,
+    call,
+    atomic,
+    flag: role === 'release' ? 'released' : 'renewed',
+    onLoss: statement ?? (atomic.recordsLoss || form.loss?.kind === 'expected' ? null : warning),
+    replies: writeReplies(form, call),
+  };
+  return [
+    ...atomic.edits,
+    ...skipped,
+    ...edits,
+    ...removeNotesOfRace([guard?.read.call ?? call, guard?.branch ?? call]),
+    ...writePlace(form, target, rewriting, warning),
+  ];
+}
+
+function writeSender({ sender }: PlainCommand, target: Target): AtomicCall {
+  if (sender.kind === 'own') return callOwnRelease(sender.release, target);
+  if (sender.kind === 'local') return callLocalHelper(sender.helper, target);
+  if (sender.kind !== 'copy') return writeAtomicCall(sender, target);
+  return callOwnerCheckedCopy(sender.family, target, (copy, within) => {
+    const inner = sender.inner.get(copy);
+    if (!inner) return [];
+    return inner.kind === 'plain' ? writePlainCommand(inner, within) : [writeInPlace(inner, within)];
+  });
+}
+
+function requireHeld(atomic: AtomicCall, { held }: PlainCommand, names: Names): AtomicCall {
+  if (!held) return atomic;
+  const { name, edits } = writeHeldFlag(held, names);
+  const precondition = atomic.precondition ? `${name} && ${atomic.precondition}` : name;
+  return { ...atomic, precondition, edits: [...atomic.edits, ...edits] };
+}
+
+function writeLoss(
+  { loss }: PlainCommand,
+  { names, use }: Target,
+  log: readonly string[],
+): { statement?: string; edits?: readonly DraftEdit[] } {
+  switch (loss?.kind) {
+    case undefined:
+    case 'expected':
+      return {};
+    case 'stepDown':
+      return { statement: writeStepDown(loss) };
+    case 'denied': {
+      const { result, success } = loss;
+      return {
+        statement: lines(
+          ...log,
+          `return ${asCode(editRange(result, result.range, [replace(success, 'false')]), result)};`,
+        ),
+      };
+    }
+    case 'refused':
+      return { statement: textOf(loss.exit).replace(/;?$/, ';') };
+    case 'flag':
+    case 'return':
+    case 'throw':
+      return writeWorkFailure(loss, names, use.call);
+    case 'inCaller': {
+      const { statement, edits } = writeWorkFailure(loss.failure, names, loss.call);
+      return { edits: [...edits, ...checkReply(names, loss.call, 'renewed', statement)] };
+    }
+  }
+}
+
+function writeReplies({ success }: PlainCommand, at: Node): Rewriting['replies'] {
+  if (success === 'OK') return [stringLiteral(at, success), 'null'];
+  return success === 1 ? ['1', '0'] : ['true', 'false'];
+}
+
+function writePlace(
+  { place, caught }: PlainCommand,
+  { use, token }: Target,
+  rewriting: Rewriting,
+  warning: string,
+): DraftEdit[] {
+  if ('guard' in place) return mergeCheck(place, rewriting);
+  const { guard } = use;
+  const compared = guard?.owner ? writeTokenAsValue(use, token) : [];
+  if (place.kind === 'joinsCheck') return [...compared, ...joinCheck(place, rewriting)];
+  const edits = place.kind === 'claimed' ? writeClaims(place, rewriting) : writeReply(place, rewriting);
+  if (!guard) return edits;
+  if (caught) return removeCheckAround(caught, guard, edits);
+  return [...compared, ...edits, ...recordLossInGuard(guard, warning)];
+}
+
+/** Puts the token where a command stores or expects the old value. */
+export function writeTokenAsValue({ value }: JavaScriptUse, token: TokenRef): DraftEdit[] {
+  const text = unquotedTextOf(token);
+  if (!value || textOf(value) === text) return [];
+  return [
+    token.isNullable ? replaceOperand(value, `${text} ?? ${stringLiteral(value, '')}`) : replace(value, text),
+    ...requoteValue(value, text),
+  ];
+}

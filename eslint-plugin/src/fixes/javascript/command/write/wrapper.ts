@@ -1,0 +1,169 @@
+/**
+ * Calls a function with an owner check in place of a generic wrapper: the project's own, or a copy of each implementation of the wrapper.
+ *
+ *     await cache.del(key);        await cache.delIfOwner(key, token);
+ */
+import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
+import type { Signature } from '../../../../semantic/contracts.js';
+import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import {
+  append,
+  editRange,
+  insertAfter,
+  insertArgument,
+  insertIntoList,
+  lines,
+  operandText,
+  replace,
+  replaceRange,
+} from '../../text/edits.js';
+import type { Names } from '../../text/names.js';
+import type { OwnRelease } from '../match/own-release.js';
+import { mayBeRemoved, type WrapperDeclaration } from '../match/wrapper-declaration.js';
+import type { Relative, WrapperFamily } from '../match/wrapper-family.js';
+import type { WrapperCopy } from '../match/wrapper.js';
+import { stringRef } from '../../token/plan.js';
+import { callWithToken, type AtomicCall, type Target } from './atomic-call.js';
+import { reduceToOneKey } from './one-key.js';
+
+type InnerWriter = (copy: WrapperCopy, target: Target) => DraftEdit[];
+
+/** @param writeInner makes a wrapper's own command atomic */
+export function callOwnerCheckedCopy(
+  family: WrapperFamily,
+  target: Target,
+  writeInner: InnerWriter,
+): AtomicCall {
+  const { names, use } = target;
+  const declare = (
+    { fn, declaration }: Relative | WrapperCopy,
+    write: () => CopyText,
+  ): readonly DraftEdit[] =>
+    names.share(fn, () => {
+      const { comment, edits } = write();
+      const keyword = family.withoutBase.includes(declaration.whole) ? removeOverride(declaration.whole) : [];
+      const name = declaration.name.name + OWNER_SUFFIX;
+      return { name, edits: declareCopy(declaration, name, comment, [...keyword, ...edits]) };
+    }).edits;
+  const edits = [
+    ...family.senders.flatMap((copy) => declare(copy, () => writeSender(copy, names, writeInner))),
+    ...family.relatives.flatMap((relative) =>
+      declare(relative, () => writeRelative(relative, family, names)),
+    ),
+  ];
+  return { ...callWithToken(nameCopy(use.call, family, names), use.call.arguments, target), edits };
+}
+
+function nameCopy(call: CallExpression, { sources }: WrapperFamily, names: Names): string {
+  const [name, source] = [textOf(call.callee) + OWNER_SUFFIX, sources.get(call)];
+  return source ? names.import(call, name, source) : name;
+}
+
+export function callOwnRelease({ name, source, returnsOutcome }: OwnRelease, target: Target): AtomicCall {
+  const {
+    names,
+    use: { call },
+  } = target;
+  const receiver = call.callee.type === 'MemberExpression' ? `${operandText(call.callee.object)}.` : '';
+  const callee = source ? names.import(call, name, source) : receiver + name;
+  return { ...callWithToken(callee, call.arguments, target), recordsLoss: !returnsOutcome };
+}
+
+/** How a copy differs from its original, apart from its name. */
+interface CopyText {
+  readonly comment: string;
+  readonly edits: readonly DraftEdit[];
+}
+
+const describeCopy = (declaration: WrapperDeclaration): string =>
+  mayBeRemoved(declaration)
+    ? 'Changes the key only while it still holds this token.'
+    : `Like \`${declaration.name.name}\`, but only while the key still holds this token.`;
+
+function writeSender(copy: WrapperCopy, names: Names, writeInner: InnerWriter): CopyText {
+  const { fn, declaration, inner, oneKey } = copy;
+  const token = names.declare(fn, 'token');
+  const element =
+    fn.params.at(-1)?.type === 'RestElement' ? names.declare(fn, 'key') : oneKey?.parameter.name;
+  const rewritten = writeInner(copy, { names, use: inner, token: stringRef(token), element });
+  const listType = oneKey?.parameter.typeAnnotation?.typeAnnotation;
+  return {
+    comment: describeCopy(declaration),
+    edits: [
+      ...appendToken(fn, token, element),
+      ...(listType ? [replace(listType, 'string')] : []),
+      ...(oneKey && element ? reduceToOneKey(oneKey.steps, element, rewritten) : rewritten),
+    ],
+  };
+}
+
+function writeRelative(relative: Relative, family: WrapperFamily, names: Names): CopyText {
+  const comment = describeCopy(relative.declaration);
+  switch (relative.kind) {
+    case 'standsIn':
+      return { comment: 'This implementation does not use Redis, and compares no token.', edits: [] };
+    case 'declares':
+      return { comment, edits: appendToken(relative.fn, 'token', 'key') };
+    case 'forwards': {
+      const token = names.declare(relative.fn, 'token');
+      const calls = relative.calls.flatMap((call) => [
+        replace(call.callee, nameCopy(call, family, names)),
+        insertArgument(call, call.arguments.length, token),
+      ]);
+      return { comment, edits: [...appendToken(relative.fn, token), ...calls] };
+    }
+  }
+}
+
+/** Declares a copy of a function or signature after it, under another name and with some edits. */
+export function declareCopy(
+  { whole, listings, name: original }: WrapperDeclaration,
+  name: string,
+  comment: string,
+  edits: readonly DraftEdit[],
+): DraftEdit[] {
+  const [start] = original.range;
+  const renamed = replaceRange(whole, [start, start + original.name.length], name);
+  const code = editRange(whole, whole.range, [renamed, ...edits]);
+  return [
+    placeCopy(whole, `/** ${comment} */`, code),
+    ...listings.map((item) => insertIntoList([item], 1, name)),
+  ];
+}
+
+/** A literal or a type that is written on one line has no room for the comment. */
+function placeCopy(original: Node, comment: string, code: string): DraftEdit {
+  const isInline = original.parent?.loc.start.line === original.parent?.loc.end.line;
+  switch (original.type) {
+    case 'Property':
+      return append(original, isInline ? `, ${code}` : lines(',', comment, code));
+    case 'TSMethodSignature':
+    case 'TSPropertySignature':
+      if (!isInline) return insertAfter(original, lines(comment, code));
+      return append(original, `${/[,;]$/.test(textOf(original)) ? '' : ';'} ${code}`);
+    default:
+      return insertAfter(original, lines('', comment, code));
+  }
+}
+
+function removeOverride(member: Node): DraftEdit[] {
+  const source = sourceOf(member);
+  let keyword = source.getFirstToken(member);
+  while (keyword && keyword.value !== 'override') keyword = source.getTokenAfter(keyword);
+  const next = keyword && source.getTokenAfter(keyword);
+  return keyword && next ? [replaceRange(member, [keyword.range[0], next.range[0]], '')] : [];
+}
+
+/** @param key the name that replaces a rest parameter */
+function appendToken(fn: FunctionNode | Signature, token: string, key = ''): DraftEdit[] {
+  const type = isTypeScript(fn) ? ': string' : '';
+  const added = `, ${token}${type}`;
+  return fn.params.slice(-1).map((last) => {
+    if (last.type === 'RestElement') return replace(last, key + type + added);
+    return sourceOf(last).getTokenAfter(last)?.value === '=>'
+      ? replace(last, `(${textOf(last)}${added})`)
+      : append(last, added);
+  });
+}

@@ -1,0 +1,198 @@
+/**
+ * Lets a blind release or renewal compare the value that the acquire stores already, such as the user of a hold or the process of a
+ * leadership. That value stays as it is, so the code that reads it is no obstacle. A helper that lacks it gets it from its callers.
+ *
+ *     await redis.set(`seat:${id}`, userId, 'EX', 600, 'NX');
+ *
+ *     async function free(id) {              async function free(id, userId) {
+ *       await redis.del(`seat:${id}`);         await releaseLease(redis, `seat:${id}`, userId);
+ *     }                                      }
+ *     await free(hold.seatId);               await free(hold.seatId, hold.userId);
+ */
+import { contains } from 'lockproof-engine/syntax';
+import type { FileLock } from '../../../locks/index.js';
+import { descriptionOf, type LockDescription } from '../../../project/description/lock.js';
+import {
+  holdsOnEveryPath,
+  isAcquire,
+  isPaired,
+  withCallers,
+  type Site,
+} from '../../../project/description/sites/index.js';
+import { leadsBack } from '../../../project/description/sites/requests.js';
+import { isLoopItem, keyAt } from '../../../project/description/sites/same-key.js';
+import { mayConvertValue, serialisedOperandOf } from '../../../project/description/uses/generic-wrappers.js';
+import { findUses, type JavaScriptUse } from '../../../project/description/uses/index.js';
+import { lifetimeOf } from '../../../project/token-callers.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import { rootOf } from '../../../semantic/ast.js';
+import { activationOf, asParameter } from '../../../semantic/functions.js';
+import { inputOf } from '../../../semantic/inputs.js';
+import { findTokenBranch } from '../../../semantic/optional-token.js';
+import { PROJECT } from '../../../semantic/reach.js';
+import { fileOf, isTypeScript, spanOf, textOf } from '../../../semantic/sources.js';
+import { hasType, mayHaveType } from '../../../semantic/types.js';
+import { bindingOf, variableNamed } from '../../../semantic/variables.js';
+import type { Node } from '../../../support/types.js';
+import { weighUses } from '../../plan/concerns.js';
+import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { checkSignatures } from '../signature/change.js';
+import { listCaveats } from '../token/caveats.js';
+import { makeAtomic } from '../command/make-atomic.js';
+import { matchMove, type TokenSource } from '../token/move/match.js';
+import { matchRequiredWidening } from '../token/move/required.js';
+import { writeMove } from '../token/move/write.js';
+import { followsFromKey, stringRef, TokenPlan } from '../token/plan.js';
+import {
+  findNamesake,
+  findOwnerOfInstance,
+  findOwnerOfRequest,
+  listRecords,
+  nameOwner,
+  type Owner,
+} from './value.js';
+
+/** How the owner gets to a command. */
+interface Route {
+  readonly lock: LockDescription;
+  readonly command: Site;
+  /** The sites that have the owner. The others on the way get a parameter for it. */
+  readonly owners: ReadonlyMap<Site, Owner>;
+  /** The name of that parameter; null for a token. */
+  readonly parameter: string | null;
+}
+
+/** @param isChecked true if the client checks the owner before the command. Its callers then need no further parameter for it. */
+export function* listOwnerComparisons(
+  file: OpenFile,
+  lock: FileLock,
+  reported: Node,
+  { isChecked }: { isChecked: boolean },
+): Generator<Candidate> {
+  const route = catchObstacle(() => matchRoute(file, lock, reported, isChecked));
+  if (!route || route instanceof Obstacle) return;
+  // The verifier may see code that depends on the command's error, although no handler is in sight.
+  for (const keepsRedisErrors of [false, true])
+    yield catchObstacle(() => writeRoute(route, keepsRedisErrors));
+}
+
+/** True if Redis holds the text of a value that tells one holder from another. */
+function storesOwner(acquire: JavaScriptUse): boolean {
+  const { value } = acquire;
+  return (
+    !!value &&
+    !mayHaveType(value, 'bytes', 'object') &&
+    !serialisedOperandOf(acquire) &&
+    !mayConvertValue(acquire) &&
+    !followsFromKey(acquire)
+  );
+}
+
+function matchRoute(file: OpenFile, fileLock: FileLock, reported: Node, isChecked: boolean): Route | null {
+  const stores = findUses(file, fileLock).uses.filter(({ role }) => role === 'acquire');
+  if (stores.length === 0 || !stores.every(storesOwner)) return null;
+  const lock = descriptionOf(file, fileLock, PROJECT);
+  const command = lock.all.find((site) => withCallers(site).some(({ call }) => call === reported));
+  if (!command || !isBlind(command.use) || leadsBack(command) || !lock.value.isAccepted) return null;
+  const acquires = lock.all.filter(isAcquire);
+  const isRenewal = command.use.role === 'renew';
+  const own = findOwnerOfInstance(command, lock.all);
+  // A release that is not shown to be the holder's may run in another process, or may mean to clear the key.
+  if (own)
+    return own.isShown || isRenewal
+      ? { lock, command, owners: new Map([[command, own]]), parameter: null }
+      : null;
+  // The requests of a section get a token of their own. Only a renewal that none of them sends is left to follow.
+  const isSection = lifetimeOf(file, fileLock) === 'section' && (!!fileLock.acquire || isPaired(command));
+  const isUnused = !isChecked && isUnusedSibling(command, acquires);
+  if (isSection && !(isRenewal && isUnused)) return null;
+  const parameter = isSection ? null : (nameOwner(acquires) ?? 'owner');
+  const owners = new Map<Site, Owner>();
+  const getsOwner = (site: Site): boolean | null => {
+    const owner = site.partners.length > 0 ? findOwnerOfRequest(site) : findNamesake(site, lock.all);
+    // Two calls in one function belong to one request only if a run has made both.
+    const isMet = site.partners.every((acquire) => lock.search.record.findMeeting(acquire, site));
+    if (owner) return !!owners.set(site, { ...owner, isShown: owner.isShown && isMet });
+    // A second parameter for the owner would stand beside one that some callers leave out.
+    if (site.partners.length > 0 || !isHelperForKey(site) || variableNamed(site.call, parameter ?? 'token'))
+      return false;
+    return site === command && isUnused ? true : null;
+  };
+  return holdsOnEveryPath(command, getsOwner) ? { lock, command, owners, parameter } : null;
+}
+
+const isBlind = ({ role, guard, isAtomic, command, call }: JavaScriptUse): boolean =>
+  (role === 'release' || role === 'renew') &&
+  !guard?.owner &&
+  !isAtomic &&
+  !command.value &&
+  !findTokenBranch(call);
+
+/** True if the function around a site is told which key to act on. One that looks the key up would have to look the owner up too. */
+function isHelperForKey(site: Site): boolean {
+  const fn = site.helper?.fn;
+  const isLookedUp = (node: Node): boolean => {
+    const declared = bindingOf(rootOf(node))?.identifiers[0];
+    return !!fn && !!declared && contains(fn, declared) && !inputOf(node) && !isLoopItem({ node });
+  };
+  const holes = keyAt(site).flatMap((part) => ('hole' in part ? part.node : []));
+  return fn === activationOf(site.call) && ![...holes, ...listRecords(site)].some(isLookedUp);
+}
+
+/** True for a helper beside the acquire's. The handler of a framework has no caller either, but takes its key from an object. */
+const isUnusedSibling = (site: Site, acquires: readonly Site[]): boolean =>
+  site.helper?.callers.length === 0 &&
+  acquires.some(({ call }) => fileOf(call) === fileOf(site.call)) &&
+  keyAt(site).some(({ node }) => asParameter(node)) &&
+  keyAt(site).every(({ node }) => !inputOf(node)?.option);
+
+function writeRoute({ lock, command, owners, parameter }: Route, keepsRedisErrors: boolean): Draft {
+  const { use } = command;
+  const plan = new TokenPlan();
+  const starts = new Map<Site, TokenSource>();
+  for (const [
+    site,
+    { value, isShown, text = value.type === 'Identifier' ? value.name : textOf(value) },
+  ] of owners) {
+    const needsString = !!site.inner && isTypeScript(site.inner.call) && !hasType(value, 'string');
+    starts.set(site, { kind: 'owner', text: needsString ? `String(${text})` : text });
+    if (!isShown) plan.caveats.push({ change: 'ownerAssumed', at: spanOf(value) });
+  }
+  const move = matchMove(
+    starts,
+    {
+      findInput: () => null,
+      widen: (fn, site) => ({
+        ...matchRequiredWidening(fn, site, true),
+        ...(parameter && { owner: parameter }),
+      }),
+      matchCommand: () => ({ kind: 'refer' }),
+      entersExisting: false,
+    },
+    [command],
+  );
+  writeMove(plan, move, {});
+  plan.signatures.push(...move.widenings.map(({ fn }) => spanOf(fn)));
+  const name = plan.refs.get(use)?.text ?? '';
+  const isText =
+    (move.widenings.length > 0 && isTypeScript(use.call)) ||
+    [...owners.values()].every(({ value }) => hasType(value, 'string'));
+  // The client has turned a number or an ObjectId into text, and the script gets the same.
+  const token = stringRef(isText ? name : `String(${name})`);
+  const edits = makeAtomic(plan, use, token, { all: lock.all, keepsRedisErrors });
+  const { edits: imports, importsRuntime } = plan.names.finish();
+  return {
+    title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
+    edits: [...imports, ...plan.edits, ...edits],
+    caveats: [
+      ...listCaveats(plan, [], [use]),
+      ...weighUses([...lock.uses, ...lock.gaps], false),
+      ...checkSignatures(
+        move.widenings.map(({ fn, index }) => ({ fn, position: index })),
+        lock.search,
+      ),
+    ],
+    importsRuntime,
+    signatures: plan.signatures,
+  };
+}

@@ -1,0 +1,63 @@
+/** What a rewritten lock would still get wrong, and what else it would change. */
+import { decline, type Caveat } from '../../plan/draft.js';
+import { findTestsOfValue } from '../../../project/key-search/value-tests.js';
+import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
+import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { findBypass } from '../../../project/description/sites/bypass.js';
+import { wholeKeyOf } from '../../../project/description/uses/generic-wrappers.js';
+import { findTestDoubts } from '../tests/index.js';
+import { needsToken, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
+import { isKeptPerProcess } from '../../../project/description/sites/shared-state.js';
+import type { TokenPlan } from './plan.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { constantValueOf } from '../../../project/description/uses/value-readers.js';
+
+/** Declines a plan that would silence the findings and keep a race. */
+export function assertRaceRemoved({ changesValue, refs }: TokenPlan, sites: readonly Site[]): void {
+  const plain = changesValue && sites.find(({ use }) => overwritesHolder(use));
+  if (plain) decline('withoutNx', plain.call);
+  for (const [use, { text }] of refs)
+    if (use.value && textOf(use.value) === text && needsToken(use) && isKeptPerProcess(use.value, use.key))
+      decline('sharedState', use.value);
+}
+
+/** @param uses the commands that get the token */
+export function listCaveats(
+  plan: TokenPlan,
+  sites: readonly Site[],
+  uses: readonly JavaScriptUse[] = [...plan.refs.keys()],
+): Caveat[] {
+  const tests = findTestDoubts({ uses, changesValue: plan.changesValue });
+  const isUnnamed = ({ at }: Caveat): boolean => tests.every((test) => test.at?.path !== at?.path);
+  const caveats = [
+    ...plan.caveats,
+    ...tests,
+    ...(plan.changesValue ? sites.flatMap(({ use }) => listTestsOfValue(use)).filter(isUnnamed) : []),
+    ...sites.filter(({ use }) => isBlindRelease(use)).flatMap(listBypasses),
+  ];
+  if (!plan.names.mayImport()) caveats.push({ change: 'addsDependency' });
+  if (plan.changesValue && sites.some(({ call }) => !projectOf(call).isIndexComplete()))
+    caveats.push({ change: 'partialSearch' });
+  return caveats;
+}
+
+const isBlindRelease = ({ role, guard, isAtomic }: JavaScriptUse): boolean =>
+  role === 'release' && !guard?.owner && !isAtomic;
+
+export const listBypasses = (release: Site): Caveat[] =>
+  pairedSitesOf(release)
+    .flatMap((site) => findBypass(site) ?? [])
+    .map((condition) => ({ change: 'bypassKeepsLock', at: spanOf(condition) }));
+
+/** Without NX, requests overwrite each other's tokens, so a token alone would leave the lock broken. */
+const overwritesHolder = ({ role, command: { op, options } }: JavaScriptUse): boolean =>
+  role === 'acquire' && (op === 'set' || op === 'setex') && !options.nx && !options.hidden;
+
+function listTestsOfValue(use: JavaScriptUse): Caveat[] {
+  const { role, call, value } = use;
+  const text = role === 'acquire' && value && constantValueOf(value);
+  const tests = text
+    ? findTestsOfValue(fileOf(call), keyPatternOf(evaluateString(...wholeKeyOf(use))), text)
+    : [];
+  return tests.map((at) => ({ change: 'testExpectsValue', at }));
+}

@@ -1,0 +1,169 @@
+/** Declares the token ahead of a request's sites, unless the acquire already stores a unique local constant. */
+import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { calleeName, functionsAround, rootOf } from '../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { activationOf, invocationOf, isInvocation } from '../../../semantic/functions.js';
+import { conditionsOf } from '../../../semantic/reply-uses.js';
+import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { firstCommonStatement } from '../../../semantic/statements.js';
+import { implementationsOf } from '../../../semantic/targets.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { decline, Obstacle } from '../../plan/draft.js';
+import { declareBefore } from '../text/edits.js';
+import { isPure } from '../../../semantic/purity.js';
+import { isSharedByIterations, isSharedState } from '../../../project/description/sites/shared-state.js';
+import { existingRef, isRandomId, stringRef, writeToken, type TokenPlan, type TokenRef } from './plan.js';
+import { helperAround } from '../../../project/description/sites/requests.js';
+import { isAcquire, type Site } from '../../../project/description/sites/index.js';
+
+export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
+
+export type TokenDeclaration =
+  | { readonly kind: 'kept'; readonly value: Node }
+  | {
+      readonly kind: 'new';
+      readonly acquire: Site;
+      readonly statement: Node;
+      readonly scope: Node;
+      /** What the request passed so far. */
+      readonly value: Node | null;
+      /** The old value becomes the token or its label, if it can be evaluated in front of the statement. */
+      readonly keeps: 'label' | 'nothing' | 'value';
+    };
+
+interface Needs {
+  /** The expression at a site that becomes the stored value. */
+  readonly operandAt: (site: Site) => Node | null;
+  readonly isUnique: boolean;
+  /** Further places that read the token. */
+  readonly readers?: readonly Node[];
+}
+
+export function matchDeclaration(
+  sites: readonly Site[],
+  { operandAt, isUnique, readers = [] }: Needs,
+): TokenDeclaration {
+  const acquires = sites.filter(isAcquire);
+  const [acquire] = acquires;
+  const places = [
+    ...sites.flatMap(({ call, use, inner }) => (inner ? [call] : [call, use.guard?.read.call ?? call])),
+    ...readers,
+  ];
+  const statement = acquire && findDeclarationSite(places, acquire);
+  // Decline if this statement is also a result that the fix rewrites: both edits would end at one offset.
+  if (!acquire || !statement?.parent || readers.includes(statement))
+    throw new Obstacle('noCommonScope', acquire && spanOf(acquire.call));
+  const value = operandAt(acquire);
+  const isKept =
+    value &&
+    (isUnique || (isRandomId(value) && !acquires.some((one) => isSharedByIterations(value, one)))) &&
+    acquires.every((one) => textOf(operandAt(one) ?? one.call) === textOf(value)) &&
+    isLocalConstant(value, places);
+  if (!isKept || isRandomId(value)) assertOneStep(sites, statement);
+  if (isKept) return { kind: 'kept', value };
+  const isMovable = value && acquires.length === 1 && mayMoveBefore(value, statement);
+  const keeps = !isMovable ? 'nothing' : isUnique && value.type === 'CallExpression' ? 'value' : 'label';
+  return { kind: 'new', acquire, statement, scope: statement.parent, value, keeps };
+}
+
+/** @param replacesValue false if the helper keeps its own value for other callers */
+export function writeDeclaration(
+  plan: TokenPlan,
+  declaration: TokenDeclaration,
+  replacesValue = true,
+): TokenRef {
+  if (declaration.kind === 'kept') return existingRef(declaration.value, declaration.value);
+  const { acquire, statement, scope, value, keeps } = declaration;
+  const ref = stringRef(plan.names.declare(scope, ...TOKEN_NAMES));
+  const old = value ?? (replacesValue ? (acquire.use.value ?? acquire.call) : null);
+  const made = !old
+    ? plan.names.randomToken(statement)
+    : keeps === 'value'
+      ? textOf(old)
+      : writeToken(plan, old, acquire.use.key, keeps === 'label' ? old : statement);
+  plan.edits.push(...declareBefore(statement, `const ${ref.text} = ${made};`));
+  plan.changesValue ||= !value || made !== textOf(value);
+  return ref;
+}
+
+/** The statement of the request before which a variable is visible to all places, or the body of an arrow function without a block. */
+function findDeclarationSite(places: readonly Node[], acquire: Site): Node | null {
+  const own = activationOf(acquire.call);
+  const request = places.every((place) => contains(own, place)) ? own : (helperAround(acquire) ?? own);
+  const statement = firstCommonStatement(places);
+  if (statement && contains(request, statement)) return statement;
+  const body = request.type === 'ArrowFunctionExpression' && request.expression ? request.body : null;
+  return body && places.every((place) => contains(body, place)) ? body : null;
+}
+
+/**
+ * Declines if the acquire is in a step of a workflow, such as the callback of `step.run`, and a release is outside that step. The engine
+ * runs the code around its steps again for each of them, so the release would get a new token. A step is the callback of an external
+ * function that the workflow has been given, or that also runs the release.
+ */
+function assertOneStep(sites: readonly Site[], { parent: scope }: Node): void {
+  const listSteps = ({ call }: Site): { callback: Node; runner: CallExpression }[] =>
+    functionsAround(call).flatMap((callback) =>
+      scope && contains(scope, callback) && callback.parent.type === 'CallExpression'
+        ? { callback, runner: callback.parent }
+        : [],
+    );
+  const releases = sites.filter(({ use }) => use.role === 'release');
+  for (const { callback, runner } of sites.filter(isAcquire).flatMap(listSteps)) {
+    const outside = releases.filter(({ call }) => !contains(callback, call));
+    const other = outside
+      .flatMap(listSteps)
+      .find((step) => textOf(step.runner.callee) === textOf(runner.callee));
+    const isGiven = bindingOf(rootOf(runner.callee))?.defs[0]?.type === 'Parameter';
+    const place = other?.runner ?? (isGiven ? outside[0]?.call : undefined);
+    if (place && isExternal(runner)) decline('callersToken', place);
+  }
+}
+
+const ARRAY_AND_PROMISE_METHODS = /^(?:every|filter|find|flatMap|forEach|map|reduce|some|then)$/;
+
+/** True if the callee is neither a function of the project nor a built-in one. */
+function isExternal(call: CallExpression): boolean {
+  const isBuiltIn =
+    call.callee.type === 'Identifier'
+      ? !bindingOf(call.callee)?.defs.length
+      : ARRAY_AND_PROMISE_METHODS.test(calleeName(call) ?? '');
+  return !isBuiltIn && implementationsOf(call.callee).length === 0;
+}
+
+/** Past a condition, a `try` or another statement, only a value may move that cannot throw and has not changed meanwhile. */
+function mayMoveBefore(value: Node, statement: Node): boolean {
+  const nodes = nodesIn(value);
+  if (nodes.some((node) => contains(statement, bindingOf(node)?.identifiers[0] ?? activationOf(node))))
+    return false;
+  const between = [value, ...ancestorsOf(value)].filter(
+    (node) => node !== statement && contains(statement, node),
+  );
+  const isEvaluatedFirst =
+    between.length > 0 &&
+    between.every(
+      (node) => conditionsOf(node).length === 0 && !isFunction(node) && !node.type.endsWith('Statement'),
+    );
+  const isStable = (node: Node): boolean => {
+    const variable = bindingOf(node);
+    if (node.type !== 'MemberExpression') return !variable || !isReassigned(variable);
+    if (node.object.type === 'ThisExpression') return !isSharedState(node);
+    return qualifiedNameOf(node) !== null || (!!invocationOf(node) && isInvocation(node.object));
+  };
+  return isEvaluatedFirst || (isPure(value) && nodes.every(isStable));
+}
+
+function isLocalConstant(value: Node, places: readonly Node[]): boolean {
+  const variable = bindingOf(value);
+  return (
+    !!variable &&
+    !isReassigned(variable) &&
+    variable.scope.variableScope.block === activationOf(value) &&
+    places.every(
+      (place) =>
+        variableNamed(place, variable.name) === variable &&
+        (variable.identifiers[0]?.range[0] ?? 0) < place.range[0],
+    )
+  );
+}

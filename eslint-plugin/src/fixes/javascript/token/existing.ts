@@ -1,0 +1,184 @@
+/** The route that the code already has: a value that reaches each release, in a variable, a parameter, a handle or a field. */
+import { classOf, functionOf, functionsAround, parentOf, unwrap } from '../../../semantic/ast.js';
+import { bindingOf, variableNamed } from '../../../semantic/variables.js';
+import { contains, propertyName } from 'lockproof-engine/syntax';
+import { words } from 'lockproof-engine/vocabulary';
+import { soleValueOf } from '../../../semantic/values.js';
+import type { Node } from '../../../support/types.js';
+import { valuesOf } from '../../../semantic/definitions.js';
+import { activationOf, asParameter, invocationOf } from '../../../semantic/functions.js';
+import { storedIn } from '../../../semantic/members.js';
+import { callersOf } from '../../../semantic/references.js';
+import { testsPresence } from '../../../semantic/reply-uses.js';
+import { logCallAround, traceValue, type Flow } from '../../../semantic/trace.js';
+import { acceptsString, hasType, mayHaveType } from '../../../semantic/types.js';
+import { isTypeScript, nodesIn, sourceOf, spanOf } from '../../../semantic/sources.js';
+import { replace } from '../text/edits.js';
+import { isAcquire, isPaired, type Site } from '../../../project/description/sites/index.js';
+import { isSharedState, sharesValue } from '../../../project/description/sites/shared-state.js';
+import { existingRef, isNeverEmpty, TokenPlan, writeToken, type TokenRef, type ValueNeeds } from './plan.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+
+/**
+ * @param owner the class, function or module whose instance serves one holder
+ */
+export function carryExisting(
+  sites: readonly Site[],
+  { isUnique, keepsValue }: ValueNeeds,
+  owner: Node | null,
+): TokenPlan | null {
+  if (sites.some(sharesValue)) return null;
+  const plan = new TokenPlan(keepsValue);
+  const acquires = sites.filter(isAcquire).map(({ use }) => use);
+  const [origin = null, another] = new Set(
+    acquires.map((use) => use.value && findOrigin(use.value, use, owner)),
+  );
+  if (another !== undefined) return null;
+  for (const site of sites.filter((one) => !isAcquire(one))) {
+    const { use } = site;
+    if (use.value && !owner && isSharedState(use.value)) return null;
+    const ref = use.value
+      ? existingRef(use.value, use.call)
+      : findTokenInScope(plan, site, acquires[0]?.value ?? null, origin, owner);
+    if (!ref) return null;
+    plan.refs.set(use, isUnique ? ref : { ...ref, isString: true });
+  }
+  if (isUnique) return plan;
+  if (!origin || !acquires[0] || !mayReplace(origin, sites)) return null;
+  plan.changesValue = true;
+  plan.edits.push(replace(origin, writeToken(plan, origin, acquires[0].key)));
+  return plan;
+}
+
+/** The expression that is evaluated anew for each acquisition and then stored under a name. */
+function findOrigin(value: Node, acquire: JavaScriptUse, owner: Node | null): Node | null {
+  const origin = soleValueOf(value);
+  if (!origin || isParameterProperty(origin) || (!owner && isSharedState(value))) return null;
+  const isOwn = activationOf(origin) === activationOf(acquire.call) || (owner && contains(owner, origin));
+  return isOwn ? (findOrigin(origin, acquire, owner) ?? origin) : null;
+}
+
+/** A variable, parameter, handle property or own field that holds the stored value at a blind release. */
+function findTokenInScope(
+  plan: TokenPlan,
+  site: Site,
+  stored: Node | null,
+  origin: Node | null,
+  owner: Node | null,
+): TokenRef | null {
+  const { call } = site;
+  const source = sourceOf(call);
+  const own = stored && bindingOf(unwrap(stored));
+  if (
+    own &&
+    variableNamed(call, own.name) === own &&
+    (origin ?? asParameter(stored) ?? (owner && !isSharedState(stored)))
+  )
+    return existingRef(stored, call);
+  const made = new Set(
+    origin
+      ? valuesOf(origin).flatMap(({ node }) =>
+          (node && node.type !== 'Literal') || node === origin ? node : [],
+        )
+      : [],
+  );
+  const holdsToken = (node: Node): boolean =>
+    valuesOf(node).length > 0 && valuesOf(node).every((one) => one.node && made.has(one.node));
+  const parameters = functionsAround(call)
+    .flatMap((fn) => source.getDeclaredVariables(fn))
+    .filter((variable) => variableNamed(call, variable.name) === variable);
+  for (const name of parameters.flatMap(({ identifiers }) => identifiers)) {
+    if (holdsToken(name)) return existingRef(name, call);
+    // No run connects a later request with the acquire, so only a review can show that a namesake gets the stored value.
+    if (name.name === own?.name && asParameter(name) && !isPaired(site)) {
+      plan.caveats.push({ change: 'ownerAssumed', at: spanOf(name) });
+      return existingRef(name, call);
+    }
+    const [handle, another] = valuesOf(name);
+    const property =
+      !another && handle?.node?.type === 'ObjectExpression'
+        ? handle.node.properties.find((one) => one.type === 'Property' && holdsToken(one.value))
+        : null;
+    if (property?.type === 'Property')
+      return existingRef(property.value, call, `${name.name}.${propertyName(property) ?? ''}`);
+  }
+  const home = classOf(call);
+  const field =
+    home &&
+    nodesIn(home).find(
+      (node) =>
+        node.type === 'MemberExpression' &&
+        node.object.type === 'ThisExpression' &&
+        !invocationOf(node) &&
+        (owner ?? !isSharedState(node)) &&
+        holdsToken(node),
+    );
+  // A release that clears the field first has nothing left to compare.
+  const isCleared =
+    field &&
+    storedIn(home, propertyName(field) ?? '').some(
+      (write) => functionOf(write) === functionOf(call) && write.range[0] < call.range[0],
+    );
+  return field && !isCleared ? existingRef(field, call) : null;
+}
+
+function isUncalledParameter(node: Node): boolean {
+  const fn = asParameter(node)?.fn;
+  return !!fn && callersOf(fn).calls.length === 0 && !callersOf(fn).escape;
+}
+
+const namesTime = words('time\\w*|date|now|stamp|deadline|until|expir\\w+|at$');
+
+/** True if the value reaches every comparison, and nothing but the lock reads it. */
+function mayReplace(origin: Node, sites: readonly Site[]): boolean {
+  const isLocal = sites.every(({ partners }) => partners.some(({ inner }) => !inner));
+  const declared = origin.parent?.type === 'VariableDeclarator' ? origin.parent.id : null;
+  // `const now = randomUUID()` would be right, but misleading.
+  if (isLocal && declared?.type === 'Identifier' && namesTime(declared.name)) return false;
+  if (mayHaveType(origin, 'bytes', 'object')) return false;
+  if (
+    isTypeScript(origin) &&
+    ((declared && !acceptsString(declared)) || !(isLocal || hasType(origin, 'string')))
+  )
+    return false;
+  // The request's data has to stay as it is for a validation such as `if (!userId) return`, and for messages.
+  const isData = !isNeverEmpty(origin);
+  const consumes = (flow: Flow): boolean => isInspected(flow) || (isData && !!logCallAround(flow.node));
+  const sinks = traceValue([origin], () => true, consumes)
+    .map(({ node }) => node)
+    .filter((node) => isData || !testsEmptiness(node));
+  const isOperand = (node: Node, { value, command }: JavaScriptUse): boolean =>
+    !!value && (contains(node, value) || node === command.value);
+  return (
+    sinks.every((node) => sites.some(({ use }) => isOperand(node, use)) || isUncalledResult(node, origin)) &&
+    sites.every(
+      ({ use }) => !use.value || sinks.some((node) => isOperand(node, use)) || isUncalledParameter(use.value),
+    )
+  );
+
+  /** An acquire helper without callers hands its token to a release helper without callers. */
+  function isUncalledResult(node: Node, made: Node): boolean {
+    return !isLocal && node.parent?.type === 'ReturnStatement' && functionOf(node) === functionOf(made);
+  }
+}
+
+/** True if the value itself is tested, is used as an index, or gives one of its properties. */
+function isInspected({ node, path }: Flow): boolean {
+  const parent = parentOf(node);
+  const isRead =
+    parent?.type === 'MemberExpression' &&
+    (parent.property === node || !invocationOf(parent) || propertyName(parent) === 'includes');
+  return path.length === 0 && (isRead || parent?.type === 'UnaryExpression' || testsEmptiness(node));
+}
+
+function testsEmptiness(node: Node): boolean {
+  const parent = parentOf(node);
+  return (
+    testsPresence(node) ||
+    (parent?.type === 'UnaryExpression' && parent.operator === '!') ||
+    (parent?.type === 'LogicalExpression' && parent.left === node)
+  );
+}
+
+const isParameterProperty = ({ parent }: Node): boolean =>
+  parent?.type === 'AssignmentPattern' ? isParameterProperty(parent) : parent?.type === 'TSParameterProperty';

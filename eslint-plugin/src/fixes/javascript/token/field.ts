@@ -1,0 +1,92 @@
+/** Keeps the token in an object that serves one holder: a lock object made for one acquisition, or a leader. */
+import { propertyName } from 'lockproof-engine/syntax';
+import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
+import { classOf, isClass } from '../../../semantic/ast.js';
+import { subtypesOf, supertypesOf } from '../../../semantic/contracts.js';
+import { storedIn } from '../../../semantic/members.js';
+import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf } from '../../../semantic/variables.js';
+import type { ClassNode, Node } from '../../../support/types.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
+import { isPure } from '../../../semantic/purity.js';
+import { insertAfter, insertBefore, lines } from '../text/edits.js';
+import { isRecord, labelToken, stringRef, TokenPlan } from './plan.js';
+import { findDeclarationPlace, isValueOfInstance } from '../../../project/description/sites/instance.js';
+import { isAcquire, withCallers, type Site } from '../../../project/description/sites/index.js';
+
+/** @param owner a class, or the function or module that stands for one */
+export function carryInField(sites: readonly Site[], owner: Node, isLeader: boolean): TokenPlan | null {
+  const acquires = sites.filter(isAcquire).map(({ use }) => use);
+  const [{ value, key } = {}] = acquires;
+  const plan = new TokenPlan();
+  const wanted: Names = [isLeader ? 'instanceId' : 'token', 'lockToken'];
+  const slot = isClass(owner) ? findField(sites, owner, wanted) : findConstant(plan, owner, wanted);
+  if (!slot || !value || !key) return null;
+  for (const old of acquires.flatMap((use) => use.value ?? [])) {
+    if (!isPure(old)) decline('sideEffect', old);
+    if (isLeader && isRecord(old)) decline('ownerRead', old);
+  }
+  const label = (random: string): string =>
+    isLeader && isValueOfInstance(value, owner) ? labelToken(value, key, random) : random;
+  // A value that the constructor sets does not exist yet when the slot is initialised.
+  const isReady = nodesIn(value).every((node) => isInitialisedBefore(node, slot.place));
+  const random = plan.names.randomToken(slot.place);
+  plan.edits.push(slot.declare(isReady ? label(random) : random));
+  for (const { use } of sites) plan.refs.set(use, stringRef(isReady ? slot.text : label(slot.text)));
+  plan.changesValue = true;
+  return plan;
+}
+
+type Names = [string, string];
+
+interface Slot {
+  readonly text: string;
+  /** The member or statement beside which it is declared. */
+  readonly place: Node;
+  readonly declare: (value: string) => DraftEdit;
+}
+
+function findField(sites: readonly Site[], owner: ClassNode, wanted: Names): Slot | null {
+  const members = owner.body.body;
+  const lastField = members.findLast(({ type }) => type === 'PropertyDefinition');
+  const place = lastField ?? members[0];
+  // The object's users may add properties of their own.
+  const users = new Set(sites.flatMap(withCallers).map(({ call }) => sourceOf(call).ast));
+  const taken = [...users, ...supertypesOf(owner), ...subtypesOf(owner)]
+    .flatMap(nodesIn)
+    .flatMap((node) =>
+      node.type === 'Identifier' && node.parent.type !== 'TSParameterProperty' ? [] : propertyName(node),
+    );
+  const name = wanted.find((one) => !taken.includes(one));
+  if (!place || !name || !sites.every(({ call }) => isInInstanceMethod(call))) return null;
+  // A private field would stop an object literal from standing in for the class.
+  const isImitated = (node: Node): boolean =>
+    node.type === 'VariableDeclarator' &&
+    node.init?.type === 'ObjectExpression' &&
+    !!node.id.typeAnnotation &&
+    textOf(node.id.typeAnnotation.typeAnnotation) === owner.id?.name;
+  if ([...users].flatMap(nodesIn).some(isImitated)) return null;
+  const write = (value: string): string =>
+    `${isTypeScript(place) ? 'private readonly ' : ''}${name} = ${value};`;
+  return {
+    text: `this.${name}`,
+    place,
+    declare: (value) =>
+      lastField ? insertAfter(place, write(value)) : insertBefore(place, lines(write(value), '')),
+  };
+}
+
+function findConstant({ names }: TokenPlan, owner: Node, wanted: Names): Slot | null {
+  const place = findDeclarationPlace(owner);
+  if (!place) return null;
+  const text = names.declare(owner, ...wanted);
+  return { text, place, declare: (value) => insertBefore(place, lines(`const ${text} = ${value};`, '')) };
+}
+
+function isInitialisedBefore(node: Node, place: Node): boolean {
+  if (node.type === 'MemberExpression' && node.object.type === 'ThisExpression') {
+    const [stored, another] = storedIn(classOf(node) ?? node, propertyName(node) ?? '');
+    return stored?.parent?.type === 'PropertyDefinition' && !another;
+  }
+  return (bindingOf(node)?.identifiers[0]?.range[0] ?? 0) < place.range[0];
+}

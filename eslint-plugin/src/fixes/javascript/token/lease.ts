@@ -1,0 +1,196 @@
+/** Swaps the runtime in for a lock of the form acquire, test, `try { … } finally { release }`. */
+import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
+import { replyNode } from '../../../semantic/commands.js';
+import { statementsIn, statementStartingWith } from '../../../semantic/statements.js';
+import type { Node, TSESTree } from '../../../support/types.js';
+import { isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
+import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
+import { sourceOf, textOf } from '../../../semantic/sources.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { contains } from 'lockproof-engine/syntax';
+import { isPure } from '../../../semantic/purity.js';
+import {
+  block,
+  writeCall,
+  ifStatement,
+  indent,
+  insertAt,
+  lines,
+  removeStatement,
+  replaceRange,
+} from '../text/edits.js';
+import { indentWithEdits } from '../text/indent.js';
+import { suitsRuntime, ttlOf } from '../command/operands.js';
+import { clientText } from '../command/client.js';
+import type { Site } from '../../../project/description/sites/index.js';
+import { bindResult } from './result-binding.js';
+import { findOwnDelete } from '../../../project/description/uses/roles.js';
+import { stringRef, TokenPlan } from './plan.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import type { Names } from '../text/names.js';
+
+export interface Section {
+  readonly acquire: JavaScriptUse;
+  readonly release: JavaScriptUse;
+  readonly ttlMs: string;
+  /** The statement with the acquire, and the `if` that tests it; they may be the same. */
+  readonly statement: Node;
+  readonly test: TSESTree.IfStatement;
+  readonly work: TSESTree.TryStatement;
+}
+
+/** A lease that is never released reports a loss, so only a release in `finally` qualifies. */
+export function matchInlineLock(sites: readonly Site[]): Section | null {
+  const [acquire, release, another] = sites.map(({ use }) => use);
+  if (
+    acquire?.role !== 'acquire' ||
+    release?.role !== 'release' ||
+    another ||
+    findOwnDelete(release.command, release.key) ||
+    sites[0]?.partners[0] !== sites[1]
+  )
+    return null;
+  const { command, call, value } = acquire;
+  const ttl = ttlOf(acquire);
+  if (
+    !command.receiver ||
+    !ttl?.suitsLease ||
+    !suitsRuntime(acquire.key) ||
+    !value ||
+    !isPure(value) ||
+    acquire.wrappers.length + release.wrappers.length > 0
+  )
+    return null;
+  if (
+    !command.options.nx ||
+    command.options.get ||
+    command.options.hidden ||
+    isOptionalChain(call) ||
+    sourceOf(call).getCommentsInside(call).length > 0
+  )
+    return null;
+  if (!release.command.receiver || clientText(acquire) !== clientText(release)) return null;
+  const reply = replyNode(call);
+  const statement = reply.type === 'AwaitExpression' ? statementStartingWith(reply) : null;
+  const siblings = statementsIn(statement?.parent) ?? [];
+  const test =
+    statement?.type === 'VariableDeclaration' && statement.kind === 'const'
+      ? siblings[siblings.indexOf(statement) + 1]
+      : statement;
+  if (
+    !statement ||
+    test?.type !== 'IfStatement' ||
+    testsOf(call).at(-1)?.node !== test.test ||
+    testsOf(call).length > 2
+  )
+    return null;
+  const work = [siblings[siblings.indexOf(test) + 1], statementsIn(test.consequent)?.[0]].find(
+    (node) => node && contains(node, release.call),
+  );
+  if (
+    work?.type !== 'TryStatement' ||
+    outcomeAt(work, call) !== true ||
+    (release.guard && (!release.guard.removable || release.guard.test.node.parent !== release.guard.branch))
+  )
+    return null;
+  const isUnconditional =
+    (release.guard?.branch ?? replyNode(release.call).parent)?.parent === work.finalizer;
+  return isUnconditional && isDropped(release.call)
+    ? { acquire, release, ttlMs: ttl.text, statement, test, work }
+    : null;
+}
+
+/** True if the old value has no reader but the two commands, so that the lease's own token can take its place. */
+export function isValuePrivate({ acquire, release }: Section): boolean {
+  const variable = acquire.value && bindingOf(acquire.value);
+  const isLocal =
+    variable &&
+    variable.scope.variableScope.block.type !== 'Program' &&
+    variable.defs[0]?.node.type === 'VariableDeclarator';
+  return (
+    !isLocal ||
+    readsOf(variable).every((read) =>
+      [acquire.call, release.call, release.guard?.test.node].some((part) => part && contains(part, read)),
+    )
+  );
+}
+
+/** @param options further ones for the acquire, as code */
+export function carryInLease(
+  { acquire, release, ttlMs, statement }: Section,
+  options: readonly string[] = [],
+): TokenPlan {
+  const plan = new TokenPlan();
+  const { call } = acquire;
+  const name = bindResult(plan, call, {
+    calls: [call],
+    readers: [release.call],
+    wanted: ['lease', 'lockLease'],
+  });
+  const args = [clientText(acquire), textOf(acquire.key), [writeTtlOption(ttlMs), ...options]];
+  plan.edits.push(
+    replaceRange(statement, call.range, writeCall(plan.names.import(call, 'tryAcquireLease'), args)),
+  );
+  plan.refs.set(release, { ...stringRef(name), isLease: true });
+  plan.changesValue = true;
+  return plan;
+}
+
+const writeTtlOption = (ttlMs: string): string => (ttlMs === 'ttlMs' ? ttlMs : `ttlMs: ${ttlMs}`);
+
+/**
+ * Moves the work into `withLock`, which also renews the lease.
+ * @param options further ones for `withLock`, as code
+ */
+export function wrapInWithLock(
+  { acquire, release, ttlMs, statement, test, work }: Section,
+  options: readonly string[],
+  writeChecks: (names: Names, lease: string) => DraftEdit[],
+): TokenPlan | null {
+  const fn = functionOf(work);
+  const cleanup = (release.guard?.removable?.length ?? 0) + 1;
+  const guard = release.guard?.branch;
+  if (
+    statementsIn(fn?.body)?.at(-1) !== work ||
+    fn?.generator ||
+    work.handler ||
+    test.alternate ||
+    work.finalizer?.body.length !== cleanup
+  )
+    return null;
+  if (
+    guard &&
+    (guard.type !== 'IfStatement' || guard.alternate || (statementsIn(guard.consequent)?.length ?? 1) > 1)
+  )
+    return null;
+  const busy = (statementsIn(test.consequent) ?? [test.consequent]).map(textOf);
+  if (
+    busy.some((code) => code.includes('\n')) ||
+    !isPure(acquire.key) ||
+    work.block.loc.start.line === work.block.loc.end.line
+  )
+    return null;
+  const plan = new TokenPlan();
+  const { names } = plan;
+  const error = names.declare(test, 'error', 'lockError');
+  const key = textOf(acquire.key);
+  const name = names.declare(work, 'lease', 'lockLease');
+  const checks = writeChecks(names, name);
+  const call = `${names.import(work, 'withLock')}(${clientText(acquire)}, ${key}, { ${[writeTtlOption(ttlMs), ...options].join(', ')} }, async (${checks.length > 0 ? name : ''}) => {`;
+  const isOther = `!(${error} instanceof ${names.import(work, 'LockBusyError')}) || ${error}.key !== ${/[a-z]/i.test(keyPatternOf(evaluateString(acquire.key))) ? key : `String(${key})`}`;
+  const [start, end] = work.block.range;
+  plan.edits.push(
+    ...[...new Set([statement, test])].map((node) => removeStatement(node)),
+    insertAt(work, start + 1, lines('', indent(`return await ${call}`))),
+    ...indentWithEdits(work, [start, end - 1], checks),
+    replaceRange(
+      work,
+      [end - 1, work.range[1]],
+      lines('\t});', block(`} catch (${error})`, ifStatement(work, isOther, `throw ${error};`, 1), ...busy)),
+    ),
+  );
+  plan.caveats.push({ change: 'renews' });
+  plan.changesValue = true;
+  return plan;
+}

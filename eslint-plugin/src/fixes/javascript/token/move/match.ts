@@ -1,0 +1,145 @@
+/**
+ * Decides how a token gets from the code that has it to each command. It goes down one call at a time, and enters each helper through
+ * an input that the helper has, through its closure, or through a new input. A move may cover one request, or all requests of a lock.
+ */
+import { contains } from 'lockproof-engine/syntax';
+import { withCallers, type Site } from '../../../../project/description/sites/index.js';
+import { helperAround, isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
+import { argumentFor, type Input } from '../../../../semantic/inputs.js';
+import { distinct, groupBy } from '../../../../support/groups.js';
+import { once } from '../../../../support/once.js';
+import type { FunctionNode, Node } from '../../../../support/types.js';
+import { decline } from '../../../plan/draft.js';
+import type { CommandForm } from '../../command/match/command.js';
+import { findMarkedInput } from '../tighten/marker.js';
+import type { TokenDeclaration } from '../declaration.js';
+import type { HeldToken } from './held-token.js';
+import type { ExistingInput, InputFinder } from './inputs.js';
+import type { ReturnedToken } from './result.js';
+import type { Widening } from './widening.js';
+
+/** The code that reads an owner which the acquire stores already. */
+interface StoredOwner {
+  readonly kind: 'owner';
+  readonly text: string;
+}
+
+/** Where the code at a site reads its token. */
+export type TokenSource =
+  ExistingInput | HeldToken | ReturnedToken | StoredOwner | TokenDeclaration | Widening;
+
+/** Returns the code that reads a token. The first call for a source writes its declaration. */
+export type NameToken = (source: TokenSource) => string;
+
+/** What happens at a command. `compare` makes a blind one atomic, and `refer` leaves the choice to the lock's emitter. */
+export type CommandAction =
+  | { readonly kind: 'compare'; readonly form: CommandForm }
+  | { readonly kind: 'refer' }
+  | { readonly kind: 'replace'; readonly operand: Node };
+
+export type Step = { readonly site: Site; readonly from: TokenSource } & (
+  CommandAction | { readonly kind: 'pass'; readonly input: Input }
+);
+
+export interface Move {
+  readonly steps: readonly Step[];
+  readonly widenings: readonly Widening[];
+}
+
+/** What differs between moving one request and moving all. */
+interface MovePolicy {
+  readonly findInput: InputFinder;
+  /** Called once for each function that needs a new input. */
+  readonly widen: (fn: FunctionNode, site: Site) => Widening;
+  readonly matchCommand: (site: Site, from: TokenSource) => CommandAction;
+  /** False leaves the code behind an existing input as it is. */
+  readonly entersExisting: boolean;
+}
+
+/**
+ * @param starts the sites that have a token without being given one
+ * @param entries further sites that need a token, although no start may lead to them, as in a helper that nothing calls
+ */
+export function matchMove(
+  starts: ReadonlyMap<Site, TokenSource>,
+  policy: MovePolicy,
+  entries: readonly Site[] = [],
+): Move {
+  const steps = new Map<Site, Step | null>();
+  const widenings = new Map<FunctionNode, Widening>();
+  const findClosure = ({ helper }: Site): TokenSource | undefined => {
+    if (!helper || helper.escape) return undefined;
+    const [only, ...others] = new Set(
+      helper.callers.map((caller) => starts.get(caller) ?? (leadsBack(caller) ? null : findClosure(caller))),
+    );
+    return only?.kind === 'new' && others.length === 0 && contains(only.scope, helper.fn) ? only : undefined;
+  };
+  // A local function that only retries the helper around it reads that helper's token.
+  const findRetried = ({ helper }: Site): Widening | undefined =>
+    [...widenings.values()].find(
+      ({ fn }) =>
+        !!helper?.callers.length &&
+        !helper.escape &&
+        contains(fn.body, helper.fn) &&
+        helper.callers.every(isRecursive),
+    );
+  const enter = once((site: Site): TokenSource => {
+    const { fn } = site.helper ?? decline('noRequest', site.call);
+    const known = policy.findInput(site) ?? findClosure(site) ?? widenings.get(fn) ?? findRetried(site);
+    if (known) return known;
+    // A step has to make progress. A second token would be followed by a third, for as long as the first is not recognised.
+    if (findMarkedInput(fn)) decline('callersToken', site.call);
+    const widening = policy.widen(fn, site);
+    widenings.set(fn, widening);
+    return widening;
+  });
+  const carry = (site: Site, from: TokenSource): void => {
+    if (steps.has(site)) return;
+    const { inner } = site;
+    if (!inner) return void steps.set(site, { site, from, ...policy.matchCommand(site, from) });
+    const inside = enter(inner);
+    const isInput =
+      inside.kind === 'existing' || (inside.kind === 'widening' && inside.fn === inner.helper?.fn);
+    steps.set(site, isInput ? matchArgument(site, from, inside) : null);
+    if (inside.kind !== 'existing' || policy.entersExisting) carryWithin(inner, inside);
+  };
+  // A helper that acquires may itself renew, release after an error, or retry by recursion.
+  const carryWithin = (site: Site, from: TokenSource): void => {
+    const retries = withCallers(site).filter(
+      (caller) => isRecursive(caller) && helperAround(caller) === site.helper?.fn,
+    );
+    for (const next of [site, ...site.partners, ...retries]) if (!starts.has(next)) carry(next, from);
+  };
+  for (const [site, from] of starts) carry(site, from);
+  for (const site of entries) if (!steps.has(site)) carryWithin(site, enter(site));
+  const found = [...steps.values()].flatMap((step) => step ?? []);
+  assertOneArgumentPerCall(found);
+  // Runs may reach one command through several wrappers, and it is rewritten once.
+  const merged = distinct(found, (step) => (step.kind === 'compare' ? step.site.call : step));
+  return { steps: merged, widenings: [...widenings.values()] };
+}
+
+function matchArgument(site: Site, from: TokenSource, input: ExistingInput | Widening): Step {
+  const operand = argumentFor(input, site.call);
+  if (operand === 'hidden') decline('spreadArguments', site.call);
+  return operand === 'omitted' || input.kind === 'widening'
+    ? { site, from, kind: 'pass', input }
+    : { site, from, kind: 'replace', operand };
+}
+
+/** A call may lead to several commands, or run several implementations. Its steps then have to make the same edit. */
+function assertOneArgumentPerCall(steps: readonly Step[]): void {
+  const calls = steps.filter(({ site }) => site.inner);
+  for (const [first, ...others] of groupBy(calls, ({ site }) => site.call).values())
+    for (const other of others) {
+      if (first.kind === 'pass' && other.kind === 'pass' && first.input.index !== other.input.index)
+        decline('otherImplementation', other.input.fn);
+      // One parameter cannot carry the tokens of two locks.
+      if (originOf(first.from) !== originOf(other.from)) decline('severalKeys', other.site.call);
+    }
+}
+
+function originOf(source: TokenSource): object {
+  if (source.kind === 'returned') return source.binding;
+  return source.kind === 'existing' ? source.fn : source;
+}

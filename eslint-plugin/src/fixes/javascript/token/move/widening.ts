@@ -1,0 +1,223 @@
+/** Finds where a helper can take a token without any effect on the callers that pass none. */
+import { propertyName } from 'lockproof-engine/syntax';
+import { calledOn, calleeName, unwrap } from '../../../../semantic/ast.js';
+import { listSignatures, ownerOf, type Signature } from '../../../../semantic/contracts.js';
+import { valuesOf } from '../../../../semantic/definitions.js';
+import {
+  chainedCall,
+  invocationOf,
+  parametersOf,
+  patternOf,
+  type Invocation,
+} from '../../../../semantic/functions.js';
+import { argumentFor, isSameInput, listProperties, type Input } from '../../../../semantic/inputs.js';
+import { findForwardedInput } from '../../../../semantic/optional-token.js';
+import { WITH_TESTS } from '../../../../semantic/reach.js';
+import { callersOf, findCallers } from '../../../../semantic/references.js';
+import { testsPresence } from '../../../../semantic/reply-uses.js';
+import {
+  fileOf,
+  isTypeScript,
+  nodesIn,
+  openProgram,
+  projectOf,
+  spanOf,
+} from '../../../../semantic/sources.js';
+import { listMixedOverrides } from '../../../../semantic/targets.js';
+import { annotationOf, namedType } from '../../../../semantic/type-annotations.js';
+import { acceptsString } from '../../../../semantic/types.js';
+import { importOf } from '../../../../semantic/values.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
+import { familyOf, rivalsOf } from '../../../../project/description/sites/callers.js';
+import { TOKEN_NAMES } from '../declaration.js';
+import { describeDependents, takesAnyCount } from '../../signature/dependents.js';
+import { findOwnShape, type Shape } from '../../signature/shapes.js';
+
+export interface Widening extends Input {
+  readonly kind: 'widening';
+  /** True if every caller moves with it, so that no call is left without a token. */
+  readonly isRequired: boolean;
+  /** The name of a parameter that takes the lock's stored owner, and no new token. */
+  readonly owner?: string;
+  /** The declarations that repeat the signature. */
+  readonly signatures: readonly (FunctionNode | Signature)[];
+  /** For an option: the pattern or the parameter that has it, and the type that lists it. */
+  readonly options: { readonly pattern: Node; readonly type: Shape | null } | null;
+  /** The references such as `keys.forEach(unlock)`, which would get an index in place of the token. */
+  readonly callbacks: readonly Node[];
+  readonly doubts: readonly Caveat[];
+}
+
+export const OPTION = 'token';
+
+const PASSES_INDEX = /^(?:every|filter|find|flatMap|forEach|map|some)$/;
+const PASSES_ONE_VALUE = /^(?:catch|finally|then)$/;
+
+/** @param route the functions that get the token. A base method among them has a widening of its own. */
+export function matchWidening(fn: FunctionNode, route: ReadonlySet<Node>): Widening {
+  const parameters = parametersOf(fn);
+  if (fn.generator || takesAnyCount(fn)) decline('fixedSignature', fn);
+  const { signatures, overridden, otherDeclaration: repeated } = describeDependents(fn);
+  if (repeated && repeated.type !== 'Decorator') decline('declaredAgain', repeated);
+  // Skip a declaration that an earlier fix has already given a token parameter.
+  const narrow = [...signatures, ...overridden].filter(
+    (one) => !route.has(one) && !takesTokenAt(one, parameters.length),
+  );
+  const other = narrow.find((one) => parametersOf(one).length !== parameters.length);
+  if (other) decline('declaredAgain', other);
+  const { calls, passedOn } = findCallers(fn, WITH_TESTS, { isExhaustive: true });
+  const values = passedOn.filter((node) => !projectOf(node).isTest(fileOf(node).path)).map(withBinding);
+  const options =
+    signatures.length + overridden.length + values.length === 0 ? matchOptions(fn, calls) : null;
+  const long =
+    !options &&
+    calls.find((call) => argumentFor({ index: parameters.length, option: null }, call) !== 'omitted');
+  if (long && !long.arguments.some(({ type }) => type === 'SpreadElement')) decline('extraArgument', long);
+  const isGivenTo = (node: Node, methods: RegExp): boolean =>
+    node.parent?.type === 'CallExpression' &&
+    methods.test(calleeName(node.parent) ?? '') &&
+    parameters.length > 0;
+  const callbacks = values.filter((node) => isGivenTo(node, PASSES_INDEX) && parameters.length === 1);
+  const unseen = values.filter(
+    (node) =>
+      !callbacks.includes(node) &&
+      !isGivenTo(node, PASSES_ONE_VALUE) &&
+      !testsPresence(node) &&
+      node.parent?.type !== 'TSTypeQuery',
+  );
+  return {
+    kind: 'widening',
+    fn,
+    index: parameters.length - (options ? 1 : 0),
+    option: options && OPTION,
+    isRequired: false,
+    signatures: isTypeScript(fn) ? narrow : [],
+    options,
+    callbacks,
+    doubts: [...unseen, ...(long ? [long] : []), ...(repeated ? [repeated] : [])].map((node) => ({
+      change: 'extraArguments',
+      at: spanOf(node),
+    })),
+  };
+}
+
+function takesTokenAt(fn: FunctionNode | Signature, index: number): boolean {
+  const parameter = parametersOf(fn)[index];
+  return (
+    !!parameter && TOKEN_NAMES.includes(propertyName(patternOf(parameter)) ?? '') && acceptsString(parameter)
+  );
+}
+
+/** Widens `gate.unlock` to `gate.unlock.bind(gate)`. */
+function withBinding(reference: Node): Node {
+  const call = chainedCall(reference);
+  return call && calleeName(call) === 'bind' && call.arguments.length === 1 ? call : reference;
+}
+
+/** The last parameter, if every caller writes it as an object literal. Any other object may have a `token` of its own. */
+function matchOptions(fn: FunctionNode, calls: readonly Invocation[]): Widening['options'] {
+  const index = parametersOf(fn).length - 1;
+  const parameter = parametersOf(fn)[index];
+  const pattern = parameter && patternOf(parameter);
+  const isFree = nodesIn(fn).every((node) => propertyName(node) !== OPTION) && !variableNamed(fn, OPTION);
+  if (!pattern || !isFree || calls.some((call) => argumentFor({ index, option: OPTION }, call) !== 'omitted'))
+    return null;
+  if (parameter.type === 'AssignmentPattern' && listProperties(parameter.right)?.length !== 0) return null;
+  if (pattern.type !== 'ObjectPattern' && pattern.type !== 'Identifier') return null;
+  // An object that is handed on as a whole would take the token along.
+  const isOnlyRead =
+    pattern.type === 'ObjectPattern'
+      ? pattern.properties.length > 0 && pattern.properties.every(({ type }) => type === 'Property')
+      : parameter !== pattern &&
+        !!bindingOf(pattern)?.references.every(
+          ({ init, identifier: { parent } }) =>
+            init ??
+            (parent.type === 'MemberExpression' ||
+              (parent.type === 'VariableDeclarator' &&
+                parent.id.type === 'ObjectPattern' &&
+                parent.id.properties.every(({ type }) => type === 'Property'))),
+        );
+  if (!isOnlyRead) return null;
+  const type = findOwnShape(pattern.typeAnnotation?.typeAnnotation);
+  return type || !isTypeScript(fn) ? { pattern, type } : null;
+}
+
+/** Declines if the call may run another function that would drop the token, or has a type that does not take it. */
+export function assertTokenArrives(
+  call: CallExpression,
+  input: Input,
+  route: ReadonlySet<FunctionNode>,
+): void {
+  const { fn, index, option } = input;
+  const owners = [...route].map(ownerOf);
+  const dropsHalf = (other: FunctionNode): boolean =>
+    familyOf(other).types.some((type) => owners.includes(type))
+      ? !forwardsToken(other, input) && mayBeInstanceOf(call, other)
+      : option === null && parametersOf(other).length > index && parametersOf(fn).length <= index;
+  const rival =
+    listMixedOverrides(fn, [call])[0] ??
+    rivalsOf(fn, [call]).find(
+      (other) => !route.has(other) && !familyOf(fn).overridden.includes(other) && dropsHalf(other),
+    );
+  if (rival) decline('otherImplementation', rival);
+  const type = isTypeScript(call) && findNarrowerType(call, input);
+  if (type) decline('declaredAgain', type);
+}
+
+const forwardsToken = (override: FunctionNode, input: Input): boolean =>
+  nodesIn(override).some(
+    (node) =>
+      node.type === 'CallExpression' &&
+      calledOn(node)?.type === 'Super' &&
+      isSameInput({ ...input, fn: override }, findForwardedInput(input, node)),
+  );
+
+/** False only for a constant that is made from another class. */
+function mayBeInstanceOf(call: CallExpression, method: FunctionNode): boolean {
+  const receiver = calledOn(call);
+  const made = receiver && bindingOf(receiver) && findInitialiser(receiver);
+  return made?.type !== 'NewExpression' || valuesOf(call.callee).some(({ node }) => node === method);
+}
+
+/** The expression that a constant gets, also in the module that exports it. */
+function findInitialiser(name: Node): Node | undefined {
+  const imported = importOf(name);
+  const path = imported && projectOf(name).resolve(fileOf(name).path, imported.module);
+  const program = path ? openProgram(name, path) : null;
+  const variable =
+    program?.body[0] && imported ? variableNamed(program.body[0], imported.member) : bindingOf(name);
+  const declarator: Node | undefined =
+    variable && !isReassigned(variable) ? variable.defs[0]?.node : undefined;
+  return declarator?.type === 'VariableDeclarator' ? (declarator.init ?? undefined) : undefined;
+}
+
+/** A declaration of the callee that the helper satisfies by its shape alone, so that widening the helper does not widen it. */
+function findNarrowerType({ callee }: CallExpression, { fn, index, option }: Input): Node | undefined {
+  const member = unwrap(callee);
+  const own = annotationOf(member);
+  const receiver = member.type === 'MemberExpression' ? unwrap(member.object) : null;
+  const declared = receiver && annotationOf(receiver);
+  const shapes = [
+    findOwnShape(namedType(declared)?.parent ?? declared ?? undefined),
+    ...(receiver ? valuesOf(receiver) : []).map(({ node }) => node),
+  ];
+  const signatures = [
+    ...(own?.type === 'TSFunctionType' ? [own] : []),
+    ...shapes.flatMap((shape) => (shape ? listSignatures(shape, propertyName(member)) : [])),
+    ...callersOf(fn).possible.filter(
+      (node) =>
+        !declared &&
+        !invocationOf(node) &&
+        !!receiver &&
+        !bindingOf(receiver)?.defs[0]?.parent?.type.startsWith('Import') &&
+        fileOf(node) === fileOf(callee),
+    ),
+  ];
+  return signatures.find(
+    (one) =>
+      !familyOf(fn).signatures.some((known) => known === one) &&
+      !('params' in one && option === null && one.params.length > index),
+  );
+}

@@ -1,0 +1,164 @@
+/** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
+import { describeReader } from '../../../project/description/uses/readers.js';
+import { ancestorsOf } from 'lockproof-engine/syntax';
+import { isForcedName } from 'lockproof-engine/vocabulary';
+import type { LockUse } from '../../../project/records.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import { activationOf, asParameter } from '../../../semantic/functions.js';
+import { placeOf } from '../../../semantic/place.js';
+import { conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
+import { nodesIn } from '../../../semantic/sources.js';
+import type { Node } from '../../../support/types.js';
+import { readsClockOrChance } from './plan.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { findHoldingInstance } from '../../../project/description/sites/instance.js';
+import { expectsStoredValue } from '../../../project/description/sites/same-key.js';
+import { isSharedState } from '../../../project/description/sites/shared-state.js';
+import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
+import {
+  holdsOnEveryPath,
+  chainOf,
+  connect,
+  isAcquire,
+  isPaired,
+  needsToken,
+  pairedSitesOf,
+  withCallers,
+  type Site,
+} from '../../../project/description/sites/index.js';
+
+interface Selection {
+  readonly sites: readonly Site[];
+  /** The class, function or module whose instance holds the lock, if no request does. */
+  readonly leader: Node | null;
+}
+
+export function selectSites(all: readonly Site[], reported: Node): Selection {
+  const sites = selectRequests(all, reported);
+  const inFile = all.filter(
+    (site) => site.use.path === sites[0]?.use.path && !isForced(site) && !takesOver(site, all),
+  );
+  const leader = sites.every((site) => inFile.includes(site)) ? findHoldingInstance(inFile) : null;
+  return { sites: leader ? inFile : sites, leader };
+}
+
+const isForced = ({ call }: Site): boolean => placeOf(call).names.some(isForcedName);
+
+/** True for a blind release that clears the way for an acquire, whatever the process has recorded. It is meant for another holder's key. */
+export function takesOver(site: Site, all: readonly Site[]): boolean {
+  if (site.use.role !== 'release' || site.use.value) return false;
+  const acquires = all.filter(isAcquire).flatMap(withCallers);
+  const readsState = ({ call }: Site): boolean =>
+    [call, ...ancestorsOf(call)]
+      .flatMap(conditionsOf)
+      .some(([condition]) => nodesIn(condition).some(isSharedState));
+  return withCallers(site).some(
+    (release) =>
+      !isPaired(release) &&
+      !chainOf(release).some(readsState) &&
+      acquires.some(
+        ({ call }) =>
+          activationOf(call) === activationOf(release.call) && release.call.range[0] < call.range[0],
+      ),
+  );
+}
+
+/** The sites that are paired with the reported one. Helpers without any caller belong together if they share a file. */
+function selectRequests(all: readonly Site[], reported: Node): Site[] {
+  const direct = all.filter(({ call }) => call === reported);
+  const starts =
+    direct.length > 0
+      ? direct
+      : all
+          .filter(
+            (root) =>
+              root.use.command.call === reported ||
+              (isAcquire(root) &&
+                reported.type === 'CallExpression' &&
+                targetOf(reported.callee) === activationOf(root.call)) ||
+              withCallers(root).some(({ call }) => call === reported),
+          )
+          .slice(0, 1);
+  const connected = connect(starts, (root) => {
+    const neighbours = all.filter(
+      (other) =>
+        !isPaired(other) &&
+        other.helper &&
+        root.helper &&
+        other.use.path === root.use.path &&
+        other.use.role !== 'compareOwner' &&
+        !isForced(other),
+    );
+    if (!isPaired(root) && !starts.includes(root)) return [];
+    // A shutdown hook ends the requests of its file.
+    const ended = all.filter(
+      (other) => isAcquire(other) && isPaired(other) && other.use.path === root.use.path,
+    );
+    if (!isPaired(root)) return ended.length > 0 && mayBeShutdownHook(root) ? ended : neighbours;
+    // An unused `extend(key, token)` beside the helpers follows them.
+    const unused = neighbours.filter(
+      ({ use, helper }) =>
+        isAcquire(root) &&
+        root.partners.length === 0 &&
+        needsToken(use) &&
+        use.value &&
+        asParameter(use.value) &&
+        helper?.callers.length === 0,
+    );
+    return [
+      ...pairedSitesOf(root).flatMap(({ partners }) =>
+        partners.flatMap((partner) => chainOf(partner).slice(-1)),
+      ),
+      ...unused,
+    ];
+  });
+  return all.filter((site) => connected.includes(site));
+}
+
+/** What a command means for this fix if the fix leaves it as it is. */
+export function roleOutsideFix(
+  use: JavaScriptUse,
+  all: readonly Site[],
+  changed: readonly Site[],
+): LockUse['role'] {
+  const site = all.find((one) => one.use === use);
+  if (!site) return use.role;
+  const isServed = holdsOnEveryPath(site, ({ partners }) => partners.length > 0 || null);
+  if (isAcquire(site) || isServed || confirmsOtherAcquire(site, all, changed)) return 'testExists';
+  if (mayAdoptLock(use, all)) return 'unknown';
+  return use.value ? 'readValue' : 'forceRelease';
+}
+
+/** The lock's own owner check reads the value too, but what stops a fix there is that it has no token to compare. */
+export function describeOutsideFix(
+  use: JavaScriptUse,
+  all: readonly Site[],
+  changed: readonly Site[],
+): LockUse {
+  const role = roleOutsideFix(use, all, changed);
+  if (use.role === 'readValue') return { ...use, role, fact: describeReader(use.command, use.wrappers) };
+  const isOwnerCheck = role === 'readValue' && (use.role === 'release' || use.role === 'renew');
+  return { ...use, role, fact: isOwnerCheck ? 'expectsOldValue' : undefined };
+}
+
+/** True for a comparison with what its own function has stored, while the changed acquires store a time, which it never finds equal. */
+const confirmsOtherAcquire = (site: Site, all: readonly Site[], changed: readonly Site[]): boolean =>
+  site.use.role === 'compareOwner' &&
+  all.some(
+    (other) =>
+      isAcquire(other) &&
+      !changed.includes(other) &&
+      activationOf(other.call) === activationOf(site.call) &&
+      expectsStoredValue(site, other),
+  ) &&
+  changed.filter(isAcquire).every(({ use }) => use.value && nodesIn(use.value).some(readsClockOrChance));
+
+/** A refused request that extends the key and goes on to the release has taken the lock over, without its token. */
+const mayAdoptLock = ({ role, call }: JavaScriptUse, all: readonly Site[]): boolean =>
+  role === 'renew' &&
+  all.some(
+    (acquire) =>
+      isAcquire(acquire) &&
+      activationOf(acquire.call) === activationOf(call) &&
+      acquire.partners.some((release) => outcomeAt(release.call, acquire.call) !== true),
+  );

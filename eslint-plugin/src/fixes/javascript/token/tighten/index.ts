@@ -1,0 +1,81 @@
+/** The last step of a helper's fix: once every caller passes a token, the helper's fallback is dead code, and goes. */
+import { ancestorsOf, isFunction } from 'lockproof-engine/syntax';
+import { listCalls, type Search } from '../../../../project/description/sites/callers.js';
+import { RouteRecord } from '../../../../project/description/sites/record.js';
+import type { OpenFile } from '../../../../project/open-file.js';
+import { unwrap } from '../../../../semantic/ast.js';
+import { isOptional, parametersOf } from '../../../../semantic/functions.js';
+import { argumentFor, inputOf, type Input } from '../../../../semantic/inputs.js';
+import { WITH_TESTS } from '../../../../semantic/reach.js';
+import { isPresenceAt } from '../../../../semantic/reply-uses.js';
+import { isTypeScript, spanOf } from '../../../../semantic/sources.js';
+import { resolve } from '../../../../semantic/values.js';
+import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
+import type { Draft } from '../../../plan/draft.js';
+import type { FixRequest } from '../../../request.js';
+import { findUnseenCaller } from '../../signature/change.js';
+import { describeDependents } from '../../signature/dependents.js';
+import { isNeverEmpty } from '../plan.js';
+import { findMarkedInput } from './marker.js';
+import { matchTightening, type Tightening } from './match.js';
+import { writeTightening } from './write.js';
+
+/** The fix for a report on the parameter of a marked helper. */
+export function tightenToken({ file, node: { parent } }: FixRequest): Draft | null {
+  const input = parent && isFunction(parent) ? findMarkedInput(parent) : null;
+  const tightening = input && matchUnusedFallback(file, input);
+  return (
+    tightening && {
+      title: 'requireToken',
+      edits: writeTightening(tightening),
+      signatures: [spanOf(tightening.fn)],
+    }
+  );
+}
+
+/** Null while any call, in a test too, may pass no token. */
+function matchUnusedFallback(file: OpenFile, input: Input): Tightening | null {
+  const search = { reach: WITH_TESTS, record: new RouteRecord(file) };
+  const isUnused = alwaysGetsToken(input, search, new Set());
+  return isUnused && !describeDependents(input.fn).otherDeclaration ? matchTightening(input) : null;
+}
+
+/** @param settled the calls that have been looked at, so that a recursion ends */
+function alwaysGetsToken(input: Input, search: Search, settled: Set<Node>): boolean {
+  const callers = listCalls(input.fn, search, true);
+  const passes = (call: CallExpression): boolean => {
+    if (settled.has(call)) return true;
+    settled.add(call);
+    const argument = argumentFor(input, call);
+    if (typeof argument === 'string') return false;
+    if (isMadeOrTested(unwrap(argument), call)) return true;
+    // In TypeScript, a wrapper's own token has to become required first, or its type would not fit.
+    const outer = inputOf(argument);
+    return (
+      !!outer &&
+      (outer.fn === input.fn || !isTypeScript(call) || isRequired(outer)) &&
+      (outer.fn === input.fn ? outer.index === input.index : alwaysGetsToken(outer, search, settled))
+    );
+  };
+  return (
+    callers.calls.length > 0 &&
+    !callers.escape &&
+    callers.calls.every(passes) &&
+    !findUnseenCaller(input.fn, callers)
+  );
+}
+
+const isRequired = ({ fn, index, option }: Input): boolean =>
+  option === null && !findMarkedInput(fn) && !isOptional(parametersOf(fn)[index] ?? fn);
+
+/** True for a constant that is made as a token, and for a variable that a condition around the call has shown to be set. */
+function isMadeOrTested(argument: Node, call: CallExpression): boolean {
+  const variable = bindingOf(argument);
+  if (!variable) return argument.type !== 'MemberExpression' && isNeverEmpty(argument);
+  if (!isReassigned(variable))
+    return isNeverEmpty(resolve(argument)) || isPresenceAt(call, variable.name, true, variable.scope.block);
+  // A variable that is written again may be cleared after an earlier test.
+  const branch = ancestorsOf(call).find(({ type }) => type === 'IfStatement');
+  return !!branch && isPresenceAt(call, variable.name, true, branch);
+}
