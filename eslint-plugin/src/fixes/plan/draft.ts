@@ -14,6 +14,8 @@ import { SearchTooLarge, spanOf } from '../../semantic/sources.js';
 export interface DraftEdit extends Edit {
   /** Defaults to the file of the finding. */
   readonly path?: string;
+  /** True if it declares the copy of a wrapper, which has no effect until another edit calls it. */
+  readonly isCopy?: boolean;
 }
 
 export interface Caveat {

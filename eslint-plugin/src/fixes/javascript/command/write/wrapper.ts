@@ -128,7 +128,7 @@ export function declareCopy(
   const renamed = replaceRange(whole, [start, start + original.name.length], name);
   const code = editRange(whole, whole.range, [renamed, ...edits]);
   return [
-    placeCopy(whole, `/** ${comment} */`, code),
+    { ...placeCopy(whole, `/** ${comment} */`, code), isCopy: true },
     ...listings.map((item) => insertIntoList([item], 1, name)),
   ];
 }
