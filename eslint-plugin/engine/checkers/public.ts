@@ -12,7 +12,7 @@ export {
   type HeldKey,
   type TracedWork,
 } from './section/traced-work.js';
-export { runRival } from './spares-successor/two-requests/rival.js';
+export { runSecondRequest } from './spares-successor/two-requests/second-request.js';
 export { isStartedSideBySide } from './spares-successor/two-requests/references.js';
 export { isTokenAdvice } from './spares-successor/token-sources.js';
 export { replayWithEqualValue } from './spares-successor/unique-token.js';

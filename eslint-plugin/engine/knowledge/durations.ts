@@ -1,4 +1,4 @@
-/** The units of a TTL. */
+/** The units of a TTL, and the options that limit a wait. */
 
 /** `THIRTY_SECONDS` names a duration, not a unit. */
 const NOT_AFTER_NUMBER = String.raw`(?:^|(?<!\d|one|two|three|four|five|six|seven|eight|nine|ten|eleven|twelve|teen|ty|few|several)_)`;
@@ -19,3 +19,11 @@ export function unitInName(name: string): number | undefined {
 
 /** The length of a TTL's unit, by the option of SET that has that unit. */
 export const MS_PER_UNIT: Readonly<Record<string, number>> = { EX: 1000, PX: 1 };
+
+/** The SDKs in which `create` is the request itself, and `timeout` always its limit. */
+export const REQUEST_SDKS: ReadonlySet<string | null> = new Set([
+  '@anthropic-ai/sdk',
+  'groq-sdk',
+  'openai',
+  'stripe',
+]);

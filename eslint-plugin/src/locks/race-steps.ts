@@ -1,5 +1,5 @@
 /** Reads the steps of a race from traces. */
-import { localSite, runRival, type Command, type KeyState, type Trace } from 'lockproof-engine';
+import { localSite, runSecondRequest, type Command, type KeyState, type Trace } from 'lockproof-engine';
 import type { RaceDeed, RaceStep } from './race-diagram.js';
 import type { Node } from '../support/types.js';
 import { placeOf } from '../semantic/place.js';
@@ -100,9 +100,9 @@ export interface RaceRun {
 /** What request B does to the lock when it arrives during A's path; empty if it could not be run. */
 export function rivalDeeds(
   { trace, keyState }: RaceRun,
-  arrival: Parameters<typeof runRival>[2],
+  arrival: Parameters<typeof runSecondRequest>[2],
 ): RaceDeed[] {
-  const [attempt, ...later] = runRival(trace, keyState, arrival);
+  const [attempt, ...later] = runSecondRequest(trace, keyState, arrival);
   if (!attempt) return [];
   if (attempt.effects.every(({ kind }) => kind === 'refused' || kind === 'read')) return ['isRefused'];
   const releases =

@@ -1,4 +1,4 @@
-/** Recognises releases and renewals whose result the program may ignore. */
+/** Recognises releases and renewals whose result the program may ignore, because a lost lease would have harmed no work. */
 import { hasCall } from '../../classify/behaviour.js';
 import { isInCatch } from '../../classify/success-path.js';
 import { catchAround } from '../../explore/failures.js';
@@ -10,7 +10,7 @@ import {
   type KeyUse,
 } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
-import type { Branch } from '../../interpreter/run.js';
+import type { Branch, TraceEvent } from '../../interpreter/run.js';
 import { isWrite, queriesOf } from '../../models/databases/queries.js';
 import { msOfTtl } from '../../models/redis/commands.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
@@ -27,31 +27,42 @@ import {
   type TSESTree,
 } from '../../syntax.js';
 import { commonCall } from '../section/section.js';
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 
-export const isReleasedWithoutWork = (trace: Trace, { acquire }: KeyState, release: Command): boolean =>
-  stepIndexOf(trace, acquire) === stepIndexOf(trace, release) &&
-  !trace.events
-    .slice(acquire.eventIndex + 1, release.eventIndex)
-    .some(({ kind, site }) => kind === 'call' || (kind === 'command' && site !== acquire.site));
+/** True if the entry that acquires also releases, and between the two at most repeats its acquire. */
+export function isReleasedWithoutWork(trace: Trace, { acquire }: KeyState, release: Command): boolean {
+  const isWork = ({ kind, site }: TraceEvent): boolean =>
+    kind === 'call' || (kind === 'command' && site !== acquire.site);
+  const between = trace.events.slice(acquire.eventIndex + 1, release.eventIndex);
+  return stepIndexOf(trace, acquire) === stepIndexOf(trace, release) && !between.some(isWork);
+}
+
+/** The innermost call that sends both the acquire and a later command. Null if this run has not acquired the key. */
+const findRequest = (keyState: KeyState, command: Command): ReturnType<typeof commonCall> | null =>
+  isAcquiredElsewhere(keyState) ? null : commonCall(keyState.acquire, command);
 
 /** True for `if (await isDone()) { await release(); return; }` under the lock, before anything is written. */
-export function backsOut({ run, commands, events }: Trace, { acquire }: KeyState, release: Command): boolean {
-  const owner = acquire.number >= 0 && commonCall(acquire, release);
-  if (!owner) return false;
+export function backsOut({ run, commands, events }: Trace, keyState: KeyState, release: Command): boolean {
+  const { acquire } = keyState;
+  const request = findRequest(keyState, release);
+  if (!request) return false;
   const isBetween = (index: number): boolean => acquire.eventIndex < index && index < release.eventIndex;
-  const hasWritten =
-    queriesOf(run).some((query) => isBetween(query.index) && isWrite(query)) ||
-    commands.some(
-      ({ eventIndex, effects }) => isBetween(eventIndex) && effects.some(({ kind }) => kind === 'write'),
-    );
-  const call = callStack(release).find(({ caller }) => caller === owner)?.site ?? release.site;
+  const writesDatabase = queriesOf(run).some((query) => isBetween(query.index) && isWrite(query));
+  const writesRedis = commands.some(
+    ({ eventIndex, effects }) => isBetween(eventIndex) && effects.some(({ kind }) => kind === 'write'),
+  );
+  if (writesDatabase || writesRedis) return false;
+  const call = callStack(release).find(({ caller }) => caller === request)?.site ?? release.site;
   const hasCalled = events.some(({ kind }, index) => kind === 'call' && isBetween(index));
   const sides = listChosenSides(call, acquire.callStack, run.branches);
   // A call may be the work, unless the branch then exits.
-  return !hasWritten && sides.some((side) => !hasCalled || side.some(exitsBlock));
+  return sides.some((side) => !hasCalled || side.some(exitsBlock));
 }
 
-/** The branches and cases around a call, except those that hold the acquire too or that its reply has settled, as in `if (acquired)`. */
+/**
+ * The branches and cases around a call that the run has chosen under the lock. That leaves out one which holds the acquire too, and
+ * `if (acquired)`, where the acquire's reply has left no choice.
+ */
 function listChosenSides(
   call: Node,
   acquireCalls: readonly Node[],
@@ -77,15 +88,17 @@ export function startsCooldown(
 ): boolean {
   const { acquire, ttl } = keyState;
   const { events, plan } = baselineTrace;
-  const holder = acquire.number >= 0 && !command.activation.background && commonCall(acquire, command);
-  if (!holder || !holder.fn || uses.findLast((use) => !hasEffect(use, 'refused'))?.command !== command)
-    return false;
+  const request = command.activation.background ? null : findRequest(keyState, command);
+  const isLastUse = uses.findLast((use) => !hasEffect(use, 'refused'))?.command === command;
+  if (!request?.fn || !isLastUse) return false;
   const hasFailed = !!plan.failingCall || command.callStack.some(isInCatch);
   const hasWorked = hasCall(events.slice(acquire.eventIndex, command.eventIndex));
   const goesOn = events
     .slice(command.eventIndex + 1)
-    .some(({ kind, scope }) => (kind === 'call' || kind === 'command') && callStack(scope).includes(holder));
-  return !goesOn && (hasFailed || (hasWorked && msOfTtl(effect.ttl) !== msOfTtl(ttl)));
+    .some(({ kind, scope }) => (kind === 'call' || kind === 'command') && callStack(scope).includes(request));
+  // With the acquire's own TTL, a command after the work is an ordinary renewal.
+  const changesTtl = msOfTtl(effect.ttl) !== msOfTtl(ttl);
+  return !goesOn && (hasFailed || (hasWorked && changesTtl));
 }
 
 /**
@@ -101,6 +114,7 @@ export function isBestEffort(call: Node): boolean {
   return covered.body.every((each) => each === statement);
 }
 
+/** True for a function such as `withLock(key, work)`, which calls one of its own parameters. */
 function callsParameter({ params, body }: FunctionNode): boolean {
   const names = params.flatMap(boundNames);
   const calls = (node: Node): boolean =>

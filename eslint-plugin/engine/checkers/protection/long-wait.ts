@@ -1,4 +1,9 @@
-/** Reports a sleep or a timeout under an unrenewed lock that is longer than the lock's TTL. */
+/**
+ * Reports a wait under an unrenewed lock that is longer than the lock's TTL. With a TTL of 10 s:
+ *
+ *     await sleep(6000); await sleep(6000);      sleeps in sequence add up, so the second is reported
+ *     await http.get(url, { timeout: 30000 });   a timeout is only a limit, so each counts by itself
+ */
 import { tracesWithKey } from '../../classify/trace-index.js';
 import { localSite } from '../../explore/sites.js';
 import { identifiersIn } from '../../interpreter/facts.js';
@@ -22,57 +27,71 @@ import {
   type Section,
 } from '../section/section.js';
 import { sourcesOf } from '../section/sources.js';
-
-export function checkLongWait(section: Section): void {
-  const { baselineTrace, keyState, release, start, end } = section;
-  if (!release || keyState.renews) return;
-  const { delays } = baselineTrace.run;
-  const sleeps = delays.filter((delay) => isSleep(delay) && (delay.endedAt ?? Infinity) <= end);
-  const waits = [
-    ...delays.filter((delay) => sleeps.includes(delay) || abortsWork(delay)),
-    ...baselineTrace.events
-      .slice(start, end)
-      .flatMap((event, offset) =>
-        timeoutsOf(event).map((ms) => ({ ...event, ms, eventIndex: start + offset })),
-      ),
-  ];
-  const ttl = waits.length > 0 ? timeToLive(baselineTrace, keyState) : null;
-  if (!ttl || ttl.ms < SHORTEST_TTL_MS) return;
-  let sleptMs = 0;
-  const counted = new Set<Node>();
-  for (const wait of waits) {
-    if (
-      wait.ms.kind !== 'constant' ||
-      !isUnderLock(section, locateEvent(wait), wait.eventIndex) ||
-      isSideTask(section, locateEvent(wait))
-    )
-      continue;
-    const site = siteOfDuration(wait, section);
-    if (counted.has(site)) continue;
-    const ownMs = Number(wait.ms.value) || 0;
-    // Sleeps in sequence add up. The one that passes the TTL is reported.
-    const addsUp =
-      sleptMs <= ttl.ms &&
-      sleeps.some((sleep) => sleep === wait) &&
-      !isConcurrent(section, locateEvent(wait));
-    const rounds = roundsAround(site, section);
-    if (rounds) counted.add(site);
-    if (addsUp) sleptMs += ownMs * (rounds ?? 1);
-    const ms = addsUp ? sleptMs : ownMs;
-    if (ms <= ttl.ms || isRenewed(section)) continue;
-    reportOrder(section, { defect: 'waitExceedsTtl', site }, { ms, ttlMs: ttl.ms });
-  }
-}
+import { REQUEST_SDKS } from '../../knowledge/durations.js';
 
 type Delay = Run['delays'][number];
 
+interface Wait extends Omit<Delay, 'endedAt'> {
+  /** False for a timeout. */
+  readonly isSleep: boolean;
+}
+
+export function checkLongWait(section: Section): void {
+  const { baselineTrace, keyState, release } = section;
+  const waits = release && !keyState.renews ? listWaits(section) : [];
+  const ttl = waits.length > 0 ? timeToLive(baselineTrace, keyState) : null;
+  if (!ttl || ttl.ms < SHORTEST_TTL_MS) return;
+  for (const { site, ms } of measureWaits(waits, ttl.ms, section))
+    if (ms > ttl.ms && !isRenewed(section))
+      reportOrder(section, { defect: 'waitExceedsTtl', site }, { ms, ttlMs: ttl.ms });
+}
+
+/** The sleeps and timeouts that hold up the request while it has the lock. */
+function listWaits(section: Section): Wait[] {
+  const { baselineTrace, start, end } = section;
+  const timers = baselineTrace.run.delays
+    .map((delay) => ({ ...delay, isSleep: isAwaitedTimer(delay) && (delay.endedAt ?? Infinity) <= end }))
+    .filter((timer) => timer.isSleep || abortsWork(timer));
+  const limitsOfCalls = baselineTrace.events
+    .slice(start, end)
+    .flatMap((event, offset) =>
+      timeoutsOf(event).map((ms) => ({ ...event, ms, eventIndex: start + offset, isSleep: false })),
+    );
+  return [...timers, ...limitsOfCalls].filter(
+    (wait) =>
+      isUnderLock(section, locateEvent(wait), wait.eventIndex) && !isSideTask(section, locateEvent(wait)),
+  );
+}
+
+/** The duration of each constant wait. A sleep includes the earlier ones, until their sum has passed the TTL. */
+function* measureWaits(
+  waits: readonly Wait[],
+  ttlMs: number,
+  section: Section,
+): Generator<{ site: Node; ms: number }> {
+  let sleptMs = 0;
+  // A run executes only some rounds of a loop, so the first one is counted for all.
+  const countedInLoop = new Set<Node>();
+  for (const wait of waits) {
+    const site = siteOfDuration(wait, section);
+    if (wait.ms.kind !== 'constant' || countedInLoop.has(site)) continue;
+    const ownMs = Number(wait.ms.value) || 0;
+    const rounds = roundsAround(site, section);
+    if (rounds) countedInLoop.add(site);
+    const addsUp = wait.isSleep && sleptMs <= ttlMs && !isConcurrent(section, locateEvent(wait));
+    if (addsUp) sleptMs += ownMs * (rounds ?? 1);
+    yield { site, ms: addsUp ? sleptMs : ownMs };
+  }
+}
+
 /** The outermost call that passes the duration. */
-function siteOfDuration(wait: Omit<Delay, 'endedAt'>, { owner }: Section): Node {
+function siteOfDuration(wait: Wait, { owner }: Section): Node {
   const helper = callsBelow(owner, locateEvent(wait)).findLast(({ args }) => args.includes(wait.ms));
   return helper ? siteIn(helper.caller, locateEvent(wait)) : localSite(locateEvent(wait));
 }
 
-const isSleep = ({ site }: Delay): boolean =>
+/** True for `await setTimeout(ms)`, and for a timer within `new Promise(…)`. */
+const isAwaitedTimer = ({ site }: Delay): boolean =>
   promiseUseOf(site) === 'awaited' ||
   ancestorsOf(site).some((node) => node.type === 'NewExpression' && lastName(node.callee) === 'Promise');
 
@@ -103,6 +122,7 @@ function roundsAround(site: Node, { keyState }: Section): number | null {
   return bound > first ? bound - first + (test.operator === '<=' ? 1 : 0) : null;
 }
 
+/** True for a wait that may run beside others, as in `Promise.all` or a callback of `map`. */
 const isConcurrent = ({ owner }: Section, wait: Located): boolean =>
   [wait.site, ...callsBelow(owner, wait).map(({ here }) => here)].some(
     (call) =>
@@ -110,14 +130,6 @@ const isConcurrent = ({ owner }: Section, wait: Located): boolean =>
       combinatorAround(call) !== undefined ||
       (call !== wait.site && promiseUseOf(call) === 'kept'),
   );
-
-/** The SDKs in which `create` is the request itself, and `timeout` always its limit. */
-const REQUEST_SDKS: ReadonlySet<string | null> = new Set([
-  '@anthropic-ai/sdk',
-  'groq-sdk',
-  'openai',
-  'stripe',
-]);
 
 const boundsEveryRequest = (callee: Value | undefined): boolean =>
   callee?.kind === 'unknown' && REQUEST_SDKS.has(callee.module);
@@ -138,6 +150,7 @@ function timeoutsOf({ kind, name, site, values, self, callee }: TraceEvent): rea
 const timeoutOption = (options: Value): Value | [] =>
   propertyIn(options, 'timeout') ?? propertyIn(options, 'timeoutMs') ?? [];
 
+/** True if any path extends or rewrites the key after the acquire has given it its first TTL. */
 export const isRenewed = ({ traces, keyState: { pattern, acquire } }: Section): boolean =>
   tracesWithKey(traces, pattern).some(({ commands }) =>
     commands.some((command) =>
