@@ -1,19 +1,23 @@
 /** Evaluates keys and values symbolically, so that two spellings of one string compare equal. */
 import { calledOn, calleeName, classOf, functionOf, objectProperty, stringValue, unwrap } from './ast.js';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { builderOf } from './string-builders.js';
+import { builderOf, dropsOnlyEmpty } from './string-builders.js';
 import { resolve, soleValueOf } from './values.js';
 import type { CallExpression, FunctionNode, Node } from '../support/types.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
-import { parametersOf, resultsOf, type Invocation } from './functions.js';
+import { asParameter, parametersOf, resultsOf, type Invocation } from './functions.js';
 import { storedIn } from './members.js';
 import { fileOf, textOf } from './sources.js';
 import { bindingOf, isReassigned, readsOf } from './variables.js';
 import { PROJECT, type Reach } from './reach.js';
+import { mayHaveType } from './types.js';
 
 /** Literal text with the node that spells it, or a hole for a run-time value. Holes with equal ids hold equal values. */
-export type Part =
-  { readonly text: string; readonly node: Node } | { readonly hole: string; readonly node: Node };
+export type Part = ({ readonly text: string } | { readonly hole: string }) & {
+  readonly node: Node;
+  /** The element of a joined list that this part belongs to, if a `filter` drops that element in some calls. */
+  readonly optionalElement?: Node;
+};
 
 /** The calls through which an expression is reached, innermost first. They bind its parameters. */
 export type CallStack = readonly Invocation[];
@@ -59,12 +63,12 @@ function evaluateBuiltIn(
       return [...(argument ? next(argument) : []), { text, node: resolve(first) }];
     });
   if (name === 'toString' && receiver && !first) return next(receiver);
-  const joined = name === 'join' && receiver && listElements(receiver, stack, reach);
-  if (joined && first)
-    return joined.flatMap((element, index) => [
-      ...(index > 0 ? next(first) : []),
-      ...next(element.node, element.stack),
-    ]);
+  const elements = name === 'join' && receiver && listElements(receiver, stack, reach);
+  if (elements && first) return joinElements(elements, next(first), next);
+  const normalized = name === 'trim' ? receiver : name === 'encodeURIComponent' ? first : null;
+  const word = normalized && next(normalized);
+  // Neither function changes a plain word.
+  if (word?.every((part) => 'text' in part && /^[\w.-]*$/.test(part.text))) return word;
   if ((name === 'toLowerCase' || name === 'toUpperCase') && receiver)
     return next(receiver).map((part) =>
       'text' in part ? { ...part, text: part.text[name]() } : { ...part, hole: `${name}(${part.hole})` },
@@ -80,8 +84,34 @@ function evaluateBuiltIn(
   ];
 }
 
-/** The elements of an array literal, or the arguments that a rest parameter collects. Null for any other list. */
-function listElements(list: Node, stack: CallStack, reach: Reach): Source[] | null {
+interface Element extends Source {
+  /** True if a `filter` drops the element in some calls. */
+  readonly isOptional?: boolean;
+}
+
+/** An optional element takes one separator with it. */
+function joinElements(
+  elements: readonly Element[],
+  separator: readonly Part[],
+  evaluate: (node: Node, stack: CallStack) => Part[],
+): Part[] {
+  const first = Math.max(
+    0,
+    elements.findIndex(({ isOptional }) => !isOptional),
+  );
+  return elements.flatMap(({ node, stack, isOptional }, index) => {
+    const parts = [
+      ...(index > first ? separator : []),
+      ...evaluate(node, stack),
+      ...(index < first ? separator : []),
+    ];
+    return isOptional ? parts.map((part) => ({ ...part, optionalElement: node })) : parts;
+  });
+}
+
+/** The elements of an array literal or of a rest parameter, also after `filter` and `map`. Null for any other list. */
+function listElements(list: Node, stack: CallStack, reach: Reach): Element[] | null {
+  if (list.type === 'CallExpression') return transformElements(list, stack, reach);
   if (list.type === 'ArrayExpression')
     return list.elements.flatMap((node) => {
       if (!node) return [];
@@ -92,12 +122,52 @@ function listElements(list: Node, stack: CallStack, reach: Reach): Source[] | nu
   const variable = bindingOf(list);
   // A second read could add an element.
   const value = variable && readsOf(variable).length === 1 ? soleValueOf(list) : null;
-  if (value?.type === 'ArrayExpression') return listElements(value, stack, reach);
+  if (
+    value?.type === 'ArrayExpression' ||
+    (value?.type === 'CallExpression' && value.range[1] <= list.range[0])
+  )
+    return listElements(value, stack, reach);
   const rest = variable?.identifiers[0]?.parent;
   const fn = rest?.type === 'RestElement' && isFunction(rest.parent) ? rest.parent : null;
   const level = fn ? stack.findIndex((call) => enters(call, fn, reach)) : -1;
   const collected = fn && stack[level]?.arguments.slice(parametersOf(fn).length - 1);
   return collected?.map((node) => ({ node, stack: stack.slice(level + 1) })) ?? null;
+}
+
+function transformElements(call: CallExpression, stack: CallStack, reach: Reach): Element[] | null {
+  const [name, list, [callback]] = [calleeName(call), calledOn(call), call.arguments];
+  if (!list || !callback || callback.type === 'SpreadElement') return null;
+  const isKnown = name === 'map' || (name === 'filter' && dropsOnlyEmpty(callback));
+  const elements = isKnown ? listElements(list, stack, reach) : null;
+  if (!elements) return null;
+  if (name === 'filter')
+    return elements.flatMap((element) => {
+      const isEmpty = isEmptyElement(element, reach);
+      return isEmpty ? [] : { ...element, ...(isEmpty === null && { isOptional: true }) };
+    });
+  // Each element is read as the call `callback(element)`. The callback may also use the parameters around the list.
+  return elements.map((element) => ({
+    ...element,
+    node: { ...call, callee: callback, arguments: [element.node] } as CallExpression,
+    stack: [...element.stack, ...stack],
+  }));
+}
+
+/** Whether the element is null or undefined. Null if that varies, and for `''`, 0 and `false`, which only some filters drop. */
+function isEmptyElement({ node, stack }: Source, reach: Reach): boolean | null {
+  const { fn } = asParameter(node) ?? {};
+  if (
+    fn &&
+    stack.some(
+      (call) => enters(call, fn, reach) && !call.arguments.some(({ type }) => type === 'SpreadElement'),
+    )
+  ) {
+    const argument = stepBack(unwrap(node), stack, 0, reach);
+    return !argument || isEmptyElement(argument, reach);
+  }
+  const value = resolve(node);
+  if (value.type === 'Literal' && value.value !== null && !value.value) return null;
+  return isEmptyValue(node) || (mayHaveType(node, 'empty') ? null : false);
 }
 
 /** A key's pattern needs no identity, which would evaluate every operand. */
@@ -214,8 +284,21 @@ export const keyPatternOf = (parts: readonly Part[]): string =>
     .join('')
     .replaceAll(/\*+/g, '*');
 
+const MAX_OPTIONAL_ELEMENTS = 4;
+
+/** The pattern of the whole string, then one for each choice of optional elements that it may lack. */
+export function keyPatternsOf(parts: readonly Part[]): string[] {
+  const optional = [...new Set(parts.flatMap(({ optionalElement }) => optionalElement ?? []))];
+  const variants = [parts];
+  for (const element of optional.slice(0, MAX_OPTIONAL_ELEMENTS))
+    variants.push(...variants.map((variant) => variant.filter((part) => part.optionalElement !== element)));
+  return variants.map(keyPatternOf);
+}
+
 /** Null if a part of the string varies. */
 export function constantTextOf(node: Node): string | null {
-  const parts = evaluateString(node).map((part) => ('text' in part ? part.text : null));
+  const parts = evaluateString(node).map((part) =>
+    'text' in part && !part.optionalElement ? part.text : null,
+  );
   return parts.includes(null) ? null : parts.join('');
 }

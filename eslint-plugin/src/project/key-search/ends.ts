@@ -3,7 +3,7 @@ import { isWrittenAsRaw } from 'lockproof-engine';
 import { calleeName, functionOf } from '../../semantic/ast.js';
 import { isDistinctive, isPieceOf, isSameKey } from '../../semantic/key-patterns.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
-import { evaluateString, keyPatternOf } from '../../semantic/strings.js';
+import { evaluateString, keyPatternsOf } from '../../semantic/strings.js';
 import { traceValue, type Flow } from '../../semantic/trace.js';
 import { bindingOf, isAppendedTo } from '../../semantic/variables.js';
 import type { Node, Span } from '../../support/types.js';
@@ -41,7 +41,8 @@ export function traceKey(
     patterns.find((own) => own !== '*' && pattern.endsWith(own));
   // A function that serves any key may put a prefix in front of it.
   const patternAt = ({ node, stack }: Flow['source']): string => {
-    const pattern = keyPatternOf(evaluateString(node, stack));
+    const [whole = '*', ...shorter] = keyPatternsOf(evaluateString(node, stack));
+    const pattern = shorter.find((one) => patterns.some((own) => isSameKey(own, one))) ?? whole;
     return (stack.length > 0 && isWrapper(functionOf(node), node) ? findSuffix(pattern) : null) ?? pattern;
   };
   const follows = (built: Flow): boolean => {

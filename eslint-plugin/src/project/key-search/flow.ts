@@ -12,7 +12,7 @@ import {
   spanOf,
   type SourceFile,
 } from '../../semantic/sources.js';
-import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings.js';
+import { evaluateString, keyPatternOf, keyPatternsOf, type Part } from '../../semantic/strings.js';
 import { isConcatenation, traceValue, type Flow } from '../../semantic/trace.js';
 import { bindingOf, readsOf } from '../../semantic/variables.js';
 import type { Node, Span } from '../../support/types.js';
@@ -49,7 +49,7 @@ export function followKey(
 ): KeyFlow {
   const from = file.sourceCode.ast;
   const spellings = [...keys.flatMap(({ node, stack }) => listSpellings(node, stack)), ...composed];
-  const written = [...new Set(spellings.map(keyPatternOf))];
+  const written = [...new Set(spellings.flatMap(keyPatternsOf))];
   const distinctive = written.filter(isDistinctive);
   const aliases = findClientPrefixes(from).flatMap((prefix) =>
     distinctive.map((own) => (own.startsWith(prefix) ? own.slice(prefix.length) : prefix + own)),

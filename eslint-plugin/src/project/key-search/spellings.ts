@@ -6,7 +6,13 @@ import { valuesOf } from '../../semantic/definitions.js';
 import { asParameter, resultsOf } from '../../semantic/functions.js';
 import { isDistinctive } from '../../semantic/key-patterns.js';
 import { callersOf } from '../../semantic/references.js';
-import { evaluateString, keyPatternOf, type CallStack, type Part } from '../../semantic/strings.js';
+import {
+  evaluateString,
+  keyPatternOf,
+  keyPatternsOf,
+  type CallStack,
+  type Part,
+} from '../../semantic/strings.js';
 import { bindingOf, isReassigned, writesOf } from '../../semantic/variables.js';
 
 const MAX_CALLER_DEPTH = 2;
@@ -52,8 +58,8 @@ function mayGetArguments(reference: Node): boolean {
 
 /** The most specific patterns of a key. An unknown key counts only if one of its spellings is still unknown. */
 export function listPatterns(key: Node, stack: CallStack = []): string[] {
-  const [written = '*', ...completed] = listSpellings(key, stack).map(keyPatternOf);
-  return completed.length > 0 ? completed : [written];
+  const [written = ['*'], ...completed] = listSpellings(key, stack).map(keyPatternsOf);
+  return completed.length > 0 ? completed.flat() : written;
 }
 
 /** Replaces the first hole that chooses between values, such as `name ?? 'job:lock'`, by each of them. */
