@@ -6,6 +6,7 @@ import {
   boundNames,
   childrenOf,
   endsWithThrow,
+  functionName,
   isFunction,
   lastName,
   unwrapExpression,
@@ -124,17 +125,29 @@ export const assignmentsTo = (name: string, inside: Node): Node[] =>
   );
 
 /** True for `this.name = …` in a constructor, which sets the initial value rather than changing it. */
-function isInitialization(target: Node): boolean {
+function isInitialization(target: Node, inside: Node): boolean {
   if (target.type !== 'MemberExpression' || target.object.type !== 'ThisExpression') return false;
-  const method = ancestorsOf(target).find(isFunction)?.parent;
-  return method?.type === 'MethodDefinition' && method.kind === 'constructor';
+  const fn = ancestorsOf(target).find(isFunction);
+  if (fn?.parent.type === 'MethodDefinition') return fn.parent.kind === 'constructor';
+  return !!fn && prototypeOwnersIn(inside).has(functionName(fn) ?? '');
 }
+
+/** The constructor functions: the `Lock` of each `Lock.prototype`. */
+const prototypeOwnersIn = once((inside: Node) => {
+  const names = new Set<string>();
+  walk(inside, (node) => {
+    if (node.type === 'MemberExpression' && propertyIn(node) === 'prototype')
+      names.add(lastName(node.object));
+    return true;
+  });
+  return names;
+});
 
 /** For each name that changes, whether it receives only string literals: `this.state = 'ready'`. */
 const statesIn = defineScan('states', (inside: Node) => {
   const states = new Map<string, boolean>();
   for (const { target, value } of writesIn(inside)) {
-    if (isInitialization(target)) continue;
+    if (isInitialization(target, inside)) continue;
     const isWord = value?.type === 'Literal' && typeof value.value === 'string';
     for (const name of namesOf(target)) states.set(name, isWord && states.get(name) !== false);
   }
