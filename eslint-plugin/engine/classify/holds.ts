@@ -3,7 +3,7 @@ import { creationKind, isCompareAndDelete } from '../explore/key-context.js';
 import { wordsOf } from '../explore/names.js';
 import { roleOf } from '../explore/roles.js';
 import { isArgument } from '../interpreter/approximations.js';
-import { unwrapTemplate, type Value } from '../interpreter/values.js';
+import { derivesFrom, leavesOf, unwrapTemplate, type Value } from '../interpreter/values.js';
 import { isMarkerWord, isPartyName, isSecretName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
@@ -11,12 +11,21 @@ import { rejectsCompetitor } from './behaviour.js';
 import type { Facts } from './facts.js';
 import type { KeyOnPath } from './key-on-path.js';
 import { findIdleScript, listLaterRequests } from './later-requests.js';
+import { isRecord } from './stored-value.js';
+
+/** The input of the request that is stored, or those in the fields of a JSON record. One of them may name the owner. */
+function listInputs({ key, value }: KeyState): Value[] {
+  const parts = isRecord(value)
+    ? leavesOf(value).filter((leaf) => !derivesFrom(key, leaf))
+    : [unwrapTemplate(value)];
+  return parts.filter(isArgument);
+}
 
 export const isHold = (keyState: KeyState): boolean =>
   creationKind(keyState) === 'acquire' &&
   !!keyState.expiry &&
   isSpecificPattern(keyState.pattern) &&
-  isArgument(unwrapTemplate(keyState.value)) &&
+  listInputs(keyState).length > 0 &&
   // A one-time secret is stored, compared and deleted in the same way.
   ![isMarkerWord, isSecretName].some((test) => test(wordsOf(keyState)));
 
@@ -26,7 +35,7 @@ export const isHold = (keyState: KeyState): boolean =>
  */
 export function isOwnedHold(facts: Facts): boolean {
   const { keyState, mutations } = facts;
-  const isOwner = isHold(keyState) && isPartyName(wordsOf({ key: keyState.value }));
+  const isOwner = isHold(keyState) && listInputs(keyState).some((key) => isPartyName(wordsOf({ key })));
   return (
     isOwner &&
     facts.comparesOwner &&

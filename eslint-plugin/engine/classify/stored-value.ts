@@ -2,7 +2,7 @@
 import { readsValue } from '../explore/control-dependence.js';
 import { wordsOf } from '../explore/names.js';
 import type { Trace } from '../explore/trace.js';
-import { hasFresh, leavesOf, type Value } from '../interpreter/values.js';
+import { derivesFrom, hasFresh, leavesOf, type Value } from '../interpreter/values.js';
 import { isHeartbeatWord, isOwnerName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
@@ -16,6 +16,17 @@ export const containsFreshRandom = (value: Value): boolean =>
       leaf.kind === 'fresh' &&
       leaf.created === 'perRequest' &&
       (leaf.source === 'unique' || leaf.source === 'random'),
+  );
+
+/** True for the JSON text of an object. */
+export const isRecord = (value: Value): boolean =>
+  value.kind === 'unknown' && value.name === 'JSON.stringify' && value.from[0]?.kind === 'object';
+
+/** True if a run returns a value, stores it or passes it on, so that a later request may know it. */
+export const leavesRequest = (value: Value, { events }: Trace): boolean =>
+  events.some(
+    ({ kind, values }) =>
+      kind !== 'command' && kind !== 'log' && values.some((given) => derivesFrom(given, value)),
   );
 
 /** A constant or generated value carries no data. `false` is the exception: it is a cached answer. */

@@ -1,4 +1,5 @@
 /** Judges the work of a hold's later request, by comparing its run as the owner with the one in which B has taken the key. */
+import { timeToLive } from '../../checkers/ends/time-to-live.js';
 import { promiseUseOf } from '../../checkers/section/promise-use.js';
 import { commonCall, type Located, type Section } from '../../checkers/section/section.js';
 import { isInHelper, listWork, type Work } from '../../checkers/section/work.js';
@@ -53,11 +54,29 @@ export function judgeWork(ending: Ending, late: Trace, path: Section): Outcome[]
   if (underHold.some((each) => !isAmong(each, repeated)))
     return [{ basis: 'lateOwnerStops', path, site: localSite(first) }];
   if (reliesOnRecord(ending, late)) return assume('recordDecides');
-  if (mayBeStoppedUnseen(ending, late)) return assume('refusalHandled');
+  if (
+    mayBeStoppedUnseen(
+      ending,
+      late,
+      repeated.find((each) => isAmong(each, [work])),
+    )
+  )
+    return assume('refusalHandled');
   // A job that is handed the key and frees it in a `finally` is the second half of a section. There, too, the TTL has to cover the work.
-  if (purpose === null && first === release && release.callStack.some(isInFinally))
-    return assume('startsInTime');
+  const isJob = purpose === null && first === release && release.callStack.some(isInFinally);
+  if (isJob && !waitsPastTtl(work, trace, path)) return assume('startsInTime');
   return [report('lostHoldWorks', work, ending, path)];
+}
+
+/** True if the job sleeps before its work, or is queued with a `delay`, for longer than the hold lasts. */
+function waitsPastTtl(work: Work, { run }: Trace, { baselineTrace, keyState }: Section): boolean {
+  const ttl = timeToLive(baselineTrace, keyState);
+  const sleeps = run.delays.flatMap(({ ms, endedAt }) => ((endedAt ?? Infinity) <= work.start ? ms : []));
+  const delays = baselineTrace.events
+    .filter(({ values }) => values.some((value) => derivesFrom(value, keyState.value)))
+    .flatMap(({ values }) => values)
+    .flatMap((value) => (value.kind === 'object' ? (value.properties.get('delay') ?? []) : []));
+  return !!ttl && [...sleeps, ...delays].some((ms) => ms.kind === 'constant' && Number(ms.value) > ttl.ms);
 }
 
 /** The work of one request, in its own run or in a replay of it. */
@@ -117,15 +136,20 @@ function readsInTransaction({ run }: Trace): boolean {
   return first === 'read' || first === 'lockRow';
 }
 
-/** True if the run has only guessed at a test of B's value, or has called a handler although its middleware has checked the key. */
-function mayBeStoppedUnseen({ first, keyState }: LaterRequest, { commands, run }: Trace): boolean {
+/** True if the run has only guessed at a test of B's value before the work, or has called a handler although its middleware has checked the key. */
+function mayBeStoppedUnseen(
+  { first, keyState }: LaterRequest,
+  { commands, run }: Trace,
+  work: Work | undefined,
+): boolean {
+  const guesses = run.branches.filter(({ eventIndex }) => !work || eventIndex <= work.start);
   const route = enclosingHandler(first)?.site;
   const isOfMiddleware = (read: Command): boolean =>
     read.number < first.number && callStack(read).some(({ site }) => site === route);
   const isGuessedAt = ({ name, reply }: Command): boolean =>
     name !== 'eval' &&
     !!reply &&
-    run.branches.some(({ condition }) => !comparesOrder(condition) && dependsOnReply(condition, reply));
+    guesses.some(({ condition }) => !comparesOrder(condition) && dependsOnReply(condition, reply));
   return commands.some(
     (command) => readsKey(command, keyState) && (isOfMiddleware(command) || isGuessedAt(command)),
   );

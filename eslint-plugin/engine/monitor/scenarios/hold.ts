@@ -2,19 +2,17 @@
 import type { Section } from '../../checkers/section/section.js';
 import { listLaterRequests, runAsOwner, type LaterRequest } from '../../classify/later-requests.js';
 import { findCallers, subjectOf, type Caller, type Subject } from '../../explore/callers.js';
-import { comparesToken, initialValue } from '../../explore/key-context.js';
+import { comparesToken } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
-import { execute } from '../../explore/trace.js';
-import { isArgument } from '../../interpreter/approximations.js';
-import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import { execute, type Trace } from '../../explore/trace.js';
 import { isSpecificPattern } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
 import { contains, type Node } from '../../syntax.js';
 import type { Outcome } from '../invariant.js';
 import { judgeSuccessor } from '../spares-successor.js';
 import { describeFailedRelease, findAttempt, isReleased } from './failed-release.js';
 import { judgeWork, type Ending } from './hold-work.js';
+import { listStrayReleases, offersFieldAsRecord, offersOtherValue } from './offered-owner.js';
 
 export interface Hold {
   readonly path: Section;
@@ -67,12 +65,17 @@ function withCallers(ending: Ending, subject: Subject, depth: number): Hold['end
 
 /** The owner's later request runs while the key is still theirs. Its release removes the key. */
 export function ownerEndsHold({ path, endings }: Hold): Outcome[] {
-  if (endings.length === 0) return [{ basis: 'callerReleases', path }];
-  return endings.map((ending): Outcome => {
+  const strays = listStrayReleases(path).map((release): Outcome => ({
+    gap: 'releaseFailed',
+    path,
+    site: localSite(release),
+  }));
+  if (endings.length === 0) return [{ basis: 'callerReleases', path }, ...strays];
+  const outcomes = endings.map((ending): Outcome => {
     const { release, caller, trace } = ending;
     const site = localSite(release);
-    if (isReleased(ending))
-      return isCrossed(release, path)
+    if (isReleased(ending) && !offersFieldAsRecord(ending, path))
+      return offersOtherValue(release, path)
         ? { gap: 'releaseNotFollowed', path, site }
         : { basis: 'endedLater', path, site };
     const { files } = trace.context;
@@ -82,26 +85,49 @@ export function ownerEndsHold({ path, endings }: Hold): Outcome[] {
       ? { gap: 'releaseFailed', path, site }
       : describeFailedRelease(release, trace, path, caller?.use);
   });
-}
-
-/** True for `release(userId, seat)` beside `hold(seat, userId)`. Only the names of two entries' parameters suggest that. */
-function isCrossed({ effects, ownerChecks }: Command, { keyState }: Section): boolean {
-  const isInKey = (value: Value): boolean =>
-    leavesOf(value).some((leaf) => isArgument(leaf) && derivesFrom(keyState.key, leaf));
-  return (
-    !isInKey(initialValue(keyState)) &&
-    ownerChecks.some(({ offered }) => isInKey(offered)) &&
-    effects.every(({ key }) => !isInKey(key))
-  );
+  return [...outcomes, ...strays];
 }
 
 /** The same request runs after the key has expired and B has taken it. It spares B's key, and does none of the work that needs the hold. */
 export const lateOwnerStaysOut = ({ path, endings }: Hold): Outcome[] =>
   endings.flatMap((ending) => {
-    const { trace, first, keyState, release } = ending;
-    const interleaving = { at: first.number, when: 'expiredAndTaken' } as const;
-    const late = execute(trace.context, { ...trace.plan, interleaving });
+    const { keyState, release } = ending;
+    const late = runLate(ending);
     // A release that looks at the owner is not meant to be forced, whatever it is called.
     const harm = judgeSuccessor(late, keyState, path, { mayBeForced: release.ownerChecks.length === 0 });
-    return [...harm, ...judgeWork(ending, late, path)];
+    const work = judgeWork(ending, late, path);
+    return [...harm, ...((work.some(assumesCheck) ? judgeWholeRequest(ending, path) : null) ?? work)];
   });
+
+const runLate = ({ trace: { context, plan }, first }: Ending): Trace =>
+  execute(context, { ...plan, interleaving: { at: first.number, when: 'expiredAndTaken' } });
+
+const assumesCheck = (outcome: Outcome): boolean =>
+  'basis' in outcome && (outcome.basis === 'recordDecides' || outcome.basis === 'refusalHandled');
+
+const STEPS_FOR_WHOLE_REQUEST = 6_000;
+const followsAll = (): boolean => true;
+
+/**
+ * The call that seems to check the hold may be a function of the project, which runs skip unless it leads to a lock command. So the
+ * request is run again with all of its code. That run guesses at much more, and therefore reports nothing. Null if it does not finish.
+ */
+function judgeWholeRequest({ trace, keyState, release }: Ending, path: Section): Outcome[] | null {
+  const { context, plan } = trace;
+  const judge = (): Outcome[] | undefined => {
+    const start = execute(context, {
+      steps: plan.steps,
+      ...(plan.exit && { exit: plan.exit }),
+      follows: followsAll,
+    });
+    const ending = runAsOwner(start, keyState)
+      .flatMap(asEnding)
+      .find(
+        (each) =>
+          release.callStack.every((call) => each.release.callStack.includes(call)) && !each.trace.stopped,
+      );
+    return ending && judgeWork(ending, runLate(ending), path);
+  };
+  const [outcome] = context.budget.spend(trace, STEPS_FOR_WHOLE_REQUEST, judge) ?? [];
+  return outcome ? ['gap' in outcome ? { ...outcome, report: undefined } : outcome] : null;
+}

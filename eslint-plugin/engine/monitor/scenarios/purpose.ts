@@ -1,6 +1,7 @@
 /**
  * Heuristic: `cancel` and `pay` may both write a row and then release, so only their words tell them apart. These are the `case` and
- * the names of the request and of its work, and the states that the work is given. The first word that says either decides.
+ * the names of the request and of its work, and the states that the work is given. The first word that says either decides, unless the
+ * work is given a state such as `paid` and none such as `cancelled`.
  */
 import { callsBelow, commonCall, siteIn } from '../../checkers/section/section.js';
 import type { Work } from '../../checkers/section/work.js';
@@ -20,20 +21,20 @@ export function findPurpose(
 ): 'cancels' | 'completes' | null {
   // A request that has failed gives the hold up.
   if (release.callStack.some(isInCatch)) return 'cancels';
-  const texts = all.flatMap((work) => listTexts(work, release, trace));
+  const states = all.flatMap((work) => listStates(work, release, trace));
+  const isSold = states.some((state) => /^[a-z]+$/i.test(state ?? '') && isCompletionName(state));
+  const isUndone = [...states, ...all.map(({ site }) => lastName(site))].some(isCancellationName);
+  if (isSold && !isUndone) return 'completes';
+  const texts = all.flatMap((work) => [...listNames(work, release), ...listStates(work, release, trace)]);
   const decisive = texts.find((text) => isCancellationName(text) || isCompletionName(text));
   if (decisive === undefined) return null;
   return isCancellationName(decisive) ? 'cancels' : 'completes';
 }
 
-function listTexts(work: Work, release: Command, trace: Trace): (string | null)[] {
+function listNames(work: Work, release: Command): (string | null)[] {
   const owner = commonCall(work, release);
   const site = siteIn(owner, work);
   const calls = owner ? callStack({ activation: owner }) : [];
-  const args = [
-    ...(queryOf(work, trace)?.args ?? []),
-    ...callsBelow(owner, work).flatMap((call) => call.args),
-  ];
   return [
     ...listLabelsAround(site),
     ...calls.flatMap(({ fn, site: call }) => [
@@ -42,9 +43,16 @@ function listTexts(work: Work, release: Command, trace: Trace): (string | null)[
       ...(call ? [lastName(call), ...listLabelsAround(call)] : []),
     ]),
     lastName(site),
-    ...args.flatMap(leavesOf).map(stateOf),
   ];
 }
+
+const listStates = (work: Work, release: Command, trace: Trace): (string | null)[] =>
+  [
+    ...(queryOf(work, trace)?.args ?? []),
+    ...callsBelow(commonCall(work, release), work).flatMap(({ args }) => args),
+  ]
+    .flatMap(leavesOf)
+    .map(stateOf);
 
 /** The words by which a dispatcher has chosen a branch: `case 'cancel':`, `if (action === Action.Cancel)`. */
 const listLabelsAround = (site: Node): string[] =>

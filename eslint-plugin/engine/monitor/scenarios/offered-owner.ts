@@ -1,0 +1,82 @@
+/**
+ * A later request runs with a key whose value is unknown, so whatever it offers passes for the owner. These tests compare its operands
+ * with what the acquiring request has really stored, and has told its client.
+ */
+import type { Section } from '../../checkers/section/section.js';
+import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
+import { isCalledByOther, isSameKey } from '../../classify/later-requests.js';
+import { isRecord, leavesRequest } from '../../classify/stored-value.js';
+import { comparesToken, initialValue } from '../../explore/key-context.js';
+import { isArgument } from '../../interpreter/approximations.js';
+import { isSameText } from '../../interpreter/spelling.js';
+import { derivesFrom, leavesOf, unwrapTemplate, type Value } from '../../interpreter/values.js';
+import { patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
+import type { Command } from '../../models/redis/server.js';
+import type { Ending } from './hold-work.js';
+
+/** The values that a release compares with the whole stored text, and not with a field of it. */
+const listOffers = ({ ownerChecks }: Command): Value[] =>
+  ownerChecks.flatMap(({ keyState, stored, offered }) =>
+    stored.id === keyState.value.id ? unwrapTemplate(offered) : [],
+  );
+
+/** True if the request has found its offer in a field of the stored record. It then cannot equal the whole record. */
+export function offersFieldAsRecord({ release, trace, keyState }: Ending, path: Section): boolean {
+  const isField = (value: Value): boolean =>
+    value.kind === 'unknown' && value.origin === 'member' && derivesFrom(value, keyState.value);
+  return (
+    isRecord(initialValue(path.keyState)) &&
+    listOffers(release).some(
+      (offered) =>
+        isArgument(offered) &&
+        trace.run.equalityTests.some(
+          ({ operands }) => operands.some(isField) && operands.some(({ id }) => id === offered.id),
+        ),
+    )
+  );
+}
+
+/** True if the owner can hardly have the stored text in the value that its release offers. */
+export function offersOtherValue(release: Command, path: Section): boolean {
+  const stored = initialValue(path.keyState);
+  const differs = (offered: Value): boolean => {
+    if (isSameText(stored, offered, symbolicKeyOf)) return false;
+    if (offered.kind === 'function' || offered.kind === 'object') return stored.kind !== offered.kind;
+    // The acquire has stored `user.id`, and the release offers `user`.
+    const isContainer = isArgument(unwrapTemplate(stored)) && derivesFrom(stored, offered);
+    return (
+      isArgument(offered) && (isContainer || (isRecord(stored) && !leavesRequest(stored, path.baselineTrace)))
+    );
+  };
+  const offers = isAcquiredElsewhere(path.keyState) ? [] : listOffers(release);
+  return isCrossed(release, path) || (offers.length > 0 && offers.every(differs));
+}
+
+const hasInputOf = (key: Value, value: Value): boolean =>
+  leavesOf(value).some((leaf) => isArgument(leaf) && derivesFrom(key, leaf));
+
+/** True for `release(userId, seat)` beside `hold(seat, userId)`. Only the names of two entries' parameters suggest that. */
+const isCrossed = ({ effects, ownerChecks }: Command, { keyState }: Section): boolean =>
+  !hasInputOf(keyState.key, initialValue(keyState)) &&
+  ownerChecks.some(({ offered }) => hasInputOf(keyState.key, offered)) &&
+  effects.every(({ key }) => !hasInputOf(keyState.key, key));
+
+/** The compare-and-deletes that make a key from the hold's own id which nothing acquires, such as `seat:7` for `seat:hold:7`. */
+export function listStrayReleases(path: Section): Command[] {
+  const { traces, keyState, baselineTrace } = path;
+  if (isAcquiredElsewhere(keyState) || leavesRequest(keyState.key, baselineTrace)) return [];
+  const acquired = traces.flatMap(({ server }) => server.acquired);
+  const isStray = (key: Value): boolean =>
+    hasInputOf(keyState.key, key) &&
+    !acquired.some((held) => isSameKey(key, held) || held.pattern === patternOf(key)) &&
+    fileWithPattern(baselineTrace.context.crossFile?.taken, patternOf(key)) === null;
+  return traces
+    .flatMap(({ commands, plan }) => (plan.steps.length === 1 ? commands : []))
+    .filter(
+      (command) =>
+        comparesToken(command) &&
+        command.effects.some(({ attempted }) => attempted === 'delete') &&
+        command.effects.every(({ key }) => isStray(key)) &&
+        !isCalledByOther(command, traces),
+    );
+}
