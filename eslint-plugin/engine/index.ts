@@ -15,6 +15,7 @@ export { isTokenAdvice, tokenOf, type Token } from './checkers/spares-successor/
 export { fileWithPattern, isAcquiredElsewhere } from './classify/acquired-elsewhere.js';
 export * from './classify/public.js';
 export { keyNamesOf, type KeyNames } from './classify/key-names.js';
+export { leavesRequest } from './classify/stored-value.js';
 export { argumentsOf } from './explore/arguments.js';
 export { catchAround } from './explore/failures.js';
 export type { Gap } from './explore/gaps.js';
@@ -39,7 +40,7 @@ export {
   type Defect,
 } from './knowledge/defects.js';
 export { isConstructedWithKey, isLibrary, replacementMethod } from './knowledge/libraries.js';
-export { isGenericName } from './knowledge/vocabulary.js';
+export { isGenericName, isOwnerName } from './knowledge/vocabulary.js';
 export type { ProjectNames } from './models/index.js';
 export { OPAQUE_WRAPPER } from './models/opaque-wrapper.js';
 export { patternOf } from './models/redis/keys.js';

@@ -18,6 +18,7 @@ export { isTokenAdvice } from './spares-successor/token-sources.js';
 export { replayWithEqualValue } from './spares-successor/unique-token.js';
 export {
   hasRandomToken,
+  isGivenToken,
   listKeyHolders,
   listTokenArguments,
   listTokenHolders,

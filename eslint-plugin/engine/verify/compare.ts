@@ -69,7 +69,7 @@ export class PathComparison {
       // A check followed by a plain SET has no acquire to refuse.
       if (!fault && index < FIRST_FAULT_AFTER_WORK) continue;
       const [was, is] = [this.observe(before, fault), this.observe(after, faults[index] ?? null)];
-      if (haveSameEffects(was, is)) continue;
+      if (haveSameEffects(was, is) || this.tookRenewalForOwnership(fault, was)) continue;
       const withoutNewLogs = is.filter(({ isNewLog }) => !isNewLog);
       if (haveSameEffects(was, withoutNewLogs) && this.worksWithoutLock(fault, was, alone)) continue;
       // After a loop that was cut short, the result may be the reply of a release that rightly deletes nothing.
@@ -117,6 +117,19 @@ export class PathComparison {
         (command) => this.isChanged(command.site) && command.effects.some(({ kind }) => kind === 'miss'),
       )
     );
+  }
+
+  /** True if the old code, once refused, renewed B's key and went on as its holder. The fix is meant to stop that request. */
+  private tookRenewalForOwnership(fault: Fault, refused: readonly Step[]): boolean {
+    if (!fault?.interleaving) return false;
+    const [didRenew, renews] = [this.before, this.after].map(({ context, plan }) => {
+      const steps = plan.steps.slice(0, fault.steps?.length);
+      return this.listCommands(execute(context, { ...plan, ...fault, steps })).some(({ effects }) =>
+        effects.some(({ kind, holder }) => kind === 'extend' && holder === 'B'),
+      );
+    });
+    const asHolder = { steps: fault.steps ?? this.before.plan.steps };
+    return !!didRenew && !renews && haveSameEffects(refused, this.observe(this.before, asHolder));
   }
 
   private retriesAcquire(fault: Fault): boolean {

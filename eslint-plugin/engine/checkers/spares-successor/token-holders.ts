@@ -104,3 +104,14 @@ function offsetIn(callPath: string, { id, source, created, by }: Fresh): number 
   const match = id.startsWith(prefix) ? /^[>@](\d+)/.exec(id.slice(prefix.length)) : null;
   return match && Number(match[1]);
 }
+
+/** True if a function on the way to a command has been given the key's token: as this argument, or as a property of it. */
+export function isGivenToken(
+  command: Command,
+  { value: token }: KeyState,
+  { fn, index, option }: { readonly fn: Node; readonly index: number; readonly option: string | null },
+): boolean {
+  const argument = callStack(command).find((call) => call.fn === fn)?.args[index];
+  const given = option === null ? argument : argument?.kind === 'object' && argument.properties.get(option);
+  return !!given && given.id === token.id;
+}

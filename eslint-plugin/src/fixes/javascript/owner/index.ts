@@ -109,7 +109,7 @@ function matchRoute(file: OpenFile, fileLock: FileLock, reported: Node, isChecke
   const parameter = isSection ? null : (nameOwner(acquires) ?? 'owner');
   const owners = new Map<Site, Owner>();
   const getsOwner = (site: Site): boolean | null => {
-    const owner = site.partners.length > 0 ? findOwnerOfRequest(site) : findNamesake(site, lock.all);
+    const owner = site.partners.length > 0 ? findOwnerOfRequest(site) : findNamesake(site, lock);
     // Two calls in one function belong to one request only if a run has made both.
     const isMet = site.partners.every((acquire) => lock.search.record.findMeeting(acquire, site));
     if (owner) return !!owners.set(site, { ...owner, isShown: owner.isShown && isMet });

@@ -6,14 +6,22 @@
  *     app.post('/reserve', (req) => place(req.params.slot, req.user.id));
  *     app.post('/cancel', (req) => lift(req.params.slot, req.user.id));
  */
-import { evaluateAt, isAcquire, withCallers, type Site } from '../../../project/description/sites/index.js';
+import { isOwnerName } from 'lockproof-engine';
+import { lastName } from 'lockproof-engine/syntax';
+import type { LockDescription } from '../../../project/description/lock.js';
+import {
+  evaluateAt,
+  holdsOnEveryPath,
+  isAcquire,
+  withCallers,
+  type Site,
+} from '../../../project/description/sites/index.js';
 import { isMeantToForce } from '../../../project/fallback-users.js';
 import { rootOf } from '../../../semantic/ast.js';
-import { asParameter } from '../../../semantic/functions.js';
 import { inputOf } from '../../../semantic/inputs.js';
 import { textOf } from '../../../semantic/sources.js';
 import type { Part } from '../../../semantic/strings.js';
-import { readsOf } from '../../../semantic/variables.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 
 /** The input of its function that a part comes from, such as `0.user.id`. Null for any other value. */
@@ -31,17 +39,36 @@ function originAt(site: Site, value: Node): string | null {
   return parts.includes(null) ? null : parts.join('');
 }
 
-export function isGivenAsOwner(command: Site, value: Node, all: readonly Site[]): boolean {
-  const parameter = asParameter(value);
-  if (!parameter || readsOf(parameter.variable).length > 0) return false;
+/** Heuristic: a client sends its token back as `body.holdToken`, whereas `body.userId` may only fill the place of one. */
+function isSentBack(site: Site, value: Node): boolean {
+  const [part, another] = evaluateAt(site, value);
+  return !!part && !another && 'hole' in part && !!originOfPart(part) && isOwnerName(lastName(part.node));
+}
+
+export function isGivenAsOwner(command: Site, value: Node, { all, search }: LockDescription): boolean {
+  const [input, variable] = [inputOf(value), bindingOf(value)];
+  if (!input || !variable || readsOf(variable).length > 0) return false;
   // What an owner check compares is the owner too.
   const known = all
     .filter((site) => isAcquire(site) || site.use.role === 'compareOwner' || site.use.isAtomic)
     .flatMap(withCallers)
     .flatMap((site) => (site.use.value && originAt(site, site.use.value)) ?? []);
   const sites = withCallers(command).filter(({ partners }) => partners.length === 0);
+  // A run shows what the parameter is for. A handle that has the key then has its token too.
+  const takesToken = withCallers(command).some((site) => search.record.bringsToken(site, input));
+  const isHandle = input.option !== null && inputOf(command.use.key)?.index === input.index;
+  const isHandedOut = all
+    .filter(isAcquire)
+    .flatMap(withCallers)
+    .every((site) => !!site.helper?.callers.length || search.record.handsOutToken(site));
+  const bringsOwner = (site: Site): boolean =>
+    known.includes(originAt(site, value) ?? '') ||
+    (takesToken && (isHandle || (isHandedOut && isSentBack(site, value))));
   return (
     sites.every(({ call, helper }) => !helper?.escape && !isMeantToForce(call)) &&
-    sites.every((site) => !!site.helper?.callers.length || known.includes(originAt(site, value) ?? ''))
+    holdsOnEveryPath(
+      command,
+      (site) => site.partners.length > 0 || (site.helper?.callers.length ? null : bringsOwner(site)),
+    )
   );
 }

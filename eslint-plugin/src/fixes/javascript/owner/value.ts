@@ -1,5 +1,6 @@
 /** Finds the expression with which a release or renewal can name the owner that the acquire has stored. */
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
+import type { LockDescription } from '../../../project/description/lock.js';
 import {
   evaluateAt,
   isAcquire,
@@ -115,9 +116,9 @@ export function nameOwner(acquires: readonly Site[]): string | null {
  * Heuristic: a later request calls the owner what the acquiring one does. It prefers the field of the record that has the key, because
  * the user who sends the request may be an administrator.
  */
-export function findNamesake(site: Site, all: readonly Site[]): Owner | null {
+export function findNamesake(site: Site, lock: LockDescription): Owner | null {
   const { call } = site;
-  const acquires = all.filter(isAcquire);
+  const acquires = lock.all.filter(isAcquire);
   // The parameter of a helper, such as `value`, says something only about its sibling.
   const spellings = acquires.flatMap(withCallers).flatMap((acquire) => {
     const isForwarded = acquire.helper?.callers.some(storedAt) && fileOf(acquire.call) !== fileOf(call);
@@ -139,14 +140,16 @@ export function findNamesake(site: Site, all: readonly Site[]): Owner | null {
     ...members.filter((node) => spellings.some((one) => textOf(one) === textOf(node))),
   ].find((node) => isReadableAt(node, call) && isAlwaysGiven(node) && !isPartOfKey(node, site));
   if (!value) return null;
+  const input = inputOf(value);
   const isStored = (request: Site): boolean =>
+    (!!input && lock.search.record.bringsToken(request, input)) ||
     request.partners.every(
       (acquire) =>
         !!acquire.use.value &&
         identityOf(evaluateAt(acquire, acquire.use.value)) === identityOf(evaluateAt(request, value)),
     );
   if (!pairedSitesOf(site).every(isStored)) return null;
-  return { value, isShown: isAlwaysPaired(site) || (!site.inner && isGivenAsOwner(site, value, all)) };
+  return { value, isShown: isAlwaysPaired(site) || (!site.inner && isGivenAsOwner(site, value, lock)) };
 }
 
 /** The objects from which a site takes its key, nearest first: `seat` and `booking` for the `seat.id` of each of `booking.seats`. */

@@ -1,9 +1,17 @@
 /** What the engine's traces show about a route: which function a call ran, and where a request's commands meet. */
-import { callsBelow, commonCall, type Command } from 'lockproof-engine';
+import {
+  callsBelow,
+  commonCall,
+  hasRandomToken,
+  isGivenToken,
+  leavesRequest,
+  type Command,
+} from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import type { Locks, TracedCommand } from '../../../locks/index.js';
 import type { OpenFile } from '../../open-file.js';
 import { replyNode } from '../../../semantic/commands.js';
+import type { Input } from '../../../semantic/inputs.js';
 import { fileOf } from '../../../semantic/sources.js';
 import { groupBy } from '../../../support/groups.js';
 import { once } from '../../../support/once.js';
@@ -73,6 +81,33 @@ export class RouteRecord {
       return areHandlers ? [] : { request, succeeded: kind === 'delete' || kind === 'extend' };
     });
     return meetings.find(({ succeeded }) => succeeded) ?? meetings[0] ?? null;
+  }
+
+  /** True if runs have come through a site while they held its key, and each had the key's random token in this input of the helper. */
+  bringsToken(site: Site, input: Input): boolean {
+    // Only the run of a whole process carries a leader's token from one tick to the next.
+    const context = this.origin.open(fileOf(site.call).path)?.locks().commands[0]?.trace.context;
+    const processes = [...(context?.runs.values() ?? [])].flat().filter(({ plan }) => plan.process);
+    const answers = [
+      ...this.commandsOf(site).map(({ command }) => command),
+      ...processes.flatMap(({ commands }) => commands),
+    ]
+      .filter((command) => isSentThrough(command, site))
+      .flatMap((command) =>
+        command.effects.flatMap(({ keyState, holder }) =>
+          keyState && holder !== 'B' && hasRandomToken(keyState)
+            ? isGivenToken(command, keyState, input)
+            : [],
+        ),
+      );
+    return answers.length > 0 && !answers.includes(false);
+  }
+
+  /** True if a run of the function around an acquire lets its token out. */
+  handsOutToken(acquire: Site): boolean {
+    return this.commandsOf(acquire).some(
+      ({ effect: { keyState }, trace }) => !!keyState && leavesRequest(keyState.value, trace),
+    );
   }
 
   /** Each release is compared with every acquire, and recursion makes hundreds of both. */
