@@ -41,5 +41,9 @@ export const installs = startingWith('npm install');
 export const commands = startingWith('npx');
 /** The copy of the tarballs into a project, which runtime/cli/install.long.test.ts runs. */
 const copies = startingWith('mkdir -p vendor');
+/** What makes the clone in which the other commands are typed. */
+export const clones = startingWith('git clone');
 /** What is typed in this repository. */
-export const ofRepository = shown.filter((each) => ![...installs, ...commands, ...copies].includes(each));
+export const ofRepository = shown.filter(
+  (each) => ![...installs, ...commands, ...copies, ...clones].includes(each),
+);

@@ -5,7 +5,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { ofRepository } from './commands.js';
+import { clones, ofRepository } from './commands.js';
 import { root, run } from './support.js';
 
 /** These run with every change. */
@@ -29,6 +29,16 @@ afterAll(() => {
   rmSync(yourProject, { recursive: true });
 });
 const servers: Promise<unknown>[] = [];
+
+test.each(clones)('$command', async ({ command }) => {
+  const cwd = mkdtempSync(join(tmpdir(), 'lockproof-clone-'));
+  onTestFinished(() => {
+    rmSync(cwd, { recursive: true });
+  });
+  const script = `${command.replace('REPOSITORY_URL', '"$0"')} && cat package.json`;
+  const { stdout } = await run('sh', ['-c', script, root], { cwd });
+  expect(JSON.parse(stdout)).toMatchObject({ name: 'lockproof' });
+});
 
 test.each(commands.filter((command) => !isForEditor(command)))(
   '%s',
