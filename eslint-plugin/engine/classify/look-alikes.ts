@@ -320,3 +320,7 @@ function isReadBackByScript(facts: Facts): boolean {
     facts.contended.trace.commands[number]?.reply?.id === reply?.id
   );
 }
+
+/** A hash that HSET creates is a record, unless the same request deletes it. */
+export const isLastingHash = ({ keyState, deletes, inOneRequest }: Facts): boolean =>
+  lastName(keyState.acquire.site).toLowerCase() === 'hset' && !(deletes && inOneRequest);

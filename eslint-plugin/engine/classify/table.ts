@@ -70,6 +70,7 @@ import {
   isFirstTimestamp,
   isForAnotherKey,
   isInitialValue,
+  isLastingHash,
   isOneTimeCode,
   isPlainOverwrite,
   isReplacedByResult,
@@ -185,6 +186,7 @@ const TWO_FUNCTIONS: Section = {
 /** A plain SET, which is usually a cache. */
 const WITHOUT_NX: Section = {
   rows: [
+    ['notALock', 'storesData', isLastingHash],
     ...PAIRED,
     ['confirmed', 'brokenAcquire', isReleasedByComparison],
     ['notALock', 'markerName', (f) => f.names.marker || storesHeartbeat(f.keyState)],
@@ -217,6 +219,7 @@ const hasSignOfRelease = (facts: Facts): boolean =>
 /** A key that this file sets, and neither deletes nor renews. */
 const ACQUIRE_ONLY: Section = {
   rows: [
+    ['notALock', 'storesData', isLastingHash],
     ['confirmed', 'excludesCompetitor', guardsWorkWithoutNx],
     ['likely', 'nonAtomicAcquire', isCheckThenSetLock],
     ['undecided', 'noReleaseFound', isCheckThenSetFlag],

@@ -257,7 +257,7 @@ export class Clients {
         ? () => this.dispatch(raw.name, raw.args, sentBy(raw.name, call))
         : undefined;
     }
-    const onField = this.fieldLocks.asKeyCommand(name, args);
+    const onField = this.fieldLocks.asKeyCommand(name, args, call.scope.activation);
     if (onField) return () => this.dispatch(onField.name, onField.args, call);
     if (!isModelledCommand(name) && !/^eval(?:sha)?$/.test(name)) return undefined;
     if (self && (name === 'setnx' || hasNxOption(args))) this.proven.add(self.id);
