@@ -161,9 +161,19 @@ export class GuidedEnvironment extends Environment implements Externals {
       mayReturnToken(fn.node, program, files.originalOf(path) ?? program) ||
       scan.holders.some((name) => constructedIn(fn.node).has(name)) ||
       this.wrapsRelevantCode(fn) ||
+      this.mayTimeOutWork(ancestorsOf(fn.node).findLast(isFunction) ?? fn.node) ||
       // A stream's `end` listener may send the deletes that its function has queued.
       this.mayPurgeLock(ancestorsOf(fn.node).findLast(isFunction) ?? fn.node)
     );
+  }
+
+  /** True while a lock is held, for a function such as `withTimeout`, which may stop waiting for the work. */
+  private mayTimeOutWork(code: Node): boolean {
+    if (!this.server.keyStates.some(isLockCandidate)) return false;
+    const names = identifiersIn(code);
+    // An async function with a timer mostly sleeps between the steps of its own work.
+    const wrapsPromise = names.has('then') || (isFunction(code) && !code.async && code.params.length > 1);
+    return names.has('Promise') && (names.has('race') || (names.has('setTimeout') && wrapsPromise));
   }
 
   /** True while a lock is held, for code that lists keys or passes on a pattern that matches that lock. */
@@ -204,6 +214,9 @@ export class GuidedEnvironment extends Environment implements Externals {
       holders.some((holder) => constructedIn(program).has(holder)) ||
       mayReadScriptFile(program, program) ||
       mayGenerateToken(program) ||
+      program.body.some(
+        (statement) => statement.type === 'ExpressionStatement' && this.mayTimeOutWork(statement),
+      ) ||
       this.mayPurgeLock(program)
     );
   }

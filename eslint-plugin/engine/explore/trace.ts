@@ -203,6 +203,7 @@ const isSamePlan = (a: Plan, b: Plan): boolean =>
   a.until === b.until &&
   a.skipsOptional === b.skipsOptional &&
   a.completedCall === b.completedCall &&
+  a.stalledCall === b.stalledCall &&
   a.earlyDelay === b.earlyDelay;
 
 const originOf = (step: Step | undefined): object | undefined =>

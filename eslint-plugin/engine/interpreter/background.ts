@@ -16,7 +16,8 @@ const UNTIL_EXIT_MS = 3_600_000;
 
 export function callLater(fn: Value, site: Node, scope: Scope): void {
   scope.run.scheduler.timer(registersExitHook(site) ? UNTIL_EXIT_MS : null, false, false, () => {
-    ignoreThrown(() => callValue(fn, null, [], site, scope, BACKGROUND));
+    // Slow work makes timers fire, but no event happen.
+    if (!scope.run.isStalled) ignoreThrown(() => callValue(fn, null, [], site, scope, BACKGROUND));
   });
 }
 

@@ -64,6 +64,7 @@ export function* loop(node: Loop, outer: Scope, labels: readonly string[]): Flow
             !(containsAwait(node) || sentCommand(run.events, eventCount));
           if (!isBound && run.events.length > eventCount && isInvariant(test, last, scope))
             yield pending('for ever');
+          run.cutLoops++;
           widenVariables(last, scope);
           for (const change of run.widenings ?? []) change();
           return null;
@@ -161,6 +162,11 @@ function isInvariant(test: Node, last: ReadonlyMap<string, Value>, scope: Scope)
   );
 }
 
+const WIDENED = 'later ';
+
+/** True if a value depends on a variable of a loop that was cut short. */
+export const isWidened = ({ id }: Value): boolean => id.includes(WIDENED);
+
 /** Makes the variables that still changed in the last iteration unknown. */
 function widenVariables(last: ReadonlyMap<string, Value>, scope: Scope): void {
   for (const [name, before] of last) {
@@ -168,7 +174,7 @@ function widenVariables(last: ReadonlyMap<string, Value>, scope: Scope): void {
     if (now.id !== before.id)
       scope
         .declaringScope(name)
-        ?.declare(name, unknown(`later ${now.id}`, 'computed', { name, from: [now] }));
+        ?.declare(name, unknown(`${WIDENED}${now.id}`, 'computed', { name, from: [now] }));
   }
 }
 

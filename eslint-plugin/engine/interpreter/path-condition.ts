@@ -18,6 +18,9 @@ export class PathCondition {
   private readonly truths = new Map<string, boolean>();
   private readonly equals = new Map<string, Value>();
 
+  /** Called when an earlier branch answers a test. */
+  protected recall?(value: Value): void;
+
   /** The value that an unknown is known to equal on this path, or the value itself. */
   refine(value: Value): Value {
     return value.kind === 'unknown' && this.equals.size > 0 ? (this.equals.get(value.id) ?? value) : value;
@@ -28,6 +31,7 @@ export class PathCondition {
     const known = truth(this.refine(value));
     if (known !== null) return known;
     const remembered = this.truths.get(value.id);
+    if (remembered !== undefined) this.recall?.(value);
     if (remembered !== undefined || value.kind !== 'unknown') return remembered ?? null;
     const { predicate } = value;
     if (predicate?.kind !== 'not' && value.from.some((operand) => this.isPositiveLength(operand)))

@@ -72,6 +72,7 @@ export function whenReady(
     };
     // Work that a singleton's constructor started completes only if the request waits for it.
     if (isExternalResult(value) && run.starting) run.scheduler.whenIdle(action);
+    else if (value.id === run.steering.stalledCall) run.scheduler.afterTimers(action);
     else if (isExternalResult(value)) run.scheduler.afterWork(action);
     else run.scheduler.enqueue(action);
     return;

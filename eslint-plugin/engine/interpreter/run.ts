@@ -92,7 +92,7 @@ interface Marker {
 }
 
 /** A sleep or a `setTimeout`. */
-interface Delay extends Marker {
+export interface Delay extends Marker {
   readonly ms: Value;
   /** The number of events when it ended; null if it never did. */
   readonly endedAt: number | null;
@@ -109,6 +109,8 @@ export class Run extends PathCondition {
   readonly scheduler: Scheduler;
   readonly events: TraceEvent[] = [];
   readonly branches: Branch[] = [];
+  /** The tests that an earlier branch has answered. */
+  readonly recalled: Pick<Branch, 'eventIndex' | 'id'>[] = [];
   /** Properties that the program assigned to external values. */
   readonly expandos = new Map<string, Value>();
   /** The singleton instance of each class. */
@@ -155,6 +157,8 @@ export class Run extends PathCondition {
   readonly callCosts: Map<Node, CallCost> = new Map<Node, CallCost>();
   /** Why the run ended early; null if it finished. */
   stopped: string | null = null;
+  /** How many loops were left at their bound, and not by their own test. */
+  cutLoops = 0;
   /** How many nodes were evaluated. */
   steps = 0;
   /** Steps inside `untraced`. They count separately, so the first run gets as far as runs that reuse its imports. */
@@ -194,6 +198,12 @@ export class Run extends PathCondition {
     return this.stopped === TOO_LONG || this.stopped === TOO_DEEP;
   }
 
+  /** True once the call that the plan stalls has started. */
+  get isStalled(): boolean {
+    const { stalledCall } = this.steering;
+    return !!stalledCall && this.events.some(({ result }) => result?.id === stalledCall);
+  }
+
   /** True while heading for an unreached call. Assumptions about a typical request may be what hid it, so they are dropped. */
   get seeksGoal(): boolean {
     return this.steering.goal !== undefined;
@@ -231,6 +241,10 @@ export class Run extends PathCondition {
 
   record(event: TraceEvent): void {
     this.events.push(event);
+  }
+
+  protected override recall({ id }: Value): void {
+    if (!this.loading) this.recalled.push({ id, eventIndex: this.events.length });
   }
 
   /** Decides a condition. Every branch of the JavaScript and Lua interpreters goes through here. */

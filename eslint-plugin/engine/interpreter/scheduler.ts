@@ -9,6 +9,8 @@ import { Thrown } from './flow.js';
 
 /** The virtual duration of external work, chosen to exceed a typical lease. */
 const WORK_MS = 60_000;
+/** Longer than any delay that `setTimeout` accepts. */
+const STALLED_MS = 2 ** 31;
 /** Ticks per interval. The second one sees the effects of the first. */
 const MAX_TICKS = 2;
 
@@ -83,6 +85,11 @@ export class Scheduler {
   afterWork(action: () => void): void {
     const at = this.now + (this.isTicking ? 0 : WORK_MS);
     this.schedule({ at, kind: 'work', interruptsWork: true, isDue: always, action });
+  }
+
+  /** Schedules the completion of work that outlasts every timer. */
+  afterTimers(action: () => void): void {
+    this.timer(STALLED_MS, false, false, action);
   }
 
   /** Schedules an assumed external wake-up, which runs only if the request would otherwise wait forever. */

@@ -40,6 +40,8 @@ export interface Steering {
   readonly completedCall?: Node;
   /** The index, among the run's delays, of a timer that fires before any other. */
   readonly earlyDelay?: number;
+  /** The id of the result of an external call that ends only after all timers have fired. */
+  readonly stalledCall?: string;
   /** Set if the run follows a process from its start, tick by tick. */
   readonly process?: { readonly isInitial: (name: string) => boolean };
 }
@@ -154,9 +156,10 @@ function leadsTo(
 
 /** A goal in the handler of `try { JSON.parse(stored) … } catch { if (stored === token) … }` needs the parse to fail. */
 export function failsForGoal({ block, handler }: TSESTree.TryStatement, { run }: Scope): boolean {
-  const { goal } = run.steering;
+  const { goal, failingCall } = run.steering;
   const [first] = block.body;
-  if (!goal || !first || !handler) return false;
+  // A plan that makes a call fail has its own way into the handler.
+  if (!goal || failingCall || !first || !handler) return false;
   return (
     identifiersIn(first).has('parse') &&
     handler.body.body.some((one) => one.type === 'IfStatement' && contains(one, goal))

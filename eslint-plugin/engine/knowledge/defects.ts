@@ -67,6 +67,7 @@ const DEFECTS = {
   rejectingRelease: { refutes: null, traits: ['ofSection', 'followUp'] },
   releaseBeforeCommit: { refutes: null, traits: ['followUp'] },
   releaseByNonHolder: { refutes: 'sparesSuccessor', traits: [] },
+  releasedOnTimeout: { refutes: 'excludes', traits: ['followUp'] },
   releasedTwice: { refutes: 'sparesSuccessor', traits: [] },
   releaseOfNothing: { refutes: null, traits: [] },
   releaseWithoutAcquire: { refutes: 'sparesSuccessor', traits: [] },

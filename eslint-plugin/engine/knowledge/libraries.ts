@@ -54,6 +54,8 @@ export interface LockLibrary {
   readonly isThreadOwned: boolean;
   /** True if the token is made with the object, and every acquire through that object stores it. */
   readonly hasObjectToken: boolean;
+  /** The option by which the program supplies the token instead. */
+  readonly tokenOption?: string;
   /** Methods that the locks of a major version don't have. */
   readonly missing: Readonly<Record<number, readonly string[]>>;
   /** Major versions in which extending returns a new handle and invalidates the old one. */
@@ -162,6 +164,7 @@ export const LIBRARIES: readonly LockLibrary[] = [
     },
     key: { made: 1 },
     prefix: 'mutex:',
+    tokenOption: 'identifier',
     hasObjectToken: true,
     semaphores: /Semaphore$/,
     ttl: { option: 'lockTimeout' },

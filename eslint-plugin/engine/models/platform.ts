@@ -22,7 +22,7 @@ import {
   type Value,
 } from '../interpreter/values.js';
 import { memoizeByName } from '../memoize.js';
-import { contains, memberDefinedBy, type Node } from '../syntax.js';
+import { contains, lastName, memberDefinedBy, type Node } from '../syntax.js';
 import { packageOf } from './redis/begin.js';
 import {
   countOutcomes,
@@ -33,6 +33,7 @@ import {
 } from '../knowledge/generators.js';
 import { isReportingPath } from '../knowledge/logging.js';
 import { dependsOnInput } from './redis/keys.js';
+import { Timeouts } from './timeouts.js';
 
 /** Generators of values that may collide. */
 const FRESH_SOURCES: readonly (readonly [RegExp, FreshSource])[] = [
@@ -65,6 +66,10 @@ const DATABASE =
 const TIMING =
   /^(?:(?:global|globalThis|window|timers|node:timers)\.)?((?:set|clear)(?:Interval|Timeout|Immediate)|queueMicrotask|process\.nextTick)$/;
 
+/** True for a call that runs its callback later, such as `setImmediate(…)`. */
+export const isTimingCall = (call: Node): boolean =>
+  TIMING.test(lastName(call)) || lastName(call) === 'nextTick';
+
 const WAITS = /(?:^|\.)_?(?:sleep|delay|wait|pause|backoff|setTimeout)\w*$/i;
 
 /** Methods that register a handler: `on('close', …)`, `onFinished(response, …)`. */
@@ -89,6 +94,7 @@ const classifyCallee = memoizeByName((path) => ({
 export class Platform {
   private readonly timers = new Map<string, Timer>();
   private readonly armed = new Map<Node, number>();
+  private readonly timeouts = new Timeouts((call) => this.timer(call, 'setTimeout'));
   private readonly isLocked: () => boolean;
   private readonly isRefused: () => boolean;
 
@@ -119,7 +125,7 @@ export class Platform {
     const path = (isNew ? 'new ' : '') + calleePath(callee, name);
     const { timing, isLog, isPure, asserts, exits, waits, source, isGuessed, isText, isDerived } =
       classifyCallee(path);
-    const timer = timing && this.timer(call, timing);
+    const timer = timing ? this.timer(call, timing) : this.timeouts.call(call);
     if (timer) return timer;
     const { run, activation } = scope;
     // `tracer.startActiveSpan('pay', work)` runs the work.

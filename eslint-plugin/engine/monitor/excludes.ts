@@ -1,13 +1,16 @@
 /** It excludes other requests: the work ends while the key is held, and a refused request does none of it. */
 import { isStoppedByAccident } from '../checkers/excludes/accidental-stop.js';
 import { fallsBackAfterCacheMiss } from '../checkers/excludes/cache-fallback.js';
+import { mayBeStoppedUnseen, withGuardsFollowed } from '../checkers/excludes/contended-acquire.js';
 import {
   compareWithRefusal,
   isAwaitedChange,
   isWhileHeld,
   type Refusal,
 } from '../checkers/excludes/refusal.js';
+import { explainGuess, listRefusedPaths } from '../checkers/excludes/refused-paths.js';
 import { promiseUseOf } from '../checkers/section/promise-use.js';
+import { replayHolder } from '../checkers/section/replays.js';
 import {
   callsBelow,
   commonCall,
@@ -15,9 +18,15 @@ import {
   openSection,
   type Section,
 } from '../checkers/section/section.js';
-import { isExternal, isGivenCallback, isInHelper, listWork, type Work } from '../checkers/section/work.js';
+import {
+  isExternal,
+  isGivenCallback,
+  isInHelper,
+  listWork,
+  selectChanges,
+  type Work,
+} from '../checkers/section/work.js';
 import { enclosingHandler, rejectsCompetitor } from '../classify/behaviour.js';
-import { keyOnPath } from '../classify/key-on-path.js';
 import { runContended } from '../explore/contended-run.js';
 import {
   callStack,
@@ -27,12 +36,13 @@ import {
   type LockContext,
 } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';
-import { execute, flipBranch } from '../explore/trace.js';
+import { flipBranch } from '../explore/trace.js';
 import { truth } from '../interpreter/values.js';
 import type { AssumptionName } from '../knowledge/basis.js';
 import type { Command } from '../models/redis/server.js';
 import { alwaysExits, childrenOf, contains, type Node, type TSESTree } from '../syntax.js';
 import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
+import { findDeferredWork } from './timing.js';
 
 /** A flipped branch may skip the work or back out, so one path that works under the lock, or keeps it, is enough. */
 export const workEndsUnderLock: Invariant = ({ paths }) => {
@@ -40,29 +50,28 @@ export const workEndsUnderLock: Invariant = ({ paths }) => {
     .filter(({ baselineTrace }) => !baselineTrace.plan.failingCall)
     .map(findWorkOutside);
   const [first] = violations;
-  if (!first || violations.includes(null) || worksOnOtherBranch(first.path)) return [];
+  if (!first || violations.includes(null) || findWorkingBranch(first.path)) return [];
   return [violations.every((each) => each?.report) ? first : { ...first, report: undefined }];
 };
 
 const MAX_FLIPS = 6;
 
 /** Exploration flips one guess at a time, so it misses the work of `if (hasSeats && hasRoom) await book()`. */
-function worksOnOtherBranch(path: Section): boolean {
+function findWorkingBranch(path: Section): Section | null {
   const sections = hasWork(path) ? [] : [path];
   const flipped = new Set<string>();
   for (const { baselineTrace, start, end } of sections)
     for (const guess of baselineTrace.run.branches) {
       if (guess.loading || guess.eventIndex <= start || guess.eventIndex > end || flipped.has(guess.id))
         continue;
-      if (flipped.add(guess.id).size > MAX_FLIPS) return false;
-      const trace = execute(baselineTrace.context, flipBranch(baselineTrace.plan, guess));
-      const held = trace.server.acquired.find(({ acquire }) => hasSameCalls(acquire, path.keyState.acquire));
-      if (!held) continue;
-      const section = openSection({ ...path, ...keyOnPath(trace, held, path.traces) });
-      if (section.release && hasWork(section) && !findWorkOutside(section)) return true;
+      if (flipped.add(guess.id).size > MAX_FLIPS) return null;
+      const holder = replayHolder(path, flipBranch(baselineTrace.plan, guess));
+      if (!holder) continue;
+      const section = openSection(holder);
+      if (section.release && hasWork(section) && !findWorkOutside(section)) return section;
       sections.push(section);
     }
-  return false;
+  return null;
 }
 
 function findWorkOutside(path: Section): Violation | null {
@@ -70,7 +79,8 @@ function findWorkOutside(path: Section): Violation | null {
   const { acquire } = keyState;
   // A release in an event handler, such as that of a response's `finish`, waits for work that the run cannot see.
   if (!release || trace.stopped || enclosingHandler(release) !== enclosingHandler(acquire)) return null;
-  const all = listWork(trace, acquire, keyState).filter(({ isInBackground }) => !isInBackground);
+  const everything = listWork(trace, acquire, keyState);
+  const all = everything.filter(({ isInBackground }) => !isInBackground);
   const own = all.filter((work) => !isInHelper(work, owner, [acquire, release]));
   const isUnderLock = (work: Work): boolean => start < work.start && work.start <= end;
   const isOver = (work: Work): boolean =>
@@ -79,6 +89,8 @@ function findWorkOutside(path: Section): Violation | null {
   const done = all.filter(
     (work) => isOver(work) && (own.includes(work) || (isExternal(work) && work.kind !== 'command')),
   );
+  const deferred = done.every(({ isRead }) => isRead) && findDeferredWork(everything, path);
+  if (deferred) return deferred;
   if (done.some(({ kind }) => kind !== 'write')) return findRepetition(done, own, path);
   const started = own.filter((work) => isUnderLock(work) && !isOver(work) && work.kind !== 'sleep');
   if (done.length > 0 && started.length === 0) return null;
@@ -161,24 +173,56 @@ export const refusalStopsWork: Invariant = (request) => {
   // A candidate goes on whether or not it leads, so its whole process is run instead.
   if (isRepeated(request) || request.main.lifetime === 'leadership') return [];
   // The main path may back out before the work.
-  const main = [request.main, ...request.paths].find(hasWork) ?? request.main;
-  const lock = { ...main, contended: runContended(main) };
+  const working = [request.main, ...request.paths].find(hasWork);
+  const outcomes = judgeRefusal(working ?? request.main);
+  const other =
+    !working &&
+    outcomes.some((outcome) => 'gap' in outcome && !outcome.report) &&
+    findWorkingBranch(request.main);
+  return other ? judgeRefusal(other).map((outcome) => ({ ...outcome, path: request.main })) : outcomes;
+};
+
+function judgeRefusal(main: Section): Outcome[] {
+  const lock = withGuardsFollowed({ ...main, contended: runContended(main) });
   const refusal = compareWithRefusal(lock);
   if (!refusal) return [];
   const { guarded, omitted, repeated } = refusal;
   if (isStoppedByAccident(lock)) return [{ gap: 'refusalNotTested', path: main }];
-  if (guarded.length === 0) return judgeWithoutWork(refusal, lock);
-  // Without a release, the end of the protected work is not known, so the request may go on to other things either way.
-  const isBounded = main.lifetime === 'section' && !!main.release;
-  const shared = omitted.length === 0 ? guarded[0] : isBounded ? repeated.find(isAwaitedChange) : undefined;
-  if (!shared) return [{ basis: 'refusalStops', path: main }];
+  if (guarded.length === 0) return judgeWithoutWork(refusal, lock, main);
+  const shared =
+    omitted.length === 0 ? guarded[0] : isBounded(main) ? repeated.find(isAwaitedChange) : undefined;
+  if (!shared) return judgeOtherPaths(lock, main);
   // A helper may count its attempts, and still tells its caller. So does a hold that answers both requests through one function, as in `return Response.json(…)`.
   const isAnswer =
     main.lifetime === 'hold' && !repeated.includes(shared) && promiseUseOf(shared.site) === 'returned';
-  if (isAnswer || (!isBounded && !isAwaitedChange(shared))) return judgeWithoutWork(refusal, lock);
+  if (isAnswer || (!isBounded(main) && !isAwaitedChange(shared)))
+    return judgeWithoutWork(refusal, lock, main);
   if (fallsBackAfterCacheMiss(lock)) return [{ basis: 'fallbackIntended', path: main }];
   return [{ gap: 'refusedRequestWorks', path: main, site: localSite(shared), excuses: EXCUSES }];
-};
+}
+
+/** Without a release, the end of the protected work is not known, so the request may go on to other things either way. */
+const isBounded = ({ lifetime, release }: Section): boolean => lifetime === 'section' && !!release;
+
+/** The run's guesses have stopped the refused request. It has to stop on their other sides too. */
+function judgeOtherPaths(lock: LockContext, path: Section): Outcome[] {
+  for (const { guess, taken, other } of listRefusedPaths(lock)) {
+    const refusal = compareWithRefusal(other);
+    if (!refusal || (refusal.omitted.length > 0 && !isBounded(path))) continue;
+    const work = selectChanges(refusal.guarded).find(
+      (each) => isAwaitedChange(each) && refusal.repeated.includes(each),
+    );
+    if (!work) continue;
+    if (fallsBackAfterCacheMiss(other)) return [{ basis: 'fallbackIntended', path }];
+    const caveat = mayBeStoppedUnseen(other) ? 'refusalHandled' : explainGuess(guess, taken, other);
+    return [
+      caveat === 'refusedRequestWorks'
+        ? { gap: caveat, path, site: localSite(work), excuses: EXCUSES }
+        : { basis: caveat, path },
+    ];
+  }
+  return [{ basis: 'refusalStops', path }];
+}
 
 const hasWork = ({ baselineTrace: trace, keyState }: Section): boolean =>
   !trace.plan.failingCall &&
@@ -187,8 +231,9 @@ const hasWork = ({ baselineTrace: trace, keyState }: Section): boolean =>
   );
 
 /** A holder without work of its own is a helper, whose caller has to learn that it got the lock. */
-function judgeWithoutWork({ attempt, instead }: Refusal, lock: LockContext & Section): Outcome[] {
-  const { baselineTrace, keyState, contended, release } = lock;
+function judgeWithoutWork({ attempt, instead }: Refusal, lock: LockContext, path: Section): Outcome[] {
+  const { baselineTrace, keyState, contended } = lock;
+  const { release } = path;
   const { trace } = contended;
   const held = baselineTrace.stepResults[stepIndexOf(baselineTrace, keyState.acquire)];
   const refused = trace.stepResults[stepIndexOf(trace, attempt)];
@@ -211,8 +256,8 @@ function judgeWithoutWork({ attempt, instead }: Refusal, lock: LockContext & Sec
   if (work) {
     const site = blameSite(keyState.acquire, keyState.key);
     const report = certain && { defect: 'invertedCheck' as const, site, faultTrace: trace };
-    return [{ gap: 'refusedRequestWorks', path: lock, site: localSite(work), excuses: EXCUSES, report }];
+    return [{ gap: 'refusedRequestWorks', path, site: localSite(work), excuses: EXCUSES, report }];
   }
   const isTold = release ? contended.changesBehaviour : !refused || rejectsCompetitor(contended);
-  return isTold ? [{ basis: 'callerStops', path: lock }] : [];
+  return isTold ? [{ basis: 'callerStops', path }] : [];
 }

@@ -23,9 +23,11 @@ import type { Invariant, Outcome, Request, Violation } from './invariant.js';
 import { releaseRemovesKey, releaseSurvivesNeighbour } from './releases.js';
 import { playLife } from './scenarios/index.js';
 import { overlappingTokensDiffer, takeoverIsSpared, tokenStaysRandom } from './spares-successor.js';
+import { releaseWaitsForSlowWork } from './timing.js';
 
 const OF_WHOLE_LOCK: readonly Invariant[] = [
   workEndsUnderLock,
+  releaseWaitsForSlowWork,
   refusalStopsWork,
   heldKeyHasTtl,
   releaseRemovesKey,

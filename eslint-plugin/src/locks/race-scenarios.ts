@@ -228,6 +228,16 @@ const SCENARIOS = {
     ),
   },
   rejectingRelease: failsAfterWork(OUTLIVES),
+  releasedOnTimeout: {
+    steps: [
+      ACQUIRE,
+      step('writes', 'site', 'starts the work, and stops waiting at the timeout', '启动任务，超时后不再等待'),
+      RELEASE,
+      rival('release', 'takes'),
+      harm('writes', 'site', 'is still working', '的任务仍在执行'),
+    ],
+    ...BOTH_WORK,
+  },
   releasedTwice: failsAfterWork(RELEASE),
   unawaitedWork: {
     steps: [

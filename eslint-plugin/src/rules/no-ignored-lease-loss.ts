@@ -10,6 +10,7 @@ type MessageId =
   | 'earlyRelease'
   | 'endlessRenewal'
   | 'lostHoldWorks'
+  | 'releasedOnTimeout'
   | 'swallowedLoss'
   | 'deafLoop'
   | 'unawaitedWork'
@@ -71,6 +72,10 @@ export default defineRule<MessageId>({
       en: 'This work runs without {{key}}, which line {{line}} releases before any work is done: B can acquire the lock and work at the same time.',
       zh: '第 {{line}} 行在任何业务完成之前就释放了 {{key}}，这项任务不受锁的保护：请求 B 可以拿到锁，同时执行。',
     },
+    releasedOnTimeout: {
+      en: 'The timeout on line {{counterpart}} does not stop this work, but {{key}} is then released: B can acquire the lock while it still runs. Await the work before the release.',
+      zh: '第 {{counterpart}} 行的超时不会停止这项任务，{{key}} 却随即被释放：任务还在执行时，请求 B 就能加锁。请在释放之前等待任务结束。',
+    },
     swallowedLoss: {
       en: 'The error that reports the loss of {{key}} is only logged: request A keeps working while B holds the lock.',
       zh: '{{key}} 丢失的错误只写进了日志：请求 A 继续执行，而锁已被请求 B 持有。',
@@ -90,7 +95,7 @@ export default defineRule<MessageId>({
     for (const { reportedCall, lock, finding } of locks.findingsOf('endlessRenewal')) {
       report({ node: reportedCall.call, lock, messageId: 'endlessRenewal', data: {}, finding });
     }
-    orderingProblems(locks, 'lostHoldWorks').forEach(report);
+    orderingProblems(locks, 'lostHoldWorks', 'releasedOnTimeout').forEach(report);
     // A dropped reply is the reason why the work goes on, and has its own report.
     if (locks.findingsOf('droppedRenewal', 'swallowedLoss').length === 0)
       orderingProblems(locks, 'deposedLeaderWorks').forEach(report);

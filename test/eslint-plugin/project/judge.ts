@@ -28,7 +28,7 @@ export async function ship(id, order) {
 /** The verdict of the caller's lock, its obligations that are not shown outright, and its findings. */
 export async function judge(files: Files): Promise<string> {
   const { locks, place } = setUp(files);
-  const lock = (await locks()).find(({ keyPattern }) => keyPattern?.startsWith('dock:'));
+  const lock = (await locks()).find(({ keyPattern }) => keyPattern?.includes('dock:'));
   const open = (lock?.obligations ?? []).filter(({ status }) => status !== 'shown');
   return [
     lock?.verdict ?? 'no lock',

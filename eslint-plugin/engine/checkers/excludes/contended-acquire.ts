@@ -15,12 +15,14 @@ import {
 } from '../../explore/key-context.js';
 import { replySites } from '../../explore/reply-flow.js';
 import { blameSite, localSite } from '../../explore/sites.js';
-import { flipBranch, type Trace } from '../../explore/trace.js';
+import type { Trace } from '../../explore/trace.js';
+import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import type { Caveat } from '../../knowledge/basis.js';
 import { errorAt } from '../../models/libraries/lease.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains, isInFinally } from '../../syntax.js';
+import { followCalls } from '../section/replays.js';
 import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
 import { worksWithoutLock } from './critical-section.js';
 import { failsOpen } from './fail-open.js';
@@ -35,11 +37,15 @@ import {
   mayBeStopped,
   mayThrowPastRelease,
   passesReplyOn,
+  refusalOnlyCalls,
   testsWrappedOutcome,
 } from './opaque-guards.js';
+import { compareWithRefusal } from './refusal.js';
+import { explainGuess, flipRefused, type Fork } from './refused-paths.js';
 import { findBrokenReplyTest } from './reply-tests.js';
 
-export function checkContendedAcquire(lock: LockContext): void {
+export function checkContendedAcquire(given: LockContext): void {
+  const lock = withGuardsFollowed(given);
   const { keyState, contended, report, restOn, restOnInTable } = lock;
   if (isReentry(lock)) {
     restOnInTable('ownerReenters');
@@ -71,7 +77,7 @@ export function checkContendedAcquire(lock: LockContext): void {
   }
   const changes = findDamage(lock);
   // A request that judges the holder, removes its lock and acquires again means to take over. `checkTakeover` looks for a race in that.
-  const takesOver = changes.length > 0 && acquiresLater(lock) && branchesOnHolder(lock);
+  const takesOver = changes.length > 0 && acquiresLater(lock) && listTestsOfHolder(lock).length > 0;
   if (takesOver) restOn('forcedChange');
   const damage = takesOver ? [] : changes;
   const works = worksWithoutLock(lock) && !acquiresLater(lock);
@@ -84,10 +90,8 @@ export function checkContendedAcquire(lock: LockContext): void {
   const throwingRelease = findThrowingRelease(lock);
   if (!isWorking && damage.length === 0 && !throwingRelease) return;
   if (
-    isTestedExternally(lock) ||
-    isTestedInCallback(lock) ||
-    testsWrappedOutcome(lock) ||
-    (isWorking ? mayBeStopped(contended) : dependsOnGuess(lock, hasDefect)) ||
+    isTestedUnseen(lock) ||
+    (isWorking ? mayBeStopped(contended) : findDecidingGuess(lock, hasDefect)) ||
     (isWorking || throwingRelease ? passesReplyOn(contended) : mayThrowPastRelease(contended))
   ) {
     restOn('refusalHandled');
@@ -118,6 +122,35 @@ export function checkContendedAcquire(lock: LockContext): void {
     } else if (hasEffect(use, 'extend')) report({ defect: 'blindRenew', site, faultTrace });
   }
 }
+
+/** How many layers of functions are entered in search of what stops a refused request. */
+const MAX_DEPTH = 2;
+
+/** If a refused request goes on to the work, enters the project's functions that it calls on the way, as in `if (!won) busy()`. */
+export function withGuardsFollowed(lock: LockContext, depth = MAX_DEPTH): LockContext {
+  const calls = refusalOnlyCalls(lock.contended).map(({ site }) => site);
+  const isInQuestion =
+    depth > 0 &&
+    calls.length > 0 &&
+    lock.lifetime !== 'leadership' &&
+    mayBeStoppedUnseen(lock) &&
+    compareWithRefusal(lock)?.omitted.length === 0;
+  const holder = isInQuestion && followCalls(lock, calls);
+  if (!holder) return lock;
+  const contended = runContended(holder);
+  const hasEntered = contended.trace.run.steps !== lock.contended.trace.run.steps;
+  return hasEntered ? withGuardsFollowed({ ...holder, contended }, depth - 1) : lock;
+}
+
+const isTestedUnseen = (lock: LockContext): boolean =>
+  isTestedExternally(lock) || isTestedInCallback(lock) || testsWrappedOutcome(lock);
+
+/** True if a call that the run has not entered may keep the refused request from the work. */
+export const mayBeStoppedUnseen = (lock: LockContext): boolean =>
+  mayBeStopped(lock.contended) ||
+  passesReplyOn(lock.contended) ||
+  isTestedUnseen(lock) ||
+  !!findUnknownPart(lock);
 
 /** True if the code tests the reply of a SET that nothing can refuse, and later removes the key by comparing its value. */
 function awaitsImpossibleRefusal({ baselineTrace, keyState, uses, contended }: LockContext): boolean {
@@ -151,10 +184,16 @@ function findUnknownPart(lock: LockContext): Caveat | null {
 
 /** The assumption or gap under which a refused request may do the work. */
 function findExcuseForWork(lock: LockContext): Caveat | null {
-  if (branchesOnHolder(lock)) return 'refusalHandled';
+  const ofHolder = listTestsOfHolder(lock).map((guess) => explainGuess(guess, lock.contended.trace, lock));
+  const assumption = ofHolder.find((caveat) => caveat !== 'refusedRequestWorks');
+  if (assumption) return assumption;
   if (fallsBackAfterCacheMiss(lock)) return 'fallbackIntended';
   if (failsOpen(lock)) return 'refusalOnlyLogged';
-  return dependsOnGuess(lock, worksWithoutLock) ? 'refusalHandled' : null;
+  const fork = findDecidingGuess(lock, worksWithoutLock);
+  if (!fork) return ofHolder[0] ?? null;
+  return mayBeStoppedUnseen(lock)
+    ? 'refusalHandled'
+    : explainGuess(fork.guess, fork.other.contended.trace, lock);
 }
 
 /** True if A goes on to acquire the next item's lock, or takes this one over. */
@@ -182,8 +221,8 @@ function findThrowingRelease({ keyState, contended: { trace } }: LockContext): C
   );
 }
 
-/** True if the holder's stored value decides whether A works, in a way that cannot be evaluated. */
-function branchesOnHolder({ baselineTrace, uses, keyState, contended: { trace } }: LockContext): boolean {
+/** The conditions on the holder's value or TTL that could not be evaluated, and may decide whether A works. */
+function listTestsOfHolder({ baselineTrace, uses, keyState, contended: { trace } }: LockContext): Branch[] {
   // The owner check of a release comes after the work.
   const releasing = new Set(
     uses
@@ -204,7 +243,7 @@ function branchesOnHolder({ baselineTrace, uses, keyState, contended: { trace } 
       ? [command.reply]
       : [],
   );
-  return trace.run.branches.some(({ condition }) => stored.some((value) => derivesFrom(condition, value)));
+  return trace.run.branches.filter(({ condition }) => stored.some((value) => derivesFrom(condition, value)));
 }
 
 /** What the refused request does to B's lock. */
@@ -222,9 +261,9 @@ const hasDefect = (lock: LockContext): boolean =>
 /** From each end of the run: a polling loop may put many conditions before the one that decides. */
 const MAX_FLIPS = 4;
 
-/** True if the defect disappears when a condition that only refused requests meet, such as `if (offline)`, is flipped. */
-function dependsOnGuess(lock: LockContext, isWrong: (other: LockContext) => boolean): boolean {
-  const { baselineTrace, keyState, contended, replay } = lock;
+/** Finds a condition that only refused requests meet, such as `if (offline)`, on whose other side the defect disappears. */
+function findDecidingGuess(lock: LockContext, isWrong: (other: LockContext) => boolean): Fork | null {
+  const { baselineTrace, contended } = lock;
   const known = new Set(baselineTrace.run.branches.map(({ id }) => id));
   const replies = contended.trace.commands.flatMap(({ reply }) => reply ?? []);
   const guessed = contended.trace.run.branches.filter(
@@ -232,19 +271,13 @@ function dependsOnGuess(lock: LockContext, isWrong: (other: LockContext) => bool
     ({ id, loading, condition }) =>
       !loading && !known.has(id) && !replies.some((reply) => derivesFrom(condition, reply)),
   );
-  return [...guessed.slice(0, MAX_FLIPS), ...guessed.slice(MAX_FLIPS).slice(-MAX_FLIPS)].some((branch) => {
-    const plan = flipBranch(baselineTrace.plan, branch);
-    const other = {
-      ...lock,
-      contended: runContended({
-        baselineTrace,
-        keyState,
-        replay: (change) => replay({ ...plan, ...change }),
-      }),
-    };
+  for (const guess of [...guessed.slice(0, MAX_FLIPS), ...guessed.slice(MAX_FLIPS).slice(-MAX_FLIPS)]) {
+    const other = flipRefused(lock, guess);
     // A cache miss is no guess: it is as real as a hit.
-    return !isWrong(other) && !(isWrong === hasDefect && isCacheHit(branch, other.contended.trace));
-  });
+    if (other && !isWrong(other) && !(isWrong === hasDefect && isCacheHit(guess, other.contended.trace)))
+      return { guess, taken: contended.trace, other };
+  }
+  return null;
 }
 
 /** The options in `set(key, token, ...OPTIONS)` may include NX. */

@@ -1,6 +1,6 @@
 /** Recognises a request that is written to go on without the lock, as opposed to one whose `return` is missing. */
 import { isInCatch } from '../../classify/success-path.js';
-import { callStack, hasEffect, type LockContext } from '../../explore/key-context.js';
+import { callStack, comparesToken, hasEffect, type LockContext } from '../../explore/key-context.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
@@ -19,8 +19,13 @@ export function failsOpen(lock: LockContext): boolean {
     number > acquire.number &&
     site !== acquire.site &&
     effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey);
+  // A holder that makes sure of its lock in the middle of the work shows that the work needs it.
+  const confirmsLock = uses.some(
+    (use) => hasEffect(use, 'extend') && comparesToken(use.command) && !use.command.activation.background,
+  );
   return (
     releases.length > 0 &&
+    !confirmsLock &&
     !contended.trace.commands.some(touchesKey) &&
     !releases.some((release) => alsoFollowsEarlyExit(release, acquire)) &&
     logsRefusal(lock)

@@ -14,6 +14,7 @@ import { commandSpec } from '../../knowledge/commands.js';
 import { isWithLockName } from '../../knowledge/vocabulary.js';
 import type { Command } from '../../models/redis/server.js';
 import { calledName } from '../../syntax.js';
+import { followCalls } from '../section/replays.js';
 
 export function checkNonAtomicAcquire(lock: LockContext): void {
   const { baselineTrace, keyState, contended, report, restOn } = lock;
@@ -29,7 +30,7 @@ export function checkNonAtomicAcquire(lock: LockContext): void {
     reads.find((one) => findsFree(one, baselineTrace, contended.overwrites)) ??
     (isReentry(lock) ? reads.find((one) => alsoWritesIfFree(one, lock)) : undefined);
   if (!read) return;
-  if (isUnderLock(acquire)) restOn('underOtherLock');
+  if (isUnderOtherLock(lock)) restOn('underOtherLock');
   else if (isDeliberateTakeover(lock)) restOn('forcedChange');
   else report({ defect: 'checkThenSet', site: blameSite(acquire, keyState.key), related: read });
 }
@@ -53,11 +54,19 @@ function alsoWritesIfFree(read: Command, { baselineTrace, keyState, replay }: Lo
   );
 }
 
-/** Inside `withLock(key, async () => { … })`, another lock makes the two commands atomic. */
-const isUnderLock = (acquire: Command): boolean =>
-  callStack(acquire).some(
+/** Inside `withLock(key, async () => { … })`, another lock makes the two commands atomic, unless that function asks nobody for one. */
+function isUnderOtherLock(lock: LockContext): boolean {
+  const callback = callStack(lock.keyState.acquire).find(
     ({ fn }) => fn?.parent.type === 'CallExpression' && isWithLockName(calledName(fn.parent)),
-  );
+  )?.fn;
+  if (!callback) return false;
+  const { baselineTrace, keyState } = followCalls(lock, [callback.parent]) ?? lock;
+  return baselineTrace.events.slice(0, keyState.acquire.eventIndex).some(({ kind, site, scope }) => {
+    const calls = callStack(scope);
+    const isOfWrapper = site === callback.parent || calls.some((call) => call.site === callback.parent);
+    return (kind === 'call' || kind === 'command') && isOfWrapper && calls.every(({ fn }) => fn !== callback);
+  });
+}
 
 /** True on the path through `if (stored === userId) …`, where the current owner acquires again. */
 export function isReentry({

@@ -14,9 +14,9 @@ const NON_THROWING =
   /sleep|wait|delay|pause|metric|warn|print|(?:^|\.)(?:inc(?:r|rement)?|info|debug|json|send|status|end|write|emit|cb|callback|next|done|resolve|reject)$/i;
 
 /** The calls that a refused request makes before it does what the holder does. */
-function refusalOnlyCalls({ eventsIfAcquired, eventsIfRefused }: ContendedRun): TraceEvent[] {
+export function refusalOnlyCalls({ eventsIfAcquired, eventsIfRefused }: ContendedRun): TraceEvent[] {
   const usual = new Set(eventsIfAcquired.map(({ id }) => id));
-  const calls = eventsIfRefused.filter(({ kind }) => kind === 'call');
+  const calls = eventsIfRefused.filter(({ kind, site }) => kind === 'call' && site.type !== 'NewExpression');
   const joins = calls.findIndex(({ id }) => usual.has(id));
   return calls.slice(0, joins < 0 ? undefined : joins).filter(({ name }) => !NON_THROWING.test(name));
 }
@@ -45,9 +45,14 @@ const listReplyReceivers = (contended: ContendedRun): TraceEvent[] =>
 
 /** True if a call stands in place of a `throw`, as in `if (!acquired) errors.conflict('busy')`. */
 export const mayBeStopped = (contended: ContendedRun): boolean =>
-  refusalOnlyCalls(contended).some(
-    ({ site }) => endsBranch(site) && !contended.eventsIfAcquired.some((each) => each.site === site),
-  );
+  refusalOnlyCalls(contended).some(({ site, scope }) => {
+    // A function that was followed for this question may leave the `throw` to another one.
+    const followed = callStack(scope).filter(({ fn }) => fn && contended.trace.plan.follows?.(fn));
+    return (
+      endsBranch(followed.at(-1)?.site ?? site) &&
+      !contended.eventsIfAcquired.some((each) => each.site === site)
+    );
+  });
 
 function endsBranch(node: Node): boolean {
   const { parent } = node;
@@ -111,7 +116,7 @@ const sourcesOf = (value: Value): readonly Value[] | null =>
 export const hasOpaqueTest = (command: Command, trace: Trace): boolean =>
   listOpaqueTests(command, trace).length > 0;
 
-const listOpaqueTests = ({ reply, eventIndex }: Command, { run }: Trace): Branch[] =>
+export const listOpaqueTests = ({ reply, eventIndex }: Command, { run }: Trace): Branch[] =>
   reply?.kind === 'reply'
     ? run.branches.filter((branch) => branch.eventIndex > eventIndex && derivesFrom(branch.condition, reply))
     : [];

@@ -15,9 +15,9 @@ import { callsReturningReply } from '../../explore/reply-flow.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Activation } from '../../interpreter/scope.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { promiseUseOf } from '../section/promise-use.js';
+import { isDetached, promiseUseOf } from '../section/promise-use.js';
 import { commonCall } from '../section/section.js';
-import { isExternal, isInHelper, listWork, type Work } from '../section/work.js';
+import { isExternal, isInHelper, listWork, mayChangeData, type Work } from '../section/work.js';
 
 export interface Refusal {
   /** The refused command. */
@@ -34,7 +34,7 @@ export interface Refusal {
   readonly instead: readonly Work[];
 }
 
-type Runs = Pick<LockContext, 'baselineTrace' | 'contended' | 'keyState' | 'uses'>;
+type Runs = Pick<LockContext, 'baselineTrace' | 'contended' | 'keyState' | 'traces' | 'uses'>;
 
 /** Null if the refused run does not reach the acquire. */
 export function compareWithRefusal(runs: Runs): Refusal | null {
@@ -78,12 +78,28 @@ export function compareWithRefusal(runs: Runs): Refusal | null {
     omitted: guarded.filter(isOmitted),
     repeated: guarded.filter(isRepeated),
     isIgnored:
-      (visible.length > 0 && visible.every(isRepeated)) || isRepeatedUntilRenewal(visible, ofRefused, runs),
+      (showsIgnoring(visible, runs) && visible.every(isRepeated)) ||
+      isRepeatedUntilRenewal(visible, ofRefused, runs),
     instead: ofRefused.filter(
       (work) =>
         isAwaitedChange(work) && [...ofHolder, ...waiting].every(({ target }) => target !== work.target),
     ),
   };
+}
+
+/** A request may look something up before it tests its reply. So a call that is named as a read counts only if no path does more. */
+function showsIgnoring(all: readonly Work[], { contended, keyState, traces }: Runs): boolean {
+  if (all.length === 0) return false;
+  if (!contended.changesBehaviour || contended.trace.context.hasThreads) return true;
+  // Beside a read, a synchronous call whose result is used builds its key or parses its reply.
+  const isComputation = ({ end, site }: Work): boolean => end === null && !isDetached(site);
+  const work = all.some(({ isRead }) => isRead) ? all.filter((each) => !isComputation(each)) : all;
+  if (work.some(mayChangeData)) return true;
+  if (work.every(({ isRead }) => isRead)) return false;
+  const changesUnder = (held: KeyState, trace: Trace): boolean =>
+    hasSameCalls(held.acquire, keyState.acquire) &&
+    listWork(trace, held.acquire, held).some((each) => mayChangeData(each) && isWhileHeld(each, held, trace));
+  return !traces.some((trace) => trace.server.acquired.some((held) => changesUnder(held, trace)));
 }
 
 const isSameCall = (work: Work, { id, site }: Work): boolean =>
@@ -106,7 +122,7 @@ function isRepeatedUntilRenewal(ofHolder: readonly Work[], ofRefused: readonly W
   if (!renewal || !failed) return false;
   const first = ofHolder.filter(({ start }) => start < renewal.eventIndex);
   return (
-    first.length > 0 &&
+    showsIgnoring(first, runs) &&
     first.every((work) =>
       ofRefused.some((other) => other.start < failed.eventIndex && isSameCall(work, other)),
     )

@@ -17,7 +17,7 @@ import {
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { callsReturningReply, replySites } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
+import { flipBranch, type Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { Activation } from '../../interpreter/scope.js';
 import { leavesOf, somePart, type Value } from '../../interpreter/values.js';
@@ -25,7 +25,9 @@ import { LIBRARIES } from '../../knowledge/libraries.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { hasOpaqueTest } from '../excludes/opaque-guards.js';
+import { contains } from '../../syntax.js';
+import { listOpaqueTests } from '../excludes/opaque-guards.js';
+import { followCalls } from '../section/replays.js';
 import { backsOut, isBestEffort, isReleasedWithoutWork, startsCooldown } from './inconsequential-loss.js';
 
 export function checkIgnoredLoss(lock: KeyContext): void {
@@ -54,12 +56,32 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     }
     // The result is dropped at the outermost call that still returns it.
     const site = sites.at(-1) ?? command.site;
+    const unread = callsReturningReply(command, refused)
+      .filter(isHookOfUnreadCode)
+      .map(({ here }) => here);
+    const followed = baselineTrace.plan.follows ? null : followCalls(lock, unread);
+    if (followed?.uses.some((other) => other.command.site === command.site)) {
+      // The file that drops the reply does not know what its callback does.
+      checkIgnoredLoss({
+        ...followed,
+        report: (finding) => {
+          report({
+            ...finding,
+            site: contains(baselineTrace.context.program, finding.site) ? finding.site : localSite(command),
+          });
+        },
+      });
+      return;
+    }
     // A run records a condition once, so an earlier command with the same reply may hide the test in one of the two.
-    if (
-      hasOpaqueTest(command, baselineTrace) ||
-      hasOpaqueTest(refused, lost) ||
-      callsReturningReply(command, refused).some(isHookOfUnreadCode)
-    ) {
+    const mayStopWork = (tested: Command, trace: Trace): boolean =>
+      listOpaqueTests(tested, trace).some(
+        (test) =>
+          !renews ||
+          trace.context.hasThreads ||
+          reactsToLoss(replay(flipBranch(trace.plan, test)), command, lock),
+      );
+    if (unread.length > 0 || mayStopWork(command, baselineTrace) || mayStopWork(refused, lost)) {
       lock.restOn('lossHandled', localSite(command));
       continue;
     }

@@ -10,6 +10,7 @@ import type { Activation } from '../../interpreter/scope.js';
 import { derivesFrom, fingerprint, isParameter, type Value } from '../../interpreter/values.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
+import { mayWrite } from '../../knowledge/writes.js';
 import { queriesOf } from '../../models/databases/queries.js';
 import { calleePath } from '../../models/platform.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
@@ -42,6 +43,14 @@ export const isWork = ({ kind, name, values }: TraceEvent): boolean =>
 
 /** True for work that may reach beyond the process. */
 export const isExternal = ({ kind }: Work): boolean => kind !== 'sleep' && kind !== 'write';
+
+/** False for work that is known to be a read, or is named as one. */
+export const mayChangeData = (work: Work): boolean =>
+  isExternal(work) && !work.isRead && (work.kind !== 'call' || mayWrite(lastName(work.site), null));
+
+/** A lock is there for something. If all of its work is named as reading, as `refresh()` is, those names prove nothing. */
+export const selectChanges = (work: readonly Work[]): Work[] =>
+  work.filter(work.some(mayChangeData) ? mayChangeData : (each) => isExternal(each) && !each.isRead);
 
 /**
  * The work of the whole step in which a request attempts to acquire a key, in the order in which it starts.

@@ -135,10 +135,12 @@ export class Libraries {
     const key = keyOf(library, call);
     const command = beginCommand(server, library, { ...call, args: [key, ...args] });
     if (server.isDown(command)) return rejected(scope.activation.idAt(site), UNREACHABLE);
-    const token =
+    const given = library.tokenOption && read({ option: library.tokenOption }, library, call);
+    const generated =
       library.hasObjectToken && self
         ? fresh('unique', self.id, 'perRequest')
         : fresh('unique', scope.activation.idAt(site), 'perRequest', scope.activation.request);
+    const token = given && given.kind === 'constant' && given.value ? given : generated;
     const held = server.findContended(command, key, token);
     const own = isReentrant(library, method, call) ? this.leaseAt(held) : undefined;
     if (own) {

@@ -194,6 +194,7 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   rejectingRelease: { write: catchRejection },
   releaseBeforeCommit: { write: releaseAfterCommit, otherwise: 'commitApart' },
   releaseByNonHolder: null,
+  releasedOnTimeout: null,
   releasedTwice: null,
   releaseOfNothing: { write: moveAcquire },
   releaseWithoutAcquire: { ...WHOLE_LOCK, write: moveAcquire },

@@ -240,6 +240,11 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     releaseAfterCommit,
   ),
   releaseByNonHolder: WITHOUT_LOCK,
+  releasedOnTimeout: row(
+    'releaseAfterWork',
+    'put the timeout around the function that acquires and releases, or keep the promise of the work and await it before the release',
+    '把超时放到加锁并释放的整个函数外面，或者保存任务的 Promise，在释放之前等待它',
+  ),
   releasedTwice: row(
     'releaseOnce',
     'keep one release that every exit passes, and remove the other',

@@ -1,0 +1,135 @@
+/** Replays a refusal on the other paths that a refused request may take, and says what a path that leads to the work rests on. */
+import { contentionPoint, runContended } from '../../explore/contended-run.js';
+import { readsValue } from '../../explore/control-dependence.js';
+import { readsKey, type LockContext } from '../../explore/key-context.js';
+import { flipBranch, type Trace } from '../../explore/trace.js';
+import { isWidened } from '../../interpreter/loops.js';
+import type { Branch } from '../../interpreter/run.js';
+import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import type { AssumptionName } from '../../knowledge/basis.js';
+import { errorAt } from '../../models/libraries/lease.js';
+import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
+import { replayHolder } from '../section/replays.js';
+import { isCacheHit } from './cache-fallback.js';
+
+/** A condition that parts two refused requests. */
+export interface Fork {
+  readonly guess: Branch;
+  /** The run on the side that the guess has taken, and the lock with the refused run on the other side. */
+  readonly taken: Trace;
+  readonly other: LockContext;
+}
+
+const MAX_FLIPS = 6;
+
+/** Flips each condition once, breadth first, including those that only another flip uncovers. */
+export function* listRefusedPaths(lock: LockContext): Generator<Fork> {
+  const paths = [lock];
+  const flipped = new Set<Branch['site']>();
+  for (const path of paths)
+    for (const guess of listGuesses(path)) {
+      const taken = path.contended.trace;
+      if (flipped.has(guess.site) || countsRounds(guess, taken)) continue;
+      if (flipped.add(guess.site).size > MAX_FLIPS) return;
+      const other = flipRefused(path, guess);
+      // A request that goes on waiting gets past its loop only because the run is bounded.
+      if (!other || other.contended.trace.run.cutLoops > taken.run.cutLoops) continue;
+      paths.push(other);
+      yield { guess, taken, other };
+    }
+}
+
+const refusedAt = ({ baselineTrace, keyState, contended }: LockContext): number =>
+  contended.trace.commands[contentionPoint(baselineTrace, keyState)]?.eventIndex ?? Infinity;
+
+/** The conditions that a request tests after its refusal. Some of them were decided before, and are only recalled. */
+function listGuesses(lock: LockContext): Branch[] {
+  const { run, stepResults } = lock.contended.trace;
+  const start = refusedAt(lock);
+  const end = stepResults.find(({ events }) => events[1] > start)?.events[1] ?? 0;
+  const isAfterRefusal = ({ eventIndex }: Pick<Branch, 'eventIndex'>): boolean =>
+    start < eventIndex && eventIndex < end;
+  const recalled = run.recalled.filter(isAfterRefusal);
+  const isRecalled = ({ condition }: Branch): boolean =>
+    recalled.some(({ id }) => id === withoutNegation(condition).id);
+  return [...run.branches.filter(isAfterRefusal), ...run.branches.filter(isRecalled)].filter(mayChoosePath);
+}
+
+const withoutNegation = (value: Value): Value =>
+  value.kind === 'unknown' && value.predicate?.kind === 'not' ? withoutNegation(value.predicate.of) : value;
+
+/** The test of a loop only adds a round, and a condition in a text or an error only chooses its words. */
+function mayChoosePath({ site, loading }: Branch): boolean {
+  if (!site || loading) return false;
+  if (site.type === 'IfStatement') return true;
+  const user = ancestorsOf(site).find(({ type }) => type === 'TemplateLiteral' || type.endsWith('Statement'));
+  return !isInLoopTest(site) && user?.type !== 'TemplateLiteral' && user?.type !== 'ThrowStatement';
+}
+
+/** True for `if (attempt === retries) throw …`. Without arithmetic, a run cannot keep that in step with the test of the loop. */
+function countsRounds({ condition }: Branch, { run }: Trace): boolean {
+  const bounds = run.branches
+    .flatMap((test) => (test.site && isInLoopTest(test.site) ? leavesOf(test.condition) : []))
+    .filter(({ kind }) => kind !== 'constant');
+  return (
+    isWidened(condition) || leavesOf(condition).some(({ id }) => bounds.some((bound) => bound.id === id))
+  );
+}
+
+function isInLoopTest(site: Node): boolean {
+  const user = ancestorsOf(site).find(({ type }) => type !== 'LogicalExpression');
+  return site.type !== 'IfStatement' && !!user && isLoop(user);
+}
+
+/** A condition ahead of the acquire may change the holder's commands too. Null if its other side does not acquire. */
+export function flipRefused(lock: LockContext, guess: Branch): LockContext | null {
+  const { branchOverrides = new Map() } = flipBranch(lock.contended.trace.plan, guess);
+  if (guess.eventIndex > refusedAt(lock)) {
+    const replay: LockContext['replay'] = (change) => lock.replay({ branchOverrides, ...change });
+    return { ...lock, contended: runContended({ ...lock, replay }) };
+  }
+  const holder = replayHolder(lock, { branchOverrides });
+  return holder && { ...holder, contended: runContended(holder) };
+}
+
+/**
+ * What the verdict rests on if one side of a condition lets a refused request work. Either side can be taken, so that is a gap,
+ * unless the condition asks about the lock or about the holder's result.
+ * @param stopped the run on the other side
+ */
+export function explainGuess(
+  guess: Branch,
+  stopped: Trace,
+  lock: LockContext,
+): AssumptionName | 'refusedRequestWorks' {
+  const { keyState, contended, lifetime } = lock;
+  const { commands, events, context } = contended.trace;
+  // A preview has no such gap, and the scenarios of a leadership run its whole process.
+  if (context.hasThreads || lifetime === 'leadership') return 'refusalHandled';
+  const condition = withoutNegation(guess.condition);
+  const isTested = (value: Value | null | undefined): boolean => !!value && derivesFrom(condition, value);
+  const reads = commands.filter((command) => readsKey(command, keyState) && isTested(command.reply));
+  if (reads.some(readsValue) && comparesVariables(condition)) return 'ownerReenters';
+  const ofLock = [keyState.key, ...reads.filter(readsValue).flatMap(({ reply }) => reply ?? [])];
+  const asksUnreadCode = events.some(
+    ({ kind, result, values }) =>
+      kind === 'call' &&
+      isTested(result) &&
+      values.some((given) => ofLock.some((part) => derivesFrom(given, part))),
+  );
+  if (reads.length === 0 && isCacheHit(guess, stopped)) return 'fallbackIntended';
+  // In `status !== Status.Taken`, the holder has compared another status with the same unknown constant.
+  const ofHolder = lock.baselineTrace.run.branches.filter(({ site }) => site === guess.site);
+  const testsOutcome =
+    reads.length === 0 && ofHolder.length > 0 && ofHolder.every(({ id }) => id !== guess.id);
+  const isBeyondRun =
+    countsRounds(guess, contended.trace) || contended.trace.run.cutLoops > stopped.run.cutLoops;
+  return asksUnreadCode || isBeyondRun || testsOutcome || isTested(errorAt(keyState.acquire.site))
+    ? 'refusalHandled'
+    : 'refusedRequestWorks';
+}
+
+const comparesVariables = (value: Value): boolean =>
+  value.kind === 'unknown' &&
+  value.predicate?.kind === 'same' &&
+  [value.predicate.left, value.predicate.right].every(({ kind }) => kind !== 'constant');

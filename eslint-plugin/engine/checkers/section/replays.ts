@@ -1,0 +1,30 @@
+/** Runs the holder of a lock again, on another path or with more of the project's code. */
+import { keyOnPath } from '../../classify/key-on-path.js';
+import { hasSameCalls, type KeyContext } from '../../explore/key-context.js';
+import type { Plan } from '../../explore/trace.js';
+import { identifiersIn } from '../../interpreter/facts.js';
+import { ancestorsOf, functionName, isFunction, lastName, type Node } from '../../syntax.js';
+
+/** The same lock under a changed plan; null if that run does not acquire it. */
+export function replayHolder(lock: KeyContext, change: Partial<Plan>): KeyContext | null {
+  const trace = lock.replay(change);
+  const held = trace.server.acquired.find(({ acquire }) => hasSameCalls(acquire, lock.keyState.acquire));
+  return held ? { ...lock, ...keyOnPath(trace, held, lock.traces) } : null;
+}
+
+/**
+ * A run skips the functions of other files that do not lead to Redis. This one enters those that the calls name, so that nothing is
+ * assumed about them.
+ */
+export function followCalls(lock: KeyContext, calls: readonly Node[]): KeyContext | null {
+  const { context, plan } = lock.baselineTrace;
+  if (context.hasThreads || calls.length === 0) return null;
+  const names = calls.map(lastName);
+  const isNamed = (code: Node): boolean =>
+    code.type === 'Program'
+      ? names.some((name) => identifiersIn(code).has(name))
+      : [code, ...ancestorsOf(code)].some(
+          (fn) => isFunction(fn) && names.some((name) => name === functionName(fn)),
+        );
+  return replayHolder(lock, { follows: (code) => isNamed(code) || !!plan.follows?.(code) });
+}

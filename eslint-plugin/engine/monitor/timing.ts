@@ -1,0 +1,156 @@
+/** Time is a choice: work may take longer than any timer, and a timer may fire after the release. The key has to cover the work either way. */
+import { timeToLive } from '../checkers/ends/time-to-live.js';
+import { isAwaitedChange } from '../checkers/excludes/refusal.js';
+import { isRenewed } from '../checkers/protection/long-wait.js';
+import { combinatorAround } from '../checkers/section/async-calls.js';
+import { isDetached, promiseUseOf } from '../checkers/section/promise-use.js';
+import { replayHolder } from '../checkers/section/replays.js';
+import {
+  callsBelow,
+  describeOrder,
+  isUnderLock,
+  locateEvent,
+  openSection,
+  siteIn,
+  type Section,
+} from '../checkers/section/section.js';
+import { isInHelper, listWork, mayChangeData, selectChanges, type Work } from '../checkers/section/work.js';
+import { localSite } from '../explore/sites.js';
+import type { Delay } from '../interpreter/run.js';
+import { derivesFrom } from '../interpreter/values.js';
+import { isNamedWrite } from '../knowledge/writes.js';
+import { isTimingCall } from '../models/platform.js';
+import { lastName, type Node } from '../syntax.js';
+import type { Invariant, Outcome, Violation } from './invariant.js';
+
+/** Stalls a call until all timers have fired. If the release is sent meanwhile, something has won against the work. */
+export const releaseWaitsForSlowWork: Invariant = ({ paths }) => {
+  const tried = new Set<Node>();
+  return paths.flatMap((path) => {
+    const { baselineTrace: trace, keyState, release, lifetime } = path;
+    if (!release || lifetime !== 'section' || trace.stopped || trace.plan.failingCall) return [];
+    const changes = listChanges(path);
+    return changes.flatMap((work) => {
+      const race = findRace(work, path);
+      const stalledCall = trace.events[work.start]?.result?.id;
+      if (!race || !stalledCall || tried.has(race)) return [];
+      tried.add(race);
+      // A task that is left running beside other work has lost no race.
+      if (isDetached(race) && (changes.length > 1 || (work.end ?? 0) > path.end)) return [];
+      const holder = replayHolder(path, { stalledCall });
+      const stalled =
+        holder &&
+        listWork(holder.baselineTrace, holder.keyState.acquire, keyState).find(
+          ({ start }) => holder.baselineTrace.events[start]?.result?.id === stalledCall,
+        );
+      return stalled ? judgeStalled(stalled, race, openSection(holder), path) : [];
+    });
+  });
+};
+
+/** The changes that the holder starts under the lock and waits for. */
+function listChanges(path: Section): Work[] {
+  const { baselineTrace, keyState, owner, release } = path;
+  const commands = release ? [keyState.acquire, release] : [];
+  const own = listWork(baselineTrace, keyState.acquire, keyState).filter(
+    (work) =>
+      isAwaitedChange(work) && isUnderLock(path, work, work.start) && !isInHelper(work, owner, commands),
+  );
+  return selectChanges(own);
+}
+
+const isRace = (call: Node): boolean => ['any', 'race'].includes(lastName(call));
+
+/** The place at which the release may stop waiting for the work: a timer that sends it, or a promise that is not simply awaited. */
+function findRace(work: Work, { baselineTrace, owner, release }: Section): Node | undefined {
+  const timer = baselineTrace.run.delays.find(
+    ({ site, eventIndex }) => eventIndex <= work.start && release?.callStack.includes(site),
+  );
+  if (timer) return timer.site;
+  const calls = [work.site, ...callsBelow(owner, work).map(({ here }) => here)];
+  const isAwaited = (call: Node): boolean =>
+    call.type !== 'NewExpression' && ['awaited', 'returned'].includes(promiseUseOf(call));
+  return calls
+    .map((call) => (isAwaited(call) ? call : (combinatorAround(call) ?? call)))
+    .findLast((call) => !isAwaited(call) || isRace(call));
+}
+
+/** @param slow the section in the run in which `work` is stalled */
+function judgeStalled(work: Work, race: Node, slow: Section, path: Section): Outcome[] {
+  const { baselineTrace: trace, release, owner, end } = slow;
+  if (!release || trace.stopped || (work.end ?? 0) <= end) return [];
+  const timer = trace.run.delays.findLast(
+    ({ endedAt }) => endedAt !== null && work.start < endedAt && endedAt <= end,
+  );
+  const site = localSite(work);
+  // Without a timer or a race, nothing has waited for the work at all. `workEndsUnderLock` judges that.
+  if (timer ? outlastsTtl(timer, path) : race.type !== 'NewExpression' && !isRace(race)) return [];
+  if (mayBeCancelled(work, slow)) return [{ basis: 'sideTask', path, site }];
+  const report =
+    timer &&
+    describeOrder(
+      slow,
+      { defect: 'releasedOnTimeout', site },
+      { counterpart: siteIn(owner, locateEvent(timer)) },
+    );
+  return [{ gap: 'workNotAwaited', path, site, report: mayChangeData(work) ? report : undefined }];
+}
+
+/** By then the key has expired, so the release changes nothing. */
+function outlastsTtl({ ms }: Delay, path: Section): boolean {
+  const { baselineTrace, keyState } = path;
+  if (keyState.renews || isRenewed(path)) return false;
+  const ttl = timeToLive(baselineTrace, keyState);
+  return ttl && ms.kind === 'constant' ? Number(ms.value) >= ttl.ms : ms.id === keyState.ttl?.value.id;
+}
+
+/** Heuristic: the methods that end work which is under way. */
+const CANCELS = /^(?:abort|cancel|close|destroy|kill|rollback|stop|terminate)/;
+
+/** True if the request cancels something that the work has come from, as in `controller.abort()` and `browser.close()`. */
+function mayBeCancelled({ start }: Work, { baselineTrace: { events }, end }: Section): boolean {
+  const result = events[start]?.result;
+  return events
+    .slice(start + 1, end)
+    .some(
+      ({ site, self }) => CANCELS.test(lastName(site)) && !!result && !!self && derivesFrom(result, self),
+    );
+}
+
+/** For a section that has only read by the time of its release: a change that it has handed to a timer, or has left running. */
+export function findDeferredWork(all: readonly Work[], path: Section): Violation | null {
+  const { baselineTrace, keyState, owner, release, start, end } = path;
+  if (!release) return null;
+  const reached = [...baselineTrace.run.reachedCalls];
+  const underLock = reached.slice(
+    reached.indexOf(keyState.acquire.site),
+    reached.indexOf(siteIn(owner, release)),
+  );
+  const isScheduled = (work: Work): boolean =>
+    [work.site, ...callsBelow(owner, work).map(({ here }) => here)].some(
+      (call) => isTimingCall(call) && underLock.includes(call),
+    );
+  const own = all.filter(
+    (work) => work.start > start && !isInHelper(work, owner, [keyState.acquire, release]),
+  );
+  const changes = selectChanges(own.filter((work) => work.start < end || isScheduled(work)));
+  const scheduled = changes.find((work) => isScheduled(work) && (work.end ?? Infinity) > end);
+  if (scheduled) {
+    const site = localSite(scheduled);
+    const isOnlyWork = !all.some(
+      (work) => work.kind !== 'sleep' && start < work.start && work.start < end && !isScheduled(work),
+    );
+    const isCertain = isOnlyWork && scheduled.end !== null;
+    return {
+      gap: 'workOutsideLock',
+      path,
+      site,
+      report: isCertain ? describeOrder(path, { defect: 'workOutsideLock', site }) : undefined,
+    };
+  }
+  const running = changes.find(
+    ({ site, start: at }) =>
+      at < end && promiseUseOf(site) !== 'dropped' && isDetached(site) && isNamedWrite(lastName(site), null),
+  );
+  return running ? { gap: 'workNotAwaited', path, site: localSite(running) } : null;
+}
