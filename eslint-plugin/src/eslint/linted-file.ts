@@ -1,9 +1,9 @@
-/** ESLint's view of the project model: the linted text is an open buffer, and ESLint's tree is reused. */
+/** ESLint's view of the project model: the linted text is an open buffer, and all linted files share their analyses. */
+import { isAbsolute } from 'node:path';
+import { clearTimeout, setTimeout } from 'node:timers';
 import type { Rule } from 'eslint';
 import { JAVASCRIPT, type Traits } from '../frontends/traits.js';
-import { RULE_DEFINITIONS } from '../rules/index.js';
-import { listUnreportedIds } from '../rules/unreported.js';
-import { once } from '../support/once.js';
+import { lazy, once } from '../support/once.js';
 import type { OpenFile } from '../project/open-file.js';
 import { presetSettings } from '../rules/presets.js';
 import type { ProjectConfig } from '../workspace/config.js';
@@ -25,17 +25,20 @@ import { writesFixes } from './command-line.js';
 import { IS_CI } from './ci-preset.js';
 import { limitHeapGrowth } from './heap.js';
 import { connectToCache, isRelevantText } from './stored-reports.js';
+import { isComponent } from '../frontends/parse/components.js';
+import { defineQuery } from '../project/queries.js';
+import { askUnreported } from './running-rules.js';
 
 export interface LintedFile {
   readonly config: ProjectConfig;
   readonly settings: LockproofSettings;
-  /** Null for a `.lua` file, and for one without a lock of its own. It may be analysed only after the linter's traversal. */
-  readonly file: OpenFile | null;
+  /** Null for a `.lua` file, and for one without a lock of its own. Call it only after the linter's traversal. */
+  readonly open: (() => OpenFile | null) | null;
   /** Absent for a `.lua` file. */
   readonly model?: ProjectModel;
   /** True if the locks of other files may take a value or a command from this one. */
   readonly suppliesLocks?: boolean;
-  /** Collects the calls during that traversal. The first rule takes the listeners. */
+  /** Collects the calls of the linter's tree, if that is analysed. The first rule takes the listeners. */
   listeners: Rule.RuleListener;
   hasFailed: boolean;
 }
@@ -49,10 +52,20 @@ interface Session {
 }
 
 const MAX_MODELS = 3;
+const IDLE_MS = 60_000;
 
 /** A linter runs all rules on one file before it opens the next, so one entry is enough. */
 let last: { sourceCode: object; given: object; filename: string; linted: LintedFile | null } | undefined;
 let session: Session | undefined;
+let idleTimer: NodeJS.Timeout | undefined;
+
+/** An editor's ESLint lives for hours, so it gets the memory of the trees and traces back when no lock has been linted for a while. */
+export function dropTreesWhenIdle(): void {
+  clearTimeout(idleTimer);
+  idleTimer = setTimeout(() => {
+    for (const { model } of session?.models ?? []) model.dropTrees();
+  }, IDLE_MS).unref();
+}
 
 /** Null if no rule can have a finding, as in most files. */
 export function openLintedFile(context: Rule.RuleContext): LintedFile | null {
@@ -63,17 +76,10 @@ export function openLintedFile(context: Rule.RuleContext): LintedFile | null {
 }
 
 export const findLintedFile = (sourceCode: object): OpenFile | null =>
-  last?.sourceCode === sourceCode && !last.linted?.hasFailed ? (last.linted?.file ?? null) : null;
+  last?.sourceCode === sourceCode && !last.linted?.hasFailed ? (last.linted?.open?.() ?? null) : null;
 
 /** The rules that ESLint runs on a linted file, by name. */
 export const runningRulesOf = once<object, Map<string, Rule.RuleContext>>(() => new Map());
-
-/** A rule that judges whole locks takes the findings of the configuration file's rules, whatever ESLint runs. */
-function listUnreported(linted: LintedFile): Set<string> {
-  const running = RULE_DEFINITIONS.filter(({ name }) => runningRulesOf(linted).has(name));
-  const needsAll = running.some(({ checkVerdicts }) => checkVerdicts);
-  return listUnreportedIds((rule) => needsAll || running.includes(rule));
-}
 
 const NO_SETTINGS = {};
 
@@ -94,7 +100,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const config = workspace.configOf(path);
   if (config.excludes(path)) return null;
   const settings = mergeSettings(config, context.settings.lockproof);
-  if ('isLua' in sourceCode) return { config, settings, file: null, listeners: {}, hasFailed: false };
+  if ('isLua' in sourceCode) return { config, settings, open: null, listeners: {}, hasFailed: false };
   // Other languages, such as JSON and CSS, have no scopes.
   if (!sourceCode.scopeManager || (!settings.tests && workspace.isTest(path))) return null;
   const traits = (context.sourceCode.parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
@@ -111,19 +117,32 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   limitHeapGrowth();
   setBuffer(session, path, text);
   if (context.settings[IS_CI] && model.isGenerated(path)) return null;
-  const linted = { config, settings, model, suppliesLocks, file: null, listeners: {}, hasFailed: false };
-  if (!isRelevant) {
-    model.refresh();
-    return linted;
-  }
+  const linted = { config, settings, model, suppliesLocks, open: null, listeners: {}, hasFailed: false };
+  model.refresh();
+  if (!isRelevant) return linted;
+  if (!needsLinterTree(model, context, traits)) return { ...linted, open: lazy(() => model.open(path)) };
   const calls: Calls = [];
   const collect = (node: unknown): void => void calls.push(node as Calls[number]);
   const parsed = { path, sourceCode, calls, traits, lines: new LineMap(text) };
-  const file = model.adopt(parsed, () => listUnreported(opened));
-  model.refresh();
-  const listeners = { CallExpression: collect, NewExpression: collect };
-  const opened: LintedFile = { ...linted, file, listeners };
-  return opened;
+  const file = model.adopt(parsed);
+  return { ...linted, open: () => file, listeners: { CallExpression: collect, NewExpression: collect } };
+}
+
+/** A query, so that a file whose results are stored is not parsed for the answer. */
+const askParses = defineQuery('parses', (model, path: string) => !(model.parse(path) instanceof Error));
+
+/**
+ * A second tree costs a second analysis, of the file and of each file whose runs go through it. So the linter's tree is used only if it
+ * has more than the model's own: type information, a component's markup, or code that the model cannot parse.
+ */
+function needsLinterTree(
+  model: ProjectModel,
+  { filename: path, sourceCode }: Rule.RuleContext,
+  { language }: Traits,
+): boolean {
+  const hasTypes = !!(sourceCode.parserServices as { program?: unknown }).program;
+  const isPlainScript = !language && isAbsolute(path) && languageOfFile(path) !== null && !isComponent(path);
+  return hasTypes || !isPlainScript || !askParses(model, path);
 }
 
 /** Heuristic: a Lua script, or an export with a name that suggests a lock's token or TTL. */
@@ -202,9 +221,10 @@ function createModel(workspace: Workspace, context: Rule.RuleContext, traits: Tr
     return program instanceof Error ? parse(text, path) : program;
   });
   const { name, version } = parser.meta ?? parser;
-  const model = new ProjectModel(workspace, {
+  const model: ProjectModel = new ProjectModel(workspace, {
     id: JSON.stringify([name, version, given]),
     settingsFor: (path) => mergeSettings(workspace.configOf(path), given),
+    listUnreported: (path) => new Set(askUnreported(model, path)),
     frontendFor(language) {
       if (traits.language && language === ownLanguage) return { parse, traits };
       return needsFrontend(language) ? null : javascript;

@@ -21,7 +21,7 @@ import { readDirectives, type Comment } from '../rules/directives.js';
 import { attempt } from '../workspace/errors.js';
 import { OUTCOMES } from '../project/texts.js';
 import { fill, inLanguage, type Text } from '../support/text.js';
-import { openLintedFile, runningRulesOf, type LintedFile } from './linted-file.js';
+import { dropTreesWhenIdle, openLintedFile, runningRulesOf, type LintedFile } from './linted-file.js';
 import { adviseByHand, withRepair } from './advice.js';
 import { Baseline, omitAcceptedInScript, RECORDED_HELPER } from './baseline.js';
 import { hidesSuppressed, isRecording, readSuppressions, stampOfSuppressions } from './bulk-suppressions.js';
@@ -41,6 +41,7 @@ import { offerFix, toFixer } from './offer.js';
 import { deferReports, rememberReport } from './reports.js';
 import { recallReports } from './stored-reports.js';
 import { SUPPRESSED_HELPER, SuppressedHelpers } from './suppressed-helpers.js';
+import { setRunningRules } from './running-rules.js';
 
 /** Ends each message: what to do if `--fix` leaves the finding, or nothing. */
 export const ADVICE = '{{byHand}}';
@@ -59,10 +60,12 @@ export function createListeners(rule: RuleDefinition, context: Rule.RuleContext)
   const position = enabled.size;
   const check = (): void => {
     if (linted.hasFailed) return;
+    if (model && position === 1) setRunningRules(model, runningRulesOf(linted));
     const error = attempt(() => {
       reportAll(context, checkFile(rule, context, linted, { ...given, ...options }));
       if (position === enabled.size) reportAcrossFiles(context.filename, linted);
     });
+    dropTreesWhenIdle();
     if (!(error instanceof Error)) return;
     linted.hasFailed = true;
     if (model) model.hasFailed = true;
@@ -88,36 +91,37 @@ function checkFile(
   linted: LintedFile,
   options: RuleOptions,
 ): readonly object[] {
-  const { model, file, settings } = linted;
+  const { model, open, settings } = linted;
   if (!model) return checkLua(rule, context, linted);
-  if (!file) return [];
+  if (!open) return [];
   if (rule.checkVerdicts)
     return describeUnfixable(
       rule,
       context,
-      rule.checkVerdicts(judgeFile(model, file.path)),
+      rule.checkVerdicts(judgeFile(model, context.filename)),
       settings.language,
     );
-  if (examineFile(model, file.path, enabledRulesOf(linted)).isClean) return [];
+  const file = examineFile(model, context.filename, enabledRulesOf(linted)).isClean ? null : open();
+  if (!file) return [];
   const running = RULE_DEFINITIONS.map(({ name }) => Number(runningRulesOf(linted).has(name))).join('');
   return recallCode(rule, context, { model, file, running, rules: enabledRulesOf(linted) }, options);
 }
 
 /** Runs once, after the last rule, and reports for all of them. */
 function reportAcrossFiles(path: string, linted: LintedFile): void {
-  const { model, file, suppliesLocks, settings } = linted;
+  const { model, open, suppliesLocks, settings } = linted;
   if (!model) return;
   const rules = enabledRulesOf(linted);
   const suppressions = readSuppressions(model.workspace.root);
   const baseline = baselineOf(model)(rules);
   const listCalls = ({ name }: RuleDefinition): Message[] =>
-    file
+    open
       ? [
           ...new SuppressedHelpers(model, rules, name, suppressions).listReports(path),
           ...baseline.listNewCalls(path, name),
         ]
       : [];
-  // These need the linter's tree, which the search for broken locks drops.
+  // These need the linted file's analysis, which the search for broken locks may drop.
   const calls = new Map(Array.from(rules.keys(), (rule) => [rule, listCalls(rule)]));
   const broken = suppliesLocks ? listBrokenLocks(model, path, rules, suppressions, baseline.accepts) : [];
   const messages = { breaksLock: BREAKS_LOCK, ...SUPPRESSED_HELPER, ...RECORDED_HELPER };
@@ -239,7 +243,9 @@ function checkCode(
     rememberReport(context, file, report);
     // ESLint needs the report to see that its comment or suppression is in use, but shows neither the message nor a fix.
     const isHidden = isSuppressed || allDirectivesOf(context.sourceCode).isDisabled(rule.name, report.range);
-    const { advice, ...offer } = isHidden ? {} : model.trackPlan(file, () => offerFix({ ...report, file }));
+    const { advice, ...offer } = isHidden
+      ? {}
+      : model.trackPlan(file, () => offerFix({ ...report, file }, context.sourceCode));
     const data = { ...report.data, byHand: advice ? withRepair(advice, report.messageId, report.lock) : '' };
     return {
       node: report.node,

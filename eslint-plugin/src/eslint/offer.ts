@@ -24,7 +24,8 @@ interface Planned {
   readonly offer: Offer;
 }
 
-const plansOf = once<FileLock, (() => Planned)[]>(() => []);
+/** A lock's analysis may outlive an edit that outdates its plans, so these are shared only within one lint. */
+const plansOf = once<object, (lock: FileLock) => (() => Planned)[]>(() => once(() => []));
 
 /** The findings that one rewrite of a lock settles together. */
 const isAboutOwnership = (messageId: string): boolean =>
@@ -40,11 +41,11 @@ function answers({ messageId, fixes: [best] }: Planned, request: FixRequest): bo
   );
 }
 
-export function offerFix(request: FixRequest): Offer {
+export function offerFix(request: FixRequest, sourceCode: object): Offer {
   const { file, lock, messageId } = request;
   if (file.settings.fixes === 'none') return {};
   if (ignoresFixes()) return { advice: adviseWithoutPlan() };
-  const earlier = lock ? plansOf(lock) : [];
+  const earlier = lock ? plansOf(sourceCode)(lock) : [];
   const known = earlier.find((plan) => answers(plan(), request));
   const plan =
     known ??

@@ -9,23 +9,23 @@ import type { OpenFile } from './open-file.js';
 type Share = 'own' | 'guest';
 
 /** In characters of source. A tree takes about 40 bytes per character. */
-const TREE_CAPACITY = { own: 2_500_000, guest: 800_000 };
+const TREE_CAPACITY = 2_500_000;
 /** The scopes and facts that come with a tree, however short its file is. */
 const TREE_OVERHEAD = 2_000;
 /** In interpreter steps of the traces that are kept. */
-const ANALYSIS_CAPACITY = { own: 700_000, guest: 60_000 };
+const ANALYSIS_CAPACITY = 700_000;
 const ANALYSIS_OVERHEAD = 500;
 /** A small heap keeps less, so that trees, traces and fix plans fill only a part of it. */
 const HEAP_BYTES = { perCharacter: 400, perStep: 3_000 };
 
 /** Only in a process of our own may a cache grow to hold what one request needs. */
-const limitOf = (capacity: Record<Share, number>, share: Share, bytesPerUnit: number): number =>
-  Math.min(share === 'own' ? Infinity : capacity.guest, readHeapLimit() / bytesPerUnit);
+const limitOf = (capacity: number, share: Share, bytesPerUnit: number): number =>
+  Math.min(share === 'own' ? Infinity : capacity, readHeapLimit() / bytesPerUnit);
 
 export const createTreeCache = (inputs: Inputs, share: Share): Cache<SourceFile | Error> =>
   new Cache(
     inputs,
-    TREE_CAPACITY[share],
+    TREE_CAPACITY,
     (file) => (file instanceof Error ? 1 : file.sourceCode.ast.range[1] + TREE_OVERHEAD),
     limitOf(TREE_CAPACITY, share, HEAP_BYTES.perCharacter),
   );
@@ -33,7 +33,7 @@ export const createTreeCache = (inputs: Inputs, share: Share): Cache<SourceFile 
 export const createAnalysisCache = (inputs: Inputs, share: Share): Cache<OpenFile> =>
   new Cache<OpenFile>(
     inputs,
-    ANALYSIS_CAPACITY[share],
+    ANALYSIS_CAPACITY,
     () => ANALYSIS_OVERHEAD,
     limitOf(ANALYSIS_CAPACITY, share, HEAP_BYTES.perStep),
   );

@@ -56,7 +56,7 @@ interface ModelOptions {
   /** Null if this view cannot parse the language. */
   readonly frontendFor: (language: LanguageId | null) => Frontend | null;
   readonly settingsFor: (path: string) => LockproofSettings;
-  /** True for a host whose memory is ours alone. It keeps more trees and traces, which joining locks and planning fixes ask for again. */
+  /** True for a host whose memory is ours alone. Its caches may grow to hold all the trees and traces that one request needs. */
   readonly ownsProcess?: boolean;
   /** The message ids that only disabled rules have, for a file. */
   readonly listUnreported?: (path: string) => ReadonlySet<string>;
@@ -138,17 +138,12 @@ export class ProjectModel {
     this.helpers.refresh();
   }
 
-  /** Uses a tree that the linter has already parsed, until the next `trim`. */
-  adopt(parsed: ParsedFile, listUnreported: ModelOptions['listUnreported']): OpenFile {
+  /** Uses the linter's tree in place of the model's own, until the next `trim`. Its analysis serves no other file. */
+  adopt(parsed: ParsedFile): OpenFile {
     this.edits.refresh();
     this.forgetRunsThrough(parsed.path);
     this.current = null;
-    this.adopted = createOpenFile(
-      this,
-      createSourceFile(this, this.observe(parsed)),
-      new Set(),
-      listUnreported,
-    );
+    this.adopted = createOpenFile(this, createSourceFile(this, this.observe(parsed)), new Set());
     return this.adopted;
   }
 
@@ -376,6 +371,13 @@ export class ProjectModel {
       parsed.trim();
     }
     this.results.trim();
+  }
+
+  /** Frees all trees and traces. The stored results stay. */
+  dropTrees(): void {
+    this.opened.clear();
+    this.parsed.clear();
+    this.adopted = this.current = null;
   }
 
   private sharePlanReads(file: OpenFile): void {

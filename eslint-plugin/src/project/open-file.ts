@@ -47,12 +47,7 @@ export interface OpenFile extends SourceFile {
 }
 
 /** @param reads collects the inputs that the analysis depends on */
-export function createOpenFile(
-  model: ProjectModel,
-  source: SourceFile,
-  reads: Set<Read>,
-  listUnreported = model.listUnreported,
-): OpenFile {
+export function createOpenFile(model: ProjectModel, source: SourceFile, reads: Set<Read>): OpenFile {
   const { path, facts, traits } = source;
   const tracked = <T>(compute: () => T): (() => T) => {
     const memoized = lazy(compute);
@@ -60,7 +55,7 @@ export function createOpenFile(
     reads.add(own);
     return () => track(own, memoized);
   };
-  const localHost = lazy(() => createHost(model, source, listUnreported?.(path)));
+  const localHost = lazy(() => createHost(model, source, model.listUnreported?.(path)));
   const analyze = (given: Host): Locks => {
     const found = findLocks(facts(), given);
     model.retain(

@@ -110,7 +110,8 @@ async function prepareAnalyzer(
   options: CheckOptions,
   { terminal, texts, progress }: Session & Pick<Pool, 'progress'>,
 ): Promise<Prepared> {
-  const isTextOnly = options.format === 'text' && !terminal.json && !options.sarif && !options.gitlab;
+  // A GitLab report says nothing of fixes, so it needs no more plans than the text does.
+  const showsEveryFix = options.format !== 'text' || terminal.json || !!options.sarif;
   const { preset, rules, trustsProject } = options;
   const homes = trustsProject ? ancestorsOf(process.cwd(), root) : [];
   const cacheFolder = options.usesCache ? model.findCacheFolder(homes) : undefined;
@@ -127,7 +128,7 @@ async function prepareAnalyzer(
       configs,
       cacheFolder,
       isNarrowed: selection.narrowedTo !== null,
-      showsFixPer: isTextOnly ? (options.fix ? 'defect' : 'firstDefects') : 'finding',
+      showsFixPer: showsEveryFix ? 'finding' : options.fix ? 'defect' : 'firstDefects',
       hasBaseline,
     };
     return { analyzer: new Analyzer(model, setup, progress), failures };
