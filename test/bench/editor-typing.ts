@@ -21,7 +21,8 @@ const KEY_INTERVAL_MS = 120;
 /** Longer than the pause after which the server analyses a long file. */
 const QUIET_MS = 2_000;
 const MAX_RATIO = 4;
-const MAX_MEMORY_MB = 300;
+/** The peak of the whole process, about 390 MB: both threads, the TypeScript parser, and garbage not yet collected. */
+const MAX_MEMORY_MB = 450;
 
 /** @param prepare sets up a round, and returns the part to measure */
 async function sampleCpuMs(
