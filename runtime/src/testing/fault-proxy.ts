@@ -1,4 +1,5 @@
 /** A TCP proxy that injects network faults between clients and a Redis server. */
+import { EventEmitter, once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { monotonicMs } from '../node.js';
@@ -43,27 +44,23 @@ export type ReplyControl = Pick<FaultProxy, 'holdReplies' | 'nextReply' | 'flow'
 /** The delay and buffering of one direction, for all connections. */
 class Direction {
   delayMs = 0;
-  #gate: { opened: Promise<void>; open: () => void } | null = null;
+  #isClosed = false;
+  readonly #events = new EventEmitter().setMaxListeners(0);
 
-  close(): void {
-    if (this.#gate) return;
-    let open = (): void => undefined;
-    const opened = new Promise<void>((resolve) => {
-      open = resolve;
-    });
-    this.#gate = { opened, open };
-  }
+  readonly close = (): void => {
+    this.#isClosed = true;
+  };
 
   open(): void {
-    this.#gate?.open();
-    this.#gate = null;
+    this.#isClosed = false;
+    this.#events.emit('open');
   }
 
   /** Resolves when data that arrived at `receivedAt` may be forwarded. */
   async passes(receivedAt: number): Promise<void> {
     const leftMs = receivedAt + this.delayMs - monotonicMs();
     if (leftMs > 0) await sleep(leftMs);
-    while (this.#gate) await this.#gate.opened;
+    while (this.#isClosed) await once(this.#events, 'open');
   }
 }
 
@@ -104,7 +101,7 @@ export async function startFaultProxy(target: { host: string; port: number }): P
   const replies = new Direction();
   const pairs = new Set<() => void>();
   let dropped: (() => void) | null = null;
-  let awaited: (() => void)[] = [];
+  const awaited: (() => void)[] = [];
   let refusing = false;
 
   const proxy = createServer((client) => {
@@ -122,8 +119,7 @@ export async function startFaultProxy(target: { host: string; port: number }): P
     server.once('close', () => pairs.delete(cutPair));
     forward(client, server, requests, () => true);
     forward(server, client, replies, () => {
-      for (const notify of awaited) notify();
-      awaited = [];
+      for (const notify of awaited.splice(0)) notify();
       if (!dropped) return true;
       cutPair();
       dropped();
@@ -131,10 +127,7 @@ export async function startFaultProxy(target: { host: string; port: number }): P
       return false;
     });
   });
-  await new Promise<void>((resolve, reject) => {
-    proxy.once('error', reject);
-    proxy.listen(0, '127.0.0.1', resolve);
-  });
+  await once(proxy.listen(0, '127.0.0.1'), 'listening');
   const { port } = proxy.address() as { port: number };
   const cut = (): void => {
     for (const cutPair of pairs) cutPair();
@@ -153,12 +146,9 @@ export async function startFaultProxy(target: { host: string; port: number }): P
       refusing = true;
       cut();
     },
-    nextConnection: () =>
-      new Promise((resolve) => {
-        proxy.once('connection', () => {
-          resolve();
-        });
-      }),
+    nextConnection: async () => {
+      await once(proxy, 'connection');
+    },
     dropReply: () =>
       new Promise((resolve) => {
         dropped = resolve;
@@ -166,12 +156,8 @@ export async function startFaultProxy(target: { host: string; port: number }): P
     delayReplies: (ms) => {
       replies.delayMs = ms;
     },
-    holdRequests: () => {
-      requests.close();
-    },
-    holdReplies: () => {
-      replies.close();
-    },
+    holdRequests: requests.close,
+    holdReplies: replies.close,
     nextReply: () =>
       new Promise((resolve) => {
         awaited.push(resolve);
@@ -181,13 +167,10 @@ export async function startFaultProxy(target: { host: string; port: number }): P
       replies.close();
     },
     flow,
-    stop: () =>
-      new Promise((resolve) => {
-        cut();
-        flow();
-        proxy.close(() => {
-          resolve();
-        });
-      }),
+    stop: async () => {
+      cut();
+      flow();
+      await once(proxy.close(), 'close');
+    },
   };
 }

@@ -1,4 +1,5 @@
 /** `lockproof prove` as a function, for tests. */
+import { once } from 'node:events';
 import { spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -37,9 +38,6 @@ export async function proveModule(module: string | URL, options: ProveModuleOpti
   for (const stream of [child.stdout, child.stderr]) {
     stream.setEncoding('utf8').on('data', (text: string) => (output += text));
   }
-  const code = await new Promise<number | null>((resolve, reject) => {
-    child.once('error', reject);
-    child.once('close', resolve);
-  });
+  const [code] = (await once(child, 'close')) as [number | null];
   if (code !== 0) throw new Error(output.trim());
 }

@@ -1,7 +1,8 @@
 /** Starts a temporary Redis or Valkey server for tests and demonstrations. */
+import { once } from 'node:events';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer, connect } from 'node:net';
+import { connect, createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -108,17 +109,10 @@ function killAll(): void {
 }
 
 export async function freePort(): Promise<number> {
-  const port = await new Promise<number>((resolve, reject) => {
-    const server = createServer();
-    server.once('error', reject);
-    server.listen(0, HOST, () => {
-      const address = server.address();
-      server.close(() => {
-        if (typeof address === 'object' && address) resolve(address.port);
-        else reject(new Error('no free port'));
-      });
-    });
-  });
+  const server = createServer().listen(0, HOST);
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  await once(server.close(), 'close');
   return port > MAX_PORT ? freePort() : port;
 }
 
@@ -132,19 +126,10 @@ async function waitUntilReady(port: number, child: ChildProcess): Promise<'ready
   throw new Error(`the server did not answer on port ${String(port)} within ${String(READY_MS)} ms`);
 }
 
-function ping(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, HOST);
-    const done = (answer: boolean): void => {
-      socket.destroy();
-      resolve(answer);
-    };
-    socket.once('error', () => {
-      done(false);
-    });
-    socket.once('data', (data) => {
-      done(/^(?:\+PONG|-NOAUTH)/.test(data.toString()));
-    });
-    socket.write('PING\r\n');
-  });
+async function ping(port: number): Promise<boolean> {
+  const socket = connect(port, HOST);
+  socket.write('PING\r\n');
+  const reply = await once(socket, 'data').then(String, () => '');
+  socket.destroy();
+  return /^(?:\+PONG|-NOAUTH)/.test(reply);
 }

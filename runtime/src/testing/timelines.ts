@@ -33,30 +33,22 @@ export interface Timeline {
   steps: readonly Step[];
 }
 
+const A_TAKES: Step = { who: 'A', what: 'acquire', expected: 'taken' };
+const A_PAUSES: Step = { who: 'A', what: 'pause', expected: 'expired' };
+const A_RELEASES: Step = { who: 'A', what: 'release', expected: 'ended' };
+const A_HOLDS: Step = { who: 'redis', what: 'check', expected: 'A' };
+const B_TAKES: Step = { who: 'B', what: 'acquire', expected: 'taken' };
+const B_RELEASES: Step = { who: 'B', what: 'release', expected: 'ended' };
+const B_HOLDS: Step = { who: 'redis', what: 'check', expected: 'B' };
+const NOBODY_HOLDS: Step = { who: 'redis', what: 'check', expected: 'nobody' };
+
 /** A acquires and stops past its TTL, B acquires, A resumes and releases: the key must still be B's. */
 export const lateReleaseTimeline: Timeline = {
   // Reports and `--only` use this name; `late-release` is the timeline that checks the release's result.
   name: 'founding',
   title: "A holder that pauses past its TTL does not delete the next holder's lock",
-  steps: [
-    { who: 'A', what: 'acquire', expected: 'taken' },
-    { who: 'A', what: 'pause', expected: 'expired' },
-    { who: 'B', what: 'acquire', expected: 'taken' },
-    { who: 'redis', what: 'check', expected: 'B' },
-    { who: 'A', what: 'release', expected: 'ended' },
-    { who: 'redis', what: 'check', expected: 'B' },
-    { who: 'B', what: 'release', expected: 'ended' },
-    { who: 'redis', what: 'check', expected: 'nobody' },
-  ],
+  steps: [A_TAKES, A_PAUSES, B_TAKES, B_HOLDS, A_RELEASES, B_HOLDS, B_RELEASES, NOBODY_HOLDS],
 };
-
-const A_EXPIRES: readonly Step[] = [
-  { who: 'A', what: 'acquire', expected: 'taken' },
-  { who: 'A', what: 'pause', expected: 'expired' },
-];
-const B_TAKES: Step = { who: 'B', what: 'acquire', expected: 'taken' };
-const B_HOLDS: Step = { who: 'redis', what: 'check', expected: 'B' };
-const NOBODY_HOLDS: Step = { who: 'redis', what: 'check', expected: 'nobody' };
 
 /** The timelines that `proveLock` runs by default. */
 export const timelines: readonly Timeline[] = [
@@ -64,21 +56,12 @@ export const timelines: readonly Timeline[] = [
   {
     name: 'own-release',
     title: 'After a release the key is free',
-    steps: [
-      { who: 'A', what: 'acquire', expected: 'taken' },
-      { who: 'redis', what: 'check', expected: 'A' },
-      { who: 'A', what: 'release', expected: 'ended' },
-      NOBODY_HOLDS,
-    ],
+    steps: [A_TAKES, A_HOLDS, A_RELEASES, NOBODY_HOLDS],
   },
   {
     name: 'busy',
     title: 'A held lock cannot be acquired',
-    steps: [
-      { who: 'A', what: 'acquire', expected: 'taken' },
-      { who: 'B', what: 'acquire', expected: 'busy' },
-      { who: 'redis', what: 'check', expected: 'A' },
-    ],
+    steps: [A_TAKES, { who: 'B', what: 'acquire', expected: 'busy' }, A_HOLDS],
   },
   {
     name: 'two-at-once',
@@ -88,57 +71,41 @@ export const timelines: readonly Timeline[] = [
   {
     name: 'own-value',
     title: 'Each acquisition stores a new value',
-    steps: [
-      { who: 'A', what: 'acquire', expected: 'taken' },
-      { who: 'A', what: 'release', expected: 'ended' },
-      B_TAKES,
-      { who: 'redis', what: 'values', expected: 'different' },
-    ],
+    steps: [A_TAKES, A_RELEASES, B_TAKES, { who: 'redis', what: 'values', expected: 'different' }],
   },
   {
     name: 'late-release',
     title: 'A release that comes too late does not report success',
-    steps: [...A_EXPIRES, B_TAKES, { who: 'A', what: 'release', expected: 'refused' }, B_HOLDS],
+    steps: [A_TAKES, A_PAUSES, B_TAKES, { who: 'A', what: 'release', expected: 'refused' }, B_HOLDS],
   },
   {
     name: 'overtaken-release',
     title: "A release that is overtaken between two commands does not delete the next holder's lock",
     needs: ['proxy'],
-    steps: [
-      { who: 'A', what: 'acquire', expected: 'taken' },
-      { who: 'A', what: 'overtaken', expected: 'ended' },
-      B_HOLDS,
-    ],
+    steps: [A_TAKES, { who: 'A', what: 'overtaken', expected: 'ended' }, B_HOLDS],
   },
   {
     name: 'ttl',
     title: 'The lock expires if its holder crashes',
     needs: ['pttl'],
-    steps: [
-      { who: 'A', what: 'acquire', expected: 'taken' },
-      { who: 'redis', what: 'ttl', expected: 'limited' },
-    ],
+    steps: [A_TAKES, { who: 'redis', what: 'ttl', expected: 'limited' }],
   },
   {
     name: 'own-renewal',
     title: 'A renewal by the holder extends the lock',
     needs: ['renew', 'pttl'],
-    steps: [
-      { who: 'A', what: 'acquire', expected: 'taken' },
-      { who: 'A', what: 'renew', expected: 'extended' },
-      { who: 'redis', what: 'check', expected: 'A' },
-    ],
+    steps: [A_TAKES, { who: 'A', what: 'renew', expected: 'extended' }, A_HOLDS],
   },
   {
     name: 'late-renewal',
     title: "A renewal that comes too late does not extend the next holder's lock",
     needs: ['renew', 'pttl'],
-    steps: [...A_EXPIRES, B_TAKES, { who: 'A', what: 'renew', expected: 'refused' }, B_HOLDS],
+    steps: [A_TAKES, A_PAUSES, B_TAKES, { who: 'A', what: 'renew', expected: 'refused' }, B_HOLDS],
   },
   {
     name: 'revival',
     title: 'A renewal does not bring an expired lock back',
     needs: ['renew', 'pttl'],
-    steps: [...A_EXPIRES, { who: 'A', what: 'renew', expected: 'refused' }, NOBODY_HOLDS],
+    steps: [A_TAKES, A_PAUSES, { who: 'A', what: 'renew', expected: 'refused' }, NOBODY_HOLDS],
   },
 ];

@@ -2,11 +2,12 @@
 import { dirname, join } from 'node:path';
 import type { HostConfig } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
-import { createConfigFinder, readLevels, type ConfigFile } from '../eslint-levels.js';
+import { createConfigFinder, readLevels } from '../eslint-levels.js';
 import { createEslint, describeConfigError } from '../eslint.js';
 import type { Model } from '../plugin.js';
 import type { Texts } from '../texts/index.js';
 import { outcomeOf, type FileOutcome } from './result.js';
+import { groupBy } from '../groups.js';
 
 export interface EslintConfigs {
   /** By source file, and by the folder of each configuration file for the sources that were not listed. */
@@ -17,7 +18,9 @@ export interface EslintConfigs {
 export async function readEslintConfigs(files: readonly string[], { check }: Texts): Promise<EslintConfigs> {
   const configs = new Map<string, HostConfig>();
   const failures: FileOutcome[] = [];
-  for (const [{ path, kind }, sources] of groupByConfig(files)) {
+  for (const [config, sources] of groupBy(files, createConfigFinder())) {
+    if (!config) continue;
+    const { path, kind } = config;
     try {
       const folder = dirname(path);
       const eslint = await createEslint(folder, kind);
@@ -39,16 +42,4 @@ export function listSettingMistakes(configs: EslintConfigs['configs'], model: Mo
   const distinct = new Set(Array.from(configs.values(), ({ settings }) => JSON.stringify(settings ?? {})));
   const mistakes = [...distinct].flatMap((json) => model.validateSettings(JSON.parse(json)));
   return [...new Set(mistakes.map((text) => texts.check.ignoredSetting(text[languageOf(texts.language)])))];
-}
-
-function groupByConfig(files: readonly string[]): Map<ConfigFile, string[]> {
-  const findConfig = createConfigFinder();
-  const groups = new Map<ConfigFile, string[]>();
-  for (const file of files) {
-    const config = findConfig(file);
-    if (!config) continue;
-    if (!groups.has(config)) groups.set(config, []);
-    groups.get(config)?.push(file);
-  }
-  return groups;
 }

@@ -1,5 +1,5 @@
 /** What a run of `check` produces, and the exit code that follows from it. */
-import type { Finding, Gap, Lock, LockFragment, Outcome } from 'eslint-plugin-lockproof/project';
+import type { Finding, Gap, Lock, LockFragment, Outcome, quoteCode } from 'eslint-plugin-lockproof/project';
 import { EXIT, type Exit } from '../command.js';
 import type { Replacement } from '../replace-files.js';
 
@@ -27,11 +27,7 @@ export interface FixDescription {
   readonly notes: readonly string[];
 }
 
-export interface ReportedFinding extends Finding {
-  /** The finding's first line, trimmed. */
-  readonly code: string;
-  /** The text of the finding's range. */
-  readonly expression: string;
+export interface ReportedFinding extends Finding, ReturnType<typeof quoteCode> {
   /** Null until it is planned. Only the text output leaves some fixes unplanned. */
   readonly fix:
     | FixDescription

@@ -28,18 +28,12 @@ export function renderTest({ runner, esm, module, args, title, comment }: TestOp
   const file = isEsm
     ? `new URL(${quote(escapeUrlPath(module))}, import.meta.url)`
     : `require.resolve(${quote(module)})`;
-  const imports = isEsm
-    ? [
-        ...(runner === 'jest' ? [] : [`import { test } from '${runner}';`]),
-        "import { proveModule } from 'lockproof/testing';",
-      ]
-    : [
-        ...(runner === 'jest' ? [] : [`const { test } = require('${runner}');`]),
-        "const { proveModule } = require('lockproof/testing');",
-      ];
+  const load = (name: string, from: string): string =>
+    isEsm ? `import { ${name} } from '${from}';` : `const { ${name} } = require('${from}');`;
   const options = Object.keys(args).length > 0 ? `, { args: ${JSON.stringify(args)} }` : '';
   return [
-    ...imports,
+    ...(runner === 'jest' ? [] : [load('test', runner)]),
+    load('proveModule', 'lockproof/testing'),
     '',
     ...comment.map((line) => `// ${line}`),
     `test(${quote(title)}, async () => {`,

@@ -1,12 +1,10 @@
 /** Text edits, and their preview. */
+import type { Edit } from 'eslint-plugin-lockproof/project';
 import { linesOf, runsBetween } from '../lines.js';
 import { relativePath } from '../paths.js';
 import type { Terminal } from '../terminal.js';
 
-export interface Edit {
-  readonly range: readonly [start: number, end: number];
-  readonly text: string;
-}
+export type { Edit };
 
 export interface TextChange {
   readonly path: string;

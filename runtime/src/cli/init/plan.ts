@@ -40,15 +40,14 @@ export async function planConfig(
   sources: readonly string[],
 ): Promise<ConfigPlan> {
   const plugin = PLUGIN_SPECIFIERS.find((name) => findPackage(name) !== null);
-  if (plugin === undefined || findPackage('eslint') === null)
-    return planOwnConfig(join(folder, model.CONFIG_FILE));
   const folders = ancestorsOf(folder, findRepository(folder) ?? folder);
   const find = (kind: ConfigKind): string | undefined =>
     folders.map((each) => findEslintConfig(each, kind)).find(Boolean);
   // npm installs ESLint as the plugin's peer, also in a project that does not use it.
   const declaresEslint = folders.some((each) => /"eslint"\s*:/.test(readOrEmpty(join(each, 'package.json'))));
-  if (!declaresEslint && !find('flat') && !find('eslintrc'))
-    return planOwnConfig(join(folder, model.CONFIG_FILE));
+  const usesEslint =
+    findPackage('eslint') !== null && (declaresEslint || !!find('flat') || !!find('eslintrc'));
+  if (plugin === undefined || !usesEslint) return planOwnConfig(join(folder, model.CONFIG_FILE));
   const parse = (path: string, text: string): Node[] => model.parse(path, text).body as unknown as Node[];
 
   const flat = find('flat');

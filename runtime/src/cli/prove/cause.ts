@@ -1,23 +1,8 @@
 /** Finds the step that broke a lock. A failed inspection of the key is attributed to the preceding action. */
 import type { ObservedStep } from '../../testing/run.js';
+import type { Texts } from '../texts/index.js';
 
-/** Each fault has a message in the catalog. */
-type Fault =
-  | 'not taken'
-  | 'taken twice'
-  | 'never expires'
-  | 'deleted'
-  | 'not deleted'
-  | 'overwritten'
-  | 'revived'
-  | 'silent loss'
-  | 'not extended'
-  | "extended another's"
-  | 'false success'
-  | 'several won'
-  | 'no ttl'
-  | 'longer ttl'
-  | 'same value';
+type Fault = keyof Texts['prove']['faults'];
 
 export interface Cause {
   readonly fault: Fault;

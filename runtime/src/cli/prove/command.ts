@@ -12,7 +12,7 @@ import type { Texts } from '../texts/index.js';
 import { connectClient } from './client.js';
 import { findLock, takesClient } from './functions.js';
 import { loadModule } from './load-module.js';
-import { calibrate, type Subject } from './calibrate.js';
+import { calibrate } from './calibrate.js';
 import { findUnproven, toJson, printSummary, printProof, printHeader } from './print.js';
 import { openTarget, type Target } from './target.js';
 
@@ -47,12 +47,22 @@ export const command = defineCommand(
     const early = subject.ttlMs !== null && subject.ttlMs > MAX_PAUSE_MS;
     if (early) terminal.say(`${texts.prove.early(subject.ttlMs)}\n`);
 
+    const { keys: observer, memory, gate } = target;
+    const options = {
+      observer,
+      gate,
+      prefix,
+      early,
+      ttlMs: subject.ttlMs ?? ttlMs,
+      redisKey: subject.redisKey,
+      ...(memory && { clock: memory.clock }),
+    };
     const proofs: TimelineProof[] = [];
     for (const [index, timeline] of chosen.entries()) {
       terminal.progress(`${index + 1}/${chosen.length} ${texts.prove.title(timeline)}`);
-      const proof = await proveOne(timeline, subject, target, { prefix, ttlMs, early });
-      proofs.push(proof);
-      printProof(call, proof);
+      const report = await proveLock(subject.lock, { ...options, timelines: [timeline] });
+      proofs.push(...report.timelines);
+      for (const proof of report.timelines) printProof(call, proof);
     }
     const result = { module, redis: target.where, ttlMs: subject.ttlMs, proofs, uncaught };
     if (terminal.json) terminal.result(toJson(result, texts));
@@ -102,25 +112,4 @@ function collectUncaught(): unknown[] {
 async function createClient({ server, memory }: Target, module: string, texts: Texts): Promise<unknown> {
   if (memory) return memory.client;
   return server && connectClient(resolve(module), server, texts);
-}
-
-async function proveOne(
-  timeline: Timeline,
-  { lock, redisKey, ttlMs }: Subject,
-  { keys, memory, gate }: Target,
-  given: { prefix: string; ttlMs: number; early: boolean },
-): Promise<TimelineProof> {
-  const report = await proveLock(lock, {
-    observer: keys,
-    ttlMs: ttlMs ?? given.ttlMs,
-    prefix: given.prefix,
-    redisKey,
-    timelines: [timeline],
-    ...(memory && { clock: memory.clock }),
-    gate,
-    early: given.early,
-  });
-  const [proof] = report.timelines;
-  if (!proof) throw new Error(`no proof of ${timeline.name}`);
-  return proof;
 }

@@ -19,19 +19,13 @@ interface Start {
 
 /** Prints the functions, the server and the keys that the run uses. */
 export function printHeader({ terminal, texts }: Output, { module, found, target, prefix }: Start): void {
+  const { where, started } = target;
+  const server = where !== null && started ? texts.prove.started(where) : where;
   terminal.sayFirst([
     [texts.prove.functions, `${formatSignatures(found)}  ${terminal.styled('dim', module)}`],
-    [texts.server, describeTarget(target, texts.prove)],
+    [texts.server, server ?? texts.prove.inMemory],
     [texts.keys, texts.prove.keysRemoved(prefix)],
   ]);
-}
-
-function describeTarget(
-  { where, started }: Target,
-  { inMemory, started: startedText }: Texts['prove'],
-): string {
-  if (where === null) return inMemory;
-  return started ? startedText(where) : where;
 }
 
 const STYLES = { held: 'green', broken: 'red', 'not applicable': 'dim' } as const;

@@ -49,25 +49,9 @@ export async function openTarget(
   { redis, memory, prefix }: TargetOptions,
 ): Promise<Target> {
   if (memory) return openInMemory();
-  if (redis !== undefined) {
-    const address = readAddress(redis);
-    if (!address) throw new Problem(texts.noAddress('--redis'));
-    return connectTo(address, { started: false, prefix }, { texts, atEnd });
-  }
-  const server = await startRedisServer().catch((error: unknown) => {
-    throw error instanceof NoRedisServerError ? new Problem(texts.prove.noServer) : error;
-  });
-  atEnd(() => server.stop());
-  const address = readAddress(server.url);
-  if (!address) throw new Error(`no address: ${server.url}`);
-  return connectTo(address, { started: true, prefix }, { texts, atEnd });
-}
-
-async function connectTo(
-  address: Address,
-  { started, prefix }: { started: boolean; prefix: string },
-  { texts, atEnd }: Pick<Call, 'texts' | 'atEnd'>,
-): Promise<Target> {
+  const started = redis === undefined;
+  const address = readAddress(redis ?? (await startServer({ texts, atEnd })));
+  if (!address) throw new Problem(texts.noAddress('--redis'));
   const deployment = await Deployment.open(address);
   atEnd(() => {
     deployment.close();
@@ -77,12 +61,8 @@ async function connectTo(
     throw new Problem(texts.prove.sentinel(primaries.map(({ shown }) => shown)));
   const keys = new Keyspace(deployment);
   const gate = new ReplyGate();
-  atEnd(
-    gateSockets(
-      gate,
-      primaries.map(({ socket, port }) => (socket === null ? port : undefined)),
-    ),
-  );
+  const ports = primaries.map(({ socket, port }) => (socket === null ? port : undefined));
+  atEnd(gateSockets(gate, ports));
   atEnd(async () => {
     // After Ctrl-C the functions may still be running; without replies they create no further keys.
     gate.holdReplies();
@@ -92,6 +72,15 @@ async function connectTo(
   const reachedAt =
     cluster || address.tls || address.socket !== null ? address : await startRelay(address, atEnd);
   return { where: address.shown, started, keys, gate, server: { ...reachedAt, cluster }, memory: null };
+}
+
+/** @returns its URL */
+async function startServer({ texts, atEnd }: Pick<Call, 'texts' | 'atEnd'>): Promise<string> {
+  const server = await startRedisServer().catch((error: unknown) => {
+    throw error instanceof NoRedisServerError ? new Problem(texts.prove.noServer) : error;
+  });
+  atEnd(() => server.stop());
+  return server.url;
 }
 
 /** Native clients such as valkey-glide use no Node socket, so only a relay brings their replies to the gate. */

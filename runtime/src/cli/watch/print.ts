@@ -106,19 +106,8 @@ export function toJson(
     findings: findings.kept.map((finding) => {
       const { fault, isSure, key, db, atMs, command, by, holder, hold } = finding;
       const wording = { text: describeFinding(finding, texts), repair: texts.watch.repairs[fault] };
-      return {
-        fault,
-        isSure,
-        key,
-        db,
-        atMs,
-        command,
-        by,
-        holder,
-        takenAtMs: hold.takenAtMs,
-        ttlMs: hold.ttlMs,
-        ...wording,
-      };
+      const { takenAtMs, ttlMs } = hold;
+      return { fault, isSure, key, db, atMs, command, by, holder, takenAtMs, ttlMs, ...wording };
     }),
     undecided,
     locks,

@@ -54,7 +54,7 @@ export class StepDecoder {
     const origin = { by: from, command: name.toUpperCase(), atMs };
     this.#updateConnection(origin, args, db);
     const script = this.#script;
-    const sender = script ?? origin;
+    const { by, command, atMs: sentAtMs } = script ?? origin;
     return decodeCommand(origin.command, args, atMs).map((operation) => {
       const id = toKeyId(db, operation.key);
       const token = 'ifEquals' in operation ? operation.ifEquals : undefined;
@@ -64,16 +64,7 @@ export class StepDecoder {
           : (script?.guards.get(id) ?? null);
       if (script) recordInScript(script, id, operation);
       const tokens = token === undefined ? (script?.tokens ?? []) : [token];
-      return {
-        by: sender.by,
-        command: sender.command,
-        atMs: sender.atMs,
-        db,
-        operation,
-        guard,
-        tokens,
-        script,
-      };
+      return { by, command, atMs: sentAtMs, db, operation, guard, tokens, script };
     });
   }
 

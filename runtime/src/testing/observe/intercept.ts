@@ -39,16 +39,21 @@ export function formatServer(
   return `${path ?? `${host.replace(/^(?:127\.0\.0\.1|::1)$/, 'localhost')}:${port}`}/${db}`;
 }
 
+/** `proceed` calls the original method. The user's call stack starts below `wrapper`. */
+type Interception = (args: unknown[], proceed: (args: unknown[]) => unknown, wrapper: Method) => unknown;
+
 /** Replaces methods on objects, reversibly. */
 export class Patches {
   #undo: (() => void)[] = [];
 
-  /** Does nothing if the target has no such method. */
-  wrap(target: object, name: string, createWrapper: (original: Method) => Method): void {
+  /** Sends the calls of a method through `intercept`. Does nothing if the target has no such method. */
+  wrap(target: object, name: string, intercept: Interception): void {
     if (!hasMethod(target, name)) return;
     const original = Reflect.get(target, name) as Method;
     const wasOwn = Object.hasOwn(target, name);
-    const wrapper = createWrapper(original);
+    function wrapper(this: unknown, ...args: unknown[]): unknown {
+      return intercept(args, (given) => original.apply(this, given), wrapper);
+    }
     Reflect.set(target, name, wrapper);
     this.#undo.unshift(() => {
       // Other code has wrapped the method since, and would lose its wrapper.

@@ -23,28 +23,23 @@ export function interceptIoredis(client: Client, patches: Patches, listener: Bat
   const seen = new WeakSet<object>();
   const stacks = captureAutoPipelineStacks(client, patches);
   const transaction = new Transaction();
-  patches.wrap(
-    client,
-    'sendCommand',
-    (original) =>
-      function sendCommand(...args) {
-        const command = args[0] as Command;
-        const isRepeat = seen.has(command.promise);
-        seen.add(command.promise);
-        const result = original.apply(this, args);
-        if (isRepeat || !isPromise(result)) return result;
-        const executed = transaction.add(command);
-        const [first] = executed;
-        if (!first) return result;
-        return listener({
-          commands: executed.map((each) => [each.name, ...each.args]),
-          result,
-          toReplies: (reply) => (first === command ? [reply] : reply),
-          captureStack: () => stacks.get(command) ?? new CallStack(sendCommand),
-          identifyServer: () => identifyServer(client, first),
-        });
-      },
-  );
+  patches.wrap(client, 'sendCommand', (args, proceed, wrapper) => {
+    const command = args[0] as Command;
+    const isRepeat = seen.has(command.promise);
+    seen.add(command.promise);
+    const result = proceed(args);
+    if (isRepeat || !isPromise(result)) return result;
+    const executed = transaction.add(command);
+    const [first] = executed;
+    if (!first) return result;
+    return listener({
+      commands: executed.map((each) => [each.name, ...each.args]),
+      result,
+      toReplies: (reply) => (first === command ? [reply] : reply),
+      captureStack: () => stacks.get(command) ?? new CallStack(wrapper),
+      identifyServer: () => identifyServer(client, first),
+    });
+  });
 }
 
 class Transaction {
@@ -67,24 +62,14 @@ class Transaction {
 function captureAutoPipelineStacks(client: Client, patches: Patches): WeakMap<object, CallStack> {
   const stacks = new WeakMap<object, CallStack>();
   if (!client.options?.enableAutoPipelining) return stacks;
-  patches.wrap(
-    client,
-    'pipeline',
-    (createPipeline) =>
-      function (...args) {
-        const pipeline = createPipeline.apply(this, args) as object;
-        new Patches().wrap(
-          pipeline,
-          'sendCommand',
-          (original) =>
-            function enqueue(command) {
-              stacks.set(command as object, new CallStack(enqueue));
-              return original.call(this, command);
-            },
-        );
-        return pipeline;
-      },
-  );
+  patches.wrap(client, 'pipeline', (args, createPipeline) => {
+    const pipeline = createPipeline(args) as object;
+    new Patches().wrap(pipeline, 'sendCommand', ([command], enqueue, wrapper) => {
+      stacks.set(command as object, new CallStack(wrapper));
+      return enqueue([command]);
+    });
+    return pipeline;
+  });
   return stacks;
 }
 

@@ -112,15 +112,10 @@ class Interceptor {
     };
     const senders = hasMethod(connection, 'multiExecutor') ? V4_SENDERS : SENDERS;
     for (const [name, decode] of Object.entries(senders)) {
-      this.#patches.wrap(
-        connection,
-        name,
-        (original) =>
-          function send(...args) {
-            const result = original.apply(this, args);
-            return isPromise(result) ? onSend(decode(args), result, send) : result;
-          },
-      );
+      this.#patches.wrap(connection, name, (args, proceed, wrapper) => {
+        const result = proceed(args);
+        return isPromise(result) ? onSend(decode(args), result, wrapper) : result;
+      });
     }
   }
 
@@ -148,14 +143,7 @@ class Interceptor {
   }
 
   #mapArguments(client: Client, name: string, map: (args: unknown[], stack: CallStack) => unknown[]): void {
-    this.#patches.wrap(
-      client,
-      name,
-      (original) =>
-        function wrapper(...args) {
-          return original.apply(this, map(args, new CallStack(wrapper)));
-        },
-    );
+    this.#patches.wrap(client, name, (args, proceed, wrapper) => proceed(map(args, new CallStack(wrapper))));
   }
 
   #wrapTask(task: Method, stack: CallStack): Method {

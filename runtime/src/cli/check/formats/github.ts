@@ -43,22 +43,13 @@ export function printForGithub(run: Run): void {
   const undecidedLevel = options.failOn === 'undecided' ? 'error' : 'notice';
   for (const lock of listUndecided(result)) {
     const location = locateLock(lock);
-    if (location)
-      annotate(
-        undecidedLevel,
-        location,
-        check.verdicts.undecided,
-        describeDoubt(lock, run),
-        describeSettling(lock, run),
-      );
+    if (!location) continue;
+    const lines = [describeDoubt(lock, run), describeSettling(lock, run)];
+    annotate(undecidedLevel, location, check.verdicts.undecided, ...lines);
   }
   for (const outcome of listIncomplete(result)) {
-    annotate(
-      outcome.status === 'failed' ? 'error' : undecidedLevel,
-      outcome,
-      check.statuses[outcome.status],
-      outcome.message,
-    );
+    const level = outcome.status === 'failed' ? 'error' : undecidedLevel;
+    annotate(level, outcome, check.statuses[outcome.status], outcome.message);
   }
   printSummary(run);
 }
