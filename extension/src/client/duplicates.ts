@@ -1,4 +1,5 @@
 /** Detects findings that another extension already shows. VS Code does not merge equal diagnostics. */
+import type { Position } from 'vscode-languageclient';
 import type { Diagnostic } from 'vscode';
 import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
 
@@ -7,10 +8,6 @@ const LINTERS: ReadonlySet<string | undefined> = new Set(['eslint', 'oxc']);
 
 /** The compared part of a diagnostic. */
 export type Marker = Pick<Diagnostic, 'source' | 'code'> & { readonly range: { readonly start: Position } };
-interface Position {
-  readonly line: number;
-  readonly character: number;
-}
 
 /**
  * The findings that no other extension shows.

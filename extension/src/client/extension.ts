@@ -1,6 +1,5 @@
 /** Entry point of the extension. The analysis runs in the server's process. */
-import { commands, l10n, window, type ExtensionContext } from 'vscode';
-import { LOCKPROOF } from '../protocol/names.js';
+import { window, type ExtensionContext } from 'vscode';
 import { registerCommands } from './commands.js';
 import { Findings } from './findings.js';
 import { fixOnSave } from './fix-on-save.js';
@@ -20,7 +19,6 @@ export function activate(context: ExtensionContext): void {
     log,
     findings,
     scan,
-    server.onDidGiveUp(askToRestart),
     ...registerCommands(context, log, server, scan),
     fixOnSave(server),
     new RacePanel(server),
@@ -31,13 +29,4 @@ export function activate(context: ExtensionContext): void {
 
 export async function deactivate(): Promise<void> {
   await server?.stop();
-}
-
-async function askToRestart(): Promise<void> {
-  const restart = l10n.t('Restart');
-  const output = l10n.t('Show Output');
-  const message = l10n.t('The Lockproof server crashed repeatedly and will not be restarted.');
-  const choice = await window.showErrorMessage(message, restart, output);
-  if (choice === restart) await commands.executeCommand(`${LOCKPROOF}.restartServer`);
-  if (choice === output) await commands.executeCommand(`${LOCKPROOF}.showOutput`);
 }

@@ -48,26 +48,22 @@ export async function fixAll(server: Server): Promise<void> {
   const actions = await showPlanning(server, (token) =>
     client.sendRequest(CodeActionRequest.type, params, token),
   );
-  if (actions !== 'cancelled')
-    await applySafeFixes(client, actions?.find((action) => CodeAction.is(action))?.edit);
+  const edit = actions !== 'cancelled' && actions?.find((action) => CodeAction.is(action))?.edit;
+  // The server says what it has not fixed.
+  if (edit) await applyFix(client, edit);
 }
 
-/** Needs a complete scan. */
+/** Needs a complete scan. Leaves the files unsaved, so that each gets a tab and one undo reaches all of them. */
 export async function fixWorkspace(server: Server): Promise<void> {
   const { client } = server;
   const edit = await showPlanning(server, (token) => client.sendRequest(FixWorkspaceRequest.type, token));
-  if (edit !== 'cancelled') await applySafeFixes(client, edit);
+  if (edit && edit !== 'cancelled') await applyFix(client, edit);
 }
 
 /** The server sends the edit. */
 export async function fixLocksOfHelper(server: Server, finding: FindingParams): Promise<void> {
   const params = { command: FIX_LOCKS, arguments: [finding] };
   await showPlanning(server, (token) => server.client.sendRequest(ExecuteCommandRequest.type, params, token));
-}
-
-/** Leaves the files unsaved, so that each gets a tab and one undo reaches all of them. The server says what it has not fixed. */
-async function applySafeFixes(client: LanguageClient, edit: WorkspaceEdit | null | undefined): Promise<void> {
-  if (edit) await applyFix(client, edit);
 }
 
 async function applyFix(

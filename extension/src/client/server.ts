@@ -1,5 +1,14 @@
 /** Starts, monitors and restarts the window's language server. */
-import { EventEmitter, Uri, workspace, type ExtensionContext, type LogOutputChannel } from 'vscode';
+import {
+  commands,
+  EventEmitter,
+  l10n,
+  Uri,
+  window,
+  workspace,
+  type ExtensionContext,
+  type LogOutputChannel,
+} from 'vscode';
 import { State, type LanguageClient } from 'vscode-languageclient/node';
 import {
   PlannedRaceNotification,
@@ -15,6 +24,7 @@ import {
 } from '../protocol/messages.js';
 import type { Findings } from './findings.js';
 import { createClient } from './language-client.js';
+import { LOCKPROOF } from '../protocol/names.js';
 
 export class Server {
   readonly #context: ExtensionContext;
@@ -28,7 +38,6 @@ export class Server {
   readonly #planned = new EventEmitter<PlannedRace>();
   readonly #progressed = new EventEmitter<WorkProgress>();
   readonly #statuses = new Map<string, StatusParams>();
-  readonly #gaveUp = new EventEmitter<void>();
 
   readonly onDidChangeState = this.#changed.event;
   /** The server has checked an open document. */
@@ -36,8 +45,6 @@ export class Server {
   readonly onDidUpdateScan = this.#scanUpdated.event;
   readonly onDidPlan = this.#planned.event;
   readonly onDidProgress = this.#progressed.event;
-  /** The server has crashed repeatedly, and stays down until the user restarts it. */
-  readonly onDidGiveUp = this.#gaveUp.event;
 
   constructor(context: ExtensionContext, log: LogOutputChannel, findings: Findings) {
     this.#context = context;
@@ -88,9 +95,7 @@ export class Server {
   }
 
   #create(): LanguageClient {
-    const client = createClient(this.#context, this.#log, this.#findings, () => {
-      this.#gaveUp.fire();
-    });
+    const client = createClient(this.#context, this.#log, this.#findings, () => void askToRestart());
     client.onDidChangeState(({ newState }) => {
       this.#changed.fire(newState);
     });
@@ -116,4 +121,14 @@ async function saveEdits(uris: readonly string[]): Promise<boolean> {
   const wanted = new Set(uris.map((uri) => Uri.parse(uri).toString()));
   const edited = workspace.textDocuments.filter(({ uri, isDirty }) => isDirty && wanted.has(uri.toString()));
   return (await Promise.all(edited.map(async (document) => document.save()))).every(Boolean);
+}
+
+/** The server stays down until the user restarts it. */
+async function askToRestart(): Promise<void> {
+  const restart = l10n.t('Restart');
+  const output = l10n.t('Show Output');
+  const message = l10n.t('The Lockproof server crashed repeatedly and will not be restarted.');
+  const choice = await window.showErrorMessage(message, restart, output);
+  if (choice === restart) await commands.executeCommand(`${LOCKPROOF}.restartServer`);
+  if (choice === output) await commands.executeCommand(`${LOCKPROOF}.showOutput`);
 }

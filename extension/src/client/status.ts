@@ -18,6 +18,13 @@ export function showStatus(server: Server, findings: Findings): { dispose(): unk
   const item = languages.createLanguageStatusItem(`${LOCKPROOF}.status`, DOCUMENTS);
   item.name = 'Lockproof';
   const labelOf = (uri: Uri | undefined): Label => {
+    if (server.state === State.Starting) return { text: l10n.t('Starting'), isBusy: true };
+    if (server.state !== State.Running)
+      return {
+        text: l10n.t('Not running'),
+        detail: l10n.t('See the output for the reason.'),
+        severity: LanguageStatusSeverity.Error,
+      };
     if (!uri) return { text: 'Lockproof' };
     const status = server.statusOf(uri.toString());
     // The first analysis in a large project takes seconds.
@@ -27,12 +34,7 @@ export function showStatus(server: Server, findings: Findings): { dispose(): unk
   };
 
   const update = () => {
-    const {
-      text,
-      detail,
-      severity,
-      isBusy = false,
-    } = labelOfServer(server.state) ?? labelOf(window.activeTextEditor?.document.uri);
+    const { text, detail, severity, isBusy = false } = labelOf(window.activeTextEditor?.document.uri);
     item.text = text;
     item.detail = detail ?? '';
     item.severity = severity ?? LanguageStatusSeverity.Information;
@@ -53,23 +55,6 @@ function commandOf(state: State): Command {
   return state === State.Running || state === State.Starting
     ? { command: `${LOCKPROOF}.showOutput`, title: l10n.t('Output') }
     : { command: `${LOCKPROOF}.restartServer`, title: l10n.t('Restart') };
-}
-
-/** Undefined while the server runs. */
-function labelOfServer(state: State): Label | undefined {
-  switch (state) {
-    case State.Running:
-      return undefined;
-    case State.Starting:
-      return { text: l10n.t('Starting'), isBusy: true };
-    case State.Stopped:
-    case State.StartFailed:
-      return {
-        text: l10n.t('Not running'),
-        detail: l10n.t('See the output for the reason.'),
-        severity: LanguageStatusSeverity.Error,
-      };
-  }
 }
 
 function labelOfDocument({ state, findings, ms, reason }: StatusParams, hidden: number): Label {

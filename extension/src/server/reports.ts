@@ -33,20 +33,18 @@ interface Entry {
   lastParsed?: { readonly text: string; readonly findings: readonly EditorFinding[] };
 }
 
-interface Hooks {
-  readonly onStatus: (status: StatusParams, document: TextDocument) => void;
-}
+type OnStatus = (status: StatusParams, document: TextDocument) => void;
 
 export class Reports {
   readonly #threads: AnalysisThreads;
   readonly #window: Window;
-  readonly #hooks: Hooks;
+  readonly #onStatus: OnStatus;
   readonly #entries = new WeakMap<TextDocument, Entry>();
 
-  constructor(threads: AnalysisThreads, window: Window, hooks: Hooks) {
+  constructor(threads: AnalysisThreads, window: Window, onStatus: OnStatus) {
     this.#threads = threads;
     this.#window = window;
-    this.#hooks = hooks;
+    this.#onStatus = onStatus;
   }
 
   /** Rejects only if the request is cancelled. During a plan, an unchanged document keeps its last report. */
@@ -77,7 +75,7 @@ export class Reports {
         ...(reason && { reason }),
       };
       entry.status = { ...status, version };
-      this.#hooks.onStatus(status, document);
+      this.#onStatus(status, document);
     }
     return report;
   }

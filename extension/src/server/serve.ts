@@ -97,15 +97,13 @@ function createSession(connection: Connection): Session {
       propagateDiskChange(session, paths);
     },
   });
-  const reports = new Reports(threads, window, {
-    onStatus: (status, document) => {
-      const { uri, state, reason = '' } = status;
-      // An analysis can finish after its document was closed, and then describes the disk.
-      if (documents.get(uri) !== document) return;
-      void connection.sendNotification(StatusNotification.type, status);
-      if (state === 'failed' || state === 'quarantined')
-        connection.console.error(`Checking ${uri} failed: ${reason}`);
-    },
+  const reports = new Reports(threads, window, (status, document) => {
+    const { uri, state, reason = '' } = status;
+    // An analysis can finish after its document was closed, and then describes the disk.
+    if (documents.get(uri) !== document) return;
+    void connection.sendNotification(StatusNotification.type, status);
+    if (state === 'failed' || state === 'quarantined')
+      connection.console.error(`Checking ${uri} failed: ${reason}`);
   });
   const publisher = new Publisher(connection, documents, reports, window);
   const scan = new Scan(

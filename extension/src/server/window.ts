@@ -15,10 +15,10 @@ import {
 import { isInstalled, SOURCE_FILES } from '../protocol/languages.js';
 import { TrustedNotification, type InitializationOptions } from '../protocol/messages.js';
 import { LOCKPROOF } from '../protocol/names.js';
-import type { Settings } from '../protocol/settings.js';
+import { DEFAULT_SETTINGS, type Settings } from '../protocol/settings.js';
 import { EslintLevelReader, type EslintAnswer } from './eslint/levels.js';
 import { folderOf, pathOf, type Folder } from './folders.js';
-import { SettingsByFolder } from './settings.js';
+import { readSettings } from './settings.js';
 import type { Language } from './texts.js';
 
 /** A change of branch touches many files at once. */
@@ -46,7 +46,8 @@ export class Window {
   isExtension = false;
   readonly #connection: Connection;
   readonly #hooks: Hooks;
-  readonly #settings: SettingsByFolder;
+  /** By the URI of a folder, or undefined for the files outside all folders. */
+  readonly #settings = new Map<string | undefined, Promise<Settings>>();
   readonly #eslint: EslintLevelReader;
   readonly #warnings = new Set<string>();
   #capabilities: ClientCapabilities = {};
@@ -59,11 +60,6 @@ export class Window {
     this.#eslint = new EslintLevelReader((line) => {
       connection.console.warn(line);
     }, hooks.onSettingsChanged);
-    this.#settings = new SettingsByFolder((scopeUri) =>
-      this.#capabilities.workspace?.configuration
-        ? connection.workspace.getConfiguration({ section: LOCKPROOF, ...(scopeUri && { scopeUri }) })
-        : Promise.resolve(null),
-    );
   }
 
   /** A client that cannot be asked to pull again would miss changes in other files, so it gets pushes too. */
@@ -110,7 +106,14 @@ export class Window {
   }
 
   settingsOf(path: string): Promise<Settings> {
-    return this.#settings.of(folderOf(path, this.folders)?.uri);
+    if (!this.#capabilities.workspace?.configuration) return Promise.resolve(DEFAULT_SETTINGS);
+    const scopeUri = folderOf(path, this.folders)?.uri;
+    const item = { section: LOCKPROOF, ...(scopeUri && { scopeUri }) };
+    const settings =
+      this.#settings.get(scopeUri) ??
+      this.#connection.workspace.getConfiguration(item).then(readSettings, () => DEFAULT_SETTINGS);
+    this.#settings.set(scopeUri, settings);
+    return settings;
   }
 
   async eslintLevelsOf(path: string, isExact: boolean): Promise<EslintAnswer> {

@@ -30,11 +30,8 @@ export async function completeFix(
 
 /** A fix that reaches outside the window's folders is left to the menu, where the user chooses it by itself. */
 export function isEditable(context: Context, path: string): boolean {
-  const {
-    project,
-    scope: { folders },
-    sources,
-  } = context;
+  const { project, scope, sources } = context;
+  const { folders } = scope;
   const isInWindow =
     folders.length === 0 ||
     sources.isOpen(path) ||

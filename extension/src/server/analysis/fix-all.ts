@@ -88,11 +88,10 @@ export async function fixFile(projects: Projects, { scope, path }: Target): Prom
 /** Plans a helper's finding for the calls that show it: the fix of all its locks, or else the first safe move of one of these. */
 async function planAtCalls(context: Context, finding: Finding, shown: readonly Described[]): Promise<Choice> {
   const calls = new Map<string, Span | undefined>();
-  for (const {
-    call,
-    finding: { race, id },
-  } of shown)
-    if (!calls.has(race?.key ?? id)) calls.set(race?.key ?? id, call);
+  for (const { call, finding } of shown) {
+    const key = finding.race?.key ?? finding.id;
+    if (!calls.has(key)) calls.set(key, call);
+  }
   if (calls.size === 0) return null;
   const { project, options } = context;
   const [first, ...others] = calls.values();

@@ -1,15 +1,12 @@
 /** Converts the project model's paths and offsets to the protocol's URIs and positions. */
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Edit, Project } from 'eslint-plugin-lockproof/project';
+import type { Edit, Finding, Project } from 'eslint-plugin-lockproof/project';
 import type { Location, TextDocumentEdit } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { OpenBuffer, Place } from './types.js';
 
-export interface Span {
-  readonly path: string;
-  readonly range: readonly [start: number, end: number];
-}
+export type Span = Pick<Finding, 'path' | 'range'>;
 
 export class Sources {
   readonly #project: Pick<Project, 'read'>;

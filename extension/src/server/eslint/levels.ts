@@ -2,6 +2,7 @@
  * Reads the levels of our rules from the workspace's ESLint. Its configuration is workspace code, so it runs in a short-lived
  * process, and only in a trusted workspace.
  */
+import { once } from 'node:events';
 import { fork, type ChildProcess } from 'node:child_process';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -92,6 +93,7 @@ type Reply = { readonly levels: EslintAnswer } | { readonly error: string };
 class Reader {
   readonly #config: ConfigFile;
   readonly #child: ChildProcess;
+  readonly #exited = new AbortController();
   #last: Promise<unknown> = Promise.resolve();
   #idle: NodeJS.Timeout | undefined;
   isAlive = true;
@@ -106,6 +108,7 @@ class Reader {
     });
     this.#child.once('exit', () => {
       this.isAlive = false;
+      this.#exited.abort();
     });
   }
 
@@ -128,33 +131,16 @@ class Reader {
     this.#child.kill('SIGKILL');
   }
 
-  #exchange(filename: string): Promise<EslintAnswer> {
-    return new Promise((resolve, reject) => {
-      if (!this.isAlive || !this.#child.connected) {
-        reject(new Error('its process ended'));
-        return;
-      }
-      const settle = (error: string | null, levels: EslintAnswer) => {
-        clearTimeout(timer);
-        this.#child.off('message', onMessage).off('exit', onExit);
-        if (error === null) resolve(levels);
-        else reject(new Error(error));
-      };
-      const onMessage = (reply: unknown) => {
-        const given = reply as Reply;
-        if ('error' in given) settle(given.error, null);
-        else settle(null, given.levels);
-      };
-      const onExit = () => {
-        settle('its process ended', null);
-      };
-      const timer = setTimeout(() => {
-        this.end();
-        settle(`no answer within ${TIMEOUT_MS} ms`, null);
-      }, TIMEOUT_MS);
-      this.#child.once('message', onMessage).once('exit', onExit);
-      const question: Question = { filename, config: this.#config };
-      this.#child.send(question);
-    });
+  async #exchange(filename: string): Promise<EslintAnswer> {
+    if (!this.isAlive || !this.#child.connected) throw new Error('its process ended');
+    const limit = AbortSignal.timeout(TIMEOUT_MS);
+    const signal = AbortSignal.any([this.#exited.signal, limit]);
+    this.#child.send({ filename, config: this.#config } satisfies Question);
+    const [reply] = (await once(this.#child, 'message', { signal }).catch(() => {
+      this.end();
+      throw new Error(limit.aborted ? `no answer within ${TIMEOUT_MS} ms` : 'its process ended');
+    })) as [Reply];
+    if ('error' in reply) throw new Error(reply.error);
+    return reply.levels;
   }
 }
