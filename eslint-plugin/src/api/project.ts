@@ -184,12 +184,11 @@ export class Project {
   }
 
   /** The steps of the finding's race after its best fix. With `caller`, they are those of that lock, and lie in its file. */
-  async fixedRace(
+  fixedRace(
     finding: FindingId,
     options: RequestOptions & Pick<PlanOptions, 'caller'> = {},
   ): Promise<LockRace['steps'] | null> {
-    const steps = await this.plan(finding, options, (request) => fixedRace(request, options.caller));
-    return !steps || steps instanceof Error ? null : steps;
+    return this.plan(finding, options, (request) => fixedRace(request, options.caller));
   }
 
   /** The race that a helper's finding causes at one of its calls. */
@@ -210,8 +209,7 @@ export class Project {
 
   /** The locks that race because of a helper's finding. */
   async affectedLocks(finding: FindingId, options: RequestOptions = {}): Promise<AffectedLocks> {
-    const found = await this.plan(finding, options, findAffectedLocks);
-    return !found || found instanceof Error ? { count: 0, paths: [] } : found;
+    return (await this.plan(finding, options, findAffectedLocks)) ?? { count: 0, paths: [] };
   }
 
   /** Returns a test for whether the changes from now on have outdated the requests that collected `reads`. */
@@ -258,11 +256,13 @@ export class Project {
     return this.session.workspace.configOf(path).excludes(path);
   }
 
-  private plan<T>(
-    finding: FindingId,
+  /** Null if the finding is no longer reported, or its plan fails. */
+  private async plan<T>(
+    id: FindingId,
     options: RequestOptions,
     compute: (request: FixRequest) => T,
-  ): Promise<T | Error | undefined> {
-    return this.session.run(finding.path, options, () => withRequest(this.session, finding, compute));
+  ): Promise<T | null> {
+    const result = await this.session.run(id.path, options, () => withRequest(this.session, id, compute));
+    return !result || result instanceof Error ? null : result;
   }
 }

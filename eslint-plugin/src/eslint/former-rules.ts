@@ -7,6 +7,15 @@ import { RULE_DEFINITIONS } from '../rules/index.js';
 import { resolveRule } from '../rules/presets.js';
 import { fill, inLanguage } from '../support/text.js';
 import { openLintedFile, runningRulesOf } from './linted-file.js';
+import { once } from '../support/once.js';
+
+export const directivesOf = once(({ text, ast }: Rule.RuleContext['sourceCode']) =>
+  readDirectives(text, ast.comments as Comment[], true),
+);
+
+export const allDirectivesOf = once(({ text, ast }: Rule.RuleContext['sourceCode']) =>
+  readDirectives(text, ast.comments as Comment[]),
+);
 
 /** ESLint does not show a rule the levels of others. A rule that is missing among most of `recommended` was turned off. */
 function isOffInEslint(name: string, running: ReadonlyMap<string, unknown>): boolean {
@@ -29,12 +38,10 @@ export function deferToFormerRule(
   const linted = formerRulesOf(messageId).length > 0 && openLintedFile(context);
   if (!linted) return false;
   const { sourceCode } = context;
-  const read = (ownOnly: boolean) =>
-    readDirectives(sourceCode.text, sourceCode.ast.comments as Comment[], ownOnly);
-  if (read(true).findDisabledRule(rule.name, message)) return true;
+  if (directivesOf(sourceCode).findDisabledRule(rule.name, message)) return true;
 
   const running = runningRulesOf(linted);
-  const directives = read(false);
+  const directives = allDirectivesOf(sourceCode);
   const disabled = directives.findDisabledRule(rule.name, message);
   if (disabled === rule.name) return false;
   if (disabled) {

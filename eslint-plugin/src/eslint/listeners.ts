@@ -17,10 +17,9 @@ import type { ProjectModel } from '../project/model.js';
 import type { OpenFile } from '../project/open-file.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { resolveRule } from '../rules/presets.js';
-import { readDirectives, type Comment } from '../rules/directives.js';
 import { attempt } from '../workspace/errors.js';
 import { OUTCOMES } from '../project/texts.js';
-import { fill, inLanguage, type Text } from '../support/text.js';
+import { fill, inLanguage, type Text, type Texts } from '../support/text.js';
 import { dropTreesWhenIdle, openLintedFile, runningRulesOf, type LintedFile } from './linted-file.js';
 import { adviseByHand, withRepair } from './advice.js';
 import { Baseline, omitAcceptedInScript, RECORDED_HELPER } from './baseline.js';
@@ -36,7 +35,7 @@ import {
 import { discardEslintCache } from './eslint-cache.js';
 import { planHelperStep, type HelperStep } from './helper-steps.js';
 import { judgeFile } from './verdicts.js';
-import { deferToFormerRule } from './former-rules.js';
+import { allDirectivesOf, deferToFormerRule, directivesOf } from './former-rules.js';
 import { offerFix, toFixer } from './offer.js';
 import { deferReports, rememberReport } from './reports.js';
 import { recallReports } from './stored-reports.js';
@@ -45,6 +44,13 @@ import { setRunningRules } from './running-rules.js';
 
 /** Ends each message: what to do if `--fix` leaves the finding, or nothing. */
 export const ADVICE = '{{byHand}}';
+
+/** Every rule has these messages under ESLint. */
+export const SHARED_MESSAGES: Texts<string> = {
+  breaksLock: BREAKS_LOCK,
+  ...SUPPRESSED_HELPER,
+  ...RECORDED_HELPER,
+};
 
 /** Shared by all rules, so that the JIT optimizes it after a few files. */
 export function createListeners(rule: RuleDefinition, context: Rule.RuleContext): Rule.RuleListener {
@@ -124,12 +130,10 @@ function reportAcrossFiles(path: string, linted: LintedFile): void {
   // These need the linted file's analysis, which the search for broken locks may drop.
   const calls = new Map(Array.from(rules.keys(), (rule) => [rule, listCalls(rule)]));
   const broken = suppliesLocks ? listBrokenLocks(model, path, rules, suppressions, baseline.accepts) : [];
-  const messages = { breaksLock: BREAKS_LOCK, ...SUPPRESSED_HELPER, ...RECORDED_HELPER };
   for (const [rule, own] of calls) {
     const context = runningRulesOf(linted).get(rule.name);
     const all = [...own, ...broken.filter((message) => message.rule === rule.name)];
-    if (context)
-      reportAll(context, describeUnfixable({ ...rule, messages }, context, all, settings.language));
+    if (context) reportAll(context, describeUnfixable(rule, context, all, settings.language));
   }
   const hasHelpers = writesFixes() && (!!suppliesLocks || model.helpers.exportedBy(path).length > 0);
   const step = hasHelpers ? planHelperStep(model, path, rules, baseline.accepts) : null;
@@ -146,16 +150,8 @@ function reportHelperStep(
   if (!context || !range) return;
   const part = isTokenDefect(finding.messageId) ? 'token' : 'comparison';
   const messages = [describeBrokenLock(workspace.root, finding, { range, part })];
-  const described = describeUnfixable(
-    { ...rule, messages: { breaksLock: BREAKS_LOCK } },
-    context,
-    messages,
-    linted.settings.language,
-  );
-  reportAll(
-    context,
-    described.map((descriptor) => ({ ...descriptor, fix: toFixer(fix) })),
-  );
+  const [described] = describeUnfixable(rule, context, messages, linted.settings.language);
+  if (described) reportAll(context, [{ ...described, fix: toFixer(fix) }]);
 }
 
 const describeUnfixable = (
@@ -169,14 +165,6 @@ const describeUnfixable = (
     .map((message) =>
       describe(rule, context, { ...message, data: { ...message.data, byHand: '' } }, language),
     );
-
-const directivesOf = once(({ text, ast }: Rule.RuleContext['sourceCode']) =>
-  readDirectives(text, ast.comments as Comment[], true),
-);
-
-const allDirectivesOf = once(({ text, ast }: Rule.RuleContext['sourceCode']) =>
-  readDirectives(text, ast.comments as Comment[]),
-);
 
 const isEnabled = (rule: RuleDefinition, context: Rule.RuleContext, message: Message): boolean =>
   !directivesOf(context.sourceCode).isDisabled(rule.name, message.range) &&
@@ -276,6 +264,8 @@ const describe = (
   language: keyof Text,
 ): object => ({
   loc: { start: sourceCode.getLocFromIndex(range[0]), end: sourceCode.getLocFromIndex(range[1]) },
-  ...(language === 'en' ? { messageId } : { message: (messages[messageId]?.[language] ?? '') + ADVICE }),
+  ...(language === 'en'
+    ? { messageId }
+    : { message: ((messages[messageId] ?? SHARED_MESSAGES[messageId])?.[language] ?? '') + ADVICE }),
   data: inLanguage(data, language),
 });

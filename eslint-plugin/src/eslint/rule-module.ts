@@ -5,10 +5,7 @@ import { optionsSchema } from '../rules/config-schema.js';
 import { collectOptions, type RuleDefinition } from '../rules/define-rule.js';
 import { pageOf } from '../support/page.js';
 import { localize } from '../support/text.js';
-import { RECORDED_HELPER } from './baseline.js';
-import { BREAKS_LOCK } from './dependent-locks.js';
-import { ADVICE, createListeners } from './listeners.js';
-import { SUPPRESSED_HELPER } from './suppressed-helpers.js';
+import { ADVICE, createListeners, SHARED_MESSAGES } from './listeners.js';
 
 export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
   const messages = Object.entries(rule.messages).map(([id, { en }]) => [id, en + ADVICE] as const);
@@ -32,9 +29,7 @@ export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
       defaultOptions: rule.options ? [collectOptions(rule, 'default')] : [],
       messages: {
         ...Object.fromEntries(messages),
-        breaksLock: BREAKS_LOCK.en,
-        ...localize(SUPPRESSED_HELPER, 'en'),
-        ...localize(RECORDED_HELPER, 'en'),
+        ...Object.fromEntries(Object.entries(SHARED_MESSAGES).map(([id, { en }]) => [id, en])),
         ...localize(SUGGESTIONS, 'en'),
       },
     },

@@ -72,18 +72,9 @@ export class SuppressedHelpers {
         data: { place: `\`${nameOfFile(this.#model.workspace.root, finding.path)}:${finding.line}\`` },
       }));
     const [used] = this.#findingsIn(path).length > 0 && isRecorded(path) ? this.#findUses(path) : [];
-    return [
-      ...distinct(calls, ({ range }) => range.join()),
-      ...(used
-        ? [
-            {
-              range: [...used.finding.range] as Message['range'],
-              messageId: 'hasSuppressedCallers',
-              data: {},
-            },
-          ]
-        : []),
-    ];
+    const reports: Message[] = distinct(calls, ({ range }) => range.join());
+    if (used) reports.push({ range: used.finding.range, messageId: 'hasSuppressedCallers', data: {} });
+    return reports;
   }
 
   /** A new finding can use up the spare count of one file, so the helper and each of its callers is asked. */

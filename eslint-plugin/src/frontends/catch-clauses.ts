@@ -23,21 +23,16 @@ export function lowerCatchClauses(clauses: readonly CatchClause[], tree: Tree): 
   const last = clauses.at(-1);
   if (!last) return null;
   const error = (at: Span): Node => tree.name(at, last.name);
-  const label = (at: Span): Node => tree.name(at, `catch@${last.at.startIndex}`);
+  const label = `catch@${last.at.startIndex}`;
   const others = clauses.slice(0, -1).map(({ at, name, body }) => {
     const named = name === last.name ? [] : [tree.declare(at, tree.name(at, name), error(at))];
-    const end = tree.make(at, 'BreakStatement', { label: label(at) });
-    return tree.when(at, tree.unknown(at), tree.block(at, [...named, body, end]), null);
+    const end = tree.make(at, 'BreakStatement', { label: tree.name(at, label) });
+    return tree.when(at, tree.unknown(at), tree.block(at, [...named, body, end]));
   });
   const { at, types } = last;
   if (CLIENT_ERROR.test(types) && !ANY_ERROR.test(types))
-    others.push(
-      tree.when(at, tree.unknown(at), tree.make(at, 'ThrowStatement', { argument: error(at) }), null),
-    );
+    others.push(tree.when(at, tree.unknown(at), tree.throws(at, error(at))));
   if (others.length === 0) return tree.make(at, 'CatchClause', { param: error(at), body: last.body });
-  const all = tree.make(at, 'LabeledStatement', {
-    label: label(at),
-    body: tree.block(at, [...others, last.body]),
-  });
+  const all = tree.labelled(at, label, tree.block(at, [...others, last.body]));
   return tree.make(at, 'CatchClause', { param: error(at), body: tree.block(at, [all]) });
 }

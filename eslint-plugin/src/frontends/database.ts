@@ -24,17 +24,17 @@ export function inTransaction(
   const begin = tree.send(at, tree.name(at, 'the database'), 'transaction', [tree.object(at, flags)]);
   return [
     tree.declare(at, transaction(), begin, 'const'),
-    tree.make(at, 'TryStatement', {
-      block: tree.block(at, body),
-      handler: null,
-      finalizer: tree.block(at, [tree.run(at, tree.send(at, transaction(), 'commit', []))]),
-    }),
+    tree.tryFinally(
+      at,
+      tree.block(at, body),
+      tree.block(at, [tree.run(at, tree.send(at, transaction(), 'commit', []))]),
+    ),
   ];
 }
 
 /** Runs a callback in a transaction and returns its result. */
 export const callInTransaction = (at: Span, callback: Node, tree: Tree, options?: TransactionOptions): Node =>
   tree.withTemporary(at, callback, (run) => {
-    const argument = tree.wait(at, tree.call(at, run(), [tree.name(at, 'the database')]));
-    return inTransaction(at, [tree.make(at, 'ReturnStatement', { argument })], tree, options);
+    const argument = tree.invoke(at, run(), [tree.name(at, 'the database')]);
+    return inTransaction(at, [tree.returns(at, argument)], tree, options);
   });

@@ -22,6 +22,15 @@ export function closest(node: Syntax, types: readonly string[]): Syntax | null {
 
 export const argumentsOf = (call: Syntax): Syntax[] => childrenOf(field(call, 'arguments'));
 
+/** The value of a quoted string of Go or Java, whose usual escapes are those of JSON. */
+export function unquote(text: string): string {
+  try {
+    return JSON.parse(text) as string;
+  } catch {
+    return text.slice(1, -1);
+  }
+}
+
 export const COMMENTS = ['comment', 'line_comment', 'block_comment'];
 
 export const CALLS = ['call', 'call_expression', 'method_invocation'];

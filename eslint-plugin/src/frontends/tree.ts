@@ -1,5 +1,6 @@
 /** Builds the ESTree that the engine executes. Each node keeps its position in the original source. */
 import type { Node } from '../support/types.js';
+import { LineMap } from './parse/lines.js';
 
 /** A source range in UTF-16 code units. */
 export interface Span {
@@ -11,25 +12,18 @@ export interface Span {
 export const asTarget = (node: Node): Node =>
   node.type === 'ChainExpression' ? ({ ...node.expression, optional: false } as Node) : node;
 
+/** The empty range at the start of a span, for code that lowering puts in front of it. */
+export const startOf = ({ startIndex }: Span): Span => ({ startIndex, endIndex: startIndex });
+
+const LOGICAL = new Set(['&&', '||', '??']);
+
 type Fields = Readonly<Record<string, unknown>>;
 
 export type Tree = ReturnType<typeof createTree>;
 
 /** @param only a position for all nodes, for code that is lowered away from where it is written */
 export function createTree(text: string, only?: Span) {
-  const lines = [
-    0,
-    ...[...text.matchAll(/\r\n|[\r\n\u2028\u2029]/g)].map((end) => end.index + end[0].length),
-  ];
-  const positionOf = (index: number): Node['loc']['start'] => {
-    let [low, high] = [0, lines.length - 1];
-    while (low < high) {
-      const middle = Math.ceil((low + high) / 2);
-      if ((lines[middle] ?? 0) <= index) low = middle;
-      else high = middle - 1;
-    }
-    return { line: low + 1, column: index - (lines[low] ?? 0) };
-  };
+  const lines = new LineMap(text);
 
   /** @param at widened to cover all children, because lowering moves code such as deferred calls */
   const make = (at: Span, type: string, fields: Fields = {}): Node => {
@@ -45,7 +39,7 @@ export function createTree(text: string, only?: Span) {
       if (Array.isArray(field)) for (const part of field) cover(part);
       else cover(field);
     }
-    const loc = { start: positionOf(start), end: positionOf(end) };
+    const loc = { start: lines.positionAt(start), end: lines.positionAt(end) };
     return { type, ...fields, range: [start, end], loc } as unknown as Node;
   };
 
@@ -67,6 +61,8 @@ export function createTree(text: string, only?: Span) {
     make(at, 'ChainExpression', { expression: { ...member(at, object, property), optional: true } });
   const call = (at: Span, callee: Node, args: readonly Node[]): Node =>
     make(at, 'CallExpression', { callee, arguments: args, optional: false });
+  const callMethod = (at: Span, object: Node, method: string, args: readonly Node[]): Node =>
+    call(at, member(at, object, method), args);
   const list = (at: Span, elements: readonly Node[]): Node => make(at, 'ArrayExpression', { elements });
   const object = (at: Span, fields: readonly (readonly [key: string, value: Node])[]): Node =>
     make(at, 'ObjectExpression', {
@@ -99,31 +95,29 @@ export function createTree(text: string, only?: Span) {
   const declare = (at: Span, id: Node, init: Node | null, kind = 'let'): Node =>
     make(at, 'VariableDeclaration', { kind, declarations: [make(at, 'VariableDeclarator', { id, init })] });
   const binary = (at: Span, left: Node, operator: string, right: Node): Node =>
-    make(at, /^(?:&&|\|\|)$/.test(operator) ? 'LogicalExpression' : 'BinaryExpression', {
-      left,
-      operator,
-      right,
-    });
-  const not = (at: Span, argument: Node): Node =>
-    make(at, 'UnaryExpression', { operator: '!', argument, prefix: true });
-  const when = (at: Span, test: Node, consequent: Node, alternate: Node | null): Node =>
+    make(at, LOGICAL.has(operator) ? 'LogicalExpression' : 'BinaryExpression', { left, operator, right });
+  const unary = (at: Span, operator: string | undefined, argument: Node): Node =>
+    make(at, 'UnaryExpression', { operator, argument, prefix: true });
+  const not = (at: Span, argument: Node): Node => unary(at, '!', argument);
+  const when = (at: Span, test: Node, consequent: Node, alternate: Node | null = null): Node =>
     make(at, 'IfStatement', { test, consequent, alternate });
   /** An `await` expression. */
   const wait = (at: Span, argument: Node): Node => make(at, 'AwaitExpression', { argument });
   const send = (at: Span, object: Node, method: string, args: readonly Node[]): Node =>
-    wait(at, call(at, member(at, object, method), args));
+    wait(at, callMethod(at, object, method, args));
+  /** An awaited call. */
+  const invoke = (at: Span, callee: Node, args: readonly Node[]): Node => wait(at, call(at, callee, args));
   /** A call of a JavaScript global that the engine models, such as `process.exit()`. */
   const callGlobal = (at: Span, object: string, method: string, args: readonly Node[] = []): Node =>
-    call(at, member(at, name(at, object), method), args);
+    callMethod(at, name(at, object), method, args);
   const fn = (at: Span, type: string, id: Node | null, params: readonly Node[], body: Node): Node =>
     make(at, type, { id, params, body, async: true, generator: false, expression: false });
+  const arrow = (at: Span, params: readonly Node[], body: Node): Node =>
+    fn(at, 'ArrowFunctionExpression', null, params, body);
   /** Binds a value to a temporary for the duration of some statements, as an expression. */
   const withTemporary = (at: Span, value: Node, steps: (temporary: () => Node) => readonly Node[]): Node => {
     const temporary = (): Node => name(at, `lent@${at.startIndex}`);
-    return wait(
-      at,
-      call(at, fn(at, 'ArrowFunctionExpression', null, [temporary()], block(at, steps(temporary))), [value]),
-    );
+    return invoke(at, arrow(at, [temporary()], block(at, steps(temporary))), [value]);
   };
 
   return {
@@ -151,6 +145,30 @@ export function createTree(text: string, only?: Span) {
     callGlobal,
     fn,
     withTemporary,
+    unary,
+    callMethod,
+    invoke,
+    arrow,
+    assign: (at: Span, left: Node | undefined, right: Node | null, operator = '='): Node =>
+      make(at, 'AssignmentExpression', { operator, left, right }),
+    compareNull: (at: Span, value: Node, operator: '==' | '!='): Node =>
+      binary(at, value, operator, literal(at, null)),
+    choose: (at: Span, test: Node, consequent: Node, alternate: Node): Node =>
+      make(at, 'ConditionalExpression', { test, consequent, alternate }),
+    construct: (at: Span, callee: Node, args: readonly Node[]): Node =>
+      make(at, 'NewExpression', { callee, arguments: args }),
+    sequence: (at: Span, expressions: readonly Node[]): Node =>
+      make(at, 'SequenceExpression', { expressions }),
+    spread: (at: Span, argument: Node): Node => make(at, 'SpreadElement', { argument }),
+    returns: (at: Span, argument: Node | null = null): Node => make(at, 'ReturnStatement', { argument }),
+    throws: (at: Span, argument: Node): Node => make(at, 'ThrowStatement', { argument }),
+    loop: (at: Span, test: Node, body: Node): Node => make(at, 'WhileStatement', { test, body }),
+    forOf: (at: Span, left: Node, right: Node | null, body: Node): Node =>
+      make(at, 'ForOfStatement', { left, right, body, await: false }),
+    tryFinally: (at: Span, block: Node, finalizer: Node): Node =>
+      make(at, 'TryStatement', { block, handler: null, finalizer }),
+    labelled: (at: Span, label: string, body: Node): Node =>
+      make(at, 'LabeledStatement', { label: name(at, label), body }),
   };
 }
 

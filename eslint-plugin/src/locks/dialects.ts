@@ -235,25 +235,16 @@ function onlyInstalledLibrary(filename: string, receiver: Node): ClientLibrary |
 function nodeRedisMismatch(filename: string, client: Node, spelling: string): Mismatch | null {
   const library = nameModernNodeRedis(filename, client);
   if (!library) return null;
-  if (spelling === 'positional' || spelling === 'lower') {
-    return { library, spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'upper' };
-  }
-  return spelling === 'condition' && nodeRedisMajor(filename) === 4
-    ? { library, spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'upper' }
-    : null;
+  const isTooNew = spelling === 'condition' && nodeRedisMajor(filename) === 4;
+  const isIgnored = isTooNew || spelling === 'positional' || spelling === 'lower';
+  return isIgnored ? { library, spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'upper' } : null;
 }
 
-function exampleOf(spelling: string): string {
-  switch (spelling) {
-    case 'positional':
-      return "'NX', 'PX', ms";
-    case 'upper':
-      return '{ NX: true, PX: ms }';
-    case 'lower':
-      return '{ nx: true, px: ms }';
-    case 'condition':
-      return "{ condition: 'NX', expiration: … }";
-    default:
-      return 'these options';
-  }
-}
+const EXAMPLES: Readonly<Record<string, string>> = {
+  positional: "'NX', 'PX', ms",
+  upper: '{ NX: true, PX: ms }',
+  lower: '{ nx: true, px: ms }',
+  condition: "{ condition: 'NX', expiration: … }",
+};
+
+const exampleOf = (spelling: string): string => EXAMPLES[spelling] ?? 'these options';

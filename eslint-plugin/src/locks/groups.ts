@@ -4,6 +4,8 @@ import type { CommandGroup, GroupedCommand } from './pairing.js';
 import type { Range } from '../support/types.js';
 import type { FileLock, LockCall, Locks } from './index.js';
 
+type Life = Pick<FileLock, 'isKept' | 'lifetime' | 'ttl'>;
+
 /** @param reports the reported ranges of the file */
 export function groupCommands(
   { locks, unpaired, analysis }: Locks,
@@ -18,67 +20,43 @@ export function groupCommands(
     const isUnsafe = reports.some(([start, end]) => start < call.range[1] && call.range[0] < end);
     return { role, range: call.range, key, ttlMs, isUnsafe, compares, names, words };
   };
-  const describeUnpaired = (
-    role: GroupedCommand['role'],
-    lockCall: LockCall,
-    more: Pick<GroupedCommand, 'isOfHold' | 'keptAs'>,
-    ttlMs?: number,
-  ): CommandGroup => ({
+  const unpairedGroup = ({ pattern }: LockCall, act: GroupedCommand): CommandGroup => ({
     isLock: false,
-    pattern: lockCall.pattern,
-    acts: [{ ...describe(role, lockCall, ttlMs), ...more }],
+    pattern,
+    acts: [act],
+  });
+  const describeAcquire = (call: LockCall, life: Life, isOfHold: boolean): GroupedCommand => ({
+    ...describe('acquire', call, life.ttl?.ms),
+    ...describeLife(life),
+    ...(isOfHold && { isOfHold }),
   });
   const holds = analysis.summary.acquiredOnly.filter(
     ({ keyState, baselineTrace, isKept }) =>
       !baselineTrace.context.hasThreads && (isHold(keyState) || (isKept && tokenOf(keyState).isUnique)),
   );
   return [
-    ...locks.map(({ acquire, releases, renewals, ttl, ...life }) => ({
+    ...locks.map(({ acquire, releases, renewals, ...life }) => ({
       isLock: true,
       pattern: (acquire ?? releases[0] ?? renewals[0])?.pattern ?? null,
       acts: [
-        ...(acquire
-          ? [
-              {
-                ...describe('acquire', acquire, ttl?.ms),
-                ...describeLife(life),
-                ...(life.isKept && { isOfHold: true }),
-              },
-            ]
-          : []),
+        ...(acquire ? [describeAcquire(acquire, life, life.isKept)] : []),
         ...releases.map((release) => describe('release', release)),
         ...renewals.map((renewal) => describe('renewal', renewal)),
       ],
     })),
-    ...unpaired.acquires.map(({ lockCall, ttl, ...life }) =>
-      describeUnpaired(
-        'acquire',
-        lockCall,
-        {
-          ...describeLife(life),
-          ...(holds.some(({ keyState }) => keyState.acquire.callStack.includes(lockCall.call)) && {
-            isOfHold: true,
-          }),
-        },
-        ttl?.ms,
-      ),
-    ),
+    ...unpaired.acquires.map(({ lockCall, ...life }) => {
+      const isOfHold = holds.some(({ keyState }) => keyState.acquire.callStack.includes(lockCall.call));
+      return unpairedGroup(lockCall, describeAcquire(lockCall, life, isOfHold));
+    }),
     ...unpaired.deletes
       .filter(({ command, trace }) => !isDeliberateRelease(command, trace, analysis.traces))
-      .map(({ lockCall, command, effect, trace }) =>
-        describeUnpaired(
-          'release',
-          lockCall,
-          comparesToken(command) || trace.commands.some((read) => isOwnerCheck(read, effect.key))
-            ? { isOfHold: true }
-            : {},
-        ),
-      ),
+      .map(({ lockCall, command, effect, trace }) => {
+        const isOfHold =
+          comparesToken(command) || trace.commands.some((read) => isOwnerCheck(read, effect.key));
+        return unpairedGroup(lockCall, { ...describe('release', lockCall), ...(isOfHold && { isOfHold }) });
+      }),
   ];
 }
 
-const describeLife = ({
-  lifetime,
-  isKept,
-}: Pick<FileLock, 'isKept' | 'lifetime'>): Pick<GroupedCommand, 'keptAs'> =>
+const describeLife = ({ lifetime, isKept }: Life): Pick<GroupedCommand, 'keptAs'> =>
   isKept ? { keptAs: 'hold' } : lifetime === 'leadership' ? { keptAs: lifetime } : {};

@@ -1,7 +1,7 @@
 /** Lock scripts of this file that act on a key without comparing its owner. */
 import { localSite, type Command } from 'lockproof-engine';
 import { isForcedName, hasLockWord } from 'lockproof-engine/vocabulary';
-import { analyzeScript, findUnguardedLockEffects, type ScriptEffect } from 'lockproof-engine/lua';
+import { findUnguardedLockEffects, type ScriptEffect } from 'lockproof-engine/lua';
 import { LineMap, type Location } from '../frontends/parse/lines.js';
 import { distinct } from '../support/groups.js';
 import type { RedisCommand } from '../semantic/commands.js';
@@ -26,8 +26,6 @@ export interface ScriptFinding {
   command: ScriptUse;
   /** The lock that the script acts on, if this file acquires it. */
   lock: FileLock | null;
-  /** True if this is the script's only effect. */
-  isAlone: boolean;
 }
 
 /** A script that another file defines, as the engine found it. It is reported at the call that passes its text, or that a finding names. */
@@ -73,14 +71,11 @@ export function unguardedEffects(file: FileFacts, locks: Locks): ScriptFinding[]
           reportedCall.call === call && range ? [range] : [],
         ),
     });
-    if (effects.length === 0) return [];
-    const analysis = analyzeScript(script.text);
-    const isAlone = analysis.effects.length === 1 && analysis.acquisitions.length === 0;
     return effects.flatMap((effect) => {
       const id = `${String(script.node.range[0])}:${String(effect.range[0])}`;
       if (seen.has(id)) return [];
       seen.add(id);
-      return [{ effect, command, lock, isAlone, ...placeInText(sourceCode, script, effect.range) }];
+      return [{ effect, command, lock, ...placeInText(sourceCode, script, effect.range) }];
     });
   });
 }

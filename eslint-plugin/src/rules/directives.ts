@@ -13,7 +13,7 @@ export interface Comment {
   readonly range: Range;
 }
 
-interface Directives {
+export interface Directives {
   /** Levels and options that comments set for the whole file. */
   readonly rules: RuleEntries;
   readonly mayDisable: boolean;

@@ -147,7 +147,7 @@ function readCommand(
     op,
     receiver: called.receiver,
     callback,
-    queued: isQueued(called.receiver),
+    queued: batchOf(called.receiver) !== null,
     value: null,
     options: NO_OPTIONS,
     script: null,
@@ -163,7 +163,6 @@ function readCommand(
     case 'script':
       return custom ? customCall(base, rest, custom) : readScriptCall(base, rest, scripts);
     case 'delex':
-      return rest[0] ? { ...base, keys: [rest[0]], args: rest.slice(1) } : null;
     case 'expire':
     case 'get':
       return rest[0] ? { ...base, keys: [rest[0]], args: rest.slice(1) } : null;
@@ -256,10 +255,7 @@ function readScriptCall(base: Base, args: Node[], scripts: ScriptTable): RedisCo
     return { ...base, script, keys: present(shape.elements), args: elements(rest[0]) };
   if (shape.type === 'Literal' && (typeof shape.value === 'number' || typeof shape.value === 'string')) {
     const count = Number(shape.value);
-    const flat = rest.flatMap((arg) => {
-      const node = unwrap(arg);
-      return node.type === 'ArrayExpression' ? present(node.elements) : [arg];
-    });
+    const flat = rest.flatMap(flatten);
     return { ...base, script, keys: flat.slice(0, count), args: flat.slice(count) };
   }
   return { ...base, script, keys: [], args: rest };
@@ -281,14 +277,12 @@ function elements(node: Node | undefined): Node[] {
   return inner.type === 'ArrayExpression' ? present(inner.elements) : [];
 }
 
+/** The elements of an array literal, or else the argument itself. */
+const flatten = (arg: Node): Node[] => (unwrap(arg).type === 'ArrayExpression' ? elements(arg) : [arg]);
+
 /** `del(a, b)`, `del([a, b])`, `del(...keys)`: the key expressions, spread ones as they are. */
-function flatKeys(args: Node[]): Node[] {
-  return args.flatMap((arg) => {
-    const node = unwrap(arg);
-    if (node.type === 'ArrayExpression') return present(node.elements);
-    return [node.type === 'SpreadElement' ? node.argument : arg];
-  });
-}
+const flatKeys = (args: Node[]): Node[] =>
+  args.flatMap((arg) => (arg.type === 'SpreadElement' ? arg.argument : flatten(arg)));
 
 /** The function that is written as the last argument of a call, also with `.bind(this)`. */
 export function callbackOf({ arguments: args }: CallExpression): FunctionNode | null {
@@ -335,18 +329,11 @@ function calledByName(call: CallExpression): Method | null {
 
 /** `promisify(client.setnx).bind(client)`, `client.setnx.bind(client)`. */
 export function takenMethod(made: CallExpression): Method | null {
-  const callee = unwrap(made.callee);
-  if (calleeName(made) === 'bind' && callee.type === 'MemberExpression') {
-    const bound = unwrap(callee.object);
-    if (bound.type === 'CallExpression') return takenMethod(bound);
-    return bound.type === 'MemberExpression' ? methodAndReceiver(bound) : null;
-  }
-  const first = made.arguments[0] && unwrap(made.arguments[0]);
-  if (calleeName(made) === 'promisify' && first) {
-    if (first.type === 'MemberExpression') return methodAndReceiver(first);
-    if (first.type === 'CallExpression') return takenMethod(first);
-  }
-  return null;
+  const name = calleeName(made);
+  const promisified = name === 'promisify' && made.arguments[0] ? unwrap(made.arguments[0]) : null;
+  const taken = name === 'bind' ? calledOn(made) : promisified;
+  if (taken?.type === 'CallExpression') return takenMethod(taken);
+  return taken?.type === 'MemberExpression' ? methodAndReceiver(taken) : null;
 }
 
 function methodAndReceiver(member: TSESTree.MemberExpression): Method | null {
@@ -377,8 +364,6 @@ export function execOf({ receiver }: RedisCommand): CallExpression | null {
     .filter((call) => calleeName(call) === 'exec' && batchOf(calledOn(call)) === batch);
   return another ? null : exec;
 }
-
-const isQueued = (receiver: Node | null): boolean => batchOf(receiver) !== null;
 
 /** The expression whose value is the command's reply: the call with the casts and the `await` around it. */
 export function replyNode(call: CallExpression): Node {

@@ -1,6 +1,7 @@
 /** Uncached access to the disk. Source files are read through the `FileStore`. */
-import { readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
+import { readStamp } from './disk.js';
 
 export { basename, join };
 
@@ -21,14 +22,8 @@ export function readText(path: string): string | null {
 /** Reads a file that ships with the plugin. */
 export const readOwn = (file: URL): Uint8Array<ArrayBuffer> => new Uint8Array(readFileSync(file));
 
-/** A file's ctime in milliseconds; null if it is missing. Package managers set mtime to a fixed date. */
-export function changedAt(path: string): number | null {
-  try {
-    return statSync(path, { throwIfNoEntry: false })?.ctimeMs ?? null;
-  } catch {
-    return null;
-  }
-}
+/** A file's ctime in milliseconds; null if it is missing. */
+export const changedAt = (path: string): number | null => readStamp(path)?.[2] ?? null;
 
 /** A file's ancestor folders, nearest first; empty for a name such as `<input>`. */
 export function foldersAbove(filename: string | null | undefined): string[] {

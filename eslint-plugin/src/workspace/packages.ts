@@ -6,10 +6,10 @@ import { DEPENDENCY_FIELDS, jsonAt, type JsonFile } from './json.js';
 /** The linter's file name: a path, `<input>`, or absent. */
 type Filename = string | null | undefined;
 
-/** The nearest `package.json` above a file. */
-function nearestManifest(filename: Filename): JsonFile | null {
+/** The nearest JSON file with this path from one of the folders above a file. */
+function findAbove(filename: Filename, path: string): JsonFile | null {
   for (const folder of foldersAbove(filename)) {
-    const manifest = jsonAt(`${folder}/package.json`);
+    const manifest = jsonAt(`${folder}/${path}`);
     if (manifest) return manifest;
   }
   return null;
@@ -19,24 +19,9 @@ function nearestManifest(filename: Filename): JsonFile | null {
 export function moduleTypeOf(filename: Filename): 'module' | 'commonjs' | null {
   const extension = /\.([cm])[jt]s$/.exec(filename ?? '')?.[1];
   if (extension) return extension === 'm' ? 'module' : 'commonjs';
-  const manifest = nearestManifest(filename);
+  const manifest = findAbove(filename, 'package.json');
   if (!manifest) return null;
   return manifest.json.type === 'module' ? 'module' : 'commonjs';
-}
-
-/** The manifest of the installed package that a file would import. */
-function findInstalledManifest(filename: Filename, name: string): JsonFile | null {
-  for (const folder of foldersAbove(filename)) {
-    const manifest = jsonAt(`${folder}/node_modules/${name}/package.json`);
-    if (manifest) return manifest;
-  }
-  return null;
-}
-
-/** The version of a package that is installed for a file; null when there is none. */
-function installedVersion(filename: Filename, name: string): string | null {
-  const version = findInstalledManifest(filename, name)?.json.version;
-  return typeof version === 'string' ? version : null;
 }
 
 /** The range of a package's versions that a manifest asks for. */
@@ -48,21 +33,22 @@ function rangeIn(manifest: JsonFile | null, name: string): string | null {
   return null;
 }
 
-/** A package's installed major version, or else the one that the nearest manifest declares; null if unknown. */
-export function installedMajor(filename: Filename, name: string): number | null {
-  const version = installedVersion(filename, name);
-  if (version !== null) return majorOf(version);
+/** A package's installed version, or else the range that the nearest manifest declares. */
+function findVersion(filename: Filename, name: string): string | null {
+  const version = findAbove(filename, `node_modules/${name}/package.json`)?.json.version;
+  if (typeof version === 'string') return version;
   for (const folder of foldersAbove(filename)) {
     const range = rangeIn(jsonAt(`${folder}/package.json`), name);
-    if (range !== null) return majorOf(range);
+    if (range !== null) return range;
   }
   return null;
 }
 
+export const installedMajor = (filename: Filename, name: string): number | null =>
+  majorOf(findVersion(filename, name) ?? '');
+
 /** True if a package is installed for a file, or a manifest above it asks for any version of it. */
-export const dependsOn = (filename: Filename, name: string): boolean =>
-  installedVersion(filename, name) !== null ||
-  [...foldersAbove(filename)].some((folder) => rangeIn(jsonAt(`${folder}/package.json`), name) !== null);
+export const dependsOn = (filename: Filename, name: string): boolean => findVersion(filename, name) !== null;
 
 /** Packages that behave differently from each other, or from one major version to the next. */
 const VERSIONED = ['redis', '@redis/client', 'ioredis', '@upstash/redis', ...VERSIONED_LIBRARIES];

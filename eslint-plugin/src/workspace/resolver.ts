@@ -3,7 +3,7 @@ import fs from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { markRead, untracked } from 'lockproof-engine/reads';
-import { distinct } from '../support/groups.js';
+import { distinct, getOrInsert } from '../support/groups.js';
 import { lazy } from '../support/once.js';
 import type { Inputs } from './inputs.js';
 import { LayoutCache } from './layout-cache.js';
@@ -85,10 +85,8 @@ export class ModuleResolver {
 
   /** The interpreter asks for one import in every run, so the answer is also kept by file, where no path has to be built. */
   resolve(from: string, specifier: string): string | null {
-    let known = this.byImporter.get(from);
-    if (!known) this.byImporter.set(from, (known = new Map<string, Resolution | null>()));
-    let resolution = known.get(specifier);
-    if (resolution === undefined) known.set(specifier, (resolution = this.findResolution(from, specifier)));
+    const known = getOrInsert(this.byImporter, from, () => new Map());
+    const resolution = getOrInsert(known, specifier, () => this.findResolution(from, specifier));
     markRead(LAYOUT);
     if (resolution) markRead(resolution.input);
     return resolution?.path ?? null;
@@ -136,11 +134,8 @@ export class ModuleResolver {
     const input = isRelative(specifier)
       ? `<import> ${join(dirname(from), specifier)}`
       : `<import> ${this.findNearest(from, SCOPE_MARKERS) ?? ''}\n${specifier}`;
-    let resolution = this.resolutions.get(input);
-    if (resolution) return resolution;
-    resolution = { from, specifier, input, path: untracked(() => this.resolveAnew(from, specifier)) };
-    this.resolutions.set(input, resolution);
-    return resolution;
+    const resolveNow = (): string | null => untracked(() => this.resolveAnew(from, specifier));
+    return getOrInsert(this.resolutions, input, () => ({ from, specifier, input, path: resolveNow() }));
   }
 
   private resolveAnew(from: string, specifier: string): string | null {
@@ -187,10 +182,8 @@ export class ModuleResolver {
     const manifest = this.readManifest(home);
     const request = 'exports' in manifest ? `${String(manifest.name)}${subpath}` : `.${subpath}`;
     const conventional = ['src/', './', 'lib/'].map((folder) => join(home, folder, subpath));
-    const id = `${home}\n${request}`;
-    if (!this.inPackages.has(id))
-      this.inPackages.set(id, this.resolveInPackage(home, request) ?? this.findSource(conventional));
-    return this.inPackages.get(id) ?? null;
+    const find = (): string | null => this.resolveInPackage(home, request) ?? this.findSource(conventional);
+    return getOrInsert(this.inPackages, `${home}\n${request}`, find);
   }
 
   /** A workspace package is linked into `node_modules`. Before an install it is found by its path or name in the manifests. */

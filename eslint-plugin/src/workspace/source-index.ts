@@ -5,7 +5,7 @@
 import { basename, dirname, extname, isAbsolute } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { markRead, recall, remember, type Remembered } from 'lockproof-engine/reads';
-import { addTo } from '../support/groups.js';
+import { addTo, getOrInsert } from '../support/groups.js';
 import { Cache } from './cache.js';
 import { inputOfFact, type Inputs } from './inputs.js';
 import { isScript } from './languages.js';
@@ -164,11 +164,6 @@ export class SourceIndex {
     this.imports.clear();
   }
 
-  forgetLayout(): void {
-    this.forgetImports();
-    this.searches.clear();
-  }
-
   exportState(): IndexState {
     return this.facts;
   }
@@ -203,9 +198,7 @@ export class SourceIndex {
   }
 
   private factsOf(path: string): Facts {
-    let facts = this.facts.get(path);
-    if (!facts) this.facts.set(path, (facts = new Map<string, unknown>()));
-    return facts;
+    return getOrInsert(this.facts, path, () => new Map());
   }
 
   private follow(path: string, specifiers: TextFact<string[]>): Set<string> {

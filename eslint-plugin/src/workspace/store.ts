@@ -16,6 +16,7 @@ import { decode, isWide, stripBom, type FileContent } from './encoding.js';
 import { positionsIn, type Inputs } from './inputs.js';
 import { languageOfFile } from './languages.js';
 import { runProbe, type Probe } from './probes.js';
+import { getOrInsert } from '../support/groups.js';
 
 /** The input that stands for manifests and configuration, and for the existence of each path that was asked about, other than sources. */
 export const LAYOUT = '<layout>';
@@ -136,10 +137,8 @@ export class FileStore {
   /** The answer becomes part of the layout. */
   readonly probe = (probe: Probe, path: string): string => {
     markRead(LAYOUT);
-    const id = `${probe} ${path}`;
-    let known = this.answers.get(id);
-    if (!known) this.answers.set(id, (known = [probe, path, runProbe(probe, path)]));
-    return known[2];
+    const ask = (): Answer => [probe, path, runProbe(probe, path)];
+    return getOrInsert(this.answers, `${probe} ${path}`, ask)[2];
   };
 
   /** True if a file has this text. One whose digest is known is not read for that. */
@@ -310,9 +309,7 @@ export class FileStore {
   }
 
   private see(path: string): SeenPath {
-    let seen = this.seen.get(path);
-    if (!seen) this.seen.set(path, (seen = { stamp: readStamp(path), digest: undefined, roles: 0 }));
-    return seen;
+    return getOrInsert(this.seen, path, () => ({ stamp: readStamp(path), digest: undefined, roles: 0 }));
   }
 
   private load(path: string): FileContent | ReadFailure {

@@ -16,6 +16,7 @@ import { ModuleResolver, type ResolverState } from './resolver.js';
 import { FileStore, FOLDERS, LAYOUT, MODULES, type StoreState } from './store.js';
 import { findRepository, listRepository, mergeListings, type FolderListings, type Listing } from './walk.js';
 import type { Schema } from './validate.js';
+import { getOrInsert } from '../support/groups.js';
 
 type Repository = Listing & SearchScope & { readonly folders?: FolderListings };
 
@@ -84,12 +85,10 @@ export class Workspace {
   list(from: string): Repository {
     const repository = this.store.isOnDisk(from) ? this.repositoryOf(from) : null;
     if (this.folders.length === 0) return this.listFolder(repository);
-    let merged = this.merged.get(repository);
-    if (merged) return merged;
-    const roots = [...new Set([repository, ...this.folders.flatMap((folder) => this.rootsOf(folder))])];
-    merged = { id: roots.join('\0'), ...mergeListings(roots.map((root) => this.listFolder(root))) };
-    this.merged.set(repository, merged);
-    return merged;
+    return getOrInsert(this.merged, repository, () => {
+      const roots = [...new Set([repository, ...this.folders.flatMap((folder) => this.rootsOf(folder))])];
+      return { id: roots.join('\0'), ...mergeListings(roots.map((root) => this.listFolder(root))) };
+    });
   }
 
   /** The files in the repository of `from` whose language is not analysed. */
@@ -172,7 +171,8 @@ export class Workspace {
     if (input === LAYOUT) {
       this.listings.clear();
       this.merged.clear();
-      this.index.forgetLayout();
+      this.index.forgetImports();
+      this.index.searches.clear();
       this.resolver.forgetLayout();
     } else if (input === MODULES) {
       if (!this.resolver.update()) return;
@@ -213,9 +213,7 @@ export class Workspace {
 
   private listFolder(folder: string | null): Repository {
     if (folder === null) return NO_FILES;
-    let listing = this.listings.get(folder);
-    if (!listing) this.listings.set(folder, (listing = untracked(() => this.walk(folder))));
-    return listing;
+    return getOrInsert(this.listings, folder, () => untracked(() => this.walk(folder)));
   }
 
   private walk(folder: string, unchanged?: FolderListings): Repository {

@@ -19,10 +19,7 @@ export function readWrappers(given: unknown): Wrapper[] {
   if (typeof given !== 'object' || given === null) return [];
   return KINDS.flatMap((kind) => {
     const list: unknown = (given as Record<string, unknown>)[kind];
-    return (Array.isArray(list) ? list : []).flatMap((entry: unknown) => {
-      const wrapper = readWrapper(kind, entry);
-      return wrapper ? [wrapper] : [];
-    });
+    return (Array.isArray(list) ? list : []).flatMap((entry) => readWrapper(kind, entry) ?? []);
   });
 }
 

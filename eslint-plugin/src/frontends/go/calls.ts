@@ -7,7 +7,7 @@ import { lowerReply, lowerErrorAccessor } from './replies.js';
 import { SCRIPT_CONSTRUCTOR } from './clients.js';
 import { lowerBuilder } from './commands.js';
 import { lowerDatabaseCall } from './database.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { isContext, type GoFile } from './file.js';
 import { lowerNewMutex } from './libraries.js';
 import { lowerKnownCall, isPureCall } from './known-functions.js';
@@ -29,7 +29,7 @@ export function lowerCall(node: Syntax, file: GoFile): Node {
   const args = argumentsOf(node).filter((arg) => !isContext(arg, file));
   const known = lowerScript(node, called, args, file) ?? lowerKnownCall(node, called, args, file);
   if (known) return known;
-  const given = args.map((arg) => lowerExpression(arg, file));
+  const given = lowerAll(args, file);
   const made = tree.call(node, asTarget(lowerExpression(called, file)), given);
   return isPureCall(canonicalName(called, file.imports)) ? made : tree.wait(node, made);
 }

@@ -14,7 +14,7 @@ import {
   type Part,
 } from './clients.js';
 import { signalArgument } from './contexts.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { isAnyContext, itemsOf, type GoFile } from './file.js';
 import { isProjectType } from './function.js';
 import { resolvePackage } from './module.js';
@@ -76,7 +76,7 @@ export function lowerCommand(call: Syntax, file: GoFile): LoweredCommand | null 
 function lowerScriptCall(call: Syntax, { name, on, args }: Method, file: GoFile): LoweredCommand | null {
   const [client, ...rest] = args;
   if (!RUNS_SCRIPT.has(name) || !client || rest.length === 0 || !isScript(on, file)) return null;
-  const words = name.startsWith('Do') ? all(rest, file) : keysAndArguments(rest, file);
+  const words = name.startsWith('Do') ? lowerAll(rest, file) : keysAndArguments(rest, file);
   const given = [lowerExpression(on, file), ...words, ...signalArgument(call, file)];
   const node = file.tree.send(call, lowerExpression(client, file), 'eval', given);
   return { node, failsOnNil: file.testsForNil };
@@ -96,7 +96,7 @@ function lowerRawCommand(call: Syntax, method: Method, file: GoFile): LoweredCom
   return {
     node:
       lowerQueuedCommand(call, on, args, file) ??
-      file.tree.send(call, lowerExpression(on, file), 'customCommand', all(args, file)),
+      file.tree.send(call, lowerExpression(on, file), 'customCommand', lowerAll(args, file)),
     failsOnNil: true,
   };
 }
@@ -112,7 +112,7 @@ function lowerNamedCommand(
   if (!command || !script) return null;
   if (command.name === 'set' && !hasVisibleOptions(name, args, file))
     return {
-      node: file.tree.send(call, lowerExpression(on, file), 'store', all(args, file)),
+      node: file.tree.send(call, lowerExpression(on, file), 'store', lowerAll(args, file)),
       failsOnNil: false,
     };
   const isScript = command.name === 'eval';
@@ -150,9 +150,6 @@ function lowerReceiver(on: Syntax, file: GoFile): Node {
   return isProjectType(type, file) ? file.tree.read(on, found, 'embedded') : found;
 }
 
-const all = (nodes: readonly Syntax[], file: GoFile): Node[] =>
-  nodes.map((node) => lowerExpression(node, file));
-
 /** SETNX without a TTL returns a number, and so may a wrapper's. */
 function nameOf(
   { name, parts }: Command,
@@ -186,21 +183,19 @@ function keysAndArguments(args: readonly Syntax[], file: GoFile): Node[] {
   const [first] = others;
   if (!keys) return [];
   // GoFrame takes the key count first.
-  if (keys.type === 'int_literal') return all(args, file);
+  if (keys.type === 'int_literal') return lowerAll(args, file);
   const isList = (node: Syntax): boolean => /^(?:\[\](?!byte)|append\()/.test(resolveValue(node, file).text);
   const listOf = (at: Syntax): Node =>
-    isList(at)
-      ? lowerExpression(at, file)
-      : tree.list(at, [tree.make(at, 'SpreadElement', { argument: lowerExpression(at, file) })]);
+    isList(at) ? lowerExpression(at, file) : tree.list(at, [tree.spread(at, lowerExpression(at, file))]);
   if (!first) return [listOf(keys)];
   const isAlone = others.length === 1 && isList(first);
-  return [listOf(keys), isAlone ? lowerExpression(first, file) : tree.list(first, all(others, file))];
+  return [listOf(keys), isAlone ? lowerExpression(first, file) : tree.list(first, lowerAll(others, file))];
 }
 
 function lowerPart(part: Part, args: readonly Syntax[], file: GoFile): Node[] {
   const { tree } = file;
   if (typeof part === 'string') return args[0] ? [tree.literal(args[0], part)] : [];
-  if (typeof part === 'object' && 'from' in part) return all(args.slice(part.from), file);
+  if (typeof part === 'object' && 'from' in part) return lowerAll(args.slice(part.from), file);
   const arg = args[typeof part === 'number' ? part : part.ttl];
   if (!arg) return [];
   if (typeof part === 'number') return [lowerExpression(arg, file)];
@@ -251,7 +246,7 @@ export function lowerBuilder(call: Syntax, file: GoFile): Node | null {
     if (next.name === 'B' || next.name === 'Arbitrary') return tree.list(call, words);
     const isCommand = methodOf(next.on, file)?.name === 'B';
     const word = isCommand ? next.name.toUpperCase() : BUILDER[next.name];
-    words.unshift(...(word ? [tree.literal(next.on, word)] : []), ...all(next.args, file));
+    words.unshift(...(word ? [tree.literal(next.on, word)] : []), ...lowerAll(next.args, file));
   }
   return null;
 }

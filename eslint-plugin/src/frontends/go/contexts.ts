@@ -5,7 +5,7 @@ import type { Node } from '../../support/types.js';
 import type { Tree } from '../tree.js';
 import { definitionOf, resolveValue } from './definitions.js';
 import { isAnyContext, type GoFile } from './file.js';
-import { declares, walkScopes, assignedValue } from './scopes.js';
+import { assignedValue, declares, enclosingFunction, walkScopes } from './scopes.js';
 import { sendOnChannel } from './values.js';
 import { argumentsOf, closest, field } from '../syntax.js';
 
@@ -22,25 +22,17 @@ const nameOf = (made: Syntax, tree: Tree): string => `context@${tree.idOf(made)}
 /** Declares a context's abort signal and its cancel function. */
 export function openContext(made: Syntax, { tree }: GoFile): { signal: Node; cancel: Node } {
   const name = nameOf(made, tree);
-  const left = tree.member(made, tree.name(made, name), 'aborted');
-  const right = tree.literal(made, true);
-  const end = tree.make(made, 'AssignmentExpression', { operator: '=', left, right });
+  const abort = tree.assign(
+    made,
+    tree.member(made, tree.name(made, name), 'aborted'),
+    tree.literal(made, true),
+  );
+  const notify = sendOnChannel(made, name, tree.literal(made, true), tree);
+  const signal = tree.object(made, [['aborted', tree.literal(made, false)]]);
+  const body = tree.block(made, [tree.run(made, abort), tree.run(made, notify)]);
   return {
-    signal: tree.declare(
-      made,
-      tree.name(made, name),
-      tree.object(made, [['aborted', tree.literal(made, false)]]),
-    ),
-    cancel: tree.fn(
-      made,
-      'FunctionExpression',
-      null,
-      [],
-      tree.block(
-        made,
-        [end, sendOnChannel(made, name, tree.literal(made, true), tree)].map((step) => tree.run(made, step)),
-      ),
-    ),
+    signal: tree.declare(made, tree.name(made, name), signal),
+    cancel: tree.fn(made, 'FunctionExpression', null, [], body),
   };
 }
 
@@ -110,14 +102,7 @@ export function withCallerContext(deferred: Syntax, statements: Node[], file: Go
     .descendantsOfType('call_expression')
     .some((call) => isReleaseName(calleeName(call)) && usesRequestContext(call, file));
   const set = (value: boolean): Node =>
-    tree.run(
-      deferred,
-      tree.make(deferred, 'AssignmentExpression', {
-        operator: '=',
-        left: callerFlag(deferred, tree),
-        right: tree.literal(deferred, value),
-      }),
-    );
+    tree.run(deferred, tree.assign(deferred, callerFlag(deferred, tree), tree.literal(deferred, value)));
   return releases ? [set(true), ...statements, set(false)] : statements;
 }
 
@@ -134,11 +119,8 @@ export function mayBeCancelled(call: Syntax, file: GoFile): boolean {
   if (usesRequestContext(call, file)) return true;
   const found = resolveContext(context.text, call);
   if (!found) return closest(call, ['defer_statement']) !== null;
-  return found === 'ended' || enclosing(found)?.id !== enclosing(call)?.id;
+  return found === 'ended' || enclosingFunction(found)?.id !== enclosingFunction(call)?.id;
 }
-
-const enclosing = (node: Syntax): Syntax | null =>
-  closest(node, ['func_literal', 'function_declaration', 'method_declaration']);
 
 /** Resolves a context variable to the call that created it; null if it comes from elsewhere. */
 function resolveContext(name: string, from: Syntax): Syntax | 'ended' | null {

@@ -7,8 +7,7 @@ import { lowerExpression } from './expressions.js';
 import type { GoFile } from './file.js';
 import { lowerStatement } from './statements.js';
 import { sendOnChannel } from './values.js';
-
-const FUNCTIONS = ['func_literal', 'function_declaration', 'method_declaration'];
+import { FUNCTIONS } from './scopes.js';
 
 export function lowerSequence(nodes: readonly Syntax[], file: GoFile): Node[] {
   const done: Node[] = [];
@@ -33,11 +32,7 @@ type SequenceLowering = (node: Syntax, rest: readonly Syntax[], file: GoFile) =>
 const lowerDefer: SequenceLowering = (node, rest, file) => {
   const { tree } = file;
   const guarded = (body: Node[], last: Node[]): Node =>
-    tree.make(node, 'TryStatement', {
-      block: tree.block(rest[0] ?? node, body),
-      handler: null,
-      finalizer: tree.block(node, last),
-    });
+    tree.tryFinally(node, tree.block(rest[0] ?? node, body), tree.block(node, last));
   if (node.type === 'defer_statement')
     return findOuterStatement(node)
       ? null
@@ -47,12 +42,12 @@ const lowerDefer: SequenceLowering = (node, rest, file) => {
   if (late.length === 0) return null;
   const run = (each: Syntax): Node => {
     const call = (): Node => tree.name(each, 'deferred call');
-    return tree.make(each, 'ForOfStatement', {
-      left: tree.declare(each, call(), null, 'const'),
-      right: nameOf(each, file),
-      body: tree.run(each, tree.wait(each, tree.call(each, call(), []))),
-      await: false,
-    });
+    return tree.forOf(
+      each,
+      tree.declare(each, call(), null, 'const'),
+      nameOf(each, file),
+      tree.run(each, tree.invoke(each, call(), [])),
+    );
   };
   return [
     ...late.map((each) => tree.declare(each, nameOf(each, file), tree.list(each, []))),
@@ -72,11 +67,7 @@ function namedResults(at: Syntax, type: string, { tree, results }: GoFile): Node
 
 const returnNamedResults = (deferred: Syntax, file: GoFile): Node[] =>
   changesResult(deferred, file)
-    ? [
-        file.tree.make(deferred, 'ReturnStatement', {
-          argument: namedResults(deferred, 'ArrayExpression', file),
-        }),
-      ]
+    ? [file.tree.returns(deferred, namedResults(deferred, 'ArrayExpression', file))]
     : [];
 
 /** A `return` assigns the named results before deferred functions read them. */
@@ -87,11 +78,7 @@ export function assignResults(exit: Syntax, right: Node | null, file: GoFile): N
   const isRead = ({ text }: Syntax): boolean =>
     file.results.some(({ name }) => text.split(/\W/).includes(name ?? '_'));
   if (!right || !deferred?.some((each) => each.startIndex < exit.startIndex && isRead(each))) return right;
-  return file.tree.make(exit, 'AssignmentExpression', {
-    operator: '=',
-    left: namedResults(exit, 'ArrayPattern', file),
-    right,
-  });
+  return file.tree.assign(exit, namedResults(exit, 'ArrayPattern', file), right);
 }
 
 /** The outermost statement around a `defer` whose function continues after the enclosing branch or loop. */
@@ -122,17 +109,8 @@ const callOf = (deferred: Syntax, file: GoFile): Node[] =>
 
 function queueDeferred(deferred: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const call = tree.fn(
-    deferred,
-    'ArrowFunctionExpression',
-    null,
-    [],
-    tree.block(deferred, callOf(deferred, file)),
-  );
-  return tree.run(
-    deferred,
-    tree.call(deferred, tree.member(deferred, nameOf(deferred, file), 'unshift'), [call]),
-  );
+  const call = tree.arrow(deferred, [], tree.block(deferred, callOf(deferred, file)));
+  return tree.run(deferred, tree.callMethod(deferred, nameOf(deferred, file), 'unshift', [call]));
 }
 
 /** `group.Go(func() error { return ErrLost })` cancels the group's context. */
@@ -154,16 +132,13 @@ const jumps = (from: Syntax, to: Syntax): boolean =>
   to.type === 'labeled_statement' &&
   from.descendantsOfType('goto_statement').some((jump) => labelOf(jump) === labelOf(to));
 
-const marked = (at: Syntax, label: string, body: Node, { tree }: GoFile): Node =>
-  tree.make(at, 'LabeledStatement', { label: tree.name(at, label), body });
-
 /** A forward `goto` breaks out of a block that ends at the label. */
 const lowerForwardGoto: SequenceLowering = (node, rest, file) => {
   const end = rest.findLastIndex((each) => jumps(node, each));
   const goal = rest[end];
   if (!goal) return null;
   const body = file.tree.block(node, lowerSequence([node, ...rest.slice(0, end)], file));
-  return [marked(node, `to ${labelOf(goal)}`, body, file), ...lowerSequence(rest.slice(end), file)];
+  return [file.tree.labelled(node, `to ${labelOf(goal)}`, body), ...lowerSequence(rest.slice(end), file)];
 };
 
 /** A backward `goto` continues a loop that starts at the label. */
@@ -172,8 +147,8 @@ const lowerBackwardGoto: SequenceLowering = (node, rest, file) => {
   if (node.type !== 'labeled_statement' || ![node, ...rest].some((each) => jumps(each, node))) return null;
   const end = tree.make(node, 'BreakStatement', { label: null });
   const body = tree.block(node, [...lowerSequence([...childrenOf(node).slice(1), ...rest], file), end]);
-  const loop = tree.make(node, 'WhileStatement', { test: tree.literal(node, true), body });
-  return [marked(node, `to ${labelOf(node)}`, loop, file)];
+  const loop = tree.loop(node, tree.literal(node, true), body);
+  return [file.tree.labelled(node, `to ${labelOf(node)}`, loop)];
 };
 
 export function lowerGoto(node: Syntax, { tree }: GoFile): Node {
@@ -191,7 +166,7 @@ export function lowerLabelled(node: Syntax, file: GoFile): Node[] {
       if (each !== nodes.at(-1)) return each;
       return each.type === 'BlockStatement'
         ? file.tree.block(node, mark(each.body))
-        : marked(node, labelOf(node), each, file);
+        : file.tree.labelled(node, labelOf(node), each);
     });
   return mark(lowerSequence(childrenOf(node).slice(1), file));
 }

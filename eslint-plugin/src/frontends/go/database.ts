@@ -3,7 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { callInTransaction } from '../database.js';
 import { methodOf } from './commands.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import type { GoFile } from './file.js';
 
 /** Methods that fill the variable behind their first argument. */
@@ -31,14 +31,7 @@ export function lowerDatabaseCall(call: Syntax, file: GoFile): Node | null {
   }
   if (!first) return name === 'Commit' || name === 'Rollback' ? send(name.toLowerCase()) : null;
   if (!READS_INTO.test(name) || !/^&\w+$/.test(first.text)) return null;
-  const right = send(
-    name,
-    rest.map((arg) => lowerExpression(arg, file)),
-  );
-  const read = tree.make(call, 'AssignmentExpression', {
-    operator: '=',
-    left: lowerExpression(first, file),
-    right,
-  });
-  return tree.make(call, 'SequenceExpression', { expressions: [read, tree.unknown(call)] });
+  const right = send(name, lowerAll(rest, file));
+  const read = tree.assign(call, lowerExpression(first, file), right);
+  return tree.sequence(call, [read, tree.unknown(call)]);
 }

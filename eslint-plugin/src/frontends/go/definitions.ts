@@ -2,6 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { field, childrenOf } from '../syntax.js';
 import { itemsOf, plainType, type GoFile } from './file.js';
+import { addTo } from '../../support/groups.js';
 
 interface Definition {
   /** The source range that the definition reaches. */
@@ -24,11 +25,8 @@ export function indexDefinitions(root: Syntax): Definitions {
       const names = left ? itemsOf(left) : node.childrenForFieldName('name').filter(({ isNamed }) => isNamed);
       const values = itemsOf(field(node, left ? 'right' : 'value'));
       const type = left ? '' : plainType(field(node, 'type'));
-      for (const [index, { text }] of names.entries()) {
-        const all = origins.get(text) ?? [];
-        all.push({ range: [node.endIndex, fn.endIndex], type, value: values[index] });
-        origins.set(text, all);
-      }
+      for (const [index, { text }] of names.entries())
+        addTo(origins, text, { range: [node.endIndex, fn.endIndex], type, value: values[index] });
     }
   return origins;
 }

@@ -10,7 +10,10 @@ import { lowerFunction } from './function.js';
 import { plainType, type GoFile } from './file.js';
 import { resolvePackage } from './module.js';
 import { DURATIONS, lastSent, lowerStruct } from './values.js';
-import { field, childrenOf } from '../syntax.js';
+import { childrenOf, field, unquote } from '../syntax.js';
+
+export const lowerAll = (nodes: readonly Syntax[], file: GoFile): Node[] =>
+  nodes.map((node) => lowerExpression(node, file));
 
 export function lowerExpression(node: Syntax, file: GoFile): Node {
   const { tree } = file;
@@ -35,7 +38,7 @@ export function lowerExpression(node: Syntax, file: GoFile): Node {
     case 'false':
       return tree.literal(node, node.type === 'true');
     case 'interpreted_string_literal':
-      return tree.literal(node, unquoted(node.text));
+      return tree.literal(node, unquote(node.text));
     case 'raw_string_literal':
       return tree.literal(node, node.text.slice(1, -1));
     case 'rune_literal':
@@ -47,7 +50,7 @@ export function lowerExpression(node: Syntax, file: GoFile): Node {
     case 'literal_element':
       return lowerOnlyChild(node, file);
     case 'variadic_argument':
-      return tree.make(node, 'SpreadElement', { argument: lowerOnlyChild(node, file) });
+      return tree.spread(node, lowerOnlyChild(node, file));
     case 'unary_expression':
       return lowerUnary(node, inner('operand'), file);
     case 'binary_expression':
@@ -80,14 +83,6 @@ const lowerOnlyChild = (node: Syntax, file: GoFile): Node => {
 /** A sentinel error such as `ErrLocked` is non-nil and equals only itself. */
 const isError = (name: string): boolean => /^(?:Err|err)[A-Z]/.test(name);
 
-function unquoted(text: string): string {
-  try {
-    return JSON.parse(text) as string;
-  } catch {
-    return text.slice(1, -1);
-  }
-}
-
 /** Receiving from these channels only waits. */
 const ONLY_WAITS = /^<-\s*(?:[\w.]+\.Done\(\)|time\.After\()/;
 
@@ -95,15 +90,14 @@ function lowerUnary(node: Syntax, operand: Node, file: GoFile): Node {
   const { tree } = file;
   const operator = field(node, 'operator')?.text ?? '';
   if (operator === '!') return tree.not(node, operand);
-  if (operator === '-')
-    return tree.make(node, 'UnaryExpression', { operator, argument: operand, prefix: true });
+  if (operator === '-') return tree.unary(node, operator, operand);
   if (operator !== '<-') return operand;
   // A receive blocks for an unknown time.
   const given = ONLY_WAITS.test(node.text) ? [] : [operand];
-  const waited = tree.wait(node, tree.call(node, tree.name(node, 'sleep'), given));
+  const waited = tree.invoke(node, tree.name(node, 'sleep'), given);
   const channel = field(node, 'operand') ?? node;
   if (!resolveValue(channel, file).text.startsWith('make(')) return waited;
-  return tree.make(node, 'SequenceExpression', { expressions: [waited, lastSent(node, channel.text, tree)] });
+  return tree.sequence(node, [waited, lastSent(node, channel.text, tree)]);
 }
 
 function lowerBinary(node: Syntax, file: GoFile): Node {
@@ -124,13 +118,8 @@ function lowerBinary(node: Syntax, file: GoFile): Node {
   }
   // Go clients return an empty string for a nil reply.
   if (right.text === '""') {
-    const sides = { left: lowerExpression(left, file), operator: '??', right: lowerExpression(right, file) };
-    return tree.binary(
-      node,
-      tree.make(left, 'LogicalExpression', sides),
-      `${operator}=`,
-      lowerExpression(right, file),
-    );
+    const value = tree.binary(left, lowerExpression(left, file), '??', lowerExpression(right, file));
+    return tree.binary(node, value, `${operator}=`, lowerExpression(right, file));
   }
   const exactly = right.type === 'nil' ? '' : '=';
   return tree.binary(node, lowerExpression(left, file), operator + exactly, lowerExpression(right, file));

@@ -2,12 +2,13 @@
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import type { Span } from '../tree.js';
+import { startOf } from '../tree.js';
 import { isCommand } from './commands.js';
 import { isContextType, plainType, receiverOf, resultsOf, type GoFile } from './file.js';
 import { lowerBlock } from './statements.js';
 import { zeroValue } from './values.js';
 import { field, childrenOf } from '../syntax.js';
+import { typeNode } from '../declarations.js';
 
 /** True for a project type. An imported type with command methods and no lock methods counts as a client instead. */
 export const isProjectType = (type: string, { types, others, packages }: GoFile): boolean => {
@@ -19,17 +20,12 @@ export const isProjectType = (type: string, { types, others, packages }: GoFile)
 const isHelper = (methods: readonly string[]): boolean =>
   methods.length > 0 && (!methods.some(isCommand) || methods.some(hasLockWord));
 
-export const annotation = (at: Span, type: string, { tree }: GoFile): Node =>
-  tree.make(at, 'TSTypeAnnotation', {
-    typeAnnotation: tree.make(at, 'TSTypeReference', { typeName: tree.name(at, type) }),
-  });
-
 /** An identifier, annotated if its type belongs to the project. */
 function typedIdentifier(at: Syntax, name: string, file: GoFile): Node {
   const { tree, typeOf } = file;
   const type = typeOf.get(name) ?? '';
   if (!isProjectType(type, file)) return tree.name(at, name);
-  return tree.make(at, 'Identifier', { name, typeAnnotation: annotation(at, type, file) });
+  return tree.make(at, 'Identifier', { name, typeAnnotation: typeNode(at, type, tree) });
 }
 
 export const lowerParameters = (node: Syntax, file: GoFile, list = 'parameters'): Node[] =>
@@ -50,7 +46,7 @@ export function lowerFunction(node: Syntax, kind: string, name: Syntax | null, f
   const results = resultsOf(node);
   const receiver = node.type === 'method_declaration' ? receiverOf(node).name : null;
   const body = field(node, 'body');
-  const start = { startIndex: (body ?? node).startIndex, endIndex: (body ?? node).startIndex };
+  const start = startOf(body ?? node);
   const before = [
     ...(receiver === null
       ? []

@@ -1,12 +1,9 @@
 /** Lowers `go` statements, and the `WaitGroup.Wait` calls that join them. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { closest } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import type { GoFile } from './file.js';
-
-const enclosingFunction = (node: Syntax): Syntax | null =>
-  closest(node, ['func_literal', 'function_declaration', 'method_declaration']);
+import { enclosingFunction } from './scopes.js';
 
 /** True for a `wg.Wait()` after a `go` statement of the same function that calls `wg.Done()` or passes `&wg`. */
 function joins(wait: Syntax, start: Syntax): boolean {

@@ -1,12 +1,13 @@
 /** Lowers Go imports, including the implicit ones between files of a package. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import type { ImportSpec } from './aliases.js';
 import type { Node } from '../../support/types.js';
 import { type GoFile } from './file.js';
 import { packageOf } from './package.js';
+import { startOf } from '../tree.js';
+import { importNode } from '../declarations.js';
 
 export const importsOf = (root: Syntax, file: GoFile): Node[] => [
-  ...file.imports.map((spec) => importOf(spec, file)),
+  ...file.imports.map(({ at, path, name }) => importNode(at, { source: path, local: name }, file.tree)),
   ...importsFromPackage(root, file),
   ...importsFromModule(root, file),
 ];
@@ -44,22 +45,6 @@ function importsFromPackage(root: Syntax, file: GoFile): Node[] {
 /** Local name for the part of a type whose methods are in another file. */
 export const partOf = (type: string, from: string): string => `${type} in ${from}`;
 
-/** @param from a path relative to this file */
-const importFrom = (root: Syntax, from: string, name: string, as: string, { tree }: GoFile): Node => {
-  const at = { startIndex: root.startIndex, endIndex: root.startIndex };
-  return tree.make(at, 'ImportDeclaration', {
-    source: tree.literal(at, from),
-    specifiers: [
-      tree.make(at, 'ImportSpecifier', { imported: tree.name(at, name), local: tree.name(at, as) }),
-    ],
-    attributes: [],
-  });
-};
-
-function importOf({ at: spec, path, name }: ImportSpec, { tree }: GoFile): Node {
-  return tree.make(spec, 'ImportDeclaration', {
-    source: tree.literal(spec, path),
-    specifiers: [tree.make(spec, 'ImportNamespaceSpecifier', { local: tree.name(spec, name) })],
-    attributes: [],
-  });
-}
+/** @param source a path relative to this file */
+const importFrom = (root: Syntax, source: string, name: string, local: string, { tree }: GoFile): Node =>
+  importNode(startOf(root), { source, name, local }, tree);

@@ -6,7 +6,7 @@ import type { Node } from '../../support/types.js';
 import { resolveValue } from './definitions.js';
 import { asTarget } from '../tree.js';
 import { NIL } from './clients.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';
 import { DURATIONS, externalValue, lowerStruct, sendOnChannel, zeroValue } from './values.js';
 import { field } from '../syntax.js';
@@ -62,44 +62,31 @@ const FUNCTIONS: Readonly<Record<string, CallModel>> = {
   'rueidis.IsRedisNil': lowerNilTest,
   'valkey.IsValkeyNil': lowerNilTest,
   'time.Sleep': (at, first, _, file) =>
-    file.tree.wait(at, file.tree.call(at, file.tree.name(at, 'sleep'), [lowerExpression(first, file)])),
+    file.tree.invoke(at, file.tree.name(at, 'sleep'), [lowerExpression(first, file)]),
   'strconv.Atoi': parsed,
   'strconv.ParseInt': parsed,
   'json.Marshal': (at, first, _, file) => withoutError(at, json(at, 'stringify', first, file), file),
   'json.Unmarshal': (at, first, [second], file) => {
     if (!second || !/^&?\w+$/.test(second.text)) return null;
     const { tree } = file;
-    const change = {
-      operator: '=',
-      left: lowerExpression(second, file),
-      right: json(at, 'parse', first, file),
-    };
-    return tree.make(at, 'SequenceExpression', {
-      expressions: [tree.make(at, 'AssignmentExpression', change), tree.literal(at, null)],
-    });
+    const fill = tree.assign(at, lowerExpression(second, file), json(at, 'parse', first, file));
+    return tree.sequence(at, [fill, tree.literal(at, null)]);
   },
   'fmt.Sprint': (at, first, rest, file) => {
-    const values = [first, ...rest].map((arg) => lowerExpression(arg, file));
+    const values = lowerAll([first, ...rest], file);
     return file.tree.template(at, ['', ...values.map(() => '')], values);
   },
-  'fmt.Sprintf': (at, first, rest, file) =>
-    file.tree.format(
-      at,
-      '%',
-      [first, ...rest].map((arg) => lowerExpression(arg, file)),
-    ),
+  'fmt.Sprintf': (at, first, rest, file) => file.tree.format(at, '%', lowerAll([first, ...rest], file)),
   'strings.Join': (at, first, [second], file) =>
     second
-      ? file.tree.call(at, file.tree.member(at, lowerExpression(first, file), 'join'), [
-          lowerExpression(second, file),
-        ])
+      ? file.tree.callMethod(at, lowerExpression(first, file), 'join', [lowerExpression(second, file)])
       : null,
   // Fills its argument and never fails.
   'rand.Read': (at, first, _, file) => {
     const { tree } = file;
     const right = tree.callGlobal(at, 'crypto', 'randomUUID');
-    const change = { operator: '=', left: asTarget(lowerExpression(first, file)), right };
-    return tree.list(at, [tree.make(at, 'AssignmentExpression', change), tree.literal(at, null)]);
+    const fill = tree.assign(at, asTarget(lowerExpression(first, file)), right);
+    return tree.list(at, [fill, tree.literal(at, null)]);
   },
   'binary.Read': (at, first, [, into], file) => {
     const read =
@@ -107,26 +94,19 @@ const FUNCTIONS: Readonly<Record<string, CallModel>> = {
     return read ? file.tree.member(at, read, file.tree.literal(at, 1)) : null;
   },
   append: (at, first, rest, file) =>
-    file.tree.list(at, [
-      file.tree.make(first, 'SpreadElement', { argument: lowerExpression(first, file) }),
-      ...rest.map((arg) => lowerExpression(arg, file)),
-    ]),
+    file.tree.list(at, [file.tree.spread(first, lowerExpression(first, file)), ...lowerAll(rest, file)]),
   close: (at, first, _, file) => sendOnChannel(at, first.text, file.tree.literal(at, true), file.tree),
   delete: (at, first, [second], file) => {
     if (!second) return null;
     const argument = file.tree.member(at, lowerExpression(first, file), lowerExpression(second, file));
-    return file.tree.make(at, 'UnaryExpression', { operator: 'delete', argument, prefix: true });
+    return file.tree.unary(at, 'delete', argument);
   },
   len: (at, first, _, file) => {
     const { tree } = file;
     const value = lowerExpression(first, file);
     // SET replies "OK" or nil.
     if (!/"NX"/i.test(resolveValue(first, file).text)) return tree.read(at, value, 'length');
-    return tree.make(at, 'ConditionalExpression', {
-      test: value,
-      consequent: tree.literal(at, 'OK'.length),
-      alternate: tree.literal(at, 0),
-    });
+    return tree.choose(at, value, tree.literal(at, 'OK'.length), tree.literal(at, 0));
   },
   make: (at, first, [length], { tree }) => {
     if (/^\[\](?:byte|rune)$/.test(first.text) && length?.text !== '0')
@@ -154,9 +134,7 @@ function lowerError(at: Syntax, path: string, args: readonly Syntax[], file: GoF
   const place = first?.text.match(/%[^a-z%]*[a-z]/gi)?.indexOf('%w') ?? -1;
   const inner = place < 0 ? args.find(({ text }) => text.endsWith(').Err()')) : args[place + 1];
   const right = file.tree.literal(at, at.text);
-  return inner
-    ? file.tree.make(at, 'LogicalExpression', { left: lowerExpression(inner, file), operator: '??', right })
-    : right;
+  return inner ? file.tree.binary(at, lowerExpression(inner, file), '??', right) : right;
 }
 
 /** `ttl.Seconds()`; null for anything else. */
@@ -195,12 +173,8 @@ export function lowerKnownCall(
   if (of) return lowerExpression(of, file);
   const [error] = rest;
   if (first && error && RESULT_CONSTRUCTOR.test(path)) {
-    const fails = tree.binary(at, lowerExpression(error, file), '!=', tree.literal(at, null));
-    return tree.make(at, 'ConditionalExpression', {
-      test: fails,
-      consequent: tree.literal(at, null),
-      alternate: lowerExpression(first, file),
-    });
+    const fails = tree.compareNull(at, lowerExpression(error, file), '!=');
+    return tree.choose(at, fails, tree.literal(at, null), lowerExpression(first, file));
   }
   const alike = JS_EQUIVALENTS.find(([pattern]) => pattern.test(path));
   if (alike) return tree.callGlobal(at, alike[1], alike[2]);

@@ -5,7 +5,7 @@ import type { Node } from '../../support/types.js';
 import { asTarget } from '../tree.js';
 import { methodOf } from './commands.js';
 import { signalArgument } from './contexts.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';
 import { argumentsOf, field } from '../syntax.js';
 
@@ -44,10 +44,10 @@ export function lowerNewMutex(node: Syntax, file: GoFile): Node | null {
   const isMadeHere = file.imports.some(({ at }) => at.text.includes('redsync'));
   const usual = isMadeHere ? tree.literal(node, REDSYNC_EXPIRY_MS) : tree.name(node, 'expiry of the mutex');
   const expiry = ttl ? lowerExpression(ttl, file) : usual;
-  return tree.make(node, 'NewExpression', {
-    callee: tree.member(node, tree.name(node, localName(file)), 'Mutex'),
-    arguments: [lowerExpression(key, file), tree.object(node, [['expiry', expiry]])],
-  });
+  return tree.construct(node, tree.member(node, tree.name(node, localName(file)), 'Mutex'), [
+    lowerExpression(key, file),
+    tree.object(node, [['expiry', expiry]]),
+  ]);
 }
 
 /** Engine operations by library and method, without a `Context` suffix. */
@@ -64,7 +64,7 @@ export function lowerLibraryCall(node: Syntax, file: GoFile): Node | null {
   const { name, on, args } = method;
   const send = (of: Node, operation: string, given: readonly Syntax[]): Node =>
     tree.send(node, of, operation, [
-      ...given.map((arg) => lowerExpression(arg, file)),
+      ...lowerAll(given, file),
       ...(/^(?:unlock|release)$/.test(operation) ? signalArgument(node, file) : []),
     ]);
   if (library === 'redislock' && name === 'Obtain') {

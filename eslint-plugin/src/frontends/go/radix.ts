@@ -4,7 +4,7 @@ import type { Node } from '../../support/types.js';
 import { argumentsOf, field } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { methodOf } from './commands.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import type { GoFile } from './file.js';
 import { resolveValue, fieldsIn, definitionOf } from './definitions.js';
 
@@ -18,17 +18,12 @@ export function lowerRadixCall(call: Syntax, file: GoFile): Node | null {
   if (!method || !action || !/^(?:Flat)?Cmd$/.test(action.name)) return null;
   const [receiver, ...rest] = argumentsOf(made);
   const isScript = action.on.text !== 'radix';
-  const words = (isScript ? [action.on, ...rest] : rest).map((word) => lowerExpression(word, file));
+  const words = lowerAll(isScript ? [action.on, ...rest] : rest, file);
   const filled = targetsOf(receiver, file).reduce(
-    (right, place) =>
-      tree.make(call, 'AssignmentExpression', {
-        operator: '=',
-        left: asTarget(lowerExpression(place, file)),
-        right,
-      }),
+    (right, place) => tree.assign(call, asTarget(lowerExpression(place, file)), right),
     tree.send(call, lowerExpression(method.on, file), isScript ? 'eval' : 'customCommand', words),
   );
-  return tree.make(call, 'SequenceExpression', { expressions: [filled, tree.literal(call, null)] });
+  return tree.sequence(call, [filled, tree.literal(call, null)]);
 }
 
 /** The targets of `&reply`, or of `&maybe` with `radix.Maybe{Rcv: &reply}`. */

@@ -82,22 +82,19 @@ export function lowerErrorResult(node: Syntax, file: GoFile): Node | null {
   if (reply?.accessor !== null) return null;
   if (!/^setnx/i.test(methodOf(node, file)?.name ?? '')) return lowerErrorAccessor(node, reply, file);
   // Such a wrapper can report contention only as an error.
-  const [consequent, alternate] = [null, NIL].map((error) => file.tree.literal(node, error));
-  return file.tree.make(node, 'ConditionalExpression', { test: reply.value, consequent, alternate });
+  return file.tree.choose(node, reply.value, file.tree.literal(node, null), file.tree.literal(node, NIL));
 }
 
 /** `client.SetNX(…).Err()` is nil even when the key is held. */
 export const lowerErrorAccessor = (node: Syntax, reply: Reply, file: GoFile): Node =>
   reply.failsOnNil
     ? errorOf(node, reply, reply.value, file)
-    : file.tree.make(node, 'SequenceExpression', {
-        expressions: [reply.value, file.tree.literal(node, null)],
-      });
+    : file.tree.sequence(node, [reply.value, file.tree.literal(node, null)]);
 
 /** The error that the client returns beside a value. */
 export function errorOf(at: Syntax, { failsOnNil }: Reply, value: Node, { tree }: GoFile): Node {
   const none = tree.literal(at, null);
   if (!failsOnNil) return none;
-  const test = tree.binary(at, value, '==', tree.literal(at, null));
-  return tree.make(at, 'ConditionalExpression', { test, consequent: tree.literal(at, NIL), alternate: none });
+  const test = tree.compareNull(at, value, '==');
+  return tree.choose(at, test, tree.literal(at, NIL), none);
 }

@@ -1,7 +1,7 @@
 /** Lexical scope lookup for Go. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { itemsOf } from './file.js';
-import { field, childrenOf } from '../syntax.js';
+import { childrenOf, closest, field } from '../syntax.js';
 
 /** Yields the preceding statements and enclosing nodes, nearest first. */
 export function* walkScopes(from: Syntax): Generator<Syntax> {
@@ -30,3 +30,7 @@ export function assignedValue(statement: Syntax, name: string): Syntax | undefin
   const values = itemsOf(field(statement, 'right'));
   return at < 0 ? undefined : (values[at] ?? values[0]);
 }
+
+export const FUNCTIONS = ['func_literal', 'function_declaration', 'method_declaration'];
+
+export const enclosingFunction = (node: Syntax): Syntax | null => closest(node, FUNCTIONS);

@@ -6,7 +6,7 @@ import { signalExit, assignResults, lowerGoto, lowerSequence, lowerLabelled } fr
 import { asTarget } from '../tree.js';
 import { lowerReply, errorOf, isErrorName, lowerErrorResult } from './replies.js';
 import { makesContext, openContext } from './contexts.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { type GoFile, isContext, itemsOf, statementsIn } from './file.js';
 import { lowerGo, lowerWait } from './goroutines.js';
 import { initialLocalValue, sendOnChannel } from './values.js';
@@ -26,7 +26,7 @@ const ASSERTS = /(?:^|\.)(?:assert(?:True|Error|Nil)?|errIsNil|(?:check|panicIf|
 function lowerCallStatement(node: Syntax, call: Syntax, file: GoFile): Node {
   const { tree } = file;
   const path = field(call, 'function')?.text ?? '';
-  const end = (): Node => tree.make(node, 'ThrowStatement', { argument: tree.literal(node, call.text) });
+  const end = (): Node => tree.throws(node, tree.literal(node, call.text));
   if (EXITS.test(path)) return tree.run(node, tree.callGlobal(call, 'process', 'exit'));
   if (PANICS.test(path)) return end();
   const claim = ASSERTS.test(path) ? argumentsOf(call).find((arg) => !isContext(arg, file)) : undefined;
@@ -34,7 +34,7 @@ function lowerCallStatement(node: Syntax, call: Syntax, file: GoFile): Node {
   const value = lowerExpression(claim, file);
   const isError =
     /(?:err(?:or)?|nil)$/i.test(path) || (claim.type === 'identifier' && isErrorName(claim.text));
-  return tree.when(node, isError ? value : tree.not(claim, value), end(), null);
+  return tree.when(node, isError ? value : tree.not(claim, value), end());
 }
 
 export function lowerStatement(node: Syntax, file: GoFile): Node[] {
@@ -42,7 +42,7 @@ export function lowerStatement(node: Syntax, file: GoFile): Node[] {
   const [first] = childrenOf(node);
   switch (node.type) {
     case 'short_var_declaration':
-      return bind(node, itemsOf(field(node, 'left')), itemsOf(field(node, 'right')), file, declaring(file));
+      return bind(node, itemsOf(field(node, 'left')), itemsOf(field(node, 'right')), file, tree.declare);
     case 'var_declaration':
     case 'const_declaration':
       return lowerDeclaration(node, file);
@@ -60,7 +60,7 @@ export function lowerStatement(node: Syntax, file: GoFile): Node[] {
     case 'receive_statement': {
       const [left, right] = [itemsOf(field(node, 'left')), itemsOf(field(node, 'right'))];
       return left.length > 0
-        ? bind(node, left, right, file, declaring(file))
+        ? bind(node, left, right, file, tree.declare)
         : right.map((value) => tree.run(value, lowerExpression(value, file)));
     }
     case 'send_statement': {
@@ -93,19 +93,8 @@ export function lowerStatement(node: Syntax, file: GoFile): Node[] {
   }
 }
 
-/** A goroutine is a call that is not awaited. */
 /** Builds a declaration or an assignment. */
 type Binder = (at: Syntax, target: Node, value: Node | null) => Node;
-
-const declaring =
-  ({ tree }: GoFile): Binder =>
-  (at, target, value) =>
-    tree.declare(at, target, value);
-
-const writing =
-  ({ tree }: GoFile): Binder =>
-  (at, left, right) =>
-    tree.run(at, tree.make(at, 'AssignmentExpression', { operator: '=', left, right }));
 
 /** `value, err := client.Get(ctx, key).Result()`, `a, b = b, a`, `x := f()` */
 function bind(
@@ -129,17 +118,7 @@ function bind(
     const error = isErrorName(first.text) ? lowerErrorResult(value, file) : null;
     return [put(at, target(first), error ?? lowerExpression(value, file))];
   }
-  if (values.length > 1)
-    return [
-      put(
-        at,
-        pattern(),
-        tree.list(
-          at,
-          values.map((each) => lowerExpression(each, file)),
-        ),
-      ),
-    ];
+  if (values.length > 1) return [put(at, pattern(), tree.list(at, lowerAll(values, file)))];
   if (makesContext(value)) {
     const { signal, cancel } = openContext(value, file);
     return [signal, put(at, target(first), lowerExpression(value, file)), put(at, target(second), cancel)];
@@ -157,9 +136,7 @@ function bind(
     const made = reply?.value ?? lowerExpression(value, file);
     const kept = name === null ? put(at, holder(), made) : tree.declare(at, holder(), made);
     if (second.text === '_') return [kept];
-    const other = reply
-      ? errorOf(value, reply, holder(), file)
-      : tree.binary(value, holder(), '!=', tree.literal(value, null));
+    const other = reply ? errorOf(value, reply, holder(), file) : tree.compareNull(value, holder(), '!=');
     return [kept, put(at, target(second), other)];
   }
   return [put(at, pattern(), lowerExpression(value, file))];
@@ -185,13 +162,12 @@ function lowerAssignment(node: Syntax, file: GoFile): Node[] {
   const [left, right] = [targets[0], values[0]];
   if (targets.every(({ text }) => text === '_'))
     return values.map((value) => tree.run(value, lowerExpression(value, file)));
-  if (operator === '=' || !left || !right) return bind(node, targets, values, file, writing(file));
-  const change = {
-    operator,
-    left: asTarget(lowerExpression(left, file)),
-    right: lowerExpression(right, file),
-  };
-  return [tree.run(node, tree.make(node, 'AssignmentExpression', change))];
+  if (operator === '=' || !left || !right)
+    return bind(node, targets, values, file, (at, target, value) =>
+      tree.run(at, tree.assign(at, target, value)),
+    );
+  const target = asTarget(lowerExpression(left, file));
+  return [tree.run(node, tree.assign(node, target, lowerExpression(right, file), operator))];
 }
 
 function lowerReturn(node: Syntax, file: GoFile): Node {
@@ -199,12 +175,10 @@ function lowerReturn(node: Syntax, file: GoFile): Node {
   const values = childrenOf(node).flatMap(itemsOf);
   const [value] = values;
   const returnValues = (all: readonly Node[]): Node =>
-    tree.make(node, 'ReturnStatement', {
-      argument: assignResults(node, all.length > 1 ? tree.list(node, all) : (all[0] ?? null), file),
-    });
+    tree.returns(node, assignResults(node, all.length > 1 ? tree.list(node, all) : (all[0] ?? null), file));
   if (!value)
     return returnValues(results.flatMap(({ name }) => (name === null ? [] : [tree.name(node, name)])));
-  if (values.length > 1) return returnValues(values.map((each) => lowerExpression(each, file)));
+  if (values.length > 1) return returnValues(lowerAll(values, file));
   // `return client.SetNX(…).Result()` returns two values.
   const reply = results.length > 1 ? lowerReply(value, file) : null;
   if (reply?.failsOnNil) {
@@ -249,10 +223,7 @@ function lowerFor(node: Syntax, file: GoFile): Node {
   };
   // `for range ticker.C`: the channel of a ticker is never closed.
   if (/^range (?:[\w.]+\.C|time\.Tick\(.*)$/.test(clause?.text ?? ''))
-    return tree.make(node, 'WhileStatement', {
-      test: tree.literal(node, true),
-      body: lowerBlock(block, file),
-    });
+    return tree.loop(node, tree.literal(node, true), lowerBlock(block, file));
   if (clause?.type === 'range_clause') {
     const [index, value] = itemsOf(field(clause, 'left'));
     const each = value ?? index;
@@ -266,14 +237,15 @@ function lowerFor(node: Syntax, file: GoFile): Node {
       counts ? [tree.run(index, tree.make(index, 'UpdateExpression', next))] : [],
     );
     const right = rangeOf(field(clause, 'right') ?? clause, file);
-    const made = tree.make(node, 'ForOfStatement', { left, right, body, await: false });
+    const made = tree.forOf(node, left, right, body);
     return counts ? tree.block(node, [tree.declare(index, count(), tree.literal(index, -1)), made]) : made;
   }
   if (clause?.type !== 'for_clause')
-    return tree.make(node, 'WhileStatement', {
-      test: clause ? lowerExpression(clause, file) : tree.literal(node, true),
-      body: lowerBlock(block, file),
-    });
+    return tree.loop(
+      node,
+      clause ? lowerExpression(clause, file) : tree.literal(node, true),
+      lowerBlock(block, file),
+    );
   const condition = field(clause, 'condition');
   const [update] = run('update');
   const made = tree.make(node, 'ForStatement', {
@@ -289,9 +261,5 @@ function lowerFor(node: Syntax, file: GoFile): Node {
 function rangeOf(node: Syntax, file: GoFile): Node {
   const { tree } = file;
   if (/^\d+$|(?:tries|attempts|count|times)$/i.test(node.text)) return tree.name(node, `up to ${node.text}`);
-  return tree.make(node, 'LogicalExpression', {
-    left: lowerExpression(node, file),
-    operator: '??',
-    right: tree.list(node, []),
-  });
+  return tree.binary(node, lowerExpression(node, file), '??', tree.list(node, []));
 }

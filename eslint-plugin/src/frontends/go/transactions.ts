@@ -3,7 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { closest } from '../syntax.js';
 import { methodOf, type LoweredCommand } from './commands.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';
 
 /** Methods that pass a command queue to a callback. */
@@ -25,18 +25,8 @@ export function lowerTransaction(call: Syntax, file: GoFile): Node | null {
     call,
     tree.send(call, lowerExpression(method.on, file), 'duplicate', []),
     (tx) => [
-      tree.run(
-        call,
-        tree.send(
-          call,
-          tx(),
-          'watch',
-          keys.map((key) => lowerExpression(key, file)),
-        ),
-      ),
-      tree.make(call, 'ReturnStatement', {
-        argument: tree.wait(call, tree.call(run, lowerExpression(run, file), [tx()])),
-      }),
+      tree.run(call, tree.send(call, tx(), 'watch', lowerAll(keys, file))),
+      tree.returns(call, tree.wait(call, tree.call(run, lowerExpression(run, file), [tx()]))),
     ],
   );
 }
@@ -60,7 +50,7 @@ export function lowerExec(call: Syntax, file: GoFile): LoweredCommand | null {
   if (!run || collects === undefined) return null;
   const node = tree.withTemporary(call, tree.send(call, lowerExpression(on, file), collects, []), (pipe) => [
     tree.run(call, tree.wait(call, tree.call(run, lowerExpression(run, file), [pipe()]))),
-    tree.make(call, 'ReturnStatement', { argument: tree.send(call, pipe(), 'exec', []) }),
+    tree.returns(call, tree.send(call, pipe(), 'exec', [])),
   ]);
   return { node, failsOnNil: true };
 }
@@ -75,18 +65,11 @@ export function lowerQueuedCommand(
   const { tree } = file;
   const word = args[0]?.text.toUpperCase();
   const queue = tree.name(call, `queue of ${on.text}`);
-  const send = (to: Node): Node =>
-    tree.send(
-      call,
-      to,
-      'customCommand',
-      args.map((arg) => lowerExpression(arg, file)),
-    );
+  const send = (to: Node): Node => tree.send(call, to, 'customCommand', lowerAll(args, file));
   const made = (by: string): Node => tree.send(call, lowerExpression(on, file), by, []);
   // A pooled connection is not shared between requests.
   if (word === '"WATCH"') return send(made('duplicate'));
-  if (word === '"MULTI"')
-    return tree.make(call, 'AssignmentExpression', { operator: '=', left: queue, right: made('multi') });
+  if (word === '"MULTI"') return tree.assign(call, queue, made('multi'));
   if (word === '"EXEC"') return tree.send(call, queue, 'exec', []);
   const fn = closest(call, ['function_declaration', 'method_declaration']);
   const before = fn?.text.slice(0, call.startIndex - fn.startIndex).toUpperCase() ?? '';

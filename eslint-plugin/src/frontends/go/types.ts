@@ -4,9 +4,10 @@ import type { Node } from '../../support/types.js';
 import type { Span } from '../tree.js';
 import { isAcquireCall } from './contexts.js';
 import { receiverOf, resultsOf, type GoFile } from './file.js';
-import { annotation, lowerFunction, isProjectType, lowerParameters } from './function.js';
+import { lowerFunction, isProjectType, lowerParameters } from './function.js';
 import { partOf } from './imports.js';
 import { field, childrenOf } from '../syntax.js';
+import { methodNode, syncMethodNode, typeNode } from '../declarations.js';
 
 /** The type's `New…` function becomes the class constructor. */
 export function lowerClass(type: string, methods: readonly Syntax[], root: Syntax, file: GoFile): Node {
@@ -21,14 +22,6 @@ export function lowerClass(type: string, methods: readonly Syntax[], root: Synta
   const factory = findFactory(type, root);
   const declared = types.get(type);
   const at = declared?.at ?? root;
-  const member = (place: Span, name: string, kind: string, value: Node): Node =>
-    tree.make(place, 'MethodDefinition', {
-      key: tree.name(place, name),
-      value,
-      kind,
-      static: false,
-      computed: false,
-    });
   const fields = [...(declared?.fields.keys() ?? [])].filter((name) =>
     isProjectType(typeOf.get(name) ?? '', file),
   );
@@ -39,17 +32,13 @@ export function lowerClass(type: string, methods: readonly Syntax[], root: Synta
       return property(at, name, { value: tree.member(at, model, name) });
     }),
     ...fields.map((name) =>
-      property(at, name, { value: null, typeAnnotation: annotation(at, typeOf.get(name) ?? '', file) }),
+      property(at, name, { value: null, typeAnnotation: typeNode(at, typeOf.get(name) ?? '', tree) }),
     ),
-    ...(factory ? [member(factory, 'constructor', 'constructor', lowerConstructor(factory, file))] : []),
-    ...methods.map((method) =>
-      member(
-        method,
-        field(method, 'name')?.text ?? '',
-        'method',
-        lowerFunction(method, 'FunctionExpression', null, file),
-      ),
-    ),
+    ...(factory ? [lowerConstructor(factory, file)] : []),
+    ...methods.map((method) => {
+      const key = tree.name(method, field(method, 'name')?.text ?? '');
+      return methodNode(method, key, lowerFunction(method, 'FunctionExpression', null, file), tree);
+    }),
   ];
   return tree.make(at, 'ClassDeclaration', {
     id: tree.name(at, type),
@@ -87,17 +76,12 @@ function lowerConstructor(factory: Syntax, file: GoFile): Node {
     factory.type === 'function_declaration'
       ? tree.name(factory, name)
       : tree.member(factory, tree.member(factory, model, name), 'call');
-  const call = tree.wait(factory, tree.call(factory, callee, given()));
+  const call = tree.invoke(factory, callee, given());
   const hasError = resultsOf(factory).length > 1;
   const assign = tree.callGlobal(factory, 'Object', 'assign', [
     tree.make(factory, 'ThisExpression'),
     hasError ? tree.member(factory, call, tree.literal(factory, 0)) : call,
   ]);
-  return tree.make(factory, 'FunctionExpression', {
-    id: null,
-    params: given(),
-    body: tree.block(factory, [tree.run(factory, assign)]),
-    async: false,
-    generator: false,
-  });
+  const body = tree.block(factory, [tree.run(factory, assign)]);
+  return syncMethodNode(factory, 'constructor', given(), body, tree);
 }

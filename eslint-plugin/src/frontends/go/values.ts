@@ -60,7 +60,7 @@ export const lastSent = (at: Syntax, channel: string, tree: Tree): Node =>
 
 /** A channel send: visible to other goroutines, but not work under the lock. */
 export const sendOnChannel = (at: Syntax, channel: string, right: Node, tree: Tree): Node =>
-  tree.make(at, 'AssignmentExpression', { operator: '=', left: lastSent(at, channel, tree), right });
+  tree.assign(at, lastSent(at, channel, tree), right);
 
 /** A package variable without an initialiser is assumed to be set before use. */
 export function initialGlobalValue(at: Syntax, type: string, tree: Tree): Node {

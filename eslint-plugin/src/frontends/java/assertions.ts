@@ -23,15 +23,10 @@ const NULL_ASSERTION =
   /\.(?:requireNonNull|(?:check|verify|assert)NotNull)$|(?:Assert|Valid|Precondition|Check)\w*\.(?:isN|n)otNull$|^Optional\.of$/;
 
 const throwAt = (call: Syntax, { tree }: JavaFile): Node =>
-  tree.make(call, 'ThrowStatement', { argument: tree.name(call, `error@${tree.idOf(call)}`) });
+  tree.throws(call, tree.name(call, `error@${tree.idOf(call)}`));
 
 const throwIfNull = (call: Syntax, value: Node, file: JavaFile): Node =>
-  file.tree.when(
-    call,
-    file.tree.binary(call, value, '==', file.tree.literal(call, null)),
-    throwAt(call, file),
-    null,
-  );
+  file.tree.when(call, file.tree.compareNull(call, value, '=='), throwAt(call, file));
 
 const methodOf = (call: Syntax | null): string =>
   call?.type === 'method_invocation' ? (field(call, 'name')?.text ?? '') : '';
@@ -48,7 +43,7 @@ export function lowerAssertedReply(call: Syntax, path: string, file: JavaFile): 
     return null;
   return file.tree.withTemporary(call, lowerExpression(value, file), (reply) => [
     throwIfNull(call, reply(), file),
-    file.tree.make(call, 'ReturnStatement', { argument: reply() }),
+    file.tree.returns(call, reply()),
   ]);
 }
 
@@ -67,7 +62,6 @@ export function lowerAssertion(call: Syntax, file: JavaFile): Node | null {
   if (!first) return null;
   const given = lowerExpression(first, file);
   if (isNullTest) return isBoolean(first, file) ? tree.run(call, given) : throwIfNull(call, given, file);
-  const test =
-    given.type === 'ArrowFunctionExpression' ? tree.wait(first, tree.call(first, given, [])) : given;
-  return tree.when(call, when ? test : tree.not(first, test), thrown, null);
+  const test = given.type === 'ArrowFunctionExpression' ? tree.invoke(first, given, []) : given;
+  return tree.when(call, when ? test : tree.not(first, test), thrown);
 }

@@ -5,7 +5,7 @@ import { asTarget } from '../tree.js';
 import { SCRIPT_CONSTRUCTOR } from './clients.js';
 import { lowerOptions, lowerCommand } from './commands.js';
 import { lowerTransactionTemplate } from './database.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { isProjectMethod, nameOfCalled, type JavaFile } from './file.js';
 import { lowerLibraryCall } from './locks.js';
 import { lowerKnownCall, isPureCall } from './known-methods.js';
@@ -30,11 +30,7 @@ export function lowerCall(node: Syntax, file: JavaFile): Node {
   const callee = on
     ? tree.member(node, asTarget(lowerExpression(on, file)), nameOfCalled(node, ownerOf(on, file), file))
     : lowerUnqualifiedCallee(node, name, file);
-  const made = tree.call(
-    node,
-    callee,
-    args.map((arg) => lowerExpression(arg, file)),
-  );
+  const made = tree.call(node, callee, lowerAll(args, file));
   // Project methods are always awaited, even if their names look pure: `RedisUtil.setNx(…)`.
   const isPure = isPureCall(path) && !isOwn(node, file) && !(on && isProjectMethod(on, name, file));
   return isPure ? made : tree.wait(node, made);

@@ -1,9 +1,9 @@
 /** Lowers Java classes. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import type { Span } from '../tree.js';
+import { startOf } from '../tree.js';
 import { applyTransactional } from './database.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import {
   declaratorsOf,
   FIELDS,
@@ -19,6 +19,7 @@ import {
 } from './file.js';
 import { lowerBlock, lowerStatements } from './statements.js';
 import { argumentsOf, field, childrenOf } from '../syntax.js';
+import { methodNode, syncMethodNode, typeNode } from '../declarations.js';
 
 export function lowerClass(owner: JavaClass, whole: JavaFile): Node {
   const { tree } = whole;
@@ -55,12 +56,8 @@ const isProjectType = (type: string, { classes, imported }: JavaFile): boolean =
   classes.has(type) || imported.has(type);
 
 /** A type annotation, if the type belongs to the project. */
-function typed(at: Syntax, type: string, file: JavaFile): object {
-  const { tree } = file;
-  if (!isProjectType(type, file)) return {};
-  const reference = tree.make(at, 'TSTypeReference', { typeName: tree.name(at, type) });
-  return { typeAnnotation: tree.make(at, 'TSTypeAnnotation', { typeAnnotation: reference }) };
-}
+const typed = (at: Syntax, type: string, file: JavaFile): object =>
+  isProjectType(type, file) ? { typeAnnotation: typeNode(at, type, file.tree) } : {};
 
 /** A field without an initialiser is assumed to be injected: only its type is known. */
 function lowerFields(member: Syntax, file: JavaFile): Node[] {
@@ -94,9 +91,6 @@ function lowerParameters(method: Syntax, file: JavaFile): Node[] {
   });
 }
 
-const memberOf = (at: Span, name: Node, kind: string, value: Node, more: object, { tree }: JavaFile): Node =>
-  tree.make(at, 'MethodDefinition', { key: name, value, kind, static: false, computed: false, ...more });
-
 /** Java calls block, so every method is lowered as async and every call is awaited. */
 function lowerMethod(method: Syntax, whole: JavaFile): Node {
   const { tree, owner } = whole;
@@ -104,23 +98,15 @@ function lowerMethod(method: Syntax, whole: JavaFile): Node {
   const name = field(method, 'name') ?? method;
   const params = lowerParameters(method, file);
   const body = field(method, 'body') ?? method;
-  const value = tree.fn(
-    method,
-    'FunctionExpression',
-    null,
-    params,
-    tree.block(
-      body,
-      file.isTest(method)
-        ? []
-        : [
-            ...dispatchOverloads(method, body, file),
-            ...applyTransactional(method, lowerStatements(body, file), file),
-          ],
-    ),
-  );
+  const statements = file.isTest(method)
+    ? []
+    : [
+        ...dispatchOverloads(method, body, file),
+        ...applyTransactional(method, lowerStatements(body, file), file),
+      ];
+  const value = tree.fn(method, 'FunctionExpression', null, params, tree.block(body, statements));
   const key = tree.name(name, nameOfMethod(method, owner));
-  return memberOf(method, key, 'method', value, { static: isStatic(method) }, file);
+  return methodNode(method, key, value, tree, { static: isStatic(method) });
 }
 
 /** Other files call an overload by its plain name, so the longest one dispatches on the argument count. */
@@ -134,18 +120,18 @@ function dispatchOverloads(method: Syntax, { startIndex }: Syntax, file: JavaFil
     // An entry point is also called without arguments.
     if (length === 0 || length === most) return [];
     const fits = tree.binary(at, tree.member(at, given(), 'length'), '===', tree.literal(at, length));
-    const all = tree.make(at, 'SpreadElement', { argument: given() });
+    const all = tree.spread(at, given());
     const argument = tree.send(at, tree.make(at, 'ThisExpression'), `${name}$${index}`, [all]);
-    return [tree.when(at, fits, tree.make(at, 'ReturnStatement', { argument }), null)];
+    return [tree.when(at, fits, tree.returns(at, argument))];
   });
 }
 
 /** The explicit or implicit `super(…)` call. */
 function lowerSuperCall(body: Syntax, file: JavaFile): Node {
   const { tree } = file;
-  const at = { startIndex: body.startIndex, endIndex: body.startIndex };
+  const at = startOf(body);
   const written = childrenOf(body).filter((each) => field(each, 'constructor')?.type === 'super');
-  const args = written.flatMap(argumentsOf).map((arg) => lowerExpression(arg, file));
+  const args = lowerAll(written.flatMap(argumentsOf), file);
   return tree.run(at, tree.call(at, tree.make(at, 'Super'), args));
 }
 
@@ -153,14 +139,8 @@ function lowerConstructor(factory: Syntax, whole: JavaFile): Node {
   const { tree } = whole;
   const file = { ...whole, locals: localsOf(factory) };
   const body = field(factory, 'body') ?? factory;
-  const value = tree.make(factory, 'FunctionExpression', {
-    id: null,
-    params: lowerParameters(factory, file),
-    body: tree.block(body, [lowerSuperCall(body, file), ...lowerStatements(body, file)]),
-    async: false,
-    generator: false,
-  });
-  return memberOf(factory, tree.name(factory, 'constructor'), 'constructor', value, {}, file);
+  const block = tree.block(body, [lowerSuperCall(body, file), ...lowerStatements(body, file)]);
+  return syncMethodNode(factory, 'constructor', lowerParameters(factory, file), block, tree);
 }
 
 /** The implicit constructor and accessors of a record. */
@@ -171,31 +151,13 @@ function lowerRecord(owner: JavaClass, file: JavaFile): Node[] {
   if (!at || components.length === 0) return [];
   const place = (name: string): Node =>
     tree.member(at, tree.make(at, 'ThisExpression'), nameOfField(name, owner));
-  const member = (name: string, kind: string, params: readonly Node[], body: readonly Node[]): Node => {
-    const value = tree.make(at, 'FunctionExpression', {
-      id: null,
-      params,
-      body: tree.block(at, body),
-      async: false,
-      generator: false,
-    });
-    return memberOf(at, tree.name(at, name), kind, value, {}, file);
-  };
-  const kept = components.map((name) =>
-    tree.run(
-      at,
-      tree.make(at, 'AssignmentExpression', { operator: '=', left: place(name), right: tree.name(at, name) }),
-    ),
-  );
+  const member = (name: string, params: Node[], body: Node[]): Node =>
+    syncMethodNode(at, name, params, tree.block(at, body), tree);
+  const kept = components.map((name) => tree.run(at, tree.assign(at, place(name), tree.name(at, name))));
   return [
-    member('constructor', 'constructor', lowerParameters(owner.at, file), [
-      lowerSuperCall(at, file),
-      ...kept,
-    ]),
+    member('constructor', lowerParameters(owner.at, file), [lowerSuperCall(at, file), ...kept]),
     ...components
       .filter((name) => !methods.has(name))
-      .map((name) =>
-        member(name, 'method', [], [tree.make(at, 'ReturnStatement', { argument: place(name) })]),
-      ),
+      .map((name) => member(name, [], [tree.returns(at, place(name))])),
   ];
 }

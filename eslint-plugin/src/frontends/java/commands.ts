@@ -21,7 +21,7 @@ import {
   type Command,
   type Part,
 } from './clients.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { initializerOf, isProjectMethod, plainType, declaredType, type JavaFile } from './file.js';
 import { isDuration, toMilliseconds, unitIn } from './durations.js';
 import { receiverOf, lowerTransaction } from './transactions.js';
@@ -38,12 +38,7 @@ export function lowerCommand(call: Syntax, file: JavaFile): Node | null {
   const args = argumentsOf(call);
   if (SCRIPT_SETTERS.has(name)) return lowerScriptSetter(call, on, args, file);
   if (OTHER_DATA.test(field(on, 'name')?.text ?? declaredType(on, file)))
-    return file.tree.send(
-      call,
-      lowerExpression(on, file),
-      `data ${name}`,
-      args.map((arg) => lowerExpression(arg, file)),
-    );
+    return file.tree.send(call, lowerExpression(on, file), `data ${name}`, lowerAll(args, file));
   const first = BOUND.test(declaredType(on, file)) ? initializerOf(on) : null;
   const { client, key } = clientOf(first && clientOf(first).client !== first ? first : on);
   // A project helper is executed, not guessed from its name.
@@ -96,10 +91,7 @@ function lowerNamedCommand(
   const send = (sent: string, words: readonly Node[]): Node =>
     file.tree.send(call, receiverOf(call, client, file), sent, words);
   if (field(call, 'name')?.text === 'set' && TAKES_OPTIONS.test(type))
-    return send(
-      'set',
-      given.map((arg) => lowerExpression(arg, file)),
-    );
+    return send('set', lowerAll(given, file));
   const words = command.parts.flatMap((part) => lowerPart(part, given, file));
   // `helper.setNx(key, 30)` stores an unknown value.
   if (
@@ -144,11 +136,7 @@ const hasCommands = (on: Syntax, { tree }: JavaFile): boolean =>
 function lowerScriptSetter(call: Syntax, on: Syntax, [text]: readonly Syntax[], file: JavaFile): Node | null {
   if (!text) return null;
   const left = lowerExpression(on, file);
-  return file.tree.make(call, 'AssignmentExpression', {
-    operator: '=',
-    left,
-    right: lowerExpression(text, file),
-  });
+  return file.tree.assign(call, left, lowerExpression(text, file));
 }
 
 /** `template.execute(script, keys, token)`, `jedis.eval(text, keys, args)`, `jedis.eval(text, 1, key, token)` */
@@ -159,9 +147,9 @@ function lowerScriptCall(call: Syntax, client: Syntax, args: readonly Syntax[], 
   // `template.execute((RedisCallback<Boolean>) connection -> …)`
   if (!keys)
     return /->|::|\bnew\s/.test(script.text)
-      ? tree.wait(call, tree.call(call, lowerExpression(script, file), [lowerExpression(client, file)]))
+      ? tree.invoke(call, lowerExpression(script, file), [lowerExpression(client, file)])
       : null;
-  const words = rest.map((arg) => lowerExpression(arg, file));
+  const words = lowerAll(rest, file);
   const isSpring = field(call, 'name')?.text === 'execute';
   const given = isSpring ? [tree.list(call, words)] : words;
   return tree.send(call, lowerExpression(client, file), 'eval', [
@@ -188,7 +176,7 @@ function lowerTtl(args: readonly Syntax[], file: JavaFile): Node[] {
     args.length > 2 ||
     amount.type === 'string_literal' ||
     /^(?:String|SetParams|SetArgs|Expiration)$/.test(declaredType(amount, file));
-  if (isWord || lowerOptions(amount, file)) return args.map((arg) => lowerExpression(arg, file));
+  if (isWord || lowerOptions(amount, file)) return lowerAll(args, file);
   if (unit) return [tree.literal(unit, 'PX'), toMilliseconds(amount, unitIn(unit.text) ?? 1, file)];
   // A plain number is seconds.
   return [tree.literal(amount, isDuration(amount, file) ? 'PX' : 'EX'), lowerExpression(amount, file)];
@@ -218,11 +206,7 @@ export function lowerOptions(call: Syntax, file: JavaFile): Node | null {
   // `params.nx()` mutates its receiver.
   if (next && words.length > 0 && OPTIONS.test(declaredType(next, file))) {
     const right = tree.list(call, [lowerExpression(next, file), ...words]);
-    return tree.make(call, 'AssignmentExpression', {
-      operator: '=',
-      left: lowerExpression(next, file),
-      right,
-    });
+    return tree.assign(call, lowerExpression(next, file), right);
   }
   if (!next && /^(?:setParams|nx)\(\)/.test(call.text)) return tree.list(call, words);
   const start = next?.type === 'object_creation_expression' ? plainType(field(next, 'type')) : next?.text;

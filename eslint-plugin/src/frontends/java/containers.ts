@@ -16,30 +16,23 @@ export function lowerContainerCall(at: Syntax, on: Syntax, name: string, file: J
   const value = (): Node => lowerExpression(on, file);
   if (/^Atomic(?:Boolean|Reference)$/.test(type) && /^[gs]et$/.test(name)) {
     const left = tree.member(at, value(), 'value');
-    return first
-      ? tree.make(at, 'AssignmentExpression', { operator: '=', left, right: lowerExpression(first, file) })
-      : left;
+    return first ? tree.assign(at, left, lowerExpression(first, file)) : left;
   }
   if (!first) {
     if (name === 'empty' && on.text === 'Optional') return tree.literal(at, null);
-    if (name === 'isPresent') return tree.binary(at, value(), '!=', tree.literal(at, null));
+    if (name === 'isPresent') return tree.compareNull(at, value(), '!=');
     if (name === 'size' && LIST.test(type)) return tree.read(at, value(), 'length');
     if (type !== 'Optional') return null;
-    if (name === 'isEmpty') return tree.binary(at, value(), '==', tree.literal(at, null));
+    if (name === 'isEmpty') return tree.compareNull(at, value(), '==');
     return name === 'get' ? value() : null;
   }
   if (second) return null;
   // Values are not tracked through streams.
   if (/^(?:map|filter)$/.test(name) && /\.(?:s|parallelS)tream\(\)/.test(on.text)) return tree.unknown(at);
-  if (name === 'orElse')
-    return tree.make(at, 'LogicalExpression', {
-      left: value(),
-      operator: '??',
-      right: lowerExpression(first, file),
-    });
+  if (name === 'orElse') return tree.binary(at, value(), '??', lowerExpression(first, file));
   // Declared types are indexed by name for the whole file, where `args` may also be the parameter of `main`.
   if (name === 'add' && (LIST.test(type) || LIST.test(plainType(field(initializerOf(on) ?? on, 'type')))))
-    return tree.call(at, tree.member(at, value(), 'push'), [lowerExpression(first, file)]);
+    return tree.callMethod(at, value(), 'push', [lowerExpression(first, file)]);
   // `tokens.get(key)` sends no GET.
   const isContainer =
     LIST.test(type) || MAP.test(type) || declaredType(field(on, 'object') ?? at, file) === 'ThreadLocal';

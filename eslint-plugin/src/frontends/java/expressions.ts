@@ -7,7 +7,10 @@ import { SCRIPT_CONSTRUCTOR, OPTION_WORDS, OPTIONS } from './clients.js';
 import { isListFilledHere } from './containers.js';
 import { nameOfField, plainType, declaredType, type JavaFile } from './file.js';
 import { lowerBlock } from './statements.js';
-import { argumentsOf, field, childrenOf } from '../syntax.js';
+import { argumentsOf, childrenOf, field, unquote } from '../syntax.js';
+
+export const lowerAll = (nodes: readonly Syntax[], file: JavaFile): Node[] =>
+  nodes.map((node) => lowerExpression(node, file));
 
 export function lowerExpression(node: Syntax, file: JavaFile): Node {
   const { tree } = file;
@@ -37,11 +40,7 @@ export function lowerExpression(node: Syntax, file: JavaFile): Node {
     case 'instanceof_expression':
       return lowerInstanceOf(node, inner('left'), file);
     case 'unary_expression':
-      return tree.make(node, 'UnaryExpression', {
-        operator: field(node, 'operator')?.text,
-        argument: inner('operand'),
-        prefix: true,
-      });
+      return tree.unary(node, field(node, 'operator')?.text, inner('operand'));
     case 'update_expression': {
       const operator = node.text.includes('++') ? '++' : '--';
       const argument = asTarget(first ? lowerExpression(first, file) : tree.name(node, 'undefined'));
@@ -54,17 +53,9 @@ export function lowerExpression(node: Syntax, file: JavaFile): Node {
     case 'binary_expression':
       return lowerBinary(node, file);
     case 'assignment_expression':
-      return tree.make(node, 'AssignmentExpression', {
-        operator: field(node, 'operator')?.text ?? '=',
-        left: asTarget(inner('left')),
-        right: inner('right'),
-      });
+      return tree.assign(node, asTarget(inner('left')), inner('right'), field(node, 'operator')?.text ?? '=');
     case 'ternary_expression':
-      return tree.make(node, 'ConditionalExpression', {
-        test: inner('condition'),
-        consequent: inner('consequence'),
-        alternate: inner('alternative'),
-      });
+      return tree.choose(node, inner('condition'), inner('consequence'), inner('alternative'));
     case 'field_access': {
       const name = field(node, 'field')?.text ?? '';
       const word = OPTION_WORDS.get(name);
@@ -79,10 +70,7 @@ export function lowerExpression(node: Syntax, file: JavaFile): Node {
     case 'array_creation_expression':
       return inner('value');
     case 'array_initializer':
-      return tree.list(
-        node,
-        childrenOf(node).map((each) => lowerExpression(each, file)),
-      );
+      return tree.list(node, lowerAll(childrenOf(node), file));
     case 'lambda_expression':
       return lowerLambda(node, file);
     case 'method_reference':
@@ -118,23 +106,13 @@ function lowerIdentifier(node: Syntax, { tree, locals, owner, classes }: JavaFil
 function lowerInstanceOf(node: Syntax, right: Node, { tree }: JavaFile): Node {
   const name = field(node, 'name');
   if (!name) return tree.binary(node, right, 'in', tree.unknown(node));
-  const given = tree.make(node, 'AssignmentExpression', {
-    operator: '=',
-    left: tree.name(name, name.text),
-    right,
-  });
-  return tree.binary(node, given, '!=', tree.literal(node, null));
+  const given = tree.assign(node, tree.name(name, name.text), right);
+  return tree.compareNull(node, given, '!=');
 }
 
 /** The value of a string literal or text block. */
-function stringValue(text: string): string {
-  if (text.startsWith('"""')) return text.slice(3, -3).replace(/^[^\n]*\n/, '');
-  try {
-    return JSON.parse(text) as string;
-  } catch {
-    return text.slice(1, -1);
-  }
-}
+const stringValue = (text: string): string =>
+  text.startsWith('"""') ? text.slice(3, -3).replace(/^[^\n]*\n/, '') : unquote(text);
 
 function lowerBinary(node: Syntax, file: JavaFile): Node {
   const { tree } = file;
@@ -153,21 +131,17 @@ function lowerBinary(node: Syntax, file: JavaFile): Node {
   return tree.binary(node, lowerExpression(left, file), operator, lowerExpression(right, file));
 }
 
-const arrow = (at: Syntax, params: readonly Node[], body: Node, { tree }: JavaFile): Node =>
-  tree.fn(at, 'ArrowFunctionExpression', null, params, body);
-
 const returning = (at: Syntax, argument: Node, { tree }: JavaFile): Node =>
-  tree.block(at, [tree.make(at, 'ReturnStatement', { argument })]);
+  tree.block(at, [tree.returns(at, argument)]);
 
 function lowerLambda(node: Syntax, file: JavaFile): Node {
   const [params, body] = [field(node, 'parameters'), field(node, 'body') ?? node];
   const names =
     params?.type === 'identifier' ? [params] : childrenOf(params).map((each) => field(each, 'name') ?? each);
-  return arrow(
+  return file.tree.arrow(
     node,
     names.map((each) => file.tree.name(each, each.text)),
     body.type === 'block' ? lowerBlock(body, file) : returning(body, lowerExpression(body, file), file),
-    file,
   );
 }
 
@@ -178,28 +152,25 @@ function lowerMethodReference(node: Syntax, file: JavaFile): Node {
   if (!on || !name) return tree.name(node, 'undefined');
   const given = (): Node => tree.name(node, `given@${node.startIndex}`);
   const run = tree.send(node, asTarget(lowerExpression(on, file)), name.text, [given()]);
-  return arrow(node, [given()], returning(node, run, file), file);
+  return tree.arrow(node, [given()], returning(node, run, file));
 }
 
 function lowerNew(node: Syntax, file: JavaFile): Node {
   const { tree } = file;
   const type = plainType(field(node, 'type'));
-  const [first, ...rest] = argumentsOf(node);
+  const [first] = argumentsOf(node);
   const body = childrenOf(node).find((part) => part.type === 'class_body');
   // `new Runnable() { public void run() { … } }` is a function.
   const [method] = body ? childrenOf(body).filter((member) => member.type === 'method_declaration') : [];
   if (method) {
     const params = childrenOf(field(method, 'parameters')).map((each) => field(each, 'name') ?? each);
     const names = params.map((each) => tree.name(each, each.text));
-    return arrow(node, names, lowerBlock(field(method, 'body') ?? method, file), file);
+    return tree.arrow(node, names, lowerBlock(field(method, 'body') ?? method, file));
   }
   if (first && (SCRIPT_CONSTRUCTOR.test(type) || type === 'String')) return lowerExpression(first, file);
   if (/^StringBu(?:ilder|ffer)$/.test(type) && node.parent?.type === 'variable_declarator')
     return tree.unknown(node);
   if (OPTIONS.test(type) || isListFilledHere(node, type)) return tree.list(node, []);
   if (!first && /^(?:Date|\w*Time)$/.test(type)) return tree.callGlobal(node, 'Date', 'now');
-  return tree.make(node, 'NewExpression', {
-    callee: tree.name(node, type),
-    arguments: (first ? [first, ...rest] : []).map((arg) => lowerExpression(arg, file)),
-  });
+  return tree.construct(node, tree.name(node, type), lowerAll(argumentsOf(node), file));
 }

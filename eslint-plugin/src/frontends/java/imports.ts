@@ -4,6 +4,7 @@ import { foldersAbove, join } from '../../workspace/files.js';
 import { listNeighbours, type SourceLocation } from '../files.js';
 import { CLASSES } from './file.js';
 import { field, childrenOf } from '../syntax.js';
+import { lazy } from '../../support/once.js';
 
 export interface Imported {
   /** Path relative to the importing file. */
@@ -42,9 +43,7 @@ function helperAt(name: string, source: string, read: (source: string) => string
 
 /** Reads the file lazily, because most classes are never queried. */
 function classAt(name: string, source: string, read: (source: string) => string): Imported {
-  let found: ReadonlySet<string> | undefined;
-  const methods = () =>
-    (found ??= new Set([...read(source).matchAll(DEFINED)].map(([, method = '']) => method)));
+  const methods = lazy(() => new Set([...read(source).matchAll(DEFINED)].map(([, method = '']) => method)));
   return { name, source, methods };
 }
 

@@ -3,7 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { isBoolean, lowerAssertedReply } from './assertions.js';
 import { lowerContainerCall } from './containers.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { type JavaFile } from './file.js';
 import { isDuration, toMilliseconds, unitIn } from './durations.js';
 import { argumentsOf, closest, field } from '../syntax.js';
@@ -64,25 +64,22 @@ export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
   const path = on ? `${on.text}.${name}` : name;
   const args = argumentsOf(at);
   const [first, second] = args;
-  const all = (): Node[] => args.map((arg) => lowerExpression(arg, file));
+  const all = (): Node[] => lowerAll(args, file);
   if (THREAD.test(path)) return tree.member(at, tree.name(at, 'process'), 'threadId');
   // `random.nextBytes(token)`
   if (first && name === 'nextBytes') {
     const right = tree.callGlobal(at, 'crypto', 'randomUUID');
-    return tree.make(at, 'AssignmentExpression', {
-      operator: '=',
-      left: lowerExpression(first, file),
-      right,
-    });
+    return tree.assign(at, lowerExpression(first, file), right);
   }
   const alike = JS_EQUIVALENTS.find(([pattern]) => pattern.test(path));
   if (alike) return tree.callGlobal(at, alike[1], alike[2]);
   if (LISTS.test(path)) return tree.list(at, all());
   if (SLEEPS.test(path)) {
     const unit = name === 'parkNanos' ? 'NANOS' : (second?.text ?? on?.text ?? '');
-    return tree.wait(
+    return tree.invoke(
       at,
-      tree.call(at, tree.name(at, 'sleep'), first ? [toMilliseconds(first, unitIn(unit) ?? 1, file)] : []),
+      tree.name(at, 'sleep'),
+      first ? [toMilliseconds(first, unitIn(unit) ?? 1, file)] : [],
     );
   }
   if (path === 'System.exit') return tree.callGlobal(at, 'process', 'exit');
@@ -94,12 +91,7 @@ export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
     if (CONVERSION.test(path)) return lowerExpression(first, file);
     if (NEGATION.test(path)) return tree.not(at, lowerExpression(first, file));
     if (NULL_TEST.test(path))
-      return tree.binary(
-        at,
-        lowerExpression(first, file),
-        name === 'isNull' ? '==' : '!=',
-        tree.literal(at, null),
-      );
+      return tree.compareNull(at, lowerExpression(first, file), name === 'isNull' ? '==' : '!=');
     if (NON_EMPTY_TEST.test(path)) return tree.not(at, tree.not(at, lowerExpression(first, file)));
     if (EMPTY_TEST.test(path)) return tree.not(at, lowerExpression(first, file));
     if (path === 'String.format') return tree.format(at, '%', all());
@@ -117,7 +109,7 @@ export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
   if (/^(?:getSeconds|toSeconds)$/.test(name) && isDuration(on, file))
     return tree.binary(at, lowerExpression(on, file), '/', tree.literal(at, 1_000));
   return isFunctional(on, file)
-    ? tree.wait(at, tree.call(at, lowerExpression(on, file), all()))
+    ? tree.invoke(at, lowerExpression(on, file), all())
     : lowerContainerCall(at, on, name, file);
 }
 
@@ -140,9 +132,7 @@ function lowerThreadLocal(
   const { tree } = file;
   const place = tree.name(on, `owner in ${on.text}`);
   const right = value ? lowerExpression(value, file) : tree.literal(at, null);
-  return method === 'get'
-    ? place
-    : tree.make(at, 'AssignmentExpression', { operator: '=', left: place, right });
+  return method === 'get' ? place : tree.assign(at, place, right);
 }
 
 /** `Duration.ofSeconds(8)`, `TimeUnit.SECONDS.toMillis(8)` */
@@ -180,11 +170,6 @@ function lowerJoin(at: Syntax, by: Syntax, args: readonly Syntax[], file: JavaFi
   const { tree } = file;
   const [first, ...others] = args;
   const isList = first && others.length === 0 && first.type !== 'string_literal';
-  const parts = isList
-    ? lowerExpression(first, file)
-    : tree.list(
-        at,
-        args.map((arg) => lowerExpression(arg, file)),
-      );
-  return tree.call(at, tree.member(at, parts, 'join'), [lowerExpression(by, file)]);
+  const parts = isList ? lowerExpression(first, file) : tree.list(at, lowerAll(args, file));
+  return tree.callMethod(at, parts, 'join', [lowerExpression(by, file)]);
 }

@@ -4,7 +4,7 @@ import type { Node } from '../../support/types.js';
 import { argumentsOf, field } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerCommand } from './commands.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { initializerOf, declaredType, type JavaFile } from './file.js';
 import { toMilliseconds, unitIn } from './durations.js';
 
@@ -31,10 +31,11 @@ export function lowerLibraryCall(call: Syntax, file: JavaFile): Node | null {
   if (!on) return null;
   const factory = findFactory(call, file);
   if (factory)
-    return tree.make(call, 'NewExpression', {
-      callee: tree.member(call, tree.name(call, REDISSON), 'Lock'),
-      arguments: argumentsOf(factory).map((key) => lowerExpression(key, file)),
-    });
+    return tree.construct(
+      call,
+      tree.member(call, tree.name(call, REDISSON), 'Lock'),
+      lowerAll(argumentsOf(factory), file),
+    );
   if (isObject(on, file)) return lowerCommand(call, file) ?? tree.name(call, `${name}@${tree.idOf(call)}`);
   const operation = ACQUIRE_METHODS.get(name);
   if (operation === undefined || !isLock(on, file)) return null;

@@ -3,7 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { lowerCatchClauses } from '../catch-clauses.js';
 import { lowerAssertion } from './assertions.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { declaratorsOf, type JavaFile } from './file.js';
 import { field, lowerJump, lowerLabelled, childrenOf } from '../syntax.js';
 
@@ -37,16 +37,16 @@ function lowerStatement(node: Syntax, file: JavaFile): Node[] {
     case 'expression_statement':
       return first ? [lowerAssertion(first, file) ?? tree.run(node, lowerExpression(first, file))] : [];
     case 'return_statement':
-      return [tree.make(node, 'ReturnStatement', { argument: first ? lowerExpression(first, file) : null })];
+      return [tree.returns(node, first ? lowerExpression(first, file) : null)];
     case 'throw_statement':
-      return first ? [tree.make(node, 'ThrowStatement', { argument: lowerExpression(first, file) })] : [];
+      return first ? [tree.throws(node, lowerExpression(first, file))] : [];
     case 'if_statement': {
       const otherwise = field(node, 'alternative');
       const then = bodyOf(field(node, 'consequence'), node, file);
       return [tree.when(node, test(), then, otherwise && bodyOf(otherwise, node, file))];
     }
     case 'while_statement':
-      return [tree.make(node, 'WhileStatement', { test: test(), body: body() })];
+      return [tree.loop(node, test(), body())];
     case 'do_statement':
       return [tree.make(node, 'DoWhileStatement', { test: test(), body: body() })];
     case 'for_statement': {
@@ -69,12 +69,12 @@ function lowerStatement(node: Syntax, file: JavaFile): Node[] {
     case 'enhanced_for_statement': {
       const name = field(node, 'name') ?? node;
       return [
-        tree.make(node, 'ForOfStatement', {
-          left: tree.declare(name, tree.name(name, name.text), null, 'const'),
-          right: value('value'),
-          body: body(),
-          await: false,
-        }),
+        tree.forOf(
+          node,
+          tree.declare(name, tree.name(name, name.text), null, 'const'),
+          value('value'),
+          body(),
+        ),
       ];
     }
     case 'try_statement':
@@ -112,11 +112,7 @@ function lowerTry(node: Syntax, file: JavaFile): Node[] {
       const close = tree.run(resource, tree.send(resource, nameOf(resource), 'close', []));
       return tree.block(node, [
         tree.declare(resource, nameOf(resource), value && lowerExpression(value, file), 'const'),
-        tree.make(node, 'TryStatement', {
-          block: inner,
-          handler: null,
-          finalizer: tree.block(resource, [close]),
-        }),
+        tree.tryFinally(node, inner, tree.block(resource, [close])),
       ]);
     },
     lowerBlock(body, file),
@@ -153,12 +149,7 @@ function lowerTry(node: Syntax, file: JavaFile): Node[] {
 }
 
 const maybeInterrupt = (at: Syntax, { tree }: JavaFile): Node =>
-  tree.when(
-    at,
-    tree.unknown(at),
-    tree.make(at, 'ThrowStatement', { argument: tree.name(at, 'InterruptedException') }),
-    null,
-  );
+  tree.when(at, tree.unknown(at), tree.throws(at, tree.name(at, 'InterruptedException')));
 
 function lowerSwitch(node: Syntax, file: JavaFile): Node {
   const { tree } = file;
@@ -174,7 +165,7 @@ function lowerSwitch(node: Syntax, file: JavaFile): Node {
     const end = group.type === 'switch_rule' ? [tree.make(group, 'BreakStatement', { label: null })] : [];
     const values = labels.flatMap((label) => {
       const given = childrenOf(label);
-      return given.length > 0 ? given.map((each) => lowerExpression(each, file)) : [null];
+      return given.length > 0 ? lowerAll(given, file) : [null];
     });
     return values.map((test, index) =>
       tree.make(group, 'SwitchCase', {

@@ -16,7 +16,7 @@ export function lowerThreadStart(call: Syntax, file: JavaFile): Node | null {
   const type = plainType(field(initializerOf(task) ?? task, 'type')) || declaredType(task, file);
   const methods = file.classes.get(type)?.methods ?? file.imported.get(type)?.methods();
   if (!methods?.has('run') || methods.has('start')) return null;
-  return file.tree.call(call, file.tree.member(call, lowerExpression(task, file), 'run'), []);
+  return file.tree.callMethod(call, lowerExpression(task, file), 'run', []);
 }
 
 function findTask(call: Syntax): Syntax | undefined {

@@ -14,17 +14,13 @@ export function lowerTransaction(call: Syntax, client: Syntax, method: string, f
   const { tree } = file;
   const open = (name: string): Node => tree.send(call, lowerExpression(client, file), name, []);
   if (method === 'multi' && call.parent?.type === 'expression_statement')
-    return tree.make(call, 'AssignmentExpression', {
-      operator: '=',
-      left: queueOf(client, file),
-      right: open('multi'),
-    });
+    return tree.assign(call, queueOf(client, file), open('multi'));
   if (method === 'exec') return tree.send(call, receiverOf(call, client, file), 'exec', []);
   const [run] = argumentsOf(call);
   if (method !== 'executePipelined' || !run) return null;
   return tree.withTemporary(call, open('pipeline'), (pipe) => [
     tree.run(call, tree.wait(call, tree.call(run, lowerExpression(run, file), [pipe()]))),
-    tree.make(call, 'ReturnStatement', { argument: tree.send(call, pipe(), 'exec', []) }),
+    tree.returns(call, tree.send(call, pipe(), 'exec', [])),
   ]);
 }
 

@@ -1,6 +1,7 @@
 /** A `.lua` file as ESLint handles it: text, tree, and the comments that configure rules. */
 import pluginKit from './plugin-kit.cjs';
 import { LINE_END, type Loc, type LuaChunk, type LuaComment } from './tree.js';
+import { lazy } from '../../support/once.js';
 
 type Kit = ReturnType<typeof pluginKit.load>;
 type DisableDirective = InstanceType<Kit['Directive']>;
@@ -12,32 +13,23 @@ export interface LuaSourceCode {
   readonly text: string;
   readonly ast: LuaChunk;
   getLocFromIndex(index: number): Loc['start'];
-  getInlineConfigNodes(): readonly LuaComment[];
-  getDisableDirectives(): { problems: []; directives: DisableDirective[] };
-  applyInlineConfig(): {
-    configs: { config: { rules: object }; loc: Loc }[];
-    problems: { ruleId: null; message: string; loc: Loc }[];
-  };
+}
+
+interface InlineConfig {
+  configs: { config: { rules: object }; loc: Loc }[];
+  problems: { ruleId: null; message: string; loc: Loc }[];
 }
 
 type LuaSourceCodeClass = new (text: string, ast: LuaChunk) => LuaSourceCode;
 
 const DISABLE = /^eslint-(disable-next-line|disable-line|disable|enable)$/;
 
-let known: LuaSourceCodeClass | undefined;
-
-export function createLuaSourceCode(text: string, ast: LuaChunk): LuaSourceCode {
-  known ??= defineClass(pluginKit.load());
-  return new known(text, ast);
-}
+export const createLuaSourceCode = (text: string, ast: LuaChunk): LuaSourceCode =>
+  new (defineClass())(text, ast);
 
 /** The class is defined lazily, because its base class is loaded at the first `.lua` file. */
-function defineClass({
-  ConfigCommentParser,
-  Directive,
-  TextSourceCodeBase,
-  VisitNodeStep,
-}: Kit): LuaSourceCodeClass {
+const defineClass = lazy((): LuaSourceCodeClass => {
+  const { ConfigCommentParser, Directive, TextSourceCodeBase, VisitNodeStep } = pluginKit.load();
   const comments = new ConfigCommentParser();
   const directiveIn = ({ value }: LuaComment): ReturnType<typeof comments.parseDirective> =>
     comments.parseDirective(value.trim());
@@ -64,8 +56,8 @@ function defineClass({
       return this.ast.comments.filter((comment) => directiveIn(comment)?.label === 'eslint');
     }
 
-    applyInlineConfig(): ReturnType<LuaSourceCode['applyInlineConfig']> {
-      const result: ReturnType<LuaSourceCode['applyInlineConfig']> = { configs: [], problems: [] };
+    applyInlineConfig(): InlineConfig {
+      const result: InlineConfig = { configs: [], problems: [] };
       for (const comment of this.getInlineConfigNodes()) {
         const { loc } = comment;
         const parsed = comments.parseJSONLikeConfig(directiveIn(comment)?.value ?? '');
@@ -85,4 +77,4 @@ function defineClass({
       return { problems: [], directives };
     }
   };
-}
+});

@@ -39,7 +39,7 @@ export function lowerCall(node: Syntax, file: PythonFile): Node {
     (called.type === 'identifier' && /^[A-Z]\w*[a-z]/.test(name)) ||
     /^redis\.(?:\w+\.)*[A-Z]\w+$/.test(called.text)
   )
-    return tree.make(node, 'NewExpression', { callee, arguments: args() });
+    return tree.construct(node, callee, args());
   const isExternal =
     called.type === 'attribute' &&
     !outline.params.has(name) &&

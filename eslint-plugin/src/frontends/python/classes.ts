@@ -6,6 +6,7 @@ import { asTarget } from '../tree.js';
 import { lowerExpression } from './expressions.js';
 import { lastName, type PythonClass, type PythonFile } from './file.js';
 import { lowerFunction } from './functions.js';
+import { syncMethodNode } from '../declarations.js';
 
 interface Member {
   readonly at: Syntax;
@@ -88,17 +89,8 @@ function lowerRecord(node: Syntax, members: readonly Member[], { tree, outline }
   const kept = fields.map(({ at, name: key }) => {
     const left = tree.member(at, tree.make(at, 'ThisExpression'), key);
     const right = tree.name(at, key);
-    return tree.run(at, tree.make(at, 'AssignmentExpression', { operator: '=', left, right }));
+    return tree.run(at, tree.assign(at, left, right));
   });
-  const value = tree.make(node, 'FunctionExpression', {
-    id: null,
-    params: fields.map(({ at, name: key }) => tree.name(at, key)),
-    body: tree.block(node, kept),
-    async: false,
-    generator: false,
-  });
-  const key = tree.name(node, 'constructor');
-  return [
-    tree.make(node, 'MethodDefinition', { key, value, kind: 'constructor', static: false, computed: false }),
-  ];
+  const params = fields.map(({ at, name: key }) => tree.name(at, key));
+  return [syncMethodNode(node, 'constructor', params, tree.block(node, kept), tree)];
 }

@@ -13,7 +13,7 @@ import {
   type Command,
   type Part,
 } from './clients.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { calleeOf, effectiveArguments, isClient, lastName, lastValueOf, type PythonFile } from './file.js';
 import { lowerTransaction } from './transactions.js';
 
@@ -41,7 +41,7 @@ export function lowerCommand(call: Syntax, file: PythonFile): Node | null {
       command,
       words,
     );
-  const all = (): Node[] => args.map((arg) => lowerExpression(arg, file));
+  const all = (): Node[] => lowerAll(args, file);
   if (name === RAW_COMMAND) return send('call', all());
   // aioredis 1: `eval(text, keys=[key], args=[token])`
   if (RUNS_SCRIPT.has(name) && args[0] && argumentFor('keys', [], args))
@@ -71,8 +71,7 @@ export function lowerCommand(call: Syntax, file: PythonFile): Node | null {
 
 /** `**options` and a wrapper's own keywords, such as `seconds=8`, may hold a TTL. */
 function otherOptions(arg: Syntax, { params }: Command, file: PythonFile): Node[] {
-  if (arg.type === 'dictionary_splat')
-    return childrenOf(arg).map((options) => lowerExpression(options, file));
+  if (arg.type === 'dictionary_splat') return lowerAll(childrenOf(arg), file);
   const name = arg.type === 'keyword_argument' ? field(arg, 'name')?.text : undefined;
   const isKnown = name === undefined || params.some((each) => each.split('|').includes(name));
   return isKnown ? [] : [file.tree.name(arg, `option ${name}`)];
@@ -114,13 +113,7 @@ function lowerPart(part: Part, { params }: Command, args: readonly Syntax[], fil
   if (given.text.includes('SET_IF_EXIST')) return [file.tree.literal(given, 'XX')];
   if (given.type !== 'identifier') return [word];
   // A wrapper forwards its own flag: `nx=nx`.
-  return [
-    file.tree.make(given, 'ConditionalExpression', {
-      test: lowerExpression(given, file),
-      consequent: word,
-      alternate: file.tree.list(given, []),
-    }),
-  ];
+  return [file.tree.choose(given, lowerExpression(given, file), word, file.tree.list(given, []))];
 }
 
 /**

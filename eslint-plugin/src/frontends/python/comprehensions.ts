@@ -12,10 +12,10 @@ export function lowerComprehension(node: Syntax, file: PythonFile): Node {
   // Each loop multiplies the paths, so only those that may build a key or send a command are executed.
   if (!element || !(isRelevant(node.text) || /key/i.test(element.text))) return tree.unknown(node);
   return tree.withTemporary(node, tree.list(node, []), (list) => {
-    const append = tree.call(element, tree.member(element, list(), 'push'), [lowerExpression(element, file)]);
+    const append = tree.callMethod(element, list(), 'push', [lowerExpression(element, file)]);
     return [
       clauses.reduceRight((body, clause) => lowerClause(clause, body, file), tree.run(element, append)),
-      tree.make(node, 'ReturnStatement', { argument: list() }),
+      tree.returns(node, list()),
     ];
   });
 }
@@ -23,12 +23,11 @@ export function lowerComprehension(node: Syntax, file: PythonFile): Node {
 function lowerClause(clause: Syntax, body: Node, file: PythonFile): Node {
   const { tree } = file;
   const [left, right] = [field(clause, 'left'), field(clause, 'right')];
-  if (!left || !right)
-    return tree.when(clause, lowerExpression(childrenOf(clause)[0] ?? clause, file), body, null);
-  return tree.make(clause, 'ForOfStatement', {
-    left: tree.declare(left, lowerTarget(left, file), null, 'const'),
-    right: lowerExpression(right, file),
+  if (!left || !right) return tree.when(clause, lowerExpression(childrenOf(clause)[0] ?? clause, file), body);
+  return tree.forOf(
+    clause,
+    tree.declare(left, lowerTarget(left, file), null, 'const'),
+    lowerExpression(right, file),
     body,
-    await: false,
-  });
+  );
 }

@@ -85,11 +85,11 @@ function lowerManager(
   return [
     tree.declare(given, manager(), lowerExpression(given, file), 'const'),
     alias ? tree.declare(item, lowerTarget(alias, file), entered, 'var') : tree.run(given, entered),
-    tree.make(item, 'TryStatement', {
-      block: tree.block(item, inner(file)),
-      handler: null,
-      finalizer: tree.block(given, [tree.run(given, tree.send(given, manager(), exit, []))]),
-    }),
+    tree.tryFinally(
+      item,
+      tree.block(item, inner(file)),
+      tree.block(given, [tree.run(given, tree.send(given, manager(), exit, []))]),
+    ),
   ];
 }
 
@@ -136,17 +136,13 @@ export function synthesizeWithBlock(owner: Syntax, { tree }: PythonFile): Node[]
   const manager = (): Node => tree.name(at, 'the manager');
   const step = (name: string): Node => tree.run(at, tree.send(at, manager(), `__${kind}${name}__`, []));
   const body = tree.block(at, [
-    tree.declare(
-      at,
-      manager(),
-      tree.make(at, 'NewExpression', { callee: tree.name(at, type.text), arguments: names.map(named) }),
-    ),
+    tree.declare(at, manager(), tree.construct(at, tree.name(at, type.text), names.map(named))),
     step('enter'),
-    tree.make(at, 'TryStatement', {
-      block: tree.block(at, [tree.run(at, tree.wait(at, tree.call(at, tree.name(at, 'block'), [])))]),
-      handler: null,
-      finalizer: tree.block(at, [step('exit')]),
-    }),
+    tree.tryFinally(
+      at,
+      tree.block(at, [tree.run(at, tree.invoke(at, tree.name(at, 'block'), []))]),
+      tree.block(at, [step('exit')]),
+    ),
   ]);
   return [
     tree.fn(

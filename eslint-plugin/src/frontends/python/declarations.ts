@@ -3,16 +3,17 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { field, childrenOf } from '../syntax.js';
 import type { SourceContext } from '../files.js';
-import type { Tree } from '../tree.js';
+import { startOf, type Tree } from '../tree.js';
 import { indexFile } from './file.js';
 import { importsOf } from './imports.js';
 import { LOCKS } from './locks.js';
 import { lowerStatement } from './statements.js';
+import { exportNode, importNode } from '../declarations.js';
 
 export function lowerPython(root: Syntax, tree: Tree, context: SourceContext): Node[] {
   const imports = importsOf(root, tree, context);
   const file = indexFile(root, tree, imports, context.isTest);
-  const start = { startIndex: root.startIndex, endIndex: root.startIndex };
+  const start = startOf(root);
   const top = childrenOf(root);
   const plain = new Set(top.flatMap(assignedNames));
   const inBlocks = top.filter(({ type }) => /^(?:if|try|with|for|while)_statement$/.test(type));
@@ -23,16 +24,13 @@ export function lowerPython(root: Syntax, tree: Tree, context: SourceContext): N
     lowerStatement(each, inBlocks.includes(each) ? { ...file, outer } : file),
   );
   return [
-    tree.make(start, 'ImportDeclaration', {
-      source: tree.literal(start, LOCKS),
-      specifiers: [tree.make(start, 'ImportNamespaceSpecifier', { local: tree.name(start, LOCKS) })],
-      attributes: [],
-    }),
+    importNode(start, { source: LOCKS, local: LOCKS }, tree),
     ...imports.declarations,
     ...[...outer]
       .filter((name) => !plain.has(name))
       .map((name) => tree.declare(start, tree.name(start, name), null)),
-    ...statements.map((made) => (made.type.endsWith('Declaration') ? exported(made, tree) : made)),
+    // Every top-level name can be imported.
+    ...statements.map((made) => (made.type.endsWith('Declaration') ? exportNode(made, tree) : made)),
   ];
 }
 
@@ -41,15 +39,4 @@ function assignedNames(node: Syntax): string[] {
   const [first] = node.type === 'expression_statement' ? childrenOf(node) : [];
   const left = first?.type === 'assignment' ? field(first, 'left') : null;
   return left?.type === 'identifier' ? [left.text] : [];
-}
-
-/** Every top-level name can be imported. */
-function exported(declaration: Node, tree: Tree): Node {
-  const [startIndex, endIndex] = declaration.range;
-  return tree.make({ startIndex, endIndex }, 'ExportNamedDeclaration', {
-    declaration,
-    specifiers: [],
-    source: null,
-    attributes: [],
-  });
 }

@@ -12,6 +12,9 @@ import { isSetReply } from './replies.js';
 import { lowerString } from './strings.js';
 import { lowerCondition } from './truthiness.js';
 
+export const lowerAll = (nodes: readonly Syntax[], file: PythonFile): Node[] =>
+  nodes.map((node) => lowerExpression(node, file));
+
 export function lowerExpression(node: Syntax, file: PythonFile): Node {
   const { tree } = file;
   const parts = childrenOf(node);
@@ -43,11 +46,7 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
     case 'not_operator':
       return tree.not(node, first ? lowerCondition(first, file) : nothing());
     case 'unary_operator':
-      return tree.make(node, 'UnaryExpression', {
-        operator: node.text.charAt(0),
-        argument: inner('argument'),
-        prefix: true,
-      });
+      return tree.unary(node, node.text.charAt(0), inner('argument'));
     case 'boolean_operator':
       return tree.binary(
         node,
@@ -61,18 +60,15 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
       return lowerComparison(node, parts, file);
     case 'conditional_expression':
       return first && second && third
-        ? tree.make(node, 'ConditionalExpression', {
-            test: lowerExpression(second, file),
-            consequent: lowerExpression(first, file),
-            alternate: lowerExpression(third, file),
-          })
+        ? tree.choose(
+            node,
+            lowerExpression(second, file),
+            lowerExpression(first, file),
+            lowerExpression(third, file),
+          )
         : nothing();
     case 'named_expression':
-      return tree.make(node, 'AssignmentExpression', {
-        operator: '=',
-        left: inner('name'),
-        right: inner('value'),
-      });
+      return tree.assign(node, inner('name'), inner('value'));
     case 'attribute':
       return lowerAttribute(node, file);
     case 'subscript':
@@ -85,16 +81,13 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
     case 'list':
     case 'tuple':
     case 'expression_list':
-      return tree.list(
-        node,
-        parts.map((part) => lowerExpression(part, file)),
-      );
+      return tree.list(node, lowerAll(parts, file));
     case 'list_comprehension':
     case 'set_comprehension':
     case 'generator_expression':
       return lowerComprehension(node, file);
     case 'list_splat':
-      return tree.make(node, 'SpreadElement', { argument: first ? lowerExpression(first, file) : nothing() });
+      return tree.spread(node, first ? lowerExpression(first, file) : nothing());
     case 'dictionary':
       if (parts.some(({ type }) => type === 'dictionary_splat')) return tree.unknown(node);
       return tree.object(
@@ -108,14 +101,8 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
       );
     case 'lambda': {
       const body = field(node, 'body') ?? node;
-      const reply = tree.make(body, 'ReturnStatement', { argument: lowerExpression(body, file) });
-      return tree.fn(
-        node,
-        'ArrowFunctionExpression',
-        null,
-        lowerParameters(node, file),
-        tree.block(body, [reply]),
-      );
+      const reply = tree.returns(body, lowerExpression(body, file));
+      return tree.arrow(node, lowerParameters(node, file), tree.block(body, [reply]));
     }
     case 'yield':
       return lowerYield(node, first, file);
@@ -128,11 +115,10 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
 function lowerYield(node: Syntax, value: Syntax | undefined, file: PythonFile): Node {
   const { tree, isManager } = file;
   const given = (): Node[] => (value ? [lowerExpression(value, file)] : []);
-  const block = (): Node => tree.wait(node, tree.call(node, tree.name(node, 'block'), given()));
+  const block = (): Node => tree.invoke(node, tree.name(node, 'block'), given());
   const parts = [...(isManager ? [block()] : []), ...given()];
   return tree.make(node, 'YieldExpression', {
-    argument:
-      parts.length > 1 ? tree.make(node, 'SequenceExpression', { expressions: parts }) : (parts[0] ?? null),
+    argument: parts.length > 1 ? tree.sequence(node, parts) : (parts[0] ?? null),
     delegate: node.text.startsWith('yield from'),
   });
 }
@@ -175,11 +161,7 @@ function lowerBinary(node: Syntax, file: PythonFile): Node {
     // `'%(owner)s' % names`
     if (left.text.includes('%('))
       return tree.template(node, ['', '', ''], [lowerExpression(left, file), tree.unknown(right)]);
-    return tree.format(
-      node,
-      '%',
-      [left, ...values].map((part) => lowerExpression(part, file)),
-    );
+    return tree.format(node, '%', lowerAll([left, ...values], file));
   }
   return tree.binary(
     node,
@@ -260,7 +242,7 @@ function lowerMembership(at: Syntax, item: Syntax, all: Syntax, file: PythonFile
       .reduce((some, next) => tree.binary(at, some, '||', next));
   return /^(?:call|await|parenthesized_expression)$/.test(item.type)
     ? tree.withTemporary(at, lowerExpression(item, file), (temporary) => [
-        tree.make(at, 'ReturnStatement', { argument: isOneOf(temporary) }),
+        tree.returns(at, isOneOf(temporary)),
       ])
     : isOneOf(() => lowerExpression(item, file));
 }

@@ -1,8 +1,8 @@
 /** Lowers Python functions. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { field, childrenOf } from '../syntax.js';
-import type { Span, Tree } from '../tree.js';
+import { childrenOf, closest, field } from '../syntax.js';
+import { startOf, type Span, type Tree } from '../tree.js';
 import { applyAtomic } from './database.js';
 import { lowerExpression } from './expressions.js';
 import type { PythonFile } from './file.js';
@@ -66,7 +66,7 @@ export function lowerFunction(
 ): Node {
   const { tree } = file;
   const [name, body] = [field(node, 'name'), field(node, 'body') ?? node];
-  const start = { startIndex: body.startIndex, endIndex: body.startIndex };
+  const start = startOf(body);
   const first = childrenOf(field(node, 'parameters'))[0]?.text ?? '';
   const isMethod = kind === 'FunctionExpression' && RECEIVER.test(first);
   const inside: PythonFile = {
@@ -99,7 +99,7 @@ const decoratorsOf = ({ parent }: Syntax): Syntax[] =>
 /** Replaces the body of an unrelated function with opaque, slow work. */
 function opaqueBody(node: Syntax, at: Span, tree: Tree): Node {
   const work = tree.name(at, `work@${tree.idOf(node)}`);
-  return tree.make(at, 'ReturnStatement', { argument: tree.wait(at, tree.call(at, work, [])) });
+  return tree.returns(at, tree.invoke(at, work, []));
 }
 
 /** The names in `global order_lock` and `nonlocal token`. */
@@ -113,8 +113,6 @@ const outerNames = (text: string): ReadonlySet<string> =>
 /** True if the function itself yields, ignoring nested functions. */
 const yields = (body: Syntax): boolean =>
   /\byield\b/.test(body.text) &&
-  body.descendantsOfType('yield').some((each) => {
-    let at = each.parent;
-    while (at && at.id !== body.id && !/^(?:function_definition|lambda)$/.test(at.type)) at = at.parent;
-    return at?.id === body.id;
-  });
+  body
+    .descendantsOfType('yield')
+    .some((each) => closest(each, ['function_definition', 'lambda'])?.id === body.parent?.id);

@@ -7,6 +7,8 @@ import type { Tree } from '../tree.js';
 import { field } from '../syntax.js';
 import { CLIENT_PACKAGE } from './clients.js';
 import { outlineOf, type Outline } from './outline.js';
+import { importNode } from '../declarations.js';
+import { getOrInsert } from '../../support/groups.js';
 
 export interface Imports {
   readonly declarations: readonly Node[];
@@ -43,7 +45,8 @@ export function importsOf(root: Syntax, tree: Tree, location: SourceLocation): I
       if (module !== null) modules.add(named.as);
       if (CLIENT_PACKAGE.test(from ?? named.name)) fromClients.add(named.as);
       const source = home === null ? packageName(from ?? named.name) : relative(folder, home);
-      return declaration(named, source, from === null || module !== null, tree);
+      const isWhole = from === null || module !== null;
+      return importNode(named.at, { source, local: named.as, ...(!isWhole && { name: named.name }) }, tree);
     });
   });
   return { declarations, modules, fromClients, outlines: [...outlines.values()] };
@@ -55,19 +58,6 @@ function namesIn(statement: Syntax, from: string | null): Named[] {
     const alias = field(at, 'alias')?.text;
     // `import os.path` binds the name `os`.
     return { at, name, as: alias ?? (from === null ? (name.split('.')[0] ?? name) : name) };
-  });
-}
-
-function declaration({ at, name, as }: Named, source: string, isWhole: boolean, tree: Tree): Node {
-  const local = tree.name(at, as);
-  return tree.make(at, 'ImportDeclaration', {
-    source: tree.literal(at, source),
-    specifiers: [
-      isWhole
-        ? tree.make(at, 'ImportNamespaceSpecifier', { local })
-        : tree.make(at, 'ImportSpecifier', { imported: tree.name(at, name), local }),
-    ],
-    attributes: [],
   });
 }
 
@@ -83,19 +73,14 @@ export function moduleFinder({ path, files }: SourceLocation): (module: string) 
   const folders = foldersAbove(path);
   const homes = new Map<string, readonly string[]>();
   /** Candidate import roots. There may be several, such as `app.py` inside a package `app`. */
-  const homesOf = (name: string): readonly string[] => {
-    let found = homes.get(name);
-    if (!found) {
-      found = folders.filter(
-        (folder) => files.exists(`${folder}/${name}`) || files.exists(`${folder}/${name}.py`),
-      );
+  const homesOf = (name: string): readonly string[] =>
+    getOrInsert(homes, name, () => {
       // Inside a package, an absolute import of such a name means the installed module.
-      if (STANDARD_MODULE.test(name) || CLIENT_PACKAGE.test(name))
-        found = found.filter((folder) => !files.exists(`${folder}/__init__.py`));
-      homes.set(name, found);
-    }
-    return found;
-  };
+      const isInstalled = STANDARD_MODULE.test(name) || CLIENT_PACKAGE.test(name);
+      return folders
+        .filter((folder) => files.exists(`${folder}/${name}`) || files.exists(`${folder}/${name}.py`))
+        .filter((folder) => !isInstalled || !files.exists(`${folder}/__init__.py`));
+    });
   return (module) => {
     const [, dots = '', rest = ''] = /^(\.*)(.*)$/.exec(module) ?? [];
     if (rest === '') return null;

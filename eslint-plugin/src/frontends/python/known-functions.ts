@@ -3,7 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { argumentsOf, closest, field } from '../syntax.js';
 import { isQuery } from './database.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { isClient, lastValueOf, type PythonFile } from './file.js';
 import { holdsLock, toMilliseconds } from './locks.js';
 import { isSetReply } from './replies.js';
@@ -88,7 +88,7 @@ export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
   if (THREAD.test(path)) return tree.member(at, tree.name(at, 'process'), 'threadId');
   if (path === 'os.getpid') return tree.member(at, tree.name(at, 'process'), 'pid');
   if (SLEEPS.test(path))
-    return tree.wait(at, tree.call(at, tree.name(at, 'sleep'), first ? [toMilliseconds(first, file)] : []));
+    return tree.invoke(at, tree.name(at, 'sleep'), first ? [toMilliseconds(first, file)] : []);
   if (path === 'os._exit') return tree.callGlobal(at, 'process', 'exit');
   if (first) {
     if (CONVERSION.test(path)) return lowerExpression(first, file);
@@ -110,8 +110,7 @@ export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
   if (THREAD_CLASS.test(path)) return lowerThread(at, args, file);
   if (path === 'dict') return lowerDict(at, args, file);
   // A local set may collect the keys that a `finally` releases.
-  if (path === 'set' && !first && isOnlyCollected(at))
-    return tree.make(at, 'NewExpression', { callee: tree.name(at, 'Set'), arguments: [] });
+  if (path === 'set' && !first && isOnlyCollected(at)) return tree.construct(at, tree.name(at, 'Set'), []);
   if (COLLECTION.test(path)) return tree.name(at, `${path}@${tree.idOf(at)}`);
   const on = field(called, 'object');
   return on ? lowerKnownMethod(at, on, field(called, 'attribute')?.text ?? '', args, file) : null;
@@ -183,20 +182,12 @@ function lowerKnownMethod(
   if (isClient(on, file) || isQuery(on) || (outline.params.has(name) && isProjectMethod(on, file)))
     return null;
   if (name === 'join' && field(at, 'arguments')?.type === 'generator_expression') return tree.unknown(at);
-  if (name === 'join' && first)
-    return tree.call(at, tree.member(at, lowerExpression(first, file), 'join'), [value()]);
+  if (name === 'join' && first) return tree.callMethod(at, lowerExpression(first, file), 'join', [value()]);
   if (name === 'extend' && first && lastValueOf(on)?.type === 'list')
-    return tree.call(at, tree.member(at, value(), 'push'), [
-      tree.make(first, 'SpreadElement', { argument: lowerExpression(first, file) }),
-    ]);
+    return tree.callMethod(at, value(), 'push', [tree.spread(first, lowerExpression(first, file))]);
   if (name === 'extend' && holdsLock(on, file)) return null;
   const method = METHODS.get(name);
-  if (method !== undefined)
-    return tree.call(
-      at,
-      tree.member(at, value(), method),
-      args.map((arg) => lowerExpression(arg, file)),
-    );
+  if (method !== undefined) return tree.callMethod(at, value(), method, lowerAll(args, file));
   const whole = OF_OBJECT.get(name);
   if (whole !== undefined && !first) return tree.callGlobal(at, 'Object', whole, [value()]);
   if (name === 'get' && first) return tree.read(at, value(), lowerExpression(first, file));
@@ -220,15 +211,9 @@ function lowerTask(coroutine: Syntax, file: PythonFile): Node {
     const notification = tree.call(coroutine, tree.name(coroutine, 'task ended'), [
       tree.literal(coroutine, how),
     ]);
-    return tree.fn(
-      coroutine,
-      'ArrowFunctionExpression',
-      null,
-      [],
-      tree.block(coroutine, [tree.run(coroutine, notification)]),
-    );
+    return tree.arrow(coroutine, [], tree.block(coroutine, [tree.run(coroutine, notification)]));
   };
-  return tree.call(coroutine, tree.member(coroutine, made.argument, 'then'), ['well', 'badly'].map(notify));
+  return tree.callMethod(coroutine, made.argument, 'then', ['well', 'badly'].map(notify));
 }
 
 /** `threading.Thread(target=self._renew, args=(key,))` runs concurrently. */

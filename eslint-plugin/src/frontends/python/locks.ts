@@ -5,7 +5,7 @@ import { argumentsOf, closest, field } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { OTHER_LOCKS, REDIS_NAME } from './clients.js';
 import { argumentFor } from './commands.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import { calleeOf, isClient, lastValueOf, type PythonFile } from './file.js';
 import { valuesOf } from './replies.js';
 
@@ -62,13 +62,10 @@ export function lowerLibraryCall(call: Syntax, file: PythonFile): Node | null {
     const args = argumentsOf(call);
     const name = argumentFor('name', params, args);
     const ttl = argumentFor('timeout', params, args) ?? args.find(({ type }) => type === 'dictionary_splat');
-    return tree.make(call, 'NewExpression', {
-      callee: tree.member(call, tree.name(call, LOCKS), 'Lock'),
-      arguments: [
-        name ? lowerExpression(name, file) : tree.literal(call, ''),
-        tree.object(call, ttl && ttl.text !== 'None' ? [['timeout', toMilliseconds(ttl, file)]] : []),
-      ],
-    });
+    return tree.construct(call, tree.member(call, tree.name(call, LOCKS), 'Lock'), [
+      name ? lowerExpression(name, file) : tree.literal(call, ''),
+      tree.object(call, ttl && ttl.text !== 'None' ? [['timeout', toMilliseconds(ttl, file)]] : []),
+    ]);
   }
   const on = field(field(call, 'function') ?? call, 'object');
   const name = field(field(call, 'function') ?? call, 'attribute')?.text;
@@ -82,12 +79,7 @@ export function lowerLibraryCall(call: Syntax, file: PythonFile): Node | null {
     const args = params.flatMap((param) => argumentFor(param, params, argumentsOf(call)) ?? []);
     return tree.wait(
       call,
-      tree.send(
-        call,
-        asTarget(lowerExpression(on, file)),
-        'tryRedlock',
-        args.map((arg) => lowerExpression(arg, file)),
-      ),
+      tree.send(call, asTarget(lowerExpression(on, file)), 'tryRedlock', lowerAll(args, file)),
     );
   }
   if (name !== 'acquire' || !on || (isProjectMethod(name, on, file) && !holdsLock(on, file))) return null;

@@ -26,14 +26,14 @@ export function lowerStatement(node: Syntax, file: PythonFile): Node[] {
     case 'expression_statement':
       return childrenOf(node).flatMap((each) => lowerEffect(each, file));
     case 'return_statement':
-      return [tree.make(node, 'ReturnStatement', { argument: first ? lowerReturn(first, file) : null })];
+      return [tree.returns(node, first ? lowerReturn(first, file) : null)];
     case 'raise_statement': {
       const error = first ? lowerExpression(first, file) : tree.name(node, file.caught ?? 'error');
-      return [tree.make(node, 'ThrowStatement', { argument: error })];
+      return [tree.throws(node, error)];
     }
     case 'assert_statement': {
-      const thrown = tree.make(node, 'ThrowStatement', { argument: tree.name(node, 'AssertionError') });
-      return first ? [tree.when(node, tree.not(first, lowerExpression(first, file)), thrown, null)] : [];
+      const thrown = tree.throws(node, tree.name(node, 'AssertionError'));
+      return first ? [tree.when(node, tree.not(first, lowerExpression(first, file)), thrown)] : [];
     }
     case 'if_statement':
       return [lowerIf(node, node.childrenForFieldName('alternative'), file)];
@@ -72,15 +72,10 @@ function lowerEffect(node: Syntax, file: PythonFile): Node[] {
   if (node.type.endsWith('string')) return [];
   if (node.type === 'augmented_assignment' && left && right) {
     const operator = (field(node, 'operator')?.text ?? '+=').replace('//', '/');
-    const value = tree.make(node, 'AssignmentExpression', {
-      operator,
-      left: lowerTarget(left, file),
-      right: lowerExpression(right, file),
-    });
+    const value = tree.assign(node, lowerTarget(left, file), lowerExpression(right, file), operator);
     return [tree.run(node, value)];
   }
-  if (neverReturns(node))
-    return [tree.make(node, 'ThrowStatement', { argument: lowerExpression(node, file) })];
+  if (neverReturns(node)) return [tree.throws(node, lowerExpression(node, file))];
   if (node.type !== 'assignment' || !left) return [tree.run(node, lowerExpression(node, file))];
   if (!right) return [];
   // `a = b = value`
@@ -99,9 +94,7 @@ function lowerAssignment(at: Syntax, left: Syntax, value: Node, file: PythonFile
     place.type === 'Identifier'
       ? !outer.has(place.name)
       : place.type === 'ArrayPattern' && !/[.[]/.test(left.text.slice(1));
-  return isOwn
-    ? [tree.declare(at, place, value, 'var')]
-    : [tree.run(at, tree.make(at, 'AssignmentExpression', { operator: '=', left: place, right: value }))];
+  return isOwn ? [tree.declare(at, place, value, 'var')] : [tree.run(at, tree.assign(at, place, value))];
 }
 
 function lowerIf(node: Syntax, [next, ...rest]: readonly Syntax[], file: PythonFile): Node {
@@ -158,10 +151,10 @@ function lowerReturn(value: Syntax, file: PythonFile): Node {
     whole?.type === 'decorated_definition' &&
     childrenOf(whole).some((part) => part.type === 'decorator' && RETRY_DECORATOR.test(part.text));
   if (!retries) return lowerExpression(value, file);
-  const thrown = tree.make(value, 'ThrowStatement', { argument: tree.name(value, 'RetryError') });
+  const thrown = tree.throws(value, tree.name(value, 'RetryError'));
   return tree.withTemporary(value, lowerExpression(value, file), (reply) => [
-    tree.when(value, tree.binary(value, tree.not(value, reply()), '&&', tree.unknown(value)), thrown, null),
-    tree.make(value, 'ReturnStatement', { argument: reply() }),
+    tree.when(value, tree.binary(value, tree.not(value, reply()), '&&', tree.unknown(value)), thrown),
+    tree.returns(value, reply()),
   ]);
 }
 
@@ -185,27 +178,17 @@ function lowerLoop(node: Syntax, outside: PythonFile): Node[] {
   const made =
     left && right
       ? (lowerRangeLoop(node, left, right, body, file) ??
-        tree.make(node, 'ForOfStatement', {
-          left: tree.declare(left, lowerTarget(left, file), null, 'var'),
-          right: lowerExpression(right, file),
+        tree.forOf(
+          node,
+          tree.declare(left, lowerTarget(left, file), null, 'var'),
+          lowerExpression(right, file),
           body,
-          await: false,
-        }))
-      : tree.make(node, 'WhileStatement', {
-          test: test ? lowerExpression(test, file) : tree.literal(node, true),
-          body,
-        });
-  const label = (name: string, inner: Node): Node =>
-    tree.make(node, 'LabeledStatement', { label: tree.name(node, name), body: inner });
-  const named = loop.isNamed || otherwise ? label(loop.name, made) : made;
-  return otherwise
-    ? [
-        label(
-          `all of ${loop.name}`,
-          tree.block(node, [named, lowerBlock(field(otherwise, 'body'), otherwise, outside)]),
-        ),
-      ]
-    : [named];
+        ))
+      : tree.loop(node, test ? lowerExpression(test, file) : tree.literal(node, true), body);
+  const named = loop.isNamed || otherwise ? tree.labelled(node, loop.name, made) : made;
+  if (!otherwise) return [named];
+  const whole = tree.block(node, [named, lowerBlock(field(otherwise, 'body'), otherwise, outside)]);
+  return [tree.labelled(node, `all of ${loop.name}`, whole)];
 }
 
 /** `for attempt in range(tries)` */
@@ -273,9 +256,7 @@ function lowerTry(node: Syntax, file: PythonFile): Node {
       lowerBlock(field(otherwise, 'body'), otherwise, file),
     ]),
   });
-  return finalizer
-    ? tree.make(node, 'TryStatement', { block: tree.block(body, [both]), handler: null, finalizer })
-    : both;
+  return finalizer ? tree.tryFinally(node, tree.block(body, [both]), finalizer) : both;
 }
 
 function clauseOf(at: Syntax, file: PythonFile): CatchClause {

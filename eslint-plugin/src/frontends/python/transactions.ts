@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { field } from '../syntax.js';
-import { lowerExpression } from './expressions.js';
+import { lowerAll, lowerExpression } from './expressions.js';
 import type { PythonFile } from './file.js';
 
 const isPlain = (arg: Syntax): boolean => /^(?:transaction\s*=\s*)?False$/.test(arg.text);
@@ -22,16 +22,8 @@ export function lowerTransaction(
   const [run, ...keys] = args.filter((arg) => !field(arg, 'name'));
   if (method !== 'transaction' || !run || keys.length === 0) return null;
   return tree.withTemporary(call, send('multi'), (pipe) => [
-    tree.run(
-      call,
-      tree.send(
-        call,
-        pipe(),
-        'watch',
-        keys.map((key) => lowerExpression(key, file)),
-      ),
-    ),
+    tree.run(call, tree.send(call, pipe(), 'watch', lowerAll(keys, file))),
     tree.run(call, tree.wait(call, tree.call(run, lowerExpression(run, file), [pipe()]))),
-    tree.make(call, 'ReturnStatement', { argument: tree.send(call, pipe(), 'exec', []) }),
+    tree.returns(call, tree.send(call, pipe(), 'exec', [])),
   ]);
 }
