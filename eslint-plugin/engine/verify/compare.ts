@@ -32,28 +32,22 @@ export class PathComparison {
   private readonly patterns: ReadonlySet<string>;
   /** The keys that the old code deletes while another of its requests holds them. The fix is meant to differ there. */
   private readonly stolenKeys: readonly string[];
-  private readonly storesSameValue: boolean;
   private readonly before: Trace;
   private readonly after: Trace;
   private readonly handler: Handler | null;
 
   /** @param handler the only request to look at; null compares the whole run */
-  constructor(
-    before: Trace,
-    after: Trace,
-    handler: Handler | null,
-    isChanged: (node: Node) => boolean,
-    storesSameValue: boolean,
-  ) {
+  constructor(before: Trace, after: Trace, handler: Handler | null, isChanged: (node: Node) => boolean) {
     this.handler = handler;
-    this.storesSameValue = storesSameValue;
     this.before = before;
     this.after = after;
     this.isChanged = isChanged;
     this.stolenKeys = listStolenKeys(before.commands);
     const keys = [before, after].flatMap(({ commands }) =>
-      commands.flatMap(({ effects, site }) =>
-        effects.filter(({ kind }) => kind === 'acquire' || this.isRewritten(site)),
+      commands.flatMap((command) =>
+        command.effects.filter(
+          ({ kind }) => kind === 'acquire' || this.isRewritten(command.site) || this.isRedirected(command),
+        ),
       ),
     );
     this.patterns = new Set(keys.map(({ key }) => patternOf(key)));
@@ -177,6 +171,11 @@ export class PathComparison {
     return this.isChanged(site) || (callee?.type === 'MemberExpression' && this.isChanged(callee.property));
   }
 
+  /** True for the script of a wrapper that the project has already, and that the fix calls in the place of another. */
+  private isRedirected({ script, library, activation: { site } }: Command): boolean {
+    return (script !== undefined || library !== null) && !!site && this.isRewritten(site);
+  }
+
   private isOnLock({ site, args }: Command): boolean {
     return this.isChanged(site) || args.some((arg) => this.patterns.has(patternOf(arg)));
   }
@@ -219,12 +218,6 @@ export class PathComparison {
         kind === 'acquire' && keyState && hasFresh(keyState.value) ? keyState.value.id : [],
       ),
     );
-    // A clock or a random value is named by its place, so a competitor's has another name once the expression has moved.
-    const others = (this.storesSameValue ? own : [])
-      .flatMap(({ effects }) => effects)
-      .flatMap(({ keyState }) =>
-        keyState?.holder === 'B' && hasFresh(keyState.value) ? keyState.value.id : [],
-      );
     const sections = listSections(own);
     // Modules and getters are evaluated on first use, which a fix may move.
     const hasRequests = own.some(({ activation }) => isInRequest(activation));
@@ -248,10 +241,7 @@ export class PathComparison {
       if (kind === 'log' && this.isCalledByFix(scope.activation) && !fault?.interleaving) return [];
       if (kind === 'log')
         return [{ effect: `log ${wordingOf(site)}`, site, held: new Map(), isNewLog: this.isChanged(site) }];
-      const plain = others.reduce(
-        (text, value) => text.replaceAll(value, '‹other›'),
-        id.replaceAll(REPLY, '$1'),
-      );
+      const plain = id.replaceAll(REPLY, '$1');
       const effect = kind === 'call' ? plain : maskTokens(plain, tokens, kind === 'write');
       const held = heldAfter(own.filter(({ eventIndex }) => eventIndex < index));
       for (const key of [...this.stolenKeys, ...listKeysOfOthers(sections, callStack(scope))])

@@ -194,7 +194,7 @@ export class FixVerifier {
   refusesOwner({ baselineTrace }: Finding): boolean {
     const before = pinBranches(baselineTrace);
     const after = this.replay(before);
-    return !!after && new PathComparison(before, after, null, this.fixed.isChanged, false).refusesOwner();
+    return !!after && new PathComparison(before, after, null, this.fixed.isChanged).refusesOwner();
   }
 
   /** The findings that the changed code gets and did not have, apart from the advice that most right locks get. */
@@ -269,8 +269,7 @@ export class FixVerifier {
     return shared.find(({ pattern }) => !stillDeleted.includes(pattern))?.call ?? null;
   }
 
-  /** @param storesSameValue true if the fix only moves the expression that the lock stores */
-  findDifferences(storesSameValue = false): Difference[] {
+  findDifferences(): Difference[] {
     const { findings, locks, traces } = this.analysis;
     const paths = [
       ...new Set([...[...findings, ...locks].map(({ baselineTrace }) => baselineTrace), ...traces]),
@@ -291,8 +290,7 @@ export class FixVerifier {
         const { isBesideEdit, isChanged } = this.fixed;
         const handlers = listEditedHandlers(before, isBesideEdit, isChanged).slice(0, MAX_COMPARED_PATHS);
         return (handlers.length > 0 ? handlers : [null]).flatMap(
-          (handler) =>
-            new PathComparison(before, after, handler, isChanged, storesSameValue).findDifference() ?? [],
+          (handler) => new PathComparison(before, after, handler, isChanged).findDifference() ?? [],
         );
       }));
   }

@@ -2,8 +2,9 @@
  * Reports, in the linted file, the findings that it causes in other files. `eslint --cache` and lint-staged lint only what has
  * changed, so they would miss a lock that an edit to its token module, script or helper has broken.
  */
-import { isBlindDefect, isTokenDefect } from 'lockproof-engine';
+import { hasTrait, isTokenDefect } from 'lockproof-engine';
 import { nameLock } from '../api/summarize.js';
+import { directivesIn } from '../frontends/parse/observed.js';
 import type { FileLock } from '../locks/index.js';
 import { listCauses, type Cause } from '../project/causes.js';
 import { listLockImporters } from '../project/lock-importers.js';
@@ -26,7 +27,6 @@ import { distinct } from '../support/groups.js';
 import type { Text, Texts } from '../support/text.js';
 import { attempt } from '../workspace/errors.js';
 import { isRecording, nameOfFile, type Suppressions } from './bulk-suppressions.js';
-import { directivesIn } from '../frontends/parse/observed.js';
 
 /** Every rule has this message under ESLint. */
 export const BREAKS_LOCK: Text = {
@@ -135,7 +135,7 @@ function listFilesOf({ commands }: FileLock): string[] {
 }
 
 const listHelperFiles = ({ lock, messageId }: Report): string[] =>
-  lock && (isTokenDefect(messageId) || isBlindDefect(messageId)) ? listFilesOf(lock) : [];
+  lock && (isTokenDefect(messageId) || hasTrait(messageId, 'ofCommand')) ? listFilesOf(lock) : [];
 
 /** The message for a finding of another file. */
 export const describeBrokenLock = (

@@ -98,10 +98,6 @@ export const CHANGES = {
     en: 'Only the object that acquired the lock can release it',
     zh: '只有加锁的对象才能释放这把锁',
   },
-  shutdownKeepsLock: {
-    en: 'A shutdown now releases the lock only if this process holds it',
-    zh: '关闭时只有本进程持有这把锁才会释放它',
-  },
   showsToken: {
     en: 'A refused request that reports the value of the lock now reports a token',
     zh: '被拒绝的请求在报告锁的值时，现在报告的是令牌',

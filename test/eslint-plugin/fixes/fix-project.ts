@@ -77,7 +77,8 @@ export async function fixProject(given: Files, options: FixOptions = {}): Promis
         const fix = isSelected(finding, options)
           ? await planFix(project, finding, { ...options, stepIn })
           : null;
-        return fix && mayApply(fix, options) ? fix : null;
+        // A step in another file than the finding's is never a suggestion, so it has to be safe.
+        return fix && mayApply(fix, stepIn ? {} : options) ? fix : null;
       };
       const targets = among.map((path) => ({ path, explicit: false }));
       for await (const { finding, fix } of project.applyFixes(targets, { choose })) {

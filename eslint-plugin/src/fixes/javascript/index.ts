@@ -1,17 +1,24 @@
 /** Lists the candidates for a finding in JavaScript or TypeScript. */
-import { spanOf, isTypeScript } from '../../semantic/sources.js';
-import { catchObstacle, Obstacle, type Candidate, type Draft, type Caveat } from '../plan/draft.js';
-import type { FixRequest } from '../request.js';
 import type { OpenFile } from '../../project/open-file.js';
+import { isTypeScript, spanOf } from '../../semantic/sources.js';
+import { groupBy } from '../../support/groups.js';
+import type { SourceCode } from '../../support/types.js';
+import {
+  catchObstacle,
+  Obstacle,
+  selectCopies,
+  type Candidate,
+  type Caveat,
+  type Draft,
+} from '../plan/draft.js';
+import type { FixRequest } from '../request.js';
+import { cleanUp } from './clean-up/index.js';
+import { fixerOf } from './fixers.js';
+import { rewriteAsWithLock } from './renewal/index.js';
 import { tryStrategies, type StrategyName } from './strategies.js';
 import { noteBrokenTests } from './tests/index.js';
 import { dropsStaleComment } from './text/comments.js';
 import { spreadBlocks } from './text/spread-blocks.js';
-import { groupBy } from '../../support/groups.js';
-import type { SourceCode } from '../../support/types.js';
-import { fixerOf } from './fixers.js';
-import { rewriteAsWithLock } from './renewal/index.js';
-import { cleanUp } from './clean-up/index.js';
 
 /** Lazily, best first. Each candidate comes with the name of its strategy. */
 export function* listCandidates(request: FixRequest): Generator<[StrategyName, Candidate]> {
@@ -26,8 +33,18 @@ export const listAlternatives = (request: FixRequest): Candidate[] =>
 
 function finishDraft(request: FixRequest, candidate: Candidate): Candidate {
   if (!candidate || candidate instanceof Obstacle) return candidate;
-  const firstStep = (path: string): Candidate => finishDraft(request, candidate.firstStep?.(path) ?? null);
+  const firstStep = (path: string): Candidate =>
+    finishDraft(request, findFirstStep(request, candidate, path));
   return catchObstacle(() => cleanUpDraft(request.file, { ...candidate, firstStep }));
+}
+
+/** Without a move, a fix has a step if it edits only the reported file and, in one other, adds the copy of a wrapper. */
+function findFirstStep({ file }: FixRequest, draft: Draft, path: string): Candidate {
+  const { firstStep, edits } = draft;
+  if (firstStep) return catchObstacle(() => firstStep(path));
+  const isPossible =
+    path !== file.path && edits.every((edit) => [file.path, path].includes(edit.path ?? file.path));
+  return isPossible && !draft.signatures?.length ? selectCopies(draft, path) : null;
 }
 
 /** Removes what the edits leave unused, and lays out the blocks that they break. */

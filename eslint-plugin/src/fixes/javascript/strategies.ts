@@ -9,15 +9,16 @@ import { lazy } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
 import { catchObstacle, mayBreakCallers, Obstacle, type Candidate } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
-import { fixerOf, locateFinding } from './fixers.js';
 import type { Check } from './atomic/checked-value.js';
 import { findCheck, listCheckFixes, parsesValue } from './atomic/index.js';
-import { fixOwnership } from './token/index.js';
-import { carryInHandle, listMoves, servesSeveralLocks } from './token/move/index.js';
+import { fixerOf, locateFinding } from './fixers.js';
 import { listOwnerComparisons } from './owner/index.js';
-import { noteUncheckedChanges } from './token/unchecked-changes.js';
 import { listRenewals } from './renewal/index.js';
 import { noteBrokenTests } from './tests/index.js';
+import { fixOwnership } from './token/index.js';
+import { listMoves } from './token/each-request.js';
+import { tightenAndReorder, tightenPublished } from './token/tighten/index.js';
+import { noteUncheckedChanges } from './token/unchecked-changes.js';
 
 /** What the strategies that rewrite a lock share. */
 interface LockAttempt {
@@ -26,8 +27,6 @@ interface LockAttempt {
   readonly check: () => Check | null;
   /** A call that passes no token to a helper that takes an optional one. */
   readonly fallbackUser: () => Node | null;
-  /** Set once a fix of the whole lock has met a shutdown hook that releases it. Only a move of all requests deals with that. */
-  hasShutdownHook: boolean;
 }
 
 type Strategy = (request: FixRequest, lock: LockAttempt | null) => Iterable<Candidate>;
@@ -40,13 +39,13 @@ const onLock =
 const STRATEGIES = [
   // Renews a lease that already has a token.
   ['renewal', listRenewals],
-  // Puts a token into the object that the acquire returns, which changes no caller.
-  ['tokenInHandle', onLock(listHandleFixes)],
+  // Removes the fallback of a helper whose token is optional, or waits for the caller that still needs it.
+  ['tighten', listTightenings],
   // Makes a check atomic that has to stay, because it parses the value.
   ['parsedCheck', onLock(({ check }) => listChecks(check(), true))],
   // Lets the requests of a hold compare the owner that it stores. A new token would not reach the later ones.
   ['ownerOfHold', onLock((attempt) => (isUncheckedHold(attempt) ? listStoredOwners(attempt) : []))],
-  // Gives all requests a token at once: one that they have, a lease, a field or a parameter. See `planLock`.
+  // Gives all requests a token at once: one that they have, a lease, a field or a parameter. See `CARRIERS`.
   ['wholeLock', onLock(listWholeRewrites)],
   // Makes any other check atomic, and leaves the stored value as it is.
   ['atomicCheck', onLock(({ check }) => listChecks(check(), false))],
@@ -76,13 +75,13 @@ function startAttempt(request: LockAttempt['request']): LockAttempt {
       : null;
   });
   const fallbackUser = lazy(() => (finding && !caller ? findFallbackUser(file, finding) : null) ?? null);
-  return { request, check, fallbackUser, hasShutdownHook: false };
+  return { request, check, fallbackUser };
 }
 
-function* listHandleFixes({ request, fallbackUser }: LockAttempt): Generator<Candidate> {
-  const user = fallbackUser();
-  if (user && fileOf(user).path !== request.file.path) yield new Obstacle('callersToken', spanOf(user));
-  yield carryInHandle(request);
+function listTightenings(request: FixRequest, attempt: LockAttempt | null): Candidate[] {
+  const user = attempt?.fallbackUser();
+  if (user && fileOf(user).path !== request.file.path) return [new Obstacle('callersToken', spanOf(user))];
+  return [catchObstacle(() => (user ? tightenPublished(request) : tightenAndReorder(request)))];
 }
 
 const listChecks = (check: Check | null, isParsed: boolean): Iterable<Candidate> =>
@@ -100,7 +99,6 @@ function* listWholeRewrites(attempt: LockAttempt): Generator<Candidate> {
     const caveats = candidate instanceof Obstacle ? [] : (candidate?.caveats ?? []);
     // Once a helper takes an optional token, nothing is gained by breaking a call that may pass none.
     if (attempt.fallbackUser() && mayBreakCallers({ caveats })) continue;
-    attempt.hasShutdownHook ||= caveats.some(({ change }) => change === 'shutdownKeepsLock');
     yield candidate;
   }
 }
@@ -114,11 +112,8 @@ const listStoredOwners = ({
 }: LockAttempt): Iterable<Candidate> =>
   hasTrait(messageId, 'ofCommand') ? listOwnerComparisons(file, lock, node, { isChecked: !!check() }) : [];
 
-/** Moving the only lock would leave its race with a shutdown hook. */
-function listSingleMoves({ request, hasShutdownHook }: LockAttempt): Iterable<Candidate> {
-  return !hasShutdownHook || servesSeveralLocks(request)
-    ? listMoves({ ...request, caller: request.caller ?? request.fallbackCaller })
-    : [];
+function listSingleMoves({ request }: LockAttempt): Iterable<Candidate> {
+  return listMoves({ ...request, caller: request.caller ?? request.fallbackCaller });
 }
 
 function listLocalFixes(request: FixRequest): Candidate[] {

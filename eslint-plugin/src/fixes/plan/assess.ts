@@ -194,11 +194,7 @@ function compareBehaviour(file: OpenFile, draft: Draft, verifiers: Verifiers): C
       ? verifiers.changed.flatMap((verifier) => verifier.findSharedDelete() ?? [])
       : [];
   if (shared && !file.language) throw new Obstacle('severalKeys', spanOf(shared));
-  const { equivalentEdits: edits, signatures = [] } = draft;
-  const compared = edits
-    ? createVerifiers(file, applyDraft(file, { ...draft, edits }), signatures)
-    : verifiers;
-  const differences = compared.changed.flatMap((verifier) => verifier.findDifferences(!!edits));
+  const differences = verifiers.changed.flatMap((verifier) => verifier.findDifferences());
   // A draft with a caveat means to change behaviour, but none may leave the lock in another state unannounced.
   const changesState = draft.caveats?.some(({ change }) => CHANGES_LOCK_STATE.has(change));
   const difference = differences.find(({ kind }) => kind === 'lockState') ?? differences[0];

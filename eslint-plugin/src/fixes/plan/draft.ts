@@ -39,11 +39,6 @@ export interface Draft {
   readonly title: Title;
   /** Insertions at one offset keep their order. */
   readonly edits: readonly DraftEdit[];
-  /**
-   * The edits without a pair of conversions that undo each other. The interpreter cannot show that they do, so behaviour is compared
-   * with these.
-   */
-  readonly equivalentEdits?: readonly DraftEdit[];
   /** Any caveat makes the fix unsafe. */
   readonly caveats?: readonly Caveat[];
   /** True if the difference in behaviour is the very defect, as with a call that always threw. */
@@ -52,7 +47,7 @@ export interface Draft {
   readonly onlyNarrows?: boolean;
   /** Set if the draft stores a new token: the way to each command that expects it. A route that nothing calls has no acquires. */
   readonly tokenRoutes?: readonly TokenRoute[];
-  /** Functions whose parameters or result change. */
+  /** Functions whose parameters change. */
   readonly signatures?: readonly Span[];
   /** The request that gets a token while others may keep the finding. It is verified instead of that. */
   readonly moved?: MovedRequest;
@@ -74,6 +69,18 @@ export const selectFile = (
   signatures,
   importsRuntime: importsRuntime.filter((one) => one === path),
 });
+
+export const listFilesWithCopies = ({ edits }: Draft): string[] => [
+  ...new Set(edits.flatMap(({ isCopy, path }) => (isCopy && path ? path : []))),
+];
+
+/** The step that only declares the copies of wrappers. Null unless they are all in this file, since one may call or override another. */
+export function selectCopies(draft: Draft, path: string): Draft | null {
+  const [home, another] = listFilesWithCopies(draft);
+  const step = selectFile({ ...draft, title: 'acceptToken' }, path);
+  const onlyInserts = step.edits.every(({ range: [start, end] }) => start === end);
+  return home === path && !another && onlyInserts ? step : null;
+}
 
 /** Why a draft cannot be written. Emitters throw it from any depth; `catchObstacle` turns it into a value. */
 export class Obstacle extends Error {

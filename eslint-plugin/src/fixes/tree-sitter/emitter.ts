@@ -1,8 +1,9 @@
 /** The planner's emitter for languages that are parsed by tree-sitter. A `Dialect` supplies the syntax. */
 import type { Defect } from 'lockproof-engine';
 import { callAt } from '../../frontends/syntax.js';
-import { catchObstacle, Obstacle, type Candidate } from '../plan/draft.js';
-import { CARRIERS, planLock, type Carrier, type LockEmitter } from '../plan/lock.js';
+import type { Role } from '../../project/records.js';
+import { weighUses } from '../plan/concerns.js';
+import { catchObstacle, Obstacle, type Candidate, type Draft } from '../plan/draft.js';
 import type { Edit } from '../result.js';
 import type { Title } from '../titles.js';
 import { carryExisting, carryInVariable, type CarrierStrategy, type TokenPlan } from './carriers.js';
@@ -14,19 +15,17 @@ import { mergeOwnerCheck } from './merge-check.js';
 import { isPure } from './nodes.js';
 import { carryInParameter } from './parameter-carrier.js';
 import { listTestCaveats } from './tests.js';
-import { readLock, type Acquire, type LockSyntax, type OwnerAction, type TreeSitterUse } from './uses.js';
+import { readLock, type Acquire, type LockSyntax, type OwnerAction } from './uses.js';
 import { findScriptToken, isAnonymous, isSameValue, storedValue } from './values.js';
 
 interface Token extends TokenPlan {
   readonly writer: Writer;
 }
 
-const STRATEGIES: Readonly<Record<Carrier, CarrierStrategy>> = {
-  existing: carryExisting,
-  local: carryInVariable,
-  field: carryInField,
-  parameter: carryInParameter,
-};
+/** How a new token gets from the acquire to each release and renewal, least invasive first. */
+const NEW_CARRIERS: readonly CarrierStrategy[] = [carryInVariable, carryInField, carryInParameter];
+
+const REWRITTEN: ReadonlySet<Role> = new Set(['acquire', 'compareOwner', 'renew', 'release']);
 
 const TOKEN_DEFECTS = ['businessValue', 'fixedValue', 'sharedToken', 'weakToken'] as const;
 
@@ -45,7 +44,7 @@ export function listCandidates(dialect: Dialect): Candidate[] {
   const { root, text, finding } = dialect.source;
   const call = callAt(root, finding.site);
   const title = TITLES[finding.defect];
-  const rewrites = title ? catchObstacle(() => [...planLock(createEmitter(dialect, title), CARRIERS)]) : [];
+  const rewrites = title ? catchObstacle(() => listRewrites(dialect, title)) : [];
   const newline = /\r?\n/.exec(text)?.[0] ?? '\n';
   return [rewrites, call && catchObstacle(() => dialect.fixCall(call))].flat().map((candidate) =>
     !candidate || candidate instanceof Obstacle
@@ -63,7 +62,8 @@ const hasDefect = ({ file, lock }: Source, ...defects: readonly Defect[]): boole
     .findingsOf(...defects)
     .some((each) => each.lock === lock);
 
-function createEmitter(dialect: Dialect, title: Title): LockEmitter<TreeSitterUse, Token> {
+/** One candidate for each carrier that applies. @throws {Obstacle} if none does */
+function listRewrites(dialect: Dialect, title: Title): Candidate[] {
   const { source } = dialect;
   // Without NX, requests overwrite each other's tokens.
   if (hasDefect(source, 'checkThenSet', 'setWithoutNx')) throw new Obstacle('withoutNx');
@@ -73,34 +73,40 @@ function createEmitter(dialect: Dialect, title: Title): LockEmitter<TreeSitterUs
   const encodings = commands.map(({ client }) => dialect.encodingOf?.(client));
   const other = commands.find((_, index) => encodings[index] !== encodings[0]);
   if (other) throw obstacleAt(source, 'twoEncodings', other.client);
-  return {
-    uses: lock.uses,
-    carry(carrier) {
-      if (carrier === 'existing' && hasDefect(source, ...TOKEN_DEFECTS)) return null;
+  const carriers = hasDefect(source, ...TOKEN_DEFECTS) ? NEW_CARRIERS : [carryExisting, ...NEW_CARRIERS];
+  const candidates = carriers.map((carry) =>
+    catchObstacle(() => {
       const writer = dialect.createWriter();
-      const plan = STRATEGIES[carrier](lock, dialect, writer);
-      return plan && { ...plan, writer };
-    },
-    changesValue: ({ stored }) => stored !== null,
-    rewrite({ acquire, action }, token) {
+      const plan = carry(lock, dialect, writer);
+      const token = plan && { ...plan, writer, caveats: [...caveats, ...(plan.caveats ?? [])] };
+      return token && { title, ...rewriteLock(lock, token, dialect) };
+    }),
+  );
+  if (candidates.some(Boolean)) return candidates;
+  weighUses(lock.uses, true);
+  throw new Obstacle('callersToken');
+}
+
+function rewriteLock(lock: LockSyntax, token: Token, dialect: Dialect): Omit<Draft, 'title'> {
+  const { source } = dialect;
+  const changesValue = token.stored !== null;
+  const doubts = weighUses(lock.uses, changesValue);
+  const edits = lock.uses
+    .filter(({ role }) => REWRITTEN.has(role))
+    .flatMap(({ acquire, action }) => {
       if (acquire) return rewriteAcquire(acquire, token, source);
       return action ? rewriteAction(action, token, lock, dialect) : [];
-    },
-    finish(edits, token) {
-      const dropsOwner =
-        token.stored !== null && !lock.acquires.every(({ value }) => isAnonymous(value, source));
-      return {
-        title,
-        signatures: (token.signatures ?? []).map((node) => spanOf(source, node)),
-        edits: token.writer.finish(removeDeadVariables([...token.edits, ...edits], dialect)),
-        caveats: [
-          ...caveats,
-          ...(token.caveats ?? []),
-          ...listTestCaveats(source, token.stored === null ? [] : lock.acquires),
-          ...(dropsOwner ? [{ change: 'newValue' as const }] : []),
-        ],
-      };
-    },
+    });
+  const dropsOwner = changesValue && !lock.acquires.every(({ value }) => isAnonymous(value, source));
+  return {
+    signatures: (token.signatures ?? []).map((node) => spanOf(source, node)),
+    edits: token.writer.finish(removeDeadVariables([...token.edits, ...edits], dialect)),
+    caveats: [
+      ...(token.caveats ?? []),
+      ...listTestCaveats(source, changesValue ? lock.acquires : []),
+      ...(dropsOwner ? [{ change: 'newValue' as const }] : []),
+      ...doubts,
+    ],
   };
 }
 

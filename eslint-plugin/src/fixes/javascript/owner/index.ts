@@ -166,12 +166,11 @@ function writeRoute({ lock, command, owners, parameter }: Route, keepsRedisError
         ...matchRequiredWidening(fn, site, true),
         ...(parameter && { owner: parameter }),
       }),
-      matchCommand: () => ({ kind: 'refer' }),
       entersExisting: false,
     },
     [command],
   );
-  writeMove(plan, move, {});
+  writeMove(plan, move);
   plan.signatures.push(...move.widenings.map(({ fn }) => spanOf(fn)));
   const name = plan.refs.get(use)?.text ?? '';
   const isText =

@@ -1,4 +1,4 @@
-/** Checks a change that a function's old callers would not survive: a required parameter, or another result. */
+/** Checks a new required parameter, which a function's old callers would not survive. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import { calleeName, classOf, parentOf, wrapped } from '../../../semantic/ast.js';
@@ -36,8 +36,8 @@ import {
 
 export interface SignatureChange {
   readonly fn: FunctionNode;
-  /** That of the token's parameter; null if the result changes. */
-  readonly position: number | null;
+  /** That of the token's parameter. */
+  readonly position: number;
 }
 
 /** Declines unless every caller is known, and returns a doubt for each that cannot be changed along. It searches the whole project. */
@@ -51,13 +51,7 @@ function checkSignature(change: SignatureChange, all: readonly SignatureChange[]
   if (otherDeclaration) decline('declaredAgain', otherDeclaration);
   const { escape, reason, isExported, calls } = listCalls(fn, search, true);
   // If no other call is known, the unresolved one is what the function is there for, and it would lack the token.
-  if (
-    escape &&
-    reason === 'unresolvedCall' &&
-    calls.length === 0 &&
-    change.position !== null &&
-    escape.range[1] > 0
-  )
+  if (escape && reason === 'unresolvedCall' && calls.length === 0 && escape.range[1] > 0)
     throw new Obstacle(reason, escape);
   const doubts = escape ? weighReason(reason, escape) : [];
   const dispatch = calls.length === 0 && findNameAsString(fn);
@@ -66,9 +60,7 @@ function checkSignature(change: SignatureChange, all: readonly SignatureChange[]
   const missed = calls.find((call) => !routed.includes(call));
   if (missed) decline('fixedSignature', missed);
   // A call that may also reach an unknown function can take a further argument, but no other change.
-  const open = calls.find(
-    (call) => call.arguments.length > (change.position ?? -1) && mayReachUnknown(call, fn),
-  );
+  const open = calls.find((call) => call.arguments.length > change.position && mayReachUnknown(call, fn));
   if (open) decline('unresolvedCall', open);
   // A mixed-in override may replace one half of the lock, which would then lack the token that the other half uses.
   const rival =
@@ -122,7 +114,6 @@ function toleratesChange(
   { fn, position }: SignatureChange,
   all: readonly SignatureChange[],
 ): boolean {
-  if (position === null) return false;
   if (all.some((change) => change.fn === other && change.position === position)) return true;
   return (
     !familyOf(fn).overridden.includes(other) &&
@@ -139,7 +130,7 @@ function findDependentTest(change: SignatureChange, changesCalls: boolean): Node
   const name = functionName(fn) ?? '';
   const breaks = (node: Node): boolean => {
     if (invocationOf(node)) return !changesCalls;
-    return assertsOnSignature(node, change) || (isStandIn(node) && standInBreaks(node, change));
+    return assertsOnSignature(node) || (isStandIn(node) && standInBreaks(node, change));
   };
   const tests = project
     .filesContaining(name)
@@ -155,13 +146,12 @@ function findDependentTest(change: SignatureChange, changesCalls: boolean): Node
 const COMPARES_ARGUMENTS = /^(?:to\w*Called\w*With\w*|(?:always)?[cC]alled\w*With\w*)$/;
 const STUBS = /^(?:spyOn|stub|method|replace)$/;
 
-/** True for `expect(unlock).toHaveBeenCalledWith(key)` and, if the result changes, for `lock.mockResolvedValue(true)`. */
-function assertsOnSignature(node: Node, { position }: SignatureChange): boolean {
+/** True for `expect(unlock).toHaveBeenCalledWith(key)`. */
+function assertsOnSignature(node: Node): boolean {
   const statement = statementOf(node);
   return ancestorsOf(node).some((call) => {
     if (call.type !== 'CallExpression' || !statement || call.range[0] < statement.range[0]) return false;
-    const method = calleeName(call) ?? '';
-    return position === null ? method.startsWith('mock') : COMPARES_ARGUMENTS.test(method);
+    return COMPARES_ARGUMENTS.test(calleeName(call) ?? '');
   });
 }
 
@@ -172,13 +162,11 @@ function isStandIn(node: Node): boolean {
   return node.type !== 'Identifier' && parent?.type !== 'ObjectPattern';
 }
 
-/** Any stand-in has the old result. One that names a later parameter would get the token there. */
+/** A stand-in that names a later parameter would get the token there. */
 function standInBreaks(node: Node, { position }: SignatureChange): boolean {
   const whole =
     node.type === 'Literal' || node.type === 'MemberExpression' ? (statementOf(node) ?? node) : node;
-  return (
-    position === null || nodesIn(whole).some((inner) => isFunction(inner) && inner.params.length > position)
-  );
+  return nodesIn(whole).some((inner) => isFunction(inner) && inner.params.length > position);
 }
 
 /** The interfaces of these frameworks declare their hooks, and no lock. */

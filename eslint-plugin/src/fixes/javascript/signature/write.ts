@@ -4,7 +4,7 @@ import { parametersOf, patternOf } from '../../../semantic/functions.js';
 import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { docCommentOf } from '../text/comments.js';
+import { docCommentOf, documentAsRequired } from '../text/comments.js';
 import { append, insertAt, insertIntoList, prepend, replaceRange } from '../text/edits.js';
 
 export type Declaration = FunctionNode | Signature;
@@ -34,15 +34,17 @@ const DESCRIPTIONS = {
   token: { en: 'The token of this acquisition', zh: '本次加锁的令牌' },
 };
 
+const listParameterTags = (fn: Declaration): RegExpExecArray[] => [
+  ...(docCommentOf(fn)?.value ?? '').matchAll(/(\r?\n[ \t]*\* )@param (\{.*?\} )?\S+( -)?[^\r\n]*/g),
+];
+
 export function documentParameter(
   fn: Declaration,
   name: string,
   { type, position, holds }: { type: string; position: number; holds: keyof typeof DESCRIPTIONS },
 ): DraftEdit[] {
   const comment = docCommentOf(fn);
-  const tag = [...(comment?.value ?? '').matchAll(/(\r?\n[ \t]*\* )@param (\{.*?\} )?\S+( -)?[^\r\n]*/g)][
-    position - 1
-  ];
+  const tag = listParameterTags(fn)[position - 1];
   if (!comment || !tag) return [];
   const [whole, margin = '', typed, dash = ''] = tag;
   return [
@@ -51,6 +53,18 @@ export function documentParameter(
       comment.range[0] + 2 + tag.index + whole.length,
       `${margin}@param ${typed ? `{${type}} ` : ''}${name}${dash} ${DESCRIPTIONS[holds][/\p{Script=Han}/u.test(comment.value) ? 'zh' : 'en']}`,
     ),
+  ];
+}
+
+/** Moves the `@param` line of the last parameter, which is required from now on. */
+export function moveParameterTag(fn: Declaration, name: string, position: number): DraftEdit[] {
+  const [comment, tags] = [docCommentOf(fn), listParameterTags(fn)];
+  const [next, own] = [tags[position], tags.at(-1)];
+  if (!comment || !next || !own || tags.length !== fn.params.length) return documentAsRequired(fn, name);
+  const start = comment.range[0] + '/*'.length;
+  return [
+    insertAt(fn, start + next.index, own[0].replace(`[${name}]`, name)),
+    replaceRange(fn, [start + own.index, start + own.index + own[0].length], ''),
   ];
 }
 

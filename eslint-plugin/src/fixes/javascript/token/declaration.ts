@@ -36,24 +36,16 @@ interface Needs {
   /** The expression at a site that becomes the stored value. */
   readonly operandAt: (site: Site) => Node | null;
   readonly isUnique: boolean;
-  /** Further places that read the token. */
-  readonly readers?: readonly Node[];
 }
 
-export function matchDeclaration(
-  sites: readonly Site[],
-  { operandAt, isUnique, readers = [] }: Needs,
-): TokenDeclaration {
+export function matchDeclaration(sites: readonly Site[], { operandAt, isUnique }: Needs): TokenDeclaration {
   const acquires = sites.filter(isAcquire);
   const [acquire] = acquires;
-  const places = [
-    ...sites.flatMap(({ call, use, inner }) => (inner ? [call] : [call, use.guard?.read.call ?? call])),
-    ...readers,
-  ];
+  const places = sites.flatMap(({ call, use, inner }) =>
+    inner ? [call] : [call, use.guard?.read.call ?? call],
+  );
   const statement = acquire && findDeclarationSite(places, acquire);
-  // Decline if this statement is also a result that the fix rewrites: both edits would end at one offset.
-  if (!acquire || !statement?.parent || readers.includes(statement))
-    throw new Obstacle('noCommonScope', acquire && spanOf(acquire.call));
+  if (!acquire || !statement?.parent) throw new Obstacle('noCommonScope', acquire && spanOf(acquire.call));
   const value = operandAt(acquire);
   const isKept =
     value &&

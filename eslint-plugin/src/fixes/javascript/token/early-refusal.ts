@@ -1,24 +1,23 @@
 /** The refusals that a lock's own code already shows. They spare the search of the project, which is most of a fix's cost. */
 import type { FileLock, TracedCommand } from '../../../locks/index.js';
-import { isWrapper } from '../../../project/key-search/keys.js';
-import type { OpenFile } from '../../../project/open-file.js';
-import { functionOf } from '../../../semantic/ast.js';
-import { implementationsOf } from '../../../semantic/targets.js';
-import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
-import { lazy } from '../../../support/once.js';
-import type { Node } from '../../../support/types.js';
-import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';
-import { channelOf } from '../command/channel.js';
-import { readsRawText } from './kept-value.js';
-import { readsTypedReply } from '../command/match/in-place.js';
-import { describeReader } from '../../../project/description/uses/readers.js';
-import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.js';
 import {
   findEvidentUses,
   findOwnUses,
   findUses,
   type JavaScriptUse,
 } from '../../../project/description/uses/index.js';
+import { describeReader } from '../../../project/description/uses/readers.js';
+import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.js';
+import { isWrapper } from '../../../project/key-search/keys.js';
+import type { OpenFile } from '../../../project/open-file.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
+import { implementationsOf } from '../../../semantic/targets.js';
+import { lazy } from '../../../support/once.js';
+import type { Node } from '../../../support/types.js';
+import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';
+import { channelOf } from '../command/channel.js';
+import { readsTypedReply } from '../command/match/in-place.js';
 
 /** A refusal is stored, since ESLint plans each report with an edit anew, and another strategy may supply that edit. */
 export function findRefusal(file: OpenFile, lock: FileLock, reported: Node): Obstacle | null {
@@ -51,7 +50,6 @@ function refuseEarly(file: OpenFile, lock: FileLock, reported: Node): Obstacle |
         use.role === 'readValue' &&
         !readsOnlyFields(use) &&
         !onlyShowsValue(use) &&
-        !readsRawText(use) &&
         describeReader(use.command, use.wrappers) === 'readValue',
     );
   if (reader) return new Obstacle('ownerRead', reader);

@@ -1,34 +1,34 @@
 /** The route that the code already has: a value that reaches each release, in a variable, a parameter, a handle or a field. */
-import { classOf, functionOf, functionsAround, parentOf, unwrap } from '../../../semantic/ast.js';
-import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { words } from 'lockproof-engine/vocabulary';
-import { soleValueOf } from '../../../semantic/values.js';
-import type { Node } from '../../../support/types.js';
+import { isAcquire, isPaired, type Site } from '../../../project/description/sites/index.js';
+import { isSharedState, sharesValue } from '../../../project/description/sites/shared-state.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { classOf, functionOf, functionsAround, parentOf, unwrap } from '../../../semantic/ast.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { activationOf, asParameter, invocationOf } from '../../../semantic/functions.js';
 import { storedIn } from '../../../semantic/members.js';
 import { callersOf } from '../../../semantic/references.js';
 import { testsPresence } from '../../../semantic/reply-uses.js';
+import { isTypeScript, nodesIn, sourceOf, spanOf } from '../../../semantic/sources.js';
 import { logCallAround, traceValue, type Flow } from '../../../semantic/trace.js';
 import { acceptsString, hasType, mayHaveType } from '../../../semantic/types.js';
-import { isTypeScript, nodesIn, sourceOf, spanOf } from '../../../semantic/sources.js';
+import { soleValueOf } from '../../../semantic/values.js';
+import { bindingOf, variableNamed } from '../../../semantic/variables.js';
+import type { Node } from '../../../support/types.js';
 import { replace } from '../text/edits.js';
-import { isAcquire, isPaired, type Site } from '../../../project/description/sites/index.js';
-import { isSharedState, sharesValue } from '../../../project/description/sites/shared-state.js';
-import { existingRef, isNeverEmpty, TokenPlan, writeToken, type TokenRef, type ValueNeeds } from './plan.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { existingRef, isNeverEmpty, TokenPlan, writeToken, type TokenRef } from './plan.js';
 
 /**
  * @param owner the class, function or module whose instance serves one holder
  */
 export function carryExisting(
   sites: readonly Site[],
-  { isUnique, keepsValue }: ValueNeeds,
+  isUnique: boolean,
   owner: Node | null,
 ): TokenPlan | null {
   if (sites.some(sharesValue)) return null;
-  const plan = new TokenPlan(keepsValue);
+  const plan = new TokenPlan();
   const acquires = sites.filter(isAcquire).map(({ use }) => use);
   const [origin = null, another] = new Set(
     acquires.map((use) => use.value && findOrigin(use.value, use, owner)),

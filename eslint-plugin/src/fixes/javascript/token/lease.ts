@@ -1,4 +1,4 @@
-/** Swaps the runtime in for a lock of the form acquire, test, `try { … } finally { release }`. */
+/** Swaps the runtime in for a lock that consists of an acquire, its test, and `try { … } finally { release }`. */
 import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { statementsIn, statementStartingWith } from '../../../semantic/statements.js';
@@ -123,11 +123,7 @@ export function carryInLease(
 ): TokenPlan {
   const plan = new TokenPlan();
   const { call } = acquire;
-  const name = bindResult(plan, call, {
-    calls: [call],
-    readers: [release.call],
-    wanted: ['lease', 'lockLease'],
-  });
+  const name = bindResult(plan, { call, readers: [release.call], wanted: ['lease', 'lockLease'] });
   const args = [clientText(acquire), textOf(acquire.key), [writeTtlOption(ttlMs), ...options]];
   plan.edits.push(
     replaceRange(statement, call.range, writeCall(plan.names.import(call, 'tryAcquireLease'), args)),

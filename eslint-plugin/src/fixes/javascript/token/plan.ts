@@ -41,33 +41,19 @@ export interface TokenRef {
 /** The token as the user's code holds it, without the quotes of JSON. */
 export const unquotedTextOf = ({ parsed, text }: TokenRef): string => parsed ?? text;
 
-export interface ValueNeeds {
-  /** True if the stored value already differs between acquisitions. */
-  readonly isUnique: boolean;
-  /** True if readers need the old value, so that it has to stay in the token. */
-  readonly keepsValue: boolean;
-}
-
 export class TokenPlan {
   readonly names = new Names();
   readonly refs = new Map<JavaScriptUse, TokenRef>();
   readonly edits: DraftEdit[] = [];
   readonly caveats: Caveat[] = [];
 
-  /** Functions whose parameters or result change. */
+  /** Functions whose parameters change. */
   readonly signatures: Span[] = [];
   changesValue = false;
   /** True if the value is a record that gains a field for the token. */
   extendsRecord = false;
   /** True if the token is the text that a GET has just returned. */
   comparesReply = false;
-  /** The expression of each new token, with that of the old value; null if the token does not start with all of that. */
-  readonly oldValues = new Map<string, string | null>();
-  readonly keepsValue: boolean;
-
-  constructor(keepsValue = false) {
-    this.keepsValue = keepsValue;
-  }
 }
 
 export const stringRef = (text: string, isNullable = false): TokenRef => ({
@@ -101,22 +87,6 @@ export function followsFromKey({ key, value }: Pick<JavaScriptUse, 'key' | 'valu
 
 /** An expression for a fresh token. What the old value told an operator, such as a host or a user, stays in it. */
 export function writeToken(plan: TokenPlan, value: Node, key: Node, at: Node = value): string {
-  if (
-    plan.keepsValue &&
-    at === value &&
-    value.type === 'TemplateLiteral' &&
-    value.expressions.some(makesRandomId)
-  )
-    return textOf(value);
-  // A template and a client turn only these into the same text.
-  const isKept =
-    plan.keepsValue && at === value && isPure(value) && !mayHaveType(value, 'bytes', 'empty', 'object');
-  const token = isKept ? joinToken(value, plan.names.randomToken(at)) : writeNewValue(plan, value, key, at);
-  plan.oldValues.set(token, isKept ? textOf(value) : null);
-  return token;
-}
-
-function writeNewValue(plan: TokenPlan, value: Node, key: Node, at: Node): string {
   // A call such as `nextId()`, a choice between calls, or a string with a counter is still evaluated once, as a part of the token.
   const isKeptCall =
     !isPure(value) &&

@@ -65,22 +65,26 @@ export function releaseOnce(draft: Draft, sites: readonly Site[], names: Names):
     .filter(({ use }) => use.role === 'release')
     .flatMap(pairedSitesOf)
     .filter(isReleasedAgain);
-  const forms = repeated.flatMap((site) => matchEarlyRelease(site) ?? matchClosure(site) ?? []);
-  if (forms.length === 0 || forms.length < repeated.length) return draft;
-  const all = distinct(forms, ({ node }) => node);
+  const repetitions = repeated.flatMap((site) => matchEarlyRelease(site) ?? matchClosure(site) ?? []);
+  if (repetitions.length === 0 || repetitions.length < repeated.length) return draft;
+  const all = distinct(repetitions, ({ node }) => node);
   let edits = [...draft.edits];
   for (const { node } of all.filter(isNeedless))
     edits = [removeWithComments(node, false), ...edits.filter((edit) => !isEditOf(node, edit))];
-  const flagged = all.filter((form) => !isNeedless(form));
+  const flagged = all.filter((repetition) => !isNeedless(repetition));
   for (const request of groupBy(flagged, ({ site }) => site.partners[0]?.call).values()) {
     const place = findFlagPlace(request);
     if (!place) return draft;
     const flag = names.declare(place.parent ?? place, 'isReleased', 'hasReleased');
     edits.unshift(insertBefore(place, `let ${flag} = false;`));
-    for (const form of request)
+    for (const repetition of request)
       edits =
-        form.kind === 'closure' ? guardClosure(form, flag, edits) : [...edits, setFlag(form.node, flag)];
-    for (const again of new Set(request.flatMap((form) => (form.kind === 'early' ? form.again : []))))
+        repetition.kind === 'closure'
+          ? guardClosure(repetition, flag, edits)
+          : [...edits, setFlag(repetition.node, flag)];
+    for (const again of new Set(
+      request.flatMap((repetition) => (repetition.kind === 'early' ? repetition.again : [])),
+    ))
       edits = rewrite(again, edits, (code) => ifStatement(again, `!${flag}`, code));
   }
   return {
@@ -122,15 +126,15 @@ const listFinalizers = (statement: Node): Node[] =>
   );
 
 /** True if nothing runs between an early release and the one in `finally`. */
-function isNeedless(form: Repetition): boolean {
-  if (form.kind !== 'early') return false;
-  const siblings = statementsIn(form.node.parent) ?? [];
-  const next = siblings[siblings.indexOf(form.node) + 1];
-  const region = ancestorsOf(form.node).find((node) => node.type === 'TryStatement');
+function isNeedless(repetition: Repetition): boolean {
+  if (repetition.kind !== 'early') return false;
+  const siblings = statementsIn(repetition.node.parent) ?? [];
+  const next = siblings[siblings.indexOf(repetition.node) + 1];
+  const region = ancestorsOf(repetition.node).find((node) => node.type === 'TryStatement');
   return (
     next?.type === 'ReturnStatement' &&
     (!next.argument || isPure(next.argument)) &&
-    region?.finalizer?.body[0] === form.again
+    region?.finalizer?.body[0] === repetition.again
   );
 }
 
@@ -157,8 +161,10 @@ function matchClosure(site: Site): Repetition | null {
 
 /** The statement above which the flag is declared. The flag is never cleared, so it has to be new for each acquisition. */
 function findFlagPlace(request: readonly Repetition[]): Node | null {
-  const users = request.flatMap((form) =>
-    form.kind === 'early' ? [form.node, form.again] : [form.node, ...referencesTo(form.node)],
+  const users = request.flatMap((repetition) =>
+    repetition.kind === 'early'
+      ? [repetition.node, repetition.again]
+      : [repetition.node, ...referencesTo(repetition.node)],
   );
   const acquires = [...new Set(request.flatMap(({ site }) => site.partners))].flatMap(({ call }) => {
     const attempt = functionOf(call);

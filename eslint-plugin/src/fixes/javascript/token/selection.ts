@@ -1,24 +1,11 @@
 /** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
-import { describeReader } from '../../../project/description/uses/readers.js';
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import { isForcedName } from 'lockproof-engine/vocabulary';
-import type { LockUse } from '../../../project/records.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { activationOf, asParameter } from '../../../semantic/functions.js';
-import { placeOf } from '../../../semantic/place.js';
-import { conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
-import { readsClockOrChance } from './plan.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { findHoldingInstance } from '../../../project/description/sites/instance.js';
-import { expectsStoredValue } from '../../../project/description/sites/same-key.js';
-import { isSharedState } from '../../../project/description/sites/shared-state.js';
-import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
+import type { LockDescription } from '../../../project/description/lock.js';
 import {
-  holdsOnEveryPath,
   chainOf,
   connect,
+  holdsOnEveryPath,
   isAcquire,
   isPaired,
   needsToken,
@@ -26,14 +13,68 @@ import {
   withCallers,
   type Site,
 } from '../../../project/description/sites/index.js';
+import { findHoldingInstance } from '../../../project/description/sites/instance.js';
+import { expectsStoredValue } from '../../../project/description/sites/same-key.js';
+import { isSharedState, sharesValue } from '../../../project/description/sites/shared-state.js';
+import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
+import { asUse, type JavaScriptUse } from '../../../project/description/uses/index.js';
+import { describeReader } from '../../../project/description/uses/readers.js';
+import { onlyShowsValue } from '../../../project/description/uses/roles.js';
+import type { LockUse } from '../../../project/records.js';
+import { functionOf } from '../../../semantic/ast.js';
+import { targetOf } from '../../../semantic/definitions.js';
+import { activationOf, asParameter } from '../../../semantic/functions.js';
+import { placeOf } from '../../../semantic/place.js';
+import { conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
+import { nodesIn } from '../../../semantic/sources.js';
+import { lazy } from '../../../support/once.js';
+import type { Node } from '../../../support/types.js';
+import { hasTextValue } from '../command/stored-value.js';
+import { followsFromKey, readsClockOrChance } from './plan.js';
 
-interface Selection {
+export interface SelectedLock extends LockDescription {
+  readonly reported: Node;
+  /** The commands that have to change together. Other requests on the same key keep their own value, and get their own fix. */
   readonly sites: readonly Site[];
   /** The class, function or module whose instance holds the lock, if no request does. */
   readonly leader: Node | null;
+  /** True if the stored value already differs between acquisitions. */
+  readonly isUnique: boolean;
+  /** The reads with which a refused request only names the holder. It gets another text, but takes no other path. */
+  readonly reports: readonly JavaScriptUse[];
+  /** What else uses the key. That includes the readers, which are searched for only once a carrier applies. */
+  readonly listOtherUses: () => readonly (LockUse | JavaScriptUse)[];
 }
 
-export function selectSites(all: readonly Site[], reported: Node): Selection {
+export function selectLock(lock: LockDescription, reported: Node): SelectedLock {
+  const { all, uses, value, findReaders, gaps } = lock;
+  const { sites, leader } = selectSites(all, reported);
+  const isUnique =
+    (leader ? value.isAccepted : value.isUnique) &&
+    !sites.some((site) => followsFromKey(site.use) || sharesValue(site)) &&
+    hasTextValue(sites.map(({ use }) => use));
+  const others = uses.filter((use) => !sites.some((site) => site.use === use));
+  const reports = others.filter(
+    (use) =>
+      use.role === 'readValue' &&
+      onlyShowsValue(use) &&
+      sites.some(
+        (site) =>
+          isAcquire(site) &&
+          functionOf(site.call) === functionOf(use.call) &&
+          outcomeAt(use.call, site.call) === false,
+      ),
+  );
+  const listOtherUses = lazy(() => [
+    ...others.filter((use) => !reports.includes(use)).map((use) => describeOutsideFix(use, all, sites)),
+    ...uses.flatMap((use) => (use.command.options.get ? asUse('readValue', use) : [])),
+    ...findReaders(),
+    ...gaps,
+  ]);
+  return { ...lock, reported, sites, leader, isUnique, reports, listOtherUses };
+}
+
+function selectSites(all: readonly Site[], reported: Node): Pick<SelectedLock, 'leader' | 'sites'> {
   const sites = selectRequests(all, reported);
   const inFile = all.filter(
     (site) => site.use.path === sites[0]?.use.path && !isForced(site) && !takesOver(site, all),
@@ -116,11 +157,7 @@ function selectRequests(all: readonly Site[], reported: Node): Site[] {
 }
 
 /** What a command means for this fix if the fix leaves it as it is. */
-export function roleOutsideFix(
-  use: JavaScriptUse,
-  all: readonly Site[],
-  changed: readonly Site[],
-): LockUse['role'] {
+function roleOutsideFix(use: JavaScriptUse, all: readonly Site[], changed: readonly Site[]): LockUse['role'] {
   const site = all.find((one) => one.use === use);
   if (!site) return use.role;
   const isServed = holdsOnEveryPath(site, ({ partners }) => partners.length > 0 || null);
@@ -130,11 +167,7 @@ export function roleOutsideFix(
 }
 
 /** The lock's own owner check reads the value too, but what stops a fix there is that it has no token to compare. */
-export function describeOutsideFix(
-  use: JavaScriptUse,
-  all: readonly Site[],
-  changed: readonly Site[],
-): LockUse {
+function describeOutsideFix(use: JavaScriptUse, all: readonly Site[], changed: readonly Site[]): LockUse {
   const role = roleOutsideFix(use, all, changed);
   if (use.role === 'readValue') return { ...use, role, fact: describeReader(use.command, use.wrappers) };
   const isOwnerCheck = role === 'readValue' && (use.role === 'release' || use.role === 'renew');

@@ -1,9 +1,7 @@
 /**
  * Moves every request of a lock at once, so that its helpers can require the token. An inline lock is the simplest case: it has one
- * request and no helper. The commands themselves are left to the lock's emitter.
+ * request and no helper.
  */
-import { rootOf } from '../../../../semantic/ast.js';
-import { keyAt } from '../../../../project/description/sites/same-key.js';
 import { listCalls, type Search } from '../../../../project/description/sites/callers.js';
 import {
   connect,
@@ -15,89 +13,65 @@ import {
   type Site,
 } from '../../../../project/description/sites/index.js';
 import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
+import { keyAt } from '../../../../project/description/sites/same-key.js';
 import { isKeptPerProcess } from '../../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
+import { rootOf } from '../../../../semantic/ast.js';
 import { activationOf, asParameter } from '../../../../semantic/functions.js';
-import { fileOf, spanOf, textOf } from '../../../../semantic/sources.js';
+import { inputOf } from '../../../../semantic/inputs.js';
+import { spanOf, textOf } from '../../../../semantic/sources.js';
 import { acceptsNull } from '../../../../semantic/types.js';
 import { distinct } from '../../../../support/groups.js';
-import { lazy } from '../../../../support/once.js';
-import type { Node } from '../../../../support/types.js';
-import { decline, Obstacle } from '../../../plan/draft.js';
-import { checkSignatures, type SignatureChange } from '../../signature/change.js';
-import { matchDeclaration } from '../declaration.js';
+import { catchObstacle, decline, Obstacle, type Caveat } from '../../../plan/draft.js';
+import { checkSignatures } from '../../signature/change.js';
+import { isRandomId, isReturned } from '../plan.js';
 import { isInFallback, type Tightening } from '../tighten/match.js';
-import { writeTightening } from '../tighten/write.js';
-import { isReturned, TokenPlan, type ValueNeeds } from '../plan.js';
-import { matchForcedRelease, writeForcedRelease, type ForcedRelease } from './forced-release.js';
-import { matchHeldToken, type HeldToken } from './held-token.js';
-import { findOperand } from './inputs.js';
-import { matchMove, type Move, type TokenSource } from './match.js';
+import { matchForcedRelease, type ForcedRelease } from './forced-release.js';
+import { matchMove, type Move, type Step, type TokenSource } from './match.js';
 import {
   findGivenInput,
   findTokenInput,
-  matchRequiredWidening,
   matchRequiredInput,
+  matchRequiredWidening,
   readsOwnerParameter,
 } from './required.js';
-import { matchResults, matchReturnedToken, writeResults, type Results } from './result.js';
-import { replaceSlots } from './slots.js';
-import { isNullable, writeMove } from './write.js';
+import { matchStarts, returnsStoredValue } from './starts.js';
+import { isNullable } from './write.js';
 
 interface Lock {
   /** The commands that change together. */
   readonly roots: readonly Site[];
   readonly search: Search;
-  readonly needs: ValueNeeds;
+  /** True if the stored value already differs between acquisitions. */
+  readonly isUnique: boolean;
 }
 
-/** The acquire's helper takes the token from each request, or makes it and returns it. */
-export type Form = 'parameter' | 'result';
-
-export interface WholeMove extends Move {
-  readonly lock: Lock;
-  /** Null for the form `parameter`. */
-  readonly results: Results | null;
-  /** The optional inputs that every caller fills from now on. */
-  readonly tightenings: readonly Tightening[];
-  readonly forced: readonly ForcedRelease[];
-  readonly held: HeldToken | null;
+/** A token reads best in front of the optional parameters. But it goes last if that could shift the arguments of a call that stays. */
+export function matchAllRequests(lock: Lock): Move {
+  const move = catchObstacle(() => matchWithPosition(lock, { prefersLast: false }));
+  return move instanceof Obstacle || move.doubts?.length
+    ? matchWithPosition(lock, { prefersLast: true })
+    : move;
 }
 
-export function matchAllRequests(lock: Lock, form: Form): WholeMove {
-  const { roots, needs } = lock;
-  const declare = (sites: readonly Site[], readers: readonly Node[] = []): TokenSource =>
-    matchDeclaration(sites, {
-      operandAt: (site) => findOperand(site, findTokenInput),
-      isUnique: needs.isUnique,
-      readers,
-    });
-  const requests = new Map<Site, TokenSource>();
+function matchWithPosition(lock: Lock, { prefersLast }: { readonly prefersLast: boolean }): Move {
+  const { roots, search, isUnique } = lock;
+  const needs = { findInput: findTokenInput, isUnique, usesResult: helpersReturnToken(lock) };
+  const starts = new Map<Site, TokenSource>();
   for (const site of roots.flatMap(pairedSitesOf)) {
-    if (requests.has(site) || findNestedAcquire(site)) continue;
     const request = requestOf(site);
-    const usesResult = form === 'result' && request.some((one) => isAcquire(one) && one.inner);
-    const sourceAt: (site: Site) => TokenSource = usesResult
-      ? matchReturnedToken(request)
-      : lazy(() => declare(request));
-    for (const one of request) requests.set(one, sourceAt(one));
+    if (request.some((one) => starts.has(one)) || findNestedAcquire(site)) continue;
+    for (const start of matchStarts(request, needs)) starts.set(...start);
   }
-  const nested = form === 'result' && roots.filter(isAcquire).flatMap(withCallers).find(findNestedAcquire);
-  if (nested) decline('callersToken', nested.call);
-  const results = form === 'result' ? matchResults(roots, declare) : null;
-  // A call that returns the token is passed none.
-  const starts = new Map([
-    ...[...requests].filter(([site, { kind }]) => kind !== 'returned' || !isAcquire(site)),
-    ...(results?.starts ?? []),
-  ]);
-  const { helpers, forced, held } = climbToStarts(lock, starts, requests, declare);
+  const moving = roots.filter((root) => !needs.usesResult || !isAcquire(root));
+  const { helpers, forced, lone } = climbToStarts(lock, moving, starts);
+  for (const start of lone.flatMap((acquire) => matchStarts([acquire], needs))) starts.set(...start);
   const findInput = (site: Site) => findTokenInput(site) ?? findGivenInput(site, starts);
   const move = matchMove(
     starts,
     {
       findInput,
-      widen: (fn, site) => matchRequiredWidening(fn, site, spansFiles(roots)),
-      matchCommand: () => ({ kind: 'refer' }),
+      widen: (fn, site) => matchRequiredWidening(fn, site, prefersLast),
       entersExisting: true,
     },
     helpers.toReversed(),
@@ -107,11 +81,41 @@ export function matchAllRequests(lock: Lock, form: Form): WholeMove {
     ({ fn }) => fn,
   );
   assertTypesFit(move, findInput, tightenings);
-  return { ...move, lock, results, tightenings, forced, held };
+  const changes = [...move.widenings, ...tightenings].map(({ fn, index }) => ({ fn, position: index }));
+  return {
+    ...move,
+    // A blind command that only runs without a token is removed, and not rewritten.
+    steps: move.steps.filter(
+      ({ site }) => !tightenings.some(({ checks }) => isInFallback(site.call, checks)),
+    ),
+    tightenings,
+    forced,
+    doubts: [...listReturnedValues(move), ...checkSignatures(changes, search)],
+  };
 }
 
-export const spansFiles = (roots: readonly Site[]): boolean =>
-  new Set(roots.flatMap(withCallers).map(({ call }) => fileOf(call))).size > 1;
+/** True if each helper that acquires makes a unique value, which comes back to each of its requests. */
+function helpersReturnToken({ roots, isUnique }: Lock): boolean {
+  const makesToken = (root: Site): boolean =>
+    !!root.use.value && !inputOf(root.use.value) && (isUnique || isRandomId(root.use.value));
+  const reachesRequests = (root: Site): boolean =>
+    returnsStoredValue(root) && pairedSitesOf(root).every(({ inner }) => inner && returnsStoredValue(inner));
+  return roots
+    .filter((root) => isAcquire(root) && root.helper)
+    .every((root) => makesToken(root) && reachesRequests(root));
+}
+
+/** A helper may return the value that the token replaces, and its callers may take that for the lock's token. */
+const listReturnedValues = ({ steps }: Move): Caveat[] =>
+  steps
+    .filter(replacesOwnValue)
+    .flatMap(({ site: { use } }) =>
+      use.value && isReturned(use.value) ? { change: 'returnsOldValue', at: spanOf(use.value) } : [],
+    );
+
+/** True where a new parameter takes the place of the value that a helper has stored so far. */
+export const replacesOwnValue = ({ site, from }: Step): boolean =>
+  isAcquire(site) && !site.inner && from.kind === 'widening';
 
 const requestOf = (site: Site): Site[] => connect([site], ({ partners }) => partners);
 
@@ -140,26 +144,24 @@ interface Callers {
   /** The sites whose function gets the token from its callers, lowest first. */
   readonly helpers: readonly Site[];
   readonly forced: readonly ForcedRelease[];
-  readonly held: HeldToken | null;
+  /** The calls of an acquire's helper that no release follows. Each needs a token all the same. */
+  readonly lone: readonly Site[];
 }
 
-/** Follows each command up through all its callers, and adds a start for each that belongs to no request but can have a token. */
+/** Follows commands up through all their callers, as far as the requests. */
 function climbToStarts(
   lock: Lock,
-  starts: Map<Site, TokenSource>,
-  requests: ReadonlyMap<Site, TokenSource>,
-  declare: (sites: readonly Site[]) => TokenSource,
+  commands: readonly Site[],
+  starts: ReadonlyMap<Site, TokenSource>,
 ): Callers {
   const { roots } = lock;
-  const [helpers, forced]: [Site[], ForcedRelease[]] = [[], []];
-  let held: HeldToken | null = null;
-  const sites = new Set(roots);
+  const [helpers, lone, forced]: [Site[], Site[], ForcedRelease[]] = [[], [], []];
+  const sites = new Set(commands);
   for (const site of sites) {
     if (starts.has(site) || isRecursive(site) || (findNestedAcquire(site) ?? site) !== site) continue;
     const isLone = !isPaired(site) && !leadsBack(site);
-    if (isLone && isAcquire(site) && site.inner) starts.set(site, declare([site]));
-    else if (isLone && mayBeShutdownHook(site) && roots.some(isPaired))
-      starts.set(site, (held ??= matchHeldToken(site, requests)));
+    if (isLone && isAcquire(site) && site.inner) lone.push(site);
+    else if (isLone && mayBeShutdownHook(site) && roots.some(isPaired)) decline('shutdownRelease', site.call);
     else if (isLone && site.inner) declineOtherReleaser(site);
     else if (isLone && isRequestHandler(site, roots)) decline('noRequest', site.call);
     else {
@@ -170,7 +172,7 @@ function climbToStarts(
       if (release) forced.push(release);
     }
   }
-  return { helpers, forced, held };
+  return { helpers, forced, lone };
 }
 
 function declineOtherReleaser({ use: { value, key }, call }: Site): never {
@@ -215,38 +217,3 @@ function assertTypesFit(
     if (input.read && !acceptsNull(input.read)) decline('callersToken', site.call);
   }
 }
-
-export function writeAllRequests(move: WholeMove): TokenPlan {
-  const { lock, results, tightenings, forced, widenings } = move;
-  const plan = new TokenPlan(lock.needs.keepsValue);
-  const nameToken = writeMove(plan, withoutFallbacks(move), { required: tightenings });
-  if (results) writeResults(plan, results, nameToken);
-  plan.edits.push(...tightenings.flatMap(writeTightening), ...forced.flatMap(writeForcedRelease));
-  replaceSlots(plan);
-  // A new parameter takes the place of the helper's own value, also where no caller in sight makes a token.
-  plan.changesValue ||= move.steps.some(
-    ({ site, from }) => isAcquire(site) && !site.inner && from.kind === 'widening',
-  );
-  const changes: SignatureChange[] = [
-    ...(results?.functions ?? []).map(({ fn }) => ({ fn, position: null })),
-    ...[...widenings, ...tightenings].map(({ fn, index }) => ({ fn, position: index })),
-  ];
-  plan.signatures.push(...changes.map(({ fn }) => spanOf(fn)));
-  plan.caveats.push(
-    ...lock.roots
-      .filter((root) => isAcquire(root) && root.partners.length === 0)
-      .flatMap(({ use }) =>
-        use.value && plan.refs.get(use)?.text !== textOf(use.value) && isReturned(use.value)
-          ? { change: 'returnsOldValue' as const, at: spanOf(use.value) }
-          : [],
-      ),
-    ...checkSignatures(changes, lock.search),
-  );
-  return plan;
-}
-
-/** A blind command that only runs without a token is not rewritten. */
-export const withoutFallbacks = ({ steps, widenings, tightenings }: WholeMove): Move => ({
-  widenings,
-  steps: steps.filter(({ site }) => !tightenings.some(({ checks }) => isInFallback(site.call, checks))),
-});

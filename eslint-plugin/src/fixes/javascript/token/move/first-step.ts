@@ -2,106 +2,76 @@
  * ESLint edits one file at a time, so it makes a whole move in steps. First the helper gets the code of the whole fix, beside a
  * fallback for the callers that pass no token yet. Then each caller moves, and last the fallback goes. What is left is the whole fix.
  */
-import { familyOf } from '../../../../project/description/sites/callers.js';
-import { chainOf, isAcquire } from '../../../../project/description/sites/index.js';
-import { functionsAround } from '../../../../semantic/ast.js';
-import { parametersOf } from '../../../../semantic/functions.js';
-import { fileOf, spanOf } from '../../../../semantic/sources.js';
+import { chainOf } from '../../../../project/description/sites/index.js';
+import { fileOf } from '../../../../semantic/sources.js';
 import type { Node, Span } from '../../../../support/types.js';
-import type { DraftEdit } from '../../../plan/draft.js';
-import { addMarker } from '../tighten/marker.js';
+import { listFilesWithCopies, selectCopies, selectFile, type Draft } from '../../../plan/draft.js';
 import { TokenPlan } from '../plan.js';
-import { withoutFallbacks, type WholeMove } from './all-requests.js';
+import { releaseOnce } from '../release-once.js';
+import { keepsCommand, writePlan, type Scope } from '../write.js';
 import type { Move, Step } from './match.js';
-import { writeResults } from './result.js';
-import { hasSlot } from './slots.js';
-import type { Widening } from './widening.js';
+import { matchWidening, type Widening } from './widening.js';
 import { isNullable, writeMove } from './write.js';
 
-/** True if the helpers can change before their callers do. Until those move, they pass no token and take a result for a boolean. */
-export function mayGoInSteps(move: WholeMove): boolean {
-  const { lock, results, steps, widenings, forced, held } = move;
-  const uses = lock.roots.map(({ use }) => use);
-  if (forced.length > 0 || held || lock.needs.keepsValue || hasSlot(uses)) return false;
-  if (widenings.some(({ fn, index }) => index < parametersOf(fn).length)) return false;
-  // With a token from the helper, a caller that passes none would compare the old value with the new one.
-  const comparesValue = lock.roots.some(
-    (root) => !isAcquire(root) && !root.use.tokenCheck && (root.use.value ?? root.use.guard),
-  );
-  return (
-    !results ||
-    (results.suitsOldCallers &&
-      // A caller's move recognises the token only in the result of the helper that has stored it.
-      results.functions.length <= 1 &&
-      !comparesValue &&
-      !steps.some(({ from }) => isNullable(from, move)))
-  );
-}
-
-/** Each file on the way from a request to its command takes one run of ESLint. */
+/** Each file on the way from a request to its command may take one run of ESLint. */
 const MAX_FILES = 3;
 
 /**
- * True if a file has helpers that can change before the rest: each helper is declared in one file only, and this file calls none that
- * another has yet to change.
+ * The part of a move that works in one file alone, or null while that file has to wait for another.
+ * @param signatures the functions whose callers the commands' matcher may take as known
+ * @throws {Obstacle} if a helper cannot take an optional token
  */
-export function mayWidenAlone(
-  steps: readonly Step[],
-  changed: readonly (Partial<Widening> & Pick<Widening, 'fn'>)[],
+export function draftFirstStep(
+  whole: Move,
+  scope: Scope,
+  signatures: readonly Span[],
   path: string,
-): boolean {
+): Draft | null {
+  if (whole.forced?.length || whole.steps.some(({ from }) => isNullable(from, whole))) return null;
+  const move = withOptionalTokens(whole);
+  const helpers = [...move.widenings, ...(move.deferred ?? [])];
+  if (!helpers.every(isDeclaredInOneFile)) return null;
+  const plan = writeMove(new TokenPlan(), move, { leavesOldValue: true });
+  plan.signatures.push(...signatures);
+  const draft = releaseOnce({ ...writePlan(plan, scope), title: 'acceptToken' }, scope.sites, plan.names);
+  const copies = listFilesWithCopies(draft);
+  const countFiles = ({ site }: Step): number =>
+    new Set([...copies, ...chainOf(site).map(({ call }) => fileOf(call).path)]).size;
+  if (move.steps.some((step) => countFiles(step) > MAX_FILES)) return null;
+
   const isOwn = (node: Node): boolean => fileOf(node).path === path;
-  const isWhole = changed.every(({ fn, signatures = familyOf(fn).signatures, callbacks = [], options }) =>
-    [...signatures, ...callbacks, options?.type ?? fn].every((part) => fileOf(part) === fileOf(fn)),
-  );
-  const waits = steps.some(
+  const route = [...copies, ...move.steps.map(({ site }) => fileOf(site.call).path)];
+  const waitsForCode =
+    copies.some((home) => home !== path) || draft.edits.some((edit) => !route.includes(edit.path ?? path));
+  const waitsForHelper = move.steps.some(
     ({ site: { call, inner } }) =>
-      isOwn(call) && changed.some(({ fn }) => fn === inner?.helper?.fn && !isOwn(fn)),
+      isOwn(call) && helpers.some(({ fn }) => fn === inner?.helper?.fn && !isOwn(fn)),
   );
-  const isShort = steps.every(
-    ({ site }) => new Set(chainOf(site).map(({ call }) => fileOf(call).path)).size <= MAX_FILES,
-  );
-  return isWhole && isShort && changed.some(({ fn }) => isOwn(fn)) && !waits;
+  if (waitsForCode || waitsForHelper) return null;
+  return helpers.some(({ fn }) => isOwn(fn)) ? selectFile(draft, path) : selectCopies(draft, path);
 }
 
-/** The same move with optional tokens. Null unless the edits in this file work without the others. */
-export function writeFirstStep(move: WholeMove, path: string): TokenPlan | null {
-  const { results, tightenings } = move;
-  const changed = [...move.widenings, ...tightenings, ...(results?.functions ?? [])];
-  if (!mayWidenAlone(move.steps, changed, path) || !mayGoInSteps(move)) return null;
-  const widenings = new Map(move.widenings.map((one) => [one, { ...one, isRequired: false }]));
-  const steps = withoutFallbacks(move).steps.map((step): Step => {
-    const from = step.from.kind === 'widening' ? widenings.get(step.from) : undefined;
-    if (!from) return step;
-    const { value, role, isAtomic } = step.site.use;
-    const onlyChangesValue = role === 'acquire' || role === 'compareOwner' || isAtomic;
-    return step.kind === 'refer' && value && onlyChangesValue
-      ? { site: step.site, from, kind: 'replace', operand: value }
-      : { ...step, from };
+const isDeclaredInOneFile = ({
+  fn,
+  signatures,
+  callbacks = [],
+  options,
+}: Partial<Pick<Widening, 'callbacks' | 'options'>> & Pick<Widening, 'fn' | 'signatures'>): boolean =>
+  [...signatures, ...callbacks, options?.type ?? fn].every((part) => fileOf(part) === fileOf(fn));
+
+/** The same move, but each helper goes on serving the callers that pass no token. */
+function withOptionalTokens({ tightenings = [], ...move }: Move): Move {
+  const route = new Set(move.widenings.map(({ fn }) => fn));
+  const optional = new Map<object, Widening>(
+    move.widenings.map((one) => [one, one.isRequired ? matchWidening(one.fn, route) : one]),
+  );
+  const steps = move.steps.map((step): Step => {
+    const { site } = step;
+    const from = optional.get(step.from) ?? step.from;
+    if (step.kind === 'pass') return { ...step, from, input: optional.get(step.input) ?? step.input };
+    const operand =
+      step.kind === 'refer' && from.kind === 'widening' && keepsCommand(site.use) && site.use.value;
+    return operand ? { site, from, kind: 'replace', operand } : { ...step, from };
   });
-  const plan = new TokenPlan();
-  const nameToken = writeMove(plan, { steps, widenings: [...widenings.values()] }, { optional: tightenings });
-  if (results) writeResults(plan, results, nameToken);
-  plan.edits.push(...tightenings.flatMap(({ fn, name }) => addMarker(fn, name)));
-  return plan;
-}
-
-/**
- * False if a command needs new code outside its own file, such as the copy of a wrapper's method. An edit within a request does not count,
- * because that request makes it when it moves.
- */
-export function worksInOneFile({ path }: Span, edits: readonly DraftEdit[], { steps }: Move): boolean {
-  const requests = steps.flatMap(({ site, from }) =>
-    from.kind === 'widening' || from.kind === 'existing'
-      ? []
-      : spanOf(functionsAround(site.call).at(-1) ?? site.call),
-  );
-  return edits.every(
-    (edit) =>
-      edit.path === path ||
-      requests.some(
-        ({ path: home, range }) =>
-          home === edit.path && range[0] <= edit.range[0] && edit.range[1] <= range[1],
-      ),
-  );
+  return { ...move, steps, widenings: [...optional.values()], deferred: tightenings };
 }

@@ -6,16 +6,17 @@ import { contains } from 'lockproof-engine/syntax';
 import { withCallers, type Site } from '../../../../project/description/sites/index.js';
 import { helperAround, isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
 import { argumentFor, type Input } from '../../../../semantic/inputs.js';
-import { distinct, groupBy } from '../../../../support/groups.js';
+import { groupBy } from '../../../../support/groups.js';
 import { once } from '../../../../support/once.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
-import { decline } from '../../../plan/draft.js';
-import type { CommandForm } from '../../command/match/command.js';
-import { findMarkedInput } from '../tighten/marker.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
+import type { RefusedCaller } from '../../command/match/held.js';
 import type { TokenDeclaration } from '../declaration.js';
-import type { HeldToken } from './held-token.js';
+import { findMarkedInput } from '../tighten/marker.js';
+import type { Tightening } from '../tighten/match.js';
+import type { ForcedRelease } from './forced-release.js';
 import type { ExistingInput, InputFinder } from './inputs.js';
-import type { ReturnedToken } from './result.js';
+import type { ReturnedToken } from './starts.js';
 import type { Widening } from './widening.js';
 
 /** The code that reads an owner which the acquire stores already. */
@@ -25,25 +26,26 @@ interface StoredOwner {
 }
 
 /** Where the code at a site reads its token. */
-export type TokenSource =
-  ExistingInput | HeldToken | ReturnedToken | StoredOwner | TokenDeclaration | Widening;
+export type TokenSource = ExistingInput | ReturnedToken | StoredOwner | TokenDeclaration | Widening;
 
-/** Returns the code that reads a token. The first call for a source writes its declaration. */
-export type NameToken = (source: TokenSource) => string;
-
-/** What happens at a command. `compare` makes a blind one atomic, and `refer` leaves the choice to the lock's emitter. */
-export type CommandAction =
-  | { readonly kind: 'compare'; readonly form: CommandForm }
-  | { readonly kind: 'refer' }
-  | { readonly kind: 'replace'; readonly operand: Node };
-
+/** A call passes the token, or has it in the place of an operand. A command refers to it, and is rewritten by `writePlan`. */
 export type Step = { readonly site: Site; readonly from: TokenSource } & (
-  CommandAction | { readonly kind: 'pass'; readonly input: Input }
+  | { readonly kind: 'pass'; readonly input: Input }
+  | { readonly kind: 'refer' }
+  | { readonly kind: 'replace'; readonly operand: Node }
 );
 
 export interface Move {
   readonly steps: readonly Step[];
   readonly widenings: readonly Widening[];
+  /** The optional inputs that every caller fills from now on. */
+  readonly tightenings?: readonly Tightening[];
+  /** The inputs that would be among those, if some callers did not have to move later. */
+  readonly deferred?: readonly Tightening[];
+  readonly forced?: readonly ForcedRelease[];
+  /** The releases that a refused request would send too. */
+  readonly refused?: readonly RefusedCaller[];
+  readonly doubts?: readonly Caveat[];
 }
 
 /** What differs between moving one request and moving all. */
@@ -51,7 +53,8 @@ interface MovePolicy {
   readonly findInput: InputFinder;
   /** Called once for each function that needs a new input. */
   readonly widen: (fn: FunctionNode, site: Site) => Widening;
-  readonly matchCommand: (site: Site, from: TokenSource) => CommandAction;
+  /** Returns the operand of a command, if the token only takes its place. */
+  readonly matchOperand?: (site: Site, from: TokenSource) => Node | null;
   /** False leaves the code behind an existing input as it is. */
   readonly entersExisting: boolean;
 }
@@ -96,7 +99,9 @@ export function matchMove(
   const carry = (site: Site, from: TokenSource): void => {
     if (steps.has(site)) return;
     const { inner } = site;
-    if (!inner) return void steps.set(site, { site, from, ...policy.matchCommand(site, from) });
+    const operand = !inner && policy.matchOperand?.(site, from);
+    if (operand) return void steps.set(site, { site, from, kind: 'replace', operand });
+    if (!inner) return void steps.set(site, { site, from, kind: 'refer' });
     const inside = enter(inner);
     const isInput =
       inside.kind === 'existing' || (inside.kind === 'widening' && inside.fn === inner.helper?.fn);
@@ -114,9 +119,7 @@ export function matchMove(
   for (const site of entries) if (!steps.has(site)) carryWithin(site, enter(site));
   const found = [...steps.values()].flatMap((step) => step ?? []);
   assertOneArgumentPerCall(found);
-  // Runs may reach one command through several wrappers, and it is rewritten once.
-  const merged = distinct(found, (step) => (step.kind === 'compare' ? step.site.call : step));
-  return { steps: merged, widenings: [...widenings.values()] };
+  return { steps: found, widenings: [...widenings.values()] };
 }
 
 function matchArgument(site: Site, from: TokenSource, input: ExistingInput | Widening): Step {

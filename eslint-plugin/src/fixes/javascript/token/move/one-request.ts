@@ -1,28 +1,8 @@
 /** Moves one request of a shared helper. The helper's new token is optional, so its other callers need not be known. */
 import { localSite, storesArgumentOf } from 'lockproof-engine';
 import { propertyName } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../../semantic/ast.js';
-import { replyNode } from '../../../../semantic/commands.js';
-import { isEmptyValue } from '../../../../semantic/definitions.js';
-import { activationOf } from '../../../../semantic/functions.js';
-import { inputOf } from '../../../../semantic/inputs.js';
-import { fallbackOf, findPreferredRead, findTokenBranch } from '../../../../semantic/optional-token.js';
-import { holderOf, isEquality, otherOperand, outcomeAt } from '../../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, spanOf } from '../../../../semantic/sources.js';
-import { statementOf } from '../../../../semantic/statements.js';
-import { keyPatternOf } from '../../../../semantic/strings.js';
-import { logCallAround } from '../../../../semantic/trace.js';
-import { mayHaveType } from '../../../../semantic/types.js';
-import { resolve } from '../../../../semantic/values.js';
-import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/variables.js';
-import type { FunctionNode, Node } from '../../../../support/types.js';
-import { decline, Obstacle, type Caveat } from '../../../plan/draft.js';
-import { listBypasses } from '../caveats.js';
-import { serialisedOperandOf } from '../../../../project/description/uses/generic-wrappers.js';
-import { doubtsOf, matchCommand, type CommandForm } from '../../command/match/command.js';
-import { matchRefusedCallers, type RefusedCaller } from '../../command/match/held.js';
-import { findRepeatedRelease } from '../../command/match/repeated-release.js';
-import { matchDeclaration } from '../declaration.js';
+import type { LockRequest } from '../../../../project/description/request.js';
+import { chainOf, connect, isAcquire, type Site } from '../../../../project/description/sites/index.js';
 import { leavesLockHeld } from '../../../../project/description/sites/requests.js';
 import {
   hasSameKey,
@@ -30,21 +10,33 @@ import {
   isLoopItem,
   keyAt,
 } from '../../../../project/description/sites/same-key.js';
-import {
-  chainOf,
-  connect,
-  isAcquire,
-  needsToken,
-  type Site,
-} from '../../../../project/description/sites/index.js';
+import { serialisedOperandOf } from '../../../../project/description/uses/generic-wrappers.js';
+import { functionOf } from '../../../../semantic/ast.js';
+import { isEmptyValue } from '../../../../semantic/definitions.js';
+import { activationOf } from '../../../../semantic/functions.js';
+import { inputOf } from '../../../../semantic/inputs.js';
+import { fallbackOf, findPreferredRead, findTokenBranch } from '../../../../semantic/optional-token.js';
+import { isEquality, otherOperand, outcomeAt } from '../../../../semantic/reply-uses.js';
+import { fileOf, nodesIn, spanOf } from '../../../../semantic/sources.js';
+import { statementOf } from '../../../../semantic/statements.js';
+import { keyPatternOf } from '../../../../semantic/strings.js';
+import { logCallAround } from '../../../../semantic/trace.js';
+import { mayHaveType } from '../../../../semantic/types.js';
+import { resolve } from '../../../../semantic/values.js';
+import { bindingOf, readsOf } from '../../../../semantic/variables.js';
+import { distinct } from '../../../../support/groups.js';
+import type { FunctionNode, Node } from '../../../../support/types.js';
+import { decline, type Caveat } from '../../../plan/draft.js';
+import { matchRefusedCallers } from '../../command/match/held.js';
+import { findRepeatedRelease } from '../../command/match/repeated-release.js';
 import { assertTakesToken, hasTextValue } from '../../command/stored-value.js';
-import { isRecord, stringRef } from '../plan.js';
-import type { LockRequest } from '../../../../project/description/request.js';
-import { findMarkedInput } from '../tighten/marker.js';
+import { listBypasses } from '../caveats.js';
+import { isRandomId, isRecord } from '../plan.js';
+import { keepsCommand } from '../write.js';
 import { findInput, findOperand, findTokenRead, type InputFinder } from './inputs.js';
-import { matchMove, type CommandAction, type Move, type Step, type TokenSource } from './match.js';
-import { matchReturnedToken, returnsStoredValue } from './result.js';
-import { assertTokenArrives, matchWidening, OPTION } from './widening.js';
+import { matchMove, type Move, type Step, type TokenSource } from './match.js';
+import { matchStarts, returnsStoredValue } from './starts.js';
+import { assertTokenArrives, matchWidening } from './widening.js';
 
 export interface RequestMove extends Move {
   readonly request: LockRequest;
@@ -52,11 +44,6 @@ export interface RequestMove extends Move {
   readonly sites: readonly Site[];
   /** True if the token becomes a field of the stored record. */
   readonly extendsRecord: boolean;
-  /** True if a wrapper stores the token in the quotes of JSON. */
-  readonly storesJson: boolean;
-  /** The releases that a refused request would send too. */
-  readonly refused: readonly RefusedCaller[];
-  readonly doubts: readonly Caveat[];
 }
 
 export function matchOneRequest(request: LockRequest): RequestMove {
@@ -71,11 +58,11 @@ export function matchOneRequest(request: LockRequest): RequestMove {
   const operandAt = (site: Site): Node | null => findOperand(site, inputAt);
   assertReleasesItself(request, sites);
   const unsure = listUnsureKeys(request);
-  const starts = matchStarts(request, operandAt);
+  const starts = matchOwnStarts(request, inputAt);
   const move = matchMove(starts, {
     findInput: inputAt,
     widen: (fn) => matchWidening(fn, route),
-    matchCommand: matchUse,
+    matchOperand,
     entersExisting: false,
   });
   assertEachTokenArrives(move, inputAt, route);
@@ -90,13 +77,13 @@ export function matchOneRequest(request: LockRequest): RequestMove {
   const dropsData = own?.kind === 'new' && !own.value && !extendsRecord && storesData(request);
   return {
     ...move,
+    // Runs may reach one command through several wrappers, and it is rewritten once.
+    steps: distinct(move.steps, (step) => (step.kind === 'refer' ? step.site.call : step)),
     request,
-    storesJson,
     sites,
     extendsRecord,
     refused: request.sites.filter((site) => !isAcquire(site)).flatMap(matchRefusedCallers),
     doubts: [
-      ...move.steps.flatMap((step) => (step.kind === 'compare' ? doubtsOf(step.form) : [])),
       ...listReleaseDoubts(request, operandAt, unsure),
       ...move.widenings.flatMap(({ doubts }) => doubts),
       ...(dropsData ? [{ change: 'newValue' as const, at: spanOf(acquire.call) }] : []),
@@ -179,70 +166,50 @@ function findOptOut(operand: Node | null): Node | null {
     : null;
 }
 
-/** The token of the request: the one that its helper returns, one that it passes already, or a new one. */
-function matchStarts(
+function matchOwnStarts(
   { sites, acquire, isUnique }: LockRequest,
-  operandAt: (site: Site) => Node | null,
+  findInput: InputFinder,
 ): Map<Site, TokenSource> {
-  const others = sites.filter((site) => site.call !== acquire.call);
-  const isHeld = (site: Site): boolean => outcomeAt(site.call, acquire.call) === true;
-  if (isUnique && returnsStoredValue(acquire.inner) && hasTextValue([acquire.use]) && others.every(isHeld)) {
-    const holder = holderOf(replyNode(acquire.call));
-    const [read] = holder && !isReassigned(holder) ? readsOf(holder) : [];
-    // An earlier step of the fix has turned the helper's boolean into the token.
-    const renamesFlag = others.some(({ inner }) => inner?.helper && findMarkedInput(inner.helper.fn));
-    const isKept =
-      read && !renamesFlag && others.every(({ call }) => variableNamed(call, holder?.name ?? '') === holder);
-    const sourceAt = isKept ? null : matchReturnedToken(sites, { renamesFlag });
-    const starts = new Map(
-      others.map((site): [Site, TokenSource] => [
-        site,
-        sourceAt?.(site) ?? { kind: 'kept', value: read ?? site.call },
-      ]),
-    );
-    const nullable = [...starts].find(([, source]) => source.kind === 'returned' && source.isNullable);
-    return nullable ? decline('takenUnknown', nullable[0].call) : starts;
-  }
-  const given = operandAt(acquire);
-  const isText = !!given && !mayHaveType(given, 'bytes', 'object');
+  // The helper would take a missing token for that of a caller which has yet to move, so the request must hold the lock at each call.
+  const usesResult =
+    (isUnique || isRandomId(acquire.use.value ?? acquire.call)) &&
+    !!acquire.inner &&
+    returnsStoredValue(acquire.inner) &&
+    hasTextValue([acquire.use]) &&
+    sites.every(({ call }) => call === acquire.call || outcomeAt(call, acquire.call) === true);
+  const given = findOperand(acquire, findInput);
   // One run cannot show that every caller passes a unique argument.
-  const own = matchDeclaration(sites, { operandAt, isUnique: isUnique && isText && !inputOf(given) });
-  return new Map(sites.map((site) => [site, own]));
+  const isOwnText = !!given && !mayHaveType(given, 'bytes', 'object') && !inputOf(given);
+  const starts = matchStarts(sites, { findInput, isUnique: isUnique && isOwnText, usesResult });
+  const nullable = starts.find(([, source]) => source.kind === 'returned' && source.isNullable);
+  return nullable ? decline('takenUnknown', nullable[0].call) : new Map(starts);
 }
 
-function matchUse(site: Site, from: TokenSource): CommandAction {
+/** Null for a blind command. A client-side check stays, and has a fix of its own. */
+function matchOperand(site: Site, from: TokenSource): Node | null {
   const { use, call } = site;
-  const isBlind = needsToken(use) && use.role !== 'compareOwner' && !use.isAtomic && !use.guard?.owner;
-  if (isBlind) return { kind: 'compare', form: matchBlindCommand(site, from.kind === 'widening') };
+  const isBlind = !keepsCommand(use) && !use.guard?.owner;
+  if (isBlind && from.kind === 'widening') assertMayBranch(site);
+  if (isBlind) return null;
   if (!use.value || mayHaveType(use.value, 'bytes', 'object')) decline('convertedValue', call);
   assertTakesToken(use);
   // A renewal by SET would write the old value back.
   if (use.role === 'renew' && use.command.value) decline('newValue', call);
-  return { kind: 'replace', operand: use.value };
+  return use.value;
 }
 
-/** @param isOptional true if the blind command stays for callers without a token */
-export function matchBlindCommand(site: Site, isOptional: boolean): CommandForm {
+/** Declines unless a blind command can stay beside the new one, for the callers without a token. */
+function assertMayBranch(site: Site): void {
   const { use } = site;
   // The helper has a token already, and compares it in the client. That check has a fix of its own.
   const check = nodesIn(functionOf(use.call) ?? use.call).find(comparesInputWithReply);
-  if (isOptional && check) decline('checkApart', check);
+  if (check) decline('checkApart', check);
   // Each further optional token would double the copies of the statement.
   const isOtherFallback = (node: Node): boolean =>
     node !== use.call && fileOf(node).facts().commandOf.has(node) && !!findTokenBranch(node);
-  if (isOptional && nodesIn(statementOf(use.call) ?? use.call).some(isOtherFallback))
-    decline('severalKeys', use.call);
-  // A renewal that serves other callers too cannot end their work or change its result.
-  const all = isOptional && use.role !== 'release' ? [] : [site, ...site.partners];
-  const form = matchCommand(isOptional ? { ...use, guard: null } : use, stringRef(OPTION), {
-    all,
-    keepsRedisErrors: true,
-  });
-  if (form instanceof Obstacle) throw form;
+  if (nodesIn(statementOf(use.call) ?? use.call).some(isOtherFallback)) decline('severalKeys', use.call);
   // Beside a key without a literal part, the new DEL of the other keys would count as a blind release.
-  const maySplit = form.kind === 'besideOtherKeys' && keyPatternOf(keyAt(site)) !== '*';
-  if (isOptional && use.command.keys.length > 1 && !maySplit) decline('severalKeys', use.call);
-  return form;
+  if (use.command.keys.length > 1 && keyPatternOf(keyAt(site)) === '*') decline('severalKeys', use.call);
 }
 
 function comparesInputWithReply(node: Node): boolean {

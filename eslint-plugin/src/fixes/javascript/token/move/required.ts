@@ -160,10 +160,10 @@ export function matchRequiredInput(
 }
 
 /**
- * A required token reads best before a callback, and before the first parameter that a caller may leave out. Callers in other files may have to move later
- * than their helper, and callers that are out of sight do not move at all. For them it goes last, so that no argument shifts.
+ * A required token goes before a callback, and before the first parameter that a caller may leave out.
+ * @param prefersLast true puts it behind all parameters if it can, so that no argument shifts
  */
-export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, spansFiles: boolean): Widening {
+export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, prefersLast: boolean): Widening {
   const { signatures } = describeDependents(fn);
   const parameters = parametersOf(fn);
   const calls = [...(helper?.callers ?? []).map(({ call }) => call), ...callersOf(fn, WITH_TESTS).calls];
@@ -173,7 +173,7 @@ export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, spansF
   if (spread) decline('spreadArguments', spread.call);
   const counts = calls.map((call) => call.arguments.length);
   const goesLast =
-    (spansFiles || !helper?.callers.length) &&
+    prefersLast &&
     !takesAnyCount(fn) &&
     Math.max(0, ...counts) <= parameters.length &&
     signatures.every((one) => fileOf(one) === fileOf(fn) && parametersOf(one).length === parameters.length);

@@ -8,6 +8,7 @@
  *                                  }
  */
 import { ancestorsOf } from 'lockproof-engine/syntax';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { functionOf } from '../../../../semantic/ast.js';
 import { sourceOf } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/statements.js';
@@ -24,23 +25,6 @@ import {
   replaceRange,
   replaceStatement,
 } from '../../text/edits.js';
-import type { Names } from '../../text/names.js';
-import type { CommandForm } from '../../command/match/command.js';
-import { stringRef } from '../plan.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { writeCommand } from '../../command/write/command.js';
-
-/** @param stored the token as Redis holds it */
-export function addTokenBranch(
-  names: Names,
-  use: JavaScriptUse,
-  form: CommandForm,
-  token: string,
-  stored = token,
-): DraftEdit[] {
-  const edits = writeCommand(form, { names, use: { ...use, guard: null }, token: stringRef(stored) });
-  return branchOnToken(use, edits, token);
-}
 
 /** @param edits those that would rewrite the command for every caller */
 export function branchOnToken(use: JavaScriptUse, edits: readonly DraftEdit[], token: string): DraftEdit[] {

@@ -16,6 +16,7 @@ import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { once } from '../../../../support/once.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
+import { skipRefusedCallers } from '../../command/write/held.js';
 import { membersOf, type Shape } from '../../signature/shapes.js';
 import {
   allowRequiredAt,
@@ -32,26 +33,24 @@ import {
   replace,
   replaceOperand,
 } from '../../text/edits.js';
-import { bindResult } from '../result-binding.js';
 import { TOKEN_NAMES, writeDeclaration } from '../declaration.js';
-import { addMarker } from '../tighten/marker.js';
 import { existingRef, stringRef, type TokenPlan, type TokenRef } from '../plan.js';
-import { writeHeldToken } from './held-token.js';
-import type { Move, NameToken, Step, TokenSource } from './match.js';
-import type { TokenBinding } from './result.js';
+import { bindResult } from '../result-binding.js';
+import { addMarker } from '../tighten/marker.js';
+import { writeTightening } from '../tighten/write.js';
+import { writeForcedRelease } from './forced-release.js';
+import type { Move, Step, TokenSource } from './match.js';
+import type { TokenBinding } from './starts.js';
 import { OPTION, type Widening } from './widening.js';
 
 interface Options {
-  /** The existing inputs that become required, and those that some callers still leave out. */
-  readonly required?: readonly Input[];
-  readonly optional?: readonly Input[];
   /** True if the helper keeps its own value for other callers. */
   readonly leavesOldValue?: boolean;
 }
 
 /** Adds the edits to the plan, and the token of each command that has yet to be rewritten. */
-export function writeMove(plan: TokenPlan, move: Move, options: Options): NameToken {
-  const { steps, widenings } = move;
+export function writeMove(plan: TokenPlan, move: Move, options: Options = {}): TokenPlan {
+  const { steps, widenings, tightenings = [], deferred = [], forced = [], refused = [], doubts = [] } = move;
   const nameToken = createNamer(plan, options);
   // The requests choose their names first, so that a helper inside one does not hide it.
   for (const { from } of steps) if (from.kind !== 'widening') nameToken(from);
@@ -62,16 +61,22 @@ export function writeMove(plan: TokenPlan, move: Move, options: Options): NameTo
     const token = nameToken(step.from);
     if (step.kind === 'pass') plan.edits.push(passInput(step.site.call, step.input, token));
     else if (step.kind === 'replace') plan.edits.push(...writeOperand(step.operand, token, step.from, move));
-    else plan.refs.set(step.site.use, referTo(step, token, move, options));
+    else plan.refs.set(step.site.use, referTo(step, token, move));
   }
-  return nameToken;
+  plan.edits.push(
+    ...tightenings.flatMap(writeTightening),
+    ...deferred.flatMap(({ fn, name }) => addMarker(fn, name)),
+    ...forced.flatMap(writeForcedRelease),
+    ...skipRefusedCallers(refused, plan.names),
+  );
+  plan.caveats.push(...doubts);
+  return plan;
 }
 
-function createNamer(plan: TokenPlan, { leavesOldValue = false }: Options): NameToken {
-  const bind = once(
-    (binding: TokenBinding) => binding.holder?.name ?? bindResult(plan, binding.first, binding),
-  );
-  const nameToken: NameToken = once((source: TokenSource): string => {
+/** The returned function gives the code that reads a token. Its first call for a source writes the declaration. */
+function createNamer(plan: TokenPlan, { leavesOldValue = false }: Options): (source: TokenSource) => string {
+  const bind = once((binding: TokenBinding) => binding.holder?.name ?? bindResult(plan, binding));
+  return once((source: TokenSource): string => {
     switch (source.kind) {
       case 'kept':
       case 'new':
@@ -80,8 +85,6 @@ function createNamer(plan: TokenPlan, { leavesOldValue = false }: Options): Name
         return bind(source.binding);
       case 'owner':
         return source.text;
-      case 'held':
-        return writeHeldToken(plan, source, nameToken);
       case 'existing':
         return source.read ? existingRef(source.read, source.read).text : '';
       case 'widening':
@@ -90,7 +93,6 @@ function createNamer(plan: TokenPlan, { leavesOldValue = false }: Options): Name
           : (source.option ?? plan.names.declare(source.fn, ...namesOf(source)));
     }
   });
-  return nameToken;
 }
 
 const namesOf = ({ owner }: Widening): [string, string] => (owner ? [owner, 'owner'] : TOKEN_NAMES);
@@ -99,7 +101,7 @@ const namesOf = ({ owner }: Widening): [string, string] => (owner ? [owner, 'own
 export function isNullable(source: TokenSource, move: Move, seen = new Set<TokenSource>()): boolean {
   if (source.kind === 'returned') return source.isNullable;
   if (source.kind === 'kept') return existingRef(source.value, source.value).isNullable;
-  if (source.kind !== 'widening' || seen.has(source)) return source.kind === 'held';
+  if (source.kind !== 'widening' || seen.has(source)) return false;
   seen.add(source);
   return listPasses(source, move).some(({ from }) => isNullable(from, move, seen));
 }
@@ -111,7 +113,7 @@ const listPasses = ({ fn }: Widening, { steps }: Move): Step[] =>
 const readsToken = (value: Node, from: TokenSource): boolean =>
   from.kind === 'existing' && isSameInput(from, inputOf(findPreferredRead(value) ?? value));
 
-function referTo({ site: { use, call }, from }: Step, token: string, move: Move, options: Options): TokenRef {
+function referTo({ site: { use, call }, from }: Step, token: string, move: Move): TokenRef {
   if (from.kind === 'kept') return existingRef(from.value, from.value);
   if (from.kind !== 'existing')
     return {
@@ -121,8 +123,8 @@ function referTo({ site: { use, call }, from }: Step, token: string, move: Move,
   const isAmong = (inputs: readonly Input[] = []): boolean => inputs.some((one) => isSameInput(one, from));
   const value = use.value && readsToken(use.value, from) ? use.value : null;
   const ref = existingRef(value ?? from.read ?? call, call);
-  return isAmong(options.required) || isAmong(options.optional)
-    ? { ...stringRef(ref.text), isOptional: !value && isAmong(options.optional) }
+  return isAmong(move.tightenings) || isAmong(move.deferred)
+    ? { ...stringRef(ref.text), isOptional: !value && isAmong(move.deferred) }
     : ref;
 }
 

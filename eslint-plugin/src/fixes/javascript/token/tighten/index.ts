@@ -8,7 +8,7 @@ import { isOptional, parametersOf } from '../../../../semantic/functions.js';
 import { argumentFor, inputOf, type Input } from '../../../../semantic/inputs.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { isPresenceAt } from '../../../../semantic/reply-uses.js';
-import { isTypeScript, spanOf } from '../../../../semantic/sources.js';
+import { isTypeScript, sourceOf, spanOf } from '../../../../semantic/sources.js';
 import { resolve } from '../../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
@@ -17,32 +17,68 @@ import type { FixRequest } from '../../../request.js';
 import { findUnseenCaller } from '../../signature/change.js';
 import { describeDependents } from '../../signature/dependents.js';
 import { isNeverEmpty } from '../plan.js';
-import { findMarkedInput } from './marker.js';
-import { matchTightening, type Tightening } from './match.js';
-import { writeTightening } from './write.js';
+import { findMarkedInput, listMarkedInputs } from './marker.js';
+import { isInFallback, matchTightening, type Tightening } from './match.js';
+import { matchReordering, writeReordering } from './reorder.js';
+import { removeFallbacks, writeTightening } from './write.js';
 
-/** The fix for a report on the parameter of a marked helper. */
-export function tightenToken({ file, node: { parent } }: FixRequest): Draft | null {
-  const input = parent && isFunction(parent) ? findMarkedInput(parent) : null;
-  const tightening = input && matchUnusedFallback(file, input);
-  return (
-    tightening && {
-      title: 'requireToken',
-      edits: writeTightening(tightening),
-      signatures: [spanOf(tightening.fn)],
-    }
+/** The fix for a report on the parameter of a marked helper. It edits no call. */
+export function tightenToken(request: FixRequest): Draft | null {
+  const tightening = matchReported(request);
+  return tightening && draftTightenings([tightening]);
+}
+
+/** The same fix, which also moves the token in front of the helper's optional parameters. */
+export function tightenAndReorder(request: FixRequest): Draft | null {
+  const tightening = request.messageId === 'unusedFallback' ? matchReported(request) : null;
+  const reordering = tightening && matchReordering(tightening, searchFrom(request.file));
+  if (!reordering) return null;
+  return {
+    ...draftTightenings([tightening]),
+    edits: [...removeFallbacks(tightening), ...writeReordering(reordering)],
+  };
+}
+
+/**
+ * A package's blind fallback stays reported, because other projects may call it. Once every caller in sight passes a token, its fix
+ * requires the tokens of all marked helpers of the file.
+ */
+export function tightenPublished({ file, node }: FixRequest): Draft | null {
+  const tightenings = listMarkedInputs(sourceOf(node).ast).flatMap(
+    (input) => matchUnusedFallback(input, { ...searchFrom(file), ignoresUnseen: true }) ?? [],
   );
+  const own = tightenings.find(({ checks }) => isInFallback(node, checks));
+  return own
+    ? { ...draftTightenings(tightenings), caveats: [{ change: 'newSignature', at: spanOf(own.fn) }] }
+    : null;
+}
+
+const draftTightenings = (tightenings: readonly Tightening[]): Draft => ({
+  title: 'requireToken',
+  edits: tightenings.flatMap(writeTightening),
+  signatures: tightenings.map(({ fn }) => spanOf(fn)),
+});
+
+interface CallerSearch extends Search {
+  /** True disregards the callers outside the project. */
+  readonly ignoresUnseen?: boolean;
+}
+
+const searchFrom = (file: OpenFile): Search => ({ reach: WITH_TESTS, record: new RouteRecord(file) });
+
+function matchReported({ file, node: { parent } }: FixRequest): Tightening | null {
+  const input = parent && isFunction(parent) ? findMarkedInput(parent) : null;
+  return input && matchUnusedFallback(input, searchFrom(file));
 }
 
 /** Null while any call, in a test too, may pass no token. */
-function matchUnusedFallback(file: OpenFile, input: Input): Tightening | null {
-  const search = { reach: WITH_TESTS, record: new RouteRecord(file) };
+function matchUnusedFallback(input: Input, search: CallerSearch): Tightening | null {
   const isUnused = alwaysGetsToken(input, search, new Set());
   return isUnused && !describeDependents(input.fn).otherDeclaration ? matchTightening(input) : null;
 }
 
 /** @param settled the calls that have been looked at, so that a recursion ends */
-function alwaysGetsToken(input: Input, search: Search, settled: Set<Node>): boolean {
+function alwaysGetsToken(input: Input, search: CallerSearch, settled: Set<Node>): boolean {
   const callers = listCalls(input.fn, search, true);
   const passes = (call: CallExpression): boolean => {
     if (settled.has(call)) return true;
@@ -62,7 +98,7 @@ function alwaysGetsToken(input: Input, search: Search, settled: Set<Node>): bool
     callers.calls.length > 0 &&
     !callers.escape &&
     callers.calls.every(passes) &&
-    !findUnseenCaller(input.fn, callers)
+    (!!search.ignoresUnseen || !findUnseenCaller(input.fn, callers))
   );
 }
 

@@ -16,12 +16,15 @@ import { removeStatement, replace, replaceRange, unindentRange } from '../../tex
 import { removeMarker } from './marker.js';
 import type { Tightening } from './match.js';
 
-export function writeTightening(tightening: Tightening): DraftEdit[] {
-  const { fn, name, checks, choices, defaultValue } = tightening;
+export const writeTightening = (tightening: Tightening): DraftEdit[] => [
+  ...requireInput(tightening),
+  ...documentAsRequired(tightening.fn, tightening.name),
+  ...removeFallbacks(tightening),
+];
+
+export function removeFallbacks({ fn, name, checks, choices, defaultValue }: Tightening): DraftEdit[] {
   return [
     ...removeMarker(fn),
-    ...requireInput(tightening),
-    ...documentAsRequired(fn, name),
     ...(defaultValue ? removeDocumentedDefault(fn, name, defaultValue) : []),
     ...choices.map((choice) => replace(choice, textOf(choice.left))),
     ...checks.flatMap(removeFallback).map(dropComments),

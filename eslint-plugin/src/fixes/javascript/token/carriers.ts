@@ -1,0 +1,118 @@
+/** The ways in which a token can get from the acquires of a lock to all of its releases and renewals. */
+import { hasPairedCaller, isAcquire, isPaired } from '../../../project/description/sites/index.js';
+import { isValueOfInstance } from '../../../project/description/sites/instance.js';
+import { perAcquisitionClass } from '../../../project/description/sites/own-object.js';
+import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { listsKeys } from '../../../project/key-search/mentions.js';
+import { isErrorHandled } from '../../../semantic/functions.js';
+import { findOptionalToken, findTokenBranch } from '../../../semantic/optional-token.js';
+import { fileOf, spanOf } from '../../../semantic/sources.js';
+import { mayImportRuntime } from '../../manifest.js';
+import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';
+import { identifyClient } from '../command/client.js';
+import { mayRejectUnhandled } from '../command/unhandled.js';
+import { mayReplaceClient } from '../tests/index.js';
+import { carryExisting } from './existing.js';
+import { carryInField } from './field.js';
+import { carryInLease, matchInlineLock } from './lease.js';
+import { matchAllRequests, replacesOwnValue } from './move/all-requests.js';
+import type { Move, Step } from './move/match.js';
+import { findTokenInput } from './move/required.js';
+import { writeMove } from './move/write.js';
+import { followsFromKey, isRecord, TokenPlan } from './plan.js';
+import type { SelectedLock } from './selection.js';
+
+export interface Carried {
+  readonly plan: TokenPlan;
+  /** Set if the token goes through the parameters of helpers. */
+  readonly move?: Move;
+}
+
+/** Returns null if it does not reach every command. @throws {Obstacle} */
+type Carrier = (lock: SelectedLock) => Carried | null;
+
+/** Least invasive first. */
+export const CARRIERS: readonly Carrier[] = [inExistingValue, inOwnField, inNewVariable];
+
+/** Declines a lock whose commands no carrier could serve. */
+export function assertTakesCarrier({ sites, reported }: SelectedLock): void {
+  if (sites.length === 0) decline('otherCommand', reported);
+  const opaque = sites.find((site) => isAcquire(site) && !site.use.value);
+  if (opaque) decline('convertedValue', opaque.call);
+  // A blind branch is removed as a whole or stays for the callers without a token.
+  const fallback = sites.find(({ use }) => !use.tokenCheck && findTokenBranch(use.call));
+  if (fallback) decline('optionalToken', fallback.call);
+}
+
+function inExistingValue({ sites, leader, isUnique }: SelectedLock): Carried | null {
+  if (leader && !sites.every(({ use }) => !use.value || isValueOfInstance(use.value, leader))) return null;
+  const plan = carryExisting(sites, isUnique, leader ?? perAcquisitionClass(sites));
+  return plan && { plan };
+}
+
+function inOwnField(lock: SelectedLock): Carried | null {
+  const { sites, leader } = lock;
+  const owner = leader ?? (isInline(lock) ? null : perAcquisitionClass(sites));
+  const plan = owner && mayAddToken(lock) ? carryInField(sites, owner, !!leader) : null;
+  return plan && { plan };
+}
+
+/** Each request makes a token or a lease, and passes it to its helpers, if it has any. */
+function inNewVariable(lock: SelectedLock): Carried | null {
+  const { sites, search, isUnique, leader, value } = lock;
+  if (!mayAddToken(lock) || leader) return null;
+  const lease = isInline(lock) && tryLease(lock);
+  if (lease) return { plan: lease };
+  const move = matchAllRequests({ roots: sites, search, isUnique });
+  const replaced = move.steps.filter(replacesOwnValue).flatMap(({ site }) => site.use.value ?? []);
+  // A token from the caller would replace the fields of a record.
+  const storesRecord = ({ site }: Step): boolean =>
+    isAcquire(site) && !!site.use.value && isRecord(site.use.value);
+  if (!isInline(lock) && move.steps.some(storesRecord)) return null;
+  // The field or map in which the helper keeps its own token would go on deciding about the release.
+  if (value.isMisplaced && replaced[0]) decline('sharedState', replaced[0]);
+  const plan = writeMove(new TokenPlan(), move);
+  // The value also changes where no caller in sight makes a token.
+  plan.changesValue ||= replaced.length > 0;
+  plan.signatures.push(...[...move.widenings, ...(move.tightenings ?? [])].map(({ fn }) => spanOf(fn)));
+  return isInline(lock) ? { plan } : { plan, move };
+}
+
+const isInline = ({ sites }: SelectedLock): boolean => sites.every(({ partners }) => partners.length > 0);
+
+/** False without an acquire to store it. Declines if a helper has an optional token, and would end up with two. */
+function mayAddToken({ sites, reported }: SelectedLock): boolean {
+  const optional = sites.find(
+    (site) =>
+      isAcquire(site) && hasPairedCaller(site) && findOptionalToken(site.call) && !findTokenInput(site),
+  );
+  if (optional) decline('callersToken', optional.call);
+  if (sites.some(isAcquire)) return true;
+  return sites.some(({ use }) => use.tokenCheck) ? decline('optionalToken', reported) : false;
+}
+
+/** A lease is acquired by a script, fails with errors of its own and writes a waiting queue. Code that would notice keeps the user's SET. */
+function tryLease({ sites, all, reported }: SelectedLock): TokenPlan | null {
+  const section = mayImportRuntime(fileOf(reported)) ? matchInlineLock(sites) : null;
+  if (
+    !section ||
+    section.release.isAtomic ||
+    !isTraced(section.acquire) ||
+    isErrorHandled(section.acquire.call) ||
+    mayReplaceClient([section.acquire.call, section.release.call]) ||
+    all.some((site) => !isPaired(site) && mayBeShutdownHook(site)) ||
+    listsKeys(fileOf(reported))
+  )
+    return null;
+  // The runtime's acquire rejects when Redis stalls, where the SET would have waited.
+  if (mayRejectUnhandled(section.acquire.call)) return null;
+  // A lease changes the acquire's result, which a plain token leaves as it is.
+  const plan = followsFromKey(section.acquire) ? catchObstacle(() => carryInLease(section)) : null;
+  return plan instanceof Obstacle ? null : plan;
+}
+
+function isTraced({ command }: JavaScriptUse): boolean {
+  const client = catchObstacle(() => identifyClient(command));
+  return !(client instanceof Obstacle) && client.certainty === 'traced';
+}

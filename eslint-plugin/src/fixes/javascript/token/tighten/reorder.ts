@@ -1,0 +1,67 @@
+/**
+ * An optional token has to be the last parameter. Once it is required, it moves in front of those that callers leave out:
+ *
+ *     async function lock(key, ttl = 30, token = '1')        async function lock(key, token, ttl = 30)
+ *     await lock(key, undefined, token);                     await lock(key, token);
+ */
+import { listCalls, type Search } from '../../../../project/description/sites/callers.js';
+import { isOptional, parametersOf, patternOf } from '../../../../semantic/functions.js';
+import { isTypeScript, textOf } from '../../../../semantic/sources.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
+import { catchObstacle, type DraftEdit } from '../../../plan/draft.js';
+import { checkSignatures } from '../../signature/change.js';
+import { insertParameter, moveParameterTag } from '../../signature/write.js';
+import { insertArgument, replaceRange, withParentheses } from '../../text/edits.js';
+import { isInFallback, type Tightening } from './match.js';
+
+interface Reordering extends Tightening {
+  /** The token's new position. */
+  readonly position: number;
+  readonly calls: readonly CallExpression[];
+}
+
+/** Null unless the token follows an optional parameter, and every call of the helper can change with it. */
+export function matchReordering(tightening: Tightening, search: Search): Reordering | null {
+  const { fn, index, option, signatures } = tightening;
+  const position = parametersOf(fn).findIndex(isOptional);
+  if (option !== null || position < 0 || position >= index) return null;
+  const { calls } = listCalls(fn, search, true);
+  const endsInToken = (items: readonly Node[]): boolean =>
+    items.length === index + 1 && items.slice(index).every((token) => patternOf(token).type === 'Identifier');
+  // A call within the helper may be a part of the fallback, which is removed.
+  const isMovable =
+    [fn, ...signatures].every((one) => endsInToken(one.params)) &&
+    calls.every((call) => endsInToken(call.arguments) && !isInFallback(call, tightening.checks));
+  const doubts = isMovable && catchObstacle(() => checkSignatures([{ fn, position }], search));
+  return Array.isArray(doubts) && doubts.length === 0 ? { ...tightening, position, calls } : null;
+}
+
+export const writeReordering = ({
+  fn,
+  signatures,
+  name,
+  index,
+  position,
+  calls,
+}: Reordering): DraftEdit[] => [
+  ...[fn, ...signatures].flatMap((one) => [
+    ...insertParameter(one, isTypeScript(one) ? `${name}: string` : name, position),
+    ...removeItemsFrom(one.params, index),
+    ...moveParameterTag(one, name, position),
+  ]),
+  ...calls.flatMap((call) => moveLastArgument(call, position)),
+];
+
+/** Also drops each `undefined` that only filled the places before the token. */
+function moveLastArgument(call: CallExpression, position: number): DraftEdit[] {
+  const [token = call, first = call] = [call.arguments.at(-1), call.arguments[position]];
+  const count = call.arguments.slice(0, -1).findLastIndex((one) => textOf(one) !== 'undefined') + 1;
+  return count > position
+    ? [insertArgument(call, position, textOf(token)), ...removeItemsFrom(call.arguments, count)]
+    : [replaceRange(call, [first.range[0], token.range[0]], '')];
+}
+
+function removeItemsFrom(items: readonly Node[], index: number): DraftEdit[] {
+  const [kept, last] = [items[index - 1], items.at(-1)];
+  return kept && last ? [replaceRange(last, [withParentheses(kept)[1], last.range[1]], '')] : [];
+}
