@@ -23,7 +23,7 @@ import { describeHelperCalls } from './helper-callers.js';
 import { findFile, locate } from '../semantic/sources.js';
 import type { Confidence, Gap, Location, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
-import { listWritten } from './written.js';
+import { distinctByStack, listWritten } from './written.js';
 
 export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
   keyNamesOf({ ...command, effects: [effect] }).pattern;
@@ -34,12 +34,9 @@ export function createUse(site: Node, role: Role, calls: readonly Node[] = [site
   return location && { ...location, role, within: placeOf(site).names[0] ?? null, callStack };
 }
 
-/** Many traces repeat a command; the first one with each call stack describes it. */
 export function describeUses(file: OpenFile, commands: readonly TracedCommand[]): Use[] {
   const { traces } = file.locks().analysis;
-  const stackOf = ({ command }: TracedCommand): string =>
-    command.callStack.map(({ range }) => range[1]).join();
-  return distinct(commands, stackOf).flatMap(({ command, effect, trace }) => {
+  return distinctByStack(commands).flatMap(({ command, effect, trace }) => {
     const blamed = blameSite(command, effect.key);
     const checkedIn = findFile(blamed)?.path ?? '';
     const site = checkedIn === file.path ? blamed : localSite(command);

@@ -10,6 +10,7 @@ import { sparesFallback } from './fallback-users.js';
 import type { OpenFile } from './open-file.js';
 import { overlaps } from '../support/spans.js';
 import type { Finding, HelperCall } from './records.js';
+import { distinctByStack } from './written.js';
 
 type Value = Command['args'][number];
 
@@ -21,9 +22,7 @@ export function describeHelperCalls(
 ): HelperCall[] {
   if (lock.confidence === 'undecided') return [];
   const wrongTokens = lock.sightings.filter(({ defect }) => isTokenDefect(defect));
-  const stackOf = ({ command }: TracedCommand): string =>
-    command.callStack.map(({ range }) => range[1]).join();
-  const calls = distinct(lock.commands, stackOf)
+  const calls = distinctByStack(lock.commands)
     .filter(({ effect }) => effect.kind !== 'read')
     .flatMap((traced) => {
       const { callStack } = traced.command;

@@ -107,11 +107,8 @@ const acquiresNear = defineFacts(
       ),
 );
 
-const listGroups = ({ path, localLocks }: OpenFile): FileGroup[] =>
-  groupCommands(localLocks()).map((group) => ({ ...group, file: path }));
-
 const readGroups = defineQuery('groups', (model, path: string): FileGroup[] => {
   const file = model.open(path);
-  const groups = attempt(() => (file ? listGroups(file) : []));
-  return groups instanceof Error ? [] : groups;
+  const groups = attempt(() => (file ? groupCommands(file.localLocks()) : []));
+  return groups instanceof Error ? [] : groups.map((group) => ({ ...group, file: path }));
 });

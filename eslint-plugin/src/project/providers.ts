@@ -48,21 +48,16 @@ export function mayCallHelper(model: ProjectModel, caller: Caller): boolean {
   );
 }
 
+const listReceivedBy = (model: ProjectModel, { path, sourceCode: { text } }: SourceFile): Helper[] =>
+  listReceivedHelpers(model, { path, text, imports: model.workspace.index.importsIn(path, text) });
+
 const askReceived = defineQuery('received helpers', (model, path: string) => {
   const file = model.parse(path);
-  if (file instanceof Error) return [];
-  const { text } = file.sourceCode;
-  return listReceivedHelpers(model, { path, text, imports: model.workspace.index.importsIn(path, text) });
+  return file instanceof Error ? [] : listReceivedBy(model, file);
 });
 
 const readReceived = once((model: ProjectModel) =>
-  memoize((program: Node): readonly Helper[] => {
-    const {
-      path,
-      sourceCode: { text },
-    } = fileOf(program);
-    return listReceivedHelpers(model, { path, text, imports: model.workspace.index.importsIn(path, text) });
-  }, []),
+  memoize((program: Node): readonly Helper[] => listReceivedBy(model, fileOf(program)), []),
 );
 
 /** The helpers that a file may call without importing them at its top. */

@@ -20,11 +20,13 @@ import type { Location, StoredValue, WrittenCommand } from './records.js';
 
 const locateIfKnown = (node: Node | null | undefined): Location | null => (node ? locate(node) : null);
 
+/** Many traces repeat a command; the first one with each call stack describes it. */
+export const distinctByStack = (commands: readonly TracedCommand[]): TracedCommand[] =>
+  distinct(commands, ({ command }) => command.callStack.map(({ range }) => range[1]).join());
+
 /** The acquires, renewals and releases among some commands, each once. */
 export const listWritten = (commands: readonly TracedCommand[]): WrittenCommand[] =>
-  distinct(commands, ({ command }) => command.callStack.map(({ range }) => range[1]).join()).flatMap(
-    (traced) => describeWritten(traced) ?? [],
-  );
+  distinctByStack(commands).flatMap((traced) => describeWritten(traced) ?? []);
 
 export function describeWritten({ command, effect }: TracedCommand): WrittenCommand | null {
   const { site } = command;

@@ -7,7 +7,7 @@ import { calledOn, calleeName, functionOf, objectProperty, parentOf, stringValue
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { clientOf } from './clients.js';
 import { NO_OPTIONS, readSetOptions, type SetOptions } from './options.js';
-import { customScript, scriptOf, type ScriptSource, type ScriptTable } from './scripts.js';
+import { scriptOf, type ScriptSource, type ScriptTable } from './scripts.js';
 import type { RuntimeOp } from './runtime-calls.js';
 import { resolve, soleValueOf } from './values.js';
 import { bindingOf, readsOf } from './variables.js';
@@ -136,7 +136,7 @@ function readCommand(
   const raw = isWrittenAsRaw(called.method) ? rawCommand(args) : null;
   const method = raw ? raw.name : called.method;
   const rest = raw ? raw.args : args;
-  const custom = customScript(scripts, called.method);
+  const custom = scripts.get(called.method);
   const op = opOf(method) ?? (custom ? 'script' : null);
   // `expire({ … })` is not the Redis command.
   if (!op || (rest[0] && unwrap(rest[0]).type === 'ObjectExpression')) return null;
@@ -161,7 +161,7 @@ function readCommand(
       return write && isBuiltSet ? { ...write, options: { ...write.options, hidden: true } } : write;
     }
     case 'script':
-      return custom ? customCall(base, rest, custom) : readScriptCall(base, rest, scripts);
+      return custom ? customCall(base, rest, custom) : readScriptCall(base, rest);
     case 'delex':
     case 'expire':
     case 'get':
@@ -238,11 +238,11 @@ function customCall(
   return { ...base, keys: list.slice(0, count), args: list.slice(count), script: custom.script };
 }
 
-function readScriptCall(base: Base, args: Node[], scripts: ScriptTable): RedisCommand | null {
+function readScriptCall(base: Base, args: Node[]): RedisCommand | null {
   const list = args.length === 1 && args[0]?.type === 'ArrayExpression' ? present(args[0].elements) : args;
   const [text, second, ...rest] = list;
   if (!text || !second) return null;
-  const script = scriptOf(text, scripts);
+  const script = scriptOf(text);
   const shape = resolve(second);
   if (shape.type === 'ObjectExpression') {
     const keys = elements(objectProperty(shape, 'keys')?.value);
@@ -250,7 +250,7 @@ function readScriptCall(base: Base, args: Node[], scripts: ScriptTable): RedisCo
     return { ...base, script, keys, args: values };
   }
   if (shape.type === 'ArrayExpression' && startsWithCount(shape))
-    return readScriptCall(base, [text, ...present(shape.elements), ...rest], scripts);
+    return readScriptCall(base, [text, ...present(shape.elements), ...rest]);
   if (shape.type === 'ArrayExpression')
     return { ...base, script, keys: present(shape.elements), args: elements(rest[0]) };
   if (shape.type === 'Literal' && (typeof shape.value === 'number' || typeof shape.value === 'string')) {

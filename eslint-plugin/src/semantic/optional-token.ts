@@ -5,7 +5,7 @@
  *                                                   else await redis.del(key);
  */
 import { commandSpec } from 'lockproof-engine/commands';
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { contains } from 'lockproof-engine/syntax';
 import type { CallExpression, FunctionNode, Node } from '../support/types.js';
 import { calleeName, stringValue, unwrap } from './ast.js';
 import { qualifiedNameOf } from './built-ins.js';
@@ -14,7 +14,7 @@ import { isEmptyValue } from './definitions.js';
 import type { Invocation } from './functions.js';
 import { argumentFor, defaultOf, inputOf, isSameInput, type Input } from './inputs.js';
 import { isLogCall } from './logging.js';
-import { conditionsOf, isEquality, splitCondition } from './reply-uses.js';
+import { conditionsAround, isEquality, splitCondition } from './reply-uses.js';
 import { fileOf, nodesIn, textOf } from './sources.js';
 import { targetsOf } from './targets.js';
 import { resolve } from './values.js';
@@ -42,7 +42,7 @@ export function findTokenBranch(blind: Node): TokenBranch | null {
     parent?.type === 'CallExpression' &&
     (fileOf(blind).facts().commandOf.has(parent) || textOf(parent) === textOf(blind)) &&
     !parent.arguments.flatMap(nodesIn).some((node) => isSameInput(input, inputOf(node)));
-  const conditions = [blind, ...ancestorsOf(blind)].flatMap(conditionsOf).flatMap(splitCondition);
+  const conditions = conditionsAround(blind).flatMap(splitCondition);
   for (const input of conditions.flatMap(([condition, isTrue]) => findAbsentInput(condition, isTrue) ?? [])) {
     const calls = nodesIn(input.fn.body).filter(
       (call): call is CallExpression =>

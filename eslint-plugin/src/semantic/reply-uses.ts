@@ -120,9 +120,8 @@ export function outcomeAt(
     const bothHold = condition.operator === (isTrue ? '&&' : '||');
     return bothHold ? (left ?? right) : left === right ? left : null;
   };
-  const conditions = [place, ...ancestorsOf(place)].flatMap(conditionsOf);
   return (
-    conditions
+    conditionsAround(place)
       .filter(([condition]) => condition.range[1] > call.callee.range[1])
       .map(([condition, isTrue]) => imply(condition, isTrue))
       .find((outcome) => outcome !== null) ?? null
@@ -163,6 +162,10 @@ export function conditionsOf(child: Node): Condition[] {
       return [];
   }
 }
+
+/** All conditions under which a node runs, nearest first. */
+export const conditionsAround = (node: Node): Condition[] =>
+  [node, ...ancestorsOf(node)].flatMap(conditionsOf);
 
 /** True if only the node's truthiness matters. */
 export function isCondition(node: Node): boolean {

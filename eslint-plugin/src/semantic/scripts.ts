@@ -24,10 +24,10 @@ export type ScriptTable = ReadonlyMap<string, CustomCommand>;
 const LOADERS = new Set(['scriptLoad', 'script', 'createScript', 'defineScript', 'loadScript', 'load']);
 
 /** Follows an expression to the Lua text behind it, through constants, fields and script loading. */
-export function scriptOf(expression: Node, scripts?: ScriptTable, depth = 6): ScriptSource | null {
+export function scriptOf(expression: Node, depth = 6): ScriptSource | null {
   if (depth === 0) return null;
   const node = resolve(expression);
-  const text = luaText(node);
+  const text = textOf(node, { count: 0 });
   if (text !== null) return { text, node };
   if (
     node.type === 'NewExpression' ||
@@ -37,9 +37,9 @@ export function scriptOf(expression: Node, scripts?: ScriptTable, depth = 6): Sc
       const inner = unwrap(argument);
       if (inner.type === 'ObjectExpression') {
         const held = objectProperty(inner, 'SCRIPT') ?? objectProperty(inner, 'lua');
-        if (held) return scriptOf(held.value, scripts, depth - 1);
+        if (held) return scriptOf(held.value, depth - 1);
       }
-      const found = stringValue(inner)?.toLowerCase() === 'load' ? null : scriptOf(inner, scripts, depth - 1);
+      const found = stringValue(inner)?.toLowerCase() === 'load' ? null : scriptOf(inner, depth - 1);
       if (found) return found;
     }
   }
@@ -47,11 +47,6 @@ export function scriptOf(expression: Node, scripts?: ScriptTable, depth = 6): Sc
 }
 
 /** The text of a string expression, holes as identifiers; null when it is no string. */
-function luaText(node: Node): string | null {
-  const holes = { count: 0 };
-  return textOf(node, holes);
-}
-
 function textOf(expression: Node, holes: { count: number }): string | null {
   const node = unwrap(expression);
   switch (node.type) {
@@ -99,9 +94,7 @@ function joined(call: CallExpression, holes: { count: number }): string | null {
   }
   if (name !== 'join' || object.type !== 'ArrayExpression') return null;
   const glue = call.arguments[0] ? (stringValue(call.arguments[0]) ?? '\n') : ',';
-  return object.elements
-    .map((element) => (element ? (textOf(resolve(element), holes) ?? hole(holes)) : ''))
-    .join(glue);
+  return object.elements.map((element) => (element ? holeText(element, holes) : '')).join(glue);
 }
 
 /** Collects `defineCommand('name', { numberOfKeys, lua })` and `{ scripts: { name: … } }` of client options. */
@@ -137,6 +130,3 @@ function customFrom(options: TSESTree.ObjectExpression): CustomCommand {
     count?.value.type === 'Literal' && typeof count.value.value === 'number' ? count.value.value : null;
   return { script: lua ? scriptOf(lua.value) : null, keys };
 }
-
-export const customScript = (scripts: ScriptTable, method: string): CustomCommand | null =>
-  scripts.get(method) ?? null;

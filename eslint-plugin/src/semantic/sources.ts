@@ -1,6 +1,6 @@
 /** Every node of a parsed file leads back to that file and its project, so queries across files take nodes alone. */
 import { defineScan } from 'lockproof-engine/scans';
-import { propertyName } from 'lockproof-engine/syntax';
+import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { ParsedFile } from '../frontends/parse/index.js';
 import type { Location } from '../frontends/parse/lines.js';
 import { enter } from '../frontends/parse/observed.js';
@@ -15,6 +15,7 @@ import type { FileFacts } from './file.js';
 import { FILE, IMPORTS, PROJECT, type Reach } from './reach.js';
 import { defineFacts } from '../workspace/text-facts.js';
 import { groupBy } from '../support/groups.js';
+import type { RedisCommand } from './commands.js';
 
 export interface SourceFile extends ParsedFile {
   readonly project: Sources;
@@ -91,6 +92,12 @@ export const nodesIn: (root: Node) => readonly Node[] = once((root: Node): reado
   return nodes;
 });
 
+/** The Redis commands within a node. */
+export const commandsIn = (root: Node): RedisCommand[] =>
+  fileOf(root)
+    .facts()
+    .commands.filter(({ call }) => contains(root, call));
+
 const scanTypes = defineScan('nodes of type', (root: Node, types) => {
   const wanted = types.split(' ');
   return nodesIn(root).filter(({ type }) => wanted.includes(type));
@@ -130,8 +137,8 @@ export function searchFiles(
 const containing = defineFacts('contains', (part: string) => (text: string) => text.includes(part));
 
 /** The syntax trees of the files with this text, without the ones that cannot be parsed. */
-export const searchPrograms = (from: Node, text: string, filter?: TextFilter, reach?: Reach): Node[] =>
-  limitSearch(searchFiles(fileOf(from), text, filter, reach))
+export const searchPrograms = (from: Node, text: string, filter?: TextFilter): Node[] =>
+  limitSearch(searchFiles(fileOf(from), text, filter))
     .filter((path) => path !== fileOf(from).path || projectOf(from).passes(path, containing(text)))
     .flatMap((path) => openProgram(from, path) ?? []);
 

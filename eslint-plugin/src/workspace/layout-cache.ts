@@ -1,6 +1,7 @@
 import { markRead, untracked } from 'lockproof-engine/reads';
 import type { Inputs } from './inputs.js';
 import { LAYOUT } from './store.js';
+import { getOrInsert } from '../support/groups.js';
 
 /** Caches what follows from the layout alone: what manifests and configuration say, and where they are. No entry tracks inputs. */
 export class LayoutCache<T> {
@@ -18,8 +19,6 @@ export class LayoutCache<T> {
     if (this.revision !== inputs.revision && inputs.changedAt(LAYOUT) > this.revision) values.clear();
     this.revision = inputs.revision;
     markRead(LAYOUT);
-    let value = values.get(key);
-    if (value === undefined) values.set(key, (value = untracked(compute)));
-    return value;
+    return getOrInsert(values, key, () => untracked(compute));
   }
 }

@@ -61,8 +61,8 @@ export const listLockFiles = (manifest: string): string[] =>
   findInstallRoot(dirname(manifest)).files.filter((path) => /lock[^\\/]*$/.test(path));
 
 /** The command that adds development dependencies. Not for Lockproof's own packages, which are not in the registry. */
-export function installing(packages: readonly string[], folder: string = process.cwd()): string {
-  const { name, add, dev } = detectManager(folder);
+export function installing(packages: readonly string[]): string {
+  const { name, add, dev } = detectManager(process.cwd());
   return [name, add, dev, ...packages].join(' ');
 }
 

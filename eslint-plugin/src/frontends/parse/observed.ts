@@ -13,7 +13,7 @@
 import { collect, markRead, untracked, type Read } from 'lockproof-engine/reads';
 import { registerScan, scanObservers, type ScanObserver } from 'lockproof-engine/scans';
 import { ancestorsOf, boundNames, isFunction, unwrapExpression } from 'lockproof-engine/syntax';
-import { addTo } from '../../support/groups.js';
+import { addTo, getOrInsert } from '../../support/groups.js';
 import { lazy } from '../../support/once.js';
 import type { Node, Program, SourceCode, Variable } from '../../support/types.js';
 import { walk } from '../../support/walk.js';
@@ -119,10 +119,7 @@ function createObserver(path: string, root: string, lookups: Map<string, Lookup>
       markRead(positionsIn(path));
       const inputs = new Map<string | null, string>();
       const use = (key: string | null): void => {
-        let input = inputs.get(key);
-        if (input === undefined)
-          inputs.set(key, (input = inputOfLookup(path, { scan, root, argument, key }, lookups)));
-        markRead(input);
+        markRead(getOrInsert(inputs, key, () => inputOfLookup(path, { scan, root, argument, key }, lookups)));
       };
       if (answer instanceof Map || answer instanceof Set) {
         const observed = observeKeys(answer, use);

@@ -28,15 +28,8 @@ export interface Alignment {
   readonly differences: (readonly [before: Range, after: Range])[];
 }
 
-const emptyAlignment = (): Alignment => ({
-  segments: [],
-  keptBodies: new Set(),
-  hasSameOutline: true,
-  differences: [],
-});
-
 export function align(before: Version, after: Version): Alignment {
-  const alignment = emptyAlignment();
+  const alignment: Alignment = { segments: [], keptBodies: new Set(), hasSameOutline: true, differences: [] };
   const [one, other] = [new Side(before), new Side(after)];
   const lists = [before.program.body, after.program.body] as const;
   alignLists(

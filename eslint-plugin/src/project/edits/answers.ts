@@ -9,6 +9,7 @@ import { flatten, pathOfInput } from '../../workspace/inputs.js';
 import type { Version } from './align.js';
 import type { Shift } from './shift.js';
 import { once } from '../../support/once.js';
+import { getOrInsert } from '../../support/groups.js';
 
 interface Scanned {
   readonly answer: unknown;
@@ -38,11 +39,9 @@ export function compareAnswers(
     return answer instanceof Error ? null : { answer, reads: flatten(reads).filter(isElsewhere) };
   };
   const runBoth = (lookup: Lookup): readonly [unknown, unknown] | null => {
-    const [old, fresh] = [before, after].map((version) => {
-      const [known, id] = [scansOf(version), idOf(lookup)];
-      if (!known.has(id)) known.set(id, run(lookup, version));
-      return known.get(id);
-    });
+    const [old, fresh] = [before, after].map((version) =>
+      getOrInsert(scansOf(version), idOf(lookup), () => run(lookup, version)),
+    );
     const known = new Set(old?.reads);
     // The stored results would not notice a later change of an input that only the new code leads to.
     return old && fresh?.reads.every((read) => known.has(read)) ? [old.answer, fresh.answer] : null;
@@ -64,11 +63,9 @@ export function compareAnswers(
     return olds.length === news.length && olds.every((each, index) => isSame(each, news[index]));
   };
   return (lookup) => {
-    const id = idOf(lookup);
-    if (!runs.has(id)) runs.set(id, runBoth(lookup));
-    const answers = runs
-      .get(id)
-      ?.map((answer) => (lookup.key === null ? answer : valueAt(answer, lookup.key)));
+    const answers = getOrInsert(runs, idOf(lookup), () => runBoth(lookup))?.map((answer) =>
+      lookup.key === null ? answer : valueAt(answer, lookup.key),
+    );
     return !!answers && isSame(answers[0], answers[1]);
   };
 }

@@ -15,7 +15,7 @@ import { targetOf } from '../../semantic/definitions.js';
 import { activationOf, asParameter, isInvocation, parametersOf } from '../../semantic/functions.js';
 import { areDifferentKeys } from '../../semantic/passed-keys.js';
 import { placeOf } from '../../semantic/place.js';
-import { fileOf, nodesIn, textOf } from '../../semantic/sources.js';
+import { commandsIn, fileOf, nodesIn, textOf } from '../../semantic/sources.js';
 import { findStringArgument } from '../../semantic/string-argument.js';
 import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings.js';
 import { resolve } from '../../semantic/values.js';
@@ -58,11 +58,7 @@ export function isWrapper(fn: FunctionNode | null, key: Node): boolean {
  * encodes the value as JSON, which a token does not need.
  */
 function storesAnyValue(fn: FunctionNode | null, name: string): boolean {
-  const [command, another] = fn
-    ? fileOf(fn)
-        .facts()
-        .commands.filter(({ call }) => contains(fn, call))
-    : [];
+  const [command, another] = fn ? commandsIn(fn) : [];
   if (!command?.value || another) return false;
   const encoded = argumentOfJson(resolve(command.value), 'stringify');
   if (asParameter(encoded ?? command.value)?.fn !== fn) return false;
@@ -106,11 +102,7 @@ export function restIndexOf(node: Node): number | null {
 /** The caller of an acquire helper may pass only a part of the key. */
 function findKeysInHelper({ callee }: CallExpression): Node[] {
   const fn = targetOf(callee);
-  const commands = fn
-    ? fileOf(fn)
-        .facts()
-        .commands.filter(({ call, options }) => options.nx && contains(fn, call))
-    : [];
+  const commands = fn ? commandsIn(fn).filter(({ options }) => options.nx) : [];
   return commands.flatMap(({ keys }) => keys).filter((key) => !isWrapper(fn, key));
 }
 

@@ -9,7 +9,7 @@ import { escapeRegExp } from '../../support/regexp.js';
 import type { Span } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
 import { detach, splitsWord } from '../../workspace/words.js';
-import { distinct } from '../../support/groups.js';
+import { distinct, getOrInsert } from '../../support/groups.js';
 import { defineFacts, matching } from '../../workspace/text-facts.js';
 import type { ProjectModel } from '../model.js';
 import { defineQuery } from '../queries.js';
@@ -72,29 +72,24 @@ interface FileMentions {
   readonly mentions: readonly Mention[];
 }
 
-const readMentions = (model: ProjectModel, path: string, word: string): FileMentions => ({
-  path,
-  mentions: listMentions(model.workspace.store.readText(path) ?? '', word),
-});
-
 /** The keys of a project share their commonest words. */
 const mentionsByWord = once(() => new Map<string, () => readonly FileMentions[]>());
 
 /** The mentions of a word in the file itself, and in the application's files in JavaScript or in the other languages. */
 function findMentions(file: SourceFile, word: string, inScripts: boolean): FileMentions[] {
   const { path: own, project } = file;
-  const read = (path: string): FileMentions => readMentions(modelOf(file), path, word);
-  const known = mentionsByWord(project.generation());
-  const id = `${String(inScripts)} ${word}`;
-  const others =
-    known.get(id) ??
+  const read = (path: string): FileMentions => ({
+    path,
+    mentions: listMentions(project.textOf(path) ?? '', word),
+  });
+  const others = getOrInsert(mentionsByWord(project.generation()), `${String(inScripts)} ${word}`, () =>
     lazy(() =>
       project
         .codeContaining(word, inScripts ? undefined : SENDS_GET)
         .filter((path) => isScript(path) === inScripts && !project.isTest(path))
         .map(read),
-    );
-  known.set(id, others);
+    ),
+  );
   return [
     ...(isScript(own) === inScripts ? [read(own)] : []),
     ...others().filter(({ path }) => path !== own),

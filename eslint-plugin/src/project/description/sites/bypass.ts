@@ -9,6 +9,7 @@ import { bindingOf, isReassigned, writesOf } from '../../../semantic/variables.j
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { resultsOf } from '../../../semantic/functions.js';
 import {
+  conditionsAround,
   conditionsOf,
   holderOf,
   outcomeAt,
@@ -16,12 +17,11 @@ import {
   splitCondition,
   testsOf,
   widenTest,
+  type Condition,
   type Test,
 } from '../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { chainOf, type Site } from './index.js';
-
-type Condition = readonly [node: Node, isTrue: boolean];
 
 /** The condition under which a request reaches this paired release without having acquired. */
 export function findBypass(release: Site): Node | null {
@@ -75,8 +75,7 @@ function findSkippingBranch(acquire: Site, release: Site): Node | null {
 
 /** True if the release needs a variable that only this branch sets, as in `if (heldKey) await unlock(heldKey)`. */
 const isFlaggedIn = (branch: Node, { call }: Site): boolean =>
-  [call, ...ancestorsOf(call)]
-    .flatMap(conditionsOf)
+  conditionsAround(call)
     .flatMap(splitCondition)
     .some(([condition, isTrue]) => {
       const flag = isTrue ? bindingOf(condition) : null;
@@ -171,7 +170,7 @@ function mayBeForced(needed: Condition, acquire: Site, release: Site): boolean {
 
 const listTermsAt = (release: Site): string[] =>
   chainOf(release)
-    .flatMap(({ call }) => [call, ...ancestorsOf(call)].flatMap(conditionsOf))
+    .flatMap(({ call }) => conditionsAround(call))
     .flatMap(listTerms);
 
 /** What a condition implies, as text: `!(a || !b)` gives `false a` and `true b`. */

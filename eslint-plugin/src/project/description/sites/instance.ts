@@ -6,7 +6,7 @@ import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engin
 import { calleeName, classOf, functionOf, functionsAround, isClass } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { targetOf } from '../../../semantic/definitions.js';
-import { conditionsOf } from '../../../semantic/reply-uses.js';
+import { conditionsAround } from '../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
 import { evaluateString, type Part } from '../../../semantic/strings.js';
 import { bindingOf } from '../../../semantic/variables.js';
@@ -108,7 +108,7 @@ function isSentByHolder(site: Site, acquires: readonly Site[]): boolean {
     nodesIn(node).some((one) => written.has(stateNamedBy(one) ?? ''));
   return (
     withCallers(site).some(({ call }) => {
-      const conditions = [call, ...ancestorsOf(call)].flatMap(conditionsOf);
+      const conditions = conditionsAround(call);
       return conditions.some(([condition]) => readsState(condition)) || readsState(functionOf(call) ?? call);
     }) ||
     isShutdownHook(site) ||

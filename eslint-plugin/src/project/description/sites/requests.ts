@@ -8,7 +8,7 @@ import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../.
 import { replyNode } from '../../../semantic/commands.js';
 import { mayFollow } from '../../../semantic/flow.js';
 import { activationOf, chainedCall, isInCleanup, isInvocation } from '../../../semantic/functions.js';
-import { conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
+import { conditionsAround, conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import { readsOf, variableNamed } from '../../../semantic/variables.js';
@@ -183,10 +183,10 @@ function isInSameRequest(acquire: Site, other: Site, { record }: Search): boolea
 function mayReach(acquire: Node, other: Node): boolean {
   const fn = functionOf(acquire);
   if (fn && fn === functionOf(other) && !mayFollow(fn.body, acquire, other)) return false;
-  const branches = [other, ...ancestorsOf(other)].flatMap(conditionsOf);
-  const isAlternative = [acquire, ...ancestorsOf(acquire)]
-    .flatMap(conditionsOf)
-    .some(([condition, isTrue]) => branches.some(([same, value]) => same === condition && value !== isTrue));
+  const branches = conditionsAround(other);
+  const isAlternative = conditionsAround(acquire).some(([condition, isTrue]) =>
+    branches.some(([same, value]) => same === condition && value !== isTrue),
+  );
   const isInLoop = ancestorsOf(acquire).some((node) => isLoop(node) && contains(node, other));
   if (isAlternative && !isInLoop) return false;
   return (

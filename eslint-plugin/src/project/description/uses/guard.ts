@@ -5,20 +5,20 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import {
   catchOf,
-  conditionsOf,
+  conditionsAround,
+  holderOf,
   isEquality,
   otherOperand,
   readsOfReply,
   testsPresence,
   widenTest,
   withEmptyFallback,
-  holderOf,
   type Test,
 } from '../../../semantic/reply-uses.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import { invocationOf, isInvocation } from '../../../semantic/functions.js';
 import { nodesIn } from '../../../semantic/sources.js';
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { contains, isFunction } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../../../semantic/statements.js';
 import type { JavaScriptUse } from './index.js';
 import { isPure } from '../../../semantic/purity.js';
@@ -86,7 +86,7 @@ export function findGuard(
   const comparison = findComparison(read);
   if (!comparison) return null;
   const { owner, test, declarations, swallowsErrors } = comparison;
-  const conditions = [command, ...ancestorsOf(command)].flatMap(conditionsOf);
+  const conditions = conditionsAround(command);
   const [condition] =
     conditions.find(([node, isTrue]) => isTrue === test.isPositive && isTermOf(test, node)) ?? [];
   const branch = condition && parentOf(condition);

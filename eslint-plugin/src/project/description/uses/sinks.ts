@@ -15,7 +15,7 @@ import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/
 import { mayHaveType } from '../../../semantic/types.js';
 import { resolve } from '../../../semantic/values.js';
 import { traceValue, type Flow } from '../../../semantic/trace.js';
-import { fileOf, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { commandsIn, fileOf, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import {
   findVaryingArgument,
   isBranchForLists,
@@ -173,11 +173,8 @@ function describeListing(listing: CallExpression, stack: CallStack): Unexplained
   const reads = [listing, ...callers]
     .map(activationOf)
     .flatMap((code) => [code, ...callees(code)])
-    .flatMap((code) =>
-      fileOf(code)
-        .facts()
-        .commands.filter(({ op, call }) => op.endsWith('get') && contains(code, call)),
-    );
+    .flatMap(commandsIn)
+    .filter(({ op }) => op.endsWith('get'));
   const fact = worstOf(reads.map((read) => describeReader(read)));
   return fact === 'logsValue' ? null : fact;
 }
