@@ -149,10 +149,14 @@ function needsLinterTree(
 const LOCK_SUPPLY =
   /redis\.p?call|export(?:s\.| (?:async )?(?:const|function) )(?:(?:new|make|create|next)_?(?:token|owner)|lock_?(?:token|owner|value|ttl))/i;
 
+/** A wrapper of these commands may need a copy that compares a token, before a lock's own file can be fixed. */
+const WRAPPED_COMMAND = /\.(?:del|unlink|p?expire)\(/i;
+
 /** Finding a module's importers reads the whole repository, so only the preset `ci` does that for every module. */
-const maySupplyLocks = ({ settings, filename, sourceCode }: Rule.RuleContext): boolean =>
+const maySupplyLocks = ({ settings, filename, sourceCode: { text } }: Rule.RuleContext): boolean =>
   settings[IS_CI] === true ||
-  (LOCK_SUPPLY.test(sourceCode.text) && Object.keys(majorsFor(filename)).length > 0);
+  ((LOCK_SUPPLY.test(text) || (writesFixes() && WRAPPED_COMMAND.test(text))) &&
+    Object.keys(majorsFor(filename)).length > 0);
 
 /** A fixed text that ESLint has yet to write stays, so that the callers of a helper can follow it in the same run. */
 function setBuffer(current: Session, path: string, text: string): void {
