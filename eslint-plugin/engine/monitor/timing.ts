@@ -85,6 +85,7 @@ function judgeStalled(work: Work, race: Node, slow: Section, path: Section): Out
   const site = localSite(work);
   // Without a timer or a race, nothing has waited for the work at all. `workEndsUnderLock` judges that.
   if (timer ? outlastsTtl(timer, path) : race.type !== 'NewExpression' && !isRace(race)) return [];
+  if (timer && isSleepBesideTask(timer, race, path)) return [];
   if (mayBeCancelled(work, slow)) return [{ basis: 'sideTask', path, site }];
   const report =
     timer &&
@@ -94,6 +95,14 @@ function judgeStalled(work: Work, race: Node, slow: Section, path: Section): Out
       { counterpart: siteIn(owner, locateEvent(timer)) },
     );
   return [{ gap: 'workNotAwaited', path, site, report: mayChangeData(work) ? report : undefined }];
+}
+
+/** True if the holder sits the delay out however fast the task is, and has other work. A timeout matters only to slow work. */
+function isSleepBesideTask({ site }: Delay, race: Node, path: Section): boolean {
+  const { delays, reachedCalls } = path.baselineTrace.run;
+  if (race === site || [...reachedCalls].some(isRace)) return false;
+  const isSatOut = delays.some((usual) => usual.site === site && (usual.endedAt ?? Infinity) <= path.end);
+  return isSatOut && listChanges(path).length > 1;
 }
 
 /** By then the key has expired, so the release changes nothing. */
@@ -134,7 +143,7 @@ export function findDeferredWork(all: readonly Work[], path: Section): Violation
     (work) => work.start > start && !isInHelper(work, owner, [keyState.acquire, release]),
   );
   const changes = selectChanges(own.filter((work) => work.start < end || isScheduled(work)));
-  const scheduled = changes.find((work) => isScheduled(work) && (work.end ?? Infinity) > end);
+  const scheduled = changes.find((work) => isScheduled(work) && work.start > end);
   if (scheduled) {
     const site = localSite(scheduled);
     const isOnlyWork = !all.some(

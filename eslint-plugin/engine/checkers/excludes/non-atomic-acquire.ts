@@ -60,11 +60,19 @@ function isUnderOtherLock(lock: LockContext): boolean {
     ({ fn }) => fn?.parent.type === 'CallExpression' && isWithLockName(calledName(fn.parent)),
   )?.fn;
   if (!callback) return false;
+  if (lock.baselineTrace.context.hasThreads) return true;
   const { baselineTrace, keyState } = followCalls(lock, [callback.parent]) ?? lock;
-  return baselineTrace.events.slice(0, keyState.acquire.eventIndex).some(({ kind, site, scope }) => {
+  const wrapper = callStack(keyState.acquire).find(
+    ({ site, fn }) => site === callback.parent && fn !== callback,
+  );
+  if (!wrapper) return true;
+  return baselineTrace.events.slice(0, keyState.acquire.eventIndex).some(({ kind, scope }) => {
     const calls = callStack(scope);
-    const isOfWrapper = site === callback.parent || calls.some((call) => call.site === callback.parent);
-    return (kind === 'call' || kind === 'command') && isOfWrapper && calls.every(({ fn }) => fn !== callback);
+    return (
+      (kind === 'call' || kind === 'command') &&
+      calls.includes(wrapper) &&
+      calls.every(({ fn }) => fn !== callback)
+    );
   });
 }
 
