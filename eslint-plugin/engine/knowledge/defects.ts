@@ -131,8 +131,8 @@ export interface DefectDetails {
   readonly release: Node | null;
   /** The other event in the wrong order, such as the write, the commit or the opposite acquire. */
   readonly counterpart?: Node;
-  /** For a leak, true if refused requests wait for the lock. */
-  readonly isWaitedFor?: boolean;
+  /** For a leak, true if the TTL cannot be meant to delay the retry. */
+  readonly isUnintended?: boolean;
   /** For a private key, true if the requests of one process share it. */
   readonly isOfProcess?: boolean;
   /** True if a later request of a hold has the defect. */

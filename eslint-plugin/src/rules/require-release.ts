@@ -142,12 +142,12 @@ function describeLeak({ defect, keyState }: Finding): Text {
 }
 
 /**
- * A key that is left to expire after a failure also delays the retry. A release in a `finally` shows that this is not meant, and so do
- * requests that wait for the lock.
+ * A key that is left to expire after a failure also delays the retry. A release in a `finally` shows that this is not meant, and so may
+ * the runs.
  */
 const mayBeBackOff = ({ defect, keyState, related, details }: Finding): boolean =>
   defect === 'throwsLocked' &&
-  !details?.isWaitedFor &&
+  !details?.isUnintended &&
   keyState.expiry !== null &&
   !keyState.acquire.library &&
   !related?.callStack.some(isInErrorHandler);

@@ -188,6 +188,10 @@ describe('a timer may fire before the work ends', () => {
       }),
       TIMED_OUT,
     ],
+    'a kept task beside a sleep': [
+      section('order.sent = (async () => { await announce(id); })(); await sleep(10); await save(id);'),
+      'pass',
+    ],
     'a side task beside a sleep': [
       section('announce(id).catch(console.error); await sleep(10); await save(id);'),
       'pass',
@@ -270,6 +274,17 @@ describe('the other assumptions', () => {
   const FIELD = `if (!(await redis.hsetnx('dock:locks', id, JSON.stringify({ token, at: Date.now() })))) return;
     try { await save(id); } finally { await redis.hdel('dock:locks', id); }`;
   judgeEach({
+    'retryDelay: a timer renews the lock': [
+      ship(`${GUARD} const timer = setInterval(async () => { if (!(${RENEW})) stop(); }, 2000);
+        try { await save(id); ${FREE} } finally { clearInterval(timer); }`),
+      /exits refuted by throwsLocked/,
+    ],
+    'retryDelay: a wrapper handles the failure of any work': [
+      {
+        'ship.js': `${START}export async function withDock(job) { const key = 'dock:lock', token = crypto.randomUUID(); ${GUARD} try { await job(); } catch (error) { console.error(error); throw error; } ${FREE} }`,
+      },
+      /exits refuted by throwsLocked/,
+    ],
     'lockLibrary: the library is given a fixed token': [
       ship(
         "const mutex = new Mutex(redis, key, { identifier: 'ship' }); await mutex.acquire(); try { await save(id); } finally { await mutex.release(); }",

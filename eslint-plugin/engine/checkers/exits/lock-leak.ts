@@ -1,10 +1,12 @@
 /** Names the `return`, `throw`, failing call or process exit by which a request skips its release. */
+import { isHeartbeat } from '../../classify/behaviour.js';
 import { runContended } from '../../explore/contended-run.js';
 import { callStack, type Report } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
+import { isParameter } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
 import { isInErrorHandler } from '../section/failing-work.js';
@@ -47,8 +49,21 @@ export function describeFailure(call: TraceEvent, failed: Section, section: Sect
     exit?.type === 'ReturnStatement' && isInErrorHandler(exit)
       ? { defect: 'leavesLocked' as const, site: exit }
       : { defect: 'throwsLocked' as const, site: siteIn(owner, keyState.acquire) };
-  const details = { counterpart: siteIn(owner, locateEvent(call)), isWaitedFor: isWaitedFor(section) };
+  const details = {
+    counterpart: siteIn(owner, locateEvent(call)),
+    isUnintended: rulesOutBackOff(call, section),
+  };
   return describeOrder(section, { ...leak, faultTrace }, details);
+}
+
+/**
+ * True if the TTL cannot be meant as a pause after a failure. Requests wait for the lock, or a heartbeat keeps it, so that the TTL is
+ * there for a crash. Or a wrapper handles the failure of whatever work its callers pass, and has left the release out of that.
+ */
+function rulesOutBackOff({ callee, site }: TraceEvent, section: Section): boolean {
+  const isOfWrapper = isParameter(callee) && ancestorsOf(site).some(({ type }) => type === 'TryStatement');
+  const isPreview = section.baselineTrace.context.hasThreads;
+  return (!isPreview && (isOfWrapper || section.uses.some(isHeartbeat))) || isWaitedFor(section);
 }
 
 /** The statement by which a path leaves the owner, or its loop, other than the releasing path does. */
