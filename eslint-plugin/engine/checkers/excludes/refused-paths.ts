@@ -29,7 +29,7 @@ export function* listRefusedPaths(lock: LockContext): Generator<Fork> {
   for (const path of paths)
     for (const guess of listGuesses(path)) {
       const taken = path.contended.trace;
-      if (flipped.has(guess.site) || countsRounds(guess, taken)) continue;
+      if (flipped.has(guess.site) || countsRounds(guess, taken) || testsConnection(guess, lock)) continue;
       if (flipped.add(guess.site).size > MAX_FLIPS) return;
       const other = flipRefused(path, guess);
       // A request that goes on waiting gets past its loop only because the run is bounded.
@@ -73,6 +73,15 @@ function countsRounds({ condition }: Branch, { run }: Trace): boolean {
     .filter(({ kind }) => kind !== 'constant');
   return (
     isWidened(condition) || leavesOf(condition).some(({ id }) => bounds.some((bound) => bound.id === id))
+  );
+}
+
+/** True for `if (redis.status === 'ready')`. A client that has just delivered a refusal is connected. */
+function testsConnection({ condition }: Branch, { keyState: { acquire } }: LockContext): boolean {
+  const isClient = (value: Value | undefined): boolean => !!value && value.id === acquire.receiver?.id;
+  return leavesOf(condition).some(
+    (leaf) =>
+      isClient(leaf) || (leaf.kind === 'unknown' && leaf.origin === 'member' && isClient(leaf.from[0])),
   );
 }
 
@@ -123,7 +132,9 @@ export function explainGuess(
   const testsOutcome =
     reads.length === 0 && ofHolder.length > 0 && ofHolder.every(({ id }) => id !== guess.id);
   const isBeyondRun =
-    countsRounds(guess, contended.trace) || contended.trace.run.cutLoops > stopped.run.cutLoops;
+    testsConnection(guess, lock) ||
+    countsRounds(guess, contended.trace) ||
+    contended.trace.run.cutLoops > stopped.run.cutLoops;
   return asksUnreadCode || isBeyondRun || testsOutcome || isTested(errorAt(keyState.acquire.site))
     ? 'refusalHandled'
     : 'refusedRequestWorks';
