@@ -6,6 +6,7 @@ import {
   fresh,
   hasFresh,
   NULL,
+  listOf,
   plainObject,
   unknown,
   unwrapTemplate,
@@ -369,6 +370,7 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   keys: ([pattern = NULL], context) => keysLike(pattern, context),
   scan: (args, context) => {
     const found = keysLike(globOf(args), context, listsStrings(args));
+    if (context.range) return listOf(`scan#${context.command.number}`, [constant('0'), found]);
     // Some clients return a pair, others an object.
     return plainObject(`scan#${context.command.number}`, [
       ['0', constant('0')],

@@ -1,7 +1,8 @@
 /** Models the stream that ioredis's `scanStream` returns. */
 import { callValue } from '../../interpreter/calls.js';
+import { ASYNC_ITERATOR, ITERATOR } from '../../interpreter/keys.js';
 import { fulfilled } from '../../interpreter/promises.js';
-import { listOf, plainObject, type Native, type Value } from '../../interpreter/values.js';
+import { listOf, plainObject, UNDEFINED, type Native, type Value } from '../../interpreter/values.js';
 
 /** A stream with one batch of keys, which `for await`, `toArray` or a `data` listener reads. */
 export function streamOf(keys: Value): Value {
@@ -20,6 +21,8 @@ export function streamOf(keys: Value): Value {
   const id = `batches of ${keys.id}`;
   const toArray: Native = { kind: 'native', id, call: () => fulfilled(id, listOf(id, [keys])) };
   stream.properties.set('on', on).set('once', on).set('toArray', toArray);
+  // An open object would seem to have iterators of its own, whose items are unknown.
+  stream.properties.set(ITERATOR, UNDEFINED).set(ASYNC_ITERATOR, UNDEFINED);
   stream.open = true;
   return stream;
 }
