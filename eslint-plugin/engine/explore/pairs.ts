@@ -1,5 +1,5 @@
 /** Runs two entries in sequence, for locks that one function acquires and another releases. */
-import { isParameter, type Value } from '../interpreter/values.js';
+import { derivesFrom, isParameter, type Value } from '../interpreter/values.js';
 import {
   hasLockWord,
   isAcquireName,
@@ -296,7 +296,7 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
         (comparesToken(command)
           ? isToken(keyState.value)
           : (pattern === keyState.pattern && isReleaseName(b)) ||
-            (isCalledLockKey(command) && hasLockWord(keyState.pattern)));
+            (isCalledLockKey(command) && hasLockWord(keyState.pattern) && isKeyHandedOn(keyState)));
       return (
         namesFormPair(acquirerName, name) ||
         (isRelease && keyState.acquire.effects.some((effect) => effect.kind === 'acquire'))
@@ -304,6 +304,15 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
     }),
   );
 }
+
+/** A key that is merely unknown can be this one only if the acquirer returns it, stores it or passes it to other code. */
+const isKeyHandedOn = ({ key, acquire: { activation, eventIndex } }: KeyState): boolean =>
+  activation.run.events.some(
+    ({ kind, values }, index) =>
+      kind !== 'log' &&
+      index !== eventIndex &&
+      values.slice(kind === 'command' ? 1 : 0).some((value) => derivesFrom(value, key)),
+  );
 
 /** `acquire`, then `release` or `renew` */
 const namesFormPair = (acquirerName: string, name: string): boolean =>
