@@ -1,7 +1,17 @@
 /** Goal-directed search for the calls that the default and flipped paths did not reach. */
 import { identifiersIn } from '../interpreter/facts.js';
 import type { Branch } from '../interpreter/run.js';
-import { ancestorsOf, contains, isFunction, isJump, nodesWithin, type Node } from '../syntax.js';
+import {
+  ancestorsOf,
+  contains,
+  functionName,
+  isFunction,
+  isJump,
+  lastName,
+  nodesWithin,
+  type Node,
+  type TSESTree,
+} from '../syntax.js';
 import { lastCallCaughtBy } from './failures.js';
 import { isLockCandidate, reachedBy, unreachedBy, withEntryBudget, type Path } from './path.js';
 import { scanOf } from './prescan/scanned-files.js';
@@ -43,6 +53,44 @@ export function* pathsToUnreached(known: readonly Path[], context: AnalysisConte
       yield { entry, trace: found };
     }
   }
+}
+
+/** The paths on which a lock helper acquires, for the callers in whose runs it has returned early, as in a dry run. */
+export function* pathsThroughHelpers(known: readonly Path[], context: AnalysisContext): Generator<Path> {
+  const { helpers, lockCalls, transitiveAcquireCalls } = scanOf(context);
+  const callsHelper = (call: Node): boolean =>
+    lockCalls.has(call) || helpers.some(({ name, role }) => role === 'acquire' && name === lastName(call));
+  for (const goal of unreachedBy(known, transitiveAcquireCalls.filter(callsHelper))) {
+    const around = known.filter(({ entry }) => contains(entry.node, goal));
+    const path =
+      around.find(({ trace }) => trace.run.reachedCalls.has(goal)) ??
+      (lockCalls.has(goal) ? null : around[0]);
+    const trace = path && withEntryBudget(path, 'goals', () => steerThrough(goal, path.trace));
+    if (trace) yield { entry: path.entry, trace };
+  }
+}
+
+/** Each run flips one more guess behind the guard clause by which the last one has left the helper, or its caller before the call. */
+function steerThrough(goal: Node, first: Trace): Trace | undefined {
+  const isInHelper = (exit: Node): boolean =>
+    ancestorsOf(exit).filter(isFunction).map(functionName).includes(lastName(goal));
+  let plan = first.run.reachedCalls.has(goal) ? first.plan : { ...first.plan, goal };
+  for (let attempt = 0; attempt <= MAX_DETOURS; attempt++) {
+    const trace = execute(first.context, plan);
+    const { run, commands } = trace;
+    if (commands.some(({ callStack }) => callStack.includes(goal))) return trace;
+    const guard = findTakenGuard(trace, (exit) =>
+      run.reachedCalls.has(goal) ? isInHelper(exit) : isInSameFunction(exit, goal),
+    );
+    if (!guard || trace.stopped) break;
+    const guess = [
+      ...run.branches.filter(({ site }) => site && (site === guard || contains(guard.test, site))),
+      ...[guard.test, goal].flatMap((code) => listGuessesAbout(code, guard, trace).reverse()),
+    ].find(({ id }) => !plan.branchOverrides?.has(id));
+    if (!guess) break;
+    plan = flipBranch(plan, guess);
+  }
+  return undefined;
 }
 
 /** The paths on which work under a lock ends the process. The work's own branches are otherwise left on their default side. */
@@ -124,18 +172,25 @@ function* attemptsFor(goal: Node, basePlan: Plan, context: AnalysisContext): Gen
  * The guesses about the variables of the guard clause by which a run has left the goal's function. After `if (!kind && !tag) return`,
  * the guess that only `tag` is given makes every run take a later `if (!kind) return …`.
  */
-function listGuessesBehindExit(goal: Node, { run }: Trace): Branch[] {
-  const exit = [...run.reachedStatements.keys()].findLast(
-    (node) => isJump(node) && isInSameFunction(node, goal),
+function listGuessesBehindExit(goal: Node, trace: Trace): Branch[] {
+  const guard = findTakenGuard(trace, (exit) => isInSameFunction(exit, goal));
+  return (guard ? listGuessesAbout(guard.test, guard, trace) : []).filter(
+    ({ site }) => site && isInSameFunction(site, goal),
   );
-  const guard = exit && ancestorsOf(exit).find(({ type }) => type === 'IfStatement');
-  if (guard?.type !== 'IfStatement') return [];
-  const names = [...identifiersIn(guard.test)];
-  return run.branches.slice(0, run.reachedStatements.get(guard) ?? 0).filter(({ site }) => {
-    const test = site?.type === 'IfStatement' ? site.test : site;
-    return !!test && isInSameFunction(test, goal) && names.some((name) => identifiersIn(test).has(name));
-  });
 }
+
+/** The `if` around the last of some jumps that a run has taken. */
+function findTakenGuard({ run }: Trace, selects: (exit: Node) => boolean): TSESTree.IfStatement | undefined {
+  const exit = [...run.reachedStatements.keys()].findLast((node) => isJump(node) && selects(node));
+  return exit && ancestorsOf(exit).find((node) => node.type === 'IfStatement');
+}
+
+/** The guesses before a guard whose conditions share a name with some code. */
+const listGuessesAbout = (code: Node, guard: Node, { run }: Trace): Branch[] =>
+  run.branches.slice(0, run.reachedStatements.get(guard) ?? 0).filter(({ site }) => {
+    const test = site?.type === 'IfStatement' ? site.test : site;
+    return !!test && [...identifiersIn(code)].some((name) => identifiersIn(test).has(name));
+  });
 
 const isInSameFunction = (a: Node, b: Node): boolean =>
   ancestorsOf(a).find(isFunction) === ancestorsOf(b).find(isFunction);

@@ -3,7 +3,7 @@ import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { nodesBetween, nodesWithin, type Node } from '../syntax.js';
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from './entries.js';
 import { flippedPaths } from './flips.js';
-import { pathsToExits, pathsToUnreached } from './goals.js';
+import { pathsThroughHelpers, pathsToExits, pathsToUnreached } from './goals.js';
 import { blockEntries, enclosingLockMethods } from './inner-entries.js';
 import { callStack } from './key-context.js';
 import { supplyOmittedTokens } from './omitted-tokens.js';
@@ -45,6 +45,7 @@ export function explore(context: AnalysisContext): Paths {
   );
   single.push(...flippedPaths(single, context));
   single.push(...pathsToUnreached(single, context));
+  single.push(...pathsThroughHelpers(single, context));
   single.push(...pathsToExits(single, context));
   // A run that was cut short has not seen how its lock ends.
   const finished = single.filter(({ trace }) => trace.stopped === null);

@@ -13,6 +13,7 @@ import {
   type Program,
   type TSESTree,
 } from '../../syntax.js';
+import { listIndirectCallees } from './listed-functions.js';
 import { isNamedKey } from './named-keys.js';
 import {
   mayBeDeclaredLock,
@@ -55,6 +56,8 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
     own: new Map([...renamedIn(program), ...declarations.roles]),
     keys: new Set<string>(),
   };
+  const initialisers = new Map<string, Node>();
+  const others: Pick<ScannedCall, 'enclosing' | 'node'>[] = [];
   const visit = (node: Node, parent: Node, outer: readonly Region[]): void => {
     let enclosing = outer;
     if (isFunction(node) || node.type === 'CatchClause') {
@@ -71,14 +74,9 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
     } else if (node.type === 'CallExpression') {
       const name = boundName(node) ?? calledName(node);
       const isDeclared = mayBeDeclaredLock(node, name, declarations);
-      if (name)
-        addCall(graph, {
-          node,
-          name,
-          isDeclared,
-          role: isDeclared ? 'acquire' : roleOfCall(node, name, names),
-          enclosing,
-        });
+      const role = isDeclared ? 'acquire' : name ? roleOfCall(node, name, names) : null;
+      if (name) addCall(graph, { node, name, isDeclared, role, enclosing });
+      if (!role) others.push({ node, enclosing });
     } else if (node.type === 'Property' && propertyName(node) === 'scripts')
       addScriptOptions(graph, node.value);
     else if (node.type === 'VariableDeclarator' || node.type === 'AssignmentExpression') {
@@ -86,12 +84,25 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
         names.keys.add(node.id.name);
       for (const [alias, role] of renamedBy(node)) if (!names.own.has(alias)) names.own.set(alias, role);
     }
+    if (node.type === 'VariableDeclarator' && node.id.type === 'Identifier') {
+      const value = node.init ?? (parent.parent?.type === 'ForOfStatement' && parent.parent.right);
+      if (value) initialisers.set(node.id.name, value);
+    } else if (node.type === 'PropertyDefinition' && node.value)
+      initialisers.set(`.${propertyName(node) ?? ''}`, node.value);
     for (const child of childrenOf(node)) visit(child, node, enclosing);
   };
   visit(program, program, []);
+  const functions = new Set(graph.regions.flatMap(({ node, name }) => (isMember(node) ? [] : name)));
+  for (const call of others)
+    for (const name of listIndirectCallees(call.node, initialisers)) {
+      const role = declarations.holders?.includes(name) ? (declarations.roles.get(name) ?? null) : null;
+      if (role ?? functions.has(name)) addCall(graph, { ...call, name, role, isDeclared: false });
+    }
   markStoreDeletes(graph);
   return graph;
 }
+
+const isMember = ({ parent }: Node): boolean => !!parent && 'key' in parent;
 
 /**
  * Collections and repositories have a `delete` or `remove` too, so `roleOfCall` goes by the receiver's name. But an object that the

@@ -12,6 +12,8 @@ import {
   isFunction,
   isInFinally,
   listResults,
+  receiverName,
+  unwrapExpression,
   type Node,
   type TSESTree,
 } from '../../syntax.js';
@@ -112,11 +114,11 @@ function returnsHolding({ node: fn, name, calls }: Region, acquires: readonly Sc
   const operands = own.flatMap(({ node }) =>
     node.arguments.slice(1).flatMap((each) => (each.type === 'Identifier' ? each.name : [])),
   );
-  return (
-    isAcquireName(name) ||
-    listResults(fn).some((result) => operands.some((each) => identifiersIn(result).has(each)))
-  );
+  return isAcquireName(name) || returnsAnyOf(fn, operands);
 }
+
+const returnsAnyOf = (fn: Node, names: readonly string[]): boolean =>
+  isFunction(fn) && listResults(fn).some((result) => names.some((name) => identifiersIn(result).has(name)));
 
 const isCleanUp = ({ node, name }: ScannedCall): boolean => name === 'finally' || isInFinally(node);
 
@@ -154,15 +156,54 @@ const parametersOf = (fn: Node): string[] =>
 function lendsLock({ node: fn, calls }: Region): boolean {
   const parameters = parametersOf(fn);
   return calls.some(
-    ({ node, name, role, enclosing }) =>
-      (node.callee.type === 'Identifier' && parameters.includes(name)) ||
-      (role &&
-        enclosing.some(
-          (inner) =>
-            inner.node !== fn &&
-            /^(?:ReturnStatement|Property|MethodDefinition)$/.test(inner.node.parent?.type ?? ''),
-        )),
+    (call) =>
+      (call.node.callee.type === 'Identifier' && parameters.includes(call.name)) ||
+      ((call.role ?? (isRelease(call) || callsHandle(call, calls))) &&
+        call.enclosing.some((inner) => inner.node !== fn && isHandedOut(inner, fn))),
   );
+}
+
+/** True for the `leave()` of `const leave = await enter(id)`. */
+const callsHandle = ({ node, name }: ScannedCall, calls: readonly ScannedCall[]): boolean =>
+  calls.some(
+    (other) => other.role === 'acquire' && namesGivenTo(other.node).includes(receiverName(node) || name),
+  );
+
+/** The variables that are declared with a call's result. */
+function namesGivenTo(call: Node): string[] {
+  const user = ancestorsOf(call).find(
+    (node) => node.type !== 'AwaitExpression' && unwrapExpression(node) === node,
+  );
+  return user?.type === 'VariableDeclarator' ? boundNames(user.id) : [];
+}
+
+/** True if an inner function is returned or becomes a member of an object, as it stands or by its name. */
+function isHandedOut({ node: inner, name }: Region, fn: Node): boolean {
+  const names = name ? [name] : namesGivenTo(inner);
+  const isPublished = (node: Node): boolean =>
+    node.type === 'Identifier'
+      ? names.includes(node.name) && isResultOrMember(node)
+      : childrenOf(node).some(isPublished);
+  return isResultOrMember(inner) || (names.length > 0 && contains(fn, inner) && isPublished(fn));
+}
+
+function isResultOrMember(node: Node): boolean {
+  const { parent } = node;
+  switch (parent?.type) {
+    case 'ReturnStatement':
+    case 'MethodDefinition':
+    case 'Property':
+      return true;
+    case 'AssignmentExpression':
+      return parent.left.type === 'MemberExpression' && ancestorsOf(parent).some(isFunction);
+    case 'ArrayExpression':
+    case 'ConditionalExpression':
+      return isResultOrMember(parent);
+    case 'CallExpression':
+      return receiverName(parent) === 'Object' && isResultOrMember(parent);
+    default:
+      return !!parent && unwrapExpression(parent) !== parent && isResultOrMember(parent);
+  }
 }
 
 /**
@@ -176,12 +217,13 @@ function handsLockOn(
 ): boolean {
   if (isAcquireName(name) || hasLockWord(name)) return true;
   const parameters = parametersOf(fn);
-  const isParameter = (node: Node | undefined): boolean =>
-    node?.type === 'Identifier' && parameters.includes(node.name);
+  const isParameter = (node: Node): boolean =>
+    !isFunction(node) && parameters.some((parameter) => identifiersIn(node).has(parameter));
   return acquires.some(
     ({ node, name: called }) =>
       isVisibleAcquire(node, called) ||
       indirect.includes(node) ||
+      returnsAnyOf(fn, namesGivenTo(node)) ||
       // A thin wrapper returns the reply or passes its work on: `withLock(key, task)`.
       (operandsOf(node).some(isParameter) && isOnlyWork(node, fn)),
   );

@@ -1,4 +1,5 @@
 /** A syntactic pass before any run: finds the calls and functions that can lead to a lock. */
+import { identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.js';
@@ -6,12 +7,14 @@ import { isJobEvent } from '../../models/job-queues.js';
 import { defineScan } from '../../scans.js';
 import {
   ancestorsOf,
+  boundNames,
   isFunction,
   protectedBlockOf,
   receiverName,
   routeOf,
   type Node,
   type Program,
+  type TSESTree,
 } from '../../syntax.js';
 import {
   buildCallGraph,
@@ -88,11 +91,12 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
   const graph = buildCallGraph(program, declarations);
   dropDatabaseLocks(graph, declarations.roles);
   const { scripts } = graph;
-  // Pools and streams have a `release()` too; without a key and a token it is no sign of a lock.
+  // Pools and streams have a `release()` too; without a key and a token it is no sign of a lock, unless a caller supplies the object.
   const isRelevant =
     scripts.size > 0 ||
     graph.calls.some(
-      ({ name, role, node }) => role && (declarations.roles.has(name) || !isBareRelease(name, node)),
+      ({ name, role, node }) =>
+        role && (declarations.roles.has(name) || !isBareRelease(name, node) || isOnArgument(node)),
     );
   const { calls, regions } = isRelevant ? graph : { calls: [], regions: [] };
   const callsWhere = (test: (call: ScannedCall) => unknown): Node[] =>
@@ -150,6 +154,16 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
     holders: [...new Set([...(declarations.holders ?? []), ...classes])],
     ...sections,
   };
+}
+
+/** True for a call on or with a parameter, one of its fields or each of its items. */
+function isOnArgument(call: TSESTree.CallExpression): boolean {
+  const ancestors = ancestorsOf(call);
+  const sources = [call, ...ancestors.flatMap((node) => (node.type === 'ForOfStatement' ? node.right : []))];
+  return ancestors
+    .filter(isFunction)
+    .flatMap(({ params }) => params.flatMap(boundNames))
+    .some((name) => sources.some((source) => identifiersIn(source).has(name)));
 }
 
 const isSuspect = ({ node, name, role, enclosing }: ScannedCall): boolean =>
