@@ -267,6 +267,26 @@ export const BASES = {
     'If this condition goes the other way, the lock is not released',
     '这个条件取另一个值时，锁不会被释放',
   ),
+  releasedAtExit: gap(
+    ['exits'],
+    'Only an exit hook releases this lock, so it stays held after the work',
+    '只有进程退出钩子会释放这把锁，因此业务结束后它仍被持有',
+  ),
+  holderNotFollowed: gap(
+    ['excludes', 'exits'],
+    'The project has a caller of this helper that no run has followed through the acquire',
+    '项目中有代码调用这个加锁函数，但没有哪次运行跟踪到它加锁',
+  ),
+  clearedBeforeAcquire: gap(
+    ['excludes'],
+    'The request deletes the key before it acquires it, so it is never refused',
+    '请求在加锁之前先删除了该键，因此加锁永远不会失败',
+  ),
+  handleNotFollowed: gap(
+    ['releases', 'exits'],
+    'The project has code that may release this lock by its handle, but no run has reached that release',
+    '项目中有代码可能通过句柄释放这把锁，但没有哪次运行执行到那次释放',
+  ),
   optionsNotRead: gap(
     ['excludes', 'ends'],
     'The options of this command are not known here, so its NX and TTL were not checked',

@@ -1,17 +1,14 @@
 /** The engine models code that it cannot read as a correct lock operation. A verdict must not rest on that silently. */
-import { BASES, isStartedSideBySide, localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
-import { ancestorsOf, isFunction } from 'lockproof-engine/syntax';
+import { localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
+import { listContradictions } from './assumed-callers.js';
 import { createBasis, isAccepted } from './basis.js';
-import { listCallerFiles } from './caller-files.js';
 import type { FileLock, TracedCommand } from '../locks/index.js';
 import type { OpenFile } from './open-file.js';
-import { basename } from '../workspace/files.js';
 import { namesIn } from '../workspace/prefilter.js';
 import { calleeName } from '../semantic/ast.js';
 import { locate } from '../semantic/sources.js';
 import type { Basis, Gap } from './records.js';
 import { createGap } from './texts.js';
-import { locksThrough } from './token-callers.js';
 
 /** The effects of a script that was read have their offsets in it. A configured wrapper's renewal is modelled as a script too. */
 const isUnreadScript = ({ command, effect }: TracedCommand, settings: OpenFile['settings']): boolean =>
@@ -35,36 +32,7 @@ export const listAcceptedCode = (file: OpenFile, lock: FileLock): Basis[] =>
 
 /** These take an analysis of each calling file. */
 export const listCallerGaps = (file: OpenFile, lock: FileLock): Gap[] =>
-  isAccepted(lock) ? [] : [...listUnfollowedCaller(file, lock), ...listPools(file, lock)];
-
-/** A helper may leave its token to its callers, as long as the analysis of each caller's file reaches the helper's acquire. */
-function listUnfollowedCaller(file: OpenFile, lock: FileLock): Gap[] {
-  const acquire = lock.acquire?.call;
-  const location = acquire && locate(acquire);
-  const isUpToCallers = lock.bases.some(({ name }) => name === 'callerToken' || name === 'objectPerRequest');
-  if (!location || !isUpToCallers || !file.settings.imports) return [];
-  const caller = listCallerFiles(file, lock).find((path) => !locksThrough(acquire, file, path));
-  if (caller === undefined) return [];
-  const message = `${BASES.callerNotFollowed[file.settings.language]} (${basename(caller)})`;
-  return [{ ...location, kind: 'callerNotFollowed', message }];
-}
-
-/** A worker's loop is assumed to run once in a process. Another file may start it several times. */
-function listPools(file: OpenFile, lock: FileLock): Gap[] {
-  const { acquire, bases } = lock;
-  const isAssumed = bases.some(({ name }) => name === 'singleHolder') && !acquire?.pattern?.includes('*');
-  const loop =
-    isAssumed && file.settings.imports && acquire && ancestorsOf(acquire.call).findLast(isFunction);
-  const location = loop && locate(acquire.call);
-  if (!location) return [];
-  const caller = listCallerFiles(file, lock).find((path) => {
-    const program = file.project.parse(path)?.sourceCode.ast;
-    return program && isStartedSideBySide(loop, program);
-  });
-  if (caller === undefined) return [];
-  const message = `${BASES.overlapNotFollowed[file.settings.language]} (${basename(caller)})`;
-  return [{ ...location, kind: 'overlapNotFollowed', message }];
-}
+  isAccepted(lock) || !file.settings.imports ? [] : listContradictions(file, lock);
 
 function listUnreadCode({ settings }: OpenFile, { commands }: FileLock): Gap[] {
   return commands.flatMap((traced) => {

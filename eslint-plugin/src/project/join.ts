@@ -179,6 +179,10 @@ const findAtSharedCalls = (
 const sendsCallersScripts = (lock: Lock): boolean =>
   listAcquires(lock).length === 0 && lock.gaps.some(({ kind }) => kind === 'scriptNotRead');
 
+/** Such a caller has no record of its own, so that of its helper stands for it. */
+const hasUnfollowedCaller = ({ verdict, gaps }: Lock): boolean =>
+  verdict === 'undecided' && gaps.some(({ kind }) => kind === 'holderNotFollowed');
+
 const listCalls = ({ uses }: Lock): Location[] => uses.flatMap(({ callStack }) => callStack);
 const listAcquires = ({ uses }: Lock): Use[] => uses.filter(({ role }) => role === 'acquire');
 
@@ -209,7 +213,9 @@ export function omitHelpers(locks: readonly Lock[]): Lock[] {
       kept.delete(lock);
   };
   const candidates = locks.filter(
-    (lock) => lock.keyPattern === null || (lock.keyPattern.includes('*') && listAcquires(lock).length > 0),
+    (lock) =>
+      !hasUnfollowedCaller(lock) &&
+      (lock.keyPattern === null || (lock.keyPattern.includes('*') && listAcquires(lock).length > 0)),
   );
   // A caller that only releases is covered by the helper, and the helper then by the callers that acquire.
   for (const lock of candidates.filter((each) => listAcquires(each).length === 0))

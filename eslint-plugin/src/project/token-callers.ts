@@ -20,32 +20,28 @@ export function locksThrough(acquire: Node, file: OpenFile, path: string): FileL
 
 /** True if other files call the helper, and none of them leaves the token to its own callers in turn. */
 export function isTokenJudgedAtCallers(file: OpenFile, lock: FileLock): boolean {
-  const acquire = lock.acquire?.call;
-  const callers = acquire ? listCallerFiles(file, lock).map((path) => locksThrough(acquire, file, path)) : [];
   const passesArgumentOn = ({ bases }: FileLock): boolean => bases.some(({ name }) => name === 'callerToken');
   // A caller that was not followed leaves the lock undecided.
-  return callers.length > 0 && !callers.some((locks) => locks?.some(passesArgumentOn));
+  return listCallerFiles(file, lock).length > 0 && ![...locksOfCallers(file, lock)].some(passesArgumentOn);
+}
+
+/** The locks that other files take through a helper. Each file is analysed only when its turn comes. */
+function* locksOfCallers(file: OpenFile, lock: FileLock): Generator<FileLock> {
+  if (lock.acquire)
+    for (const path of listCallerFiles(file, lock)) yield* locksThrough(lock.acquire.call, file, path) ?? [];
 }
 
 /** True if each file that calls the helper keeps the key beyond its request, as a hold or a leadership does. */
 export function isKeptByCallers(file: OpenFile, lock: FileLock): boolean {
-  const acquire = lock.acquire?.call;
-  const locks = acquire
-    ? listCallerFiles(file, lock).flatMap((path) => locksThrough(acquire, file, path) ?? [])
-    : [];
+  const locks = [...locksOfCallers(file, lock)];
   return locks.length > 0 && locks.every(({ lifetime, isKept }) => lifetime !== 'section' || isKept);
 }
 
 /** A helper's own file takes its lock for a section. It is none if all its callers keep the key. */
 export function lifetimeOf(file: OpenFile, lock: FileLock): Lifetime {
-  const acquire = lock.acquire?.call;
-  if (lock.lifetime !== 'section' || !acquire) return lock.lifetime;
-  let lifetime: Lifetime = 'section';
-  for (const path of listCallerFiles(file, lock))
-    for (const caller of locksThrough(acquire, file, path) ?? []) {
-      if (caller.lifetime === 'section') return 'section';
-      lifetime = caller.lifetime;
-    }
+  let { lifetime } = lock;
+  if (lifetime === 'section')
+    for ({ lifetime } of locksOfCallers(file, lock)) if (lifetime === 'section') break;
   return lifetime;
 }
 

@@ -4,9 +4,11 @@ import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
 import { comparesToken, stepIndexOf, triesToRelease } from '../../explore/key-context.js';
 import type { TraceEvent } from '../../interpreter/run.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
+import { derivesFrom, leavesOf, somePart, type Value } from '../../interpreter/values.js';
+import { patternOf, sharedPattern, symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
+import { inputsOf } from '../spares-successor/two-requests/repeated-call.js';
 
 /** One path of the acquiring request. */
 export interface Course {
@@ -30,7 +32,8 @@ export function describeCourse(path: KeyOnPath): Course {
     (command) =>
       command.number > acquire.number &&
       (uses.some((use) => use.command === command && triesToRelease(use)) ||
-        missesWithToken(command, keyState)) &&
+        missesWithToken(command, keyState) ||
+        deletesRelayedKey(command, keyState)) &&
       isSameRequest(command, acquire, baselineTrace) &&
       !runsAtExit(command),
   );
@@ -54,6 +57,24 @@ const missesWithToken = (command: Command, { value }: KeyState): boolean =>
   command.args.some(({ id }) => id === value.id) &&
   command.effects.length > 0 &&
   command.effects.every(({ keyState }) => !keyState);
+
+/** True for a delete whose key has gone through code that was not run: `context = await stage(context); release(context.key)`. */
+export function deletesRelayedKey({ effects }: Command, { key, pattern }: KeyState): boolean {
+  const parts = leavesOf(key).filter(({ kind }) => kind !== 'constant');
+  const carriesKey = (given: Value): boolean =>
+    parts.every((part) => derivesFrom(given, part) || derivesFrom(part, given));
+  const isRelay = (value: Value): boolean =>
+    value.kind === 'unknown' && value.origin === 'result' && value.from.some(carriesKey);
+  const shared = sharedPattern(pattern);
+  return effects.some(
+    (effect) =>
+      !effect.keyState &&
+      effect.attempted === 'delete' &&
+      shared !== null &&
+      sharedPattern(patternOf(effect.key)) === shared &&
+      somePart(effect.key, isRelay, inputsOf),
+  );
+}
 
 /**
  * The path on which the request succeeds and keeps its key, if each path that releases is a rollback. A path that keeps the key
@@ -83,7 +104,9 @@ const releasesOnCondition = ({ path: { baselineTrace, keyState }, release }: Cou
     return (
       !!choice &&
       eventIndex > keyState.acquire.eventIndex &&
-      !!release?.callStack.some((call) => contains(choice, call))
+      !!release?.callStack.some(
+        (call) => contains(choice, call) && !(choice.type === 'IfStatement' && contains(choice.test, call)),
+      )
     );
   });
 

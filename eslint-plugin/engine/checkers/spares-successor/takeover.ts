@@ -12,12 +12,14 @@ import {
   type KeyUse,
   type LockContext,
 } from '../../explore/key-context.js';
+import { callerNames } from '../../explore/names.js';
 import { blameSite, localSite } from '../../explore/sites.js';
 import { flipBranch, type Trace } from '../../explore/trace.js';
 import type { Branch } from '../../interpreter/run.js';
 import { commandSpec } from '../../knowledge/commands.js';
+import { isTakeoverName } from '../../knowledge/vocabulary.js';
 import type { Command, Interleaving, KeyState } from '../../models/redis/server.js';
-import { contains, type Node } from '../../syntax.js';
+import { ancestorsOf, contains, type Node } from '../../syntax.js';
 import { comparesWithOwnRead, describeClientCheck } from './expired-lease.js';
 
 const MAX_FLIPS = 3;
@@ -73,8 +75,20 @@ function acceptRequestedReset({ baselineTrace: { commands, run }, keyState, rest
     const isRequested = ({ site, condition }: Branch): boolean =>
       site?.type === 'IfStatement' && contains(site, localSite(command)) && isMadeOfInputs(condition);
     if (clears && run.branches.some(isRequested)) restOn('forcedChange', localSite(command));
+    else if (clears && precedesEachAcquire(command, keyState.acquire))
+      restOn('clearedBeforeAcquire', localSite(command));
   }
 }
+
+/** True if nothing decides on a blind delete, and the acquire that follows it is not named as a takeover. */
+const precedesEachAcquire = (command: Command, acquire: Command): boolean =>
+  command.number === 0 &&
+  command.name !== 'eval' &&
+  !comparesToken(command) &&
+  command.callStack
+    .flatMap(ancestorsOf)
+    .every((node) => node.type !== 'IfStatement' || acquire.callStack.some((call) => contains(node, call))) &&
+  !callerNames(acquire).some(isTakeoverName);
 
 /** `if (ttl === -1) del(key)` changes only a lock that has no TTL, which is one that a crash left behind. */
 function acceptRepair({ number }: Command, { keyState, replay, restOn }: LockContext): void {

@@ -1,11 +1,12 @@
 /** Every exit releases it: whichever way a request takes out of its section, the key is gone or other code can release it. */
 import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
 import { describeEarlyExit, describeFailure, findOtherExit } from '../../checkers/exits/lock-leak.js';
+import { deletesRelayedKey, describeCourse } from '../../checkers/lifetime/course.js';
 import { isAcquiredInside } from '../../checkers/protection/nested-acquire.js';
 import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.js';
 import { locateEvent, siteIn, type Section } from '../../checkers/section/section.js';
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { runsAtExit } from '../../classify/behaviour.js';
+import { isHeartbeat, runsAtExit } from '../../classify/behaviour.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
 import { runContended } from '../../explore/contended-run.js';
@@ -18,13 +19,15 @@ import {
   usesOf,
   type KeyUse,
 } from '../../explore/key-context.js';
+import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { isReleaseName } from '../../knowledge/vocabulary.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { KeyState } from '../../models/redis/server.js';
-import { ancestorsOf, contains, type Node } from '../../syntax.js';
+import { ancestorsOf, contains, nodesWithin, type Node } from '../../syntax.js';
 import type { Invariant, Outcome, Request } from '../invariant.js';
 import { findFailedRelease } from '../releases.js';
 import { isAlwaysReleasedAfter } from './certain-release.js';
@@ -38,6 +41,12 @@ export const everyExitReleases: Invariant = (request) => {
   if (main.lifetime === 'hold' && !paths.some(canBeReleasedByOthers))
     return [{ gap: 'endsHeld', path: main }];
   if (main.lifetime !== 'section') return [];
+  if (main.release && runsAtExit(main.release) && !runsAtExit(main.keyState.acquire))
+    return [
+      isLeftToCaller(request)
+        ? { basis: 'callerReleases', path: main }
+        : { gap: 'releasedAtExit', path: main },
+    ];
   if (!main.owner?.fn || main.baselineTrace.plan.failingCall) return judgeOpenSection(request);
   return distinctSections.flatMap((path) => {
     const early = runExits(path, listKnownRuns(path, neighbours)).flatMap((run) => judgeExit(run, path));
@@ -46,6 +55,10 @@ export const everyExitReleases: Invariant = (request) => {
     return [...early, ...(isReported ? [] : judgeFailures(path)), { basis: 'exitsReleased', path }];
   });
 };
+
+/** True for a helper that registers an exit hook as a precaution, and returns before any work. */
+const isLeftToCaller = ({ main }: Request): boolean =>
+  !describeCourse(main).work.some(({ result }) => main.baselineTrace.run.settledAt.has(result?.id ?? ''));
 
 /** The explored paths, and those on which a second lock inside this one is refused. */
 const listKnownRuns = (path: Section, neighbours: readonly Section[]): Trace[] => [
@@ -77,13 +90,12 @@ function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outco
 }
 
 /** A hook that frees all locks when the process ends does not stand in for the release of a request. */
-const isOwnRelease = (use: KeyUse, { release }: Section): boolean =>
-  hasEffect(use, 'delete') && (!runsAtExit(use.command) || (!!release && runsAtExit(release)));
+const isOwnRelease = (use: KeyUse): boolean => hasEffect(use, 'delete') && !runsAtExit(use.command);
 
 function findKeyStillHeld(trace: Trace, path: Section): KeyState | undefined {
   const { keyStates, acquired } = trace.server;
   const isFreedTooLate = (held: KeyState): boolean =>
-    usesOf(trace, held).some((use) => hasEffect(use, 'delete') && !isOwnRelease(use, path));
+    usesOf(trace, held).some((use) => hasEffect(use, 'delete') && !isOwnRelease(use));
   return [...keyStates, ...acquired.filter(isFreedTooLate)].find(
     ({ holder, symbolicKey, acquire }) =>
       holder === 'A' &&
@@ -121,7 +133,7 @@ function judgeFailure(call: TraceEvent, path: Section, isOfOtherFile: boolean): 
   const failed = replayWithFailure(path, call);
   if (!failed || failed.baselineTrace.stopped) return [];
   const { baselineTrace: trace, uses } = failed;
-  if (!trace.run.exit && uses.some((use) => isOwnRelease(use, path))) return [];
+  if (!trace.run.exit && uses.some(isOwnRelease)) return [];
   const basis = trace.run.exit ? null : explainKeptKeyAfterFailure(failed, path);
   if (basis) return [{ basis, path }];
   const release = findFailedRelease(failed);
@@ -140,6 +152,9 @@ function judgeOpenSection({ main: path, paths, neighbours }: Request): Outcome[]
   const { crossFile, isConfirmedByCaller } = baselineTrace.context;
   const { site } = keyState.acquire;
   if (path.release && !baselineTrace.plan.failingCall) return [{ basis: 'callerReleases', path }];
+  const { release } = describeCourse(path);
+  if (release && deletesRelayedKey(release, keyState))
+    return [{ gap: 'releaseNotFollowed', path, site: localSite(release) }];
   if (isOwnershipPassedOn(baselineTrace, keyState)) return [{ basis: 'callerReleases', path }];
   if (path.uses.some((use) => recordsResult(use, keyState, baselineTrace)))
     return [{ basis: 'keptOnPurpose', path }];
@@ -153,7 +168,19 @@ function judgeOpenSection({ main: path, paths, neighbours }: Request): Outcome[]
   if (isReleasedByOthers && paths.some(canBeReleasedByOthers)) return [{ basis: 'callerReleases', path }];
   if (isReleasedByOthers || paths.some(({ release }) => release))
     return baselineTrace.stopped ? [] : [{ gap: 'endsHeld', path }];
-  return baselineTrace.run.isTruncated ? [] : [{ basis: 'leftToExpire', path }];
+  return baselineTrace.run.isTruncated || expectsRelease(path) ? [] : [{ basis: 'leftToExpire', path }];
+}
+
+/** A key is not meant to expire if a timer keeps it alive, or if its function calls a release that then deletes nothing. */
+function expectsRelease({ baselineTrace: { commands }, keyState, uses }: Section): boolean {
+  const { fn, module } = keyState.acquire.activation;
+  const deletes = commands.filter(({ effects }) => effects.some(({ kind }) => kind === 'delete'));
+  const isIdleRelease = (call: Node): boolean =>
+    call.type === 'CallExpression' &&
+    call.callee.type === 'Identifier' &&
+    isReleaseName(call.callee.name) &&
+    !deletes.some(({ callStack }) => callStack.includes(call));
+  return uses.some(isHeartbeat) || (!!fn && nodesWithin(fn, scanOf(module).releaseCalls).some(isIdleRelease));
 }
 
 /** False if the request makes a token and gives it to no other code. */

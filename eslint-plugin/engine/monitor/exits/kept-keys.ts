@@ -9,7 +9,7 @@ import type { Trace } from '../../explore/trace.js';
 import { withoutConversions } from '../../interpreter/operators.js';
 import { concat, derivesFrom, isUndefined, truth } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
-import type { KeyState } from '../../models/redis/server.js';
+import type { Effect, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 
 /** True if a flipped branch makes the holder behave as a refused request, or as one without a token. */
@@ -73,9 +73,14 @@ const storesResult = ({ commands }: Trace, held: KeyState): boolean =>
         !activation.background &&
         args.some(({ id }) => id === held.key.id) &&
         (name === 'eval'
-          ? effects.every(({ kind, attempted }) => kind !== 'extend' && attempted !== 'delete')
+          ? effects.every(({ kind, attempted }) => kind !== 'extend' && attempted !== 'delete') &&
+            !onlyReads(effects)
           : effects.some(({ kind }) => kind === 'write')),
     );
+
+/** The effects of a script that was read have their offsets in it. */
+const onlyReads = (effects: readonly Effect[]): boolean =>
+  effects.length > 0 && effects.every(({ kind, range }) => kind === 'read' && range);
 
 /** True if the error path gives the key a TTL of its own, as a pause before the next attempt. */
 const setsCooldown = ({ uses }: Section, { uses: usual }: Section): boolean =>

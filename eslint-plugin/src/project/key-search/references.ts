@@ -51,7 +51,7 @@ export const findReferences = defineQuery(
 const MAY_RE_EXPORT = matching(/\bexport\s*(?:\*|\{[^}]*\}\s*from)|[:=.]\s*require\(['"]\./);
 
 /** What a file's analysis saw. As plain data it outlives the traces, so the file is not analysed again for another key. */
-const readTraced = defineQuery(
+export const readTraced = defineQuery(
   'traced',
   (model, path: string): { uses: [string, Use[]][]; calls: Span[] } => {
     const file = model.mayContainLock(path) ? model.open(path) : null;

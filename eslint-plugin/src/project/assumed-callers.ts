@@ -1,0 +1,171 @@
+/** An assumption about callers or releases needs a project that has none. One that exists, and that no run has followed, is a gap. */
+import { BASES, callStack, isStartedSideBySide, registersExitHook, type BasisName } from 'lockproof-engine';
+import { ID_FUNCTIONS } from 'lockproof-engine/generators';
+import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { isReleaseName } from 'lockproof-engine/vocabulary';
+import type { FileLock } from '../locks/index.js';
+import { parentOf } from '../semantic/ast.js';
+import { qualifiedNameOf } from '../semantic/built-ins.js';
+import { targetOf } from '../semantic/definitions.js';
+import { callsByName } from '../semantic/file.js';
+import { isOptional, parametersOf } from '../semantic/functions.js';
+import { locate, nodesIn } from '../semantic/sources.js';
+import { targetsOf } from '../semantic/targets.js';
+import { bindingOf, readsOf } from '../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node } from '../support/types.js';
+import { basename } from '../workspace/files.js';
+import { listCallerFiles, listUserFiles } from './caller-files.js';
+import { isHarmlessCall } from './escapes.js';
+import { listFunctionReferences } from './function-references.js';
+import { readTraced } from './key-search/references.js';
+import type { OpenFile } from './open-file.js';
+import type { Gap } from './records.js';
+import { modelOf } from './source-file.js';
+import { locksThrough } from './token-callers.js';
+
+/** Finds the code, or the path of the file, that speaks against an assumption. */
+type Search = (file: OpenFile, lock: FileLock) => Node | string | undefined;
+
+const SEARCHES: readonly (readonly [assumed: readonly BasisName[], search: Search, gap: BasisName])[] = [
+  [['callerReleases'], findUnfollowedHolder, 'holderNotFollowed'],
+  [['callerReleases'], findReleaseAtExit, 'releasedAtExit'],
+  [['leftToExpire'], findUseOfHandle, 'handleNotFollowed'],
+  [['callerToken', 'objectPerRequest'], findUnfollowedFile, 'callerNotFollowed'],
+  [['releaseOnly'], findCallWithoutToken, 'releaseNotFollowed'],
+  [['singleHolder'], findPool, 'overlapNotFollowed'],
+  [['calledOnce'], findUnawaitedUse, 'overlapNotFollowed'],
+];
+
+export const listContradictions = (file: OpenFile, lock: FileLock): Gap[] =>
+  SEARCHES.flatMap(([assumed, search, kind]) => {
+    const basis = lock.bases.find(({ name }) => assumed.includes(name));
+    const found = basis && search(file, lock);
+    const location = found && locate(lock.acquire?.call ?? basis.site);
+    if (!location) return [];
+    const path = typeof found === 'string' ? found : (locate(found)?.path ?? file.path);
+    return { ...location, kind, message: `${BASES[kind][file.settings.language]} (${basename(path)})` };
+  });
+
+/** A helper may leave its token to its callers, as long as the analysis of each caller's file reaches the helper's acquire. */
+function findUnfollowedFile(file: OpenFile, lock: FileLock): string | undefined {
+  const acquire = lock.acquire?.call;
+  return acquire && listCallerFiles(file, lock).find((path) => !locksThrough(acquire, file, path));
+}
+
+/** A worker's loop is assumed to run once in a process. Another file may start it several times. */
+function findPool(file: OpenFile, lock: FileLock): string | undefined {
+  const { acquire } = lock;
+  const loop = acquire && !acquire.pattern?.includes('*') && ancestorsOf(acquire.call).findLast(isFunction);
+  if (!loop) return undefined;
+  return listCallerFiles(file, lock).find((path) => {
+    const program = file.project.parse(path)?.sourceCode.ast;
+    return program && isStartedSideBySide(loop, program);
+  });
+}
+
+/** A use of a function that returns with the lock held, and leaves the work to its caller. */
+function findUnfollowedHolder(file: OpenFile, lock: FileLock): Node | undefined {
+  if (lock.lifetime !== 'section' || lock.isKept) return undefined;
+  const helpers = file.locks().analysis.bases.flatMap((basis) => {
+    const isOpen = basis.name === 'callerReleases' && lock.bases.includes(basis);
+    return (isOpen ? callStack(basis.keyState.acquire).findLast(({ fn }) => fn)?.fn : null) ?? [];
+  });
+  return [...new Set(helpers)].flatMap((helper) => listUnfollowedUses(file, helper))[0];
+}
+
+/** A request that has done its work cannot leave the release to code that runs only when the process ends. */
+function findReleaseAtExit(file: OpenFile, { isKept, releases, elsewhere }: FileLock): Node | undefined {
+  const isOnlyAtExit = (node: Node, seen: readonly Node[] = []): boolean => {
+    if (ancestorsOf(node).some(registersExitHook)) return true;
+    const fn = ancestorsOf(node).findLast(isFunction);
+    if (!fn || seen.includes(fn)) return false;
+    const references = listFunctionReferences(fn) ?? [];
+    return references.length > 0 && references.every((each) => isOnlyAtExit(each, [...seen, fn]));
+  };
+  const mayBe = isKept && elsewhere === null && file.facts().calls.some(registersExitHook);
+  return mayBe && releases.every(({ call }) => isOnlyAtExit(call)) ? releases[0]?.call : undefined;
+}
+
+/** A library's lock is not meant to expire if the code releases its handle, or gives that to a function of the project. */
+function findUseOfHandle(
+  file: OpenFile,
+  { acquire, releases, commands: [first] }: FileLock,
+): Node | undefined {
+  if (!acquire || releases.length > 0 || !first?.command.library || file.language) return undefined;
+  const user = ancestorsOf(acquire.call).find(
+    (node) => node.type === 'VariableDeclarator' || node.type === 'AssignmentExpression',
+  );
+  const handle = user && bindingOf('id' in user ? user.id : user.left);
+  return (handle ? readsOf(handle) : []).find((read) => {
+    const parent = parentOf(read);
+    if (parent?.type === 'MemberExpression') return isReleaseName(propertyName(parent));
+    return (
+      parent?.type === 'CallExpression' &&
+      !file.locks().isTraced(parent) &&
+      !isHarmlessCall(parent) &&
+      !!targetOf(parent.callee)
+    );
+  });
+}
+
+/** A call of a release that omits an argument, or makes a new token, cannot pass the token of an acquire. */
+function findCallWithoutToken(
+  file: OpenFile,
+  { releases: [release], elsewhere }: FileLock,
+): Node | undefined {
+  const helper = release && elsewhere === null && ancestorsOf(release.call).find(isFunction);
+  if (!helper) return undefined;
+  const sent = nodesIn(release.call).flatMap((node) => (node.type === 'Identifier' ? node.name : []));
+  const isNewId = (node: Node): boolean =>
+    node.type === 'CallExpression' && ID_FUNCTIONS.has(qualifiedNameOf(node.callee) ?? '');
+  const lacksToken = ({ arguments: given }: CallExpression): boolean =>
+    parametersOf(helper).some((parameter, index) => {
+      const argument = given[index] ?? given.find(({ type }) => type === 'SpreadElement');
+      const isSent = parameter.type === 'Identifier' && sent.includes(parameter.name);
+      return isSent && (argument ? isNewId(argument) : !isOptional(parameter));
+    });
+  return listUnfollowedUses(file, helper).find((use) => use.type === 'CallExpression' && lacksToken(use));
+}
+
+/** A function of the project that is given the callback has to wait for each call of it, or two may overlap. */
+function findUnawaitedUse(_: OpenFile, { bases }: FileLock): Node | undefined {
+  const call = bases.find(({ name }) => name === 'calledOnce')?.site;
+  const runner = call?.type === 'CallExpression' && targetOf(call.callee);
+  const parameter = runner && parametersOf(runner)[call.arguments.findIndex(isFunction)];
+  const callback = parameter && bindingOf(parameter);
+  return (callback ? readsOf(callback) : []).find(
+    ({ parent }) => parent?.type === 'CallExpression' && !WAITS.has(parentOf(parent)?.type),
+  );
+}
+
+const WAITS = new Set<string | undefined>(['AwaitExpression', 'ReturnStatement']);
+
+/** The calls of a function through which no run has sent a command, and the places that pass it on in a file without any command. */
+function listUnfollowedUses(file: OpenFile, helper: FunctionNode): Node[] {
+  const name = functionName(helper);
+  if (!name || file.language) return [];
+  const model = modelOf(file);
+  const others = listUserFiles(file, helper, [name]).filter((path) => model.isApplicationCode(path));
+  return [file.path, ...others].flatMap((path): Node[] => {
+    const program = file.project.parse(path)?.sourceCode.ast;
+    if (!program) return [];
+    const traced = new Set(readTraced(model, path).calls.map(({ range }) => range.join()));
+    const calls = (callsByName(program).get(name) ?? []).filter(
+      (call) => !traced.has(call.range.join()) && targetsOf(call).functions.includes(helper),
+    );
+    const listed = (traced.size > 0 || model.helpers.hasHelper(path, name) ? [] : nodesIn(program)).filter(
+      (node) =>
+        node.type === 'Identifier' && node.name === name && isPassedOn(node) && targetOf(node) === helper,
+    );
+    return [...calls, ...listed];
+  });
+}
+
+/** True for an item of a list or a table, and for an argument of a function of the project. */
+function isPassedOn(node: Node): boolean {
+  const { parent } = node;
+  if (parent?.type === 'CallExpression') return parent.callee !== node && !!targetOf(parent.callee);
+  if (parent?.parent?.type === 'ObjectExpression')
+    return parentOf(parent.parent)?.type === 'VariableDeclarator';
+  return parent?.type === 'ArrayExpression';
+}
