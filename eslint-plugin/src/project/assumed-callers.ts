@@ -1,15 +1,22 @@
 /** An assumption about callers or releases needs a project that has none. One that exists, and that no run has followed, is a gap. */
 import { BASES, callStack, isStartedSideBySide, registersExitHook, type BasisName } from 'lockproof-engine';
 import { ID_FUNCTIONS } from 'lockproof-engine/generators';
-import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import {
+  ancestorsOf,
+  boundNames,
+  contains,
+  functionName,
+  isFunction,
+  propertyName,
+} from 'lockproof-engine/syntax';
 import { isReleaseName } from 'lockproof-engine/vocabulary';
 import type { FileLock } from '../locks/index.js';
-import { parentOf } from '../semantic/ast.js';
+import { calleeName, parentOf, unwrap } from '../semantic/ast.js';
 import { qualifiedNameOf } from '../semantic/built-ins.js';
 import { targetOf } from '../semantic/definitions.js';
 import { callsByName } from '../semantic/file.js';
-import { isOptional, parametersOf } from '../semantic/functions.js';
-import { locate, nodesIn } from '../semantic/sources.js';
+import { isOptional, parametersOf, resultsOf } from '../semantic/functions.js';
+import { fileOf, locate, nodesIn } from '../semantic/sources.js';
 import { targetsOf } from '../semantic/targets.js';
 import { bindingOf, readsOf } from '../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../support/types.js';
@@ -49,7 +56,14 @@ export const listContradictions = (file: OpenFile, lock: FileLock): Gap[] =>
 /** A helper may leave its token to its callers, as long as the analysis of each caller's file reaches the helper's acquire. */
 function findUnfollowedFile(file: OpenFile, lock: FileLock): string | undefined {
   const acquire = lock.acquire?.call;
-  return acquire && listCallerFiles(file, lock).find((path) => !locksThrough(acquire, file, path));
+  if (!acquire) return undefined;
+  // A method that is given the token depends on its own callers, and not on those of the factory that returns it.
+  const token = lock.commands[0]?.effect.keyState?.value;
+  const receiver = ancestorsOf(acquire)
+    .filter(isFunction)
+    .findLast(({ params }) => token?.kind === 'unknown' && params.flatMap(boundNames).includes(token.name));
+  const name = (receiver && functionName(receiver)) ?? undefined;
+  return listCallerFiles(file, lock, name).find((path) => !locksThrough(acquire, file, path));
 }
 
 /** A worker's loop is assumed to run once in a process. Another file may start it several times. */
@@ -70,8 +84,35 @@ function findUnfollowedHolder(file: OpenFile, lock: FileLock): Node | undefined 
     const isOpen = basis.name === 'callerReleases' && lock.bases.includes(basis);
     return (isOpen ? callStack(basis.keyState.acquire).findLast(({ fn }) => fn)?.fn : null) ?? [];
   });
-  return [...new Set(helpers)].flatMap((helper) => listUnfollowedUses(file, helper))[0];
+  const open = new Set(helpers);
+  for (const helper of open)
+    for (const use of listUnfollowedUses(file, helper)) {
+      if (isRetryOf(helper, use)) continue;
+      const caller = ancestorsOf(use).find(isFunction);
+      // A function that only passes the reply on leaves the lock to its own callers.
+      if (caller && resultsOf(caller).some((result) => unwrap(result) === use)) open.add(caller);
+      else if (!caller || !acquiresInRun(caller, file)) return use;
+    }
+  return undefined;
 }
+
+/** True for a call in the helper itself, or in a function that it calls. Only a refused request makes it. */
+function isRetryOf(helper: FunctionNode, use: Node): boolean {
+  const around = ancestorsOf(use).filter(isFunction);
+  const callsBack = (node: Node): boolean =>
+    node.type === 'CallExpression' &&
+    around.some((fn) => functionName(fn) === calleeName(node) && targetOf(node.callee) === fn);
+  return around.includes(helper) || nodesIn(helper).some(callsBack);
+}
+
+/** True if a run has taken a lock in this function. A call that it has not made is then a further attempt. */
+const acquiresInRun = (fn: Node, file: OpenFile): boolean =>
+  (file.open(fileOf(fn).path)?.locks().locks ?? [])
+    .flatMap(({ commands }) => commands)
+    .some(
+      ({ command, effect }) =>
+        effect.kind === 'acquire' && command.callStack.some((call) => contains(fn, call)),
+    );
 
 /** A request that has done its work cannot leave the release to code that runs only when the process ends. */
 function findReleaseAtExit(file: OpenFile, { isKept, releases, elsewhere }: FileLock): Node | undefined {
@@ -145,8 +186,10 @@ function listUnfollowedUses(file: OpenFile, helper: FunctionNode): Node[] {
   const name = functionName(helper);
   if (!name || file.language) return [];
   const model = modelOf(file);
-  const others = listUserFiles(file, helper, [name]).filter((path) => model.isApplicationCode(path));
-  return [file.path, ...others].flatMap((path): Node[] => {
+  const others = listUserFiles(fileOf(helper), helper, [name]).filter((path) =>
+    model.isApplicationCode(path),
+  );
+  return [fileOf(helper).path, ...others].flatMap((path): Node[] => {
     const program = file.project.parse(path)?.sourceCode.ast;
     if (!program) return [];
     const traced = new Set(readTraced(model, path).calls.map(({ range }) => range.join()));
@@ -161,11 +204,11 @@ function listUnfollowedUses(file: OpenFile, helper: FunctionNode): Node[] {
   });
 }
 
-/** True for an item of a list or a table, and for an argument of a function of the project. */
+/** True for an item of a list or of a module's table, and for an argument of a function of the project. */
 function isPassedOn(node: Node): boolean {
   const { parent } = node;
   if (parent?.type === 'CallExpression') return parent.callee !== node && !!targetOf(parent.callee);
   if (parent?.parent?.type === 'ObjectExpression')
-    return parentOf(parent.parent)?.type === 'VariableDeclarator';
+    return parentOf(parent.parent)?.type === 'VariableDeclarator' && !ancestorsOf(node).some(isFunction);
   return parent?.type === 'ArrayExpression';
 }

@@ -13,7 +13,7 @@ import { modelOf } from './source-file.js';
 
 /** The other files that mention every name of a helper, and whose imports lead to its file or that name the class around its command. */
 export function listUserFiles(
-  { path, project, sourceCode }: OpenFile,
+  { path, project, sourceCode }: Pick<OpenFile, 'path' | 'project' | 'sourceCode'>,
   command: Node,
   names: readonly string[],
 ): string[] {
@@ -59,9 +59,12 @@ const callsName = defineQuery('calls', (model, path: string, name: string): bool
 });
 
 /** The application files among them that call the function around the acquire by its name. */
-export function listCallerFiles(file: OpenFile, { acquire }: FileLock): string[] {
+export function listCallerFiles(
+  file: OpenFile,
+  { acquire }: FileLock,
+  name = acquire && placeOf(acquire.call).names.at(-1),
+): string[] {
   const { project } = file;
-  const name = acquire && placeOf(acquire.call).names.at(-1);
   if (!acquire || !name) return [];
   return listUserFiles(file, acquire.call, [name]).filter(
     (other) => !project.isTest(other) && callsName(modelOf(file), other, name),
