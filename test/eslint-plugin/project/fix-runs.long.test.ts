@@ -11,12 +11,14 @@ import { readCase } from '../fixes/golden/case-file.js';
 const CONFIG = "import plugin from 'eslint-plugin-lockproof';\nexport default [plugin.configs.recommended];";
 
 test.each([
-  ['helper-that-retries-another', 2],
-  ['attempt-in-a-file-without-a-finding', 3],
+  ['steps/helper-that-retries-another', 2],
+  ['steps/attempt-in-a-file-without-a-finding', 3],
+  ['checks/check-that-cannot-be-merged-logs-the-loss', 2],
+  ['moves/json-token-is-not-passed-twice', 3],
 ])('%s is repaired as its golden case expects after %i runs', async (name, runs) => {
-  const path = join(import.meta.dirname, `../fixtures/fixes/steps/${name}.txtar`);
+  const path = join(import.meta.dirname, `../fixtures/fixes/${name}.txtar`);
   const { files } = readCase(readFileSync(path, 'utf8'));
-  const cwd = project(LINTER, { ...files, 'package.json': manifest(true), 'eslint.config.mjs': CONFIG });
+  const cwd = project(LINTER, { 'package.json': manifest(true), ...files, 'eslint.config.mjs': CONFIG });
   const statuses = Array.from(
     { length: runs },
     () => spawnSync(process.execPath, [...ESLINT, '--fix', '.'], { cwd }).status,

@@ -19,7 +19,7 @@ it('repairs both functions and every caller, and nothing is left to report', asy
   const { code, stdout } = await fix();
   expect(stdout).toContain('Fixed 5 files: ');
   expect(shop.read('test/locks.test.ts')).toContain("unlockOrder('10086', token)");
-  expect(shop.read('src/locks.ts')).toContain('Promise<string | null> {\n  const token = randomUUID();');
+  expect(shop.read('src/locks.ts')).toMatch(/function lockOrder\(\w+: string, token: string\)/);
   expect(shop.read('src/orders.ts')).toMatch(/unlockOrder\(\w+, token\)/);
   expect(code).toBe(0);
 });
@@ -27,7 +27,7 @@ it('repairs both functions and every caller, and nothing is left to report', asy
 it('repairs a lock that one file takes and another releases', async () => {
   splitLocks(shop);
   expect(await fix()).toMatchObject({ code: 0 });
-  expect(shop.read('src/locks.ts')).toContain("return reply === 'OK' ? token : null;");
+  expect(shop.read('src/locks.ts')).toMatch(/redis\.set\(.*, token, /);
   expect(shop.read('src/unlock.ts')).toContain('await redis.eval(RELEASE_LOCK_SCRIPT, 1,');
   expect(shop.read('src/orders.ts')).toMatch(/unlockOrder\(\w+, token\)/);
 });
