@@ -15,7 +15,7 @@ export const isPure = (expression: Node): boolean =>
     return !/^(?:Await|Yield|Assignment|Update|TaggedTemplate)Expression$/.test(node.type);
   });
 
-export const isEmptyMap = (node: Node): boolean =>
+const isEmptyMap = (node: Node): boolean =>
   node.type === 'NewExpression' && qualifiedNameOf(node.callee) === 'Map' && node.arguments.length === 0;
 
 function isPureConstruction(node: TSESTree.NewExpression): boolean {

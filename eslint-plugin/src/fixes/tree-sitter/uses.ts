@@ -28,7 +28,7 @@ export interface OwnerAction {
   readonly check: OwnerCheck | null;
 }
 
-export interface TreeSitterUse extends LockUse {
+interface TreeSitterUse extends LockUse {
   readonly acquire?: Acquire;
   readonly action?: OwnerAction;
 }

@@ -34,7 +34,7 @@ import {
   type Search,
 } from '../../../project/description/sites/callers.js';
 
-export interface SignatureChange {
+interface SignatureChange {
   readonly fn: FunctionNode;
   /** That of the token's parameter. */
   readonly position: number;

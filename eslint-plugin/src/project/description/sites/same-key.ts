@@ -54,7 +54,7 @@ function singletonOf(expression: Node): Node | null {
 }
 
 /** True for `handle.release()` and `release(handle)`, where the acquire returned the handle. */
-export function receivesHandle({ call }: Site, acquire: Site): boolean {
+function receivesHandle({ call }: Site, acquire: Site): boolean {
   const operand = call.arguments.length === 0 ? calledOn(call) : call.arguments[0];
   const reads = readsOfReply(acquire.call);
   // Outside the clean-up, a key from the result may be that of a refusal, whose holder is to be evicted.

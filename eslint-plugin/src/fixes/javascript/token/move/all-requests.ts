@@ -26,7 +26,6 @@ import { catchObstacle, decline, Obstacle, type Caveat } from '../../../plan/dra
 import { checkSignatures } from '../../signature/change.js';
 import { isRandomId, isReturned } from '../plan.js';
 import { isInFallback, type Tightening } from '../tighten/match.js';
-import { matchForcedRelease, type ForcedRelease } from './forced-release.js';
 import { matchMove, type Move, type Step, type TokenSource } from './match.js';
 import {
   findGivenInput,
@@ -64,7 +63,7 @@ function matchWithPosition(lock: Lock, { prefersLast }: { readonly prefersLast: 
     for (const start of matchStarts(request, needs)) starts.set(...start);
   }
   const moving = roots.filter((root) => !needs.usesResult || !isAcquire(root));
-  const { helpers, forced, lone } = climbToStarts(lock, moving, starts);
+  const { helpers, lone } = climbToStarts(lock, moving, starts);
   for (const start of lone.flatMap((acquire) => matchStarts([acquire], needs))) starts.set(...start);
   const findInput = (site: Site) => findTokenInput(site) ?? findGivenInput(site, starts);
   const move = matchMove(
@@ -89,7 +88,6 @@ function matchWithPosition(lock: Lock, { prefersLast }: { readonly prefersLast: 
       ({ site }) => !tightenings.some(({ checks }) => isInFallback(site.call, checks)),
     ),
     tightenings,
-    forced,
     doubts: [...listReturnedValues(move), ...checkSignatures(changes, search)],
   };
 }
@@ -143,7 +141,6 @@ function isRequestHandler(site: Site, roots: readonly Site[]): boolean {
 interface Callers {
   /** The sites whose function gets the token from its callers, lowest first. */
   readonly helpers: readonly Site[];
-  readonly forced: readonly ForcedRelease[];
   /** The calls of an acquire's helper that no release follows. Each needs a token all the same. */
   readonly lone: readonly Site[];
 }
@@ -155,7 +152,7 @@ function climbToStarts(
   starts: ReadonlyMap<Site, TokenSource>,
 ): Callers {
   const { roots } = lock;
-  const [helpers, lone, forced]: [Site[], Site[], ForcedRelease[]] = [[], [], []];
+  const [helpers, lone]: [Site[], Site[]] = [[], []];
   const sites = new Set(commands);
   for (const site of sites) {
     if (starts.has(site) || isRecursive(site) || (findNestedAcquire(site) ?? site) !== site) continue;
@@ -165,14 +162,11 @@ function climbToStarts(
     else if (isLone && site.inner) declineOtherReleaser(site);
     else if (isLone && isRequestHandler(site, roots)) decline('noRequest', site.call);
     else {
-      const release = findTokenInput(site) ? null : matchForcedRelease(site, roots);
-      for (const caller of listMovingCallers(lock, site))
-        if (!release?.callers.includes(caller)) sites.add(caller);
+      for (const caller of listMovingCallers(lock, site)) sites.add(caller);
       helpers.push(site);
-      if (release) forced.push(release);
     }
   }
-  return { helpers, forced, lone };
+  return { helpers, lone };
 }
 
 function declineOtherReleaser({ use: { value, key }, call }: Site): never {

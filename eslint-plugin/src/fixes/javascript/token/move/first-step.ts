@@ -27,7 +27,7 @@ export function draftFirstStep(
   signatures: readonly Span[],
   path: string,
 ): Draft | null {
-  if (whole.forced?.length || whole.steps.some(({ from }) => isNullable(from, whole))) return null;
+  if (whole.steps.some(({ from }) => isNullable(from, whole))) return null;
   const move = withOptionalTokens(whole);
   const helpers = [...move.widenings, ...(move.deferred ?? [])];
   if (!helpers.every(isDeclaredInOneFile)) return null;

@@ -14,7 +14,6 @@ import type { RefusedCaller } from '../../command/match/held.js';
 import type { TokenDeclaration } from '../declaration.js';
 import { findMarkedInput } from '../tighten/marker.js';
 import type { Tightening } from '../tighten/match.js';
-import type { ForcedRelease } from './forced-release.js';
 import type { ExistingInput, InputFinder } from './inputs.js';
 import type { ReturnedToken } from './starts.js';
 import type { Widening } from './widening.js';
@@ -42,7 +41,6 @@ export interface Move {
   readonly tightenings?: readonly Tightening[];
   /** The inputs that would be among those, if some callers did not have to move later. */
   readonly deferred?: readonly Tightening[];
-  readonly forced?: readonly ForcedRelease[];
   /** The releases that a refused request would send too. */
   readonly refused?: readonly RefusedCaller[];
   readonly doubts?: readonly Caveat[];

@@ -38,7 +38,6 @@ import { existingRef, stringRef, type TokenPlan, type TokenRef } from '../plan.j
 import { bindResult } from '../result-binding.js';
 import { addMarker } from '../tighten/marker.js';
 import { writeTightening } from '../tighten/write.js';
-import { writeForcedRelease } from './forced-release.js';
 import type { Move, Step, TokenSource } from './match.js';
 import type { TokenBinding } from './starts.js';
 import { OPTION, type Widening } from './widening.js';
@@ -50,7 +49,7 @@ interface Options {
 
 /** Adds the edits to the plan, and the token of each command that has yet to be rewritten. */
 export function writeMove(plan: TokenPlan, move: Move, options: Options = {}): TokenPlan {
-  const { steps, widenings, tightenings = [], deferred = [], forced = [], refused = [], doubts = [] } = move;
+  const { steps, widenings, tightenings = [], deferred = [], refused = [], doubts = [] } = move;
   const nameToken = createNamer(plan, options);
   // The requests choose their names first, so that a helper inside one does not hide it.
   for (const { from } of steps) if (from.kind !== 'widening') nameToken(from);
@@ -66,7 +65,6 @@ export function writeMove(plan: TokenPlan, move: Move, options: Options = {}): T
   plan.edits.push(
     ...tightenings.flatMap(writeTightening),
     ...deferred.flatMap(({ fn, name }) => addMarker(fn, name)),
-    ...forced.flatMap(writeForcedRelease),
     ...skipRefusedCallers(refused, plan.names),
   );
   plan.caveats.push(...doubts);
