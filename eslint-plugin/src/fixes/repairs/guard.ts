@@ -268,7 +268,7 @@ export class GuardWriter {
       const command = isRelease
         ? [this.replaceCommand(name)]
         : returnOutcome(site.call, this.writeScriptCall(name));
-      return [insertParameter(wrapper, name), ...command];
+      return [...insertParameter(wrapper, name), ...command];
     });
     const call = rewriteRange(site.own, site.own.range, [
       rename,

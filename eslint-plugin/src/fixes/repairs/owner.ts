@@ -259,7 +259,7 @@ export class OwnerRoute {
     const end = fn.body.range[0] + Number(fn.body.type === 'BlockStatement');
     const mayHaveOthers = calls.length === 0 || !!callersOf(fn).escape;
     const text = sentences(STEPS.addParameter, mayHaveOthers && STEPS.otherCalls);
-    writer.write(rewriteRange(fn, [whole.range[0], end], [insertParameter(fn, name)]), [text], data);
+    writer.write(rewriteRange(fn, [whole.range[0], end], insertParameter(fn, name)), [text], data);
     this.declared.push({ name, scope: fn, from: 0 });
     for (const call of calls) this.pass(call, indexOfNewParameter(fn), valueAt(call));
     return name;

@@ -1,5 +1,5 @@
 /** Finds a lock's recorded commands in the syntax tree, and how another command can be sent in their place. */
-import { dialectOf, type ClientLibrary, type ScriptForm } from 'lockproof-engine/clients';
+import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
 import type { CodeStyle, Location, WrittenCommand } from '../../project/records.js';
 import { findWord } from '../../project/written.js';
@@ -11,7 +11,7 @@ import {
   stringValue,
   unwrap,
 } from '../../semantic/ast.js';
-import { qualifiedNameOf } from '../../semantic/built-ins.js';
+import { argumentOfJson } from '../../semantic/built-ins.js';
 import { batchOf, takenMethod } from '../../semantic/commands.js';
 import { valuesOf } from '../../semantic/definitions.js';
 import { argumentFor, inputOf } from '../../semantic/inputs.js';
@@ -23,6 +23,8 @@ import { isBoundToPromiseClient } from '../javascript/command/client.js';
 import { giveUp, type Change } from './step.js';
 import { copyOf, HOLE, homeOf, isInScopeAt, quoteAt, referencesIn, replace, rewriteRange } from './syntax.js';
 import type { StepWriter } from './writer.js';
+import { listEvalArguments, methodFor } from '../javascript/command/channel.js';
+import { writeCall } from '../javascript/text/edits.js';
 
 export interface Site {
   readonly record: WrittenCommand;
@@ -39,11 +41,8 @@ export interface Site {
   readonly isEncoded: boolean;
 }
 
-function findJsonOperand(expression: Node | null): Node | undefined {
-  const node = expression && resolve(expression);
-  const isJson = node?.type === 'CallExpression' && qualifiedNameOf(node.callee) === 'JSON.stringify';
-  return isJson ? node.arguments[0] : undefined;
-}
+const findJsonOperand = (expression: Node | null): Node | null | undefined =>
+  expression && argumentOfJson(resolve(expression), 'stringify');
 
 export function findSite(writer: StepWriter, record: WrittenCommand): Site {
   const find = (place: Location | null): Node | null => place && writer.nodeAt(place);
@@ -214,16 +213,9 @@ export function findChannel(site: Site, style: CodeStyle): Channel {
   return {
     ...channel,
     set: (key, value, ttl) => `${of('set')}(${key}, ${value}, ${writeOptions(ttl)})`,
-    evaluate(script, key, list) {
-      const values = list.join(', ');
-      const calls: Record<ScriptForm, string> = {
-        count: `${of('eval')}(${script}, 1, ${key}, ${values})`,
-        object: `${of('eval')}(${script}, { keys: [${key}], arguments: [${values}] })`,
-        lists: `${of('eval')}(${script}, [${key}], [${values}])`,
-        customCommand: `${of('customCommand')}(['EVAL', ${script}, '1', ${key}, ${values}])`,
-        send: `${of('send')}('EVAL', [${script}, '1', ${key}, ${values}])`,
-      };
-      return calls[form ?? giveUp('one of several clients')];
-    },
+    evaluate: (...operands) =>
+      form
+        ? writeCall(of(methodFor(form).name), listEvalArguments(form, site.call, ...operands))
+        : giveUp('one of several clients'),
   };
 }

@@ -6,10 +6,12 @@ import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../semantic/
 import { statementsIn } from '../../semantic/statements.js';
 import { bindingOf, variableNamed } from '../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, Range } from '../../support/types.js';
-import { insertIntoList } from '../javascript/text/edits.js';
+import { insertArgument as editArguments } from '../javascript/text/edits.js';
 import { isPropertyName } from '../javascript/text/names.js';
 import { applyEdits, normalizeEdits } from '../plan/apply.js';
 import { giveUp, type Change } from './step.js';
+import type { DraftEdit } from '../plan/draft.js';
+import { insertParameter as editParameters } from '../javascript/signature/write.js';
 
 /** Stands for an operand that only the user knows. Code with it is no code to copy, so it goes into the step's sentence. */
 export const HOLE = '…';
@@ -106,21 +108,14 @@ export function isInScopeAt(expression: Node, place: Node, offset = place.range[
 export const quoteAt = (expression: Node | null | undefined, place: Node): string | null =>
   expression && isInScopeAt(expression, place) ? copyOf(expression) : null;
 
-/** Adds an item to a list of arguments or parameters, whose opening parenthesis is the first one from an offset on. */
-function insertItem(at: Node, items: readonly Node[], index: number, text: string, from: number): Change {
-  const open =
-    sourceOf(at).getFirstToken(at, ({ value, range }) => value === '(' && range[0] >= from) ??
-    giveUp('no list');
-  const added = [...Array.from({ length: index - items.length }, () => 'undefined'), text].join(', ');
-  const edit =
-    items.length > 0 ? insertIntoList(items, index, added, open) : insert(at, open.range[1], added);
-  // The code of a step has no margin.
-  return changeRange(at, edit.range, edit.text.replace(/\r?\n[ \t]*/, '\n'));
-}
+/** An edit of the fixer as the change of a step, whose code has no margin. */
+const asChange = (at: Node, { range, text }: DraftEdit): Change =>
+  changeRange(at, range, text.replace(/\r?\n[ \t]*/, '\n'));
 
 export function insertArgument(call: CallExpression, index: number, text: string): Change {
   if (call.arguments.slice(0, index).some(({ type }) => type === 'SpreadElement')) giveUp('spread arguments');
-  return insertItem(call, call.arguments, index, text, (call.typeArguments ?? call.callee).range[1]);
+  const skipped = Array.from({ length: index - call.arguments.length }, () => 'undefined');
+  return asChange(call, editArguments(call, index, [...skipped, text].join(', ')));
 }
 
 /** A required parameter stands before the optional ones, and before a callback. */
@@ -130,13 +125,10 @@ export function indexOfNewParameter(fn: FunctionNode): number {
   return index < 0 ? parameters.length : index;
 }
 
-export function insertParameter(fn: FunctionNode, name: string): Change {
+export function insertParameter(fn: FunctionNode, name: string): Change[] {
   const declared = isTypeScript(fn) ? `${name}: string` : name;
-  const [first] = fn.params;
-  const isBare = first && !sourceOf(fn).text.slice(fn.range[0], first.range[0]).includes('(');
-  if (isBare) return replace(first, `(${textOf(first)}, ${declared})`);
   const index = indexOfNewParameter(fn) + fn.params.length - parametersOf(fn).length;
-  return insertItem(fn, fn.params, index, declared, (fn.typeParameters ?? fn.id)?.range[1] ?? fn.range[0]);
+  return editParameters(fn, declared, index).map((edit) => asChange(fn, edit));
 }
 
 /** The member or statement that defines a function, and the node of its name. Null for a function without a name of its own. */

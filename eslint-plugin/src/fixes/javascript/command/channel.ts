@@ -37,6 +37,7 @@ import {
   withSettings,
 } from './client.js';
 import { repliesNumbersAsText } from './custom-client.js';
+import { stringLiteral } from '../text/edits.js';
 
 /** `words` is `send('EVAL', S, '1', key)`. The two other raw forms have the list of their namesakes. */
 export type ArgumentForm = ScriptForm | 'words';
@@ -113,7 +114,7 @@ const getsCallbacks = (receiver: Node): boolean =>
 const isUnsupported = (receiver: Node): boolean =>
   valuesOf(receiver).some((one) => one.kind === 'package' && UNSUPPORTED_CLIENTS.has(one.name));
 
-const methodFor = (form: ArgumentForm | null): Callee => ({
+export const methodFor = (form: ArgumentForm | null): Callee & { name: string } => ({
   kind: 'method',
   name: form === 'customCommand' || form === 'send' ? form : 'eval',
 });
@@ -181,6 +182,25 @@ function describeShape(shape: Shape, receiver: Node, call: CallExpression): Chan
     callee: { kind: 'method', name: 'eval', lacking: shape },
     doubts: [...doubts, { change: 'widerInterface', at: spanOf(shape) }],
   };
+}
+
+/** The arguments with which a form runs a script on one key. A list among them holds the properties of an object. */
+export function listEvalArguments(
+  form: ArgumentForm,
+  at: Node,
+  script: string,
+  key: string,
+  values: readonly string[],
+): (string | string[])[] {
+  const [command, raw] = [stringLiteral(at, 'EVAL'), [script, stringLiteral(at, '1'), key, ...values]];
+  return {
+    count: [script, '1', key, ...values],
+    object: [script, [`keys: [${key}]`, `arguments: [${values.join(', ')}]`]],
+    lists: [script, `[${key}]`, `[${values.join(', ')}]`],
+    customCommand: [`[${[command, ...raw].join(', ')}]`],
+    send: [command, `[${raw.join(', ')}]`],
+    words: [command, ...raw],
+  }[form];
 }
 
 /** The parameters of `eval` after the script, as each library accepts them. */

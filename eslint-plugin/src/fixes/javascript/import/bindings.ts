@@ -3,7 +3,7 @@ import { propertyName } from 'lockproof-engine/syntax';
 import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
 import { once } from '../../../support/once.js';
 import { isList, type List } from './list.js';
-import { importEqualsSource, programOf, requireSource } from './syntax.js';
+import { importEqualsSource, requireSource } from './syntax.js';
 import { rootOf } from '../../../semantic/ast.js';
 
 export interface Binding {
@@ -27,7 +27,7 @@ function startsWithRequire(init: Node): boolean {
 
 /** The statements that may import a module. */
 const bringing = once((sourceCode: SourceCode) =>
-  programOf(sourceCode).body.filter(
+  sourceCode.ast.body.filter(
     (statement) =>
       statement.type === 'ImportDeclaration' ||
       statement.type === 'TSImportEqualsDeclaration' ||

@@ -2,7 +2,7 @@
 import type { Node, SourceCode } from '../../../support/types.js';
 import { once } from '../../../support/once.js';
 import { placeFor } from './place.js';
-import { isDirective, programOf, type Syntax, specifierOf } from './syntax.js';
+import { isDirective, type Syntax, specifierOf } from './syntax.js';
 import { insert, type ImportEdit } from './text.js';
 import { childrenOf } from 'lockproof-engine/syntax';
 
@@ -38,7 +38,7 @@ function statementText({ syntax, bound }: NewDeclaration, source: string): strin
 
 /** Quotes and semicolon as the file's first import or require has them, else its first directive, else most of its code. */
 export const styleOf = once((sourceCode: SourceCode): { quote: string; semicolon: boolean } => {
-  const program = programOf(sourceCode);
+  const program = sourceCode.ast;
   const model = program.body.find((statement) => specifierOf(statement)) ?? program.body.find(isDirective);
   const nodes: Node[] = [model ?? program];
   for (const node of nodes) for (const child of childrenOf(node)) nodes.push(child);
@@ -58,4 +58,4 @@ export const styleOf = once((sourceCode: SourceCode): { quote: string; semicolon
 });
 
 export const listImportSources = (sourceCode: SourceCode): string[] =>
-  programOf(sourceCode).body.flatMap((statement) => specifierOf(statement)?.value ?? []);
+  sourceCode.ast.body.flatMap((statement) => specifierOf(statement)?.value ?? []);

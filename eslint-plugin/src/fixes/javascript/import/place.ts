@@ -3,14 +3,7 @@ import { isBuiltin } from 'node:module';
 import type { Node, Program, SourceCode, TSESTree } from '../../../support/types.js';
 import { once } from '../../../support/once.js';
 import { startWithOwnComments } from './header.js';
-import {
-  importEqualsSource,
-  isDirective,
-  programOf,
-  requiredSource,
-  type Syntax,
-  specifierOf,
-} from './syntax.js';
+import { importEqualsSource, isDirective, requiredSource, type Syntax, specifierOf } from './syntax.js';
 import { endOfLine, indentAt, newlineOf } from './text.js';
 
 export interface ImportPlace {
@@ -28,7 +21,7 @@ export function placeFor(
   { syntax, source }: { syntax: Syntax; source: string },
   usedAt: readonly Node[],
 ): ImportPlace {
-  const program = programOf(sourceCode);
+  const program = sourceCode.ast;
   const newline = newlineOf(sourceCode);
   const loads = syntax === 'require' ? listLeadingRequires(program, usedAt) : program.body.filter(isImport);
   const neighbour = findNeighbour(program, loads, source) ?? lastDirective(program);

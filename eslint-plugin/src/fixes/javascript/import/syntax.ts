@@ -1,13 +1,11 @@
 /** Detects a file's module syntax. */
 import { moduleTypeOf } from '../../../workspace/packages.js';
-import type { Node, Program, SourceCode, TSESTree } from '../../../support/types.js';
+import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
 import { once } from '../../../support/once.js';
+import { propertyName } from 'lockproof-engine/syntax';
 
 /** `import =` is TypeScript's own form of CommonJS, the only one that `verbatimModuleSyntax` allows there. */
 export type Syntax = 'import' | 'require' | 'import =';
-
-/** The syntax tree's root, in the types that the whole plugin uses. */
-export const programOf = (sourceCode: SourceCode): Program => sourceCode.ast;
 
 /** Decides by the file's own syntax, then its extension, then its package, because a linter's `sourceType` is often wrong. */
 export function syntaxOf(sourceCode: SourceCode, filename: string): Syntax | null {
@@ -20,7 +18,7 @@ export function syntaxOf(sourceCode: SourceCode, filename: string): Syntax | nul
 }
 
 const writtenSyntax = once((sourceCode: SourceCode): Syntax | null => {
-  const { body } = programOf(sourceCode);
+  const { body } = sourceCode.ast;
   if (body.some(isEsModuleSyntax)) return 'import';
   if (body.some((statement) => importEqualsSource(statement) !== null || isExportEquals(statement)))
     return 'import =';
@@ -66,13 +64,7 @@ function usesCommonJs(sourceCode: SourceCode): boolean {
   return (
     globalUses(sourceCode, 'require').length > 0 ||
     globalUses(sourceCode, 'exports').length > 0 ||
-    globalUses(sourceCode, 'module').some(({ parent }) => {
-      return (
-        parent?.type === 'MemberExpression' &&
-        parent.property.type === 'Identifier' &&
-        parent.property.name === 'exports'
-      );
-    })
+    globalUses(sourceCode, 'module').some(({ parent }) => parent && propertyName(parent) === 'exports')
   );
 }
 

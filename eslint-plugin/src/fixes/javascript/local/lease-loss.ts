@@ -10,18 +10,16 @@ import { decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
-import { nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { existingRef } from '../token/plan.js';
 import {
   insertAfter,
-  insertAt,
   insertBefore,
   lines,
   operandText,
   prepend,
   replace,
   replaceStatement,
-  append,
   declareBefore,
   ifStatement,
 } from '../text/edits.js';
@@ -32,6 +30,7 @@ import { matchHeldFlag } from '../command/match/held.js';
 import { writeHeldFlag } from '../command/write/held.js';
 import { writeLossWarning, checkReply, writeIsFailure, writeWorkFailure } from '../command/write/loss.js';
 import { matchWorkFailure, isOnTimer } from '../command/match/work-failure.js';
+import { insertParameter } from '../signature/write.js';
 
 export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: LockCall | null): Draft {
   const names = new Names();
@@ -59,15 +58,13 @@ export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: Lock
 function checkReplyInCallback(names: Names, { call, callback }: RedisCommand, onLoss: string): DraftEdit[] {
   const [error, reply] = callback?.params ?? [];
   if (!callback || reply || (error && error.type !== 'Identifier')) decline('answersCallback', call);
-  const source = sourceOf(callback);
   const name = names.declare(callback, 'released');
-  const open = source.getFirstToken(callback, ({ value }) => value === '(');
-  const isBare = !!error && source.getTokenAfter(error)?.value === '=>';
   // Beside a declared error, the client may have no type from which to infer that of the reply.
   const type = error?.typeAnnotation ? ': unknown' : '';
-  const parameters = error
-    ? [...(isBare ? [prepend(error, '(')] : []), append(error, `, ${name}${type}${isBare ? ')' : ''}`)]
-    : [insertAt(callback, open?.range[1] ?? 0, `${names.declare(callback, '_error')}, ${name}`)];
+  const parameters = insertParameter(
+    callback,
+    error ? name + type : `${names.declare(callback, '_error')}, ${name}`,
+  );
   const { body } = callback;
   const first = body.type === 'BlockStatement' ? body.body[0] : body;
   if (!first || (first !== body && first.loc.start.line === body.loc.start.line)) decline('sharedLine', body);
@@ -180,7 +177,6 @@ export function checkLeaseInLoop(call: CallExpression, library: string | null): 
       ? `${name}.throwIfLost();`
       : ifStatement(body, `${name}.aborted`, `throw ${name}.error;`, 1);
   const first = statementsIn(body)?.[0] ?? body;
-  const opening = parameter ? null : sourceOf(work).getFirstToken(work, ({ value }) => value === '(');
-  const named = opening ? [insertAt(work, opening.range[1], name)] : [];
+  const named = parameter ? [] : insertParameter(work, name);
   return stopWhenLost([...named, replaceStatement(first, lines(check, textOf(first)))]);
 }

@@ -27,16 +27,16 @@ import {
 import type { WorkSection } from '../../../locks/work/index.js';
 import type { Outline } from '../../../locks/work/outline.js';
 import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { chainedCall } from '../../../semantic/functions.js';
 import { conditionsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn, spanOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
-import { resolve } from '../../../semantic/values.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { catchObstacle, Obstacle } from '../../plan/draft.js';
 import { followRejection, followThrow, type ErrorStop } from '../command/unhandled.js';
+import { isCollection } from '../../../semantic/clients.js';
+import { FILE } from '../../../semantic/reach.js';
 
 /** The way of an error out of one function of the work. Each method returns what stands in that way, or null. */
 export class ErrorPath {
@@ -166,10 +166,8 @@ export class ErrorPath {
 const hasPromise = (call: Call): boolean => !!findConsumer(call) || isLeftToRun(call);
 
 /** True for `running.delete(id)` on a `Set` or `Map` of the process. */
-const isOnCollection = (call: Call): boolean => {
-  const made = call.type === 'CallExpression' ? resolve(calledOn(call) ?? call) : null;
-  return made?.type === 'NewExpression' && ['Map', 'Set'].includes(qualifiedNameOf(made.callee) ?? '');
-};
+const isOnCollection = (call: Call): boolean =>
+  call.type === 'CallExpression' && isCollection(calledOn(call) ?? call, FILE);
 
 /** The code of a handler, which may be given by its name. */
 function bodyOf(handler: Node): Node {

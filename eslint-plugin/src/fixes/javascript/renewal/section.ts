@@ -7,6 +7,7 @@ import { Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';
 import { append, block, insertAfter, insertAt, lines } from '../text/edits.js';
 import { indentWithEdits } from '../text/indent.js';
+import { referencesTo } from '../ordering/work.js';
 
 /** Consecutive statements that get a new `finally`. */
 export interface Wrap {
@@ -24,14 +25,10 @@ export function matchWrap(first: Node, nodes: readonly Node[]): Wrap | Obstacle 
     0,
     rest.findLastIndex((statement) => nodes.some((node) => contains(statement, node))) + 1,
   );
-  const listReferences = (): Node[] =>
-    wrapped
-      .flatMap((node) => sourceOf(node).getDeclaredVariables(node))
-      .flatMap(({ references }) => references.map(({ identifier }) => identifier));
   for (const next of rest.slice(wrapped.length))
-    if (listReferences().some(({ range }) => range[0] >= next.range[0])) wrapped.push(next);
+    if (referencesTo(wrapped).some(({ range }) => range[0] >= next.range[0])) wrapped.push(next);
   const last = wrapped.at(-1) ?? first;
-  const stranded = listReferences().find(
+  const stranded = referencesTo(wrapped).find(
     ({ range }) => range[0] < first.range[0] || range[1] > last.range[1],
   );
   if (stranded) return new Obstacle('workNotInTry', spanOf(stranded));

@@ -1,6 +1,7 @@
 /** What a token fix changes, as far as a test can notice it. */
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import type { CallExpression } from '../../../support/types.js';
+import { calleeName } from '../../../semantic/ast.js';
 
 export interface LockChange {
   /** The commands that get the token. */
@@ -20,3 +21,5 @@ export interface MovedCall {
 
 export const becomesScript = ({ role, isAtomic }: ChangedUse): boolean =>
   !isAtomic && (role === 'release' || role === 'renew' || role === 'overwrite');
+
+export const methodOf = ({ command }: ChangedUse): string => calleeName(command.call) ?? '';

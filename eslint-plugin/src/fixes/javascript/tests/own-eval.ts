@@ -7,13 +7,12 @@
  *     + },
  */
 import { propertyName } from 'lockproof-engine/syntax';
-import { calleeName } from '../../../semantic/ast.js';
 import { fileOf } from '../../../semantic/sources.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { channelOf, type ArgumentForm } from '../command/channel.js';
 import { hasStore, isOwnerCheckReplayable } from './answering.js';
-import type { ChangedUse } from './change.js';
+import { methodOf, type ChangedUse } from './change.js';
 import { addMethod, type NewMethod } from './new-members.js';
 import { callsOwnMethod, siblingOf, siblingsOf, type Member } from './stubs.js';
 
@@ -50,8 +49,6 @@ function signatureOf({ command }: ChangedUse): Signature | null {
 }
 
 export const sendsOwnScript = (use: ChangedUse): boolean => signatureOf(use) !== null;
-
-const methodOf = ({ command }: ChangedUse): string => calleeName(command.call) ?? '';
 
 /** True if the double's `eval` already makes the calls that the application made before the fix. */
 export function hasOwnEval(member: Member, use: ChangedUse): boolean {

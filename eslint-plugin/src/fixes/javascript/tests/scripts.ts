@@ -1,5 +1,5 @@
 /** Finds the doubles that would not answer the script which takes the place of a DEL or EXPIRE. */
-import { calleeName, functionOf } from '../../../semantic/ast.js';
+import { functionOf } from '../../../semantic/ast.js';
 import { moduleNameOf } from '../../../semantic/references.js';
 import { openProgram, projectOf, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
@@ -13,7 +13,7 @@ import {
   writeAssignedAnswering,
   writeGeneratedAnswering,
 } from './answering.js';
-import type { ChangedUse } from './change.js';
+import { methodOf, type ChangedUse } from './change.js';
 import { findGeneratedDouble, listManualMocksOf, listStandIns } from './doubles.js';
 import { isCompleted, listGeneratedVariables, writeAssignedEval } from './generated-variable.js';
 import { hasOwnEval, sendsOwnScript, writeOwnEval } from './own-eval.js';
@@ -55,8 +55,6 @@ const listExpectedErrors = (suite: Suite, use: ChangedUse): Caveat[] =>
     .filter(({ members }) => members.some((member) => member.startsWith('mockRejected')))
     .filter(({ node }) => nodesNamed(suite, 'rejects').some((each) => functionOf(each) === functionOf(node)))
     .map(({ node }) => ({ change: 'testExpectsError', at: spanOf(node) }));
-
-const methodOf = ({ command }: ChangedUse): string => calleeName(command.call) ?? '';
 
 /** The methods that the application no longer calls. */
 const listDropped = (use: ChangedUse): string[] =>

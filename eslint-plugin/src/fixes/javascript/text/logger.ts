@@ -12,7 +12,6 @@ import {
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { patternOf } from '../../../semantic/functions.js';
 import { mayHaveType } from '../../../semantic/types.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { writeCall } from './edits.js';
@@ -26,6 +25,7 @@ import { supertypesOf } from '../../../semantic/contracts.js';
 import { groupBy } from '../../../support/groups.js';
 import { storedIn } from '../../../semantic/members.js';
 import { conditionsOf, testsPresence } from '../../../semantic/reply-uses.js';
+import { isPrivate, membersNamed } from '../clean-up/private-members.js';
 
 /** In the order in which their calls serve as a model. */
 const LEVELS = ['warn', 'error', 'info', 'log', 'debug'];
@@ -99,15 +99,7 @@ function listInheritedLogCalls(at: Node): CallExpression[] {
     listLogCalls(sourceOf(base).ast).filter((call) => {
       const logger = calledOn(call);
       if (logger?.type !== 'MemberExpression' || logger.object.type !== 'ThisExpression') return false;
-      const isPrivate = nodesIn(base).some(
-        (node) =>
-          'accessibility' in node &&
-          node.accessibility === 'private' &&
-          propertyName(patternOf(node)) === propertyName(logger),
-      );
-      return (
-        classOf(call) === base && isInMethod(call) && logger.property.type === 'Identifier' && !isPrivate
-      );
+      return classOf(call) === base && isInMethod(call) && !membersNamed(logger).some(isPrivate);
     }),
   );
 }

@@ -10,6 +10,7 @@ import { fileOf, nodesIn, projectOf, sourceOf, textOf } from '../../../../semant
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { isPrivate } from '../../clean-up/private-members.js';
+import { requireSource } from '../../import/syntax.js';
 
 export interface WrapperDeclaration {
   /** The statement or member to copy. */
@@ -117,7 +118,5 @@ function findImportSource(name: Node): string | null {
     declared?.type === 'VariableDeclarator' && declared.id.type === 'ObjectPattern' && !functionOf(declared)
       ? declared.init
       : null;
-  return init?.type === 'CallExpression' && propertyName(init.callee) === 'require'
-    ? stringValue(init.arguments[0])
-    : null;
+  return requireSource(init)?.value ?? null;
 }

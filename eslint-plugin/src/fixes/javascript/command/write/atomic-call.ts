@@ -20,7 +20,7 @@ import {
   writeCall,
 } from '../../text/edits.js';
 import type { Declaration, Names } from '../../text/names.js';
-import { EVAL_SIGNATURES, type ArgumentForm, type Shape } from '../channel.js';
+import { EVAL_SIGNATURES, listEvalArguments, type ArgumentForm, type Shape } from '../channel.js';
 import type { DirectSender, Script } from '../match/sender.js';
 import { unquotedTextOf, type TokenRef } from '../../token/plan.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
@@ -168,20 +168,11 @@ function writeRuntimeCall(
 export function writeScriptCall(script: Script, target: Target): Call {
   const { use, element: key = textOf(use.key) } = target;
   const [name, values] = [declareScript(script, target), writeScriptArguments(script, target)];
-  const [command, raw] = [
-    stringLiteral(use.call, 'EVAL'),
-    [name, stringLiteral(use.call, '1'), key, ...values],
-  ];
-  const forms: Record<ArgumentForm, (string | string[])[]> = {
-    count: [name, '1', key, ...values],
-    object: [name, [`keys: [${key}]`, `arguments: [${values.join(', ')}]`]],
-    lists: [name, `[${key}]`, `[${values.join(', ')}]`],
-    customCommand: [`[${[command, ...raw].join(', ')}]`],
-    send: [command, `[${raw.join(', ')}]`],
-    words: [command, ...raw],
-  };
   const { callee } = script.channel;
-  return [callee.kind === 'method' ? callee.name : 'eval', ...forms[script.form]];
+  return [
+    callee.kind === 'method' ? callee.name : 'eval',
+    ...listEvalArguments(script.form, use.call, name, key, values),
+  ];
 }
 
 function declareScript({ ttl, newValue }: Script, { names, use: { call, command }, token }: Target): string {

@@ -27,6 +27,7 @@ import type { WrapperCopy } from '../match/wrapper.js';
 import { stringRef } from '../../token/plan.js';
 import { callWithToken, type AtomicCall, type Target } from './atomic-call.js';
 import { reduceToOneKey } from './one-key.js';
+import { insertParameter } from '../../signature/write.js';
 
 type InnerWriter = (copy: WrapperCopy, target: Target) => DraftEdit[];
 
@@ -150,8 +151,7 @@ function placeCopy(original: Node, comment: string, code: string): DraftEdit {
 
 function removeOverride(member: Node): DraftEdit[] {
   const source = sourceOf(member);
-  let keyword = source.getFirstToken(member);
-  while (keyword && keyword.value !== 'override') keyword = source.getTokenAfter(keyword);
+  const keyword = source.getFirstToken(member, ({ value }) => value === 'override');
   const next = keyword && source.getTokenAfter(keyword);
   return keyword && next ? [replaceRange(member, [keyword.range[0], next.range[0]], '')] : [];
 }
@@ -159,11 +159,8 @@ function removeOverride(member: Node): DraftEdit[] {
 /** @param key the name that replaces a rest parameter */
 function appendToken(fn: FunctionNode | Signature, token: string, key = ''): DraftEdit[] {
   const type = isTypeScript(fn) ? ': string' : '';
-  const added = `, ${token}${type}`;
-  return fn.params.slice(-1).map((last) => {
-    if (last.type === 'RestElement') return replace(last, key + type + added);
-    return sourceOf(last).getTokenAfter(last)?.value === '=>'
-      ? replace(last, `(${textOf(last)}${added})`)
-      : append(last, added);
-  });
+  const last = fn.params.at(-1);
+  return last?.type === 'RestElement'
+    ? [replace(last, `${key}${type}, ${token}${type}`)]
+    : insertParameter(fn, token + type);
 }
