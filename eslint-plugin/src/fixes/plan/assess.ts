@@ -17,7 +17,7 @@ import { Obstacle, type Caveat, type Draft, type MovedRequest } from './draft.js
 import { footprintOf } from './footprint.js';
 import { declineIfRefuted, verifyOtherLocks } from './obligations.js';
 import { assertOwnerIsLetIn, findAddedFinding, verifyArrivals } from './outcome.js';
-import { withRepairs } from './repairs.js';
+import { withTestUpdates } from './test-updates.js';
 import { reflow } from '../javascript/text/reflow.js';
 import { TEST_CHANGES } from '../javascript/tests/texts.js';
 import type { Span } from '../../support/types.js';
@@ -45,7 +45,7 @@ export function assessDraft(
   updatesTests: boolean,
 ): Assessment {
   const { file } = request;
-  const whole = updatesTests ? withRepairs(draft) : draft;
+  const whole = updatesTests ? withTestUpdates(draft) : draft;
   // A prediction is never applied, so it needs no layout.
   const files = applyDraft(file, whole).map((change) => (verify ? layOut(file, change) : change));
   const caveats = [...(whole.caveats ?? []), ...(verify ? verifyOutcome(request, draft) : [])];

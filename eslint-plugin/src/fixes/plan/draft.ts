@@ -22,7 +22,7 @@ export interface Caveat {
   readonly change: Change;
   readonly at?: Span;
   /** The edits that update the test which the caveat is about, and what is then left to review. */
-  readonly repair?: { readonly change: Change; readonly edits: readonly DraftEdit[] };
+  readonly testUpdate?: { readonly change: Change; readonly edits: readonly DraftEdit[] };
 }
 
 export interface MovedRequest {

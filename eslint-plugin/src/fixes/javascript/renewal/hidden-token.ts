@@ -106,9 +106,9 @@ export function matchGetter(
   const field = findField(made.node, hidden);
   // An interface declares the token as a string.
   if (!field || (types.length > 0 && !isLease && !isDeclaredString(field))) return null;
-  const form = { kind: 'getter', field, isLease, types: [...new Set(types)] } as const;
+  const exposure = { kind: 'getter', field, isLease, types: [...new Set(types)] } as const;
   if (!isHidden(field) && !isLease)
-    return types.length > 0 ? { ...form, property: hidden, after: null } : null;
+    return types.length > 0 ? { ...exposure, property: hidden, after: null } : null;
   const classes = withBaseClasses(made.node).filter(isClass);
   const members = classes.find((one) => contains(one, field))?.body.body ?? [];
   const existing = members.find(
@@ -118,7 +118,7 @@ export function matchGetter(
       member.key.type === 'Identifier' &&
       (member.accessibility ?? 'public') === 'public' &&
       isFunction(member.value) &&
-      resultsOf(member.value).map(textOf).join() === readToken(form),
+      resultsOf(member.value).map(textOf).join() === readToken(exposure),
   );
   const taken = classes
     .flatMap(nodesIn)
@@ -135,7 +135,7 @@ export function matchGetter(
   const after = members.findLast(
     (one) => one.type === 'PropertyDefinition' || propertyName(one) === 'constructor',
   );
-  return property && after ? { ...form, property, after: existing ? null : after } : null;
+  return property && after ? { ...exposure, property, after: existing ? null : after } : null;
 }
 
 const readToken = ({ field, isLease }: Pick<Getter, 'field' | 'isLease'>): string =>
@@ -222,22 +222,25 @@ export function listResultTypes(type: Node): Node[] {
   return ['TSLiteralType', 'TSNullKeyword', 'TSUndefinedKeyword'].includes(type.type) ? [] : [type];
 }
 
-export function writeExposure(form: Exposure, names: Names): DraftEdit[] {
-  switch (form.kind) {
+export function writeExposure(exposure: Exposure, names: Names): DraftEdit[] {
+  switch (exposure.kind) {
     case 'getter':
       return [
-        ...writeGetter(form),
-        ...form.types.flatMap((type) => addTokenMember(type, form.isLease, form.property)),
+        ...writeGetter(exposure),
+        ...exposure.types.flatMap((type) => addTokenMember(type, exposure.isLease, exposure.property)),
       ];
     case 'objects':
       return [
-        ...form.handles.map((handle) =>
-          insertIntoList(handle.properties, Infinity, writeProperty(handle, form.token)),
+        ...exposure.handles.map((handle) =>
+          insertIntoList(handle.properties, Infinity, writeProperty(handle, exposure.token)),
         ),
-        ...form.types.flatMap((type) => addTokenMember(type, false)),
+        ...exposure.types.flatMap((type) => addTokenMember(type, false)),
       ];
     case 'function':
-      return [...writeFunctionProperty(form, names), ...(form.type ? widenFunctionType(form.type) : [])];
+      return [
+        ...writeFunctionProperty(exposure, names),
+        ...(exposure.type ? widenFunctionType(exposure.type) : []),
+      ];
   }
 }
 

@@ -75,7 +75,7 @@ function draftRenewal(file: OpenFile, section: WorkSection, editsOtherFiles: boo
   };
 }
 
-/** What rules out a renewal in any form. */
+/** What rules out any renewal. */
 function findObstacle(section: WorkSection): Obstacle | null {
   const { key, acquire, strayRelease } = section;
   const { library } = key.keyState.acquire;
@@ -88,12 +88,12 @@ function findObstacle(section: WorkSection): Obstacle | null {
 function startRenewal(file: OpenFile, section: WorkSection, checks: Checks): Draft | Obstacle {
   const own = catchObstacle(() => renewInPlace(file, section, checks));
   if (own && !(own instanceof Obstacle)) return own;
-  const form = matchKeptLease(section);
-  if (form instanceof Obstacle) return form;
-  const caveats: Caveat[] = form.token.exposure ? [{ change: 'exposesToken' }] : [];
+  const lease = matchKeptLease(section);
+  if (lease instanceof Obstacle) return lease;
+  const caveats: Caveat[] = lease.token.exposure ? [{ change: 'exposesToken' }] : [];
   return writeDraft(
-    (names) => writeKeptLease(form, checks, names),
-    [...(form.set?.caveats ?? []), ...caveats],
+    (names) => writeKeptLease(lease, checks, names),
+    [...(lease.set?.caveats ?? []), ...caveats],
   );
 }
 
@@ -102,8 +102,8 @@ function renewInPlace(file: OpenFile, section: WorkSection, checks: Checks): Can
   const { key, releases, work, outliner } = section;
   if (outliner.handoff || !releases.every((release) => contains(work.fn, release))) return null;
   if (!key.keyState.acquire.library) return swapInLease(file, section, checks);
-  const form = matchRuntimeLease(section);
-  return form instanceof Obstacle ? form : writeDraft((names) => writeRuntimeLease(form, checks, names));
+  const lease = matchRuntimeLease(section);
+  return lease instanceof Obstacle ? lease : writeDraft((names) => writeRuntimeLease(lease, checks, names));
 }
 
 /** For a lease that renews already. */

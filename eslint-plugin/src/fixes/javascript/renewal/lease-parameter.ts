@@ -140,23 +140,24 @@ export interface LeaseName {
 /** @param isPresent true if the call surely passes a lease */
 export function writeLeaseParameter(
   fn: FunctionNode,
-  form: LeaseParameter,
+  parameter: LeaseParameter,
   isPresent: boolean,
   names: Names,
 ): LeaseName & { edits: DraftEdit[] } {
-  if (form.kind === 'existing') return { name: form.variable.name, isPresentAt: () => false, edits: [] };
+  if (parameter.kind === 'existing')
+    return { name: parameter.variable.name, isPresentAt: () => false, edits: [] };
   const name = names.declare(fn, 'lease', 'lockLease');
-  const isRequired = isPresent && (form.kind === 'callback' || !form.hasOtherCallers);
+  const isRequired = isPresent && (parameter.kind === 'callback' || !parameter.hasOtherCallers);
   const typeAt = (at: Node): string => {
     const type = isTypeScript(at) && names.import(at, 'LockLease');
     return !type ? '' : isRequired ? `: ${type}` : `?: ${type} | null`;
   };
   const edits =
-    form.kind === 'new'
+    parameter.kind === 'new'
       ? insertParameter(fn, name + typeAt(fn))
       : [
           ...insertParameter(fn, name),
-          ...(form.type ? insertParameter(form.type, `lease${typeAt(form.type)}`) : []),
+          ...(parameter.type ? insertParameter(parameter.type, `lease${typeAt(parameter.type)}`) : []),
         ];
   return { name, isPresentAt: () => isRequired, edits };
 }

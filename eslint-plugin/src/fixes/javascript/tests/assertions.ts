@@ -17,7 +17,7 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';
 import { editRange, insertAfter, insertArgument, replace } from '../text/edits.js';
 import type { ChangedUse, MovedCall } from './change.js';
-import { callsIn, givesReply, isCallOf } from './frameworks.js';
+import { callsIn, isCallOf } from './frameworks.js';
 import { mayRun } from './runs.js';
 import {
   expectedArguments,
@@ -34,7 +34,7 @@ const ANY_TOKEN = 'expect.any(String)';
 const describe = (change: Caveat['change'], node: Node, ...edits: DraftEdit[]): Caveat => ({
   change,
   at: spanOf(node),
-  ...(edits.length > 0 && { repair: { change: 'testAcceptsToken', edits } }),
+  ...(edits.length > 0 && { testUpdate: { change: 'testAcceptsToken', edits } }),
 });
 
 export function listValueDoubts(
@@ -135,17 +135,15 @@ function repeatWithToken(stub: Node, matcher: CallExpression, addToken: DraftEdi
 }
 
 /**
- * The first place where tests depend on a function's arguments or result through its stub, under whatever name they hold that.
- * @param position that of the new parameter; null if the result changes
+ * The first place where tests depend on a function's arguments through its stub, under whatever name they hold that.
+ * @param position that of the new parameter
  */
 export const findSignatureUse = (
   programs: Suite['programs'],
   name: string,
-  position: number | null,
+  position: number,
 ): Node | undefined =>
-  listStubUses({ programs, withImporters: true }, name).find((use) =>
-    position === null ? use.members.some(givesReply) : mayReadArgument(use, position),
-  )?.node;
+  listStubUses({ programs, withImporters: true }, name).find((use) => mayReadArgument(use, position))?.node;
 
 const listAssertionsOn = (suite: Suite, call: CallExpression, position: number | null): StubUse[] =>
   stubNamesOf(call)

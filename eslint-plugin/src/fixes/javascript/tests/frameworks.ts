@@ -66,9 +66,6 @@ export const SETS_REPLY = [
   'returns',
 ];
 
-/** True for a method that gives a stub its reply, for every call or for one. */
-export const givesReply = (member: string): boolean => SETS_REPLY.includes(member.replace(/Once$/, ''));
-
 /** Matchers of Jest and Vitest on the arguments of a call, each with the number of its own arguments before those. */
 export const ARGUMENT_MATCHERS: ReadonlyMap<string, number> = new Map([
   ['lastCalledWith', 0],

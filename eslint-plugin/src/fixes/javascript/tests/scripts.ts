@@ -70,13 +70,13 @@ const isBesidePipeline = (member: Member, { command }: ChangedUse): boolean =>
 /** @param edits those that pass the double to `answerLockScripts` */
 function describeDouble(double: Node, use: ChangedUse, edits: readonly DraftEdit[] | null): Caveat {
   const change = !mayImportHelper(double) && sendsOwnScript(use) ? 'doubleLacksEval' : 'doubleLacksScripts';
-  return { change, at: spanOf(double), ...(edits && { repair: { change: 'doubleUpdated', edits } }) };
+  return { change, at: spanOf(double), ...(edits && { testUpdate: { change: 'doubleUpdated', edits } }) };
 }
 
 /** Where the helper cannot be imported, a double gets an `eval` of its own instead. */
 function withOwnEval(caveat: Caveat, write: () => DraftEdit[] | null): Caveat {
   const edits = caveat.change === 'doubleLacksEval' && write();
-  return edits ? { ...caveat, repair: { change: 'doubleHasEval', edits } } : caveat;
+  return edits ? { ...caveat, testUpdate: { change: 'doubleHasEval', edits } } : caveat;
 }
 
 const describeStandIn = (member: Member, use: ChangedUse, scripts: readonly ChangedUse[]): Caveat =>

@@ -65,7 +65,7 @@ export function listWrapperDoubts(
     return {
       change: 'testExpectsCall',
       at: spanOf(stub),
-      ...(edits && { repair: { change: 'stubUpdated', edits } }),
+      ...(edits && { testUpdate: { change: 'stubUpdated', edits } }),
     };
   });
 }

@@ -1,6 +1,6 @@
 /** Removes the comments that a fix makes untrue, or leaves without a subject. All others stay. */
-import { stringValue, functionOf } from '../../../semantic/ast.js';
-import { sourceOf, nodesIn } from '../../../semantic/sources.js';
+import { stringValue } from '../../../semantic/ast.js';
+import { sourceOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
@@ -79,38 +79,6 @@ export function documentAsRequired(fn: Node, name: string): DraftEdit[] {
   return tags.flatMap(({ 0: whole, 1: tagged, index }) => {
     const start = (comment?.range[0] ?? 0) + 2 + index;
     return tagged === name ? replaceRange(fn, [start, start + whole.length], name) : [];
-  });
-}
-
-const TOKEN_WORDS: Readonly<Record<string, string>> = {
-  true: 'the token',
-  false: 'null',
-  boolean: 'string | null',
-};
-
-/** Rewords what the comments of a function and of its `return` statements say about a result that is now a token. */
-export function redescribeResult(fn: Node): DraftEdit[] {
-  const [source, doc] = [sourceOf(fn), docCommentOf(fn)];
-  const notes = nodesIn(fn)
-    .filter((node) => node.type === 'ReturnStatement' && functionOf(node) === fn)
-    .flatMap((exit) => {
-      const next = source.getTokenAfter(exit, { includeComments: true });
-      const isBehind =
-        (next?.type === 'Line' || next?.type === 'Block') && next.loc.start.line === exit.loc.end.line;
-      return [...commentsAbove(exit), ...(isBehind ? [next] : [])];
-    });
-  return [...(doc ? [doc] : []), ...notes.filter((note) => !isDirective(note))].flatMap((comment) => {
-    const start = comment === doc ? comment.value.search(/\b(?:returns?|resolves)\b|返回|^[\s*]*true\b/i) : 0;
-    const words = start < 0 ? [] : [...comment.value.slice(start).matchAll(/`?\b(true|false|boolean)\b`?/gi)];
-    return words.map(({ 0: whole, 1: word = '', index }) => {
-      const offset = comment.range[0] + 2 + start + index;
-      const text = TOKEN_WORDS[word.toLowerCase()] ?? whole;
-      return replaceRange(
-        fn,
-        [offset, offset + whole.length],
-        /\p{Script=Han}/u.test(comment.value) ? text.replace('the token', '令牌') : text,
-      );
-    });
   });
 }
 

@@ -220,7 +220,7 @@ function listTestImplementers(type: Node, call: CallExpression): Caveat[] {
       return {
         change: 'widerInterface',
         at: spanOf(member),
-        ...(edits && { repair: { change: 'stubUpdated', edits } }),
+        ...(edits && { testUpdate: { change: 'stubUpdated', edits } }),
       };
     });
 }

@@ -34,7 +34,7 @@ export const skipRefusedCallers = (callers: readonly RefusedCaller[], names: Nam
   });
 
 /** Empty if no branch shows that the acquire has succeeded. */
-export function insertAfterSuccess(acquire: CallExpression, code: string): DraftEdit[] {
+function insertAfterSuccess(acquire: CallExpression, code: string): DraftEdit[] {
   const place = findSuccessBranch(acquire);
   return place ? [(place.isBefore ? insertBefore : insertAfter)(place.statement, code)] : [];
 }
