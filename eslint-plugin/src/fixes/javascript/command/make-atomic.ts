@@ -1,7 +1,7 @@
 /** Makes one release or renewal atomic: matches its form, then writes it. */
 import { Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { publishStage } from '../../plan/stages.js';
-import { doubtsOf, matchCommand } from './match/command.js';
+import { matchCommand } from './match/command.js';
 import type { LockContext } from './match/plain.js';
 import type { TokenPlan, TokenRef } from '../token/plan.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
@@ -17,6 +17,6 @@ export function makeAtomic(
   const form = matchCommand(use, token, { ...context, signatures: plan.signatures });
   if (form instanceof Obstacle) throw form;
   publishStage('match', () => ({ use, form }));
-  plan.caveats.push(...doubtsOf(form));
+  plan.caveats.push(...form.doubts);
   return writeCommand(form, { names: plan.names, use, token });
 }

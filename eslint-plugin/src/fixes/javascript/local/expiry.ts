@@ -12,18 +12,15 @@ import {
   isCondition,
   isEquality,
   otherOperand,
-  outcomeAt,
   isPresenceAt,
   readsOfReply,
   splitCondition,
   testsOf,
   widenTest,
-  type Condition,
 } from '../../../semantic/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { mayHaveType } from '../../../semantic/types.js';
-import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
@@ -81,9 +78,7 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
     .filter(([condition]) => condition.range[1] >= acquire.call.range[1])
     .flatMap(splitCondition)
     .filter(([condition]) => !onlyTestsReply(condition));
-  // Without a test of the reply, the EXPIRE also renews the lock when its holder enters again.
-  const hasSucceeded = outcomeAt(statement, acquire.call) === true;
-  if (!others.every((other) => hasSucceeded && confirmsValue(other, acquire))) return null;
+  if (others.length > 0) return null;
   const draft = setWithTtl(acquire, method[1] ? 'PX' : 'EX', ttl);
   if (!draft) return null;
   const mayFail =
@@ -114,33 +109,6 @@ const isHandledApart = (expire: Node, acquire: Node): boolean =>
   );
 
 const isPositiveInteger = (ttl: Node): boolean => /^[1-9]\d*$/.test(identityOf(evaluateString(ttl)));
-
-/** True if the condition only says that the key still holds what the acquire stored. */
-function confirmsValue([condition, isTrue]: Condition, acquire: LockCall): boolean {
-  if (!isEquality(condition) || condition.operator.startsWith('=') !== isTrue) return false;
-  return [condition.left, condition.right].some(
-    (operand) =>
-      readsBack(operand, acquire) && isSameConstant(otherOperand(condition, operand), acquire.command?.value),
-  );
-}
-
-/** True for the reply of a later GET of the acquire's key, on the same client. */
-function readsBack(operand: Node, { call, command }: LockCall): boolean {
-  const read = fileOf(call).facts().commandOf.get(resolve(operand));
-  return (
-    read?.op === 'get' &&
-    read.call.range[0] > call.range[1] &&
-    !!read.receiver &&
-    !!command?.receiver &&
-    textOf(read.receiver) === textOf(command.receiver) &&
-    isSameConstant(read.keys[0], command.keys[0])
-  );
-}
-
-function isSameConstant(one: Node | undefined, other: Node | null | undefined): boolean {
-  const variable = one && bindingOf(one);
-  return !!variable && !!other && variable === bindingOf(other) && !isReassigned(variable);
-}
 
 /** Also removes the `if`, `else`, `try` or `finally` that held nothing else. */
 function removeExpire(statement: Node, acquire: Node): DraftEdit {

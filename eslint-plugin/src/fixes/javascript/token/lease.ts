@@ -24,7 +24,7 @@ import { suitsRuntime, ttlOf } from '../command/operands.js';
 import { clientText } from '../command/client.js';
 import type { Site } from '../../../project/description/sites/index.js';
 import { bindResult } from './result-binding.js';
-import { findOwnDelete } from '../../../project/description/uses/roles.js';
+import { deletesAmongOtherWork } from '../../../project/description/uses/roles.js';
 import { stringRef, TokenPlan } from './plan.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import type { DraftEdit } from '../../plan/draft.js';
@@ -47,7 +47,7 @@ export function matchInlineLock(sites: readonly Site[]): Section | null {
     acquire?.role !== 'acquire' ||
     release?.role !== 'release' ||
     another ||
-    findOwnDelete(release.command, release.key) ||
+    deletesAmongOtherWork(release.command, release.key) ||
     sites[0]?.partners[0] !== sites[1]
   )
     return null;

@@ -20,7 +20,7 @@ import { recordOf, type LockRecord } from '../../key-search/index.js';
 import { isWrapper, listKeys } from '../../key-search/keys.js';
 import { describeReader } from './readers.js';
 import { refineRole } from './roles.js';
-import { attachOptionalCheck, type OptionalCheck } from './optional-check.js';
+import { attachOptionalCheck } from './optional-check.js';
 import { readSink, type Unexplained } from './sinks.js';
 import { attachTokenChecks, type TokenCheck } from './token-check.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
@@ -45,8 +45,8 @@ export interface JavaScriptUse extends LockUse {
   readonly isOfLeader?: boolean;
   /** The test by which a release helper chooses between a comparison and a blind DEL. */
   readonly tokenCheck?: TokenCheck;
-  /** The client-side check that a release helper makes only if it is given a token. */
-  readonly optionalCheck?: OptionalCheck;
+  /** True if a release helper checks the owner only when it is given a token. */
+  readonly hasOptionalCheck?: boolean;
 }
 
 export interface KeyUses {

@@ -1,35 +1,24 @@
 /** Recognises a release helper that reads and compares the value only if it is given a token. */
 import { alwaysExits } from 'lockproof-engine/syntax';
-import { replyNode } from '../../../semantic/commands.js';
 import { asParameter } from '../../../semantic/functions.js';
 import { widenTest } from '../../../semantic/reply-uses.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
-import type { Node, TSESTree } from '../../../support/types.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { findComparison, standDirectlyBefore, type Guard } from './guard.js';
+import type { Node } from '../../../support/types.js';
+import { statementOf, statementsIn } from '../../../semantic/statements.js';
+import { findComparison, standDirectlyBefore } from './guard.js';
 import type { JavaScriptUse } from './index.js';
-
-export interface OptionalCheck {
-  /** The `if` that tests for a token. In `if (token && value !== token)`, it is the check itself. */
-  readonly outer: TSESTree.IfStatement;
-  readonly tokenTest: Node;
-  readonly guard: Guard;
-  /** The statement of the DEL. */
-  readonly deletion: Node;
-  /** True if that statement returns the reply as it is, rather than a test of it. */
-  readonly isCounted: boolean;
-}
 
 /** Gives such a DEL the helper's parameter as its value. */
 export function attachOptionalCheck(use: JavaScriptUse, reads: readonly JavaScriptUse[]): JavaScriptUse {
   const { command, wrappers } = use;
   const isPlainDelete = command.op === 'del' && command.keys.length === 1 && !command.queued;
   if (!isPlainDelete || command.callback || wrappers.length > 0) return use;
-  const optionalCheck = reads.map((read) => findOptionalCheck(read, use)).find(Boolean);
-  return optionalCheck ? { ...use, value: optionalCheck.guard.owner, optionalCheck } : use;
+  const value = reads.map((read) => findOptionalToken(read, use)).find(Boolean);
+  return value ? { ...use, value, hasOptionalCheck: true } : use;
 }
 
-function findOptionalCheck(read: JavaScriptUse, { call }: JavaScriptUse): OptionalCheck | null {
+/** The `token` of `if (token && value !== token) return;`, or of two such nested tests, directly above the DEL. */
+function findOptionalToken(read: JavaScriptUse, { call }: JavaScriptUse): Node | null {
   const comparison = read.wrappers.length === 0 && findComparison(read);
   if (!comparison || !comparison.isReplaceable || comparison.isLenient || comparison.swallowsErrors)
     return null;
@@ -57,13 +46,5 @@ function findOptionalCheck(read: JavaScriptUse, { call }: JavaScriptUse): Option
     .some(({ node, isPositive }) => node === tokenTest && isPositive);
   const siblings = statementsIn(outer.parent) ?? [];
   const deletion = siblings[siblings.indexOf(outer) + 1];
-  const reply = replyNode(call);
-  const { node, isPositive } = widenTest(reply);
-  const isWhole =
-    deletion?.type === 'ExpressionStatement'
-      ? reply.parent === deletion && reply.type === 'AwaitExpression'
-      : deletion?.type === 'ReturnStatement' && isPositive && node.parent === deletion;
-  if (!testsToken || !deletion || !isWhole) return null;
-  const guard = { read, owner, test, branch, removable: declarations, beforeCatch: null };
-  return { outer, tokenTest, guard, deletion, isCounted: node === reply };
+  return testsToken && deletion === statementOf(call) ? owner : null;
 }

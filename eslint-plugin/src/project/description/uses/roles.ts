@@ -20,7 +20,7 @@ import { isConcatenation, logCallAround } from '../../../semantic/trace.js';
 import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
 import type { JavaScriptUse } from './index.js';
-import { findBlindDelete, holeName, outlineScript, type BlindDelete } from 'lockproof-engine/lua';
+import { deletesBlindly, holeName, outlineScript } from 'lockproof-engine/lua';
 import { propertyName } from 'lockproof-engine/syntax';
 import { roleOfCommand } from '../../../semantic/roles.js';
 import { isNamedAsLog, isSentence } from '../../../semantic/logging.js';
@@ -178,7 +178,7 @@ function describeScript(
   if (outline?.onlyDeletes) return { role: 'release' };
   if (
     executed?.lock.releases.includes(executed.lockCall) &&
-    findOwnDelete(command, executed.lockCall.keyNode)
+    deletesAmongOtherWork(command, executed.lockCall.keyNode)
   )
     return { role: 'release' };
   if (outline?.inspectsValue) return { role: 'readValue' };
@@ -203,11 +203,11 @@ function describeScript(
   return { role: releases ? 'release' : 'renew', value, isAtomic: true };
 }
 
-/** The DEL of a script that is more than that command, and so has to stay. */
-export function findOwnDelete(command: RedisCommand, key: Node | null): BlindDelete | null {
+/** True for a script that deletes the key blindly, and does more besides. */
+export function deletesAmongOtherWork(command: RedisCommand, key: Node | null): boolean {
   const text = command.op === 'script' ? scriptTextOf(command) : '';
   const position = key ? command.keys.indexOf(key) + 1 : 0;
-  return text && position > 0 && !outlineScript(text)?.onlyDeletes ? findBlindDelete(text, position) : null;
+  return !!text && position > 0 && !outlineScript(text)?.onlyDeletes && deletesBlindly(text, position);
 }
 
 /** The position in ARGV of the value that a script has stored when it acquired the lock; 0 if it stores none of them as it is. */

@@ -97,8 +97,7 @@ const isDirect = ({ call, command, wrappers }: JavaScriptUse): boolean =>
 
 /** True if the warning could only follow in a `.then`. */
 const needsCallback = (call: CallExpression): boolean =>
-  matchReply(call, { isUnread: false, isCompared: false, handlesLoss: true, isConditional: false }).kind ===
-  'promise';
+  matchReply(call, { isUnread: false, handlesLoss: true, isConditional: false }).kind === 'promise';
 
 /** The outermost place that has the same logger as the command. */
 function findHost(call: Node, needsThis: boolean): Node | undefined {

@@ -68,17 +68,15 @@ export function matchPlacement(use: JavaScriptUse, facts: CallFacts): Placement 
 }
 
 function matchOwnPlace(
-  { call, command, role }: JavaScriptUse,
+  { call, role }: JavaScriptUse,
   { reply, isUnread, isConditional, servesFollowers }: CallFacts,
   reacts: boolean,
 ): ReplyUse {
   if ((reply === 'opaque' || reply === 'count') && !isDropped(call))
     return isConditional ? decline('replyPassedOn', call) : { kind: 'same' };
-  const isCompared = command.op === 'getdel' && !isDropped(call);
   const place = matchReply(call, {
     isUnread,
     isConditional,
-    isCompared,
     handlesLoss: reacts || (reply === 'unlogged' && !servesFollowers),
   });
   return place.kind === 'promise' && reply === 'runtime' && role === 'release'

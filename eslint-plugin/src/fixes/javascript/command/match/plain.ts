@@ -15,7 +15,6 @@ import { restoresString, returnsRawValue } from '../../../../project/description
 import { connect, isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
 import { stringRef, type TokenRef } from '../../token/plan.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { findCaughtCommand } from './check.js';
 import { matchHeldFlagAt, matchRefusedCallers, type HeldFlag, type RefusedCaller } from './held.js';
 import { matchCallback, type ScriptInPlace } from './in-place.js';
 import { matchLocalHelper, type LocalHelper } from './local-helper.js';
@@ -71,8 +70,6 @@ export interface PlainCommand extends Placement {
   readonly success: 'OK' | true | 1;
   readonly held: HeldFlag | null;
   readonly refusedCallers: readonly RefusedCaller[];
-  /** The statement with the command and its `.catch`, if that replaces the check. */
-  readonly caught: Node | null;
 }
 
 export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: LockContext): PlainCommand {
@@ -118,7 +115,6 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
       : (command.op === 'expire' && repliesWithBooleans(command, channelOf(command).library)) || 1,
     held,
     refusedCallers: site && !token.isNullable ? matchRefusedCallers(site) : [],
-    caught: guard && sender.kind !== 'copy' ? findCaughtCommand(guard) : null,
     doubts: [
       ...sender.doubts,
       ...ofTargets,
@@ -135,11 +131,8 @@ function assertComparable(
   token: TokenRef,
   site: Site | undefined,
 ): void {
-  // Outside a request, GETDEL may be meant to consume the key whatever it holds.
-  if (
-    command.op === 'getdel' &&
-    (!site || !isPaired(site) || wrappers.length > 0 || (guard && !isDropped(call)))
-  )
+  // Outside a request, or where its reply is read, GETDEL may be meant to consume the key whatever it holds.
+  if (command.op === 'getdel' && (!site || !isPaired(site) || wrappers.length > 0 || !isDropped(call)))
     decline('consumesKey', call);
   if (guard && !seesToken(guard, token)) decline('convertedValue', guard.read.call);
   if (role === 'renew' && command.value && guard?.owner && textOf(command.value) !== textOf(guard.owner))
@@ -206,7 +199,7 @@ function replyOf(sender: PlainCommand['sender']): CallFacts['reply'] {
   return ({ local: 'count', runtime: 'runtime', script: 'unlogged' } as const)[sender.kind];
 }
 
-export const dependsOnError = ({ keepsRedisErrors }: LockContext, site: Site | undefined): boolean =>
+const dependsOnError = ({ keepsRedisErrors }: LockContext, site: Site | undefined): boolean =>
   keepsRedisErrors ||
   connect(site ? [site] : [], ({ helper, partners }) =>
     partners.length > 0 ? [] : (helper?.callers ?? []),

@@ -1,18 +1,11 @@
 /** Decides where the atomic call goes, so that the code does with its outcome what it did with the reply of the DEL or EXPIRE. */
 import { contains } from 'lockproof-engine/syntax';
-import { functionOf, wrapped } from '../../../../semantic/ast.js';
+import { functionOf } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
 import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { findCallers } from '../../../../semantic/references.js';
-import {
-  holderOf,
-  isDropped,
-  isEquality,
-  testsPresence,
-  widenTest,
-  type Test,
-} from '../../../../semantic/reply-uses.js';
+import { isDropped, widenTest, type Test } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { statementOf, statementsIn, statementStartingWith } from '../../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
@@ -48,8 +41,6 @@ export type ReplyUse =
 interface ReplyFacts {
   /** True if the reply is returned, and no caller reads it. */
   readonly isUnread: boolean;
-  /** True if the reply is the stored value, which the code tests or compares with its own. */
-  readonly isCompared: boolean;
   /** True if a statement has to run for a lost lease. */
   readonly handlesLoss: boolean;
   /** True if the new call has a precondition. */
@@ -65,7 +56,6 @@ export function matchReply(call: CallExpression, facts: ReplyFacts): ReplyUse {
   if (parent && (isLastReturn ? facts.isUnread : isAwaited && parent.type === 'ExpressionStatement'))
     return { kind: 'unread', statement: parent };
   const statement = statementStartingWith(reply);
-  if (facts.isCompared) return matchComparedReply(reply, isAwaited ? statement : null);
   const isRead = !facts.isUnread && !isDropped(call);
   const mayAwait = isAwaited || (isReturned && !isErrorHandled(call));
   if (!mayAwait || (facts.handlesLoss ? !statement : !isRead))
@@ -73,21 +63,6 @@ export function matchReply(call: CallExpression, facts: ReplyFacts): ReplyUse {
   const node = (statement && onlyReadOf(reply)) ?? reply;
   const read = { node, test: widenTest(node) };
   return statement ? { kind: 'declared', statement, read } : { kind: 'inline', read };
-}
-
-function matchComparedReply(reply: Node, statement: Node | null): ReplyUse {
-  const node = holderOf(reply) ? onlyReadOf(reply) : reply;
-  const test = node && widenComparison(node);
-  return statement && test
-    ? { kind: 'declared', statement, read: { node, test } }
-    : decline('replyPassedOn', reply);
-}
-
-/** Widens a reply that is compared with the token to the largest expression that only tests this. */
-function widenComparison(reply: Node): Test | null {
-  if (testsPresence(wrapped(reply))) return widenTest(reply);
-  const { parent } = wrapped(reply);
-  return isEquality(parent) ? widenTest(parent, parent.operator.startsWith('=')) : null;
 }
 
 function findOwnStatement(call: CallExpression): Node {

@@ -2,11 +2,9 @@
 import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { contains } from 'lockproof-engine/syntax';
 import { calleeName, functionOf, isOptionalChain, wrapped } from '../../../../semantic/ast.js';
-import { replyNode } from '../../../../semantic/commands.js';
 import { listChain } from '../../../../semantic/functions.js';
 import { listEffects } from '../../../../semantic/effects.js';
 import { fileOf, isTypeScript, nodesIn, textOf } from '../../../../semantic/sources.js';
-import { statementStartingWith } from '../../../../semantic/statements.js';
 import { hasType, mayHaveType } from '../../../../semantic/types.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { mayImportRuntime } from '../../../manifest.js';
@@ -28,8 +26,8 @@ export interface Script {
 }
 
 export type DirectSender = {
-  /** An expression for the client, or one that has to go into a constant above a statement. */
-  readonly client: string | { readonly computed: Node; readonly statement: Node };
+  /** An expression for the client. */
+  readonly client: string;
   /** What may be missing, in which case nothing is sent. */
   readonly requires: readonly ('client' | 'token')[];
   readonly doubts: readonly Caveat[];
@@ -127,20 +125,16 @@ export const matchScript = (channel: Channel, at: Node): Script => ({
   newValue: null,
 });
 
-/** The client of `client?.del(key)` is tested and then used, so one that a call or an index yields goes into a constant first. */
-function matchClient(use: JavaScriptUse): DirectSender['client'] {
-  const {
-    call,
-    command: { receiver },
-    guard,
-  } = use;
+/** The client of `client?.del(key)` is tested and then used, so one that a call or an index yields would be evaluated twice. */
+function matchClient(use: JavaScriptUse): string {
+  const { call, command } = use;
   const isComputed = (node: Node): boolean =>
     node.type === 'CallExpression' ||
     node.type === 'AwaitExpression' ||
     (node.type === 'MemberExpression' && node.computed);
-  if (!isOptionalChain(call) || !receiver || !nodesIn(receiver).some(isComputed)) return clientText(use);
-  const statement = statementStartingWith(replyNode(call));
-  return statement && !guard ? { computed: receiver, statement } : decline('computedClient', call);
+  const isRepeated =
+    isOptionalChain(call) && !!command.receiver && nodesIn(command.receiver).some(isComputed);
+  return isRepeated ? decline('computedClient', call) : clientText(use);
 }
 
 function matchNewValue(

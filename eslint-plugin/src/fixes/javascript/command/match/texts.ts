@@ -18,6 +18,10 @@ export const COMMAND_REASONS = {
     en: 'the Redis of this platform has no EVAL: WATCH the key, compare its value with the token, and change it in that transaction',
     zh: '这个平台的 Redis 不支持 EVAL：请先 WATCH 这个键，把它的值与令牌比较，再在该事务中修改它',
   },
+  optionalCheck: {
+    en: 'the owner is checked only if a token is passed: make the token required, and give any forced release a function of its own',
+    zh: '只有传入令牌时才会检查持有者：请把令牌改为必填，并把强制释放放到单独的函数里',
+  },
   otherWrapper: {
     en: 'the call of the wrapper may also run this function, which the fix cannot adapt: give each implementation a sibling that compares a token, and call that',
     zh: '对封装函数的调用也可能执行这个函数，而修复无法改写它：请为每个实现添加一个比较令牌的函数，并改为调用它',
@@ -31,8 +35,8 @@ export const COMMAND_REASONS = {
     zh: '这条命令在脚本失败后才执行，换成另一个脚本也可能失败：请删掉它，让锁自行过期，或在 WATCH 之下比较令牌',
   },
   unreadScript: {
-    en: 'the script or its arguments cannot be edited as they are written: pass it the token, and compare that with GET before its DEL',
-    zh: '脚本或其参数按现在的写法无法修改：请把令牌传给脚本，并在 DEL 之前与 GET 的结果比较',
+    en: 'the script does more than delete the lock: pass it the token, and compare that with GET before its DEL',
+    zh: '脚本不只是删除锁：请把令牌传给脚本，并在 DEL 之前与 GET 的结果比较',
   },
   unreadTtl: {
     en: 'the renewal does not set a plain duration: write it as EXPIRE or PEXPIRE without options',

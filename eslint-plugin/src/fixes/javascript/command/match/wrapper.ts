@@ -6,7 +6,7 @@ import type { Signature } from '../../../../semantic/contracts.js';
 import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
 import { fileOf, isTypeScript, nodesIn, spanOf } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/statements.js';
-import { formOf, isSkipped, type StringArgument } from '../../../../semantic/string-argument.js';
+import { branchOf, formOf, isSkipped, type StringArgument } from '../../../../semantic/string-argument.js';
 import { hasType, mayHaveType } from '../../../../semantic/types.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
@@ -15,8 +15,9 @@ import { keyParameterOf, wrapperAround } from '../../../../project/description/u
 import { hasSameKey } from '../../../../project/description/sites/same-key.js';
 import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { matchOneKey, type Reduction } from './one-key.js';
 import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
+import { isReassigned, readsOf } from '../../../../semantic/variables.js';
+import { logCallAround } from '../../../../semantic/logging.js';
 
 export interface WrapperCopy {
   readonly fn: FunctionNode;
@@ -27,7 +28,15 @@ export interface WrapperCopy {
   readonly keepsResult?: boolean;
   readonly doubts: readonly Caveat[];
   /** Set if the original takes a list of keys. The copy takes one. */
-  readonly oneKey: { readonly parameter: TSESTree.Identifier; readonly steps: readonly Reduction[] } | null;
+  readonly oneKey: (ListUses & { readonly parameter: TSESTree.Identifier }) | null;
+}
+
+/** What a wrapper does with its list of keys, apart from sending it. */
+interface ListUses {
+  /** The statements that do nothing for one key, such as `if (keys.length === 0) return`. */
+  readonly skipped: readonly Node[];
+  /** The reads of a rest parameter in log lines. */
+  readonly logged: readonly Node[];
 }
 
 export function matchWrapperCopy(use: JavaScriptUse, site: Site | undefined): WrapperCopy {
@@ -97,9 +106,23 @@ function matchListParameter(use: JavaScriptUse, key: Node, site: Site | undefine
     formOf(key, given) === 'list' ||
     (isTypeScript(key) ? !!type && mayHaveType(key, 'object') : mayBeList(key));
   if (!takesList) return null;
-  const steps =
-    (!type || acceptsAnyString(type)) && passesOneKey(use, site) && matchOneKey(given, use.command.call);
-  return steps ? { parameter, steps } : decline('severalKeys', use.call);
+  const uses =
+    (!type || acceptsAnyString(type)) && passesOneKey(use, site) && matchListUses(given, use.command);
+  return uses ? { parameter, ...uses } : decline('severalKeys', use.call);
+}
+
+/** Null if any other code needs the list too. */
+function matchListUses(given: StringArgument, command: RedisCommand): ListUses | null {
+  const { fn, variable, isRest } = given;
+  const skipped = (statementsIn(fn.body) ?? []).filter(
+    (node) => node.type === 'IfStatement' && branchOf(node, given) === null,
+  );
+  const stays = (node: Node): boolean => ![command.call, ...skipped].some((part) => contains(part, node));
+  const logged = readsOf(variable).filter(stays);
+  const isOnlyLogged = logged.every((read) => isRest && logCallAround(read)) && !isReassigned(variable);
+  return isOnlyLogged && !listOtherCommands(fn, command).some(({ call }) => stays(call))
+    ? { skipped, logged }
+    : null;
 }
 
 /** The copy's key is a `string`. A narrower or generic type may be needed by the wrapper's other code. */

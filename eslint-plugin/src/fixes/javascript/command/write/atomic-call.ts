@@ -13,7 +13,6 @@ import {
   append,
   editRange,
   insertAfter,
-  insertBefore,
   operandText,
   replace,
   stringLiteral,
@@ -49,7 +48,7 @@ export interface AtomicCall {
 }
 
 export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCall {
-  const { client, edits } = nameClient(sender, target.names);
+  const { client } = sender;
   const operands = { client, token: unquotedTextOf(target.token) };
   const isRuntime = sender.kind === 'runtime';
   const [name, ...args] = isRuntime
@@ -63,7 +62,7 @@ export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCal
     recordsLoss: isRuntime,
     isBoolean: isRuntime,
     precondition: sender.requires.map((operand) => operands[operand]).join(' && ') || null,
-    edits: [...edits, ...callee.edits],
+    edits: callee.edits,
   };
 }
 
@@ -128,13 +127,6 @@ export function callWithToken(
     precondition: token.isNullable ? unquotedTextOf(token) : null,
     edits: [],
   };
-}
-
-function nameClient({ client }: DirectSender, names: Names): { client: string; edits: DraftEdit[] } {
-  if (typeof client === 'string') return { client, edits: [] };
-  const { computed, statement } = client;
-  const name = names.declare(statement.parent ?? statement, 'client', 'lockClient');
-  return { client: name, edits: [insertBefore(statement, `const ${name} = ${textOf(computed)};`)] };
 }
 
 /** An argument that is a list stands for the properties of an object. */

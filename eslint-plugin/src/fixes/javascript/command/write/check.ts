@@ -14,9 +14,7 @@ import type { DraftEdit } from '../../../plan/draft.js';
 import { removeWithComments } from '../../text/comments.js';
 import {
   append,
-  asCode,
   block,
-  editRange,
   insertBefore,
   lines,
   prepend,
@@ -36,19 +34,10 @@ import {
 import type { Guard } from '../../../../project/description/uses/guard.js';
 import type { MergedCheck } from '../match/check.js';
 import type { JoinedCheck } from '../match/kept-check.js';
-import {
-  declareOutcome,
-  replaceRead,
-  writeLossCheck,
-  writeOutcome,
-  writeStatements,
-  type OutcomeContext,
-  type Rewriting,
-} from './reply.js';
+import { declareOutcome, writeLossCheck, writeOutcome, writeStatements, type Rewriting } from './reply.js';
 
 export function mergeCheck(form: MergedCheck, rewriting: Rewriting): DraftEdit[] {
   if (form.kind === 'decidesCheck') return branchOnOutcome(rewriting, form.guard, form.statement);
-  if (form.kind === 'replacesCount') return replaceCount(form, rewriting);
   const { guard, whole, condition } = form;
   const code = writeStatements(rewriting, whole[0]);
   return [
@@ -56,16 +45,6 @@ export function mergeCheck(form: MergedCheck, rewriting: Rewriting): DraftEdit[]
     ...replaceKeepingComments(whole, condition ? block(`if (${textOf(condition)})`, code) : code),
   ];
 }
-
-/** Puts the statement of a command with a `.catch` in the place of its check. @param rewritten the edits within the statement */
-export const removeCheckAround = (
-  statement: Node,
-  { beforeCatch, branch }: Guard,
-  rewritten: readonly DraftEdit[],
-): DraftEdit[] => [
-  ...(beforeCatch?.removable ?? []).map(removeRead),
-  ...replaceKeepingComments([branch], asCode(editRange(statement, statement.range, rewritten), statement)),
-];
 
 function branchOnOutcome(rewriting: Rewriting, guard: Guard, statement: Node): DraftEdit[] {
   const { branch, test } = guard;
@@ -121,30 +100,11 @@ export function joinCheck(
   ];
 }
 
-function replaceCount(
-  { guard, counter: { declaration, reads, isFlag } }: Extract<MergedCheck, { kind: 'replacesCount' }>,
-  rewriting: Rewriting,
-): DraftEdit[] {
-  const { name, code } = declareOutcome(rewriting, guard.branch);
-  const replies = isFlag ? (['true', 'false'] as const) : rewriting.replies;
-  return [
-    ...[...(guard.removable ?? []), declaration].map(removeRead),
-    ...replaceKeepingComments([guard.branch], lines(code, ...writeLossCheck(rewriting, guard.branch, name))),
-    ...reads.map((node) => replaceRead({ ...rewriting, replies }, { node, test: widenTest(node) }, name)),
-  ];
-}
-
-/** Sends the atomic call in the place of the GET. The command behind the check is left to the caller. */
-export function testOutcomeInstead(rewriting: OutcomeContext, guard: Guard): DraftEdit[] {
-  const { name, edits } = declareBeforeCheck(rewriting, guard, guard.branch);
-  return [...edits, replaceTest(guard.test, name)];
-}
-
 const replaceTest = ({ node, isPositive }: Test, outcome: string): DraftEdit =>
   replaceRange(node, withParentheses(node), isPositive ? outcome : `!${outcome}`);
 
 function declareBeforeCheck(
-  rewriting: OutcomeContext,
+  rewriting: Rewriting,
   guard: Guard,
   statement: Node,
 ): { name: string; edits: DraftEdit[] } {
@@ -168,7 +128,7 @@ function declareBeforeCheck(
 }
 
 /** The comment above the GET is about the whole check, and the one behind it only about the value. */
-export const removeRead = (declaration: Node): DraftEdit => removeWithComments(declaration, false);
+const removeRead = (declaration: Node): DraftEdit => removeWithComments(declaration, false);
 
 /** TypeScript would reject a later comparison of the literal with another reply. */
 const KEEPS_LITERAL_TYPE = new Set(['BinaryExpression', 'SwitchStatement', 'VariableDeclarator']);

@@ -9,7 +9,7 @@ import type { PlainCommand } from '../match/plain.js';
 import { unquotedTextOf, type TokenRef } from '../../token/plan.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { writeAtomicCall, type AtomicCall, type Target } from './atomic-call.js';
-import { joinCheck, mergeCheck, recordLossInGuard, removeCheckAround } from './check.js';
+import { joinCheck, mergeCheck, recordLossInGuard } from './check.js';
 import { skipRefusedCallers, writeHeldFlag } from './held.js';
 import { writeInPlace } from './in-place.js';
 import { callLocalHelper } from './local-helper.js';
@@ -101,7 +101,7 @@ function writeReplies({ success }: PlainCommand, at: Node): Rewriting['replies']
 }
 
 function writePlace(
-  { place, caught }: PlainCommand,
+  { place }: PlainCommand,
   { use, token }: Target,
   rewriting: Rewriting,
   warning: string,
@@ -112,7 +112,6 @@ function writePlace(
   if (place.kind === 'joinsCheck') return [...compared, ...joinCheck(place, rewriting)];
   const edits = place.kind === 'claimed' ? writeClaims(place, rewriting) : writeReply(place, rewriting);
   if (!guard) return edits;
-  if (caught) return removeCheckAround(caught, guard, edits);
   return [...compared, ...edits, ...recordLossInGuard(guard, warning)];
 }
 

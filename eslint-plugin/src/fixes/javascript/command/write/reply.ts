@@ -49,13 +49,8 @@ export interface Rewriting {
   readonly replies: readonly [success: string, failure: string];
 }
 
-export type OutcomeContext = Pick<Rewriting, 'atomic' | 'flag' | 'names' | 'onLoss'>;
-
 /** `const released = await …;`, as a statement in front of `at`. */
-export function declareOutcome(
-  { names, atomic, flag }: OutcomeContext,
-  at: Node,
-): { name: string; code: string } {
+export function declareOutcome({ names, atomic, flag }: Rewriting, at: Node): { name: string; code: string } {
   const name = names.declare(
     statementsIn(at.parent) ? (at.parent ?? at) : at,
     flag,
@@ -74,13 +69,13 @@ export const writeOutcome = ({ precondition, code, outcome }: AtomicCall): strin
   `${precondition ? `${precondition} && ` : ''}(await ${code})${outcome}`;
 
 /** A request without a token or a client has lost nothing. */
-export const writeLossCheck = ({ atomic, onLoss }: OutcomeContext, at: Node, name: string): string[] =>
+export const writeLossCheck = ({ atomic, onLoss }: Rewriting, at: Node, name: string): string[] =>
   onLoss
     ? [ifStatement(at, `${atomic.precondition ? `${atomic.precondition} && ` : ''}!${name}`, onLoss)]
     : [];
 
 /** The call as statements of their own. */
-export function writeStatements(rewriting: OutcomeContext, at: Node): string {
+export function writeStatements(rewriting: Rewriting, at: Node): string {
   const { atomic, onLoss } = rewriting;
   let code = `await ${atomic.code};`;
   if (onLoss) {
@@ -109,7 +104,7 @@ export function writeReply(form: ReplyUse, rewriting: Rewriting): DraftEdit[] {
 
 const yieldsBoolean = ({ isBoolean, precondition }: AtomicCall): boolean => isBoolean && !precondition;
 
-export function replaceRead(rewriting: Rewriting, { node, test }: ReplyRead, outcome: string): DraftEdit {
+function replaceRead(rewriting: Rewriting, { node, test }: ReplyRead, outcome: string): DraftEdit {
   if (test.node === node && !isCondition(node) && rewriting.replies[0] !== 'true')
     return hasSameReply(rewriting)
       ? replace(node, outcome)

@@ -26,8 +26,8 @@ import type { Relative, WrapperFamily } from '../match/wrapper-family.js';
 import type { WrapperCopy } from '../match/wrapper.js';
 import { stringRef } from '../../token/plan.js';
 import { callWithToken, type AtomicCall, type Target } from './atomic-call.js';
-import { reduceToOneKey } from './one-key.js';
 import { insertParameter } from '../../signature/write.js';
+import { removeWithComments } from '../../text/comments.js';
 
 type InnerWriter = (copy: WrapperCopy, target: Target) => DraftEdit[];
 
@@ -95,7 +95,9 @@ function writeSender(copy: WrapperCopy, names: Names, writeInner: InnerWriter): 
     edits: [
       ...appendToken(fn, token, element),
       ...(listType ? [replace(listType, 'string')] : []),
-      ...(oneKey && element ? reduceToOneKey(oneKey.steps, element, rewritten) : rewritten),
+      ...(oneKey?.skipped ?? []).map((statement) => removeWithComments(statement)),
+      ...(oneKey?.logged ?? []).map((read) => replace(read, `[${element ?? ''}]`)),
+      ...rewritten,
     ],
   };
 }
