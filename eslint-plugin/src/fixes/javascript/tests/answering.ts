@@ -5,12 +5,12 @@
  *     + answerLockScripts(redis);
  */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, rootOf, wrapped } from '../../../semantic/ast.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { calledOn, calleeName, wrapped } from '../../../semantic/ast.js';
+import { valuesOf } from '../../../semantic/definitions.js';
 import { resultsOf } from '../../../semantic/functions.js';
 import { FILE } from '../../../semantic/reach.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/statements.js';
+import { statementOf } from '../../../semantic/statements.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, readsOf, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
@@ -21,7 +21,6 @@ import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import {
   append,
   declareBefore,
-  indent,
   insertAfter,
   insertBefore,
   lines,
@@ -123,42 +122,6 @@ export function writeAnswering(member: Member, use: ChangedUse): DraftEdit[] | n
         prepend(double, `${helper.name}(`),
         append(double, `${options})`),
       ];
-}
-
-/**
- * For a double that is built by assignments: `this.del = …`, `exports.del = …` or `Fake.prototype.del = …`. Empty if it answers
- * already, and null if it has to be updated by hand. Any other object may be a real client, whose method is restored later.
- */
-export function writeAssignedAnswering(target: Node, { guard }: ChangedUse): DraftEdit[] | null {
-  if (target.type !== 'MemberExpression' || propertyName(target) !== 'del' || guard) return null;
-  const { object } = target;
-  const isOwn =
-    object.type === 'ThisExpression' ||
-    propertyName(object) === 'exports' ||
-    (propertyName(object) === 'prototype' && !!targetOf(rootOf(object), FILE));
-  const statements = statementsIn(statementOf(target)?.parent) ?? [];
-  const expressions = statements.flatMap((one) => (one.type === 'ExpressionStatement' ? one.expression : []));
-  const isDouble = (node: Node): boolean => textOf(node) === textOf(object);
-  if (
-    expressions.some(
-      (one) => one.type === 'CallExpression' && isCallOf(one, [HELPER]) && one.arguments.some(isDouble),
-    )
-  )
-    return [];
-  const last = expressions.findLast(
-    (one) =>
-      one.type === 'AssignmentExpression' &&
-      one.left.type === 'MemberExpression' &&
-      isDouble(one.left.object),
-  )?.parent;
-  if (!isOwn || !last || !mayUpdate(target)) return null;
-  const hoisted = findHoistedCall(target);
-  const helper = hoisted ? loadHelperInFactory(hoisted) : importHelper(last);
-  if (!helper) return null;
-  const call = `${helper.name}(${textOf(object)});`;
-  // A factory that gets a block has its lines indented.
-  const isIndented = helper.edits.some(({ range }) => range[0] === last.range[0] - last.loc.start.column);
-  return [...helper.edits, insertAfter(last, hoisted && isIndented ? indent(call) : call)];
 }
 
 /** For a variable that holds a generated double, which has every method. Null if it has to be updated by hand. */
@@ -275,4 +238,11 @@ function dropParentheses(body: Node): DraftEdit[] {
 const isRuntimeDeclared = (path: string): boolean =>
   foldersAbove(path).some(
     (folder) => RUNTIME in Object(jsonAt(join(folder, 'package.json'))?.json.devDependencies),
+  );
+
+/** True if the block that assigns a method, as in `this.del = …`, also passes that object to the helper. */
+export const isAssignedAnswering = (target: Node): boolean =>
+  target.type === 'MemberExpression' &&
+  callsIn(statementOf(target)?.parent ?? target).some(
+    (call) => isCallOf(call, [HELPER]) && call.arguments.some((one) => textOf(one) === textOf(target.object)),
   );

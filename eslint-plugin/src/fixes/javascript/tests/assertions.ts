@@ -6,7 +6,7 @@
  *     expect(gate.unlock).not.toHaveBeenCalledWith(key)       →  that assertion, and one with the token
  */
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
-import { rootOf, stringValue, wrapped } from '../../../semantic/ast.js';
+import { rootOf, wrapped } from '../../../semantic/ast.js';
 import { invocationOf } from '../../../semantic/functions.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
@@ -19,14 +19,7 @@ import { editRange, insertAfter, insertArgument, replace } from '../text/edits.j
 import type { ChangedUse, MovedCall } from './change.js';
 import { callsIn, isCallOf } from './frameworks.js';
 import { mayRun } from './runs.js';
-import {
-  expectedArguments,
-  listStubUses,
-  mayReadArgument,
-  nodesNamed,
-  stubNamesOf,
-  type StubUse,
-} from './stubs.js';
+import { expectedArguments, listStubUses, mayReadArgument, stubNamesOf, type StubUse } from './stubs.js';
 import type { Suite } from './suite.js';
 
 const ANY_TOKEN = 'expect.any(String)';
@@ -58,10 +51,7 @@ export function listValueDoubts(
   const ofStore = suite.programs
     .flatMap(callsIn)
     .filter((call) => constant !== null && expectsStored(call, constant) && runs(use.call, call));
-  return [
-    ...ofCalls,
-    ...ofStore.map((call) => describe('testExpectsValue', call, ...acceptStoredToken(suite, call, use))),
-  ];
+  return [...ofCalls, ...ofStore.map((call) => describe('testExpectsValue', call))];
 }
 
 /** The test passes today, so an assertion that expects another constant than the stored one is about another call. */
@@ -77,35 +67,6 @@ function expectsOtherConstant({ node }: StubUse, value: Node): boolean {
 }
 
 const EQUALITY_MATCHERS = ['eq', 'eql', 'equal', 'equals', 'toBe', 'toEqual', 'toStrictEqual'];
-
-/** Empty unless the assertion reads the lock's own key, and the tests never store the old value themselves, as another holder's. */
-function acceptStoredToken(suite: Suite, matcher: CallExpression, { key }: ChangedUse): DraftEdit[] {
-  const {
-    callee,
-    arguments: [expected],
-  } = matcher;
-  if (
-    expected?.type !== 'Literal' ||
-    callee.type !== 'MemberExpression' ||
-    !isCallOf(matcher, ['toBe', 'toEqual', 'toStrictEqual'])
-  )
-    return [];
-  const isLockKey = (node: Node): boolean =>
-    evaluateString(key).some((part) => 'text' in part) &&
-    constantTextOf(node) !== null &&
-    mayEqual(key, node);
-  const readsLock = nodesIn(callee)
-    .map((node) => resolve(node))
-    .some(
-      (read) => read.type === 'CallExpression' && isCallOf(read, ['get']) && read.arguments.some(isLockKey),
-    );
-  const isSeeded = nodesNamed(suite, constantTextOf(expected) ?? '').some(
-    (node) => stringValue(node) !== null && propertyName(rootOf(node.parent ?? node)) !== 'expect',
-  );
-  return readsLock && !isSeeded && propertyName(callee.object) !== 'not'
-    ? [replace(callee.property, 'toEqual'), replace(expected, ANY_TOKEN)]
-    : [];
-}
 
 export const listArgumentDoubts = (suite: Suite, { call, position }: MovedCall): Caveat[] =>
   listAssertionsOn(suite, call, position)

@@ -11,17 +11,12 @@ import { functionOf, unwrap } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { FILE, IMPORTS } from '../../../semantic/reach.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
+import { nodesIn } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import { bindingOf, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import type { DraftEdit } from '../../plan/draft.js';
-import { block, insertAfter } from '../text/edits.js';
 import { HELPER } from './answering.js';
-import type { ChangedUse } from './change.js';
 import { AUTOMOCKS, isCallOf } from './frameworks.js';
-import { printMethod } from './new-members.js';
-import { describeOwnEval } from './own-eval.js';
 import { callsOwnMethod, isMember, listStubUses } from './stubs.js';
 import type { Suite } from './suite.js';
 
@@ -67,18 +62,4 @@ export function isCompleted({ name, statement }: GeneratedVariable, method: stri
     .flatMap((one) => (one.type === 'ExpressionStatement' ? one.expression : []))
     .filter((one) => one.type === 'CallExpression')
     .some((call) => answers(call) && call.arguments.some((one) => bindingOf(one) === bindingOf(name)));
-}
-
-/** For a project without the runtime. Null if the double has to be updated by hand. */
-export function writeAssignedEval(
-  { name, statement }: GeneratedVariable,
-  use: ChangedUse,
-  scripts: readonly ChangedUse[],
-): DraftEdit[] | null {
-  const method = describeOwnEval(use, scripts, false);
-  return (
-    method && [
-      insertAfter(statement, `${block(`Object.assign(${textOf(name)},`, `${printMethod(name, method)},`)});`),
-    ]
-  );
 }

@@ -13,29 +13,28 @@ import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { channelOf, type ArgumentForm } from '../command/channel.js';
 import { hasStore, isOwnerCheckReplayable } from './answering.js';
 import { methodOf, type ChangedUse } from './change.js';
-import { addMethod, type NewMethod } from './new-members.js';
+import { addMethod } from './new-members.js';
 import { callsOwnMethod, siblingOf, siblingsOf, type Member } from './stubs.js';
+import { block } from '../text/edits.js';
 
 interface Signature {
-  readonly parameters: NewMethod['parameters'];
+  readonly parameters: readonly string[];
   /** The expressions for the key, the token and the TTL. */
   readonly operands: readonly [string, string, string];
 }
 
-const SCRIPT = ['_script', 'string'] as const;
-
 /** How each client passes a script's operands. The others have no `eval`. */
 const SIGNATURES: Partial<Record<ArgumentForm, Signature>> = {
   count: {
-    parameters: [SCRIPT, ['_count', 'number'], ['key', 'string'], ['token', 'string'], ['ttlMs', 'number']],
+    parameters: ['_script', '_count', 'key', 'token', 'ttlMs'],
     operands: ['key', 'token', 'ttlMs'],
   },
   lists: {
-    parameters: [SCRIPT, ['keys', 'string[]'], ['args', 'string[]']],
+    parameters: ['_script', 'keys', 'args'],
     operands: ['keys[0]', 'args[0]', 'args[1]'],
   },
   object: {
-    parameters: [SCRIPT, ['options', '{ keys: string[]; arguments: string[] }']],
+    parameters: ['_script', 'options'],
     operands: ['options.keys[0]', 'options.arguments[0]', 'options.arguments[1]'],
   },
 };
@@ -75,18 +74,18 @@ export function writeOwnEval(
   const method = describeOwnEval(use, answered, hasStore(member));
   const last = siblingsOf(member).at(-1);
   const fits = !siblingOf(member, 'eval') && method?.calls.every((name) => siblingOf(member, name));
-  return method && last && fits ? addMethod(last, method) : null;
+  return method && last && fits ? addMethod(last, method.code) : null;
 }
 
 /**
  * Null if one `eval` cannot make the calls of all the commands.
  * @param keepsValues true if the double's `get` returns what its `set` has stored
  */
-export function describeOwnEval(
+function describeOwnEval(
   use: ChangedUse,
   answered: readonly ChangedUse[],
   keepsValues: boolean,
-): NewMethod | null {
+): { code: string; calls: string[] } | null {
   const signature = signatureOf(use);
   const methodsFor = (role: ChangedUse['role']): string[] => [
     ...new Set(answered.filter((each) => each.role === role).map(methodOf)),
@@ -103,13 +102,12 @@ export function describeOwnEval(
       : []),
     ...(release ? [`return (await this.${release}(${key})) ?? 1;`] : []),
   ];
-  const unused = signature.parameters.filter(([name]) => !body.some((line) => line.includes(name)));
-  const count = signature.parameters.findLastIndex((parameter) => !unused.includes(parameter)) + 1;
+  const count = signature.parameters.findLastIndex((name) => body.some((line) => line.includes(name))) + 1;
   const parameters = signature.parameters
     .slice(0, count)
-    .map(([name, type]) => [name === 'token' && !checksOwner ? '_token' : name, type] as const);
+    .map((name) => (name === 'token' && !checksOwner ? '_token' : name));
   const calls = [...(checksOwner ? ['get'] : []), ...[renew ?? [], release ?? []].flat()];
-  return { name: 'eval', parameters, calls, body };
+  return { code: block(`async eval(${parameters.join(', ')})`, ...body), calls };
 }
 
 /** A renewal by SET, and a DEL of several keys, are not the calls that the new `eval` makes. */

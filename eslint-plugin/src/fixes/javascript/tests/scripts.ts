@@ -7,15 +7,15 @@ import { defineFact } from '../../../workspace/text-facts.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';
 import {
   isAnswering,
+  isAssignedAnswering,
   mayImportHelper,
   passesForClient,
   writeAnswering,
-  writeAssignedAnswering,
   writeGeneratedAnswering,
 } from './answering.js';
 import { methodOf, type ChangedUse } from './change.js';
 import { findGeneratedDouble, listManualMocksOf, listStandIns } from './doubles.js';
-import { isCompleted, listGeneratedVariables, writeAssignedEval } from './generated-variable.js';
+import { isCompleted, listGeneratedVariables } from './generated-variable.js';
 import { hasOwnEval, sendsOwnScript, writeOwnEval } from './own-eval.js';
 import {
   constantReplyOf,
@@ -42,7 +42,7 @@ export function listScriptDoubts(
   if (ofWrapper) return ofWrapper;
   const standIns = listStandIns(suite, command.call, methodOf(use));
   const failing = standIns.filter((member) => !answers(member, use) && !repliesAlike(suite, member, use));
-  const others = standIns.length === 0 ? listOtherDoubts(suite, use, scripts) : [];
+  const others = standIns.length === 0 ? listOtherDoubts(suite, use) : [];
   if (failing.length + others.length === 0 || !runs(call) || !runs(command.call)) return [];
   return others.length > 0
     ? others
@@ -87,16 +87,12 @@ const describeStandIn = (member: Member, use: ChangedUse, scripts: readonly Chan
       );
 
 /** For a suite in which no object or class spells out the replaced method. */
-function listOtherDoubts(suite: Suite, use: ChangedUse, scripts: readonly ChangedUse[]): Caveat[] {
+function listOtherDoubts(suite: Suite, use: ChangedUse): Caveat[] {
   const variables = listGeneratedVariables(suite, methodOf(use));
   if (variables.length === 0) return [findOtherDouble(suite, use) ?? []].flat();
   return variables
     .filter((variable) => !isCompleted(variable, methodOf(use)))
-    .map((variable) =>
-      withOwnEval(describeDouble(variable.name, use, writeGeneratedAnswering(variable, use)), () =>
-        writeAssignedEval(variable, use, scripts),
-      ),
-    );
+    .map((variable) => describeDouble(variable.name, use, writeGeneratedAnswering(variable, use)));
 }
 
 function findOtherDouble(suite: Suite, use: ChangedUse): Caveat | undefined {
@@ -109,8 +105,8 @@ function findOtherDouble(suite: Suite, use: ChangedUse): Caveat | undefined {
   const double = findGeneratedDouble(suite, call) ?? reader;
   if (double) return describeDouble(double, use, null);
   const [assigned, another] = listSpies(suite, methodOf(use));
-  const edits = assigned && !another && writeAssignedAnswering(assigned, use);
-  if (edits) return edits.length > 0 ? describeDouble(assigned, use, edits) : undefined;
+  if (assigned && !another && !use.guard && methodOf(use) === 'del' && isAssignedAnswering(assigned))
+    return undefined;
   const [spy] = listDropped(use).flatMap((name) => [
     ...listSpies(suite, name),
     // Beside a stand-in for another object, a stub of this name is taken to be that object's.

@@ -1,36 +1,21 @@
 /**
- * Finds the stubs of a generic wrapper whose call the fix replaces, and gives them the new method. That calls the old stub, so the
- * test's replies and assertions stay as they are.
- *
- *       del: vi.fn(),
- *     + async delIfOwner(key) {
- *     +   return (await this.del(key)) ?? true;
- *     + },
+ * Finds the stubs of a generic wrapper whose call the fix replaces. A test's class that implements the wrapper's interface gets the
+ * new method, which calls the old one. Any other stub is named, and has to be updated by hand.
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { calledOn, calleeName, classOf, functionOf } from '../../../semantic/ast.js';
+import { calledOn, calleeName, classOf } from '../../../semantic/ast.js';
 import { nameOfType } from '../../../semantic/contracts.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import {
-  fileOf,
-  isTypeScript,
-  nodesIn,
-  projectOf,
-  sourceOf,
-  spanOf,
-  textOf,
-} from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/statements.js';
+import { fileOf, projectOf, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';
 import { findClientText } from '../command/client.js';
 import { matchOwnRelease } from '../command/match/own-release.js';
 import { listDeclaredTypes } from '../command/match/wrapper-family.js';
-import { block, insertAfter, stringLiteral } from '../text/edits.js';
 import type { ChangedUse } from './change.js';
-import { callsIn, isCallOf } from './frameworks.js';
-import { addMember, addMethod, forwardToMember, typeWith } from './new-members.js';
+import { callsIn } from './frameworks.js';
+import { forwardToMember } from './new-members.js';
 import {
   callsOwnMethod,
   isMember,
@@ -60,7 +45,7 @@ export function listWrapperDoubts(
   const stubs: Node[] = members.length > 0 ? members : spies;
   if (replacement === null || stubs.length === 0) return [{ change: 'testExpectsCall', at: spanOf(first) }];
   return stubs.flatMap((stub): Caveat | [] => {
-    const edits = isMember(stub) ? extendStub(stub, replacement, use) : extendSpy(stub, replacement, use);
+    const edits = isMember(stub) ? extendStub(stub, replacement, use) : null;
     if (edits?.length === 0) return [];
     return {
       change: 'testExpectsCall',
@@ -93,49 +78,12 @@ function findReplacement(use: ChangedUse): string | null {
   return own?.name ?? (findClientText(use) === null ? `${calleeName(use.call) ?? ''}${OWNER_SUFFIX}` : null);
 }
 
-/** Names for the arguments of the old call. The new one passes the token behind them. */
-const parametersOf = ({ call }: ChangedUse): string[] =>
-  call.arguments.map((_, index) => (index === 0 ? 'key' : `argument${index + 1}`));
-
 /** Empty if the stub has the method already, and null if it has to be updated by hand. */
 function extendStub(member: Member, replacement: string, use: ChangedUse): DraftEdit[] | null {
   const name = propertyName(member) ?? '';
   const existing = siblingOf(member, replacement);
   if (existing) return callsOwnMethod(existing, name) ? [] : null;
+  if (!implementsTypeOf(member, use.call)) return null;
   // A helper of the tests whose path does not show it to be one gets a copy, as the application's classes do.
-  if (implementsTypeOf(member, use.call))
-    return projectOf(member).isTest(fileOf(member).path)
-      ? forwardToMember(member, replacement, use.call)
-      : [];
-  const parameters = parametersOf(use);
-  const body = [`return (await this.${name}(${parameters.join(', ')})) ?? true;`];
-  if (calledOn(use.call))
-    return addMethod(member, {
-      name: replacement,
-      parameters: parameters.map((parameter) => [parameter, 'unknown']),
-      calls: [name],
-      body,
-    });
-  // A function that is imported by name is called without a `this`, but its module's getter has one.
-  const isTyped = isTypeScript(member);
-  const list = parameters.map((parameter) => (isTyped ? `${parameter}: unknown` : parameter)).join(', ');
-  const self = isTyped ? `(this as unknown as ${typeWith(member, [name])}).${name}` : `this.${name}`;
-  const forward = `return async (${list}) => (await ${self}(${parameters.join(', ')})) ?? true;`;
-  return addMember(member, block(`get ${replacement}()`, forward));
-}
-
-/** For `vi.spyOn(cache, 'del')` on the real wrapper: a second spy that calls the first. */
-function extendSpy(spy: Node, replacement: string, use: ChangedUse): DraftEdit[] | null {
-  const statement = statementOf(spy);
-  const siblings = statement && statementsIn(statement.parent);
-  if (spy.type !== 'CallExpression' || !isCallOf(spy, ['spyOn']) || !siblings) return null;
-  const [object] = spy.arguments;
-  if (object?.type !== 'Identifier' || !calledOn(use.call) || functionOf(spy) !== functionOf(statement))
-    return null;
-  const head = `${textOf(spy.callee)}(${object.name}, ${stringLiteral(spy, replacement)})`;
-  if (siblings.flatMap(nodesIn).some((node) => textOf(node) === head)) return [];
-  const list = parametersOf(use).join(', ');
-  const reply = `(await ${object.name}.${calleeName(use.call) ?? ''}(${list})) ?? true`;
-  const forward = isTypeScript(spy) ? `(${reply}) as never` : reply;
-  return [insertAfter(statement, `${head}.mockImplementation(async (${list}) => ${forward});`)];
+  return projectOf(member).isTest(fileOf(member).path) ? forwardToMember(member, replacement, use.call) : [];
 }
