@@ -18,12 +18,10 @@ import {
   lines,
   operandText,
   prepend,
-  replace,
   replaceStatement,
   declareBefore,
   ifStatement,
 } from '../text/edits.js';
-import { matchRenewalHelper, type RenewalHelper } from './renewal-helper.js';
 import { findBatchReply } from './batch-reply.js';
 import { Names } from '../text/names.js';
 import { matchHeldFlag } from '../command/match/held.js';
@@ -31,6 +29,7 @@ import { writeHeldFlag } from '../command/write/held.js';
 import { writeLossWarning, checkReply, writeIsFailure, writeWorkFailure } from '../command/write/loss.js';
 import { matchWorkFailure, isOnTimer } from '../command/match/work-failure.js';
 import { insertParameter } from '../signature/write.js';
+import { callersOf } from '../../../semantic/references.js';
 
 export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: LockCall | null): Draft {
   const names = new Names();
@@ -79,9 +78,8 @@ const stopWhenLost = (edits: readonly DraftEdit[]): Draft => ({
 
 /** A helper need not return what its command has replied, so a run without a loss has to confirm that the new test reads it right. */
 export function throwWhenLost(renewal: CallExpression, { baselineTrace }: Finding): Draft | null {
-  const names = new Names();
-  const helper = matchRenewalHelper(renewal);
-  const edits = helper ? stopInCallers(helper, names) : stopAtRenewal(renewal, names);
+  if (isInHelperOfTimer(renewal)) decline('onTimer', renewal);
+  const edits = stopAtRenewal(renewal, new Names());
   if (!edits) return null;
   return {
     ...stopWhenLost(edits),
@@ -93,12 +91,12 @@ export function throwWhenLost(renewal: CallExpression, { baselineTrace }: Findin
   };
 }
 
-function stopInCallers({ statement, resultType, calls }: RenewalHelper, names: Names): DraftEdit[] {
-  return [
-    prepend(statement, 'return '),
-    ...(resultType ? [replace(resultType, 'boolean')] : []),
-    ...calls.flatMap((call) => stopAtRenewal(call, names) ?? decline('lossSwallowed', call)),
-  ];
+/** Such a helper cannot stop the work: its error would reach only the timer, and it sees no flag of the work. */
+function isInHelperOfTimer(renewal: CallExpression): boolean {
+  const fn = functionOf(renewal);
+  if (!fn || matchWorkFailure(renewal)?.kind === 'flag') return false;
+  const { calls, passedOn } = callersOf(fn);
+  return [...calls, ...passedOn].some(isOnTimer);
 }
 
 function stopAtRenewal(renewal: CallExpression, names: Names): DraftEdit[] | null {

@@ -77,10 +77,11 @@ function draftRenewal(file: OpenFile, section: WorkSection, editsOtherFiles: boo
 
 /** What rules out any renewal. */
 function findObstacle(section: WorkSection): Obstacle | null {
-  const { key, acquire, strayRelease } = section;
+  const { key, acquire, strayRelease, outliner } = section;
   const { library } = key.keyState.acquire;
   if (library && library !== 'lockproof') return new Obstacle('libraryLock', spanOf(acquire));
-  if (strayRelease) return new Obstacle('releaseInCallback', spanOf(strayRelease));
+  const detached = strayRelease ?? outliner.handoff;
+  if (detached) return new Obstacle('releaseInCallback', spanOf(detached));
   const nested = findNestedWait(section);
   return nested ? new Obstacle('waitsForItself', spanOf(nested)) : null;
 }
@@ -99,8 +100,8 @@ function startRenewal(file: OpenFile, section: WorkSection, checks: Checks): Dra
 
 /** The shorter fix, for a function that acquires and releases by itself. */
 function renewInPlace(file: OpenFile, section: WorkSection, checks: Checks): Candidate {
-  const { key, releases, work, outliner } = section;
-  if (outliner.handoff || !releases.every((release) => contains(work.fn, release))) return null;
+  const { key, releases, work } = section;
+  if (!releases.every((release) => contains(work.fn, release))) return null;
   if (!key.keyState.acquire.library) return swapInLease(file, section, checks);
   const lease = matchRuntimeLease(section);
   return lease instanceof Obstacle ? lease : writeDraft((names) => writeRuntimeLease(lease, checks, names));

@@ -8,17 +8,16 @@
  *       await unlock(key, token);                   await unlock(key, token);
  */
 import { comparesToken, hasRandomToken } from 'lockproof-engine';
-import { ancestorsOf, contains, isFunction, isJump, isLoop } from 'lockproof-engine/syntax';
-import { listChain } from '../../../locks/work/handoff.js';
+import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import { listResultVariables, type WorkSection } from '../../../locks/work/index.js';
-import { calleeName, functionOf } from '../../../semantic/ast.js';
+import { functionOf } from '../../../semantic/ast.js';
 import { conditionsOf, testsOf } from '../../../semantic/reply-uses.js';
-import { isTypeScript, nodesIn, spanOf } from '../../../semantic/sources.js';
-import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/statements.js';
+import { isTypeScript, spanOf } from '../../../semantic/sources.js';
+import { firstCommonStatement, statementsIn } from '../../../semantic/statements.js';
 import { readsOf } from '../../../semantic/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
+import type { Node } from '../../../support/types.js';
 import { Obstacle, type DraftEdit } from '../../plan/draft.js';
-import { append, insertBefore, lines, writeCall } from '../text/edits.js';
+import { insertBefore, writeCall } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { findInsertionPlace, insertStatement } from './check-site.js';
 import { writeChecks, type Checks } from './checks.js';
@@ -32,8 +31,6 @@ interface Extent {
   /** The first statement of the work. */
   readonly start: Node;
   readonly end: Wrap | { readonly attempt: Node; readonly cleanUp: Node };
-  /** The promise that ends the renewal, unless the statements before it throw. */
-  readonly handoff: CallExpression | undefined;
   /** The releases inside it. A renewal that outlived one would report a loss. */
   readonly releases: readonly Node[];
 }
@@ -73,9 +70,8 @@ function hasToken({ lock, key: { keyState, baselineTrace } }: WorkSection): bool
   return compares && (hasRandomToken(keyState) || lock.token.isOwn) && lock.token.lifetime !== 'shared';
 }
 
-function matchExtent({ acquire, work, outliner: { handoff } }: WorkSection): Extent | Obstacle {
+function matchExtent({ acquire, work }: WorkSection): Extent | Obstacle {
   const steps = [
-    ...(handoff ? [handoff] : []),
     ...work.waits,
     ...[...work.lateWrites.values()].flatMap(({ site, mayCheck }) => (mayCheck ? site : [])),
   ];
@@ -101,51 +97,18 @@ function matchExtent({ acquire, work, outliner: { handoff } }: WorkSection): Ext
     attempt?.type === 'TryStatement' && steps.every((step) => contains(attempt.block, step))
       ? (attempt.finalizer?.body ?? [])
       : [];
-  const end = attempt && cleanUp && !handoff ? { attempt, cleanUp } : matchWrap(start, steps);
+  const end = attempt && cleanUp ? { attempt, cleanUp } : matchWrap(start, steps);
   if (end instanceof Obstacle) return end;
-  const bypass = handoff && 'last' in end && findBypass(end, handoff, releases);
-  if (bypass) return new Obstacle('releaseNotInFinally', spanOf(bypass));
   const limit = 'last' in end ? end.last.range[1] : end.cleanUp.range[0];
   const isInside = (release: Node): boolean =>
     start.range[0] <= release.range[0] &&
     release.range[1] <= limit &&
     !work.calls.some(({ call }) => call === release);
-  return { start, end, handoff, releases: releases.filter(isInside) };
+  return { start, end, releases: releases.filter(isInside) };
 }
-
-/** A way out of the statements that neither throws, releases nor reaches the handoff. The lease would renew for ever there. */
-function findBypass({ first, last }: Wrap, handoff: Node, releases: readonly Node[]): Node | undefined {
-  if (statementOf(handoff) !== last) return last;
-  const followsRelease = (exit: Node): boolean =>
-    releases.some((release) => {
-      const statement = statementOf(release);
-      return (
-        statement?.type === 'ExpressionStatement' &&
-        statement.parent === exit.parent &&
-        !!statementsIn(exit.parent)
-      );
-    });
-  return nodesIn(first.parent ?? first).find(
-    (node) =>
-      first.range[0] <= node.range[0] &&
-      node.range[1] <= last.range[0] &&
-      isJump(node) &&
-      node.type !== 'ThrowStatement' &&
-      functionOf(node) === functionOf(first) &&
-      !followsRelease(node),
-  );
-}
-
-/** True if a `.finally` handler starts with a release, in front of which the renewal is stopped anyway. */
-const stopsInFinally = (handoff: CallExpression, releases: readonly Node[]): boolean =>
-  listChain(handoff).some((link) => {
-    const [handler] = calleeName(link) === 'finally' ? link.arguments : [];
-    const [first] = handler && isFunction(handler) ? (statementsIn(handler.body) ?? [handler.body]) : [];
-    return releases.some((release) => findInsertionPlace(release) === first);
-  });
 
 export function writeKeptLease(
-  { set, token, key, options, start, end, handoff, releases }: KeptLease,
+  { set, token, key, options, start, end, releases }: KeptLease,
   checks: Checks,
   names: Names,
 ): DraftEdit[] {
@@ -160,14 +123,8 @@ export function writeKeptLease(
     ...writeChecks(checks, { name, isPresentAt: () => false }, names),
     ...releases.flatMap((release) => insertStatement(findInsertionPlace(release), stop)),
   ];
-  if ('last' in end) {
-    if (handoff && !stopsInFinally(handoff, releases))
-      inside.push(append(handoff, `.finally(() => ${name}?.letExpire())`));
-    const wrapped = handoff
-      ? writeWrap(end, lines(stop, 'throw error;'), inside, 'catch (error)')
-      : writeWrap(end, stop, inside);
-    return [...before, insertBefore(start, `const ${keep}`), ...wrapped];
-  }
+  if ('last' in end)
+    return [...before, insertBefore(start, `const ${keep}`), ...writeWrap(end, stop, inside)];
   const declare = (): string =>
     `let ${name}${isTypeScript(start) ? `: ${names.import(start, 'LockLease')} | null` : ''} = null;`;
   const started =

@@ -37,16 +37,11 @@ export function matchWrap(first: Node, nodes: readonly Node[]): Wrap | Obstacle 
 }
 
 /** Returns `edits` too, indented where they fall into the new `try`. */
-export function writeWrap(
-  { first, last }: Wrap,
-  cleanUp: string,
-  edits: readonly DraftEdit[],
-  clause = 'finally',
-): DraftEdit[] {
-  if (clause === 'finally' && first === last && first.type === 'TryStatement' && !first.finalizer)
+export function writeWrap({ first, last }: Wrap, cleanUp: string, edits: readonly DraftEdit[]): DraftEdit[] {
+  if (first === last && first.type === 'TryStatement' && !first.finalizer)
     return [...edits, append(first, block(' finally', cleanUp))];
   const start = startWithComments(sourceOf(first), first);
-  const close = insertAfter(last, block(`} ${clause}`, cleanUp));
+  const close = insertAfter(last, block('} finally', cleanUp));
   return [
     insertAt(first, start, lines('try {', '\t')),
     ...indentWithEdits(first.parent ?? first, [start, close.range[0]], edits),
