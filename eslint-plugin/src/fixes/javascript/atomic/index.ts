@@ -117,6 +117,10 @@ export const parsesValue = ({ use, read }: Check): boolean => read.role === 'rea
 
 /** One for each value that the command could compare, best first. */
 export function* listCheckFixes(check: Check): Generator<Candidate> {
+  if (check.use.hasOptionalCheck) {
+    yield new Obstacle('optionalCheck', spanOf(check.use.call));
+    return;
+  }
   for (const nameValue of CHECKED_VALUES)
     // The verifier may see code that depends on the command's error, although no handler is in sight.
     for (const keepsRedisErrors of new Set([isErrorHandled(check.use.call), true])) {

@@ -1,6 +1,6 @@
 /** Finds the form in which one release or renewal can be made atomic. A form is plain data, and holds every decision for its writer. */
 import { findForceTest } from 'lockproof-engine';
-import { functionOf } from '../../../../semantic/ast.js';
+import { functionOf, isCallback } from '../../../../semantic/ast.js';
 import { isPresenceAt } from '../../../../semantic/reply-uses.js';
 import { textOf } from '../../../../semantic/sources.js';
 import { catchObstacle, decline, type Obstacle } from '../../../plan/draft.js';
@@ -38,7 +38,7 @@ function chooseForm(use: JavaScriptUse, token: TokenRef, context: LockContext): 
   if ((isInRequest || keepsCheck) && answersCallback(use))
     return matchCallback(use, token, keepsCheck) ?? decline('answersCallback', call);
   if (command.op === 'del' && command.keys.length > 1 && !command.queued)
-    decline(findCallback(call) ? 'answersCallback' : 'severalKeys', call);
+    decline(findCallback(call) || command.keys.some(isCallback) ? 'answersCallback' : 'severalKeys', call);
   return matchPlainCommand(use, token, context);
 }
 

@@ -17,7 +17,7 @@ import { pairedSitesOf, type Site } from '../../../../project/description/sites/
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
 import { isReassigned, readsOf } from '../../../../semantic/variables.js';
-import { logCallAround } from '../../../../semantic/logging.js';
+import { logCallAround } from '../../../../semantic/trace.js';
 
 export interface WrapperCopy {
   readonly fn: FunctionNode;
