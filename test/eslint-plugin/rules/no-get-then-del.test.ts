@@ -78,8 +78,8 @@ export async function dropIfStale(id: string, etag: string) {
       code: release(
         "  if (token) {\n    const current = await redis.get(key);\n    if (current !== token) throw new Error('lost');\n  }\n  await redis.del(key);",
       ),
-      // A caller without a token forces the release, so the suggestion keeps the DEL for it.
-      errors: compared(7, 1),
+      // A caller without a token forces the release, so no suggestion may replace the DEL.
+      errors: compared(7, 0),
     },
     {
       name: 'a field of JSON',
