@@ -41,7 +41,8 @@ export function fallsBackAfterCacheMiss({
         return (contended.changesBehaviour || acquire.library !== null) && wasRead(key) && isFilled(key);
       const isLookup = readsValue(command) && !readsKey(command, keyState);
       return (
-        isFilled(key) || (isLookup && (baselineTrace.context.hasThreads || wasRead(key) || isResult(command)))
+        isFilled(key) ||
+        (isLookup && (!!baselineTrace.context.hasThreads || wasRead(key) || isResult(command)))
       );
     }),
   );

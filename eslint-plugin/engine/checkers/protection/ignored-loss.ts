@@ -78,7 +78,7 @@ export function checkIgnoredLoss(lock: KeyContext): void {
       listOpaqueTests(tested, trace).some(
         (test) =>
           !renews ||
-          trace.context.hasThreads ||
+          !!trace.context.hasThreads ||
           reactsToLoss(replay(flipBranch(trace.plan, test)), command, lock),
       );
     if (unread.length > 0 || mayStopWork(command, baselineTrace) || mayStopWork(refused, lost)) {
