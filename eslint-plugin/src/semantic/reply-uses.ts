@@ -54,7 +54,7 @@ export function readsOfReply(call: CallExpression): Node[] {
 }
 
 /** The `.catch(…)` that is chained directly to a call. */
-export function catchOf(call: CallExpression): CallExpression | null {
+function catchOf(call: CallExpression): CallExpression | null {
   const chained = chainedCall(call);
   return chained && calleeName(chained) === 'catch' ? chained : null;
 }

@@ -12,7 +12,7 @@ export interface ScriptSource {
   node: Node;
 }
 
-export interface CustomCommand {
+interface CustomCommand {
   script: ScriptSource | null;
   /** numberOfKeys; null where each call gives it. */
   keys: number | null;

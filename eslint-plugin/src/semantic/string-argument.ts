@@ -228,7 +228,7 @@ const isSentAsKeys = (call: CallExpression): boolean =>
   qualifiedNameOf(call.callee) === 'Array.isArray' || fileOf(call).facts().commandOf.has(call);
 
 /** Null if the test depends on anything but the argument's type. One with a result has no side effect. */
-export function truthOf(test: Node, argument: StringArgument): boolean | null {
+function truthOf(test: Node, argument: StringArgument): boolean | null {
   const node = unwrap(test);
   const negate = (truth: boolean | null, isNegated = true): boolean | null =>
     truth === null ? null : truth !== isNegated;

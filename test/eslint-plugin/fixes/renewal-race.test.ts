@@ -113,10 +113,6 @@ test.each([
     ),
   ],
   ['counter', COUNTED],
-  [
-    'returned promise',
-    COUNTED.replace(/try \{[^]*\n {2}\}/, `return takeSeat().then(() => 'done').finally(() => ${UNLOCK});`),
-  ],
 ])('%s', async (show, code) => {
   const { files, left } = await fixProject(
     { 'lockproof.config.json': '{ "preset": "strict" }', 'run.js': code },

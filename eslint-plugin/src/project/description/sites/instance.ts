@@ -64,7 +64,7 @@ export function findHoldingInstance(sites: readonly Site[]): Node | null {
 }
 
 /** True if the string is the same in every call of the owner's functions. */
-export const isFixedWithin = (parts: readonly Part[], owner: Node): boolean =>
+const isFixedWithin = (parts: readonly Part[], owner: Node): boolean =>
   parts
     .flatMap((part) => ('text' in part ? [] : nodesIn(part.node)))
     .every((node) => !isSharedState(node) && isDeclaredOutsideCalls(node, owner));

@@ -4,7 +4,6 @@ import { replyNode } from '../../../semantic/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import {
-  catchOf,
   conditionsAround,
   holderOf,
   isEquality,
@@ -16,9 +15,7 @@ import {
   type Test,
 } from '../../../semantic/reply-uses.js';
 import { isReassigned, readsOf } from '../../../semantic/variables.js';
-import { invocationOf, isInvocation } from '../../../semantic/functions.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { contains, isFunction } from 'lockproof-engine/syntax';
+import { contains } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../../../semantic/statements.js';
 import type { JavaScriptUse } from './index.js';
 import { isPure } from '../../../semantic/purity.js';
@@ -33,8 +30,6 @@ export interface Guard {
   readonly branch: Node;
   /** The declarations that only feed the test; null if the check has to stay, because more depends on it. */
   readonly removable: readonly Node[] | null;
-  /** Set if the command has a `.catch` that only logs. The GET and its test can then be removed. */
-  readonly beforeCatch: { readonly removable: readonly Node[]; readonly caught: CallExpression } | null;
   /** True if callers that never held the lock get here too, as a follower does. The check then stays, and its failure is no loss. */
   readonly expectsMismatch?: boolean;
 }
@@ -98,7 +93,6 @@ export function findGuard(
     comparison.isReplaceable &&
     isLastTerm(test.node, condition) &&
     standDirectlyBefore(declarations, branch);
-  const caught = catchOf(command);
   return {
     read,
     owner,
@@ -106,22 +100,7 @@ export function findGuard(
     branch,
     expectsMismatch,
     removable: isRemovable && !swallowsErrors && followsDirectly(command, branch) ? declarations : null,
-    beforeCatch: isRemovable && caught && onlyLogsError(caught) ? { removable: declarations, caught } : null,
   };
-}
-
-/** Without the GET, the command's handler also runs while Redis is down, so it must do no more than log. */
-function onlyLogsError({ arguments: [handler] }: CallExpression): boolean {
-  const readsNestedField = (node: Node): boolean =>
-    node.type === 'MemberExpression' &&
-    !node.optional &&
-    node.object.type === 'MemberExpression' &&
-    !invocationOf(node);
-  const doesMore = (node: Node): boolean =>
-    /^(?:ThrowStatement|(?:Assignment|Update)Expression)$/.test(node.type) ||
-    readsNestedField(node) ||
-    (isInvocation(node) && !isLogCall(node));
-  return !!handler && isFunction(handler) && !nodesIn(handler).some(doesMore);
 }
 
 /** Widens `value === token` to `value && value === token`, or without `isRequired` to `!value || value === token`. */

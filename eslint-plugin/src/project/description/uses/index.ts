@@ -37,8 +37,6 @@ export interface JavaScriptUse extends LockUse {
   readonly value: Node | null;
   /** True if Redis compares the owner within the command. */
   readonly isAtomic: boolean;
-  /** True if a trace has shown this key, of those that the command names, to be the lock. */
-  readonly isHeldKey: boolean;
   /** The client-side check in front of a release or renewal. */
   readonly guard: Guard | null;
   /** True for a release or renewal of a leadership. */

@@ -149,7 +149,6 @@ export function readSink(
     wrappers,
     key,
     isAtomic,
-    isHeldKey: key === held || (isDistinctive && key === node),
     guard: null,
     value:
       command.op === 'get'
