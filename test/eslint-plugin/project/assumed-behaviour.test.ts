@@ -39,6 +39,12 @@ describe('refusalHandled', () => {
       ),
       REFUSED_WORKS,
     ],
+    'a second condition in a loop over items': [
+      ship(
+        `for (const id of order.ids) { const key = 'dock:lock:' + id, won = ${TAKE}; if (!order.items && !won) continue; ${WORK} }`,
+      ),
+      /excludes notShown by refusedRequestWorks/,
+    ],
     'a nested condition': [ifRefused('if (order.isSmall) return;'), REFUSED_WORKS],
     'two conditions that both have to fail': [
       ifRefused('if (order.isSmall) { return; } else if (order.isLate) { return; }'),

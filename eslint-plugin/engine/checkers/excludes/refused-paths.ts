@@ -1,14 +1,14 @@
 /** Replays a refusal on the other paths that a refused request may take, and says what a path that leads to the work rests on. */
 import { contentionPoint, runContended } from '../../explore/contended-run.js';
 import { readsValue } from '../../explore/control-dependence.js';
-import { readsKey, type LockContext } from '../../explore/key-context.js';
+import { hasSameCalls, readsKey, type LockContext } from '../../explore/key-context.js';
 import { flipBranch, type Trace } from '../../explore/trace.js';
 import { isWidened } from '../../interpreter/loops.js';
 import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
 import { errorAt } from '../../models/libraries/lease.js';
-import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
+import { ancestorsOf, contains, isLoop, type Node } from '../../syntax.js';
 import { replayHolder } from '../section/replays.js';
 import { isCacheHit } from './cache-fallback.js';
 
@@ -52,7 +52,29 @@ function listGuesses(lock: LockContext): Branch[] {
   const recalled = run.recalled.filter(isAfterRefusal);
   const isRecalled = ({ condition }: Branch): boolean =>
     recalled.some(({ id }) => id === withoutNegation(condition).id);
-  return [...run.branches.filter(isAfterRefusal), ...run.branches.filter(isRecalled)].filter(mayChoosePath);
+  return run.branches
+    .filter(isAfterRefusal)
+    .concat(run.branches.filter(isRecalled))
+    .filter((guess) => mayChoosePath(guess) && !isOfNextItem(guess, lock));
+}
+
+/** True in a later round of a loop that locks one item after another. That round has a refusal of its own. */
+function isOfNextItem({ site, eventIndex }: Branch, lock: LockContext): boolean {
+  const { acquire, symbolicKey } = lock.keyState;
+  const { server, run } = lock.contended.trace;
+  const start = refusedAt(lock);
+  const next = server.acquired.find(
+    (held) =>
+      held.acquire.eventIndex > start &&
+      held.symbolicKey !== symbolicKey &&
+      hasSameCalls(held.acquire, acquire),
+  );
+  if (!next || !site || eventIndex <= start) return false;
+  const isInLoop = acquire.callStack
+    .flatMap(ancestorsOf)
+    .some((node) => isLoop(node) && contains(node, site));
+  const precedesAcquire = run.branches.some((first) => first.site === site && first.eventIndex <= start);
+  return isInLoop && (precedesAcquire || eventIndex > next.acquire.eventIndex);
 }
 
 const withoutNegation = (value: Value): Value =>
