@@ -277,6 +277,7 @@ describe('a hash that is read and then written', () => {
 describe('the other assumptions', () => {
   const TEST_AND_SET = "if (await redis.get(key)) return; await redis.set(key, token, 'PX', 8000);";
   const PROCESS = { head: 'const ME = crypto.randomUUID();', token: 'ME' };
+  const LISTING = { head: "export const list = () => redis.hgetall('dock:locks');" };
   const FIELD = `if (!(await redis.hsetnx('dock:locks', id, JSON.stringify({ token, at: Date.now() })))) return;
     try { await save(id); } finally { await redis.hdel('dock:locks', id); }`;
   judgeEach({
@@ -328,8 +329,15 @@ describe('the other assumptions', () => {
       }),
       /^wrong; excludes refuted by checkThenSet/,
     ],
-    'reapedByAge: the hash is only listed': [
-      ship(FIELD, { head: "export const list = () => redis.hgetall('dock:locks');" }),
+    'reapedByAge: the hash is only listed': [ship(FIELD, LISTING), /ends notShown by heldWithoutTtl/],
+    'reapedByAge: the hash is only listed, and a script releases': [
+      ship(
+        FIELD.replace(
+          "hdel('dock:locks', id)",
+          `eval("if cjson.decode(redis.call('hget', KEYS[1], ARGV[1])).token == ARGV[2] then return redis.call('hdel', KEYS[1], ARGV[1]) end", 1, 'dock:locks', id, token)`,
+        ),
+        LISTING,
+      ),
       NO_PASS,
     ],
     'singleHolder: a route shares the token of its process': [ship(`${GUARD} ${WORK}`, PROCESS), NO_PASS],

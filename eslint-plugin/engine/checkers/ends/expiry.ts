@@ -7,7 +7,7 @@ import { leavesOf, type Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { Command } from '../../models/redis/server.js';
-import { contains, lastName } from '../../syntax.js';
+import { contains, lastName, type Node } from '../../syntax.js';
 
 export function checkExpiry(lock: KeyContext): void {
   const { keyState, uses, report, restOn, restOnInTable } = lock;
@@ -24,8 +24,9 @@ export function checkExpiry(lock: KeyContext): void {
     restOnInTable('recoveredByNext');
     return;
   }
-  if (isMissing && isReapedByAge(lock)) {
-    restOn('reapedByAge');
+  if (isMissing && mayBeReapedByAge(lock)) {
+    // Without a sweep beside the listing, the monitor leaves the lock undecided.
+    if (lock.baselineTrace.context.program.body.some(sweepsHash)) restOn('reapedByAge');
     return;
   }
   const site = blameSite(acquire, keyState.key);
@@ -37,10 +38,16 @@ const mayCarryExpiry = ({ acquire }: KeyContext['keyState']): boolean =>
   acquire.args.slice(2).some((arg) => arg.kind === 'unknown' || (arg.kind === 'object' && arg.open));
 
 /** A field that stores its time, in a hash that the file also reads as a whole. Fields had no TTL before Redis 7.4. */
-const isReapedByAge = ({ keyState, baselineTrace }: KeyContext): boolean =>
+const mayBeReapedByAge = ({ keyState, baselineTrace }: KeyContext): boolean =>
   lastName(keyState.acquire.site).toLowerCase() === 'hsetnx' &&
   leavesOf(keyState.value).some(isTime) &&
-  hasIdentifierLike(baselineTrace.context.program, /^h(?:getall|scan\w*|vals)$/);
+  hasIdentifierLike(baselineTrace.context.program, LISTS_HASH);
+
+const LISTS_HASH = /^h(?:getall|scan\w*|vals)$/;
+
+/** Heuristic: code that lists a hash and removes something. A status page only lists it. */
+const sweepsHash = (code: Node): boolean =>
+  hasIdentifierLike(code, LISTS_HASH) && hasIdentifierLike(code, /^h?del|^drop|^remove|^release|^unlock/);
 
 /** `Date.now()`, or the `now()` of a utility library. */
 const isTime = (value: Value): boolean =>
