@@ -221,12 +221,29 @@ describe('tokenNotShared, objectPerRequest and calledOnce', () => {
     'ship.js': `import { Gate } from './dock.js';\n${caller}`,
   });
   const use = 'if (!(await gate.enter())) return; try { await load(id); } finally { await gate.leave(); }';
+  const withTable = (caller: string): Files => ({
+    ...withToken(`const tokens = new WeakMap();
+export async function ship(id, job) { tokens.set(job, crypto.randomUUID()); ${section('tokens.get(job)')} }`),
+    'route.js': caller && `import { ship } from './ship.js'; ${caller}`,
+  });
   const withCallback = (runner: string): Files => ({
     ...withToken(`import { attempt } from './attempt.js';
 export async function ship(id) { const token = crypto.randomUUID(); await attempt(async () => { ${section('token')} }); }`),
     'attempt.js': `export async function attempt(job) { console.info(job.name); ${runner} }`,
   });
   judgeEach({
+    'a table of tokens by job, without a caller': [
+      withTable(''),
+      'pass; sparesSuccessor assumes tokenNotShared',
+    ],
+    'that table, and one job for all requests': [
+      withTable("const job = {}; app.post('/', ({ id }) => ship(id, job));"),
+      DOES_NOT_PASS,
+    ],
+    'that table, and a job for each request': [
+      withTable("app.post('/', ({ id }) => ship(id, { id }));"),
+      /^pass/,
+    ],
     'one object for all requests': [
       withObject(`const gate = new Gate(1); app.post('/', async ({ id }) => { ${use} });`),
       DOES_NOT_PASS,
@@ -439,6 +456,14 @@ export async function ship(id) { ${ACQUIRE.replace("'dock:lock:' + id", '`dock:$
     `let cursor = '0'; do { const [next, keys] = await redis.scan(cursor, 'MATCH', ${pattern}, 'COUNT', 100); cursor = next; ${each} } while (cursor !== '0');`;
   const method = (code: string): string => `export const cache = { async drop(given) { ${code} } };`;
   const GLOB = 'cache.drop(`dock:${id}:*`)';
+  const below = (code: string): Files => ({
+    ...purging(
+      'cache.drop(id)',
+      `import { wipe } from './wipe.js'; import { globOf } from './keys.js'; ${code}`,
+    ),
+    'wipe.js': `${START}export const wipe = { async invalidate(glob) { ${loop('glob')} } };`,
+    'keys.js': 'export const globOf = (id) => `dock:${id}:*`;',
+  });
   const PURGED = /^wrong; excludes refuted by purgedLock/;
   judgeEach({
     'by a loop': [purging(GLOB, method(loop('given'))), PURGED],
@@ -535,6 +560,20 @@ async ship(id: string) { ${ACQUIRE.replace("'dock:lock:' + id", '`dock:${id}:loc
       purging(
         'cache.drop(id)',
         `const globOf = (id) => 'dock:' + id + ':*'; async function wipe(glob) { ${loop('glob')} } ${method('console.info(given); await wipe(globOf(given));')}`,
+      ),
+      PURGED,
+    ],
+    'below a layer that keeps the pattern in a variable': [
+      below(method('const glob = `dock:${given}:*`; await wipe.invalidate(glob);')),
+      PURGED,
+    ],
+    'below a layer that imports its builder': [
+      below(method('await wipe.invalidate(globOf(given));')),
+      PURGED,
+    ],
+    'below two layers': [
+      below(
+        `async function forget(id) { await wipe.invalidate('dock:' + id + ':*'); } ${method('await forget(given);')}`,
       ),
       PURGED,
     ],

@@ -3,7 +3,16 @@ import { identifiersIn } from '../../interpreter/facts.js';
 import { constant } from '../../interpreter/values.js';
 import { matchesGlob } from '../../models/redis/keys.js';
 import { defineScan } from '../../scans.js';
-import { calledName, childrenOf, receiverName, type Node, type TSESTree } from '../../syntax.js';
+import {
+  ancestorsOf,
+  calledName,
+  childrenOf,
+  functionName,
+  isFunction,
+  receiverName,
+  type Node,
+  type TSESTree,
+} from '../../syntax.js';
 
 /** True if the code sends KEYS or SCAN. */
 export const sendsScan = defineScan(
@@ -19,22 +28,53 @@ const isScan = (call: TSESTree.CallExpression): boolean =>
   call.arguments.length > 0 &&
   !/^(?:Object|_|R|)$/.test(receiverName(call));
 
-/** True if the code passes a pattern or a prefix that matches a lock's key: `` cache.purge(`shop:${id}:*`) ``. */
-export const passesGlobFor = (code: Node, pattern: string): boolean =>
-  globsIn(code).some((glob) => matchesGlob(constant(glob), constant(pattern)));
+/** True if the code, or a function of its file that it calls, has a pattern or a prefix that matches a lock's key: `` cache.purge(`shop:${id}:*`) ``. */
+export function passesGlobFor(code: Node, pattern: string): boolean {
+  const name = isFunction(code) ? functionName(code) : null;
+  const globs = name ? (globsByFunction(ancestorsOf(code).at(-1) ?? code).get(name) ?? []) : globsIn(code);
+  return globs.some((glob) => matchesGlob(constant(glob), constant(pattern)));
+}
 
 /** Heuristic: the functions that add the wildcard themselves. */
 const TAKES_PREFIX = /prefix|pattern|invalidate|purge|clear|flush|evict/i;
 
-const globsIn = defineScan('globs', (code: Node): string[] =>
-  callsIn(code).flatMap((call) =>
-    call.arguments.flatMap((argument) => {
-      const pieces = piecesOf(argument);
-      const isGlob = pieces.some((piece) => piece.includes('*')) || TAKES_PREFIX.test(calledName(call));
-      return isGlob && pieces.some((piece) => /\w/.test(piece)) ? `${pieces.join('*')}*` : [];
-    }),
-  ),
-);
+/** Heuristic: those that take no single key, so that what a builder makes for them may match any lock. */
+const TAKES_PATTERN = /prefix|pattern|^(?:invalidate|purge)$/i;
+
+const globsIn = defineScan('globs', (code: Node): string[] => findGlobs(code).map(({ glob }) => glob));
+
+const globsByFunction = defineScan('globs by function', (program: Node) => {
+  const found = findGlobs(program);
+  const calls = found.length > 0 ? callsIn(program) : [];
+  const byName = new Map<string, string[]>();
+  const add = (place: Node, glob: string): void => {
+    for (const name of ancestorsOf(place)
+      .filter(isFunction)
+      .flatMap((fn) => functionName(fn) ?? [])) {
+      const known = byName.get(name) ?? [];
+      if (known.includes(glob)) continue;
+      byName.set(name, [...known, glob]);
+      for (const call of calls) if (calledName(call) === name && receiverName(call) === '') add(call, glob);
+    }
+  };
+  for (const { node, glob } of found) add(node, glob);
+  return byName;
+});
+
+function findGlobs(node: Node, found: { node: Node; glob: string }[] = []): typeof found {
+  const { parent } = node;
+  const receiver = parent?.type === 'CallExpression' && parent.callee !== node ? calledName(parent) : '';
+  const pieces = piecesOf(node);
+  if (pieces.some((piece) => /\w/.test(piece))) {
+    if (
+      (pieces.some((piece) => piece.includes('*')) && !/\s/.test(pieces.join(''))) ||
+      TAKES_PREFIX.test(receiver)
+    )
+      found.push({ node, glob: `${pieces.join('*')}*` });
+  } else if (node.type === 'CallExpression' && TAKES_PATTERN.test(receiver)) found.push({ node, glob: '*' });
+  else for (const child of childrenOf(node)) findGlobs(child, found);
+  return found;
+}
 
 /** The literal parts of a string, between which its variable parts stand. */
 function piecesOf(node: Node): string[] {

@@ -7,6 +7,7 @@ import { defineScan } from '../../scans.js';
 import {
   ancestorsOf,
   boundNames,
+  calledName,
   childrenOf,
   inferredName,
   isFunction,
@@ -58,7 +59,10 @@ export function leavesTokenToCaller(section: Node, acquires: readonly TSESTree.C
   if (!isFunction(section)) return false;
   const parameters = section.params.flatMap(boundNames);
   const storesParameter = acquires.some(({ arguments: [, value] }) => {
-    const root = value && rootOf(value);
+    // With `tokens.get(job)`, the caller chooses the token as well.
+    const source =
+      value?.type === 'CallExpression' && calledName(value) === 'get' ? value.arguments[0] : value;
+    const root = source && rootOf(source);
     return root?.type === 'Identifier' && parameters.includes(root.name);
   });
   const [, body, owner] = ancestorsOf(section);
