@@ -13,7 +13,15 @@ import { decline, Obstacle } from '../../plan/draft.js';
 import { declareBefore } from '../text/edits.js';
 import { isPure } from '../../../semantic/purity.js';
 import { isSharedByIterations, isSharedState } from '../../../project/description/sites/shared-state.js';
-import { existingRef, isRandomId, stringRef, writeToken, type TokenPlan, type TokenRef } from './plan.js';
+import {
+  existingRef,
+  isRandomId,
+  makesRandomId,
+  stringRef,
+  writeToken,
+  type TokenPlan,
+  type TokenRef,
+} from './plan.js';
 import { helperAround } from '../../../project/description/sites/requests.js';
 import { isAcquire, type Site } from '../../../project/description/sites/index.js';
 
@@ -55,7 +63,11 @@ export function matchDeclaration(sites: readonly Site[], { operandAt, isUnique }
   if (!isKept || isRandomId(value)) assertOneStep(sites, statement);
   if (isKept) return { kind: 'kept', value };
   const isMovable = value && acquires.length === 1 && mayMoveBefore(value, statement);
-  const keeps = !isMovable ? 'nothing' : isUnique && value.type === 'CallExpression' ? 'value' : 'label';
+  const isToken =
+    value?.type === 'TemplateLiteral'
+      ? value.expressions.some(makesRandomId)
+      : isUnique && value?.type === 'CallExpression';
+  const keeps = !isMovable ? 'nothing' : isToken ? 'value' : 'label';
   return { kind: 'new', acquire, statement, scope: statement.parent, value, keeps };
 }
 

@@ -222,7 +222,7 @@ export function isNeverEmpty(value: Node): boolean {
   );
 }
 
-const makesRandomId = (call: Node | null): boolean =>
+export const makesRandomId = (call: Node | null): boolean =>
   call?.type === 'CallExpression' &&
   call.arguments.length === 0 &&
   ID_FUNCTIONS.has(qualifiedNameOf(call.callee) ?? '');
