@@ -16,13 +16,7 @@ import { findTokenBranch } from '../../../semantic/optional-token.js';
 import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
 import type { Node, Span } from '../../../support/types.js';
 import { weighUses } from '../../plan/concerns.js';
-import {
-  catchObstacle,
-  Obstacle,
-  type Candidate,
-  type Draft,
-  type MovedRequest,
-} from '../../plan/draft.js';
+import { catchObstacle, Obstacle, type Candidate, type Draft, type MovedRequest } from '../../plan/draft.js';
 import { publishStage } from '../../plan/stages.js';
 import type { FixRequest } from '../../request.js';
 import type { LockContext } from '../command/match/plain.js';
