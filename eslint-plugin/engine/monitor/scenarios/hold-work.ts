@@ -7,7 +7,7 @@ import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { enclosingHandler } from '../../classify/behaviour.js';
 import type { LaterRequest } from '../../classify/later-requests.js';
 import { dependsOnReply } from '../../explore/control-dependence.js';
-import { callStack, readsKey } from '../../explore/key-context.js';
+import { callStack, creationKind, readsKey, triesToRelease, usesOf } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
@@ -110,7 +110,7 @@ const isResultOf = ({ results }: Query, value: Value): boolean =>
  * to a database, it has to be about what the key is made of, which the check of a session or of a request's body is not.
  */
 function reliesOnRecord(request: LaterRequest, trace: Trace): boolean {
-  if (readsInTransaction(trace)) return true;
+  if (readsInTransaction(trace) || claimsSameItem(request)) return true;
   const { key } = request.keyState;
   const work = listOwnWork(request, trace).filter(({ end }) => end !== null);
   const until = work.find((each) => isChange(each, trace))?.start ?? Infinity;
@@ -127,6 +127,22 @@ function reliesOnRecord(request: LaterRequest, trace: Trace): boolean {
         (isValidationName(methodOf(query.event)) && (isGivenId(query) || isOfRecord(query))) ||
         (isOfRecord(query) && trace.run.branches.some(({ condition }) => isResultOf(query, condition))),
     );
+}
+
+/** A SET NX of `sold:7` under the hold `seat:7` is a conditional write too, if the request keeps that key. */
+function claimsSameItem({ trace, keyState }: LaterRequest): boolean {
+  const listIds = (value: Value): string =>
+    leavesOf(value)
+      .flatMap(({ kind, id }) => (kind === 'constant' ? [] : id))
+      .join();
+  return trace.server.acquired.some(
+    (claim) =>
+      claim.symbolicKey !== keyState.symbolicKey &&
+      claim.acquire.number >= 0 &&
+      creationKind(claim) === 'acquire' &&
+      listIds(claim.key) === listIds(keyState.key) &&
+      !usesOf(trace, claim).some(triesToRelease),
+  );
 }
 
 /** A transaction that reads before it writes leaves the decision to the database. */
