@@ -7,8 +7,9 @@ import { isWidened } from '../../interpreter/loops.js';
 import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
+import { isLogMethod } from '../../knowledge/logging.js';
 import { errorAt } from '../../models/libraries/lease.js';
-import { ancestorsOf, contains, isLoop, type Node } from '../../syntax.js';
+import { ancestorsOf, contains, isLoop, lastName, type Node } from '../../syntax.js';
 import { replayHolder } from '../section/replays.js';
 import { isCacheHit } from './cache-fallback.js';
 
@@ -53,9 +54,18 @@ function listGuesses(lock: LockContext): Branch[] {
   const isRecalled = ({ condition }: Branch): boolean =>
     recalled.some(({ id }) => id === withoutNegation(condition).id);
   return run.branches
-    .filter(isAfterRefusal)
+    .filter((guess) => isAfterRefusal(guess) && !onlyLogs(guess))
     .concat(run.branches.filter(isRecalled))
     .filter((guess) => mayChoosePath(guess) && !isOfNextItem(guess, lock));
+}
+
+/** Both sides of `if (isLate) console.warn(…)` go on alike. */
+function onlyLogs({ site }: Branch): boolean {
+  if (site?.type !== 'IfStatement' || site.alternate) return false;
+  const statements = site.consequent.type === 'BlockStatement' ? site.consequent.body : [site.consequent];
+  return statements.every(
+    (each) => each.type === 'ExpressionStatement' && isLogMethod(lastName(each.expression)),
+  );
 }
 
 /** True in a later round of a loop that locks one item after another. That round has a refusal of its own. */
