@@ -209,8 +209,12 @@ function judgeOtherPaths(lock: LockContext, path: Section): Outcome[] {
   for (const { guess, taken, other } of listRefusedPaths(lock)) {
     const refusal = compareWithRefusal(other);
     if (!refusal || (refusal.omitted.length > 0 && !isBounded(path))) continue;
+    // A request that gives up may call a function for its clean-up which the holder calls from another place.
+    const isCleanUp = ({ activation }: Work): boolean =>
+      refusal.omitted.length > 0 &&
+      other.contended.eventsIfRefused.every(({ scope }) => scope.activation.callPath !== activation.callPath);
     const work = selectChanges(refusal.guarded).find(
-      (each) => isAwaitedChange(each) && refusal.repeated.includes(each),
+      (each) => isAwaitedChange(each) && refusal.repeated.includes(each) && !isCleanUp(each),
     );
     if (!work) continue;
     if (fallsBackAfterCacheMiss(other)) return [{ basis: 'fallbackIntended', path }];

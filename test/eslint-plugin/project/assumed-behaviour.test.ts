@@ -45,6 +45,14 @@ describe('refusalHandled', () => {
       ),
       /excludes notShown by refusedRequestWorks/,
     ],
+    'a clean-up that both requests call': [
+      ship(
+        `if (!(${TAKE})) { if (order.isLate) { await forget(id); throw new Error('late'); } return; }
+        try { await forget(id); await save(id); } finally { ${FREE} }`,
+        { head: "async function forget(id) { await redis.del('since:' + id); }" },
+      ),
+      'pass',
+    ],
     'a nested condition': [ifRefused('if (order.isSmall) return;'), REFUSED_WORKS],
     'two conditions that both have to fail': [
       ifRefused('if (order.isSmall) { return; } else if (order.isLate) { return; }'),
