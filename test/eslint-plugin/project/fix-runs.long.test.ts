@@ -10,6 +10,13 @@ import { readCase } from '../fixes/golden/case-file.js';
 
 const CONFIG = "import plugin from 'eslint-plugin-lockproof';\nexport default [plugin.configs.recommended];";
 
+/** Each script comes with a step of its own, and ESLint may take two such steps in either order. */
+function sortScripts(text = ''): string {
+  const script = /const \w+_LOCK_SCRIPT = `[^`]*`;/g;
+  const sorted = text.match(script)?.sort() ?? [];
+  return text.replaceAll(script, () => sorted.shift() ?? '');
+}
+
 test.each([
   ['steps/helper-that-retries-another', 2],
   ['steps/attempt-in-a-file-without-a-finding', 3],
@@ -27,5 +34,5 @@ test.each([
   const expected = await fixProject(files, { singleFile: true });
   expect(expected.left).toEqual([]);
   for (const file of Object.keys(files))
-    expect(readFileSync(join(cwd, file), 'utf8')).toBe(expected.files[file]);
+    expect(sortScripts(readFileSync(join(cwd, file), 'utf8'))).toBe(sortScripts(expected.files[file]));
 });
