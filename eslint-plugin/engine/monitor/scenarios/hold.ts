@@ -96,7 +96,8 @@ export const lateOwnerStaysOut = ({ path, endings }: Hold): Outcome[] =>
     // A release that looks at the owner is not meant to be forced, whatever it is called.
     const harm = judgeSuccessor(late, keyState, path, { mayBeForced: release.ownerChecks.length === 0 });
     const work = judgeWork(ending, late, path);
-    return [...harm, ...((work.some(assumesCheck) ? judgeWholeRequest(ending, path) : null) ?? work)];
+    const whole = work.some(assumesCheck) || work.some(lacksCheck) ? judgeWholeRequest(ending, path) : null;
+    return [...harm, ...(whole && (work.some(assumesCheck) || whole.some(showsCheck)) ? whole : work)];
   });
 
 const runLate = ({ trace: { context, plan }, first }: Ending): Trace =>
@@ -105,11 +106,15 @@ const runLate = ({ trace: { context, plan }, first }: Ending): Trace =>
 const assumesCheck = (outcome: Outcome): boolean =>
   'basis' in outcome && (outcome.basis === 'recordDecides' || outcome.basis === 'refusalHandled');
 
+const lacksCheck = (outcome: Outcome): boolean => 'gap' in outcome && outcome.gap === 'lateOwnerWorks';
+
+const showsCheck = (outcome: Outcome): boolean => 'basis' in outcome && outcome.basis === 'lateOwnerStops';
+
 const STEPS_FOR_WHOLE_REQUEST = 6_000;
 const followsAll = (): boolean => true;
 
 /**
- * The call that seems to check the hold may be a function of the project, which runs skip unless it leads to a lock command. So the
+ * The check of the hold may lie in a function of the project, which runs skip unless it leads to a lock command. So the
  * request is run again with all of its code. That run guesses at much more, and therefore reports nothing. Null if it does not finish.
  */
 function judgeWholeRequest({ trace, keyState, release }: Ending, path: Section): Outcome[] | null {
