@@ -4,9 +4,9 @@ import { isBookkeepingName, operationOfMethod, operationOfSql, type Operation } 
 
 const HARMLESS: ReadonlySet<Operation | undefined> = new Set(['read', 'reload', 'lockRow', 'rollback']);
 
-/** Calls that wait, test, parse or calculate, unless the name has a second verb, as `checkAndSettle` does. */
+/** Calls that wait, test, parse, calculate or look up (`fromId`), unless the name has a second verb, as `checkAndSettle` does. */
 const PASSIVE =
-  /^(?:sleep|delay|wait|pause|setTimeout|is|has|can|check|validate|verify|json|text|compute|calculate)(?![a-z])(?!.*And[A-Z])/;
+  /^(?:sleep|delay|wait|pause|setTimeout|is|has|can|check|validate|verify|json|text|compute|calculate|from(?=[A-Z]))(?![a-z])(?!.*And[A-Z])/;
 
 /** True if a call's name or SQL says that it changes data, and does not merely leave that open. */
 export function isNamedWrite(method: string, sql: string | null): boolean {

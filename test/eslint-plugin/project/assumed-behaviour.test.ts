@@ -143,6 +143,10 @@ describe('a timer may fire before the work ends', () => {
   const LIMIT = 'new Promise((_, fail) => setTimeout(fail, 3000))';
   judgeEach({
     'a race': [section(`await Promise.race([save(id), ${LIMIT}]);`), TIMED_OUT],
+    'a look-up that times out before the work': [
+      section(`await Promise.race([db.sandboxes.fromId(id), ${LIMIT}]); await save(id);`),
+      'pass',
+    ],
     'a race with a sleep': [
       section('const job = save(id); await Promise.any([job, sleep(3000)]);'),
       TIMED_OUT,
