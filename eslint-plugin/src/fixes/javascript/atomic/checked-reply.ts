@@ -25,9 +25,10 @@ import { resolve, soleValueOf } from '../../../semantic/values.js';
 import { bindingOf, isReassigned, readsOf, variableNamed, writesOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
-import { insertBefore, replaceRange, withParentheses } from '../text/edits.js';
 import { channelOfClient } from '../command/channel.js';
-import { stringRef, type TokenPlan, type TokenRef } from '../token/plan.js';
+import { stringRef, type TokenRef } from '../command/token-ref.js';
+import { insertBefore, replaceRange, withParentheses } from '../text/edits.js';
+import type { TokenPlan } from '../token/plan.js';
 
 /** The parameter that gets the reply: the second of a Node-style callback, or the first of a `then`. */
 function findReplyParameter({ call, command, wrappers }: JavaScriptUse): Node | undefined {

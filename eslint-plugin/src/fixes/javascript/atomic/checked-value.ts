@@ -36,6 +36,11 @@ import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { channelOf, channelOfClient } from '../command/channel.js';
+import { mayConvertText, repliesWithText } from '../command/custom-client.js';
+import { listOtherTargets } from '../command/match/implementations.js';
+import { asStored, hasTextValue, isRecord, quoteOwner } from '../command/stored-value.js';
+import { existingRef, stringRef, type TokenRef } from '../command/token-ref.js';
+import type { TokenPlan } from '../token/plan.js';
 import {
   findReplyList,
   isSameAt,
@@ -44,11 +49,7 @@ import {
   listTestedItems,
   nameValueRead,
 } from './checked-reply.js';
-import { mayConvertText, repliesWithText } from '../command/custom-client.js';
-import { listOtherTargets } from '../command/match/implementations.js';
 import { readFirst } from './read-first.js';
-import { asStored, hasTextValue, quoteOwner } from '../command/stored-value.js';
-import { existingRef, isRecord, stringRef, type TokenPlan, type TokenRef } from '../token/plan.js';
 
 export interface Check {
   /** The release or renewal. */

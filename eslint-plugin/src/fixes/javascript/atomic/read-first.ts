@@ -8,6 +8,7 @@
  */
 import { dialectOf } from 'lockproof-engine/clients';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import { isErrorHandled } from '../../../semantic/functions.js';
 import { isPure } from '../../../semantic/purity.js';
@@ -16,14 +17,14 @@ import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/statements.js';
 import { soleValueOf } from '../../../semantic/values.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { insertBefore, operandText, stringLiteral } from '../text/edits.js';
 import { channelOfClient } from '../command/channel.js';
-import { mayMoveAhead } from './checked-reply.js';
 import { findClientBehind } from '../command/client.js';
 import { mayConvertText } from '../command/custom-client.js';
-import { stringRef, type TokenPlan, type TokenRef } from '../token/plan.js';
+import { stringRef, type TokenRef } from '../command/token-ref.js';
+import { insertBefore, operandText, stringLiteral } from '../text/edits.js';
+import type { TokenPlan } from '../token/plan.js';
+import { mayMoveAhead } from './checked-reply.js';
 
 /**
  * Null if the GET cannot be sent there.

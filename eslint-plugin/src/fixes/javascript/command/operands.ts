@@ -1,18 +1,17 @@
 /** The key and the TTL of a command, as far as a rewritten command depends on them. */
 import { isWrittenAsRaw } from 'lockproof-engine';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { calledOn, calleeName, stringValue, unwrap } from '../../../semantic/ast.js';
-import { commandName, takenMethod } from '../../../semantic/commands.js';
-import { resolve } from '../../../semantic/values.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { commandName, takenMethod } from '../../../semantic/commands.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { isTypeScript, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
+import { resolve } from '../../../semantic/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { operandText } from '../text/edits.js';
-import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import { convertedBy } from '../token/plan.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 
 export const mayBeList = (key: Node): boolean =>
   valuesOf(key).some(
@@ -89,4 +88,10 @@ function writeFactor(seconds: Node): string {
     writeNumber(seconds) ??
     (seconds.type === 'BinaryExpression' && seconds.operator === '*' ? textOf(seconds) : operandText(seconds))
   );
+}
+
+/** The operand of `String(id)` or `id.toString()`, which a template converts by itself. */
+export function convertedBy(call: CallExpression): Node | null | undefined {
+  if (qualifiedNameOf(call.callee) === 'String') return call.arguments[0];
+  return calleeName(call) === 'toString' && call.arguments.length === 0 ? calledOn(call) : null;
 }

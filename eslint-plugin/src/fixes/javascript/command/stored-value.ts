@@ -3,14 +3,6 @@
  * number is known to equal what Redis holds.
  */
 import { propertyName } from 'lockproof-engine/syntax';
-import type { Node } from '../../../support/types.js';
-import { libraryOf } from '../../../semantic/clients.js';
-import { PROJECT } from '../../../semantic/reach.js';
-import { isEquality } from '../../../semantic/reply-uses.js';
-import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types.js';
-import { isTypeScript } from '../../../semantic/sources.js';
-import { bindingOf } from '../../../semantic/variables.js';
-import { decline } from '../../plan/draft.js';
 import {
   liftOperand,
   mayConvertValue,
@@ -18,8 +10,20 @@ import {
   serialisedOperandOf,
   valueParameterOf,
 } from '../../../project/description/uses/generic-wrappers.js';
-import { existingRef, isRecord, stringRef, type TokenPlan, type TokenRef } from '../token/plan.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { calleeName } from '../../../semantic/ast.js';
+import { libraryOf } from '../../../semantic/clients.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { resultsOf } from '../../../semantic/functions.js';
+import { PROJECT } from '../../../semantic/reach.js';
+import { isEquality } from '../../../semantic/reply-uses.js';
+import { isTypeScript } from '../../../semantic/sources.js';
+import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types.js';
+import { resolve } from '../../../semantic/values.js';
+import { bindingOf } from '../../../semantic/variables.js';
+import type { Node } from '../../../support/types.js';
+import { decline } from '../../plan/draft.js';
+import { existingRef, stringRef, type TokenRef } from './token-ref.js';
 
 /** True if the uses store and expect only values that a generated comparison can take as they are. */
 export function hasTextValue(uses: readonly JavaScriptUse[]): boolean {
@@ -49,7 +53,7 @@ const isStrictlyCompared = ({ parent }: Node): boolean => isEquality(parent) && 
 
 /** Declines if the kept value cannot be compared, or a new token would not compile in its place. */
 export function assertValueFits(
-  { changesValue, comparesReply }: TokenPlan,
+  { changesValue, comparesReply }: { readonly changesValue: boolean; readonly comparesReply: boolean },
   uses: readonly JavaScriptUse[],
 ): void {
   const [first] = uses;
@@ -110,4 +114,19 @@ export function assertTakesToken(use: JavaScriptUse): void {
     const declared = operand && valueParameterOf(operand)?.variable.identifiers[0];
     if (declared && isTypeScript(declared) && !acceptsString(declared)) decline('valueType', declared);
   }
+}
+
+export const isRecord = (value: Node): boolean => !!findSerialised(value);
+
+/** The operand of the `JSON.stringify` that makes a value, also in a constant or in a function that returns it. */
+export function findSerialised(value: Node): Node | undefined {
+  const [imported, other] = valuesOf(value);
+  const local = resolve(value);
+  const node = local.type !== 'CallExpression' && !other ? (imported?.node ?? local) : local;
+  if (node.type !== 'CallExpression') return undefined;
+  if (calleeName(node) === 'stringify') return node.arguments[0];
+  const fn = targetOf(node.callee);
+  const [result, another] = fn && !fn.async ? resultsOf(fn) : [];
+  const made = result && !another ? resolve(result) : null;
+  return made?.type === 'CallExpression' && calleeName(made) === 'stringify' ? made.arguments[0] : undefined;
 }

@@ -1,35 +1,35 @@
 /** Fixes that make code notice a lost lease, and stop a renewal with its work. */
 import { failsHealthyWork, type Finding } from 'lockproof-engine';
+import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/ast.js';
-import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { isLogCall } from '../../../semantic/logging.js';
+import { callersOf } from '../../../semantic/references.js';
+import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
+import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { isLogCall } from '../../../semantic/logging.js';
-import { isDropped, testsOf } from '../../../semantic/reply-uses.js';
-import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
-import { existingRef } from '../token/plan.js';
+import { matchHeldFlag } from '../command/match/held.js';
+import { isOnTimer, matchWorkFailure } from '../command/match/work-failure.js';
+import { existingRef } from '../command/token-ref.js';
+import { writeHeldFlag } from '../command/write/held.js';
+import { checkReply, writeIsFailure, writeLossWarning, writeWorkFailure } from '../command/write/loss.js';
+import { insertParameter } from '../signature/write.js';
 import {
+  declareBefore,
+  ifStatement,
   insertAfter,
   insertBefore,
   lines,
   operandText,
   prepend,
   replaceStatement,
-  declareBefore,
-  ifStatement,
 } from '../text/edits.js';
-import { findBatchReply } from './batch-reply.js';
 import { Names } from '../text/names.js';
-import { matchHeldFlag } from '../command/match/held.js';
-import { writeHeldFlag } from '../command/write/held.js';
-import { writeLossWarning, checkReply, writeIsFailure, writeWorkFailure } from '../command/write/loss.js';
-import { matchWorkFailure, isOnTimer } from '../command/match/work-failure.js';
-import { insertParameter } from '../signature/write.js';
-import { callersOf } from '../../../semantic/references.js';
+import { findBatchReply } from './batch-reply.js';
 
 export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: LockCall | null): Draft {
   const names = new Names();

@@ -1,17 +1,18 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
-import { once } from '../../../support/once.js';
-import { stringValue } from '../../../semantic/ast.js';
+import { outlineScript } from 'lockproof-engine/lua';
+import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
+import { classOf, stringValue } from '../../../semantic/ast.js';
+import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
+import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, mayLackRandomUuid, RUNTIME, targetsEdge } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { listImportSources } from '../import/declaration.js';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { insertBefore, lines, stringLiteral } from './edits.js';
-import { listImportSources } from '../import/declaration.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { outlineScript } from 'lockproof-engine/lua';
 
 const UUID_FUNCTIONS = [
   ['node:crypto', 'randomUUID'],
@@ -253,3 +254,12 @@ export function isPropertyName(node: Node): boolean {
   if (parent?.type === 'MemberExpression') return parent.property === node && !parent.computed;
   return parent?.type === 'Property' && parent.key === node && !parent.shorthand && !parent.computed;
 }
+
+/** True if `this` and each variable in an expression mean the same at another place. */
+export const namesSameAt = (expression: Node, place: Node): boolean =>
+  nodesIn(expression).every((node) => {
+    if (node.type === 'ThisExpression')
+      return classOf(node) === classOf(place) && isInInstanceMethod(node) && isInInstanceMethod(place);
+    const variable = bindingOf(node);
+    return !variable?.identifiers[0] || variableNamed(place, variable.name) === variable;
+  });

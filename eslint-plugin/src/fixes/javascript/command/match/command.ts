@@ -1,28 +1,25 @@
 /** Finds the form in which one release or renewal can be made atomic. A form is plain data, and holds every decision for its writer. */
 import { findForceTest } from 'lockproof-engine';
+import { isPaired } from '../../../../project/description/sites/index.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { deletesAmongOtherWork } from '../../../../project/description/uses/roles.js';
 import { functionOf, isCallback } from '../../../../semantic/ast.js';
 import { isPresenceAt } from '../../../../semantic/reply-uses.js';
 import { textOf } from '../../../../semantic/sources.js';
-import { catchObstacle, decline, type Obstacle } from '../../../plan/draft.js';
+import { decline } from '../../../plan/draft.js';
+import { findCallback } from '../channel.js';
 import { mayBeList } from '../operands.js';
-import { deletesAmongOtherWork } from '../../../../project/description/uses/roles.js';
-import { isPaired } from '../../../../project/description/sites/index.js';
-import type { TokenRef } from '../../token/plan.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import type { TokenRef } from '../token-ref.js';
 import { answersCallback, matchCallback, matchQueued, type ScriptInPlace } from './in-place.js';
 import { matchPlainCommand, type LockContext, type PlainCommand } from './plain.js';
 import { isFallbackOfScript } from './script-fallback.js';
-import { findCallback } from '../channel.js';
 
-export type CommandForm = PlainCommand | ScriptInPlace;
-
-export const matchCommand = (
+/** @throws {Obstacle} if the command has no form */
+export function matchCommand(
   use: JavaScriptUse,
   token: TokenRef,
   context: LockContext,
-): CommandForm | Obstacle => catchObstacle(() => chooseForm(use, token, context));
-
-function chooseForm(use: JavaScriptUse, token: TokenRef, context: LockContext): CommandForm {
+): PlainCommand | ScriptInPlace {
   const { call, command, key } = use;
   if (findForceTest(call)) decline('forcedByHolder', call);
   if (use.tokenCheck || runsWithoutToken(use, token, context)) decline('optionalToken', call);

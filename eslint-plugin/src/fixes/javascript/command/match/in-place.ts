@@ -10,7 +10,7 @@ import { catchObstacle, Obstacle, type Caveat } from '../../../plan/draft.js';
 import { channelOf, channelOfClient, findCallback } from '../channel.js';
 import { hasSpread, repliesWithBooleans } from '../client.js';
 import { mayBeList, ttlOf } from '../operands.js';
-import type { TokenRef } from '../../token/plan.js';
+import type { TokenRef } from '../token-ref.js';
 import { matchScript, type Script } from './sender.js';
 
 /** The script takes the place of this method. */

@@ -1,5 +1,10 @@
 /** Matches a release or renewal of one key that returns a promise: who sends it, where it goes, and what a lost lease does. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { connect, isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
+import { isSentOnlyByLeader } from '../../../../project/description/sites/leader.js';
+import { restoresString, returnsRawValue } from '../../../../project/description/uses/generic-wrappers.js';
+import type { Guard } from '../../../../project/description/uses/guard.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { functionOf } from '../../../../semantic/ast.js';
 import { isErrorHandled, isInvocation } from '../../../../semantic/functions.js';
 import { isLogCall } from '../../../../semantic/logging.js';
@@ -10,15 +15,12 @@ import { decline, type Caveat } from '../../../plan/draft.js';
 import { channelOf } from '../channel.js';
 import { findClientText, repliesWithBooleans } from '../client.js';
 import { ttlOf } from '../operands.js';
-import type { Guard } from '../../../../project/description/uses/guard.js';
-import { restoresString, returnsRawValue } from '../../../../project/description/uses/generic-wrappers.js';
-import { connect, isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
-import { stringRef, type TokenRef } from '../../token/plan.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { stringRef, type TokenRef } from '../token-ref.js';
 import { matchHeldFlagAt, matchRefusedCallers, type HeldFlag, type RefusedCaller } from './held.js';
+import { checkImplementations } from './implementations.js';
 import { matchCallback, type ScriptInPlace } from './in-place.js';
 import { matchLocalHelper, type LocalHelper } from './local-helper.js';
-import { checkImplementations } from './implementations.js';
+import { findArgumentEffect } from './only-releases.js';
 import { matchOwnRelease, type OwnRelease } from './own-release.js';
 import {
   findEmptyCatch,
@@ -27,14 +29,12 @@ import {
   type CallFacts,
   type Placement,
 } from './placement.js';
-import { findArgumentEffect } from './only-releases.js';
 import { findRepeatedRelease } from './repeated-release.js';
 import { isResultUnread } from './reply.js';
 import { matchSender, type DirectSender } from './sender.js';
+import { matchStepDown } from './step-down.js';
 import { matchWrapperFamily, type WrapperFamily } from './wrapper-family.js';
 import { gainsResult, type WrapperCopy } from './wrapper.js';
-import { matchStepDown } from './step-down.js';
-import { isSentOnlyByLeader } from '../../../../project/description/sites/leader.js';
 
 export interface LockContext {
   /** Every acquire, release and renewal of the key. */

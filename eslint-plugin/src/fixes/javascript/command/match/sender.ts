@@ -1,9 +1,10 @@
 /** Decides how a compare-and-delete or compare-and-expire is sent: by the runtime, or by the client's own `eval`. */
 import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { contains } from 'lockproof-engine/syntax';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, functionOf, isOptionalChain, wrapped } from '../../../../semantic/ast.js';
-import { listChain } from '../../../../semantic/functions.js';
 import { listEffects } from '../../../../semantic/effects.js';
+import { listChain } from '../../../../semantic/functions.js';
 import { fileOf, isTypeScript, nodesIn, textOf } from '../../../../semantic/sources.js';
 import { hasType, mayHaveType } from '../../../../semantic/types.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
@@ -12,9 +13,8 @@ import { decline, type Caveat } from '../../../plan/draft.js';
 import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
 import { clientText } from '../client.js';
 import { mayBeList, suitsRuntime, ttlOf, type Ttl } from '../operands.js';
-import type { TokenRef } from '../../token/plan.js';
+import type { TokenRef } from '../token-ref.js';
 import { isFloating, mayRejectUnhandled } from '../unhandled.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 export interface Script {
   readonly channel: Channel;

@@ -18,7 +18,7 @@ import { isDropped } from '../../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../../semantic/sources.js';
 import { statementsAfter, upToExit } from '../../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
-import { namesSameAt } from '../../owner/value.js';
+import { namesSameAt } from '../../text/names.js';
 
 export interface StepDown {
   readonly kind: 'stepDown';

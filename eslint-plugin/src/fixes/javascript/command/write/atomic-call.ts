@@ -5,6 +5,7 @@
  *                           redis.eval(RELEASE_LOCK_SCRIPT, 1, key, token)
  */
 import { dialectOf } from 'lockproof-engine/clients';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/statements.js';
 import type { Node } from '../../../../support/types.js';
@@ -21,8 +22,7 @@ import {
 import type { Declaration, Names } from '../../text/names.js';
 import { EVAL_SIGNATURES, listEvalArguments, type ArgumentForm, type Shape } from '../channel.js';
 import type { DirectSender, Script } from '../match/sender.js';
-import { unquotedTextOf, type TokenRef } from '../../token/plan.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { unquotedTextOf, type TokenRef } from '../token-ref.js';
 
 /** The command to rewrite, and how generated code names its operands there. */
 export interface Target {

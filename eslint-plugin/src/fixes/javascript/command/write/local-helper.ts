@@ -10,9 +10,9 @@
  */
 import { isTypeScript } from '../../../../semantic/sources.js';
 import type { DraftEdit } from '../../../plan/draft.js';
-import { block, writeCall, ifStatement, insertAfter, lines, operandText } from '../../text/edits.js';
+import { block, ifStatement, insertAfter, lines, operandText, writeCall } from '../../text/edits.js';
 import type { LocalHelper } from '../match/local-helper.js';
-import { stringRef } from '../../token/plan.js';
+import { stringRef } from '../token-ref.js';
 import { callWithToken, writeScriptCall, type AtomicCall, type Target } from './atomic-call.js';
 import { writeLossWarning } from './loss.js';
 

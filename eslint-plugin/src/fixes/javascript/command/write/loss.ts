@@ -1,6 +1,7 @@
 /** Code that reacts to a lost lease: a warning after a release, an error after a renewal. */
 import { outlineScript } from 'lockproof-engine/lua';
 import { isFunction } from 'lockproof-engine/syntax';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, isOptionalChain } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
 import { chainedCall, resultsOf } from '../../../../semantic/functions.js';
@@ -25,8 +26,8 @@ import type { Names } from '../../text/names.js';
 import { mayLackPromise } from '../channel.js';
 import type { StepDown } from '../match/step-down.js';
 import type { WorkEnd, WorkFailure } from '../match/work-failure.js';
-import { unquotedTextOf, type TokenPlan, type TokenRef } from '../../token/plan.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { unquotedTextOf, type TokenRef } from '../token-ref.js';
+import type { Target } from './atomic-call.js';
 
 /** @param key an expression, or the name of a variable that the fix declares */
 export function writeLossWarning(
@@ -137,7 +138,7 @@ function insertAtEnd({ position, statement }: WorkEnd, names: Names, code: strin
 
 /** Records a lost lease after the user's own release script, if its reply is dropped. */
 export function checkScriptReply(
-  { names }: TokenPlan,
+  { names }: Pick<Target, 'names'>,
   { call, command, key }: JavaScriptUse,
   token: TokenRef,
 ): DraftEdit[] {

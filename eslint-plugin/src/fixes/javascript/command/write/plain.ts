@@ -1,4 +1,5 @@
 /** Puts together the rewrite of a plain release or renewal: its call, its reaction to a lost lease, and the code around it. */
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { textOf } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
@@ -6,8 +7,7 @@ import { removeNotesOfRace, requoteValue } from '../../text/comments.js';
 import { asCode, editRange, lines, replace, replaceOperand, stringLiteral } from '../../text/edits.js';
 import type { Names } from '../../text/names.js';
 import type { PlainCommand } from '../match/plain.js';
-import { unquotedTextOf, type TokenRef } from '../../token/plan.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { unquotedTextOf, type TokenRef } from '../token-ref.js';
 import { writeAtomicCall, type AtomicCall, type Target } from './atomic-call.js';
 import { joinCheck, mergeCheck, recordLossInGuard } from './check.js';
 import { skipRefusedCallers, writeHeldFlag } from './held.js';

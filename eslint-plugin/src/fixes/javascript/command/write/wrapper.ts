@@ -8,6 +8,8 @@ import type { Signature } from '../../../../semantic/contracts.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
+import { insertParameter } from '../../signature/write.js';
+import { removeWithComments } from '../../text/comments.js';
 import {
   append,
   editRange,
@@ -24,10 +26,8 @@ import type { OwnRelease } from '../match/own-release.js';
 import { mayBeRemoved, type WrapperDeclaration } from '../match/wrapper-declaration.js';
 import type { Relative, WrapperFamily } from '../match/wrapper-family.js';
 import type { WrapperCopy } from '../match/wrapper.js';
-import { stringRef } from '../../token/plan.js';
+import { stringRef } from '../token-ref.js';
 import { callWithToken, type AtomicCall, type Target } from './atomic-call.js';
-import { insertParameter } from '../../signature/write.js';
-import { removeWithComments } from '../../text/comments.js';
 
 type InnerWriter = (copy: WrapperCopy, target: Target) => DraftEdit[];
 
