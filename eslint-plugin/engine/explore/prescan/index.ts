@@ -47,6 +47,8 @@ export interface Prescan {
   /** Functions that lead to one of `lockCalls`, to a script or to a lock-like key. The others most likely serve a cache. */
   readonly suspectFunctions: ReadonlySet<Node>;
   readonly mayHaveDeclaredLock: boolean;
+  /** False if the file at most releases the handles that its callers supply. */
+  readonly mayHaveOwnLock: boolean;
   /** Also true if top-level code joins a job to a listener that may release its lock. */
   readonly acquiresAtTopLevel: boolean;
   /** `acquireCalls` and the calls of functions that contain them. */
@@ -92,12 +94,12 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
   dropDatabaseLocks(graph, declarations.roles);
   const { scripts } = graph;
   // Pools and streams have a `release()` too; without a key and a token it is no sign of a lock, unless a caller supplies the object.
-  const isRelevant =
+  const mayHaveOwnLock =
     scripts.size > 0 ||
     graph.calls.some(
-      ({ name, role, node }) =>
-        role && (declarations.roles.has(name) || !isBareRelease(name, node) || isOnArgument(node)),
+      ({ name, role, node }) => role && (declarations.roles.has(name) || !isBareRelease(name, node)),
     );
+  const isRelevant = mayHaveOwnLock || graph.calls.some(({ role, node }) => role && isOnArgument(node));
   const { calls, regions } = isRelevant ? graph : { calls: [], regions: [] };
   const callsWhere = (test: (call: ScannedCall) => unknown): Node[] =>
     calls.filter(test).map(({ node }) => node);
@@ -134,6 +136,7 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
       ),
     ),
     mayHaveDeclaredLock: calls.some(({ isDeclared }) => isDeclared),
+    mayHaveOwnLock,
     acquiresAtTopLevel: calls.some(
       ({ role, enclosing, node }) =>
         enclosing.length === 0 &&

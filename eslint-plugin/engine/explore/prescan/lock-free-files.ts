@@ -109,6 +109,6 @@ const pushesToParameter = (call: Node): boolean =>
 export function isLockFree(program: Program, host: Host): boolean {
   const scan = linkFile({ path: host.path, program }, host);
   if (scan.mayHaveDeclaredLock) return false;
-  if (scan.lockFunctions.size === 0 && !scan.acquiresAtTopLevel) return true;
+  if (!scan.mayHaveOwnLock || (scan.lockFunctions.size === 0 && !scan.acquiresAtTopLevel)) return true;
   return isAdapter(scan) || isPlainStore(scan) || isCommandBuilder(scan, program);
 }
