@@ -210,6 +210,10 @@ export function boundNames(pattern: Node | null): string[] {
   }
 }
 
+/** The names that a function's parameters bind; none for any other node. */
+export const parameterNames = (node: Node): string[] =>
+  isFunction(node) ? node.params.flatMap(boundNames) : [];
+
 export const endsWithThrow = (statement: Node): boolean =>
   statement.type === 'BlockStatement'
     ? statement.body.at(-1)?.type === 'ThrowStatement'

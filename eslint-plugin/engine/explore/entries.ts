@@ -5,7 +5,7 @@ import { instantiate } from '../interpreter/classes.js';
 import { declaredBy } from '../interpreter/definitions.js';
 import { evaluate } from '../interpreter/expressions.js';
 import { identifiersIn } from '../interpreter/facts.js';
-import { Stopped, Thrown } from '../interpreter/flow.js';
+import { ignoreAborts } from '../interpreter/flow.js';
 import { propertyOf, SERVICE } from '../interpreter/members.js';
 import type { Module } from '../interpreter/module.js';
 import { finish } from '../interpreter/promises.js';
@@ -41,6 +41,10 @@ export interface Entry {
 
 /** Finds a value again in another run of the same file. */
 type Find = (module: Module) => Value;
+
+function findMember(self: Find, key: string): Find {
+  return (module) => propertyOf(self(module), key, module.scope);
+}
 
 export const parametersOf = (fn: FunctionNode): string[] =>
   fn.params.map((param) => boundNames(param)[0] ?? '');
@@ -80,6 +84,16 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
     });
   };
 
+  const addMethods = (
+    owner: string,
+    methods: Iterable<[string, Value]>,
+    self: Find,
+    isWired = false,
+  ): void => {
+    for (const [key, method] of methods)
+      addFunction(`${owner}.${key}`, owner, method, self, findMember(self, key), isWired);
+  };
+
   /** A constructor is an entry if it starts lock work itself, as from a `setInterval`. */
   const addConstructor = (name: string, { node }: Class, find: Find): void => {
     const fn = layoutOf(node).constructorNode?.value;
@@ -110,37 +124,15 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
       const proto = value.kind === 'class' ? value.prototype : value.properties.get('prototype');
       const instance = proto ? self(module) : UNDEFINED;
       const methods = [proto, instance].flatMap((of) => (of?.kind === 'object' ? [...of.properties] : []));
-      for (const [key, member] of methods)
-        addFunction(`${name}.${key}`, name, member, self, (inside) =>
-          propertyOf(self(inside), key, inside.scope),
-        );
-      for (const [key, member] of listSpecialisedMethods(value))
-        addFunction(
-          `${name}.${key}`,
-          name,
-          member,
-          self,
-          (inside) => propertyOf(self(inside), key, inside.scope),
-          true,
-        );
-      for (const [key, member] of value.kind === 'class' ? value.statics : value.properties)
-        addFunction(`${name}.${key}`, name, member, find, (inside) =>
-          propertyOf(find(inside), key, inside.scope),
-        );
+      addMethods(name, methods, self);
+      addMethods(name, listSpecialisedMethods(value), self, true);
+      addMethods(name, value.kind === 'class' ? value.statics : value.properties, find);
       if (value.kind === 'class') addConstructor(name, value, find);
     } else if (value.kind === 'object' && depth < 3) {
       const self: Find = (inside) => withOpenProperties(find(inside));
-      for (const [key, method] of listWiredMethods(value, lockFunctions))
-        addFunction(
-          `${name}.${key}`,
-          name,
-          method,
-          find,
-          (inside) => propertyOf(find(inside), key, inside.scope),
-          true,
-        );
+      addMethods(name, listWiredMethods(value, lockFunctions), find, true);
       for (const [key, member] of value.properties) {
-        const found: Find = (inside) => propertyOf(self(inside), key, inside.scope);
+        const found = findMember(self, key);
         if (member.kind === 'function') addFunction(`${name}.${key}`, name, member, self, found);
         else visit(`${name}.${key}`, member.kind === 'accessor' ? found(module) : member, found, depth + 1);
       }
@@ -317,11 +309,3 @@ const hasUncoveredCode = (node: Node, code: ReadonlySet<Node>, seen: ReadonlySet
   nodesWithin(node, code).some(
     (each) => !seen.has(each) && ![...seen].some((entered) => contains(entered, each)),
   );
-
-function ignoreAborts(visit: () => void): void {
-  try {
-    visit();
-  } catch (error) {
-    if (!(error instanceof Thrown) && !(error instanceof Stopped)) throw error;
-  }
-}

@@ -1,6 +1,6 @@
 /** Finds the subexpression of a call that evaluates to a given value. */
 import { evaluate } from '../interpreter/expressions.js';
-import { Stopped, Thrown } from '../interpreter/flow.js';
+import { ignoreAborts } from '../interpreter/flow.js';
 import { finish } from '../interpreter/promises.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import type { Scope } from '../interpreter/scope.js';
@@ -37,11 +37,5 @@ const PLAIN: ReadonlySet<string> = new Set([
 /** True if an expression can be evaluated again without side effects. */
 const isPlain = (node: Node): boolean => PLAIN.has(node.type) && [...childrenOf(node)].every(isPlain);
 
-function valueOf(node: Node, scope: Scope): Value | null {
-  try {
-    return finish(scope.run, evaluate(node, scope));
-  } catch (error) {
-    if (error instanceof Thrown || error instanceof Stopped) return null;
-    throw error;
-  }
-}
+const valueOf = (node: Node, scope: Scope): Value | undefined =>
+  ignoreAborts(() => finish(scope.run, evaluate(node, scope)));

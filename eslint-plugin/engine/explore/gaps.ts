@@ -15,6 +15,7 @@ import { isLockCandidate } from './path.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { bindingsIn } from './prescan/module-bindings.js';
 import { isVisibleAcquire } from './prescan/roles.js';
+import { isCheckedInOwnFile } from './relevance.js';
 import { localSite } from './sites.js';
 import type { AnalysisContext, Trace } from './trace.js';
 
@@ -34,7 +35,10 @@ export function findGaps(context: AnalysisContext): Gap[] {
   const unfinished = [
     ...context.budget.exhausted.filter(isLockCandidate),
     ...findTruncatedLocks(traces),
-  ].filter((keyState) => !isImportedInitialisation(keyState) && !isCheckedElsewhere(keyState));
+  ].filter((keyState) => {
+    const { fn, module } = keyState.acquire.activation;
+    return !isImportedInitialisation(keyState) && !isCheckedInOwnFile(fn, module);
+  });
   const gaps: Gap[] = [
     ...findUnreachedAcquires(context, traces),
     ...findUnresolvedReceivers(context, traces),
@@ -64,12 +68,6 @@ function isImportedInitialisation({ acquire, expiry, pattern }: KeyState): boole
     !hasLockWord([pattern, ...names].join(' '))
   );
 }
-
-/** True for the lock of another file's closed section, which is the same for every caller. That file's analysis has its verdict. */
-const isCheckedElsewhere = ({ acquire }: KeyState): boolean => {
-  const { fn, module } = acquire.activation;
-  return module.tag !== '' && !!fn && scanOf(module).closedSections.has(fn);
-};
 
 /** Finds the locks that were still held whenever a run through their acquire hit the step limit. */
 function findTruncatedLocks(traces: readonly Trace[]): KeyState[] {

@@ -14,10 +14,10 @@ import { UNDEFINED, unknown, type Value } from '../interpreter/values.js';
 import { hasLockWord } from '../knowledge/vocabulary.js';
 import {
   ancestorsOf,
-  boundNames,
   contains,
   functionName,
   isFunction,
+  parameterNames,
   type FunctionNode,
   type Node,
   type Statement,
@@ -136,11 +136,7 @@ function scopeAround(start: Node, module: Module): Scope {
     if (!scope.names.has(name)) scope.declare(name, value);
   };
   for (const node of ancestors) {
-    if (isFunction(node))
-      for (const param of node.params)
-        boundNames(param).forEach((name) => {
-          declare(name);
-        });
+    for (const name of parameterNames(node)) declare(name);
     if (node.type !== 'BlockStatement') continue;
     for (const statement of node.body) {
       if (statement.type === 'FunctionDeclaration')

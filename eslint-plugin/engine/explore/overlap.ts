@@ -7,7 +7,7 @@
  *
  * If one step acquires and a later one releases, each request runs the acquiring step, and then each runs the rest.
  */
-import { ignoreThrown } from '../interpreter/background.js';
+import { ignoreThrown } from '../interpreter/flow.js';
 import type { Run } from '../interpreter/run.js';
 import type { Request } from '../interpreter/values.js';
 import type { KeyState, Server } from '../models/redis/server.js';

@@ -2,8 +2,7 @@
  * Runs one process from its start, tick by tick. At each tick its timers fire once. A function that has left no timer behind is called
  * again instead, as a scheduler or the next request would call it.
  */
-import { ignoreThrown } from '../interpreter/background.js';
-import { Stopped } from '../interpreter/flow.js';
+import { ignoreThrown, Stopped } from '../interpreter/flow.js';
 import type { Module } from '../interpreter/module.js';
 import { UNDEFINED, type Value } from '../interpreter/values.js';
 import type { Environment } from '../models/index.js';

@@ -2,18 +2,18 @@
 import { writesOnlyLocals } from '../interpreter/call-budget.js';
 import { callValue } from '../interpreter/calls.js';
 import { identifiersIn } from '../interpreter/facts.js';
-import type { Files } from '../interpreter/files.js';
 import { propertyOf } from '../interpreter/members.js';
-import { Module } from '../interpreter/module.js';
+import type { Module } from '../interpreter/module.js';
 import type { ExternalCall, Externals } from '../interpreter/run.js';
 import type { Scope } from '../interpreter/scope.js';
 import { serviceOf } from '../interpreter/services.js';
 import type { Class, Function, Value } from '../interpreter/values.js';
 import { hasLockWord, isLockKeyPart, isLockName, isOwnerName } from '../knowledge/vocabulary.js';
 import { once } from '../memoize.js';
-import { Environment, type EnvironmentOptions } from '../models/index.js';
+import { Environment } from '../models/index.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { createsClientIn, exportsClient, importsClient, isClientStub } from '../models/redis/packages.js';
+import { mayReadScriptFile } from '../models/redis/script-files.js';
 import type { Command } from '../models/redis/server.js';
 import {
   ancestorsOf,
@@ -41,9 +41,8 @@ import { constructedIn } from './prescan/constructed.js';
 import { passesGlobFor, sendsScan } from './prescan/purges.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
-import type { Receivers } from './receivers.js';
 import { haveSameClass } from './returned.js';
-import { mayReadScriptFile } from '../models/redis/script-files.js';
+import type { AnalysisContext, Plan } from './trace.js';
 
 /** A lock operation whose code or script comes from a module that was not read. */
 export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
@@ -53,25 +52,13 @@ export interface OpaqueCall extends Pick<Command, 'site' | 'activation'> {
 
 export class GuidedEnvironment extends Environment implements Externals {
   readonly opaqueCalls: OpaqueCall[] = [];
-  private readonly isolated: boolean;
-  private readonly follows: ((code: Node) => boolean) | undefined;
-  private readonly files: Files;
-  private readonly receivers: Receivers;
+  private readonly context: AnalysisContext;
+  private readonly plan: Plan;
 
-  constructor(
-    options: EnvironmentOptions & {
-      readonly isolated: boolean;
-      /** Selects further functions and files to run. */
-      readonly follows: ((code: Node) => boolean) | undefined;
-      readonly files: Files;
-      readonly receivers: Receivers;
-    },
-  ) {
-    super(options);
-    this.isolated = options.isolated;
-    this.follows = options.follows;
-    this.files = options.files;
-    this.receivers = options.receivers;
+  constructor(context: AnalysisContext, plan: Plan) {
+    super(plan, context, (program) => scanOf({ files: context.files, program }).scripts);
+    this.context = context;
+    this.plan = plan;
   }
 
   override call(call: ExternalCall): Value | undefined {
@@ -84,7 +71,7 @@ export class GuidedEnvironment extends Environment implements Externals {
     if (!mayBeLockCall) return this.callModel(call);
     const method = unwrapExpression(site.callee);
     const result = this.callResolvedReceiver(call, method);
-    if (!result) this.receivers.unresolved.add(method);
+    if (!result) this.context.receivers.unresolved.add(method);
     return result ?? this.callModel(call);
   }
 
@@ -96,17 +83,16 @@ export class GuidedEnvironment extends Environment implements Externals {
     const { run, activation } = scope;
     const { module } = activation;
     const isImported = self.kind === 'unknown' && self.module !== null;
-    const receiver = this.receivers.find(module, method.object, name, isImported);
+    const receiver = this.context.receivers.find(module, method.object, name, isImported);
     if (!receiver) return undefined;
     if ('library' in receiver) {
       if (self.kind !== 'unknown' || callee.kind !== 'unknown') return undefined;
       const typed = { module: receiver.library };
       return this.callModel({ ...call, self: { ...self, ...typed }, callee: { ...callee, ...typed } });
     }
-    const { path, program } = receiver.file;
-    if (this.isolated && path !== module.path) return undefined;
+    if (this.plan.isolated && receiver.file.path !== module.path) return undefined;
     const service = run.untraced(() => {
-      const home = run.modules.get(path) ?? new Module(run, path, program, module.files);
+      const home = module.openFile(receiver.file);
       if ('object' in receiver) return singletonAt(receiver.object, home);
       const owner = home.read(receiver.name);
       return owner.kind === 'class' ? serviceOf(owner, activation) : null;
@@ -122,16 +108,12 @@ export class GuidedEnvironment extends Environment implements Externals {
   private callModel(call: ExternalCall): Value | undefined {
     const { length } = this.server.commands;
     const result = super.call(call);
-    const {
-      site,
-      scope: { activation },
-    } = call;
     const command = this.server.commands[length];
     const origin = opaquePartOf(call, command);
     if (origin?.kind === 'unknown' && origin.module !== null)
       this.opaqueCalls.push({
-        site,
-        activation,
+        site: call.site,
+        activation: call.scope.activation,
         source: origin.module,
         pattern: command?.effects[0]?.keyState?.pattern ?? null,
       });
@@ -144,11 +126,12 @@ export class GuidedEnvironment extends Environment implements Externals {
 
   /** In other files, only functions that lead to Redis or build a key or token are entered. */
   shouldEnter(fn: Function, caller: Scope, site: Node): boolean {
-    const { tag, program, path, files } = fn.scope.activation.module;
-    if (this.follows?.(fn.node)) return true;
-    if (isWarmUp(fn, site) || isDistantSection(fn, caller)) return false;
-    if (isCheckedInOwnFile(fn) && !this.server.keyStates.some(isLockCandidate)) return false;
-    const scan = scanOf({ files, program });
+    const { module } = fn.scope.activation;
+    const { tag, program, path, files } = module;
+    if (this.plan.follows?.(fn.node)) return true;
+    if (isWarmUp(fn, site) || isDistantSection(fn.node, module, caller)) return false;
+    if (isCheckedInOwnFile(fn.node, module) && !this.server.keyStates.some(isLockCandidate)) return false;
+    const scan = scanOf(module);
     return (
       tag === '' ||
       this.reachesLock(fn) ||
@@ -197,17 +180,17 @@ export class GuidedEnvironment extends Environment implements Externals {
   }
 
   canSkip(fn: Function): boolean {
-    return !this.reachesLock(fn) && !this.follows?.(fn.node);
+    return !this.reachesLock(fn) && !this.plan.follows?.(fn.node);
   }
 
   /** Loads lock code, clients, re-exports, and constants such as keys and scripts. */
   shouldLoad(program: Program, name: string): boolean {
     if (isClientStub(program, name)) return false;
-    if (this.follows?.(program)) return true;
-    if (!this.isolated && (isConstant(program, name) || exportsClient(program, name))) return true;
-    const { lockFunctions, holders, scripts } = scanOf({ files: this.files, program });
+    if (this.plan.follows?.(program)) return true;
+    if (!this.plan.isolated && (isConstant(program, name) || exportsClient(program, name))) return true;
+    const { lockFunctions, holders, scripts } = scanOf({ files: this.context.files, program });
     const hasLockCode = lockFunctions.size > 0;
-    if (this.isolated) return !hasLockCode && !importsClient(program) && isConstant(program, name);
+    if (this.plan.isolated) return !hasLockCode && !importsClient(program) && isConstant(program, name);
     return (
       hasLockCode ||
       scripts.size > 0 ||
@@ -376,22 +359,10 @@ const isForeignSection = (fn: Node | null, module: Module): boolean =>
   module.tag !== '' && !!fn && scanOf(module).criticalSections.has(fn);
 
 /** True for another file's critical section whose lock is the same for every caller. Only a caller that holds a lock adds to it. */
-const isCheckedInOwnFile = ({
-  node,
-  scope: {
-    activation: { module },
-  },
-}: Function): boolean => module.tag !== '' && scanOf(module).closedSections.has(node);
+export const isCheckedInOwnFile = (fn: Node | null, module: Module): boolean =>
+  module.tag !== '' && !!fn && scanOf(module).closedSections.has(fn);
 
 /** Another file's critical section is entered to find nested acquires. Those that it calls in turn are left to that file's analysis. */
-const isDistantSection = (
-  {
-    node,
-    scope: {
-      activation: { module },
-    },
-  }: Function,
-  caller: Scope,
-): boolean =>
-  isForeignSection(node, module) &&
+const isDistantSection = (fn: Node, module: Module, caller: Scope): boolean =>
+  isForeignSection(fn, module) &&
   callStack(caller).some((call) => call.module !== module && isForeignSection(call.fn, call.module));

@@ -13,7 +13,7 @@ import {
 import { isSuffixOf, patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName, functionName, receiverName, type Node } from '../syntax.js';
-import { comparesToken } from './key-context.js';
+import { callStack, comparesToken } from './key-context.js';
 import { scanOf } from './prescan/scanned-files.js';
 
 /**
@@ -73,9 +73,7 @@ const endsInCommand = (name: string, command: Command): boolean =>
 /** True if the call that releases a key has also acquired it: it owns that lock, and forwards nothing. */
 function ownsLock(call: Activation, command: Command): boolean {
   const acquire = command.effects[0]?.keyState?.acquire;
-  if (!acquire || acquire.site === command.site) return false;
-  for (let at: Activation | null = acquire.activation; at; at = at.caller) if (at === call) return true;
-  return false;
+  return !!acquire && acquire.site !== command.site && callStack(acquire).includes(call);
 }
 
 /** True for a forwarder such as `const delKey = (client, key) => client.del(key)`. */

@@ -74,15 +74,8 @@ function runStep(start: () => Value, { run, scope, program }: Module, server: Se
   const [events, commands] = [run.events.length, server.commands.length];
   server.nextStep();
   const { value, threw } = settle(start, run);
-  run.record({
-    kind: threw ? 'throw' : 'return',
-    site: run.events.at(-1)?.site ?? program,
-    name: '',
-    id: `${threw ? 'throws' : 'returns'} ${fingerprint(value)}`,
-    scope,
-    values: [value],
-    self: null,
-  });
+  const kind = threw ? 'throw' : 'return';
+  scope.record(kind, run.events.at(-1)?.site ?? program, '', `${kind}s ${fingerprint(value)}`, [value]);
   run.scheduler.runUntil();
   return {
     events: [events, run.events.length],

@@ -5,14 +5,14 @@ import { Run, type Branch, type TraceEvent } from '../interpreter/run.js';
 import type { Steering } from '../interpreter/steering.js';
 import type { Defect } from '../knowledge/defects.js';
 import { once } from '../memoize.js';
-import type { ProjectNames } from '../models/index.js';
-import type { Command, Interleaving, PreheldKey, Server } from '../models/redis/server.js';
+import type { ProjectSettings } from '../models/index.js';
+import type { Command, Server, ServerFaults } from '../models/redis/server.js';
 import type { FunctionNode, Node, Program } from '../syntax.js';
 import { Budget } from './budget.js';
 import type { Entry } from './entries.js';
 import type { Meanwhile, Overlap } from './overlap.js';
 import type { Helper } from './prescan/imported-helpers.js';
-import { ScannedFiles, scanOf } from './prescan/scanned-files.js';
+import { ScannedFiles } from './prescan/scanned-files.js';
 import { runProcess, type Process } from './process.js';
 import { Receivers, type ReceiverHost } from './receivers.js';
 import { GuidedEnvironment, type OpaqueCall } from './relevance.js';
@@ -30,21 +30,17 @@ export interface ReturnedStep {
   readonly by?: number;
 }
 
-export interface Plan extends Steering {
+export interface Plan extends Steering, ServerFaults {
   readonly steps: readonly Step[];
-  readonly interleaving?: Interleaving;
   /** Runs request B through the program. An `interleaving` only models B's effect on the key. */
   readonly overlap?: Overlap;
   readonly meanwhile?: Meanwhile;
-  readonly preheld?: PreheldKey;
   /** Runs the steps as the start of a process. The trace then has one result for each tick. */
   readonly process?: Process;
   /** Selects the functions and files that are run although they do not lead to Redis. */
   readonly follows?: (code: Node) => boolean;
   /** Loads only constants from other files. */
   readonly isolated?: boolean;
-  /** The range of command numbers during which Redis is unreachable, with an exclusive end. */
-  readonly outage?: readonly [number, number];
 }
 
 /** The same steps on their default path. */
@@ -80,11 +76,8 @@ export interface AnalysisContext extends Omit<Host, 'resolve' | 'receivers'> {
 }
 
 /** The engine's view of the surrounding project. */
-export interface Host {
+export interface Host extends ProjectSettings {
   readonly path: string;
-  /** The installed major versions of clients and lock libraries, by package. */
-  readonly majors?: Readonly<Record<string, number>>;
-  readonly names: ProjectNames;
   /** Resolves imports. The exports of an unresolved module are unknown values. */
   readonly resolve: Resolve;
   /** True if a specifier should name a file of the project, but none was found or it could not be parsed. */
@@ -139,23 +132,12 @@ export function createContext(program: Program, host: Host): AnalysisContext {
 }
 
 export function startRun(
-  { path, program, files, receivers, majors = {}, names }: AnalysisContext,
+  context: AnalysisContext,
   plan: Plan,
 ): { module: Module; environment: GuidedEnvironment; run: Run } {
-  const environment = new GuidedEnvironment({
-    interleaving: plan.interleaving ?? null,
-    preheld: plan.preheld ?? null,
-    outage: plan.outage ?? null,
-    isolated: plan.isolated ?? false,
-    follows: plan.follows,
-    receivers,
-    files,
-    scripts: (each) => scanOf({ files, program: each }).scripts,
-    majors,
-    names,
-  });
+  const environment = new GuidedEnvironment(context, plan);
   const run = new Run(environment, plan);
-  return { module: new Module(run, path, program, files), environment, run };
+  return { module: new Module(run, context.path, context.program, context.files), environment, run };
 }
 
 /** Runs a plan, or returns the trace of an equal plan that has run before. */
@@ -172,17 +154,8 @@ export function execute(context: AnalysisContext, plan: Plan): Trace {
     : runSteps(plan, module, environment);
   context.budget.charge(run.steps + run.hiddenSteps);
   const { events, stopped } = run;
-  const trace: Trace = {
-    context,
-    plan,
-    run,
-    events,
-    commands: server.commands,
-    server,
-    opaqueCalls,
-    stepResults,
-    stopped,
-  };
+  const { commands } = server;
+  const trace: Trace = { context, plan, run, events, commands, server, opaqueCalls, stepResults, stopped };
   context.runs.set(start, [...earlier, trace]);
   context.onRun?.(trace);
   return trace;

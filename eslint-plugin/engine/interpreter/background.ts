@@ -1,7 +1,6 @@
 /** Runs event handlers and stored callbacks once the request is idle. */
 import { receiverName, routeOf, type Node } from '../syntax.js';
 import { callValue } from './calls.js';
-import { Thrown } from './flow.js';
 import type { Scope } from './scope.js';
 import type { Value } from './values.js';
 
@@ -17,15 +16,6 @@ const UNTIL_EXIT_MS = 3_600_000;
 export function callLater(fn: Value, site: Node, scope: Scope): void {
   scope.run.scheduler.timer(registersExitHook(site) ? UNTIL_EXIT_MS : null, false, false, () => {
     // Slow work makes timers fire, but no event happen.
-    if (!scope.run.isStalled) ignoreThrown(() => callValue(fn, null, [], site, scope, BACKGROUND));
+    if (!scope.run.isStalled) callValue(fn, null, [], site, scope, BACKGROUND);
   });
-}
-
-/** Discards an error of the analysed program, as when a timer or handler throws. */
-export function ignoreThrown(action: () => void): void {
-  try {
-    action();
-  } catch (error) {
-    if (!(error instanceof Thrown)) throw error;
-  }
 }

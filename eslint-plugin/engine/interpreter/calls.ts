@@ -153,36 +153,15 @@ export function callValue(
   scope: Scope,
   options?: CallOptions,
 ): Value {
-  switch (callee.kind) {
-    case 'function': {
-      const skip = (): Value =>
-        callExternal({
-          scope,
-          site,
-          callee: asExternal(callee),
-          self,
-          name: nameOf(callee),
-          args,
-          isNew: false,
-        });
-      if (!scope.run.externals.shouldEnter(callee, scope, site)) return skip();
-      const call = (): Value =>
-        callFunction(callee, self ?? UNDEFINED, args, site, scope.activation, options);
-      return callWithinBudget(callee, args, { site, scope }, call, skip);
-    }
-    case 'native':
-      return callee.call(args, site, self ?? UNDEFINED, scope);
-    default:
-      return callExternal({
-        scope,
-        site,
-        callee,
-        self,
-        name: callee.kind === 'unknown' ? callee.name : '',
-        args,
-        isNew: false,
-      });
-  }
+  if (callee.kind === 'native') return callee.call(args, site, self ?? UNDEFINED, scope);
+  const skip = (): Value => {
+    const external = callee.kind === 'function' ? asExternal(callee) : callee;
+    const name = external.kind === 'unknown' ? external.name : '';
+    return callExternal({ scope, site, callee: external, self, name, args, isNew: false });
+  };
+  if (callee.kind !== 'function' || !scope.run.externals.shouldEnter(callee, scope, site)) return skip();
+  const call = (): Value => callFunction(callee, self ?? UNDEFINED, args, site, scope.activation, options);
+  return callWithinBudget(callee, args, { site, scope }, call, skip);
 }
 
 /** Represents a skipped function as an unresolved import. */

@@ -154,16 +154,9 @@ const EVALUATORS: Evaluators = {
     const callee = unwrapExpression(node.callee);
     const { run } = scope;
     run.reachedCalls.add(node);
-    if (callee.type === 'Super')
-      return callValue(
-        readVariable(PARENT_CONSTRUCTOR, scope),
-        null,
-        (yield* evaluateAll(node.arguments, scope)).items,
-        node,
-        scope,
-      );
     if (callee.type !== 'MemberExpression') {
-      const fn = yield* evaluate(callee, scope);
+      const fn =
+        callee.type === 'Super' ? readVariable(PARENT_CONSTRUCTOR, scope) : yield* evaluate(callee, scope);
       if (fn === CUT || (node.optional && run.isMissing(fn))) return CUT;
       return callValue(fn, null, (yield* evaluateAll(node.arguments, scope)).items, node, scope);
     }
@@ -171,13 +164,8 @@ const EVALUATORS: Evaluators = {
     if (object === CUT) return CUT;
     if (callee.object.type === 'Super') {
       const method = propertyOf(object, name, scope);
-      return callValue(
-        method,
-        scope.activation.self,
-        (yield* evaluateAll(node.arguments, scope)).items,
-        node,
-        scope,
-      );
+      const { items } = yield* evaluateAll(node.arguments, scope);
+      return callValue(method, scope.activation.self, items, node, scope);
     }
     if (node.optional && run.isMissing(propertyOf(object, name, scope))) return CUT;
     return callMethod(object, name, (yield* evaluateAll(node.arguments, scope)).items, node, scope);

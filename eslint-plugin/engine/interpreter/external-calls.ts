@@ -13,7 +13,6 @@ import {
   type FunctionNode,
   type Node,
 } from '../syntax.js';
-import { ignoreThrown } from './background.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
 import { gatherAll } from './built-in/promises.js';
@@ -24,7 +23,7 @@ import { pending, reject, rejected, resolve, whenReady } from './promises.js';
 import type { ExternalCall, Run, TraceEvent } from './run.js';
 import { Activation } from './scope.js';
 import {
-  fingerprint,
+  fingerprintAll,
   isUndefined,
   somePart,
   UNDEFINED,
@@ -57,7 +56,7 @@ export function callExternal(call: ExternalCall): Value {
     kind: 'call',
     site,
     name: isNew ? `new ${name}` : name,
-    id: `${work}(${args.map((arg) => fingerprint(arg)).join()})`,
+    id: `${work}(${fingerprintAll(args)})`,
     scope,
     values: args,
     self: call.self,
@@ -92,17 +91,13 @@ export function callExternal(call: ExternalCall): Value {
 
 /** A further route serves another request, so its handlers wait until those of the earlier routes have ended. */
 function callAll(callbacks: readonly Function[], call: ExternalCall): Value[] {
-  const {
-    site,
-    scope: { run },
-  } = call;
+  const { site } = call;
+  const { run } = call.scope;
   const start = (): Value[] => callbacks.map((fn) => callBack(fn, call));
   const isInEarlierRoute = ({ scope }: TraceEvent): boolean =>
     (routeHandlerOf(scope.activation)?.site ?? site) !== site;
   if (!isRoute(site) || !run.events.some(isInEarlierRoute)) return start();
-  run.scheduler.timer(null, false, false, () => {
-    ignoreThrown(start);
-  });
+  run.scheduler.timer(null, false, false, start);
   return [];
 }
 

@@ -9,6 +9,7 @@ import {
   functionName,
   isFunction,
   lastName,
+  parameterNames,
   unwrapExpression,
   type Node,
   type TSESTree,
@@ -52,6 +53,10 @@ export const identifiersIn = defineScan('identifiers', (inside: Node) => {
   });
   return names;
 });
+
+/** True if the code names a parameter of a function around it. */
+export const usesParameter = (code: Node): boolean =>
+  ancestorsOf(code).some((fn) => parameterNames(fn).some((name) => identifiersIn(code).has(name)));
 
 const matchesIdentifier = defineScan('matches identifier', (inside: Node, source) => {
   const pattern = new RegExp(source, 'i');

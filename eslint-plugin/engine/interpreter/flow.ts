@@ -27,8 +27,27 @@ export function rethrow(error: unknown): never {
   throw error;
 }
 
+/** Discards an error of the analysed program, as when a timer or handler throws. */
+export function ignoreThrown(action: () => void): void {
+  try {
+    action();
+  } catch (error) {
+    if (!(error instanceof Thrown)) throw error;
+  }
+}
+
 /** Ends a run that exceeds a limit or waits forever. */
 export class Stopped extends Error {}
+
+/** Evaluates code outside any path. The result is undefined if that code throws or is stopped. */
+export function ignoreAborts<Result>(action: () => Result): Result | undefined {
+  try {
+    return action();
+  } catch (error) {
+    if (error instanceof Thrown || error instanceof Stopped) return undefined;
+    throw error;
+  }
+}
 
 /** Implements a generator's `return()`: it unwinds the body, running `finally` blocks. */
 export class GeneratorClosed extends Error {}

@@ -175,15 +175,7 @@ export function setProperty(of: Value, name: string, value: Value, site: Node, s
   const isObservable =
     activation.background && run.events.some(({ kind, values }) => kind !== 'log' && values.includes(target));
   if (!run.loading && (outlives(target) || isObservable))
-    run.record({
-      kind: 'write',
-      site,
-      name,
-      id: `${target.id}.${name}=${fingerprint(value)}`,
-      scope,
-      values: [value],
-      self: null,
-    });
+    scope.record('write', site, name, `${target.id}.${name}=${fingerprint(value)}`, [value]);
 }
 
 /** Holes are filled with undefined. */

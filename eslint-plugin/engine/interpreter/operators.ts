@@ -165,13 +165,8 @@ export function asString(value: Value, scope: Scope, depth = 10): Value {
   switch (is.kind) {
     case 'constant':
       return constant(String(is.value));
-    case 'list': {
-      if (is.open || isOversized(is)) break;
-      const items = is.items.map((item) =>
-        scope.run.isMissing(item) === true ? constant('') : asString(item, scope, depth - 1),
-      );
-      return concat(items.flatMap((item, index) => (index > 0 ? [constant(','), item] : [item])));
-    }
+    case 'list':
+      return is.open || isOversized(is) ? is : joinItems(is.items, scope, undefined, depth - 1);
     case 'object': {
       const method = propertyOf(is, 'toString', scope);
       if (method.kind === 'native' && method.id === 'object.toString') return constant('[object Object]');
@@ -184,6 +179,18 @@ export function asString(value: Value, scope: Scope, depth = 10): Value {
     default:
   }
   return is;
+}
+
+export function joinItems(
+  items: readonly Value[],
+  scope: Scope,
+  by: Value = constant(','),
+  depth?: number,
+): Value {
+  const texts = items.map((item) =>
+    scope.run.isMissing(item) ? constant('') : asString(item, scope, depth),
+  );
+  return concat(texts.flatMap((text, index) => (index > 0 ? [by, text] : [text])));
 }
 
 const isString = (value: Value): boolean =>

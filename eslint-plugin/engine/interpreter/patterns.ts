@@ -177,15 +177,7 @@ function assignName(name: string, value: Value, site: Node, scope: Scope): void 
   const isObservable =
     scope.activation.background && owner?.activation.fn && exposedNamesIn(owner.activation.fn).has(name);
   if (!run.loading && (!owner?.parent || isObservable))
-    run.record({
-      kind: 'write',
-      site,
-      name,
-      id: `${name}=${fingerprint(value)}`,
-      scope,
-      values: [value],
-      self: null,
-    });
+    scope.record('write', site, name, `${name}=${fingerprint(value)}`, [value]);
 }
 
 const CONSTANTS: Readonly<Record<string, Value>> = {

@@ -5,7 +5,7 @@
  *
  * In the life of a process, time passes in ticks instead: work ends within its tick, and each timer fires at the next one.
  */
-import { Thrown } from './flow.js';
+import { ignoreThrown } from './flow.js';
 
 /** The virtual duration of external work, chosen to exceed a typical lease. */
 const WORK_MS = 60_000;
@@ -147,12 +147,8 @@ export class Scheduler {
         this.takeNext() ??
         (this.assumedWakeups < limit && this.idleTasks.shift());
       if (!action) return;
-      try {
-        action();
-      } catch (error) {
-        // The program cannot catch an error that a timer throws.
-        if (!(error instanceof Thrown)) throw error;
-      }
+      // The program cannot catch an error that a timer throws.
+      ignoreThrown(action);
     }
   }
 

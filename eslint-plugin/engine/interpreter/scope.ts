@@ -1,7 +1,7 @@
 /** Lexical scopes and call frames. */
 import { ancestorsOf, isFunction, type FunctionNode, type Node } from '../syntax.js';
 import type { Module } from './module.js';
-import type { Run } from './run.js';
+import type { Run, TraceEvent } from './run.js';
 import { MARK_OF_B, withoutMark } from './second-request.js';
 import { UNDEFINED, type Request, type Value } from './values.js';
 
@@ -131,6 +131,11 @@ export class Scope {
     if (this.names.has(name)) return this;
     if (this.parent) return this.parent.declaringScope(name);
     return this.activation.module.declares(name) ? this : null;
+  }
+
+  /** Records an event of this scope that has no receiver. */
+  record(kind: TraceEvent['kind'], site: Node, name: string, id: string, values: readonly Value[]): void {
+    this.run.record({ kind, site, name, id, scope: this, values, self: null });
   }
 
   inner(): Scope {

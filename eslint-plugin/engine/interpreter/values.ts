@@ -304,3 +304,10 @@ function inputsOf(value: Value): Iterable<Value> | null {
   if (value.kind === 'unknown') return value.from;
   return value.kind === 'template' || value.kind === 'object' ? partsOf(value) : null;
 }
+
+export const fingerprintAll = (values: readonly Value[]): string =>
+  values.map((value) => fingerprint(value)).join();
+
+/** The result of a pure function. Calls that are spelled alike give the same value. */
+export const computedBy = (call: string, name: string, from: readonly Value[]): Unknown =>
+  unknown(boundedId(call), 'computed', { name, from });

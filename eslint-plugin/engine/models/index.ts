@@ -10,17 +10,12 @@ import { ProcessEvents } from './process-events.js';
 import { Clients } from './redis/client.js';
 import { readScriptFile } from './redis/script-files.js';
 import { Scripts, type ScriptDefinitions } from './redis/scripts.js';
-import { Server, type Interleaving, type PreheldKey, type ServerFaults } from './redis/server.js';
+import { Server, type ServerFaults } from './redis/server.js';
 import { callWrapper, type Wrapper } from './wrappers.js';
 
-export interface EnvironmentOptions {
-  readonly interleaving: Interleaving | null;
-  readonly preheld: PreheldKey | null;
-  readonly outage: ServerFaults['outage'];
-
-  readonly scripts: ScriptDefinitions;
+export interface ProjectSettings {
   /** The installed major versions of clients and lock libraries, by package. */
-  readonly majors: Readonly<Record<string, number>>;
+  readonly majors?: Readonly<Record<string, number>>;
   readonly names: ProjectNames;
 }
 
@@ -47,9 +42,9 @@ export class Environment {
 
   private readonly wrappers: readonly Wrapper[];
 
-  constructor({ interleaving, preheld, outage, scripts, majors, names }: EnvironmentOptions) {
+  constructor(faults: ServerFaults, { majors = {}, names }: ProjectSettings, scripts: ScriptDefinitions) {
     this.wrappers = names.wrappers;
-    this.server = new Server({ interleaving, preheld, outage });
+    this.server = new Server(faults);
     this.clients = new Clients(this.server, new Scripts(scripts), names.clients, majors);
     this.libraries = new Libraries(this.server, majors);
     this.platform = new Platform(

@@ -1,6 +1,7 @@
 /** Models BullMQ's and Bull's events: a job and the `completed` or `failed` listeners after it are one request. */
-import { BACKGROUND, ignoreThrown } from '../interpreter/background.js';
+import { BACKGROUND } from '../interpreter/background.js';
 import { callValue } from '../interpreter/calls.js';
+import { ignoreThrown } from '../interpreter/flow.js';
 import { whenReady } from '../interpreter/promises.js';
 import type { ExternalCall } from '../interpreter/run.js';
 import { Scope } from '../interpreter/scope.js';

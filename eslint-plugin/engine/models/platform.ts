@@ -1,17 +1,17 @@
 /** Name heuristics for platform calls: logging, clocks, id generators, timers and events. */
-import { BACKGROUND, callLater, ignoreThrown } from '../interpreter/background.js';
+import { BACKGROUND, callLater } from '../interpreter/background.js';
 import type { CallSite } from '../interpreter/built-in/index.js';
 import { callValue } from '../interpreter/calls.js';
 import { functionsIn } from '../interpreter/external-calls.js';
-import { raise } from '../interpreter/flow.js';
+import { ignoreThrown, raise } from '../interpreter/flow.js';
 import { setProperty } from '../interpreter/members.js';
 import { bind } from '../interpreter/patterns.js';
 import { finish, pending, resolve } from '../interpreter/promises.js';
 import type { ExternalCall, Run } from '../interpreter/run.js';
 import type { Timer } from '../interpreter/scheduler.js';
 import {
-  boundedId,
-  fingerprint,
+  computedBy,
+  fingerprintAll,
   fresh,
   NULL,
   UNDEFINED,
@@ -111,14 +111,7 @@ export class Platform {
     const { scope, site, callee, args, name, isNew, self } = call;
     // `new Date().toISOString()` still derives from the clock.
     if (self && (self.kind === 'fresh' || self.kind === 'template'))
-      return unknown(
-        boundedId(`${self.id}.${name}(${args.map((arg) => fingerprint(arg)).join()})`),
-        'computed',
-        {
-          name,
-          from: [self, ...args],
-        },
-      );
+      return computedBy(`${self.id}.${name}(${fingerprintAll(args)})`, name, [self, ...args]);
     if (callee.kind !== 'unknown' && callee.kind !== 'fresh') return undefined;
     // `timer.unref()`
     if (self?.kind === 'unknown' && self.name === 'timer' && this.timers.has(self.id)) return self;
@@ -133,8 +126,8 @@ export class Platform {
       isLog &&
       !args.some((arg) => arg.kind === 'function' && (arg.node.async || run.externals.reachesLock(arg)))
     ) {
-      const id = `log@${site.range[0]}(${args.map((arg) => fingerprint(arg)).join()})`;
-      run.record({ kind: 'log', site, name: path, id, scope, values: args, self: null });
+      const id = `log@${site.range[0]}(${fingerprintAll(args)})`;
+      scope.record('log', site, path, id, args);
       // `logger.child({ … })` is a logger, too.
       return unknown(activation.idAt(site), 'member', { name, path: path.split('.') });
     }
@@ -193,22 +186,14 @@ export class Platform {
         ? generated
         : { ...generated, approximation: 'buffer' };
     }
-    if (receive && name === 'randomBytes')
-      return callValue(
-        receive,
-        null,
-        [NULL, fresh('unique', activation.idAt(site), 'perRequest', activation.request)],
-        site,
-        scope,
-      );
+    if (receive && name === 'randomBytes') {
+      const bytes = fresh('unique', activation.idAt(site), 'perRequest', activation.request);
+      return callValue(receive, null, [NULL, bytes], site, scope);
+    }
     if (waits && functionsIn(args).length === 0) return recordDelay(call, args[0], sleep(call));
     if ((isPure || derives) && functionsIn(args).length === 0) {
       const from = isPure && call.self && call.self.kind !== 'constant' ? [call.self, ...args] : args;
-      const result = unknown(
-        boundedId(`${path}(${from.map((value) => fingerprint(value)).join()})`),
-        'computed',
-        { name, from },
-      );
+      const result = computedBy(`${path}(${fingerprintAll(from)})`, name, from);
       return isPure && mayGenerate(call, path) ? { ...result, approximation: 'name' } : result;
     }
     return undefined;

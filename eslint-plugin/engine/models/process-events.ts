@@ -2,9 +2,10 @@
  * The events and schedules of a process that is run for its whole life. Other runs call each handler once, in no order, which would
  * let a follower hear that it was elected.
  */
-import { BACKGROUND, ignoreThrown, registersExitHook } from '../interpreter/background.js';
+import { BACKGROUND, registersExitHook } from '../interpreter/background.js';
 import { callValue } from '../interpreter/calls.js';
 import { functionsIn } from '../interpreter/external-calls.js';
+import { ignoreThrown } from '../interpreter/flow.js';
 import type { ExternalCall } from '../interpreter/run.js';
 import { bool, UNDEFINED, unknown, type Value } from '../interpreter/values.js';
 import { isSchedulerName } from '../knowledge/concurrency.js';

@@ -39,7 +39,7 @@ export class Timeouts {
       ...call,
       args: [{ kind: 'native', id: 'reject', call: fail }, optionOf('milliseconds', args) ?? limit],
     });
-    return PROMISE_STATICS.race?.([listOf(timeout.id, [work, timeout])], call);
+    return PROMISE_STATICS.race?.(listOf(timeout.id, [work, timeout]), call);
   }
 
   private followSignal(call: ExternalCall): void {

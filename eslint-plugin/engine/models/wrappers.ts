@@ -36,7 +36,6 @@ export function callWrapper(
     server,
     command,
     range: null,
-    decide: (value, byDefault) => scope.run.decide(value, byDefault),
   });
   const worked = reply !== NULL && reply.id !== '0';
   command.reply = clientReply(worked, worked ? [true, 'OK'] : [false, null]);

@@ -61,14 +61,10 @@ export function buildCallGraph(program: Program, declarations: Declarations): Ca
   const visit = (node: Node, parent: Node, outer: readonly Region[]): void => {
     let enclosing = outer;
     if (isFunction(node) || node.type === 'CatchClause') {
-      const region = {
-        node,
-        name:
-          'id' in node && node.id
-            ? node.id.name
-            : (inferredName(parent, node) ?? (outer.length === 0 ? nameOfWrapped(parent) : null)),
-        calls: [],
-      };
+      const ownName = 'id' in node ? node.id?.name : undefined;
+      const name =
+        ownName ?? inferredName(parent, node) ?? (outer.length === 0 ? nameOfWrapped(parent) : null);
+      const region = { node, name, calls: [] };
       graph.regions.push(region);
       enclosing = [...outer, region];
     } else if (node.type === 'CallExpression') {

@@ -1,5 +1,5 @@
 /** Finds the critical sections whose lock is the same for every caller. Their own file's analysis is all that they need. */
-import { boundNames, childrenOf, isFunction, type Node } from '../../syntax.js';
+import { boundNames, childrenOf, isFunction, parameterNames, type Node } from '../../syntax.js';
 import type { Region, ScannedCall } from './call-graph.js';
 
 /**
@@ -31,7 +31,7 @@ export function findClosedSections(
 
 /** True if an acquire's token or TTL may come from `this` or a parameter, directly or through local variables. */
 function takesInput({ node: { arguments: operands } }: ScannedCall, fn: Node): boolean {
-  const inputs = new Set(isFunction(fn) ? fn.params.flatMap(boundNames) : []);
+  const inputs = new Set(parameterNames(fn));
   const isInput = (node: Node): boolean =>
     node.type === 'ThisExpression' ||
     (node.type === 'Identifier'

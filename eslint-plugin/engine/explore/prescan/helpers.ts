@@ -12,6 +12,7 @@ import {
   isFunction,
   isInFinally,
   listResults,
+  parameterNames,
   receiverName,
   unwrapExpression,
   type Node,
@@ -149,8 +150,7 @@ const operandsOf = (call: TSESTree.CallExpression): Node[] =>
 /** `withLock(key, async () => …)` also releases. */
 const receivesWork = (call: TSESTree.CallExpression): boolean => operandsOf(call).some(isFunction);
 
-const parametersOf = (fn: Node): string[] =>
-  isFunction(fn) ? fn.params.flatMap(boundNames).filter((name) => name !== 'next') : [];
+const parametersOf = (fn: Node): string[] => parameterNames(fn).filter((name) => name !== 'next');
 
 /** True if a function calls one of its parameters, or hands out the function or class that releases. */
 function lendsLock({ node: fn, calls }: Region): boolean {

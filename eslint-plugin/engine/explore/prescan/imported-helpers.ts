@@ -35,13 +35,10 @@ type HelperHost = Pick<Host, 'annotationAt' | 'helpersOf' | 'helpersReceivedBy' 
 /** Prescans a file with the roles of its imported, received and configured helpers. */
 export function linkFile(file: SourceFile, host: HelperHost): Prescan {
   const imported = importHelpers(file, host, 'imports');
+  const helpers = [...(host.helpersReceivedBy?.(file.program) ?? []), ...imported];
+  const roles = helpers.map(({ name, role }) => [name, role] as const);
   return prescanWith(file.program, {
-    roles: new Map([
-      ...[...(host.helpersReceivedBy?.(file.program) ?? []), ...imported].map(
-        ({ name, role }) => [name, role] as const,
-      ),
-      ...rolesOf(host.names.wrappers),
-    ]),
+    roles: new Map([...roles, ...rolesOf(host.names.wrappers)]),
     holders: imported.map(({ holder }) => holder),
     hasLockKeys: !!host.names.lockKeys?.length,
     annotationAt: host.annotationAt,
@@ -126,14 +123,11 @@ function givesAccess(value: Node, helper: Helper): boolean {
   if (!identifiersIn(node).has(holder)) return false;
   if (isFunction(node) && constructedIn(node).has(holder) && !identifiersIn(node).has(name))
     return listResults(node).length > 0;
-  if (node.type === 'CallExpression' && (name === holder || calledName(node) === name)) return false;
-  const parts = isFunction(node)
-    ? listResults(node)
-    : node.type === 'CallExpression'
-      ? // The result of `service.find(id)` is no service, but that of `Service.instance()` may be.
-        node.callee.type === 'MemberExpression' && node.arguments.length > 0
-        ? []
-        : [node.callee]
-      : childrenOf(node);
+  if (node.type === 'CallExpression') {
+    // The result of `service.find(id)` is no service, but that of `Service.instance()` may be.
+    const isQuery = node.callee.type === 'MemberExpression' && node.arguments.length > 0;
+    return !isQuery && name !== holder && calledName(node) !== name && givesAccess(node.callee, helper);
+  }
+  const parts = isFunction(node) ? listResults(node) : childrenOf(node);
   return parts.some((part) => givesAccess(part, helper));
 }

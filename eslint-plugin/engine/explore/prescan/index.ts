@@ -1,5 +1,5 @@
 /** A syntactic pass before any run: finds the calls and functions that can lead to a lock. */
-import { identifiersIn } from '../../interpreter/facts.js';
+import { usesParameter } from '../../interpreter/facts.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.js';
@@ -7,14 +7,12 @@ import { isJobEvent } from '../../models/job-queues.js';
 import { defineScan } from '../../scans.js';
 import {
   ancestorsOf,
-  boundNames,
   isFunction,
   protectedBlockOf,
   receiverName,
   routeOf,
   type Node,
   type Program,
-  type TSESTree,
 } from '../../syntax.js';
 import {
   buildCallGraph,
@@ -160,14 +158,9 @@ function scanProgram(program: Program, declarations: Declarations): Prescan {
 }
 
 /** True for a call on or with a parameter, one of its fields or each of its items. */
-function isOnArgument(call: TSESTree.CallExpression): boolean {
-  const ancestors = ancestorsOf(call);
-  const sources = [call, ...ancestors.flatMap((node) => (node.type === 'ForOfStatement' ? node.right : []))];
-  return ancestors
-    .filter(isFunction)
-    .flatMap(({ params }) => params.flatMap(boundNames))
-    .some((name) => sources.some((source) => identifiersIn(source).has(name)));
-}
+const isOnArgument = (call: Node): boolean =>
+  usesParameter(call) ||
+  ancestorsOf(call).some((node) => node.type === 'ForOfStatement' && usesParameter(node.right));
 
 const isSuspect = ({ node, name, role, enclosing }: ScannedCall): boolean =>
   role !== null &&

@@ -48,13 +48,9 @@ const initialisersOf = once(({ body }: Scope): ReadonlyMap<string, readonly Node
   const visit = (node: Node): void => {
     if (node.type === 'ExportNamedDeclaration' || node.type === 'VariableDeclaration')
       childrenOf(node).forEach(visit);
-    const [id, value] =
-      node.type === 'VariableDeclarator'
-        ? [node.id, node.init]
-        : node.type === 'PropertyDefinition'
-          ? [node.key, node.value]
-          : [];
-    const name = id && propertyName(id);
+    if (node.type !== 'VariableDeclarator' && node.type !== 'PropertyDefinition') return;
+    const [id, value] = 'id' in node ? [node.id, node.init] : [node.key, node.value];
+    const name = propertyName(id);
     if (name && value) found.set(name, [...(found.get(name) ?? []), value]);
   };
   for (const statement of body) visit(statement);

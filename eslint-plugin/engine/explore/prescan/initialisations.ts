@@ -50,12 +50,8 @@ function returnsStoredValue({ node, enclosing }: ScannedCall): boolean {
   if (!fn || !isFunction(fn) || key === null || value?.type !== 'Identifier') return false;
   const readsIntoValue = (read: ScannedCall): boolean => {
     const user = consumerOf(read.node);
-    const target =
-      user?.type === 'VariableDeclarator'
-        ? user.id
-        : user?.type === 'AssignmentExpression'
-          ? user.left
-          : null;
+    if (user?.type !== 'VariableDeclarator' && user?.type !== 'AssignmentExpression') return false;
+    const target = 'id' in user ? user.id : user.left;
     return kindOf(read) === 'read' && firstWord(read.node) === key && boundNames(target).includes(value.name);
   };
   return (

@@ -1,5 +1,5 @@
 /** Rules out files that use Redis but plainly contain no lock. */
-import { identifiersIn } from '../../interpreter/facts.js';
+import { identifiersIn, usesParameter } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { commandSpec, type CommandSpec } from '../../knowledge/commands.js';
 import {
@@ -47,14 +47,8 @@ function isForwarded(call: Node): boolean {
 }
 
 /** An adapter gets its script from its caller. The `execute` of a use case sends one of its own. */
-function passesOwnParameter({ arguments: [script] }: TSESTree.CallExpression): boolean {
-  const parameters = script
-    ? ancestorsOf(script)
-        .filter(isFunction)
-        .flatMap(({ params }) => params.flatMap(boundNames))
-    : [];
-  return !script || parameters.some((name) => identifiersIn(script).has(name));
-}
+const passesOwnParameter = ({ arguments: [script] }: TSESTree.CallExpression): boolean =>
+  !script || usesParameter(script);
 
 const enclosingName = (call: Node): string =>
   ancestorsOf(call).filter(isFunction).map(functionName).find(Boolean) ?? '';

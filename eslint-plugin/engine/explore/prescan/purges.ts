@@ -48,9 +48,8 @@ const globsByFunction = defineScan('globs by function', (program: Node) => {
   const calls = found.length > 0 ? callsIn(program) : [];
   const byName = new Map<string, string[]>();
   const add = (place: Node, glob: string): void => {
-    for (const name of ancestorsOf(place)
-      .filter(isFunction)
-      .flatMap((fn) => functionName(fn) ?? [])) {
+    const enclosing = ancestorsOf(place).filter(isFunction);
+    for (const name of enclosing.flatMap((fn) => functionName(fn) ?? [])) {
       const known = byName.get(name) ?? [];
       if (known.includes(glob)) continue;
       byName.set(name, [...known, glob]);
@@ -66,11 +65,8 @@ function findGlobs(node: Node, found: { node: Node; glob: string }[] = []): type
   const receiver = parent?.type === 'CallExpression' && parent.callee !== node ? calledName(parent) : '';
   const pieces = piecesOf(node);
   if (pieces.some((piece) => /\w/.test(piece))) {
-    if (
-      (pieces.some((piece) => piece.includes('*')) && !/\s/.test(pieces.join(''))) ||
-      TAKES_PREFIX.test(receiver)
-    )
-      found.push({ node, glob: `${pieces.join('*')}*` });
+    const hasWildcard = pieces.some((piece) => piece.includes('*')) && !/\s/.test(pieces.join(''));
+    if (hasWildcard || TAKES_PREFIX.test(receiver)) found.push({ node, glob: `${pieces.join('*')}*` });
   } else if (node.type === 'CallExpression' && TAKES_PATTERN.test(receiver)) found.push({ node, glob: '*' });
   else for (const child of childrenOf(node)) findGlobs(child, found);
   return found;

@@ -1,5 +1,5 @@
 /** Guesses the role of a call from its name and the shape of its arguments. */
-import { identifiersIn } from '../../interpreter/facts.js';
+import { hasIdentifierLike, identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { commandsOfKind, commandSpec } from '../../knowledge/commands.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
@@ -71,16 +71,10 @@ export function roleOfCall(
 ): CallRole {
   if (name === 'fetch') return roleOfFetch(call, program);
   if (canonicalName(name) === 'hdel' && setsFieldOnce(program)) return 'release';
-  return (
-    roleOfCommand(call, name, own) ??
-    (ignoresKey(name)
-      ? null
-      : passesScript(call)
-        ? 'release'
-        : receivesLockKey(call, keys)
-          ? 'receivesKey'
-          : null)
-  );
+  const role = roleOfCommand(call, name, own);
+  if (role !== null || ignoresKey(name)) return role;
+  if (passesScript(call)) return 'release';
+  return receivesLockKey(call, keys) ? 'receivesKey' : null;
 }
 
 /** Heuristic: a wrapper of EVAL under any name, as in `run(RELEASE, [key], [token])` and `execute(unlockScript, key, token)`. */
@@ -164,12 +158,8 @@ function roleOfFetch({ arguments: [url, options] }: TSESTree.CallExpression, pro
   const role =
     path === '/' ? 'acquire' : COMMAND_ROLES.get(/^\/(\w+)\//.exec(path)?.[1]?.toLowerCase() ?? '');
   if (role) return role;
-  const body =
-    options?.type === 'ObjectExpression'
-      ? options.properties.find(
-          (property) => property.type === 'Property' && propertyName(property) === 'body',
-        )
-      : undefined;
+  const properties = options?.type === 'ObjectExpression' ? options.properties : [];
+  const body = properties.find((property) => propertyName(property) === 'body');
   const expression = body?.type === 'Property' && body.value.type === 'CallExpression' ? body.value : null;
   // Redis takes `JSON.stringify(['SET', key, value])`, whereas other APIs take an object.
   const sent = expression && calledName(expression) === 'stringify' ? expression.arguments[0]?.type : null;
@@ -182,8 +172,7 @@ function roleOfFetch({ arguments: [url, options] }: TSESTree.CallExpression, pro
 }
 
 /** True if the file mentions the address of a Redis REST API. */
-const mentionsRestApi = (program: Program): boolean =>
-  [...identifiersIn(program)].some((name) => /upstash|kv_rest/i.test(name));
+const mentionsRestApi = (program: Program): boolean => hasIdentifierLike(program, /upstash|kv_rest/);
 
 function roleOfMethod({ callee, arguments: [given] }: TSESTree.CallExpression): CallRole {
   const method = [given, callee.type === 'MemberExpression' ? callee.object : null]

@@ -13,15 +13,12 @@ export class ScannedFiles extends Files {
 
   constructor(program: Program, host: Host) {
     const paths = new Map([[program, host.path]]);
-    super(
-      (from, source) => {
-        const file = isLibrary(source) ? null : host.resolve(from, source);
-        if (file && !paths.has(file.program)) paths.set(file.program, file.path);
-        return file;
-      },
-      host.mayExport,
-      host.scripts,
-    );
+    const resolve: Host['resolve'] = (from, source) => {
+      const file = isLibrary(source) ? null : host.resolve(from, source);
+      if (file && !paths.has(file.program)) paths.set(file.program, file.path);
+      return file;
+    };
+    super(resolve, host.mayExport, host.scripts);
     this.paths = paths;
     this.host = host;
   }

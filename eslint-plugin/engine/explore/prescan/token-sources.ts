@@ -1,4 +1,5 @@
 /** Syntactic signs of code that makes or keeps a lock's token. They decide only what is executed, never a verdict. */
+import { hasDecorators } from '../../interpreter/class-layout.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import { uniquenessOf } from '../../knowledge/generators.js';
 import { isOwnerName } from '../../knowledge/vocabulary.js';
@@ -66,8 +67,8 @@ export function leavesTokenToCaller(section: Node, acquires: readonly TSESTree.C
     return root?.type === 'Identifier' && parameters.includes(root.name);
   });
   const [, body, owner] = ancestorsOf(section);
-  // A container creates the instances of a decorated class. JavaScript-only parsers omit `decorators`.
-  const isInjected = !!(owner as Partial<TSESTree.ClassDeclaration> | undefined)?.decorators?.length;
+  // A container creates the instances of a decorated class.
+  const isInjected = !!owner && hasDecorators(owner);
   return storesParameter || (body?.type === 'ClassBody' && !isInjected && keepsToken(body));
 }
 

@@ -1,6 +1,6 @@
 /** Methods of Map, Set, WeakMap and WeakSet. */
 import { callValue } from '../calls.js';
-import { bool, fingerprint, listOf, UNDEFINED, unknown, type Collection, type Value } from '../values.js';
+import { bool, fingerprintAll, listOf, UNDEFINED, unknown, type Collection, type Value } from '../values.js';
 import type { Method, Methods } from './index.js';
 
 /** Wraps a mutating method. After a loop of unknown length, the receiver may hold further items. */
@@ -12,15 +12,7 @@ const mutating =
     scope.activation.noteWrite(self.id, args.at(-1) ?? UNDEFINED, site, args[0]);
     // An open collection outlives the request, so the write is observable.
     if (self.open && !scope.run.loading)
-      scope.run.record({
-        kind: 'write',
-        site,
-        name: '',
-        id: `${self.id}@${site.range[0]}(${args.map((arg) => fingerprint(arg)).join()})`,
-        scope,
-        values: args,
-        self: null,
-      });
+      scope.record('write', site, '', `${self.id}@${site.range[0]}(${fingerprintAll(args)})`, args);
     return change(self, args, callSite);
   };
 
@@ -36,6 +28,12 @@ export const itemsOfCollection = (self: Collection): Value[] =>
 
 const pair = ({ id }: Collection, key: Value, value: Value): Value =>
   listOf(`${id}[${key.id}]`, [key, value]);
+
+const listEntries = (
+  self: Collection,
+  view: string,
+  pick: (entry: readonly [Value, Value]) => Value,
+): Value => listOf(`${view}:${self.id}`, [...self.entries.values()].map(pick), self.open);
 
 export const COLLECTION: Methods<Collection> = {
   get: (self, [key = UNDEFINED]) => self.entries.get(key.id)?.[1] ?? failedLookup(self, key, UNDEFINED),
@@ -62,22 +60,7 @@ export const COLLECTION: Methods<Collection> = {
     for (const [key, value] of self.entries.values()) callValue(fn, null, [value, key, self], site, scope);
     return UNDEFINED;
   },
-  keys: ({ id, entries, open }) =>
-    listOf(
-      `keys:${id}`,
-      [...entries.values()].map(([key]) => key),
-      open,
-    ),
-  values: ({ id, entries, open }) =>
-    listOf(
-      `values:${id}`,
-      [...entries.values()].map(([, value]) => value),
-      open,
-    ),
-  entries: (self) =>
-    listOf(
-      `entries:${self.id}`,
-      [...self.entries.values()].map(([key, value]) => pair(self, key, value)),
-      self.open,
-    ),
+  keys: (self) => listEntries(self, 'keys', ([key]) => key),
+  values: (self) => listEntries(self, 'values', ([, value]) => value),
+  entries: (self) => listEntries(self, 'entries', ([key, value]) => pair(self, key, value)),
 };

@@ -7,9 +7,9 @@ import type { Scope } from '../scope.js';
 import {
   bool,
   boundedId,
+  computedBy,
   constant,
   fingerprint,
-  listOf,
   NULL,
   plainObject,
   UNDEFINED,
@@ -23,15 +23,12 @@ import { errorPrototype, isError, makeError } from './errors.js';
 import { FORMATS } from './formats.js';
 import { callHost } from './host.js';
 import type { CallSite } from './index.js';
-import { LIST } from './lists.js';
+import { LIST, newList } from './lists.js';
 import { hasOwn } from './objects.js';
 import { makePromise, PROMISE_STATICS } from './promises.js';
 
 /** Returns undefined if the result is unknown. */
 type Global = (args: readonly Value[], callSite: CallSite) => Value | undefined;
-
-const newList = ({ site, scope }: CallSite, items: Iterable<Value>, open = false): List =>
-  listOf(`list:${scope.activation.idAt(site)}`, items, open);
 
 /** The number of items that `new Array(n)` creates at most. A longer array is open. */
 const MAX_HOLES = 100;
@@ -244,16 +241,9 @@ export function propertyOfGlobal(of: Unknown, name: string, scope: Scope): Value
 }
 
 /** Calls a built-in function. Returns undefined for any other callee. */
-export function callGlobal({
-  callee,
-  args,
-  site,
-  scope,
-  isNew,
-  name: called,
-}: ExternalCall): Value | undefined {
+export function callGlobal(callSite: ExternalCall): Value | undefined {
+  const { callee, args, site, scope, isNew, name: called } = callSite;
   if (callee.kind !== 'unknown') return undefined;
-  const callSite = { site, scope };
   if (called === 'inherits' && args.length === 2) {
     const [child, parent] = args.map((arg) => propertyOf(arg, 'prototype', scope));
     if (child && parent) inherit(child, parent);
@@ -268,7 +258,7 @@ export function callGlobal({
     return scope.activation.module.require(String(args[0].value), site);
   const name = isNew ? `new ${path}` : path;
   if (isError(path)) return makeError(path, args, scope.activation.idAt(site), scope);
-  if (path.startsWith('Promise.')) return PROMISE_STATICS[path.slice(8)]?.(args, callSite);
+  if (path.startsWith('Promise.')) return PROMISE_STATICS[path.slice(8)]?.(args[0] ?? UNDEFINED, callSite);
   // The platform model provides the clock.
   if (name === 'new Date' && args.length === 0) return undefined;
   const result = Object.hasOwn(CALLS, name) ? CALLS[name]?.(args, callSite) : undefined;
@@ -277,8 +267,5 @@ export function callGlobal({
   if (native === undefined && !Object.hasOwn(CALLS, name)) return undefined;
   const returned = typeof native === 'function' && callHost(native as () => unknown, null, args, callSite);
   if (returned) return returned;
-  return unknown(boundedId(`${name}(${args.map((arg) => fingerprint(arg, 5)).join()})`), 'computed', {
-    name,
-    from: args,
-  });
+  return computedBy(`${name}(${args.map((arg) => fingerprint(arg, 5)).join()})`, name, args);
 }

@@ -13,7 +13,7 @@ import {
   type Value,
 } from '../values.js';
 import { itemsOfCollection } from './collections.js';
-import { errorPrototype } from './errors.js';
+import { makeError } from './errors.js';
 import type { CallSite } from './index.js';
 import { compileRegExp, NotConcrete } from './regexp.js';
 
@@ -123,12 +123,8 @@ export function callHost(
   } catch (error) {
     if (error instanceof NotConcrete) return undefined;
     if (!(error instanceof Error) || error instanceof Stopped) throw error;
-    const id = activation.idAt(callSite.site);
-    const result = plainObject(
-      `error:${id}`,
-      [['message', constant(error.message)]],
-      errorPrototype(error.name, callSite.scope) ?? null,
+    return raise(
+      makeError(error.name, [constant(error.message)], activation.idAt(callSite.site), callSite.scope),
     );
-    return raise(result);
   }
 }

@@ -1,11 +1,10 @@
 /** Methods of arrays. */
 import { callValue } from '../calls.js';
 import { itemsOf } from '../iteration.js';
-import { asString, equal } from '../operators.js';
+import { asString, equal, joinItems } from '../operators.js';
 import {
   bool,
   boundList,
-  concat,
   constant,
   FALSE,
   isOversized,
@@ -18,7 +17,7 @@ import {
 } from '../values.js';
 import type { CallSite, Method, Methods } from './index.js';
 
-const newList = ({ site, scope }: CallSite, items: Iterable<Value>, open = false): List =>
+export const newList = ({ site, scope }: CallSite, items: Iterable<Value>, open = false): List =>
   listOf(`list:${scope.activation.idAt(site)}`, items, open);
 
 /** Calls a function for each item until `stop` returns true. */
@@ -26,7 +25,7 @@ function visit(
   self: List,
   fn: Value,
   { site, scope }: CallSite,
-  stop: (returned: Value, item: Value, index: number) => boolean = () => false,
+  stop: (returned: Value, item: Value, index: number) => boolean,
   fromEnd = false,
 ): void {
   const indexes = [...self.items.keys()];
@@ -36,6 +35,11 @@ function visit(
     if (stop(callValue(fn, null, [item, constant(index), self], site, scope), item, index)) return;
   }
 }
+
+const mapItems = (self: List, fn: Value, { site, scope }: CallSite): Value[] =>
+  [...self.items.keys()].map((index) =>
+    callValue(fn, null, [self.items[index] ?? UNDEFINED, constant(index), self], site, scope),
+  );
 
 const isTruthy = (returned: Value, { scope, site }: CallSite): boolean =>
   scope.run.decide(returned, true, site);
@@ -100,8 +104,7 @@ function sorted({ items }: List, by: Value | undefined, { site, scope }: CallSit
     if (x.kind !== 'constant' || y.kind !== 'constant') return 0;
     return x.id === y.id ? 0 : String(x.value) < String(y.value) ? -1 : 1;
   };
-  const isGap = (item: Value): boolean => isUndefined(item);
-  return [...items.filter((item) => !isGap(item)).sort(order), ...items.filter(isGap)];
+  return [...items.filter((item) => !isUndefined(item)).sort(order), ...items.filter(isUndefined)];
 }
 
 const reduce =
@@ -181,16 +184,10 @@ export const LIST: Methods<List> = {
     isOversized(self)
       ? undefined
       : newList(callSite, flat(self.items, depth.kind === 'constant' ? Number(depth.value) : 1), self.open),
-  flatMap: (self, [fn = UNDEFINED], callSite) => {
-    const made: Value[] = [];
-    visit(self, fn, callSite, (returned) => {
-      made.push(...flat([returned], 1));
-      return false;
-    });
-    return newList(callSite, made, self.open);
-  },
+  flatMap: (self, [fn = UNDEFINED], callSite) =>
+    newList(callSite, flat(mapItems(self, fn, callSite), 1), self.open),
   forEach: (self, [fn = UNDEFINED], callSite) => {
-    visit(self, fn, callSite);
+    mapItems(self, fn, callSite);
     return UNDEFINED;
   },
   includes: (self, [wanted = UNDEFINED]) => {
@@ -199,30 +196,10 @@ export const LIST: Methods<List> = {
     return results.includes(null) || self.open ? undefined : FALSE;
   },
   indexOf: search(false),
-  join: ({ items, open }, [separator = constant(',')], { scope }) =>
-    open
-      ? undefined
-      : concat(
-          items.flatMap((item, index) => {
-            const string = scope.run.isMissing(item) === true ? constant('') : asString(item, scope);
-            return index > 0 ? [separator, string] : [string];
-          }),
-        ),
-  keys: (self, _, callSite) =>
-    newList(
-      callSite,
-      self.items.map((_item, index) => constant(index)),
-      self.open,
-    ),
+  join: ({ items, open }, [separator], { scope }) => (open ? undefined : joinItems(items, scope, separator)),
+  keys: (self, _, callSite) => newList(callSite, [...self.items.keys()].map(constant), self.open),
   lastIndexOf: search(true),
-  map: (self, [fn = UNDEFINED], callSite) => {
-    const made: Value[] = [];
-    visit(self, fn, callSite, (returned) => {
-      made.push(returned);
-      return false;
-    });
-    return newList(callSite, made, self.open);
-  },
+  map: (self, [fn = UNDEFINED], callSite) => newList(callSite, mapItems(self, fn, callSite), self.open),
   pop: mutating(take('pop')),
   push: mutating(({ items, open }, args) => {
     const length = constant(items.push(...args));
@@ -230,10 +207,7 @@ export const LIST: Methods<List> = {
   }),
   reduce: reduce(false),
   reduceRight: reduce(true),
-  reverse: mutating((self) => {
-    self.items.reverse();
-    return self;
-  }),
+  reverse: mutating((self) => replaceAll(self, self.items.toReversed())),
   shift: mutating(take('shift')),
   slice: (self, args, callSite) => {
     const numbers = numbersIn(args);

@@ -2,7 +2,7 @@
 import { callValue } from '../calls.js';
 import { Thrown } from '../flow.js';
 import { fulfilled, pending, reject, rejected, resolve, whenReady } from '../promises.js';
-import { constant, plainObject, UNDEFINED, unknown, type Promised, type Value } from '../values.js';
+import { constant, listOf, plainObject, UNDEFINED, unknown, type Promised, type Value } from '../values.js';
 import { makeError } from './errors.js';
 import type { CallSite, Method, Methods } from './index.js';
 
@@ -56,76 +56,61 @@ export const PROMISE: Methods<Value> = {
   finally: after,
 };
 
-/** Waits for a list of promises. The callback receives each outcome and settles the result. */
+/**
+ * Waits for a list of promises.
+ * @param decisive the outcomes of a single promise that settle the result at once
+ * @param wrap converts any other outcome to its item in the result
+ */
 function gather(
-  args: readonly Value[],
-  callSite: CallSite,
-  collect: (
-    results: Map<number, Value>,
-    all: number,
-    next: Promised,
-    state: Promised['state'],
-    index: number,
-    value: Value,
-  ) => void,
+  list: Value,
+  { site, scope }: CallSite,
+  decisive: readonly Promised['state'][],
+  wrap: (value: Value, state: Promised['state']) => Value = (value) => value,
 ): Value {
-  const [list = UNDEFINED] = args;
-  const next = pending(callSite.scope.activation.idAt(callSite.site));
+  const { run, activation } = scope;
+  const next = pending(activation.idAt(site));
   if (list.kind !== 'list') return list;
-  const results = new Map<number, Value>();
-  if (list.items.length === 0) resolve(callSite.scope.run, next, list);
+  const items: Value[] = [];
+  let left = list.items.length;
+  const conclude = (): void => {
+    const all = listOf(`all:${activation.idAt(site)}`, items);
+    if (decisive.includes('fulfilled')) reject(run, next, aggregateError(all, next.id, scope));
+    else resolve(run, next, all);
+  };
+  if (left === 0) resolve(run, next, list);
   for (const [index, item] of list.items.entries())
-    whenReady(callSite.scope.run, item, (state, value) => {
-      collect(results, list.items.length, next, state, index, value);
+    whenReady(run, item, (state, value) => {
+      if (decisive.includes(state)) (state === 'rejected' ? reject : resolve)(run, next, value);
+      else {
+        items[index] = wrap(value, state);
+        if (--left === 0) conclude();
+      }
     });
   return next;
 }
 
-const inOrder = (results: ReadonlyMap<number, Value>, { site, scope }: CallSite): Value => ({
-  kind: 'list',
-  id: `all:${scope.activation.idAt(site)}`,
-  items: [...results].sort(([a], [b]) => a - b).map(([, value]) => value),
-  open: false,
-});
+function aggregateError(errors: Value, id: string, scope: CallSite['scope']): Value {
+  const error = makeError('AggregateError', [constant('All promises were rejected')], id, scope);
+  error.properties.set('errors', errors);
+  return error;
+}
 
 /** `Promise.all(list)` */
-export const gatherAll = (list: Value, callSite: CallSite): Value =>
-  gather([list], callSite, (results, all, next, state, index, value) => {
-    if (state === 'rejected') reject(callSite.scope.run, next, value);
-    else if (results.set(index, value).size === all)
-      resolve(callSite.scope.run, next, inOrder(results, callSite));
-  });
+export const gatherAll = (list: Value, callSite: CallSite): Value => gather(list, callSite, ['rejected']);
 
-export const PROMISE_STATICS: Readonly<
-  Record<string, (args: readonly Value[], callSite: CallSite) => Value>
-> = {
-  resolve: ([value = UNDEFINED], { site, scope }) => fulfilled(scope.activation.idAt(site), value),
-  reject: ([reason = UNDEFINED], { site, scope }) => rejected(scope.activation.idAt(site), reason),
-  all: ([list = UNDEFINED], callSite) => gatherAll(list, callSite),
-  allSettled: (args, callSite) =>
-    gather(args, callSite, (results, all, next, state, index, value) => {
-      const outcome = plainObject(`settled:${callSite.scope.activation.idAt(callSite.site)}`, [
+export const PROMISE_STATICS: Readonly<Record<string, (argument: Value, callSite: CallSite) => Value>> = {
+  resolve: (value, { site, scope }) => fulfilled(scope.activation.idAt(site), value),
+  reject: (reason, { site, scope }) => rejected(scope.activation.idAt(site), reason),
+  all: gatherAll,
+  allSettled: (list, callSite) =>
+    gather(list, callSite, [], (value, state) =>
+      plainObject(`settled:${callSite.scope.activation.idAt(callSite.site)}`, [
         ['status', constant(state)],
         [state === 'rejected' ? 'reason' : 'value', value],
-      ]);
-      if (results.set(index, outcome).size === all)
-        resolve(callSite.scope.run, next, inOrder(results, callSite));
-    }),
-  race: (args, callSite) =>
-    gather(args, callSite, (_results, _all, next, state, _index, value) => {
-      if (state === 'rejected') reject(callSite.scope.run, next, value);
-      else resolve(callSite.scope.run, next, value);
-    }),
-  any: (args, callSite) =>
-    gather(args, callSite, (results, all, next, state, index, value) => {
-      if (state === 'fulfilled') resolve(callSite.scope.run, next, value);
-      else if (results.set(index, value).size === all) {
-        const { site, scope } = callSite;
-        const error = makeError('AggregateError', [constant('All promises were rejected')], next.id, scope);
-        error.properties.set('errors', inOrder(results, { site, scope }));
-        reject(scope.run, next, error);
-      }
-    }),
+      ]),
+    ),
+  race: (list, callSite) => gather(list, callSite, ['fulfilled', 'rejected']),
+  any: (list, callSite) => gather(list, callSite, ['fulfilled']),
 };
 
 /** `new Promise((resolve, reject) => …)` */

@@ -2,8 +2,8 @@
 import { callValue } from '../calls.js';
 import {
   bool,
-  boundedId,
   clientReply,
+  computedBy,
   concat,
   constant,
   isNullish,
@@ -54,29 +54,24 @@ export function stringMethod(self: Value, name: string): Method | undefined {
     const result = args.some(isLong) ? null : evaluateNatively(of, name, args, callSite);
     if (result) return result;
     if (IDENTITY_PRESERVING.has(name)) return of;
+    const { site, scope } = callSite;
     // The result of `replace` is made of what its callback returns.
     const given = args.map((arg) =>
       arg.kind === 'function'
-        ? callValue(
-            arg,
-            null,
-            [unknown(`match in ${of.id}`, 'computed', { from: [of] })],
-            callSite.site,
-            callSite.scope,
-          )
-        : callSite.scope.run.refine(arg),
+        ? callValue(arg, null, [unknown(`match in ${of.id}`, 'computed', { from: [of] })], site, scope)
+        : scope.run.refine(arg),
     );
-    const found = testForPart(of, name, given, callSite.scope.run);
+    const found = testForPart(of, name, given, scope.run);
     if (found !== null) return bool(found);
     if (name === 'concat') return concat([of, ...given]);
     const pieces = name === 'split' ? splitAtSeparator(of, given) : null;
     if (pieces) return pieces;
     const filled = args[1]?.kind === 'function' ? null : fillPlaceholder(of, name, given);
     if (filled) return filled;
-    const computed = unknown(boundedId(`${of.id}.${name}(${given.map(({ id }) => id).join()})`), 'computed', {
-      name,
-      from: [of, ...given],
-    });
+    const computed = computedBy(`${of.id}.${name}(${given.map(({ id }) => id).join()})`, name, [
+      of,
+      ...given,
+    ]);
     const [pattern, replacer] = args;
     return of.kind === 'constant' && pattern && replacer?.kind === 'function'
       ? { ...computed, repetitions: countMatches(of, name, pattern, callSite) }

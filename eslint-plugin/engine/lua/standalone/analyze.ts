@@ -1,5 +1,5 @@
 /** Analyses a script without its caller: explores its paths, and finds the changes that no ownership check guards. */
-import { ignoreThrown } from '../../interpreter/background.js';
+import { ignoreThrown } from '../../interpreter/flow.js';
 import { unknown } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { memoizeByName } from '../../memoize.js';

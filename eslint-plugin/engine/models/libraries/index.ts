@@ -24,7 +24,7 @@ import {
 } from '../../knowledge/libraries.js';
 import { calleePath } from '../platform.js';
 import { beginCommand, UNREACHABLE } from '../redis/begin.js';
-import { executeCommand } from '../redis/commands.js';
+import { changeIfOwner } from '../redis/scripts.js';
 import type { KeyState, Server } from '../redis/server.js';
 import { keepLease, trackLease } from './kept-lease.js';
 import {
@@ -215,13 +215,8 @@ export class Libraries {
     const end = pending(scope.activation.idAt(site));
     let work: Value;
     try {
-      work = callValue(
-        args.at(-1) ?? UNDEFINED,
-        null,
-        [isDisposer ? lease.handle : lease.forWork],
-        site,
-        scope,
-      );
+      const given = isDisposer ? lease.handle : lease.forWork;
+      work = callValue(args.at(-1) ?? UNDEFINED, null, [given], site, scope);
     } catch (error) {
       if (!(error instanceof Thrown)) throw error;
       work = rejected('work', error.value);
@@ -245,18 +240,7 @@ export class Libraries {
     const [, key = NULL, token = NULL, ttl = NULL] = call.args;
     const command = beginCommand(this.server, library, { ...call, args: [key, token] });
     if (this.server.isDown(command)) return outageResult(library, kind, call);
-    const { run } = call.scope;
-    const context = {
-      server: this.server,
-      command,
-      range: null,
-      decide: (value: Value, byDefault: boolean) => run.decide(value, byDefault),
-    };
-    const done =
-      kind === 'delete'
-        ? executeCommand('delifeq', [key, token], context).id !== '0'
-        : executeCommand('set', [key, token, constant('IFEQ'), token, constant('PX'), ttl], context).id ===
-          '"OK"';
+    const done = changeIfOwner(this.server, command, key, token, kind === 'delete' ? undefined : ttl);
     if (!done) {
       if (kind === 'delete' && library.reportsLoss) notifyLoss(call, 'log');
     } else command.reply = TRUE;

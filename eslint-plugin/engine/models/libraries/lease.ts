@@ -183,15 +183,17 @@ export class Lease {
 
   private *properties(): Generator<readonly [string, Value]> {
     const { library, keyState, acquireCall, signal, major } = this;
-    const act = (name: string, kind: LeaseOperation): readonly [string, Value] => [
+    const method = (name: string, perform: (call: ExternalCall) => Value): readonly [string, Value] => [
       name,
       {
         kind: 'native',
         id: `${name} of ${keyState.symbolicKey}`,
         call: (args, site, self, scope) =>
-          this.perform(kind, { ...acquireCall, scope, self, site, args, written: args, name }),
+          perform({ ...acquireCall, scope, self, site, args, written: args, name }),
       },
     ];
+    const act = (name: string, kind: LeaseOperation): readonly [string, Value] =>
+      method(name, (call) => this.perform(kind, call));
     if (library.lost === 'unsuccessful') yield ['success', TRUE];
     if (library.token) yield [library.token, keyState.value];
     for (const name of library.releases) yield act(name, 'delete');
@@ -212,35 +214,20 @@ export class Lease {
       yield ['held', { kind: 'accessor', id: 'held', get: held, set: null }];
     }
     for (const name of major === undefined ? [] : (library.missing[major] ?? []))
-      yield [name, this.missing(name)];
+      yield method(name, (call) => this.callMissing(call));
   }
 
-  /** A method that this version doesn't have. */
-  private missing(name: string): Value {
-    const { server, library, keyState, acquireCall } = this;
-    return {
-      kind: 'native',
-      id: `no ${name}`,
-      call: (args, site, self, scope) => {
-        const command = beginCommand(server, library, {
-          ...acquireCall,
-          scope,
-          self,
-          site,
-          args,
-          written: args,
-          name,
-        });
-        server.recordEffect(command, 'missingMethod', keyState.key, keyState, null);
-        return raise(errorAt(site));
-      },
-    };
+  /** Calls a method that this version doesn't have. */
+  private callMissing(call: ExternalCall): never {
+    const { server, library, keyState } = this;
+    server.recordEffect(beginCommand(server, library, call), 'missingMethod', keyState.key, keyState, null);
+    return raise(errorAt(call.site));
   }
 }
 
 /** Records that the library reported a lost lock, to a log or to a listener. */
 export function notifyLoss({ scope, site }: ExternalCall, kind: 'call' | 'log'): void {
-  scope.run.record({ kind, site, name: 'lost', id: `lost@${site.range[0]}`, scope, values: [], self: null });
+  scope.record(kind, site, 'lost', `lost@${site.range[0]}`, []);
 }
 
 /** The error that a library throws at a call. */

@@ -39,15 +39,7 @@ export function beginCommand(
     isAborted: hasSignalFlag(written, 'aborted'),
     isCancellable: hasSignalFlag(written, 'cancellable'),
   });
-  run.record({
-    kind: 'command',
-    site,
-    name,
-    id: `${name}@${site.range[0]}`,
-    scope,
-    values: args,
-    self: null,
-  });
+  scope.record('command', site, name, `${name}@${site.range[0]}`, args);
   return command;
 }
 

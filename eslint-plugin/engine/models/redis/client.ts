@@ -3,7 +3,7 @@ import { raise } from '../../interpreter/flow.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import { Scope, type Activation } from '../../interpreter/scope.js';
 import {
-  fingerprint,
+  fingerprintAll,
   itemIndexOf,
   listOf,
   NULL,
@@ -34,6 +34,7 @@ import {
   readKeys,
   readRaw,
   wireArguments,
+  type ScriptCall,
 } from './arguments.js';
 import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
 import { executeCommand, globOf, listsStrings } from './commands.js';
@@ -185,15 +186,7 @@ export class Clients {
     // `multi([['del', key], …])`
     for (const item of args[0]?.kind === 'list' ? args[0].items : []) {
       const [command, ...rest] = item.kind === 'list' ? item.items : [];
-      const call: ExternalCall = {
-        scope,
-        site,
-        callee: opened,
-        self: opened,
-        name: '',
-        args: rest,
-        isNew: false,
-      };
+      const call = { scope, site, callee: opened, self: opened, name: '', args: rest, isNew: false };
       if (command?.kind === 'constant')
         batch.queued.push(this.prepare(String(command.value), opened, rest, call) ?? (() => NULL));
     }
@@ -244,11 +237,9 @@ export class Clients {
     if (script) {
       const [first = UNDEFINED, ...rest] = args;
       const keys =
-        script.keys === null
+        script.keys === null || first.kind === 'list'
           ? readKeys(first, rest)
-          : first.kind === 'list'
-            ? readKeys(first, rest)
-            : { keys: args.slice(0, script.keys), args: args.slice(script.keys) };
+          : { keys: args.slice(0, script.keys), args: args.slice(script.keys) };
       return () => this.run({ script: script.text, ...keys }, call);
     }
     if (isRawMethod(method) || (args[0]?.kind === 'constant' && namesCommand(args[0].value, method))) {
@@ -279,12 +270,7 @@ export class Clients {
     }
     const command = this.begin({ ...call, name, args: wireArguments(name, args) });
     const { run } = call.scope;
-    const raw = executeCommand(name, command.args, {
-      server: this.server,
-      command,
-      range: null,
-      decide: (value, byDefault) => run.decide(value, byDefault),
-    });
+    const raw = executeCommand(name, command.args, { server: this.server, command, range: null });
     const [, stored] = command.args;
     // A generated token is never empty.
     if (stored?.kind === 'unknown' && stored.origin === 'result') run.assume(stored);
@@ -298,16 +284,9 @@ export class Clients {
     return this.server.isDown(command) ? raise(UNREACHABLE) : command;
   }
 
-  private run(
-    { script, keys, args }: { script: Value; keys: readonly Value[]; args: readonly Value[] },
-    call: ExternalCall,
-  ): Value {
-    const command = this.begin({ ...call, name: 'eval', args: [...keys, ...args] });
-    const { run } = call.scope;
-    const raw = runOnServer(
-      { script, keys, args },
-      { server: this.server, command, decide: (value, byDefault) => run.decide(value, byDefault) },
-    );
+  private run(script: ScriptCall, call: ExternalCall): Value {
+    const command = this.begin({ ...call, name: 'eval', args: [...script.keys, ...script.args] });
+    const raw = runOnServer(script, this.server, command);
     return (command.reply = replyOf(command, raw, this.kindOf(call.self)));
   }
 }
@@ -325,7 +304,7 @@ function isUsedAsTransaction(watch: Node): boolean {
 
 /** An unmodelled command in a batch counts as external work and keeps its position among the replies. */
 function otherCommand({ scope, site, name, args, self }: ExternalCall): Send {
-  const id = `${site.range[0]}(${args.map((arg) => fingerprint(arg)).join()})`;
+  const id = `${site.range[0]}(${fingerprintAll(args)})`;
   scope.run.record({ kind: 'call', site, name, id, scope, values: args, self });
   const reply = unknown(scope.activation.idAt(site), 'result', { name, from: args });
   scope.run.assume(reply);

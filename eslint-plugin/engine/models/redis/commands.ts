@@ -28,7 +28,6 @@ export interface CommandContext {
   readonly server: Server;
   readonly command: Command;
   readonly range: Effect['range'];
-  readonly decide: (value: Value, byDefault: boolean) => boolean;
 }
 
 type Handler = (args: readonly Value[], context: CommandContext) => Value;
@@ -60,8 +59,7 @@ function readOptions(words: readonly Value[]): SetOptions {
   if (words.length === 1 && only?.kind === 'constant' && typeof only.value === 'number')
     return { ...options, expiry: { unit: '', value: only } };
   for (let index = 0; index < words.length; index++) {
-    const word = words[index];
-    const name = word?.kind === 'constant' ? String(word.value).toUpperCase() : '';
+    const name = wordOf(words[index]);
     if (name === 'NX' || name === 'XX') {
       if (options.condition) raiseReplyError(constant('ERR syntax error'));
       options.condition = name === 'NX' ? 'nx' : 'xx';
@@ -77,7 +75,7 @@ function readOptions(words: readonly Value[]): SetOptions {
 export const holdsValue = (
   keyState: KeyState,
   expected: Value,
-  { server, command, decide }: CommandContext,
+  { server, command }: CommandContext,
 ): boolean => {
   const [seen, offered] = [server.valueSeenBy(command, keyState), stored(expected)];
   if (server.showsOwnValue(command, keyState)) command.ownerChecks.push({ keyState, stored: seen, offered });
@@ -86,7 +84,7 @@ export const holdsValue = (
   return (
     same ??
     (keyState.holder === command.activation.request &&
-      decide(unknown(`${keyState.value.id}=${expected.id}`, 'computed'), true))
+      command.activation.run.decide(unknown(`${keyState.value.id}=${expected.id}`, 'computed'), true))
   );
 };
 
@@ -111,14 +109,8 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
     const isSame =
       keyState.holder === command.activation.request &&
       (isCallersToken || patternOf(keyState.value) === patternOf(value));
-    server.recordEffect(
-      command,
-      options.expected || options.condition === 'xx' || isSame ? 'extend' : 'write',
-      key,
-      keyState,
-      range,
-      options.expiry,
-    );
+    const kind = options.expected || options.condition === 'xx' || isSame ? 'extend' : 'write';
+    server.recordEffect(command, kind, key, keyState, range, options.expiry);
     // `SET key token IFEQ token` stores what is there, which the run may know better than the caller's token.
     if (options.expected?.id !== value.id) keyState.value = stored(value);
     keyState.holder = command.activation.request;
@@ -127,14 +119,8 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
   } else {
     const created = server.put(command, key, stored(value));
     if (options.expiry && options.expiry.unit !== 'KEEPTTL') server.expire(created, command, options.expiry);
-    server.recordEffect(
-      command,
-      options.condition === 'nx' ? 'acquire' : 'write',
-      key,
-      created,
-      range,
-      options.expiry,
-    );
+    const kind = options.condition === 'nx' ? 'acquire' : 'write';
+    server.recordEffect(command, kind, key, created, range, options.expiry);
   }
   return options.get ? old : OK;
 }

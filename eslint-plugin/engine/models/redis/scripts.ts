@@ -144,59 +144,49 @@ const isLua = (value: Value): boolean =>
     ? typeof value.value === 'string' && value.value.includes('redis.')
     : value.kind === 'template';
 
-interface Execution {
-  readonly server: Server;
-  readonly command: Command;
-  readonly decide: (value: Value, byDefault: boolean) => boolean;
-}
-
-export function runOnServer(
-  { script, keys, args }: ScriptCall,
-  { server, command, decide }: Execution,
-): Value {
+export function runOnServer(call: ScriptCall, server: Server, command: Command): Value {
+  const { script, keys, args } = call;
   if (script.kind === 'constant') command.script = String(script.value);
   try {
-    return runText({ script, keys, args }, { server, command, decide });
+    const result = runScript(script, keys, args, {
+      onCompare: (left, right) => {
+        noteOwnerCheck(server, command, left, right);
+      },
+      onError: (error) => {
+        const dependsOnArguments = error.kind === 'missingArgument' || error.kind === 'runtime';
+        if (!dependsOnArguments || !hasUnknownArity(command)) command.scriptErrors.push(error);
+      },
+      decide: (value, byDefault) => command.activation.run.decide(value, byDefault),
+      send: (name, given, range) =>
+        executeHashLockCommand(name, given, { server, command, range }) ??
+        executeCommand(name.toLowerCase(), given, { server, command, range }),
+    });
+    return result ?? runOpaqueScript(call, server, command);
   } finally {
     noteFailedRelease(server, command);
   }
 }
 
-function runText({ script, keys, args }: ScriptCall, { server, command, decide }: Execution): Value {
-  const result = runScript(script, keys, args, {
-    onCompare: (left, right) => {
-      noteOwnerCheck(server, command, left, right);
-    },
-    onError: (error) => {
-      const dependsOnArguments = error.kind === 'missingArgument' || error.kind === 'runtime';
-      if (!dependsOnArguments || !hasUnknownArity(command)) command.scriptErrors.push(error);
-    },
-    decide,
-    send: (name, given, range) => {
-      const context = { server, command, range, decide };
-      return (
-        executeHashLockCommand(name, given, context) ?? executeCommand(name.toLowerCase(), given, context)
-      );
-    },
-  });
-  return result ?? runOpaqueScript(keys, args, { server, command, decide });
-}
-
 /** Heuristic: an unreadable script with one key and a token is a compare-and-delete, or with a TTL a compare-and-expire. */
-function runOpaqueScript(
-  [key, another]: readonly Value[],
-  [token, length, more]: readonly Value[],
-  { server, command, decide }: Execution,
-): Value {
+function runOpaqueScript({ keys, args }: ScriptCall, server: Server, command: Command): Value {
+  const [[key, another], [token, ttl, more]] = [keys, args];
   if (!key || !token || another || more)
     return unknown(`script#${command.number}`, 'result', { name: 'eval', from: key ? [key] : [] });
-  const context = { server, command, range: null, decide };
-  if (!length) return executeCommand('delifeq', [key, token], context);
-  const keyState = server.find(key);
-  return executeCommand('set', [key, token, constant('IFEQ'), token, constant('PX'), length], context).id ===
-    '"OK"' && keyState
-    ? constant(1)
-    : constant(0);
+  return constant(Number(changeIfOwner(server, command, key, token, ttl)));
+}
+
+/** Deletes a key that holds the token or, given a TTL in milliseconds, renews it. False if it holds something else. */
+export function changeIfOwner(
+  server: Server,
+  command: Command,
+  key: Value,
+  token: Value,
+  ttl?: Value,
+): boolean {
+  const context = { server, command, range: null };
+  if (!ttl) return executeCommand('delifeq', [key, token], context).id !== '0';
+  const words = [key, token, constant('IFEQ'), token, constant('PX'), ttl];
+  return executeCommand('set', words, context).id === '"OK"';
 }
 
 /** True if a call may pass more keys or arguments than the run saw: through a spread, or an array that is unknown. */

@@ -150,10 +150,10 @@ export interface PreheldKey {
 }
 
 export interface ServerFaults {
-  readonly interleaving: Interleaving | null;
-  readonly preheld: PreheldKey | null;
+  readonly interleaving?: Interleaving;
+  readonly preheld?: PreheldKey;
   /** The range of command numbers during which Redis is unreachable, with an exclusive end. */
-  readonly outage: readonly [number, number] | null;
+  readonly outage?: readonly [number, number];
 }
 
 const CHANGES: ReadonlySet<EffectKind> = new Set(['acquire', 'increment', 'write', 'delete', 'extend']);
