@@ -10,7 +10,7 @@ import {
 } from 'lockproof-engine';
 import { isClientName } from 'lockproof-engine/vocabulary';
 import { once } from '../support/once.js';
-import { calledOn, objectProperty, unwrap } from '../semantic/ast.js';
+import { calledOn, propertyValue, unwrap } from '../semantic/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { libraryOf } from '../semantic/clients.js';
 import type { RedisCommand } from '../semantic/commands.js';
@@ -39,9 +39,7 @@ type MutableCall = { -readonly [Member in keyof LockCall]: LockCall[Member] };
 const isTtl = (argument: Node): boolean =>
   argument.type === 'Literal' ||
   argument.type === 'BinaryExpression' ||
-  /ttl|expir|timeout|duration|ms$/i.test(
-    argument.type === 'Identifier' ? argument.name : (propertyName(argument) ?? ''),
-  );
+  /ttl|expir|timeout|duration|ms$/i.test(propertyName(argument) ?? '');
 
 export class CallDescriber {
   private readonly file: FileFacts;
@@ -113,9 +111,7 @@ export class CallDescriber {
     if (written && argument && isFunction(argument)) return null;
     // The object of `lock.release(token)` has the key.
     if (sent.some((command) => argumentsOf(command, call).value === argument)) return null;
-    return (
-      (argument?.type === 'ObjectExpression' ? objectProperty(argument, 'key')?.value : null) ?? argument
-    );
+    return propertyValue(argument, 'key') ?? argument;
   }
 }
 

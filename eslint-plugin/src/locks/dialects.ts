@@ -24,17 +24,14 @@ import { hasType } from '../semantic/types.js';
 import { fileOf, importsReach } from '../semantic/sources.js';
 
 /** `del(a, b)` of node-redis 4 and later: only `a` is deleted, silently. Null where that is not sure. */
-export function forgottenKeys(
-  filename: string,
-  command: RedisCommand,
-): { library: string; first: Node } | null {
+export function forgottenKeys(command: RedisCommand): { library: string; first: Node } | null {
   const { receiver, call, callback } = command;
   const [first, second] = call.arguments;
   if (command.op !== 'del' || !receiver || callback || !first || !second) return null;
   if (call.arguments.some((a) => a.type === 'SpreadElement' || a.type === 'ArrayExpression' || isFunction(a)))
     return null;
   if (libraryOf(receiver, FILE) !== 'node-redis') return null;
-  const library = nameModernNodeRedis(filename, receiver);
+  const library = nameModernNodeRedis(fileOf(call).path, receiver);
   return library ? { library, first } : null;
 }
 
@@ -62,11 +59,7 @@ const PLAIN_SET = {
 };
 
 /** Null when the library or its version is not known, or when the spelling fits. */
-export function mismatchOf(
-  filename: string,
-  command: RedisCommand,
-  locks: Pick<Locks, 'commands' | 'libraryAt'>,
-): Mismatch | null {
+export function mismatchOf(filename: string, command: RedisCommand, locks: Locks): Mismatch | null {
   const { receiver, options, call } = command;
   if (command.op !== 'set' || !receiver || command.callback) return null;
   // A trace also knows an NX that another file spells.
@@ -77,28 +70,29 @@ export function mismatchOf(
   const { spelling } = options;
   // A raw command has the same form in every client.
   const callee = unwrap(call.callee);
-  const method =
-    callee.type === 'MemberExpression' && callee.property.type === 'Identifier' ? callee.property.name : '';
-  if (!/^set$/i.test(method)) return null;
+  if (callee.type !== 'MemberExpression' || callee.computed || !/^set$/i.test(calleeName(call) ?? ''))
+    return null;
+  const misspelt = (library: string, right: Mismatch['right'], effect = PLAIN_SET): Mismatch => ({
+    library,
+    spelling: EXAMPLES[spelling] ?? 'these options',
+    effect,
+    right,
+  });
   switch (
     locks.libraryAt(call) ??
     (spelling === 'positional' ? onlyInstalledLibrary(filename, receiver) : null)
   ) {
-    case 'node-redis':
-      return nodeRedisMismatch(filename, receiver, spelling);
+    case 'node-redis': {
+      const library = nameModernNodeRedis(filename, receiver);
+      const isTooNew = spelling === 'condition' && nodeRedisMajor(filename) === 4;
+      const isIgnored = isTooNew || spelling === 'positional' || spelling === 'lower';
+      return library && isIgnored ? misspelt(library, 'upper') : null;
+    }
     case 'ioredis':
-      return spelling === 'positional' || spelling === 'none'
-        ? null
-        : {
-            library: 'ioredis',
-            spelling: exampleOf(spelling),
-            effect: { en: 'a syntax error at run time', zh: '运行时的语法错误' },
-            right: 'positional',
-          };
+      if (spelling === 'positional' || spelling === 'none') return null;
+      return misspelt('ioredis', 'positional', { en: 'a syntax error at run time', zh: '运行时的语法错误' });
     case 'upstash':
-      return spelling === 'upper'
-        ? { library: '@upstash/redis', spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'lower' }
-        : null;
+      return spelling === 'upper' ? misspelt('@upstash/redis', 'lower') : null;
     case 'redis-mock':
       return {
         library: 'redis-mock',
@@ -110,9 +104,7 @@ export function mismatchOf(
         right: null,
       };
     case 'glide':
-      return spelling === 'glide'
-        ? null
-        : { library: '@valkey/valkey-glide', spelling: exampleOf(spelling), effect: PLAIN_SET, right: null };
+      return spelling === 'glide' ? null : misspelt('@valkey/valkey-glide', null);
     default:
       return null;
   }
@@ -152,7 +144,7 @@ const scriptDialectOf = (command: RedisCommand): ClientLibrary | null =>
 export function foreignScriptCall(
   filename: string,
   command: RedisCommand,
-  locks: Pick<Locks, 'libraryAt'>,
+  locks: Locks,
 ): ClientLibrary | null {
   const written = scriptDialectOf(command);
   if (!written || !command.receiver) return null;
@@ -207,11 +199,8 @@ export const newsWithList: (program: Program) => readonly NewExpression[] = defi
  * `new Redlock([client])` of node-redis 4 or later: that has no `evalsha()`, which redlock calls, so every acquire fails.
  * Null for other clients, and where that is not sure.
  */
-export function clientWithoutScripts(
-  filename: string,
-  made: NewExpression,
-): { library: string; client: Node } | null {
-  const major = nodeRedisMajor(filename);
+export function clientWithoutScripts(made: NewExpression): { library: string; client: Node } | null {
+  const major = nodeRedisMajor(fileOf(made).path);
   const [clients] = made.arguments;
   if (major === null || major < 4 || clients?.type !== 'ArrayExpression') return null;
   if (importOf(made.callee)?.module !== 'redlock') return null;
@@ -232,19 +221,9 @@ function onlyInstalledLibrary(filename: string, receiver: Node): ClientLibrary |
   return isPlain && isOnly && nodeRedisMajor(filename) !== null ? 'node-redis' : null;
 }
 
-function nodeRedisMismatch(filename: string, client: Node, spelling: string): Mismatch | null {
-  const library = nameModernNodeRedis(filename, client);
-  if (!library) return null;
-  const isTooNew = spelling === 'condition' && nodeRedisMajor(filename) === 4;
-  const isIgnored = isTooNew || spelling === 'positional' || spelling === 'lower';
-  return isIgnored ? { library, spelling: exampleOf(spelling), effect: PLAIN_SET, right: 'upper' } : null;
-}
-
 const EXAMPLES: Readonly<Record<string, string>> = {
   positional: "'NX', 'PX', ms",
   upper: '{ NX: true, PX: ms }',
   lower: '{ nx: true, px: ms }',
   condition: "{ condition: 'NX', expiration: … }",
 };
-
-const exampleOf = (spelling: string): string => EXAMPLES[spelling] ?? 'these options';

@@ -11,14 +11,10 @@ export function groupCommands(
   { locks, unpaired, analysis }: Locks,
   reports: readonly Range[] = [],
 ): CommandGroup[] {
-  const describe = (
-    role: GroupedCommand['role'],
-    lockCall: LockCall,
-    ttlMs: number | null = null,
-  ): GroupedCommand => {
+  const describe = (role: GroupedCommand['role'], lockCall: LockCall): GroupedCommand => {
     const { call, key, compares, names, words } = lockCall;
     const isUnsafe = reports.some(([start, end]) => start < call.range[1] && call.range[0] < end);
-    return { role, range: call.range, key, ttlMs, isUnsafe, compares, names, words };
+    return { role, range: call.range, key, ttlMs: null, isUnsafe, compares, names, words };
   };
   const unpairedGroup = ({ pattern }: LockCall, act: GroupedCommand): CommandGroup => ({
     isLock: false,
@@ -26,11 +22,12 @@ export function groupCommands(
     acts: [act],
   });
   const describeAcquire = (call: LockCall, life: Life, isOfHold: boolean): GroupedCommand => ({
-    ...describe('acquire', call, life.ttl?.ms),
+    ...describe('acquire', call),
+    ttlMs: life.ttl?.ms ?? null,
     ...describeLife(life),
     ...(isOfHold && { isOfHold }),
   });
-  const holds = analysis.summary.acquiredOnly.filter(
+  const holds = unpaired.acquires.filter(
     ({ keyState, baselineTrace, isKept }) =>
       !baselineTrace.context.hasThreads && (isHold(keyState) || (isKept && tokenOf(keyState).isUnique)),
   );

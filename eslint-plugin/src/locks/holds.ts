@@ -1,5 +1,5 @@
 /** How the requests that acquire a key in one file give it up, as plain data. */
-import { keyNamesOf } from 'lockproof-engine';
+import { keyNamesOf, type Command, type KeyState, type Trace } from 'lockproof-engine';
 import { findFile } from '../semantic/sources.js';
 import type { Locks } from './index.js';
 
@@ -10,17 +10,19 @@ export interface Hold {
   readonly releasedThrough: readonly string[] | null;
 }
 
+/** The command of a run that deletes a key which the run has acquired. */
+export const findRelease = ({ commands }: Trace, held: KeyState): Command | undefined =>
+  commands.find(({ effects }) =>
+    effects.some(({ kind, keyState }) => kind === 'delete' && keyState === held),
+  );
+
 export const listHolds = ({ analysis: { traces } }: Locks): Hold[] =>
   traces
     .filter(({ stopped, plan }) => stopped === null && !plan.failingCall)
-    .flatMap(({ server, commands }) =>
-      server.acquired.map((held) => {
-        const release = commands.find(({ effects }) =>
-          effects.some(({ kind, keyState }) => kind === 'delete' && keyState === held),
-        );
-        return {
-          pattern: keyNamesOf(held.acquire).pattern,
-          releasedThrough: release?.callStack.flatMap((call) => findFile(call)?.path ?? []) ?? null,
-        };
-      }),
+    .flatMap((trace) =>
+      trace.server.acquired.map((held) => ({
+        pattern: keyNamesOf(held.acquire).pattern,
+        releasedThrough:
+          findRelease(trace, held)?.callStack.flatMap((call) => findFile(call)?.path ?? []) ?? null,
+      })),
     );

@@ -15,9 +15,11 @@ import {
   type Evidence,
   type Finding,
   type Host,
+  type KeyState,
   type LockOnPath,
   type Sighting,
   type TimeToLive,
+  type Trace,
 } from 'lockproof-engine';
 import { addTo, groupBy } from '../support/groups.js';
 import { joinLifetimes, type Lifetime } from 'lockproof-engine/lifetimes';
@@ -30,7 +32,8 @@ import { describeToken, type LockToken } from './token.js';
 
 export type { LockCall };
 
-type Trace = LockOnPath['baselineTrace'];
+/** The paths on which one lock was seen. */
+type Paths = readonly [LockOnPath, ...LockOnPath[]];
 
 /** What one command of a trace did to one key. */
 export interface TracedCommand {
@@ -71,8 +74,6 @@ interface LocatedFinding<D extends Defect = Defect> {
   readonly lock: FileLock;
   /** The related command, such as the GET before a DEL. */
   readonly relatedCall: LockCall | null;
-  /** The related command, or the call of a helper that only forwards it. */
-  readonly relatedSite: Node | null;
   readonly finding: Finding;
   /** The command of another file's helper that makes this call wrong, such as the fallback for a call without a token. */
   readonly cause: Node | undefined;
@@ -85,10 +86,9 @@ export interface Locks extends Pick<CallDescriber, 'libraryAt'> {
   readonly undecided: readonly FileLock[];
   /** Keys that are only acquired or only deleted here. With another file they may be a lock. */
   readonly unpaired: {
-    readonly acquires: readonly ({ readonly lockCall: LockCall } & Pick<
-      FileLock,
-      'isKept' | 'lifetime' | 'ttl'
-    >)[];
+    readonly acquires: readonly (AnalysisResult['summary']['acquiredOnly'][number] & {
+      lockCall: LockCall;
+    })[];
     readonly deletes: readonly (TracedCommand & { readonly lockCall: LockCall })[];
   };
   /** Every traced command, on any key. */
@@ -109,30 +109,20 @@ export function findLocks(file: FileFacts, host: Host): Locks {
   const byCall = new Map<Node, Command[]>();
   for (const { command } of commands) for (const call of command.callStack) addTo(byCall, call, command);
   const calls = new CallDescriber(file, (call) => byCall.get(call) ?? []);
-  const findingsByKey = groupBy(analysis.findings, ({ keyState }) => keyState);
-  const sightings = groupBy(analysis.sightings, ({ keyState }) => keyState);
-  const bases = groupBy(analysis.bases, ({ keyState }) => localSite(keyState.acquire));
-  const merge = (paths: readonly [LockOnPath, ...LockOnPath[]]): FileLock =>
-    mergePaths(
-      paths,
-      paths.flatMap(({ keyState }) => findingsByKey.get(keyState) ?? []),
-      paths.flatMap(({ keyState }) => sightings.get(keyState) ?? []),
-      [...new Set(paths.flatMap(({ keyState }) => bases.get(localSite(keyState.acquire)) ?? []))],
-      calls,
-      host,
-    );
-
-  const merged = groupPaths(analysis.locks).map((paths) => ({
-    paths,
-    lock: merge(paths),
-  }));
-  const locks = merged.map(({ lock }) => lock);
-  const lockByKey = new Map(
-    merged.flatMap(({ paths, lock }) => paths.map(({ keyState }) => [keyState, lock])),
-  );
+  const results = indexResults(analysis);
+  const merge = (paths: Paths): FileLock => mergePaths(paths, results, calls, host);
+  const lockByKey = new Map<KeyState, FileLock>();
+  const locks = groupPaths(analysis.locks).map((paths) => {
+    const lock = merge(paths);
+    for (const { keyState } of paths) lockByKey.set(keyState, lock);
+    return lock;
+  });
   const locate: Locks['locate'] = (finding, cause) => {
-    const lock = lockByKey.get(finding.keyState);
-    return lock ? { ...locateFinding(finding, lock, calls), cause } : null;
+    const { defect, site, keyState, related } = finding;
+    const lock = lockByKey.get(keyState);
+    if (!lock) return null;
+    const relatedCall = related && calls.describeCommand(related);
+    return { defect, reportedCall: calls.describeSite(site), lock, relatedCall, finding, cause };
   };
   const findings = withOmittedTokens(analysis, file.sourceCode.ast).flatMap(
     ({ finding, cause }) => locate(finding, cause) ?? [],
@@ -143,14 +133,10 @@ export function findLocks(file: FileFacts, host: Host): Locks {
     locks,
     undecided: groupPaths(analysis.undecided).map(merge),
     unpaired: {
-      acquires: analysis.summary.acquiredOnly.map(
-        ({ keyState: { acquire, key }, ttl, lifetime, isKept }) => ({
-          lockCall: calls.describeCommand(acquire, blameSite(acquire, key)),
-          ttl,
-          lifetime,
-          isKept,
-        }),
-      ),
+      acquires: analysis.summary.acquiredOnly.map((acquired) => {
+        const { acquire, key } = acquired.keyState;
+        return { ...acquired, lockCall: calls.describeCommand(acquire, blameSite(acquire, key)) };
+      }),
       deletes: analysis.summary.deletedOnly
         .flatMap((command) => byCommand.get(command)?.[0] ?? [])
         .map((traced) => ({ ...traced, lockCall: calls.describeCommand(traced.command) })),
@@ -176,13 +162,8 @@ const listTracedCommands = (trace: Trace): TracedCommand[] =>
  */
 function listCommands({ locks, undecided, traces, findings }: AnalysisResult): TracedCommand[] {
   const held = [...locks, ...undecided].map(({ baselineTrace }) => baselineTrace);
-  return [
-    ...new Set([
-      ...held,
-      ...traces,
-      ...findings.flatMap(({ faultTrace }) => (faultTrace?.plan.follows ? [] : (faultTrace ?? []))),
-    ]),
-  ].flatMap(listTracedCommands);
+  const faults = findings.flatMap(({ faultTrace }) => faultTrace ?? []).filter(({ plan }) => !plan.follows);
+  return [...new Set([...held, ...traces, ...faults])].flatMap(listTracedCommands);
 }
 
 /** A lock starts at its acquire or, if another file acquires it, at its first command. */
@@ -196,27 +177,33 @@ function isSameLock({ keyState: a }: LockOnPath, { keyState: b }: LockOnPath): b
 }
 
 /** The paths of each lock. */
-const groupPaths = (paths: readonly LockOnPath[]): [LockOnPath, ...LockOnPath[]][] =>
+const groupPaths = (paths: readonly LockOnPath[]): Paths[] =>
   [...groupBy(paths, startOf).values()].flatMap((started) => [
     ...groupBy(started, (path) => started.find((first) => isSameLock(first, path))).values(),
   ]);
 
 /** An acquire that takes any key, but is only released under the key that one of its callers passes, is that caller's lock. */
-function findMainPath(paths: readonly [LockOnPath, ...LockOnPath[]]): LockOnPath {
+function findMainPath(paths: Paths): LockOnPath {
   const [first] = paths;
   const used = paths.flatMap(({ uses }) => uses.map(({ effect }) => patternOf(effect.key)));
   const isOnlyKey = ({ keyState }: LockOnPath): boolean => used.every((each) => each === keyState.pattern);
   return (first.keyState.pattern === '*' && used.length > 0 ? paths.find(isOnlyKey) : null) ?? first;
 }
 
-function mergePaths(
-  paths: readonly [LockOnPath, ...LockOnPath[]],
-  findings: readonly Finding[],
-  sightings: readonly Sighting[],
-  bases: readonly Basis[],
-  calls: CallDescriber,
-  { crossFile }: Host,
-): FileLock {
+const indexResults = ({ findings, sightings, bases }: AnalysisResult) => ({
+  findings: groupBy(findings, ({ keyState }) => keyState),
+  sightings: groupBy(sightings, ({ keyState }) => keyState),
+  bases: groupBy(bases, ({ keyState }) => localSite(keyState.acquire)),
+});
+
+type Results = ReturnType<typeof indexResults>;
+
+function mergePaths(paths: Paths, results: Results, calls: CallDescriber, { crossFile }: Host): FileLock {
+  const findings = paths.flatMap(({ keyState }) => results.findings.get(keyState) ?? []);
+  const sightings = paths.flatMap(({ keyState }) => results.sightings.get(keyState) ?? []);
+  const bases = [
+    ...new Set(paths.flatMap(({ keyState }) => results.bases.get(localSite(keyState.acquire)) ?? [])),
+  ];
   const { keyState, ttl } = findMainPath(paths);
   const { confidence, evidence } = paths.find((path) => path.confidence === 'confirmed') ?? paths[0];
   const acquire = isAcquiredElsewhere(keyState) ? null : calls.describeCommand(keyState.acquire);
@@ -277,22 +264,6 @@ const findImportedFallback = ({ site, faultTrace }: Sighting): TracedCommand[] =
     .filter(({ command, effect }) => isRelease(effect) && command.callStack.includes(site))
     .filter(({ command }) => localSite(command) !== command.site)
     .slice(0, 1);
-
-function locateFinding(
-  finding: Finding,
-  lock: FileLock,
-  calls: CallDescriber,
-): Omit<LocatedFinding, 'cause'> {
-  const { defect, site, keyState, related } = finding;
-  return {
-    defect,
-    reportedCall: calls.describeSite(site),
-    lock,
-    relatedCall: related && calls.describeCommand(related),
-    relatedSite: related && blameSite(related, keyState.key),
-    finding,
-  };
-}
 
 function isPartOf({ acquire, releases, renewals }: FileLock, node: Node): boolean {
   const overlaps = ({ call }: LockCall): boolean => contains(call, node) || contains(node, call);

@@ -3,6 +3,7 @@
  * running it at a given moment of that trace, and are left out if that fails. What would follow is a cost, not a step.
  */
 import { callStack, type DefectDetails } from 'lockproof-engine';
+import { findRelease } from './holds.js';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
 import { locateStep, RELEASES, rivalDeeds, type RaceRun } from './race-steps.js';
 import { findFile } from '../semantic/sources.js';
@@ -87,6 +88,13 @@ const failsAfterWork = (cause: Step): Scenario => ({
   ),
 });
 
+/** @param start the step that leaves work running */
+const releasedAtWork = (start: Step): Scenario => ({
+  steps: [ACQUIRE, start, RELEASE, rival('release', 'takes'), STILL_WORKS],
+  ...BOTH_WORK,
+});
+
+const STILL_WORKS = harm('writes', 'site', 'is still working', '的任务仍在执行');
 const OUTLIVES = step('outlives', null, 'works past the TTL', '执行时间超过了 TTL');
 const SCRIPT_FAILS = harm('throws', 'site', 'runs the script, which fails', '执行脚本失败');
 
@@ -228,27 +236,13 @@ const SCENARIOS = {
     ),
   },
   rejectingRelease: failsAfterWork(OUTLIVES),
-  releasedOnTimeout: {
-    steps: [
-      ACQUIRE,
-      step('writes', 'site', 'starts the work, and stops waiting at the timeout', '启动任务，超时后不再等待'),
-      RELEASE,
-      rival('release', 'takes'),
-      harm('writes', 'site', 'is still working', '的任务仍在执行'),
-    ],
-    ...BOTH_WORK,
-  },
+  releasedOnTimeout: releasedAtWork(
+    step('writes', 'site', 'starts the work, and stops waiting at the timeout', '启动任务，超时后不再等待'),
+  ),
   releasedTwice: failsAfterWork(RELEASE),
-  unawaitedWork: {
-    steps: [
-      ACQUIRE,
-      step('writes', 'site', 'starts the work without awaiting it', '启动任务，但没有等待'),
-      RELEASE,
-      rival('release', 'takes'),
-      harm('writes', 'site', 'is still working', '的任务仍在执行'),
-    ],
-    ...BOTH_WORK,
-  },
+  unawaitedWork: releasedAtWork(
+    step('writes', 'site', 'starts the work without awaiting it', '启动任务，但没有等待'),
+  ),
   workOutsideLock: {
     steps: [
       ACQUIRE,
@@ -389,16 +383,11 @@ export function scenarioRace(
 
 /** The index of the event that B arrives after. A site without an event, such as a TTL, stands for the acquire. */
 function eventOf(moment: Rival['after'], { site }: RaceSites, { trace, keyState }: RaceRun): number {
-  const { events, commands } = trace;
+  const { events } = trace;
   const { acquire } = keyState;
   if (moment === 'acquire') return acquire.eventIndex;
   if (moment === 'end') return events.length - 1;
-  if (moment === 'release')
-    return (
-      commands.find(({ effects }) =>
-        effects.some((each) => each.kind === 'delete' && each.keyState === keyState),
-      )?.eventIndex ?? Infinity
-    );
+  if (moment === 'release') return findRelease(trace, keyState)?.eventIndex ?? Infinity;
   const index = events.findIndex((event) =>
     [event, ...callStack(event.scope)].some((call) => call.site === site),
   );

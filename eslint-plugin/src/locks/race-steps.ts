@@ -16,12 +16,16 @@ const stepAt = (site: Node | null, step: Pick<RaceStep, 'who' | 'deed' | 'holder
   isHarm: false,
 });
 
+/** Null for a command that stands for the acquire of another file. */
+export const siteOf = (command: Command | undefined): Node | null =>
+  !command || command.number < 0 ? null : localSite(command);
+
 export const commandStep = (
   who: RaceStep['who'],
   deed: RaceDeed,
   command: Command,
   holder: RaceStep['holder'],
-): RaceStep => stepAt(command.number < 0 ? null : localSite(command), { who, deed, holder });
+): RaceStep => stepAt(siteOf(command), { who, deed, holder });
 
 /** Null for a lock library, whose real commands are not modelled. */
 export function describeExchange({ name, reply, library, number }: Command): RaceStep['redis'] {
@@ -31,9 +35,9 @@ export function describeExchange({ name, reply, library, number }: Command): Rac
   return { command: name.toUpperCase(), reply: answer === null ? 'nil' : String(answer) };
 }
 
-/** The last call in the analysed file that A awaits between two events. */
-export const workBetween = ({ events }: Trace, from: number, to: number): Node | null =>
-  events
+/** A works past its TTL, in the last call of the analysed file that it awaits between two events. */
+export function expiryStep({ events }: Trace, from: number, to: number): RaceStep {
+  const work = events
     .slice(from + 1, to)
     .findLast(
       ({ kind, site, scope: { activation } }) =>
@@ -42,7 +46,9 @@ export const workBetween = ({ events }: Trace, from: number, to: number): Node |
         activation.module.tag === '' &&
         activation.request === 'A' &&
         !activation.background,
-    )?.site ?? null;
+    );
+  return stepAt(work?.site ?? null, { who: 'A', deed: 'outlives', holder: null });
+}
 
 /**
  * The steps up to the first harm. B's steps are its own commands if it ran the program, and otherwise the acquire that the model made for it.
@@ -58,11 +64,7 @@ export function stepsOfTrace(trace: Trace, lock: KeyState, isAlike: boolean): Ra
   const acquire = commands[lock.acquire.number] ?? lock.acquire;
   const steps = [
     commandStep('A', 'takes', acquire, 'A'),
-    stepAt(workBetween(trace, acquire.eventIndex, takeover.eventIndex), {
-      who: 'A',
-      deed: 'outlives',
-      holder: null,
-    }),
+    expiryStep(trace, acquire.eventIndex, takeover.eventIndex),
     commandStep('B', isAlike ? 'takesAlike' : 'takes', keyOfB?.acquire ?? acquire, 'B'),
   ];
   const later = commands.slice(takeover.number + (keyOfB ? 1 : 0));

@@ -1,8 +1,8 @@
 /** Reduces a finding's traces to the steps of its race. */
 import {
+  callStack,
   isTokenDefect,
   keyNamesOf,
-  localSite,
   replayWithEqualValue,
   type Command,
   type Defect,
@@ -10,6 +10,7 @@ import {
   type TOKEN_DEFECTS,
 } from 'lockproof-engine';
 import { findFile } from '../semantic/sources.js';
+import { findRelease } from './holds.js';
 import type { LockRace, RaceCost, RaceDeed, RaceStep } from './race-diagram.js';
 
 import type { Node } from '../support/types.js';
@@ -19,10 +20,11 @@ import { hasScenario, scenarioRace, type ScenarioName } from './race-scenarios.j
 import {
   commandStep,
   describeExchange,
+  expiryStep,
   locateStep,
   rivalDeeds,
+  siteOf,
   stepsOfTrace,
-  workBetween,
 } from './race-steps.js';
 
 /** The defects whose race is neither a scenario nor that of two equal tokens. */
@@ -122,14 +124,8 @@ function stepsTo(deed: RaceDeed, finding: Finding): RaceStep[] | null {
 }
 
 /** Null unless the trace shows the harm. */
-function tokenSteps({
-  defect,
-  baselineTrace,
-  faultTrace,
-  keyState,
-  origin,
-  site,
-}: Finding): RaceStep[] | null {
+function tokenSteps(finding: Finding): RaceStep[] | null {
+  const { defect, baselineTrace, faultTrace, keyState, origin, site } = finding;
   const isAlike = defect !== 'sharedSlot' && defect !== 'lostRelease';
   const trace = faultTrace ?? replayWithEqualValue(baselineTrace, keyState);
   const steps = (trace && stepsOfTrace(trace, keyState, isAlike)) ?? [];
@@ -159,8 +155,7 @@ function leakSteps(deed: 'dies' | 'leaves' | 'throws', finding: Finding): RaceSt
 function endOf(deed: 'dies' | 'leaves' | 'throws', finding: Finding): Node | null {
   if (deed === 'leaves') return finding.site;
   if (deed === 'throws') return finding.details?.counterpart ?? null;
-  const next = finding.related ?? releaseOf(finding);
-  return next && siteOf(next);
+  return finding.related ? siteOf(finding.related) : releaseIn(finding);
 }
 
 /** B has the lock, and A acts as if it had it. */
@@ -180,23 +175,19 @@ function contentionSteps(deed: RaceDeed, finding: Finding): RaceStep[] {
 
 /** The lock expires while A works, B acquires it, and A acts as if it still had it. */
 function expirySteps(deed: RaceDeed, finding: Finding): RaceStep[] | null {
-  const { defect, keyState, faultTrace, related } = finding;
+  const { defect, keyState, baselineTrace, faultTrace, related } = finding;
   const harm = commandAt(finding);
   if (!harm) return null;
   const takeover = faultTrace?.plan.interleaving?.at ?? harm.number;
   const read = related === keyState.acquire ? null : related;
   const isEarly = !!read && read.number < takeover;
   const late = defect === 'deleteAfterLost' ? 'isTold' : 'mistakes';
+  const { events, commands } = baselineTrace;
+  const end = commands[takeover]?.eventIndex ?? events.findIndex(({ site }) => site === finding.site);
   return [
     commandStep('A', 'takes', keyState.acquire, 'A'),
     ...(read && isEarly ? [commandStep('A', 'reads', read, 'A')] : []),
-    {
-      ...locateStep(workBefore(finding, isEarly ? read : keyState.acquire, takeover)),
-      who: 'A',
-      deed: 'outlives',
-      holder: null,
-      isHarm: false,
-    },
+    expiryStep(baselineTrace, (isEarly ? read : keyState.acquire).eventIndex, end),
     commandStep('B', 'takes', keyState.acquire, 'B'),
     ...(read && !isEarly ? [commandStep('A', late, read, 'B')] : []),
     harmStep(deed, finding, harm),
@@ -219,32 +210,12 @@ function harmStep(deed: RaceDeed, finding: Finding, command: Command | null): Ra
 /** The command of the fault trace that has the finding's site on its call stack. */
 function commandAt({ site, faultTrace, baselineTrace }: Finding): Command | null {
   const { commands, plan } = faultTrace ?? baselineTrace;
-  const isThere = (command: Command): boolean => {
-    if (command.site === site) return true;
-    for (let call = command.activation; call.caller; call = call.caller) if (call.site === site) return true;
-    return false;
-  };
-  return (
-    commands.find((command) => command.number >= (plan.interleaving?.at ?? 0) && isThere(command)) ?? null
-  );
+  const isThere = (command: Command): boolean =>
+    [command, ...callStack(command)].some((call) => call.site === site);
+  const start = plan.interleaving?.at ?? 0;
+  return commands.find((command) => command.number >= start && isThere(command)) ?? null;
 }
 
 /** The release in the baseline trace. */
-export function releaseIn(finding: Finding): Node | null {
-  const release = releaseOf(finding);
-  return release && siteOf(release);
-}
-
-const releaseOf = ({ baselineTrace, keyState }: Finding): Command | null =>
-  baselineTrace.commands.find(({ effects }) =>
-    effects.some((effect) => effect.keyState === keyState && effect.kind === 'delete'),
-  ) ?? null;
-
-/** The last call that A awaits before B acquires. */
-function workBefore({ baselineTrace, site: late }: Finding, last: Command, takeover: number): Node | null {
-  const { events, commands } = baselineTrace;
-  const end = commands[takeover]?.eventIndex ?? events.findIndex(({ site }) => site === late);
-  return workBetween(baselineTrace, last.eventIndex, end);
-}
-
-const siteOf = (command: Command): Node | null => (command.number < 0 ? null : localSite(command));
+export const releaseIn = ({ baselineTrace, keyState }: Finding): Node | null =>
+  siteOf(findRelease(baselineTrace, keyState));

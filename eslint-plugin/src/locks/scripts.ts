@@ -9,18 +9,18 @@ import type { FileFacts } from '../semantic/file.js';
 import { placeOf } from '../semantic/place.js';
 import type { ScriptSource } from '../semantic/scripts.js';
 import { resolve } from '../semantic/values.js';
-import type { Node, SourceCode } from '../support/types.js';
+import type { Node, Range, SourceCode } from '../support/types.js';
 import type { FileLock, Locks } from './index.js';
 
 interface ScriptUse extends Pick<RedisCommand, 'call' | 'keys'> {
-  readonly script: Pick<ScriptSource, 'node' | 'text'>;
+  readonly script: ScriptSource;
   /** The command of the run, if another file defines the script. */
   readonly sent?: Command;
 }
 
 export interface ScriptFinding {
   node: Node;
-  range: readonly [number, number];
+  range: Range;
 
   effect: ScriptEffect;
   command: ScriptUse;
@@ -49,14 +49,14 @@ function listImportedScripts({ commandOf }: FileFacts, locks: Locks): ScriptUse[
 
 export function unguardedEffects(file: FileFacts, locks: Locks): ScriptFinding[] {
   const { sourceCode, commands } = file;
-  const seen = new Set<string>();
+  const traced = locks.findingsOf('unguardedScript');
   const scripts = [
     ...commands.flatMap(({ op, script, call, keys }) =>
       op === 'script' && script ? { script, call, keys } : [],
     ),
     ...distinct(listImportedScripts(file, locks), ({ call, script }) => `${call.range[0]} ${script.text}`),
   ];
-  return scripts.flatMap((command) => {
+  const found = scripts.flatMap((command) => {
     const { script, call, keys } = command;
     const place = placeOf(call);
     const texts = keys.flatMap((key) => [key, resolve(key)].map((node) => sourceCode.getText(node)));
@@ -65,26 +65,20 @@ export function unguardedEffects(file: FileFacts, locks: Locks): ScriptFinding[]
     const effects = findUnguardedLockEffects(script.text, {
       hasLockName: hasLockWord(words),
       isReleaseOrRenewal: lock !== null && !place.names.some(isForcedName),
-      hits: locks
-        .findingsOf('unguardedScript')
-        .flatMap(({ reportedCall, finding: { range } }) =>
-          reportedCall.call === call && range ? [range] : [],
-        ),
+      hits: traced.flatMap(({ finding: { site, range } }) => (site === call && range ? [range] : [])),
     });
-    return effects.flatMap((effect) => {
-      const id = `${String(script.node.range[0])}:${String(effect.range[0])}`;
-      if (seen.has(id)) return [];
-      seen.add(id);
-      return [{ effect, command, lock, ...placeInText(sourceCode, script, effect.range) }];
-    });
+    return effects.map((effect) => ({
+      effect,
+      command,
+      lock,
+      ...placeInText(sourceCode, script, effect.range),
+    }));
   });
+  return distinct(found, ({ node, effect }) => `${node.range[0]} ${effect.range[0]}`);
 }
 
 /** Null unless the command's script was read from a `.lua` file. */
-export function locateInLuaFile(
-  { script = '', activation }: Command,
-  range: readonly [number, number],
-): Location | null {
+export function locateInLuaFile({ script = '', activation }: Command, range: Range): Location | null {
   const path = activation.module.files.scripts?.pathOf(script);
   return path === undefined ? null : new LineMap(script).locate(path, range);
 }
@@ -93,7 +87,7 @@ export function locateInLuaFile(
 export function placeInText(
   sourceCode: SourceCode,
   { node, text }: ScriptUse['script'],
-  range: readonly [number, number],
+  range: Range,
 ): Pick<ScriptFinding, 'node' | 'range'> {
   const start = node.range[0] + 1;
   const verbatim = sourceCode.text.slice(start, start + text.length) === text;

@@ -11,27 +11,16 @@ import {
 } from 'lockproof-engine';
 
 export interface LockToken extends Token {
-  /**
-   * - `acquisition`: each acquisition has its own value
-   * - `caller`: that depends on the callers, who pass the value or create the object that has it
-   * - `shared`: two requests store the same value, or keep it in one place
-   * - `unknown`: its source could not be followed
-   */
-  readonly lifetime: 'acquisition' | 'caller' | 'shared' | 'unknown';
+  /** `shared` if two requests are shown to store the same value, or to keep it in one place. */
+  readonly lifetime: 'acquisition' | 'shared';
 }
 
+/** With one of these, the token's source could not be followed. */
 const UNKNOWN: ReadonlySet<BasisName> = new Set([
   'calledOnce',
   'overlapNotFollowed',
   'tokenIsData',
   'tokenNotFollowed',
-]);
-const UP_TO_CALLERS: ReadonlySet<BasisName> = new Set([
-  'callerToken',
-  'objectPerRequest',
-  'releaseOnly',
-  'singleHolder',
-  'stableOwner',
 ]);
 
 export function describeToken(
@@ -40,11 +29,8 @@ export function describeToken(
   bases: readonly Basis[],
 ): LockToken {
   const token = tokenOf(keyState);
-  const restsOn = (names: ReadonlySet<BasisName>): boolean => bases.some(({ name }) => names.has(name));
   const defects = findings.filter(({ defect }) => isTokenDefect(defect));
-  if (defects.some((finding) => !isTokenAdvice(finding.defect, finding.keyState)))
-    return { ...token, isOwn: false, lifetime: 'shared' };
-  if (restsOn(UNKNOWN)) return { ...token, isOwn: false, lifetime: 'unknown' };
-  const isOwn = token.isOwn && defects.length === 0;
-  return { ...token, isOwn, lifetime: restsOn(UP_TO_CALLERS) ? 'caller' : 'acquisition' };
+  const isShared = defects.some((finding) => !isTokenAdvice(finding.defect, finding.keyState));
+  const isOwn = token.isOwn && defects.length === 0 && !bases.some(({ name }) => UNKNOWN.has(name));
+  return { ...token, isOwn, lifetime: isShared ? 'shared' : 'acquisition' };
 }

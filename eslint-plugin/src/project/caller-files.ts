@@ -9,7 +9,7 @@ import type { FileLock } from '../locks/index.js';
 import type { Node, Program } from '../support/types.js';
 import { callsByName } from '../semantic/file.js';
 import { defineQuery } from './queries.js';
-import { modelOf } from './source-file.js';
+import { mayUse, modelOf } from './source-file.js';
 
 /** The other files that mention every name of a helper, and whose imports lead to its file or that name the class around its command. */
 export function listUserFiles(
@@ -38,7 +38,7 @@ const MAX_USERS = 6;
 const askUsers = defineQuery('users', (model, module: string, name: string): string[] =>
   model
     .search(module, [name])
-    .filter((path) => path !== module && model.isApplicationCode(path) && model.mayUse(path, module)),
+    .filter((path) => path !== module && model.isApplicationCode(path) && mayUse(model, path, module)),
 );
 
 /** The other application files that mention a name, and whose imports lead to a module. */

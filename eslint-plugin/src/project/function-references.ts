@@ -4,21 +4,18 @@ import { defineScan } from 'lockproof-engine/scans';
 import { classOf } from '../semantic/ast.js';
 import { supertypesOf } from '../semantic/contracts.js';
 import { callersOf } from '../semantic/references.js';
-import { findFile, nodesIn, SearchTooLarge } from '../semantic/sources.js';
+import { findFile, nodesIn, trySearch } from '../semantic/sources.js';
 import type { CallExpression, Node } from '../support/types.js';
 import { groupBy } from '../support/groups.js';
 
 /** The expressions outside tests that call a function or pass it on. Null if the search is incomplete. */
 export function listFunctionReferences(fn: FunctionNode): Node[] | null {
   if (!findFile(fn)) return null;
-  try {
+  return trySearch(() => {
     const { calls, passedOn, unreadable } = callersOf(fn);
     const callees = [...calls, ...listCallsInBaseClasses(fn)].map(({ callee }) => callee);
     return unreadable === null ? [...new Set([...callees, ...passedOn])] : null;
-  } catch (error) {
-    if (error instanceof SearchTooLarge) return null;
-    throw error;
-  }
+  });
 }
 
 /** A base class's `this.run()` reaches the method that overrides it. */

@@ -74,17 +74,6 @@ const askPrefilter = defineQuery('prefilter', (model, path: string) =>
   model.isRelevant(path, model.readCode(path), () => model.workspace.index.importsOf(path)),
 );
 
-const askUse = defineQuery('uses', (model, path: string, module: string) => {
-  const { helpers, workspace } = model;
-  const names = new Set(helpers.exportedBy(module).map(({ name }) => name));
-  return (
-    workspace.index.mayImport(path, module) ||
-    workspace.index
-      .importsOf(path)
-      .some((each) => helpers.exportedBy(each).some(({ name }) => names.has(name)))
-  );
-});
-
 const askSearch = defineQuery('search', (model, from: string, filter: string, ...needles: string[]) => ({
   repository: model.workspace.list(from).id,
   paths: model.searchAnew(from, needles, findFact(filter) as TextFilter | undefined),
@@ -280,11 +269,6 @@ export class ProjectModel {
       hasAnnotation(text) ||
       (settings.imports && isScript(path) && mayCallHelper(this, { path, text, imports: listImports() }))
     );
-  }
-
-  /** True if a file imports a module, or an export that leads to one of that module's lock helpers. */
-  mayUse(path: string, module: string): boolean {
-    return askUse(this, path, module);
   }
 
   /** The files in the repository of `from` that contain every needle, apart from the tests that are not analysed. */

@@ -1,7 +1,6 @@
 /** The texts that the records of `eslint-plugin-lockproof/project` quote. They are released, although repairs read the places in `operands`. */
 import { argumentsOf, type Command } from 'lockproof-engine';
-import { isFunction } from 'lockproof-engine/syntax';
-import { functionOf, isCallback, objectProperty, stringValue } from '../semantic/ast.js';
+import { functionOf, isCallback, propertyValue, stringValue } from '../semantic/ast.js';
 import { defaultOf, inputOf } from '../semantic/inputs.js';
 import { placeOf } from '../semantic/place.js';
 import { findFile, locate } from '../semantic/sources.js';
@@ -57,7 +56,7 @@ export function quoteCommand(command: Command, expiry: Command, nodes: CommandNo
     isAwaited,
     isDeferred: isDeferred(call),
     isDropped: (isAwaited ? call.parent : call).parent?.type === 'ExpressionStatement',
-    hasCallback: !!last && call.arguments.length > 1 && (isFunction(last) || isCallback(last)),
+    hasCallback: !!last && call.arguments.length > 1 && isCallback(last),
   };
 }
 
@@ -105,10 +104,9 @@ export function quoteStored(
   const node = passed ?? (call.type === 'CallExpression' && call !== command.site ? call.arguments[1] : null);
   const parts = node ? quoteCode(call, node)?.split(VALUE_SLOT) : null;
   const [literal] = node?.type === 'CallExpression' ? node.arguments : [node];
-  const owner =
-    ownerField && literal?.type === 'ObjectExpression' ? objectProperty(literal, ownerField) : null;
+  const owner = ownerField ? propertyValue(literal, ownerField) : null;
   return {
-    text: quoteCode(isRecord ? owner?.value : node),
+    text: quoteCode(isRecord ? owner : node),
     acquire: parts?.length === 2 ? parts : null,
     isEncoded: !passed && !isRecord && !!node,
   };

@@ -4,7 +4,7 @@ import { isLibrary, type Lineage, type Owner, type ReceiverHost } from 'lockproo
 import { propertyName } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
 import { isReleaseName } from 'lockproof-engine/vocabulary';
-import { isClass } from '../semantic/ast.js';
+import { isClass, membersOf } from '../semantic/ast.js';
 import { supertypesOf } from '../semantic/contracts.js';
 import { refine } from '../semantic/declared-types.js';
 import { select, valuesOf, type Definition } from '../semantic/definitions.js';
@@ -118,15 +118,9 @@ const listOwners = (paths: readonly string[], from: Node, method: string): Node[
 
 const ownersByMember = defineScan('owners', (program: Node) => {
   const owners = new Map<string | null, Node[]>();
-  for (const node of nodesIn(program)) {
-    const members: readonly Node[] =
-      node.type === 'ObjectExpression'
-        ? node.properties
-        : node.type === 'ClassDeclaration'
-          ? node.body.body
-          : [];
-    for (const name of new Set(members.map(propertyName))) addTo(owners, name, node);
-  }
+  for (const node of nodesIn(program))
+    if (node.type === 'ObjectExpression' || node.type === 'ClassDeclaration')
+      for (const name of new Set(membersOf(node).map(propertyName))) addTo(owners, name, node);
   return owners;
 });
 

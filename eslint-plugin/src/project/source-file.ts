@@ -26,6 +26,16 @@ type ModelSources = Sources & { readonly model: ProjectModel };
 /** For the queries that start from a node. */
 export const modelOf = ({ project }: SourceFile): ProjectModel => (project as ModelSources).model;
 
+/** True if a file imports a module, or an export that leads to one of that module's lock helpers. */
+export const mayUse = defineQuery(
+  'uses',
+  ({ helpers, workspace: { index } }, path: string, module: string) => {
+    const names = new Set(helpers.exportedBy(module).map(({ name }) => name));
+    const passesOn = (each: string): boolean => helpers.exportedBy(each).some(({ name }) => names.has(name));
+    return index.mayImport(path, module) || index.importsOf(path).some(passesOn);
+  },
+);
+
 const askExport = defineQuery('may export', (model, path: string, name: string) =>
   model.workspace.index.mayExport(path, name),
 );
@@ -65,7 +75,7 @@ function createSources(model: ProjectModel, from: string): ModelSources {
     resolve: (importer, specifier) => workspace.resolver.resolve(importer, specifier),
     importsOf: (path) => workspace.index.importsOf(path),
     maySupply: (specifier, name) => maySupply(model, from, specifier, name),
-    mayUse: (path, module) => model.mayUse(path, module),
+    mayUse: (path, module) => mayUse(model, path, module),
     filesContaining: (text, filter) => workspace.search(from, [text], filter),
     codeContaining: (text, filter) => model.search(from, [text], filter),
     answer: (id, values) => askStoredSearch(model, model.representativeOf(from), id, ...values).answer,

@@ -1,5 +1,5 @@
 /** A rule selects findings and words their messages. It does not depend on ESLint, so every view runs the same code. */
-import type { Finding } from 'lockproof-engine';
+import type { Defect, Finding } from 'lockproof-engine';
 import { luaLanguage } from '../frontends/lua/language.js';
 import type { FileLock, Locks } from '../locks/index.js';
 import { locate, sourceOf } from '../semantic/sources.js';
@@ -10,11 +10,11 @@ import type { ProjectModel } from '../project/model.js';
 import type { OpenFile } from '../project/open-file.js';
 import type { FileSummary, Location, Lock } from '../project/records.js';
 import type { LockRace } from '../locks/race-diagram.js';
-import type { FileFacts } from '../semantic/file.js';
 import type { Text, TextData, Texts } from '../support/text.js';
 import type { Node, Range, SourceCode } from '../support/types.js';
 import type { Preset } from '../workspace/settings.js';
 import { directivesIn } from '../frontends/parse/observed.js';
+import { listProblems, type DefectProblem } from './problems.js';
 
 export type RuleOptions = Readonly<Record<string, number | boolean>>;
 
@@ -32,9 +32,9 @@ export interface RuleDefinition<MessageId extends string = string> {
   /** Each says what is wrong and, after a colon or full stop, the harm. `{{key}}` is the lock's key pattern, else the report's `key`, else "the key". */
   messages: Texts<MessageId>;
   options?: Readonly<Record<string, RuleOption>>;
-  check?: (context: RuleContext<MessageId>) => void;
+  check?: (context: RuleContext<NoInfer<MessageId>>) => void;
   /** For rules that also apply to `.lua` files. */
-  checkLua?: (context: LuaContext<MessageId>) => void;
+  checkLua?: (text: string, filename: string) => Message<NoInfer<MessageId>>[];
   /** Runs under ESLint only. The other views show verdicts themselves, and a finding would change them. */
   checkVerdicts?: (verdicts: Verdicts) => Message<MessageId>[];
 }
@@ -53,6 +53,13 @@ interface RuleOption {
   /** The value in `strict` and `all`, where it differs. */
   strict?: number | boolean;
 }
+
+/** An option that adds a check, which `strict` and `all` turn on. */
+export const strictCheck = (description: string): RuleOption => ({
+  schema: { type: 'boolean', description },
+  default: false,
+  strict: true,
+});
 
 export interface Message<MessageId extends string = string> {
   range: Range;
@@ -79,24 +86,13 @@ interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'ra
 
 export type Report = Problem<string> & Message;
 
-interface RuleContext<MessageId extends string> {
-  sourceCode: SourceCode;
-  filename: string;
+interface RuleContext<MessageId extends string> extends Pick<OpenFile, 'language' | 'sourceCode'> {
+  file: OpenFile;
   options: RuleOptions;
-  file: FileFacts;
-  /** For a rule that asks the fixer. */
-  openFile: OpenFile;
-  language: OpenFile['language'];
   locks: Locks;
-  /** The locks of another file; null if it cannot be analysed. */
-  locksIn: (path: string) => Locks | null;
+  /** The engine's findings of some defects, in source order. */
+  problemsOf: <D extends Defect>(...defects: readonly D[]) => DefectProblem<D>[];
   report: (problem: Problem<MessageId>) => void;
-}
-
-interface LuaContext<MessageId extends string> {
-  text: string;
-  filename: string;
-  report: (message: Message<MessageId>) => void;
 }
 
 export const defineRule = <MessageId extends string>(
@@ -126,20 +122,17 @@ function withKey(problem: Problem<string>, { messages }: RuleDefinition, { locks
 
 export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptions): Report[] {
   const reports: Report[] = [];
-  const facts = file.facts();
   rule.check?.({
-    sourceCode: facts.sourceCode,
-    filename: file.path,
-    options: { ...collectOptions(rule, 'default'), ...options },
-    file: facts,
-    openFile: file,
+    file,
+    sourceCode: file.facts().sourceCode,
     language: file.language,
+    options: { ...collectOptions(rule, 'default'), ...options },
     locks: file.locks(),
-    locksIn: (path) => file.open(path)?.locks() ?? null,
+    problemsOf: (...defects) => listProblems(file.locks(), defects),
     report: (problem) =>
       reports.push({ range: problem.node.range, ...problem, data: withKey(problem, rule, file.locks()) }),
   });
-  return reports.filter((report) => !isCauseDisabled(rule, report, file));
+  return reports.filter((report) => !isCauseDisabled(rule.name, report, file));
 }
 
 type Caused = Pick<Report, 'cause' | 'luaCause' | 'range'>;
@@ -153,11 +146,7 @@ export function hasExcludedCause({ workspace }: ProjectModel, report: Caused): b
   return !!cause && workspace.configOf(cause.path).excludes(cause.path);
 }
 
-function isCauseDisabled(
-  { name }: RuleDefinition,
-  { cause, luaCause }: Report,
-  { project }: OpenFile,
-): boolean {
+function isCauseDisabled(name: string, { cause, luaCause }: Report, { project }: OpenFile): boolean {
   if (cause) return directivesOf(sourceOf(cause)).isDisabled(name, cause.range);
   if (!luaCause) return false;
   const body = project.files.readText(luaCause.path) ?? '';
@@ -170,11 +159,8 @@ const directivesOf = once((code: SourceCode) => {
   return readDirectives(text, comments);
 });
 
-export function runLuaRule(rule: RuleDefinition, text: string, filename: string): Message[] {
-  const messages: Message[] = [];
-  rule.checkLua?.({ text, filename, report: (message) => messages.push(message) });
-  return messages;
-}
+export const runLuaRule = (rule: RuleDefinition, text: string, filename: string): Message[] =>
+  rule.checkLua?.(text, filename) ?? [];
 
 /** False for a report on a likely lock while the settings ask for confirmed ones. */
 export const meetsConfidence = ({ finding, lock }: Report, { settings }: OpenFile): boolean =>

@@ -1,13 +1,14 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
 import { keyNamesOf, type Finding } from 'lockproof-engine';
-import type { LockCall, FileLock } from '../locks/index.js';
+import type { FileLock, LockCall } from '../locks/index.js';
+import { patternOfKey } from '../project/fragments.js';
 import { literalPartsOf } from '../semantic/key-patterns.js';
 import { FILE } from '../semantic/reach.js';
 import { callersOf } from '../semantic/references.js';
 import { findFile, importsReach } from '../semantic/sources.js';
 import { evaluateString, keyPatternOf } from '../semantic/strings.js';
-import { functionOf, unwrap } from '../semantic/ast.js';
-import type { LineOfFile, Phrase, Text, TextData } from '../support/text.js';
+import { functionOf } from '../semantic/ast.js';
+import type { LineOfFile, Phrase, Text } from '../support/text.js';
 import type { Node, SourceCode } from '../support/types.js';
 
 const MAX_QUOTE_LENGTH = 60;
@@ -48,33 +49,30 @@ export const describeUnnamedKey = (template: string): Text => ({
 
 function listKeyPatterns({ commands }: FileLock): string[] {
   // The release may delete other keys along with the lock's.
-  const acquired = listPatterns(
-    commands.filter(({ command, effect }) => effect.keyState?.acquire === command),
-  );
-  return acquired.length > 0 ? acquired : listPatterns(commands);
+  const acquired = commands
+    .filter(({ command, effect }) => effect.keyState?.acquire === command)
+    .flatMap((each) => patternOfKey(each) ?? []);
+  return [...new Set(acquired.length > 0 ? acquired : commands.flatMap((each) => patternOfKey(each) ?? []))];
 }
 
 /** The keys that callers in its file pass to a lock which no run has reached through them, as from a callback. */
 function listPassedPatterns({ acquire }: FileLock): string[] {
   const key = acquire?.keyNode;
   const fn = key && functionOf(key);
-  const calls = fn ? callersOf(fn, FILE).calls : [];
-  const patterns = key
-    ? calls.map((call) => keyPatternOf(evaluateString(key, [call], importsReach(key))))
-    : [];
+  if (!fn) return [];
+  const { calls } = callersOf(fn, FILE);
+  const patterns = calls.map((call) => keyPatternOf(evaluateString(key, [call], importsReach(key))));
   return patterns.every((pattern) => literalPartsOf(pattern).length > 0) ? patterns : [];
 }
-
-const listPatterns = (commands: FileLock['commands']): string[] => [
-  ...new Set(
-    commands.flatMap(({ command, effect }) => keyNamesOf({ ...command, effects: [effect] }).pattern ?? []),
-  ),
-];
 
 export const lineOf = (node: Node): LineOfFile => ({
   path: findFile(node)?.path ?? '',
   line: node.loc.start.line,
 });
+
+/** Empty if another file acquires the lock. */
+export const lineOfAcquire = ({ acquire }: FileLock): LineOfFile | '' =>
+  acquire ? lineOf(acquire.call) : '';
 
 export const onLine = (line: LineOfFile): Phrase => ({
   en: 'on line {{line}}',
@@ -96,33 +94,11 @@ export function describeSite(node: Node, reported: SourceCode): Phrase {
 }
 
 /** Where a lock is released or acquired. */
-const describePlace = (lockCall: LockCall | null | undefined, { elsewhere }: FileLock): Phrase | null => {
+export const describePlace = (
+  lockCall: LockCall | null | undefined,
+  { elsewhere }: FileLock,
+): Phrase | null => {
   if (lockCall) return onLine(lineOf(lockCall.call));
   const name = elsewhere === null ? undefined : basenameOf(elsewhere);
   return name === undefined ? null : { en: `in ${quote(name)}`, zh: ` ${quote(name)} 中` };
-};
-
-/** @param release the one that the message names, if there are several */
-export function describeAcquire(
-  sourceCode: SourceCode,
-  lock: FileLock,
-  release = lock.releases[0],
-): TextData {
-  const { acquire } = lock;
-  const value = acquire?.command?.value;
-  return {
-    value: value ? quote(sourceCode.getText(unwrap(value))) : '',
-    release: describePlace(release, lock) ?? { en: 'in another file', zh: '其他文件中' },
-  };
-}
-
-export const describeRelease = (lock: FileLock): TextData => {
-  const { acquire } = lock;
-  const place = describePlace(acquire, lock);
-  return {
-    line: acquire ? lineOf(acquire.call) : '',
-    lock: place
-      ? { en: 'the lock acquired {{place}}', zh: '{{place}}那把锁', data: { place } }
-      : { en: 'the lock', zh: '这把锁' },
-  };
 };

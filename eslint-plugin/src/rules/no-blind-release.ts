@@ -1,8 +1,7 @@
 import { defineRule } from './define-rule.js';
-import { describeRelease } from './messages.js';
-import { orderingProblems } from './ordering.js';
+import { describePlace } from './messages.js';
 
-export default defineRule<'blindDelete' | 'purgedLock'>({
+export default defineRule({
   name: 'no-blind-release',
   description: {
     en: 'disallow DEL or UNLINK of a lock without an ownership check',
@@ -20,17 +19,14 @@ export default defineRule<'blindDelete' | 'purgedLock'>({
       zh: '这里按模式删除键，而该模式也匹配 {{key}}：请求 A 还在执行就删掉了自己的锁，B 随即可以加锁。',
     },
   },
-  check({ locks, report }) {
-    for (const { reportedCall, lock, finding, cause } of locks.findingsOf('blindDelete')) {
-      report({
-        node: reportedCall.call,
-        lock,
-        messageId: 'blindDelete',
-        data: describeRelease(lock),
-        finding,
-        cause,
-      });
+  check({ problemsOf, report }) {
+    for (const problem of problemsOf('blindDelete')) {
+      const place = describePlace(problem.lock.acquire, problem.lock);
+      const lock = place
+        ? { en: 'the lock acquired {{place}}', zh: '{{place}}那把锁', data: { place } }
+        : { en: 'the lock', zh: '这把锁' };
+      report({ ...problem, data: { lock } });
     }
-    orderingProblems(locks, 'purgedLock').forEach(report);
+    problemsOf('purgedLock').forEach(report);
   },
 });

@@ -1,7 +1,6 @@
 import { defineRule } from './define-rule.js';
-import { lineOf } from './messages.js';
 
-export default defineRule<'blindRenew' | 'compareThenRenew'>({
+export default defineRule({
   name: 'no-blind-renew',
   description: {
     en: 'disallow EXPIRE, PEXPIRE or SET XX of a held lock without comparing the token in the same step',
@@ -19,19 +18,8 @@ export default defineRule<'blindRenew' | 'compareThenRenew'>({
       zh: '在第 {{get}} 行的 GET 和这次续期之间，{{key}} 可能已经换了持有者：请求 A 看到的是自己的令牌，续的却是 B 的锁。',
     },
   },
-  check({ locks, report }) {
-    for (const { defect, reportedCall, lock, relatedCall, finding, cause } of locks.findingsOf(
-      'blindRenew',
-      'compareThenRenew',
-    )) {
-      report({
-        node: reportedCall.call,
-        lock,
-        messageId: defect === 'compareThenRenew' ? 'compareThenRenew' : 'blindRenew',
-        data: { get: relatedCall ? lineOf(relatedCall.call) : '' },
-        finding,
-        cause,
-      });
-    }
+  check({ problemsOf, report }) {
+    for (const problem of problemsOf('blindRenew', 'compareThenRenew'))
+      report({ ...problem, data: { get: problem.related } });
   },
 });

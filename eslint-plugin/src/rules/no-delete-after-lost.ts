@@ -1,7 +1,6 @@
 import { defineRule } from './define-rule.js';
-import { lineOf } from './messages.js';
 
-export default defineRule<'deleteAfterLost'>({
+export default defineRule({
   name: 'no-delete-after-lost',
   description: {
     en: 'disallow DEL of a lock because, or after, its release returned 0',
@@ -15,15 +14,8 @@ export default defineRule<'deleteAfterLost'>({
       zh: '第 {{line}} 行的释放会比较令牌，但这里对 {{key}} 的 DEL 不会：释放被拒绝后，A 会在这里删掉 B 的锁。',
     },
   },
-  check({ locks, report }) {
-    for (const { reportedCall, lock, relatedCall, finding } of locks.findingsOf('deleteAfterLost')) {
-      report({
-        node: reportedCall.call,
-        lock,
-        messageId: 'deleteAfterLost',
-        data: { line: relatedCall ? lineOf(relatedCall.call) : '' },
-        finding,
-      });
-    }
+  check({ problemsOf, report }) {
+    for (const problem of problemsOf('deleteAfterLost'))
+      report({ ...problem, data: { line: problem.related } });
   },
 });

@@ -11,15 +11,7 @@ import {
   SCRIPT_CALLS,
 } from '../locks/dialects.js';
 
-export default defineRule<
-  | 'foreignClient'
-  | 'missingMethod'
-  | 'mixedDialects'
-  | 'otherDialect'
-  | 'otherScriptKeys'
-  | 'onlyFirstKey'
-  | 'outdatedLock'
->({
+export default defineRule({
   name: 'no-dialect-mismatch',
   description: {
     en: "disallow SET options in another library's spelling, which the client ignores or refuses",
@@ -57,7 +49,7 @@ export default defineRule<
       zh: '{{library}} 要求把脚本的键写成 {{right}}：现在这种写法每次调用都会失败。',
     },
   },
-  check({ sourceCode, filename, file, language, locks, report }) {
+  check({ file, sourceCode, language, locks, problemsOf, report }) {
     // A frontend writes the calls of other languages in forms of its own choice.
     if (language) return;
     for (const { reportedCall, lock, finding } of locks.findingsOf('missingMethod')) {
@@ -66,31 +58,16 @@ export default defineRule<
       const method = callee.type === 'MemberExpression' ? callee.property : callee;
       const missing = sourceCode.getText(method);
       const present = replacementMethod(library, missing);
-      if (!present) continue;
-      report({
-        node: reportedCall.call,
-        lock,
-        messageId: 'missingMethod',
-        data: { library, missing, present },
-      });
+      const data = present && { library, missing, present };
+      if (data) report({ node: finding.site, lock, messageId: 'missingMethod', data });
     }
-    for (const { reportedCall, lock, relatedCall, finding } of locks.findingsOf('outdatedLock')) {
-      const extension = (relatedCall ?? reportedCall).call;
-      report({
-        node: reportedCall.call,
-        lock,
-        messageId: 'outdatedLock',
-        data: {
-          library: finding.keyState.acquire.library ?? '',
-          line: lineOf(extension),
-        },
-      });
-    }
+    for (const { node, lock, messageId, finding, related: line } of problemsOf('outdatedLock'))
+      report({ node, lock, messageId, data: { library: finding.keyState.acquire.library ?? '', line } });
     for (const lock of locks.locks) {
       const acquire = lock.acquire?.command;
-      if (!acquire || locks.libraryAt(acquire.call) || mismatchOf(filename, acquire, locks)) continue;
+      if (!acquire || locks.libraryAt(acquire.call) || mismatchOf(file.path, acquire, locks)) continue;
       for (const { call, command } of [...lock.releases, ...lock.renewals]) {
-        const mixed = command && findMixedDialects(file, acquire, command);
+        const mixed = command && findMixedDialects(file.facts(), acquire, command);
         if (mixed)
           report({
             node: call,
@@ -101,7 +78,7 @@ export default defineRule<
       }
     }
     for (const made of newsWithList(sourceCode.ast)) {
-      const foreign = clientWithoutScripts(filename, made);
+      const foreign = clientWithoutScripts(made);
       if (!foreign) continue;
       report({
         node: made,
@@ -109,13 +86,13 @@ export default defineRule<
         data: { library: foreign.library, client: quote(sourceCode.getText(foreign.client)) },
       });
     }
-    for (const command of file.commands) {
-      const forgotten = forgottenKeys(filename, command);
+    for (const command of file.facts().commands) {
+      const forgotten = forgottenKeys(command);
       if (forgotten) {
         const data = { library: forgotten.library, first: quote(sourceCode.getText(forgotten.first)) };
         report({ node: command.call, messageId: 'onlyFirstKey', data });
       }
-      const library = foreignScriptCall(filename, command, locks);
+      const library = foreignScriptCall(file.path, command, locks);
       if (library) {
         report({
           node: command.call,
@@ -123,7 +100,7 @@ export default defineRule<
           data: { library, right: quote(SCRIPT_CALLS[library]?.(['key'], ['…']) ?? '') },
         });
       }
-      const mismatch = mismatchOf(filename, command, locks);
+      const mismatch = mismatchOf(file.path, command, locks);
       if (!mismatch) continue;
       report({
         node: command.call,

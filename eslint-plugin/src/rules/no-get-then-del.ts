@@ -1,7 +1,6 @@
-import { defineRule } from './define-rule.js';
-import { describeRelease, lineOf } from './messages.js';
+import { defineRule, strictCheck } from './define-rule.js';
 
-export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
+export default defineRule({
   name: 'no-get-then-del',
   description: {
     en: 'disallow GET, compare in the client, then DEL as the release of a lock',
@@ -10,14 +9,9 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
   preset: 'recommended',
   fix: 'fix',
   options: {
-    checkSharedWatch: {
-      schema: {
-        type: 'boolean',
-        description: 'Also report WATCH, GET, MULTI, DEL, EXEC on a connection that other requests share.',
-      },
-      default: false,
-      strict: true,
-    },
+    checkSharedWatch: strictCheck(
+      'Also report WATCH, GET, MULTI, DEL, EXEC on a connection that other requests share.',
+    ),
   },
   messages: {
     sharedWatch: {
@@ -33,19 +27,13 @@ export default defineRule<'compareInClient' | 'comparesBytes' | 'sharedWatch'>({
       zh: '在第 {{get}} 行的 GET 和这里的 DEL 之间，{{key}} 可能过期：B 在此期间拿到锁，A 在这里删掉 B 的锁。',
     },
   },
-  check({ sourceCode, language, locks, options, report }) {
-    for (const { reportedCall, lock, relatedCall, finding, cause } of locks.findingsOf('compareInClient')) {
-      report({
-        node: reportedCall.call,
-        lock,
-        messageId: language?.comparesBytes(sourceCode.text, finding) ? 'comparesBytes' : 'compareInClient',
-        data: { ...describeRelease(lock), get: relatedCall ? lineOf(relatedCall.call) : '' },
-        finding,
-        cause,
-      });
+  check({ sourceCode, language, options, problemsOf, report }) {
+    for (const problem of problemsOf('compareInClient')) {
+      const isBytes = language?.comparesBytes(sourceCode.text, problem.finding);
+      report({ ...problem, ...(isBytes && { messageId: 'comparesBytes' }), data: { get: problem.related } });
     }
     if (options.checkSharedWatch !== true) return;
-    for (const { reportedCall, lock } of locks.findingsOf('sharedWatch'))
-      report({ node: reportedCall.call, lock, messageId: 'sharedWatch', data: describeRelease(lock) });
+    for (const { node, lock, messageId } of problemsOf('sharedWatch'))
+      report({ node, lock, messageId, data: {} });
   },
 });

@@ -1,5 +1,5 @@
 import { findTtlArguments, localSite, SHORTEST_TTL_MS, type Finding } from 'lockproof-engine';
-import { defineRule } from './define-rule.js';
+import { defineRule, strictCheck } from './define-rule.js';
 import { distinct } from '../support/groups.js';
 import type { Locks } from '../locks/index.js';
 import { scenarioRace } from '../locks/race-scenarios.js';
@@ -8,11 +8,8 @@ import { maxDurationMsOf } from '../semantic/max-duration.js';
 import { lazy } from '../support/once.js';
 import type { Text, TextData } from '../support/text.js';
 import type { Node } from '../support/types.js';
-import { orderingProblems } from './ordering.js';
 
-export default defineRule<
-  'wrongUnit' | 'refusedTtl' | 'shorterThanLimit' | 'timestampTtl' | 'tooLong' | 'tooShort' | 'waitExceedsTtl'
->({
+export default defineRule({
   name: 'no-guessed-ttl',
   description: {
     en: 'disallow TTLs that are invalid, in the wrong unit, too long without renewal, or shorter than the work',
@@ -31,11 +28,7 @@ export default defineRule<
       default: true,
       recommended: false,
     },
-    checkMaxDuration: {
-      schema: { type: 'boolean', description: "Report a TTL below its route's `maxDuration`." },
-      default: false,
-      strict: true,
-    },
+    checkMaxDuration: strictCheck("Report a TTL below its route's `maxDuration`."),
     maxTtlMs: {
       schema: {
         type: 'integer',
@@ -83,27 +76,27 @@ export default defineRule<
       zh: '{{key}} 的 TTL 是 {{ms}} 毫秒，而业务耗时的 P99 是 {{p99}} 毫秒：每一百个请求里，就有一个以上会在丢锁之后继续执行。',
     },
   },
-  check({ sourceCode, filename, language, locks, options, report }) {
-    const wrongUnits = orderingProblems(locks, 'wrongUnit').filter(
+  check({ file, sourceCode, language, locks, options, problemsOf, report }) {
+    const wrongUnits = problemsOf('wrongUnit').filter(
       ({ node, finding }) =>
         finding.details?.msPerUnit === 1 ||
-        !isJavaDuration(sourceCode.getText(node), sourceCode.text, filename),
+        !isJavaDuration(sourceCode.getText(node), sourceCode.text, file.path),
     );
     for (const problem of wrongUnits)
       report({
         ...problem,
         data: {
           ttl: quoteTtl(sourceCode.getText(problem.node), problem.finding),
-          ...describeWrongUnit(problem.finding, filename),
+          ...describeWrongUnit(problem.finding, file.path),
         },
       });
-    for (const problem of orderingProblems(locks, 'waitExceedsTtl')) {
+    for (const problem of problemsOf('waitExceedsTtl')) {
       const { details } = problem.finding;
       report({ ...problem, data: { ...problem.data, ms: String(details?.ms), ttl: String(details?.ttlMs) } });
     }
-    for (const problem of orderingProblems(locks, 'refusedTtl'))
+    for (const problem of problemsOf('refusedTtl'))
       report({ ...problem, data: describeRefusedTtl(sourceCode.getText(problem.node), problem.finding) });
-    orderingProblems(locks, 'timestampTtl').forEach(report);
+    problemsOf('timestampTtl').forEach(report);
     const p99 = Number(options.p99Ms);
     const readsLimit = !language && (options.checkLongTtl === true || options.checkMaxDuration === true);
     const limitOf = lazy(() => (readsLimit ? maxDurationMsOf(sourceCode.ast) : null));
@@ -183,10 +176,7 @@ const UNITS: ReadonlyMap<number | undefined, Text> = new Map([
 
 const EXPIRES_EARLY: Text = { en: 'it expires while the work still runs', zh: '任务还在执行，锁就过期了' };
 
-function describeWrongUnit(
-  { details, keyState, site }: Finding,
-  filename: string,
-): { meant: Text; consequence: Text } {
+function describeWrongUnit({ details, keyState, site }: Finding, filename: string): TextData {
   const meant = UNITS.get(details?.meantMsPerUnit);
   const read = UNITS.get(details?.msPerUnit);
   if (meant && read && Number(details?.meantMsPerUnit) > 1000)

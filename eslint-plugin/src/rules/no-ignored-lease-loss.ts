@@ -1,22 +1,9 @@
-import { defineRule } from './define-rule.js';
+import { defineRule, strictCheck } from './define-rule.js';
 import { lineOf } from './messages.js';
 import { workLeftBehind } from '../semantic/unawaited.js';
 import type { Node } from '../support/types.js';
-import { orderingProblems } from './ordering.js';
 
-type MessageId =
-  | 'deposedLeaderWorks'
-  | 'droppedRenewal'
-  | 'earlyRelease'
-  | 'endlessRenewal'
-  | 'lostHoldWorks'
-  | 'releasedOnTimeout'
-  | 'swallowedLoss'
-  | 'deafLoop'
-  | 'unawaitedWork'
-  | 'workOutsideLock';
-
-export default defineRule<MessageId>({
+export default defineRule({
   name: 'no-ignored-lease-loss',
   description: {
     en: 'disallow work that continues after its lock is lost or released',
@@ -25,23 +12,12 @@ export default defineRule<MessageId>({
   preset: 'recommended',
   fix: 'suggestion',
   options: {
-    checkDetachedWork: {
-      schema: {
-        type: 'boolean',
-        description: 'Also report work that is started under a lock and neither awaited nor returned.',
-      },
-      default: false,
-      strict: true,
-    },
-    checkLoops: {
-      schema: {
-        type: 'boolean',
-        description:
-          'Also report work under a lock that writes in a loop and never reads `signal` or `throwIfLost()`.',
-      },
-      default: false,
-      strict: true,
-    },
+    checkDetachedWork: strictCheck(
+      'Also report work that is started under a lock and neither awaited nor returned.',
+    ),
+    checkLoops: strictCheck(
+      'Also report work under a lock that writes in a loop and never reads `signal` or `throwIfLost()`.',
+    ),
   },
   messages: {
     droppedRenewal: {
@@ -85,21 +61,14 @@ export default defineRule<MessageId>({
       zh: '这个循环在锁内写数据，却从不检查 `signal` 或 `throwIfLost()`：锁丢失之后，它会和下一个持有者同时写入。',
     },
   },
-  check({ sourceCode, locks, options, report }) {
-    for (const { defect, reportedCall, lock, finding } of locks.findingsOf(
-      'droppedRenewal',
-      'swallowedLoss',
-    )) {
-      report({ node: reportedCall.call, lock, messageId: defect, data: {}, finding });
-    }
-    for (const { reportedCall, lock, finding } of locks.findingsOf('endlessRenewal')) {
-      report({ node: reportedCall.call, lock, messageId: 'endlessRenewal', data: {}, finding });
-    }
-    orderingProblems(locks, 'lostHoldWorks', 'releasedOnTimeout').forEach(report);
+  check({ locks, options, problemsOf, report }) {
+    const ignored = problemsOf('droppedRenewal', 'swallowedLoss');
+    ignored.forEach(report);
+    problemsOf('endlessRenewal').forEach(report);
+    problemsOf('lostHoldWorks', 'releasedOnTimeout').forEach(report);
     // A dropped reply is the reason why the work goes on, and has its own report.
-    if (locks.findingsOf('droppedRenewal', 'swallowedLoss').length === 0)
-      orderingProblems(locks, 'deposedLeaderWorks').forEach(report);
-    const unawaited = orderingProblems(locks, 'unawaitedWork')
+    if (ignored.length === 0) problemsOf('deposedLeaderWorks').forEach(report);
+    const unawaited = problemsOf('unawaitedWork')
       .map((problem) => ({ ...problem, node: returnedChain(problem.node) ?? problem.node }))
       .filter(({ node }) => options.checkDetachedWork === true || isReturned(node));
     for (const problem of unawaited) {
@@ -111,7 +80,7 @@ export default defineRule<MessageId>({
     const explained = new Set(unawaited.map(({ lock }) => lock));
     for (const lock of locks.locks)
       for (const release of lock.releases)
-        for (const work of workLeftBehind(sourceCode, release.call)) {
+        for (const work of workLeftBehind(release.call)) {
           // One `finally` may contain two releases.
           if (reported.has(work)) continue;
           reported.add(work);
@@ -119,13 +88,8 @@ export default defineRule<MessageId>({
           const data = { line: lineOf(release.call) };
           report({ node: work, lock, messageId: 'earlyRelease', data });
         }
-    for (const problem of orderingProblems(locks, 'workOutsideLock'))
-      if (!explained.has(problem.lock)) report(problem);
-    if (options.checkLoops !== true) return;
-    for (const { reportedCall, lock, finding } of locks.findingsOf('deafLoop')) {
-      const data = { line: lineOf(reportedCall.call) };
-      report({ node: reportedCall.call, lock, messageId: 'deafLoop', data, finding });
-    }
+    for (const problem of problemsOf('workOutsideLock')) if (!explained.has(problem.lock)) report(problem);
+    if (options.checkLoops === true) problemsOf('deafLoop').forEach(report);
   },
 });
 

@@ -10,7 +10,7 @@ import { locateInLuaFile, placeInText } from '../locks/scripts.js';
 import { quote } from './messages.js';
 import { placeOf } from '../semantic/place.js';
 
-export default defineRule<'undefinedVariable' | 'missingArgument' | 'syntax'>({
+export default defineRule({
   name: 'no-invalid-script',
   description: { en: 'disallow Lua lock scripts that cannot succeed', zh: '禁止必然失败的 Lua 锁脚本' },
   preset: 'recommended',
@@ -30,12 +30,12 @@ export default defineRule<'undefinedVariable' | 'missingArgument' | 'syntax'>({
       zh: '这段锁脚本不是合法的 Lua，每次调用都会失败：{{name}}。',
     },
   },
-  check({ sourceCode, file, locks, report }) {
+  check({ file, sourceCode, locks, report }) {
     const problems = findFailingScripts(locks).flatMap((command) => {
       const [error] = command.scriptErrors;
       const call = localSite(command);
       const lock = locks.at(call) ?? undefined;
-      const script = file.commandOf.get(call)?.script;
+      const script = file.facts().commandOf.get(call)?.script;
       if (!error || error.kind === 'runtime' || (call !== command.site && !script)) return [];
       const context = `${placeOf(call).words} ${sourceCode.getText(call)}`;
       if (!lock && !isLockScript(command, context) && !receivesToken(command, locks)) return [];
@@ -57,10 +57,11 @@ export default defineRule<'undefinedVariable' | 'missingArgument' | 'syntax'>({
     });
     distinct(problems, ({ node }) => node).forEach(report);
   },
-  checkLua({ text, filename, report }) {
-    if (!hasLockWord(filename.split(/[/\\]/).slice(-2).join(' ')) || !outlineScript(text)?.isWhole) return;
-    for (const { kind, detail, range } of distinct(analyzeScript(text).errors, ({ detail }) => detail))
-      if (kind === 'undefinedVariable') report({ range, messageId: kind, data: { name: quote(detail) } });
+  checkLua(text, filename) {
+    if (!hasLockWord(filename.split(/[/\\]/).slice(-2).join(' ')) || !outlineScript(text)?.isWhole) return [];
+    return distinct(analyzeScript(text).errors, ({ detail }) => detail)
+      .filter(({ kind }) => kind === 'undefinedVariable')
+      .map(({ detail, range }) => ({ range, messageId: 'undefinedVariable', data: { name: quote(detail) } }));
   },
 });
 

@@ -1,7 +1,6 @@
 import { defineRule } from './define-rule.js';
-import { orderingProblems } from './ordering.js';
 
-export default defineRule<'nestedAcquire' | 'lockOrder'>({
+export default defineRule({
   name: 'no-nested-acquire',
   description: {
     en: 'disallow acquiring a held lock again, or two locks in opposite orders',
@@ -20,7 +19,7 @@ export default defineRule<'nestedAcquire' | 'lockOrder'>({
       zh: '这里在持有 {{key}} 时获取第二把锁，而另一个请求可能按相反顺序执行到第 {{counterpart}} 行：双方各持有对方需要的锁。',
     },
   },
-  check({ locks, report }) {
-    orderingProblems(locks, 'nestedAcquire', 'lockOrder').forEach(report);
+  check({ problemsOf, report }) {
+    problemsOf('nestedAcquire', 'lockOrder').forEach(report);
   },
 });

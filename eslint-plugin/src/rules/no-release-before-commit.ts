@@ -1,7 +1,6 @@
 import { defineRule } from './define-rule.js';
-import { orderingProblems } from './ordering.js';
 
-export default defineRule<'releaseBeforeCommit'>({
+export default defineRule({
   name: 'no-release-before-commit',
   description: {
     en: 'disallow releasing a lock inside the transaction that it guards',
@@ -16,7 +15,7 @@ export default defineRule<'releaseBeforeCommit'>({
       zh: '第 {{counterpart}} 行的事务还没提交，这里就释放了 {{key}}：请求 B 加锁后仍会读到 A 写入之前的数据。',
     },
   },
-  check({ locks, report }) {
-    orderingProblems(locks, 'releaseBeforeCommit').forEach(report);
+  check({ problemsOf, report }) {
+    problemsOf('releaseBeforeCommit').forEach(report);
   },
 });

@@ -1,11 +1,8 @@
 import { basename } from '../workspace/files.js';
-import { defineRule } from './define-rule.js';
-import { describeRelease, onLine } from './messages.js';
-import { orderingProblems } from './ordering.js';
+import { defineRule, strictCheck } from './define-rule.js';
+import { lineOfAcquire, onLine } from './messages.js';
 
-export default defineRule<
-  'releaseWithoutAcquire' | 'releaseOfNothing' | 'releaseByNonHolder' | 'releasedTwice'
->({
+export default defineRule({
   name: 'no-release-without-acquire',
   description: {
     en: 'disallow releasing a lock that was not acquired, as in a `finally`',
@@ -14,11 +11,7 @@ export default defineRule<
   preset: 'recommended',
   fix: 'fix',
   options: {
-    checkSecondRelease: {
-      schema: { type: 'boolean', description: "Also report a library's release that runs twice." },
-      default: false,
-      strict: true,
-    },
+    checkSecondRelease: strictCheck("Also report a library's release that runs twice."),
   },
   messages: {
     releasedTwice: {
@@ -38,18 +31,14 @@ export default defineRule<
       zh: '第 {{line}} 行没有拿到 {{key}} 时，这里的释放也会执行：没有锁可以释放，它会抛出异常。',
     },
   },
-  check({ locks, language, options, report }) {
-    if (!language && options.checkSecondRelease) orderingProblems(locks, 'releasedTwice').forEach(report);
-    for (const { data, ...problem } of orderingProblems(locks, 'releaseByNonHolder')) {
+  check({ language, options, problemsOf, report }) {
+    if (!language && options.checkSecondRelease) problemsOf('releasedTwice').forEach(report);
+    for (const { data, ...problem } of problemsOf('releaseByNonHolder')) {
       const file = problem.lock.elsewhere && basename(problem.lock.elsewhere);
       const holder = file ? { en: `in ${file}`, zh: `在 ${file} 中` } : onLine(data.acquire);
       report({ ...problem, data: { ...data, holder } });
     }
-    for (const { defect, reportedCall, lock, finding } of locks.findingsOf(
-      'releaseWithoutAcquire',
-      'releaseOfNothing',
-    )) {
-      report({ node: reportedCall.call, lock, messageId: defect, data: describeRelease(lock), finding });
-    }
+    for (const problem of problemsOf('releaseWithoutAcquire', 'releaseOfNothing'))
+      report({ ...problem, data: { line: lineOfAcquire(problem.lock) } });
   },
 });

@@ -1,7 +1,6 @@
 import { defineRule } from './define-rule.js';
-import { orderingProblems } from './ordering.js';
 
-export default defineRule<'staleRead'>({
+export default defineRule({
   name: 'no-stale-read',
   description: {
     en: 'disallow basing a write under a lock on a read from before the acquire',
@@ -16,7 +15,7 @@ export default defineRule<'staleRead'>({
       zh: '这个值在第 {{acquire}} 行对 {{key}} 加锁之前读取，却决定了第 {{counterpart}} 行的写入：上一个持有者可能已经修改了这条记录。',
     },
   },
-  check({ locks, report }) {
-    orderingProblems(locks, 'staleRead').forEach(report);
+  check({ problemsOf, report }) {
+    problemsOf('staleRead').forEach(report);
   },
 });

@@ -1,6 +1,6 @@
 import { defineRule } from './define-rule.js';
 
-export default defineRule<'loggedToken'>({
+export default defineRule({
   name: 'no-token-in-logs',
   description: {
     en: 'disallow a full lock token in a log',
@@ -14,16 +14,8 @@ export default defineRule<'loggedToken'>({
       zh: '看到这条日志的人都能用 {{token}} 释放 {{key}}。请改为记录 `hashToken({{token}})`：它能识别令牌，但不能用来释放锁。',
     },
   },
-  check({ sourceCode, locks, report }) {
-    for (const { finding, lock } of locks.findingsOf('loggedToken')) {
-      const node = finding.site;
-      report({
-        node,
-        lock,
-        messageId: 'loggedToken',
-        data: { token: sourceCode.getText(node) },
-        finding,
-      });
-    }
+  check({ sourceCode, problemsOf, report }) {
+    for (const problem of problemsOf('loggedToken'))
+      report({ ...problem, data: { token: sourceCode.getText(problem.node) } });
   },
 });

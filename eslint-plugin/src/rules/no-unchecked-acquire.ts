@@ -2,11 +2,10 @@ import type { Finding, ReplyComparison, Trace } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import { findFile } from '../semantic/sources.js';
 import type { Node } from '../support/types.js';
-import { defineRule } from './define-rule.js';
+import { defineRule, strictCheck } from './define-rule.js';
 import { lineOf } from './messages.js';
 import type { LockCall } from '../locks/index.js';
 import type { Phrase, Text } from '../support/text.js';
-import { orderingProblems } from './ordering.js';
 
 const DEFECTS = [
   'uncheckedAcquire',
@@ -17,9 +16,7 @@ const DEFECTS = [
   'setWithoutNx',
 ] as const;
 
-type MessageId = (typeof DEFECTS)[number] | 'errorCountsAsAcquired' | 'followerWorks';
-
-export default defineRule<MessageId>({
+export default defineRule({
   name: 'no-unchecked-acquire',
   description: {
     en: 'require the result of an acquire to be checked, with a check that can fail',
@@ -28,14 +25,7 @@ export default defineRule<MessageId>({
   preset: 'recommended',
   fix: 'fix',
   options: {
-    checkRedisError: {
-      schema: {
-        type: 'boolean',
-        description: 'Also report a Redis error that counts as a successful acquire.',
-      },
-      default: false,
-      strict: true,
-    },
+    checkRedisError: strictCheck('Also report a Redis error that counts as a successful acquire.'),
   },
   messages: {
     errorCountsAsAcquired: {
@@ -71,24 +61,21 @@ export default defineRule<MessageId>({
       zh: '这条 SET 没有带 NX，总是会成功：A 还在执行时，请求 B 也能拿到 {{key}}。',
     },
   },
-  check({ language, locks, options, report }) {
-    if (options.checkRedisError) orderingProblems(locks, 'errorCountsAsAcquired').forEach(report);
-    orderingProblems(locks, 'followerWorks').forEach(report);
-    for (const { defect, reportedCall, lock, relatedCall, finding, cause } of locks.findingsOf(...DEFECTS)) {
-      const isUnchecked = defect === 'uncheckedAcquire';
+  check({ language, options, problemsOf, report }) {
+    if (options.checkRedisError) problemsOf('errorCountsAsAcquired').forEach(report);
+    problemsOf('followerWorks').forEach(report);
+    for (const problem of problemsOf(...DEFECTS)) {
+      const { node, lock, finding } = problem;
+      const isUnchecked = finding.defect === 'uncheckedAcquire';
       const release = isUnchecked ? lock.releases[0] : null;
       report({
-        node: reportedCall.call,
-        lock,
-        messageId: defect,
+        ...problem,
         data: {
-          line: lineOf((relatedCall ?? reportedCall).call),
+          line: problem.related,
           harm: release && !release.compares ? harmOf(release) : '',
           reason: finding.compared ? reasonOf(finding.compared, language?.replies) : '',
         },
-        finding,
-        cause,
-        counterpart: isUnchecked ? findUnguardedWork(finding, reportedCall.call) : undefined,
+        counterpart: isUnchecked ? findUnguardedWork(finding, node) : undefined,
       });
     }
   },

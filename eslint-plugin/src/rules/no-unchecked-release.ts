@@ -1,10 +1,8 @@
-import { defineRule } from './define-rule.js';
+import { defineRule, strictCheck } from './define-rule.js';
 import { isKeptByCallers } from '../project/token-callers.js';
-import { describeRelease } from './messages.js';
 import { isReplyTested } from '../semantic/replies.js';
-import { orderingProblems } from './ordering.js';
 
-export default defineRule<'failingRelease' | 'rejectingRelease' | 'uncheckedRelease'>({
+export default defineRule({
   name: 'no-unchecked-release',
   description: {
     en: 'require the result of a compare-and-delete to be checked',
@@ -14,22 +12,12 @@ export default defineRule<'failingRelease' | 'rejectingRelease' | 'uncheckedRele
   level: 'warn',
   fix: 'fix',
   options: {
-    checkFailure: {
-      schema: {
-        type: 'boolean',
-        description: 'Also report a hand-written release whose Redis error replaces the result of the work.',
-      },
-      default: false,
-      strict: true,
-    },
-    checkRejection: {
-      schema: {
-        type: 'boolean',
-        description: "Also report a library's release whose rejection replaces the result of the work.",
-      },
-      default: false,
-      strict: true,
-    },
+    checkFailure: strictCheck(
+      'Also report a hand-written release whose Redis error replaces the result of the work.',
+    ),
+    checkRejection: strictCheck(
+      "Also report a library's release whose rejection replaces the result of the work.",
+    ),
   },
   messages: {
     failingRelease: {
@@ -45,21 +33,15 @@ export default defineRule<'failingRelease' | 'rejectingRelease' | 'uncheckedRele
       zh: '释放 {{key}} 的结果被忽略了：返回 0 表示任务结束前锁就已丢失，可能有别的请求同时在执行。',
     },
   },
-  check({ locks, language, openFile, options, report }) {
-    if (!language && options.checkRejection) orderingProblems(locks, 'rejectingRelease').forEach(report);
-    if (!language && options.checkFailure) orderingProblems(locks, 'failingRelease').forEach(report);
+  check({ file, language, locks, options, problemsOf, report }) {
+    if (!language && options.checkRejection) problemsOf('rejectingRelease').forEach(report);
+    if (!language && options.checkFailure) problemsOf('failingRelease').forEach(report);
     for (const { reportedCall, lock, finding } of locks.findingsOf('uncheckedRelease')) {
       // A test with an empty branch shows that the loss is ignored on purpose.
       if (isReplyTested(reportedCall.call)) continue;
       // A helper's own file takes its lock for a section.
-      if (!language && isKeptByCallers(openFile, lock)) continue;
-      report({
-        node: reportedCall.call,
-        lock,
-        messageId: 'uncheckedRelease',
-        data: describeRelease(lock),
-        finding,
-      });
+      if (!language && isKeptByCallers(file, lock)) continue;
+      report({ node: finding.site, lock, messageId: 'uncheckedRelease', data: {}, finding });
     }
   },
 });

@@ -7,7 +7,7 @@ import { quote } from './messages.js';
 
 type MessageId = 'notChecked' | 'possibleLock';
 
-export default defineRule<MessageId>({
+export default defineRule({
   name: 'no-undecided-lock',
   description: {
     en: 'disallow locks that the analysis can neither pass nor report',

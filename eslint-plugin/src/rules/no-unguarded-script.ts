@@ -1,11 +1,9 @@
-import { defineRule } from './define-rule.js';
+import { defineRule, type Message } from './define-rule.js';
 import { findingsInFile } from '../locks/lua-findings.js';
 import { effectName, isBuilt, keyName, type ScriptEffect } from 'lockproof-engine/lua';
 import { quote } from './messages.js';
 import { locateInLuaFile, unguardedEffects } from '../locks/scripts.js';
-import type { TextData, Texts } from '../support/text.js';
-
-type MessageId = 'unguardedScript' | 'builtKey';
+import type { Texts } from '../support/text.js';
 
 const EFFECTS: Texts<ReturnType<typeof effectName>> = {
   deletes: { en: 'deletes', zh: '删除' },
@@ -13,15 +11,13 @@ const EFFECTS: Texts<ReturnType<typeof effectName>> = {
   overwrites: { en: 'overwrites', zh: '覆盖' },
 };
 
-const describe = (effect: ScriptEffect): TextData => ({
-  command: effect.command,
-  key: quote(keyName(effect)),
-  effect: EFFECTS[effectName(effect)],
+const describe = (effect: ScriptEffect): Message<'builtKey' | 'unguardedScript'> => ({
+  range: effect.range,
+  messageId: isBuilt(effect) ? 'builtKey' : 'unguardedScript',
+  data: { command: effect.command, key: quote(keyName(effect)), effect: EFFECTS[effectName(effect)] },
 });
 
-const messageOf = (effect: ScriptEffect): MessageId => (isBuilt(effect) ? 'builtKey' : 'unguardedScript');
-
-export default defineRule<MessageId>({
+export default defineRule({
   name: 'no-unguarded-script',
   description: {
     en: 'disallow Lua lock scripts that delete or extend without comparing the owner',
@@ -40,20 +36,10 @@ export default defineRule<MessageId>({
     },
   },
   check({ file, locks, report }) {
-    for (const { node, range, effect, lock, command } of unguardedEffects(file, locks)) {
-      report({
-        node,
-        range,
-        lock: lock ?? undefined,
-        luaCause: command.sent ? locateInLuaFile(command.sent, effect.range) : null,
-        messageId: messageOf(effect),
-        data: describe(effect),
-      });
+    for (const { node, range, effect, lock, command } of unguardedEffects(file.facts(), locks)) {
+      const luaCause = command.sent ? locateInLuaFile(command.sent, effect.range) : null;
+      report({ ...describe(effect), node, range, lock: lock ?? undefined, luaCause });
     }
   },
-  checkLua({ text, filename, report }) {
-    for (const effect of findingsInFile(text, filename)) {
-      report({ range: effect.range, messageId: messageOf(effect), data: describe(effect) });
-    }
-  },
+  checkLua: (text, filename) => findingsInFile(text, filename).map(describe),
 });

@@ -3,7 +3,7 @@ import { listMarkedInputs } from '../fixes/javascript/token/tighten/marker.js';
 import { parametersOf } from '../semantic/functions.js';
 import { defineRule } from './define-rule.js';
 
-export default defineRule<'unusedFallback'>({
+export default defineRule({
   name: 'no-unused-fallback',
   description: {
     en: 'disallow an optional token that every caller of a lock helper already passes',
@@ -18,7 +18,7 @@ export default defineRule<'unusedFallback'>({
       zh: '所有调用方都已传入令牌，但它仍是可选的：新的调用方如果不传，就可能删掉其他请求的锁。',
     },
   },
-  check({ sourceCode, language, openFile: file, report }) {
+  check({ file, sourceCode, language, report }) {
     for (const { fn, index } of language ? [] : listMarkedInputs(sourceCode.ast)) {
       const problem = { node: parametersOf(fn)[index] ?? fn, messageId: 'unusedFallback' as const };
       // The lock is right as it stands, so a fallback that no fix can remove is no finding.

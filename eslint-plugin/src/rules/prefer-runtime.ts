@@ -1,7 +1,6 @@
 import { defineRule } from './define-rule.js';
-import { describeAcquire } from './messages.js';
 
-export default defineRule<'handWritten'>({
+export default defineRule({
   name: 'prefer-runtime',
   description: {
     en: 'prefer the runtime to a correct hand-written lock',
@@ -16,15 +15,7 @@ export default defineRule<'handWritten'>({
       zh: '{{key}} 的这把手写锁会比较令牌，但租约到期时任务不会停止。lockproof 的 `withLock` 会自动续期，并在丢锁时中止任务。',
     },
   },
-  check({ sourceCode, locks, report }) {
-    for (const { reportedCall, lock, finding } of locks.findingsOf('handWritten')) {
-      report({
-        node: reportedCall.call,
-        lock,
-        messageId: 'handWritten',
-        data: describeAcquire(sourceCode, lock),
-        finding,
-      });
-    }
+  check({ problemsOf, report }) {
+    problemsOf('handWritten').forEach(report);
   },
 });

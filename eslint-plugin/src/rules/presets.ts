@@ -1,5 +1,5 @@
 /** What `recommended`, `strict` and `all` turn on. */
-import { collectOptions, type RuleDefinition, type RuleOptions } from './define-rule.js';
+import { collectOptions, type RuleOptions } from './define-rule.js';
 import { PRESETS, type Preset } from '../workspace/settings.js';
 import { RULE_DEFINITIONS } from './index.js';
 import type { RuleEntries } from '../workspace/config.js';
@@ -42,19 +42,15 @@ const SEVERITIES: Readonly<Record<string, RuleSetting['severity']>> = {
 };
 
 /** Later layers win. */
-export const resolveRule = (
-  { name }: Pick<RuleDefinition, 'name'>,
-  layers: readonly RuleEntries[],
-): RuleSetting =>
-  layers.reduce<RuleSetting>(
-    (setting, entries) => {
-      const entry = entries[RULE_PREFIX + name] ?? entries[name];
-      if (entry === undefined) return setting;
-      const [level, options] = Array.isArray(entry) ? (entry as unknown[]) : [entry];
-      return {
-        severity: SEVERITIES[String(level)] ?? setting.severity,
-        options: isObject(options) ? { ...setting.options, ...(options as RuleOptions) } : setting.options,
-      };
-    },
-    { severity: undefined, options: {} },
-  );
+export function resolveRule({ name }: { name: string }, layers: readonly RuleEntries[]): RuleSetting {
+  let severity: RuleSetting['severity'];
+  const options = {};
+  for (const entries of layers) {
+    const entry = entries[RULE_PREFIX + name] ?? entries[name];
+    if (entry === undefined) continue;
+    const [level, given] = Array.isArray(entry) ? (entry as unknown[]) : [entry];
+    severity = SEVERITIES[String(level)] ?? severity;
+    if (isObject(given)) Object.assign(options, given);
+  }
+  return { severity, options };
+}

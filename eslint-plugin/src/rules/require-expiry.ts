@@ -1,7 +1,8 @@
+import { blameSite } from 'lockproof-engine';
 import { defineRule } from './define-rule.js';
 import { lineOf } from './messages.js';
 
-export default defineRule<'clearedExpiry' | 'missingExpiry' | 'nonAtomicExpiry'>({
+export default defineRule({
   name: 'require-expiry',
   description: {
     en: 'require a TTL on each lock, set by the command that acquires it',
@@ -23,21 +24,12 @@ export default defineRule<'clearedExpiry' | 'missingExpiry' | 'nonAtomicExpiry'>
       zh: '{{key}} 在这里加锁，TTL 却由第 {{line}} 行的另一条命令设置：进程如果在两者之间崩溃，这把锁就永远不会释放。',
     },
   },
-  check({ locks, report }) {
-    for (const { defect, reportedCall, lock, relatedSite, finding, cause } of locks.findingsOf(
-      'clearedExpiry',
-      'missingExpiry',
-      'nonAtomicExpiry',
-    )) {
-      report({
-        node: reportedCall.call,
-        lock,
-        range: [reportedCall.call.range[0], Math.max(reportedCall.call.range[1], relatedSite?.range[1] ?? 0)],
-        messageId: defect,
-        data: { line: lineOf(relatedSite ?? reportedCall.call) },
-        finding,
-        cause,
-      });
+  check({ problemsOf, report }) {
+    for (const problem of problemsOf('clearedExpiry', 'missingExpiry', 'nonAtomicExpiry')) {
+      const { site, related, keyState } = problem.finding;
+      const expiry = related ? blameSite(related, keyState.key) : site;
+      const range = [site.range[0], Math.max(site.range[1], expiry.range[1])] as const;
+      report({ ...problem, range, data: { line: lineOf(expiry) } });
     }
   },
 });

@@ -1,23 +1,10 @@
 import { isInErrorHandler, type Finding } from 'lockproof-engine';
-import { defineRule } from './define-rule.js';
+import { defineRule, strictCheck } from './define-rule.js';
 import type { Text } from '../support/text.js';
-import { sourceOf } from '../semantic/sources.js';
+import { textOf } from '../semantic/sources.js';
 import { quote } from './messages.js';
-import { orderingProblems } from './ordering.js';
 
-export default defineRule<
-  | 'abandonedWait'
-  | 'cancellableRelease'
-  | 'exitsLocked'
-  | 'failedRelease'
-  | 'floatingRelease'
-  | 'leavesLocked'
-  | 'neverReleased'
-  | 'neverSent'
-  | 'otherKeyReleased'
-  | 'otherValueCompared'
-  | 'throwsLocked'
->({
+export default defineRule({
   name: 'require-release',
   description: {
     en: 'require every exit of a function to release the lock that it acquired',
@@ -37,11 +24,7 @@ export default defineRule<
       default: true,
       recommended: false,
     },
-    checkFloatingRelease: {
-      schema: { type: 'boolean', description: 'Also report a release that nothing awaits or catches.' },
-      default: false,
-      strict: true,
-    },
+    checkFloatingRelease: strictCheck('Also report a release that nothing awaits or catches.'),
   },
   messages: {
     abandonedWait: {
@@ -89,9 +72,8 @@ export default defineRule<
       zh: '如果第 {{counterpart}} 行抛出异常，第 {{line}} 行对 {{key}} 的释放就不会执行：{{consequence}}。请在出错时也释放锁。',
     },
   },
-  check({ locks, language, options, report }) {
-    const leaks = orderingProblems(
-      locks,
+  check({ language, options, problemsOf, report }) {
+    const leaks = problemsOf(
       'abandonedWait',
       'cancellableRelease',
       'exitsLocked',
@@ -102,23 +84,24 @@ export default defineRule<
       'throwsLocked',
       ...(language ? [] : (['neverReleased'] as const)),
     );
-    for (const leak of leaks)
-      if (options.checkBackOff || !mayBeBackOff(leak.finding))
-        report({ ...leak, data: { ...leak.data, consequence: describeLeak(leak.finding) } });
-    for (const { finding, lock, cause } of locks.findingsOf('otherValueCompared')) {
-      const data = { ...describeValues(finding), consequence: describeLeak(finding) };
-      report({ node: finding.site, messageId: 'otherValueCompared', lock, finding, cause, data });
-    }
+    // A leak is this file's own finding, also if the release that fails is a helper's.
+    for (const { node, messageId, lock, finding, data } of leaks)
+      if (options.checkBackOff || !mayBeBackOff(finding))
+        report({ node, messageId, lock, finding, data: { ...data, consequence: describeLeak(finding) } });
+    for (const { finding, ...problem } of problemsOf('otherValueCompared'))
+      report({
+        ...problem,
+        finding,
+        data: { ...describeValues(finding), consequence: describeLeak(finding) },
+      });
     // Only JavaScript has unhandled rejections.
-    if (!language && options.checkFloatingRelease) orderingProblems(locks, 'floatingRelease').forEach(report);
+    if (!language && options.checkFloatingRelease) problemsOf('floatingRelease').forEach(report);
   },
 });
 
 /** Names the two values as the code spells them. */
 function describeValues({ values }: Finding): Record<'compared' | 'stored', Text> {
-  const [stored, compared] = [values?.stored, values?.compared].map(
-    (node) => node && quote(sourceOf(node).getText(node)),
-  );
+  const [stored, compared] = [values?.stored, values?.compared].map((node) => node && quote(textOf(node)));
   const named = (code: string): Text => ({ en: code, zh: ` ${code}` });
   return {
     stored: stored ? named(stored) : { en: 'its token', zh: '它的令牌' },

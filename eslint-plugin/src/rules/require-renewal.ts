@@ -7,9 +7,8 @@ import {
 import { sourceOf } from '../semantic/sources.js';
 import { defineRule } from './define-rule.js';
 import { describeSite, lineOf } from './messages.js';
-import { orderingProblems } from './ordering.js';
 
-export default defineRule<'uncheckedWrite' | 'unrenewedLease'>({
+export default defineRule({
   name: 'require-renewal',
   description: {
     en: 'require a lease to be renewed or checked while work writes under it',
@@ -28,9 +27,9 @@ export default defineRule<'uncheckedWrite' | 'unrenewedLease'>({
       zh: '{{key}} 的租约既不续期也不检查：任务一旦超过 TTL，第 {{counterpart}} 行就会在其他请求持锁期间写入。请为租约续期，并在第一次写入前检查它。',
     },
   },
-  check({ locks, language, sourceCode, report }) {
+  check({ sourceCode, language, locks, problemsOf, report }) {
     if (language) return;
-    orderingProblems(locks, 'unrenewedLease').forEach(report);
+    problemsOf('unrenewedLease').forEach(report);
     for (const section of listUnreportedSections(locks)) {
       const { acquire: node, lock, renewal } = section;
       const write = findUncheckedWrite(section);

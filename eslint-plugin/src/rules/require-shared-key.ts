@@ -1,7 +1,6 @@
 import { defineRule } from './define-rule.js';
 import { keyOf } from '../locks/race.js';
 import { quote } from './messages.js';
-import { orderingProblems } from './ordering.js';
 
 const OF_REQUEST = {
   part: { en: 'a new random value or timestamp', zh: '本次请求刚生成的随机值或时间戳' },
@@ -13,7 +12,7 @@ const OF_PROCESS = {
   who: { en: 'two servers', zh: '两台服务器' },
 };
 
-export default defineRule<'privateKey'>({
+export default defineRule({
   name: 'require-shared-key',
   description: {
     en: 'require a lock key that competing requests share',
@@ -28,9 +27,9 @@ export default defineRule<'privateKey'>({
       zh: '键 {{key}} 含有{{part}}：{{who}}锁的是不同的键，会同时执行。',
     },
   },
-  check({ locks, report }) {
+  check({ problemsOf, report }) {
     // A key without a pattern is quoted, because its expression is what has to change.
-    for (const problem of orderingProblems(locks, 'privateKey')) {
+    for (const problem of problemsOf('privateKey')) {
       const { finding, lock } = problem;
       const scope = finding.details?.isOfProcess ? OF_PROCESS : OF_REQUEST;
       report({ ...problem, data: { key: quote(keyOf(finding, lock)), ...scope } });

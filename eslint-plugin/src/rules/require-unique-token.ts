@@ -1,13 +1,11 @@
+import type { OpenFile } from '../project/open-file.js';
 import { defineRule } from './define-rule.js';
-import type { Locks } from '../locks/index.js';
 import { releaseIn } from '../locks/race.js';
-import { describeAcquire, describeSite, quote } from './messages.js';
+import { describePlace, describeSite, quote } from './messages.js';
 import { findFile } from '../semantic/sources.js';
 import { unwrap } from '../semantic/ast.js';
 import { localSite, TOKEN_DEFECTS, isTokenAdvice, tokenOf, type Finding, type Token } from 'lockproof-engine';
 import type { Text, Texts } from '../support/text.js';
-
-type MessageId = (typeof TOKEN_DEFECTS)[number];
 
 const SOURCE: Texts<NonNullable<Token['weak']>> = {
   clock: { en: 'the current time', zh: '当前时间' },
@@ -25,31 +23,20 @@ function describeValue({ keyState: { value } }: Finding, written: string | null 
 }
 
 /** A token defect that does not depend on the caller is reported in the helper's file. */
-const isReportedIn = (
-  helper: Locks | null,
-  { keyState: { acquire }, part, defect }: Finding,
-  path: string,
-): boolean =>
-  part === null &&
-  !!helper
-    ?.findingsOf(...TOKEN_DEFECTS)
-    // Advice is usually not shown, so it cannot stand for a caller that shares the token.
-    .filter(({ finding }) => defect === 'weakToken' || !isTokenAdvice(finding.defect, finding.keyState))
-    .some(({ finding: { site, keyState, part: given } }) =>
-      acquire.callStack.some(
-        (call) =>
-          findFile(call)?.path === path &&
-          call.range[0] === (given ? site : localSite(keyState.acquire)).range[0],
-      ),
-    );
+function isReportedInHelper(file: OpenFile, { keyState: { acquire }, part, defect }: Finding): boolean {
+  if (part !== null) return false;
+  return acquire.callStack.some((call) => {
+    const path = findFile(call)?.path ?? file.path;
+    const helper = path === file.path ? null : file.open(path)?.locks();
+    return helper?.findingsOf(...TOKEN_DEFECTS).some(({ finding }) => {
+      // Advice is usually not shown, so it cannot stand for a caller that shares the token.
+      if (defect !== 'weakToken' && isTokenAdvice(finding.defect, finding.keyState)) return false;
+      return call.range[0] === (finding.part ? finding.site : localSite(finding.keyState.acquire)).range[0];
+    });
+  });
+}
 
-/** The other files that the acquire goes through. */
-const listHelperFiles = ({ keyState }: Finding, own: string): Set<string> =>
-  new Set(
-    keyState.acquire.callStack.map((call) => findFile(call)?.path ?? own).filter((path) => path !== own),
-  );
-
-export default defineRule<MessageId>({
+export default defineRule({
   name: 'require-unique-token',
   description: {
     en: 'require a new random token for each acquisition of a lock',
@@ -83,33 +70,22 @@ export default defineRule<MessageId>({
       zh: '所有请求都在{{origin}}记录是否持有 {{key}}：如果请求 A 丢锁后 B 拿到锁，A 会清掉 B 的记录，B 便不会在{{release}}释放锁。',
     },
   },
-  check({ sourceCode, filename, locks, locksIn, report }) {
-    for (const { defect, reportedCall, lock, finding, cause } of locks.findingsOf(...TOKEN_DEFECTS)) {
-      if (
-        !cause &&
-        [...listHelperFiles(finding, filename)].some((path) => isReportedIn(locksIn(path), finding, path))
-      )
-        continue;
-      const value = finding.part ?? reportedCall.command?.value;
-      const release = releaseIn(finding);
+  check({ file, sourceCode, problemsOf, report }) {
+    for (const problem of problemsOf(...TOKEN_DEFECTS)) {
+      const { node, lock, finding, cause } = problem;
+      if (!cause && isReportedInHelper(file, finding)) continue;
+      const value = finding.part ?? file.facts().commandOf.get(node)?.value;
+      const release = lock.releases.find(({ call }) => call === releaseIn(finding)) ?? lock.releases[0];
       // On another path, the lock may store something else.
       const { weak } = tokenOf(finding.keyState);
       report({
-        node: reportedCall.call,
-        lock,
-        messageId: defect,
+        ...problem,
         data: {
-          ...describeAcquire(
-            sourceCode,
-            lock,
-            lock.releases.find(({ call }) => call === release),
-          ),
+          release: describePlace(release, lock) ?? { en: 'in another file', zh: '其他文件中' },
           value: describeValue(finding, value && sourceCode.getText(unwrap(value))),
-          origin: describeSite(finding.origin ?? value ?? reportedCall.call, sourceCode),
+          origin: describeSite(finding.origin ?? value ?? node, sourceCode),
           source: weak ? SOURCE[weak] : '',
         },
-        finding,
-        cause,
       });
     }
   },

@@ -1,7 +1,7 @@
 import { defineRule } from './define-rule.js';
-import { lineOf } from './messages.js';
+import { lineOfAcquire } from './messages.js';
 
-export default defineRule<'unguardedWrite'>({
+export default defineRule({
   name: 'require-write-guard',
   description: {
     en: 'require database writes under a lock to have their own condition',
@@ -15,14 +15,8 @@ export default defineRule<'unguardedWrite'>({
       zh: '只有 {{key}} 的锁（第 {{line}} 行）在保护这次写入：丢了锁的请求会覆盖下一个持有者写入的内容。',
     },
   },
-  check({ locks, report }) {
-    for (const { finding, lock } of locks.findingsOf('unguardedWrite')) {
-      report({
-        node: finding.site,
-        lock,
-        messageId: 'unguardedWrite',
-        data: { line: lock.acquire ? lineOf(lock.acquire.call) : '' },
-      });
-    }
+  check({ problemsOf, report }) {
+    for (const { node, lock, messageId } of problemsOf('unguardedWrite'))
+      report({ node, lock, messageId, data: { line: lineOfAcquire(lock) } });
   },
 });

@@ -48,6 +48,28 @@ export function objectProperty(object: TSESTree.ObjectExpression, name: string):
   return null;
 }
 
+/** The value of that property. Undefined also for a node that is no object literal. */
+export const propertyValue = (node: Node | null | undefined, name: string): Node | undefined =>
+  node?.type === 'ObjectExpression' ? objectProperty(node, name)?.value : undefined;
+
+/** The values of an object literal, without those that it spreads. Empty for any other node. */
+export const propertyValuesOf = (node: Node | null | undefined): Node[] =>
+  node?.type === 'ObjectExpression'
+    ? node.properties.flatMap((one) => ('value' in one ? one.value : []))
+    : [];
+
+/** The members of a class, an interface, a type literal or an object literal. Empty for any other node. */
+export function membersOf(node: Node): readonly Node[] {
+  if (isClass(node) || node.type === 'TSInterfaceDeclaration') return node.body.body;
+  if (node.type === 'ClassBody' || node.type === 'TSInterfaceBody') return node.body;
+  if (node.type === 'TSTypeLiteral') return node.members;
+  return node.type === 'ObjectExpression' ? node.properties : [];
+}
+
+/** The text of a string literal, or that of a template as it is written, with a mark for each hole. */
+export const textWithHoles = (node: Node | undefined, mark: string): string | null =>
+  node?.type === 'TemplateLiteral' ? node.quasis.map(({ value }) => value.raw).join(mark) : stringValue(node);
+
 /** The text of a string literal or of a template without holes. */
 export function stringValue(node: Node | null | undefined): string | null {
   if (!node) return null;

@@ -8,7 +8,7 @@ import {
 } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Node } from '../support/types.js';
-import { calledOn, calleeName, objectProperty, unwrap, wrapped } from './ast.js';
+import { calledOn, calleeName, propertyValue, unwrap, wrapped } from './ast.js';
 import { declaredLibrary } from './declared.js';
 import { instantiate, valuesOf, type Definition } from './definitions.js';
 import { isInvocation } from './functions.js';
@@ -132,8 +132,7 @@ export function clientsOf(definition: Definition, reach: Reach): NonNullable<Cli
 /** `createClient({ legacyMode: true })` and `client.legacy()` of node-redis take callbacks and positional options. */
 function isInLegacyMode(made: Node | null): boolean {
   if (!made || !isInvocation(made)) return false;
-  const options = made.arguments[0] && resolve(made.arguments[0]);
-  const mode = options?.type === 'ObjectExpression' ? objectProperty(options, 'legacyMode')?.value : null;
+  const mode = made.arguments[0] && propertyValue(resolve(made.arguments[0]), 'legacyMode');
   if (mode) return mode.type !== 'Literal' || mode.value !== false;
   return made.type === 'CallExpression' && (calleeName(made) === 'legacy' || isInLegacyMode(calledOn(made)));
 }

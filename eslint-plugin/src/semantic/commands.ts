@@ -1,17 +1,18 @@
 /** Decodes a call as it is written. Fixes and the cross-check need this also for calls that no trace reaches. */
-import { isWrittenAsRaw } from 'lockproof-engine';
+import { isWrittenAsRaw, type Wrapper } from 'lockproof-engine';
 import { NOT_REDIS_NAMES } from 'lockproof-engine/clients';
 import { commandsOfKind, commandSpec } from 'lockproof-engine/commands';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../support/types.js';
-import { calledOn, calleeName, functionOf, objectProperty, parentOf, stringValue, unwrap } from './ast.js';
+import type { LockproofSettings } from '../workspace/settings.js';
+import { calledOn, calleeName, functionOf, objectProperty, stringValue, unwrap, wrapped } from './ast.js';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { clientOf } from './clients.js';
 import { NO_OPTIONS, readSetOptions, type SetOptions } from './options.js';
-import { scriptOf, type ScriptSource, type ScriptTable } from './scripts.js';
+import { scriptOf, type CustomCommand, type ScriptSource, type ScriptTable } from './scripts.js';
 import type { RuntimeOp } from './runtime-calls.js';
 import { resolve, soleValueOf } from './values.js';
 import { bindingOf, readsOf } from './variables.js';
-import { wrapperNamed, type Wrapper } from '../workspace/wrappers.js';
+import { wrapperNamed } from '../workspace/wrappers.js';
 import { FILE } from './reach.js';
 import { nodesIn, sourceOf, textOf } from './sources.js';
 
@@ -53,6 +54,20 @@ export interface RedisCommand {
   callback: FunctionNode | null;
 }
 
+/** A command with nothing but its keys. Each decoder adds the operands that it knows. */
+export const createCommand = (op: Op, call: CallExpression, keys: Node[] = []): RedisCommand => ({
+  op,
+  call,
+  keys,
+  receiver: null,
+  value: null,
+  options: NO_OPTIONS,
+  script: null,
+  args: [],
+  queued: false,
+  callback: null,
+});
+
 /** Null for a method that is no command, and for commands such as GETSET, which fixes must treat as unknown calls. */
 function opOf(method: string): Op | null {
   const name = commandName(method);
@@ -87,17 +102,11 @@ const COMMAND_METHOD = new RegExp(
 const isCommand = (method: string, scripts: ScriptTable): boolean =>
   COMMAND_METHOD.test(method) || isWrittenAsRaw(method) || scripts.has(method);
 
-/** The settings that name clients and helpers. */
-export interface CommandSettings {
-  clients: readonly string[];
-  wrappers: readonly Wrapper[];
-}
-
 /** Returns a function that decodes the command of a call in this file. */
 export function commandReader(
   calls: readonly CallExpression[],
   scripts: ScriptTable,
-  settings: CommandSettings,
+  settings: LockproofSettings,
 ): (call: CallExpression) => RedisCommand | null {
   // Where no command is taken off its client, plain calls need not be followed to what they call.
   const taken = calls.some((call) => isCommand(takenMethod(call)?.method ?? '', scripts));
@@ -141,23 +150,14 @@ function readCommand(
   // `expire({ … })` is not the Redis command.
   if (!op || (rest[0] && unwrap(rest[0]).type === 'ObjectExpression')) return null;
   // The most expensive test comes last: few calls get here.
-  if (called.receiver && isNoClient(called.receiver, clients)) return null;
-  const base = {
-    call,
-    op,
-    receiver: called.receiver,
-    callback,
-    queued: batchOf(called.receiver) !== null,
-    value: null,
-    options: NO_OPTIONS,
-    script: null,
-    args: [] as Node[],
-  };
+  const { receiver } = called;
+  if (receiver && isNoClient(receiver, clients)) return null;
+  const base = { ...createCommand(op, call), receiver, callback, queued: batchOf(receiver) !== null };
   switch (op) {
     case 'set':
     case 'setnx':
     case 'setex': {
-      const write = readWrite({ ...base, op }, method, rest);
+      const write = readWrite(base, method, rest);
       return write && isBuiltSet ? { ...write, options: { ...write.options, hidden: true } } : write;
     }
     case 'script':
@@ -189,8 +189,6 @@ function findStartOfList([only, another]: readonly Node[]): Node[] | null {
 const isNoClient = (receiver: Node, clients: readonly string[]): boolean =>
   clientOf(receiver, FILE) === 'lookAlike' && !clients.includes(textOf(unwrap(receiver)));
 
-const HELPER_OPS = { acquire: 'acquireHelper', release: 'releaseHelper', renew: 'renewHelper' } as const;
-
 function readWrapperCall(call: CallExpression, wrappers: readonly Wrapper[]): RedisCommand | null {
   if (wrappers.length === 0) return null;
   const wrapper = wrapperNamed(wrappers, textOf(unwrap(call.callee)).replaceAll('?.', '.'));
@@ -198,25 +196,16 @@ function readWrapperCall(call: CallExpression, wrappers: readonly Wrapper[]): Re
   if (!wrapper || !key) return null;
   const token = call.arguments[wrapper.token] ?? null;
   return {
-    op: HELPER_OPS[wrapper.kind],
-    call,
-    receiver: null,
-    keys: flatKeys([key]),
+    ...createCommand(`${wrapper.kind}Helper`, call, flatKeys([key])),
     value: wrapper.kind === 'acquire' ? token : null,
     options: { ...NO_OPTIONS, nx: wrapper.kind === 'acquire' },
-    script: null,
     args: token ? [token] : [],
-    queued: false,
-    callback: null,
   };
 }
 
-type Base = Omit<RedisCommand, 'keys'>;
-
-function readWrite(base: Base, method: string, args: Node[]): RedisCommand | null {
-  const first = args[0] && unwrap(args[0]);
+function readWrite(base: RedisCommand, method: string, args: Node[]): RedisCommand | null {
   // set([key, value, 'NX', 'EX', 10])
-  const list = args.length === 1 && first?.type === 'ArrayExpression' ? present(first.elements) : args;
+  const list = args.length === 1 ? args.flatMap(flatten) : args;
   const [key, second, third] = list;
   if (!key || !second) return null;
   if (base.op === 'setex') {
@@ -227,18 +216,14 @@ function readWrite(base: Base, method: string, args: Node[]): RedisCommand | nul
   return { ...base, keys: [key], value: second, options };
 }
 
-function customCall(
-  base: Base,
-  args: Node[],
-  custom: { script: ScriptSource | null; keys: number | null },
-): RedisCommand {
+function customCall(base: RedisCommand, args: Node[], custom: CustomCommand): RedisCommand {
   // Without numberOfKeys the first argument is the count.
   const list = custom.keys === null ? args.slice(1) : args;
   const count = custom.keys ?? Number((args[0] as TSESTree.Literal | undefined)?.value ?? 1);
   return { ...base, keys: list.slice(0, count), args: list.slice(count), script: custom.script };
 }
 
-function readScriptCall(base: Base, args: Node[]): RedisCommand | null {
+function readScriptCall(base: RedisCommand, args: Node[]): RedisCommand | null {
   const list = args.length === 1 && args[0]?.type === 'ArrayExpression' ? present(args[0].elements) : args;
   const [text, second, ...rest] = list;
   if (!text || !second) return null;
@@ -268,8 +253,7 @@ export function startsWithCount({ elements: [first] }: TSESTree.ArrayExpression)
   return count?.type === 'MemberExpression' && propertyName(count) === 'length';
 }
 
-const present = (items: readonly (Node | null)[]): Node[] =>
-  items.filter((item): item is Node => item !== null);
+const present = (items: readonly (Node | null)[]): Node[] => items.filter((item) => item !== null);
 
 function elements(node: Node | undefined): Node[] {
   if (!node) return [];
@@ -342,18 +326,13 @@ function methodAndReceiver(member: TSESTree.MemberExpression): Method | null {
 }
 
 const BATCH = /^(?:multi|pipeline|batch)$/i;
+const MAX_QUEUED = 20;
 
 /** The batch call behind a receiver: `client.multi().set(…)`, `const p = client.pipeline(); p.del(…)`. */
-export function batchOf(receiver: Node | null): CallExpression | null {
-  if (!receiver) return null;
-  let node = resolve(receiver);
-  for (let depth = 0; depth < 20 && node.type === 'CallExpression'; depth++) {
-    if (BATCH.test(calleeName(node) ?? '')) return node;
-    const callee = unwrap(node.callee);
-    if (callee.type !== 'MemberExpression') return null;
-    node = resolve(callee.object);
-  }
-  return null;
+export function batchOf(receiver: Node | null, depth = MAX_QUEUED): CallExpression | null {
+  const node = receiver && depth > 0 ? resolve(receiver) : null;
+  if (node?.type !== 'CallExpression') return null;
+  return BATCH.test(calleeName(node) ?? '') ? node : batchOf(calledOn(node), depth - 1);
 }
 
 /** The only call that sends the batch of a queued command. */
@@ -367,10 +346,7 @@ export function execOf({ receiver }: RedisCommand): CallExpression | null {
 
 /** The expression whose value is the command's reply: the call with the casts and the `await` around it. */
 export function replyNode(call: CallExpression): Node {
-  let node: Node = call;
-  for (let up = parentOf(node); up; up = parentOf(node)) {
-    if (up.type === 'AwaitExpression' || unwrap(up) === unwrap(node)) node = up;
-    else break;
-  }
+  let node = wrapped(call);
+  while (node.parent?.type === 'AwaitExpression') node = wrapped(node.parent);
   return node;
 }

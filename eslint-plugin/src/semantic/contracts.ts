@@ -1,7 +1,7 @@
 /** The project's own type hierarchy: classes, the interfaces that they implement, and the declared types of object literals. */
 import { ancestorsOf, childrenOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { escapeRegExp } from '../support/regexp.js';
-import { classOf, functionOf, isClass, wrapped } from './ast.js';
+import { classOf, functionOf, isClass, membersOf, wrapped } from './ast.js';
 import type { ClassNode, FunctionNode, Node, TSESTree } from '../support/types.js';
 import { instantiate, select, valuesOf } from './definitions.js';
 import { FILE, PROJECT } from './reach.js';
@@ -118,14 +118,7 @@ export function soleImplementationOf(contract: Contract): ClassNode | null {
 
 /** The declarations without a body that a type has for a method. */
 export function listSignatures(type: Node, name: string | null): Signature[] {
-  const body = isClass(type) || type.type === 'TSInterfaceDeclaration' ? type.body : type;
-  const members: readonly Node[] =
-    body.type === 'TSTypeLiteral'
-      ? body.members
-      : body.type === 'ClassBody' || body.type === 'TSInterfaceBody'
-        ? body.body
-        : [];
-  return members.flatMap((member): Signature | Signature[] => {
+  return membersOf(type).flatMap((member): Signature | Signature[] => {
     if (!('key' in member) || propertyName(member.key) !== name) return [];
     if (member.type === 'TSAbstractMethodDefinition') return member.value as Signature;
     const declared = member.type === 'TSPropertySignature' ? member.typeAnnotation?.typeAnnotation : member;
@@ -150,9 +143,8 @@ export const methodsNamed = (type: Node, name: string | null): FunctionNode[] =>
   listMethods(type).filter(({ parent }) => propertyName(parent) === name);
 
 export const listMethods = (type: Node): FunctionNode[] =>
-  (isClass(type) ? type.body.body : type.type === 'ObjectExpression' ? type.properties : []).flatMap(
-    (member: Node) =>
-      'key' in member && 'value' in member && member.value && isFunction(member.value) ? member.value : [],
+  membersOf(type).flatMap((member) =>
+    'key' in member && 'value' in member && member.value && isFunction(member.value) ? member.value : [],
   );
 
 /** An object may satisfy a type without naming it, but then it has all of that type's methods. */

@@ -72,6 +72,12 @@ export function evaluateType(type: Node | undefined, reach: Reach): readonly Def
   return [...withSubtypes(declared), ...tokens.flatMap((token) => providedFor(token, reach))];
 }
 
+/** The values of the type that a name or a destructured object is declared with. */
+export const evaluateAnnotation = (pattern: Node, reach: Reach): readonly Definition[] =>
+  pattern.type === 'Identifier' || pattern.type === 'ObjectPattern'
+    ? evaluateType(pattern.typeAnnotation?.typeAnnotation, reach)
+    : [];
+
 /** Adds the classes below each class or interface. */
 export function withSubtypes(values: readonly Definition[]): readonly Definition[] {
   const heirs = values.flatMap(({ kind, node }) =>

@@ -1,17 +1,11 @@
 /** Identifies a client by type information, if the parser provides it. */
+import type { ParserServicesWithTypeInformation } from '@typescript-eslint/utils';
 import type { Node } from '../support/types.js';
 import { unwrap } from './ast.js';
 import { libraryOfPackage, type ClientLibrary } from 'lockproof-engine/clients';
 import { sourceOf } from './sources.js';
 
-interface Declaration {
-  getSourceFile(): { fileName: string };
-}
-
-interface Services {
-  program?: unknown;
-  getSymbolAtLocation?(node: Node): { declarations?: Declaration[] } | undefined;
-}
+type Services = Partial<ParserServicesWithTypeInformation>;
 
 const PACKAGE = /.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
 /** Declared by the language or the browser: Map, Set, Storage … */

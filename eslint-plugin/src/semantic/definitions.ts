@@ -1,10 +1,10 @@
 /** Flow-insensitive points-to analysis across files: what may an expression evaluate to? Declared types stand in for injected values. */
 import { distinct, groupBy } from '../support/groups.js';
-import { calleeName, functionOf, isClass, parentOf, stringValue, unwrap } from './ast.js';
+import { calleeName, functionOf, isClass, parentOf, propertyValuesOf, stringValue, unwrap } from './ast.js';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { lazy } from '../support/once.js';
 import type { CallExpression, ClassNode, FunctionNode, Node, Program, TSESTree } from '../support/types.js';
-import { evaluateType, refine, refineByCast, withSubtypes } from './declared-types.js';
+import { evaluateAnnotation, evaluateType, refine, refineByCast, withSubtypes } from './declared-types.js';
 import { parametersOf, promiseInto, resultsOf } from './functions.js';
 import { importModule, memberOf, requireModule } from './members.js';
 import { findMergedMethods } from './merged-methods.js';
@@ -44,10 +44,7 @@ export const isEmptyValue = (node: Node | null): boolean =>
     ? node.value === null || node.value === false || node.value === ''
     : node?.type === 'Identifier' && node.name === 'undefined';
 
-export const definitionsOf = (node: Node, reach = PROJECT): readonly Definition[] =>
-  evaluateOnce(node, reach);
-
-const evaluateOnce = memoizeByReach(
+export const definitionsOf = memoizeByReach(
   (node: Node, reach): readonly Definition[] => withoutRepeats(evaluateCast(node, reach)),
   [],
 );
@@ -62,6 +59,9 @@ function withoutRepeats(definitions: readonly Definition[]): readonly Definition
 
 export const valuesOf = (node: Node, reach = PROJECT): Definition[] =>
   definitionsOf(node, reach).filter((one) => !isEmptyValue(one.node));
+
+export const functionsAmong = (definitions: readonly Definition[]): FunctionNode[] =>
+  definitions.flatMap(({ node }) => (node && isFunction(node) ? node : []));
 
 /** The function that a callee always names; for a class, its constructor. */
 export function targetOf(callee: Node, reach = PROJECT): FunctionNode | null {
@@ -158,23 +158,16 @@ function ownModule(node: Node): readonly Definition[] | null {
   return program ? [{ kind: 'module', node: program }] : null;
 }
 
-export const select = (
+export function select(
   objects: readonly Definition[],
   name: string | null,
   reach: Reach,
-): readonly Definition[] =>
-  name === null
-    ? [
-        ...UNKNOWN,
-        ...(reach.types === 'bound' ? objects.flatMap((object) => listEntries(object, reach)) : []),
-      ]
-    : withoutRepeats(objects.flatMap((object) => memberOf(object, name, reach)));
-
-/** The values of a table such as `{ redis: RedisStore, memory: MemoryStore }`, any of which a computed key may select. */
-const listEntries = ({ node }: Definition, reach: Reach): Definition[] =>
-  (node?.type === 'ObjectExpression' ? node.properties : []).flatMap((entry) =>
-    entry.type === 'Property' ? definitionsOf(entry.value, reach) : [],
-  );
+): readonly Definition[] {
+  if (name !== null) return withoutRepeats(objects.flatMap((object) => memberOf(object, name, reach)));
+  // A computed key may select any value of a table such as `{ redis: RedisStore, memory: MemoryStore }`.
+  const entries = reach.types === 'bound' ? objects.flatMap(({ node }) => propertyValuesOf(node)) : [];
+  return [...UNKNOWN, ...entries.flatMap((entry) => definitionsOf(entry, reach))];
+}
 
 function evaluateCall(call: CallExpression, reach: Reach): readonly Definition[] {
   const [first] = call.arguments;
@@ -217,10 +210,7 @@ function evaluateThis(node: Node, reach: Reach): readonly Definition[] {
     (one) => one.type === 'PropertyDefinition' || (isFunction(one) && one.type !== 'ArrowFunctionExpression'),
   );
   const [first] = scope && isFunction(scope) ? scope.params : [];
-  const declared =
-    first?.type === 'Identifier' && first.name === 'this'
-      ? evaluateType(first.typeAnnotation?.typeAnnotation, reach)
-      : [];
+  const declared = first && propertyName(first) === 'this' ? evaluateAnnotation(first, reach) : [];
   if (declared.length > 0) return declared;
   const member = scope?.type === 'PropertyDefinition' ? scope : scope?.parent;
   if (member?.type === 'Property')
@@ -259,10 +249,7 @@ function evaluateVariable(identifier: Node, reach: Reach): readonly Definition[]
 /** The values that are bound or assigned to a pattern. */
 function evaluateTarget(target: Node, reach: Reach): readonly Definition[] {
   const parent = parentOf(target);
-  const declared =
-    target.type === 'Identifier' || target.type === 'ObjectPattern'
-      ? evaluateType(target.typeAnnotation?.typeAnnotation, reach)
-      : [];
+  const declared = evaluateAnnotation(target, reach);
   if (parent?.type === 'VariableDeclarator' || declared.every(({ kind }) => kind === 'shape'))
     return evaluateBound(target, reach);
   if (reach.types !== 'bound') return declared;
@@ -281,27 +268,19 @@ function evaluateBound(target: Node, reach: Reach): readonly Definition[] {
   const parent = parentOf(target);
   switch (parent?.type) {
     case 'VariableDeclarator':
-      return parent.init
-        ? definitionsOf(parent.init, reach)
-        : /^For[IO]/.test(parent.parent.parent.type)
-          ? UNKNOWN
-          : [];
+      if (parent.init) return definitionsOf(parent.init, reach);
+      return /^For[IO]/.test(parent.parent.parent.type) ? UNKNOWN : [];
     case 'AssignmentExpression':
       return parent.operator === '+=' ? UNKNOWN : definitionsOf(parent.right, reach);
     case 'AssignmentPattern':
       return [...evaluateTarget(parent, reach), ...definitionsOf(parent.right, reach)];
     case 'TSParameterProperty':
       return evaluateTarget(parent, reach);
-    case 'Property':
-      return select(
-        refine(
-          evaluateTarget(parent.parent, reach),
-          parent.parent.type === 'ObjectPattern' ? parent.parent.typeAnnotation : undefined,
-          reach,
-        ),
-        propertyName(parent),
-        reach,
-      );
+    case 'Property': {
+      const pattern = parent.parent;
+      const annotation = pattern.type === 'ObjectPattern' ? pattern.typeAnnotation : undefined;
+      return select(refine(evaluateTarget(pattern, reach), annotation, reach), propertyName(parent), reach);
+    }
     default: {
       const promise = promiseInto(target);
       return promise ? definitionsOf(promise, reach) : evaluateArguments(target, reach);
@@ -314,7 +293,7 @@ function evaluateArguments(parameter: Node, own: Reach): readonly Definition[] {
   const index = fn ? parametersOf(fn).indexOf(parameter) : -1;
   if (!fn || index < 0) return UNKNOWN;
   const declared = contextualParametersOf(fn, index, own).flatMap((each) =>
-    each.type === 'Identifier' ? evaluateType(each.typeAnnotation?.typeAnnotation, own) : [],
+    each.type === 'Identifier' ? evaluateAnnotation(each, own) : [],
   );
   if (declared.some(({ kind }) => kind !== 'shape')) return declared;
   const reach = own.callers;

@@ -7,7 +7,7 @@ import { groupBy } from '../support/groups.js';
 import { once } from '../support/once.js';
 import type { CallExpression, Node, Program, SourceCode } from '../support/types.js';
 import { calledOn, calleeName } from './ast.js';
-import { commandName, commandReader, type CommandSettings, type RedisCommand } from './commands.js';
+import { commandName, commandReader, type RedisCommand } from './commands.js';
 import { valuesOf } from './definitions.js';
 import { readRuntimeCall } from './runtime-calls.js';
 import { collectScripts } from './scripts.js';
@@ -60,7 +60,7 @@ function readCommands(file: SourceFile): Commands {
   const own = calls.map((call) => (mentionsRuntime ? readRuntimeCall(call) : null) ?? readCommand(call));
   const clients = new Set(own.flatMap((command) => (command?.receiver ? textOf(command.receiver) : [])));
   const commands = calls.flatMap(
-    (call, index) => own[index] ?? readImportedCustomCommand(call, clients, settings) ?? [],
+    (call, index) => own[index] ?? readImportedCustomCommand(call, clients) ?? [],
   );
   return { commands, commandOf: new Map(commands.map((command) => [command.call, command])) };
 }
@@ -69,17 +69,13 @@ function readCommands(file: SourceFile): Commands {
  * A command that is defined in the file that creates the client.
  * @param clients the receivers of this file's other commands; following every receiver would parse every import
  */
-function readImportedCustomCommand(
-  call: CallExpression,
-  clients: ReadonlySet<string>,
-  settings: CommandSettings,
-): RedisCommand | null {
+function readImportedCustomCommand(call: CallExpression, clients: ReadonlySet<string>): RedisCommand | null {
   const receiver = clients.size > 0 ? calledOn(call) : null;
   if (!receiver || !clients.has(textOf(receiver)) || commandSpec(commandName(calleeName(call) ?? '')))
     return null;
   const [client, another] = valuesOf(receiver, importsReach(call));
   const home = client?.kind === 'package' && client.node && !another ? findFile(client.node) : null;
-  const command = home && commandReader([call], scriptsIn(home.sourceCode.ast), settings)(call);
+  const command = home && commandReader([call], scriptsIn(home.sourceCode.ast), fileOf(call).settings)(call);
   // The script's text has no place in this file, so findings stand at the call.
   return command && { ...command, script: command.script && { ...command.script, node: call } };
 }

@@ -9,7 +9,7 @@ import { defineScan } from 'lockproof-engine/scans';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { escapeRegExp } from '../support/regexp.js';
 import type { Node, TSESTree } from '../support/types.js';
-import { calleeName, isClass, objectProperty, stringValue, unwrap } from './ast.js';
+import { calleeName, isClass, propertyValue, stringValue, unwrap } from './ast.js';
 import { evaluateResult, instantiate, targetOf, valuesOf, type Definition } from './definitions.js';
 import { chainedCall } from './functions.js';
 import { memoizeByReach } from './memoize.js';
@@ -40,18 +40,15 @@ export function injectedTokenOf(declared: Node): Node | null {
 }
 
 /** The values that the project registers for a token, which is a class or an expression. */
-export const providedFor: (token: Node, reach: Reach) => readonly Definition[] = memoizeByReach(
-  (token: Node, reach): readonly Definition[] => {
-    const identities = identitiesOf(token);
-    return listSpellings(token)
-      .flatMap((word) => searchPrograms(token, word, mayProvide(word)))
-      .flatMap((program) => registrationsIn(program))
-      .flatMap(readProviders)
-      .filter((provider) => identitiesOf(provider.token).some((one) => identities.includes(one)))
-      .flatMap((provider) => evaluateProvider(provider, reach));
-  },
-  [],
-);
+export const providedFor = memoizeByReach((token: Node, reach): readonly Definition[] => {
+  const identities = identitiesOf(token);
+  return listSpellings(token)
+    .flatMap((word) => searchPrograms(token, word, matching(mayProvide(word))))
+    .flatMap((program) => registrationsIn(program))
+    .flatMap(readProviders)
+    .filter((provider) => identitiesOf(provider.token).some((one) => identities.includes(one)))
+    .flatMap((provider) => evaluateProvider(provider, reach));
+}, []);
 
 /** Equal strings are one token. Any other token is the class or the expression that makes it. */
 const identitiesOf = (token: Node): (Node | string)[] =>
@@ -66,10 +63,9 @@ function listSpellings(token: Node): string[] {
   return [...new Set(names)].filter((name) => /\w/.test(name));
 }
 
-function mayProvide(word: string): { id: string; test: (text: string) => boolean } {
+function mayProvide(word: string): RegExp {
   const call = String.raw`\.(?:${REGISTERS.join('|')})(?:<[^(]*>)?\(\s*[\w.'"]*${escapeRegExp(word)}`;
-  const pattern = new RegExp(`${RECIPES.join('|')}|${call}`);
-  return matching(pattern);
+  return new RegExp(`${RECIPES.join('|')}|${call}`);
 }
 
 /** The nodes that `readProviders` may accept. */
@@ -82,21 +78,19 @@ const registrationsIn = defineScan('registrations', (program: Node) =>
 );
 
 function readProviders(node: Node): Provider[] {
-  if (node.type === 'ObjectExpression') {
-    const token = objectProperty(node, 'provide') ?? objectProperty(node, 'token');
-    return token ? readRecipes(token.value, node) : [];
-  }
+  const provided = propertyValue(node, 'provide') ?? propertyValue(node, 'token');
+  if (provided) return readRecipes(provided, node);
   if (node.type !== 'CallExpression' || !REGISTERS.includes(calleeName(node) ?? '')) return [];
   const [token, supply = chainedCall(node)?.arguments[0]] = node.arguments;
   // A function of the project that has such a name is no container's.
   if (!token || !supply || targetOf(node.callee, IMPORTS)) return [];
-  const recipes = supply.type === 'ObjectExpression' ? readRecipes(token, supply) : [];
+  const recipes = readRecipes(token, supply);
   return recipes.length > 0 ? recipes : [{ token, supply, isAlias: false }];
 }
 
-const readRecipes = (token: Node, options: TSESTree.ObjectExpression): Provider[] =>
+const readRecipes = (token: Node, options: Node): Provider[] =>
   RECIPES.flatMap((name) => {
-    const supply = objectProperty(options, name)?.value;
+    const supply = propertyValue(options, name);
     return supply ? { token, supply, isAlias: name === 'useExisting' || name === 'useToken' } : [];
   });
 

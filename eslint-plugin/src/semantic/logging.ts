@@ -12,6 +12,7 @@ import {
   isClass,
   parentOf,
   stringValue,
+  textWithHoles,
   unwrap,
   wrapped,
 } from './ast.js';
@@ -139,11 +140,7 @@ function isWholeAction(call: Invocation): boolean {
 
 /** Words with a space between them, or Chinese. The holes of a template do not count. */
 export const isSentence = (node: Node): boolean =>
-  /\p{L}\s+\p{L}|\p{Script=Han}{2}/u.test(
-    node.type === 'TemplateLiteral'
-      ? node.quasis.map(({ value }) => value.raw).join('')
-      : (stringValue(node) ?? ''),
-  );
+  /\p{L}\s+\p{L}|\p{Script=Han}{2}/u.test(textWithHoles(node, '') ?? '');
 
 const effectOfCode: (fn: Node) => Effect = memoize<Node, Effect>((fn) => {
   let effect: Effect = 'none';

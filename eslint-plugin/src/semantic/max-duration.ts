@@ -2,16 +2,14 @@
 import { boundNames } from 'lockproof-engine/syntax';
 import type { Node, Program } from '../support/types.js';
 import { configuredMaxDuration } from '../workspace/vercel.js';
-import { objectProperty } from './ast.js';
+import { propertyValue } from './ast.js';
 import { fileOf } from './sources.js';
 import { resolve } from './values.js';
 
 /** Reads `export const maxDuration`, `export const config = { maxDuration }`, or else `vercel.json`. Null if there is no limit. */
 export function maxDurationMsOf(program: Program): number | null {
   const config = exportedValue(program, 'config');
-  const declared =
-    exportedValue(program, 'maxDuration') ??
-    (config?.type === 'ObjectExpression' ? objectProperty(config, 'maxDuration')?.value : null);
+  const declared = exportedValue(program, 'maxDuration') ?? propertyValue(config, 'maxDuration');
   const seconds = declared ? numberOf(declared) : configuredMaxDuration(fileOf(program).path);
   return seconds !== null && seconds > 0 ? seconds * 1000 : null;
 }

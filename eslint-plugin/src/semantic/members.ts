@@ -1,7 +1,7 @@
 /** Resolves members of modules (ESM and CommonJS), classes, object literals and types. */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
-import { classOf, isClass, objectProperty, stringValue } from './ast.js';
+import { classOf, isClass, membersOf, objectProperty, stringValue } from './ast.js';
 import type { ClassNode, Node, Program, TSESTree } from '../support/types.js';
 import { listSignatures, soleImplementationOf, type Contract } from './contracts.js';
 import { refine } from './declared-types.js';
@@ -95,36 +95,33 @@ function findAttachedExport({ kind, node }: Definition, name: string, reach: Rea
 function lookUp(object: Definition, name: string, reach: Reach): readonly Definition[] {
   if (object.kind === 'package') return [{ ...object, member: memberPath(object.member, name), node: null }];
   if (object.kind === 'unknown') return [];
-  if (object.kind === 'constructed') return prototypeMember(object.node, name, reach);
+  if (object.kind === 'constructed')
+    return assignedTo(`${object.node.id?.name ?? ''}.prototype.${name}`, sourceOf(object.node).ast, reach);
   const { node } = object;
   if (isClass(node)) return classMember(node, name, object.kind === 'value', reach);
   switch (node.type) {
     case 'Program':
       return exportOf(node, name, reach);
     case 'ObjectExpression':
-      return withoutOverwritten(node.properties, name).flatMap((property) => {
-        if (property.type === 'SpreadElement')
-          return select(definitionsOf(property.argument, reach), name, reach);
-        return propertyName(property) === name ? evaluateMember(property, reach) : [];
-      });
+      return literalMember(node, name, reach);
     case 'TSEnumDeclaration':
       return storedIn(node, name).flatMap((one) => definitionsOf(one, reach));
     case 'TSInterfaceBody':
       return interfaceMember(node.parent, name, reach);
     case 'TSTypeLiteral':
-      return declaredProperty(node.members, name, reach);
+      return declaredProperty(node, name, reach);
     default:
       return [];
   }
 }
 
 /** In `{ ...base, del }`, the literal's own `del` hides that of `base`. */
-function withoutOverwritten(
-  properties: readonly TSESTree.ObjectLiteralElement[],
-  name: string,
-): TSESTree.ObjectLiteralElement[] {
-  const own = properties.findLastIndex((one) => one.type === 'Property' && propertyName(one) === name);
-  return properties.filter((one, index) => one.type === 'Property' || index > own);
+function literalMember({ properties }: TSESTree.ObjectExpression, name: string, reach: Reach): Definition[] {
+  const own = properties.findLastIndex((one) => propertyName(one) === name);
+  return properties.flatMap((one, index) => {
+    if (one.type === 'Property') return propertyName(one) === name ? evaluateMember(one, reach) : [];
+    return index > own ? select(definitionsOf(one.argument, reach), name, reach) : [];
+  });
 }
 
 function interfaceMember(
@@ -132,10 +129,7 @@ function interfaceMember(
   name: string,
   reach: Reach,
 ): readonly Definition[] {
-  const own = [
-    ...declaredProperty(contract.body.body, name, reach),
-    ...implementedMethod(contract, name, reach),
-  ];
+  const own = [...declaredProperty(contract, name, reach), ...implementedMethod(contract, name, reach)];
   if (own.length > 0 || listSignatures(contract, name).length > 0) return own;
   // An inherited method has other implementations than those of its base.
   const bases = contract.extends.flatMap(({ expression }) =>
@@ -144,8 +138,8 @@ function interfaceMember(
   return select(bases, name, reach).filter(({ kind }) => kind === 'instance' || kind === 'shape');
 }
 
-const declaredProperty = (members: readonly Node[], name: string, reach: Reach): Definition[] =>
-  members.flatMap((member) =>
+const declaredProperty = (type: Node, name: string, reach: Reach): Definition[] =>
+  membersOf(type).flatMap((member) =>
     member.type === 'TSPropertySignature' && propertyName(member) === name
       ? refine([], member.typeAnnotation, reach)
       : [],
@@ -156,9 +150,6 @@ function implementedMethod(contract: Contract, name: string, reach: Reach): read
     reach.searches && listSignatures(contract, name).length > 0 ? soleImplementationOf(contract) : null;
   return owner ? memberOf({ kind: 'instance', node: owner }, name, reach) : [];
 }
-
-const prototypeMember = (fn: TSESTree.FunctionDeclaration, name: string, reach: Reach): Definition[] =>
-  assignedTo(`${fn.id?.name ?? ''}.prototype.${name}`, sourceOf(fn).ast, reach);
 
 const evaluateMember = (
   { kind, value }: TSESTree.Property | TSESTree.MethodDefinition,
@@ -187,12 +178,7 @@ function memberPath(object: string | null, name: string): string | null {
 
 /** The expressions that a class, an object literal or an enum stores under a name. */
 export function storedIn(holder: Node, name: string): readonly Node[] {
-  if (isClass(holder))
-    return (
-      fieldsOf(holder)
-        .get(name)
-        ?.map(({ value }) => value) ?? []
-    );
+  if (isClass(holder)) return (fieldsOf(holder).get(name) ?? []).map(({ value }) => value);
   if (holder.type === 'ObjectExpression') {
     const property = objectProperty(holder, name);
     return property?.kind === 'init' ? [property.value] : [];

@@ -3,7 +3,7 @@ import { markRead, track, type Read } from 'lockproof-engine/reads';
 import { once } from '../support/once.js';
 import type { Node } from '../support/types.js';
 import { projectOf } from './sources.js';
-import type { Reach } from './reach.js';
+import { PROJECT, type Reach } from './reach.js';
 
 interface Entry<Result> {
   result: Result;
@@ -51,11 +51,11 @@ export function memoize<Key extends Node, Result, Rest extends unknown[] = []>(
   };
 }
 
-/** Memoizes a query separately for each `Reach`. */
+/** Memoizes a query separately for each `Reach`, which defaults to the project. */
 export function memoizeByReach<Key extends Node, Result>(
   compute: (node: Key, reach: Reach) => Result,
   whileCyclic: Result,
-): (node: Key, reach: Reach) => Result {
+): (node: Key, reach?: Reach) => Result {
   const queryOf = once((reach: Reach) => memoize((node: Key) => compute(node, reach), whileCyclic));
-  return (node, reach) => queryOf(reach)(node);
+  return (node, reach = PROJECT) => queryOf(reach)(node);
 }

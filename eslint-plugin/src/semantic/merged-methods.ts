@@ -1,7 +1,7 @@
 /** Moleculer and Vue build an instance from a schema: its `methods`, and those of its `mixins`, are members of `this` in every handler. */
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Node, TSESTree } from '../support/types.js';
-import { objectProperty, parentOf } from './ast.js';
+import { parentOf, propertyValue } from './ast.js';
 import { select, valuesOf, type Definition } from './definitions.js';
 import type { Reach } from './reach.js';
 
@@ -12,16 +12,13 @@ import type { Reach } from './reach.js';
 export function findMergedMethods(self: Node, owner: Node, reach: Reach): Definition | null {
   const access = parentOf(self);
   const name = access?.type === 'MemberExpression' && access.object === self ? propertyName(access) : null;
-  if (name === null || hasProperty(owner, name)) return null;
+  if (name === null || propertyValue(owner, name)) return null;
   const schema = listEnclosingLiterals(owner).find(
-    (one) => hasProperty(one, 'methods') || hasProperty(one, 'mixins'),
+    (one) => propertyValue(one, 'methods') ?? propertyValue(one, 'mixins'),
   );
   const objects = schema ? select(listWithMixins(schema, reach), 'methods', reach) : [];
-  return objects.find(({ kind, node }) => kind === 'value' && hasProperty(node, name)) ?? null;
+  return objects.find(({ kind, node }) => kind === 'value' && propertyValue(node, name)) ?? null;
 }
-
-const hasProperty = (node: Node, name: string): boolean =>
-  node.type === 'ObjectExpression' && objectProperty(node, name) !== null;
 
 function listEnclosingLiterals(node: Node): TSESTree.ObjectExpression[] {
   if (node.type !== 'ObjectExpression') return [];

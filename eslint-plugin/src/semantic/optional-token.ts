@@ -7,7 +7,7 @@
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
 import type { CallExpression, FunctionNode, Node } from '../support/types.js';
-import { calleeName, stringValue, unwrap } from './ast.js';
+import { calleeName, propertyValuesOf, stringValue, unwrap } from './ast.js';
 import { qualifiedNameOf } from './built-ins.js';
 import { commandName, type RedisCommand } from './commands.js';
 import { isEmptyValue } from './definitions.js';
@@ -82,11 +82,8 @@ export function findPreferredRead(value: Node): Node | null {
     const input = inputOf(side);
     return !!input && isSameInput(input, findAbsentInput(node.test, !isTrue));
   };
-  return isChosen(node.consequent, true)
-    ? node.consequent
-    : isChosen(node.alternate, false)
-      ? node.alternate
-      : null;
+  if (isChosen(node.consequent, true)) return node.consequent;
+  return isChosen(node.alternate, false) ? node.alternate : null;
 }
 
 /** The reads of inputs that may put a token into a value: as all of it, or as a field of its JSON. */
@@ -95,10 +92,7 @@ export function listValueReads(value: Node): Node[] {
   const [operand] =
     node.type === 'CallExpression' && qualifiedNameOf(node.callee) === 'JSON.stringify' ? node.arguments : [];
   const record = operand && resolve(operand);
-  const parts =
-    record?.type === 'ObjectExpression'
-      ? record.properties.flatMap((one) => (one.type === 'Property' ? one.value : []))
-      : [value];
+  const parts = record?.type === 'ObjectExpression' ? propertyValuesOf(record) : [value];
   return parts.flatMap((part) => findPreferredRead(part) ?? []);
 }
 

@@ -3,7 +3,15 @@ import { propertyName } from 'lockproof-engine/syntax';
 import { keywordOfCondition, SET_OPTIONS, type Spelling } from 'lockproof-engine/clients';
 import { defineScan } from 'lockproof-engine/scans';
 import type { Node, TSESTree } from '../support/types.js';
-import { calleeName, isCallback, isWriteTarget, objectProperty, stringValue, unwrap } from './ast.js';
+import {
+  calleeName,
+  isCallback,
+  isWriteTarget,
+  objectProperty,
+  propertyValue,
+  stringValue,
+  unwrap,
+} from './ast.js';
 import { nodesIn, sourceOf, textOf } from './sources.js';
 import { resolve } from './values.js';
 import { bindingOf, readsOf } from './variables.js';
@@ -47,7 +55,7 @@ export function readSetOptions(args: readonly Node[]): SetOptions {
       const amount = words.next();
       if (!amount.done) options.ttl = { node: amount.value, unit };
     } else if (flag) options[flag] = true;
-    else if (word.type === 'ObjectExpression') readNamedObject(written, word, options);
+    else if (word.type === 'ObjectExpression') readObject(written, word, options);
     else if (text === undefined && !isCallback(word)) options.hidden = true;
     if (text !== undefined && options.spelling === 'none') options.spelling = 'positional';
   }
@@ -68,8 +76,13 @@ function readFlag(value: Node, options: SetOptions): boolean {
 }
 
 /** @param written the object itself, or the name that stands for it */
-function readNamedObject(written: Node, object: TSESTree.ObjectExpression, options: SetOptions): void {
-  readObject(object, options);
+function readObject(written: Node, object: TSESTree.ObjectExpression, options: SetOptions): void {
+  for (const property of object.properties) {
+    const name = propertyName(property);
+    if (property.type === 'SpreadElement') readSpread(property.argument, options);
+    else if (name === null) options.hidden = true;
+    else readProperty(name, property.value, options);
+  }
   options.hidden ||= unwrap(written) !== object && (isHandedOut(written) || isChangedInFile(unwrap(written)));
   // Code for several versions spells an option in each one's way.
   const flags = [...SET_OPTIONS].filter(
@@ -100,18 +113,6 @@ const changedObjectsIn = defineScan('changed objects', (program: Node) => {
   });
   return new Set(objects.map((object) => textOf(unwrap(object))));
 });
-
-function readObject(object: TSESTree.ObjectExpression, options: SetOptions): void {
-  for (const property of object.properties) {
-    if (property.type === 'SpreadElement') {
-      readSpread(property.argument, options);
-      continue;
-    }
-    const name = propertyName(property);
-    if (name === null) options.hidden = true;
-    else readProperty(name, property.value, options);
-  }
-}
 
 function readProperty(name: string, value: Node, options: SetOptions): void {
   const option = SET_OPTIONS.get(name);
@@ -145,16 +146,15 @@ function readSpread(argument: Node, options: SetOptions): void {
   options.hidden ||= node.type !== 'ObjectExpression';
   for (const part of parts) {
     const inner = unwrap(part);
-    if (inner.type === 'ObjectExpression') readNamedObject(argument, inner, options);
+    if (inner.type === 'ObjectExpression') readObject(argument, inner, options);
     else if (inner.type === 'LogicalExpression') readSpread(inner.right, options);
   }
 }
 
 /** `{ type: 'PX', value: n }` of node-redis 5 and `{ type: TimeUnit.Milliseconds, count: n }` of GLIDE. */
 function readExpiration(node: Node, options: SetOptions): void {
-  const read = (name: string): Node | undefined =>
-    node.type === 'ObjectExpression' ? objectProperty(node, name)?.value : undefined;
-  const [type, value] = [read('type'), read('value') ?? read('count')];
+  const type = propertyValue(node, 'type');
+  const value = propertyValue(node, 'value') ?? propertyValue(node, 'count');
   const unit =
     type && (UNITS[stringValue(resolve(type))?.toUpperCase() ?? ''] ?? TIME_UNITS[propertyName(type) ?? '']);
   if (value && unit) options.ttl = { node: value, unit };

@@ -4,17 +4,15 @@
  */
 import { isPublished } from '../workspace/manifests.js';
 import { matchesGlob } from '../support/regexp.js';
-import type { FunctionNode, Node } from '../support/types.js';
+import type { Node } from '../support/types.js';
 import { asParameter, parametersOf } from './functions.js';
+import type { Input } from './inputs.js';
 import { mayOverlap } from './key-patterns.js';
 import { callersOf } from './references.js';
-import { fileOf, findFile, SearchTooLarge } from './sources.js';
+import { fileOf, findFile, trySearch } from './sources.js';
 import { evaluateString, keyPatternOf } from './strings.js';
 
-interface KeyParameter {
-  readonly fn: FunctionNode;
-  readonly index: number;
-}
+type KeyParameter = Omit<Input, 'option'>;
 
 const MAX_LEVELS = 3;
 
@@ -41,12 +39,7 @@ export function areDifferentKeys(one: KeyParameter | string, other: KeyParameter
   if (typeof one !== 'string' && typeof other !== 'string' && one.fn === other.fn) return false;
   const patternsOf = (key: KeyParameter | string): string[] | null =>
     typeof key === 'string' ? [key] : listPassedKeys(key);
-  try {
-    const first = patternsOf(one);
-    const second = first && patternsOf(other);
-    return !!second && !first.some((a) => second.some((b) => mayBeSame(a, b) || mayBeSame(b, a)));
-  } catch (error) {
-    if (error instanceof SearchTooLarge) return false;
-    throw error;
-  }
+  const first = trySearch(() => patternsOf(one));
+  const second = first && trySearch(() => patternsOf(other));
+  return !!second && !first.some((a) => second.some((b) => mayBeSame(a, b) || mayBeSame(b, a)));
 }

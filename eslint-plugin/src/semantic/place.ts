@@ -11,17 +11,12 @@ export interface Place {
   words: string;
 }
 
-export const placeOf: (node: Node) => Place = once(describePlace);
-
-function describePlace(node: Node): Place {
+export const placeOf: (node: Node) => Place = once((node: Node) => {
   const functions = functionsAround(node);
-  const cls = classOf(node);
   const names = functions.flatMap((fn) => functionName(fn) ?? wrapperName(fn) ?? []);
-  const holders = [cls?.id?.name ?? null, holderName(functions.at(-1) ?? node)].filter(
-    (name) => name !== null,
-  );
+  const holders = [classOf(node)?.id?.name ?? [], holderName(functions.at(-1) ?? node) ?? []].flat();
   return { names, words: [...names, ...holders].join(' ') };
-}
+});
 
 /** `release` of `const release = traced(async () => …)`. */
 const wrapperName = ({ parent: call }: FunctionNode): string | null =>

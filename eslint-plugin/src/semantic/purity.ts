@@ -15,13 +15,11 @@ export const isPure = (expression: Node): boolean =>
     return !/^(?:Await|Yield|Assignment|Update|TaggedTemplate)Expression$/.test(node.type);
   });
 
-const isEmptyMap = (node: Node): boolean =>
-  node.type === 'NewExpression' && qualifiedNameOf(node.callee) === 'Map' && node.arguments.length === 0;
-
 function isPureConstruction(node: TSESTree.NewExpression): boolean {
   // A date that is parsed may be invalid, and then printing it throws.
   const isNumber = (one: Node): boolean => one.type === 'BinaryExpression' || hasType(one, 'number');
-  return qualifiedNameOf(node.callee) === 'Date' ? node.arguments.every(isNumber) : isEmptyMap(node);
+  const name = qualifiedNameOf(node.callee);
+  return name === 'Date' ? node.arguments.every(isNumber) : name === 'Map' && node.arguments.length === 0;
 }
 
 const isPureCall: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {

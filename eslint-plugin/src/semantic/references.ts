@@ -38,7 +38,7 @@ class ReferenceSearch {
   readonly references = new Set<Node>();
   /** Expressions and type members with one of its names that could not be resolved. */
   readonly unresolved = new Set<Node>();
-  readonly unreadable: string[] = [];
+  unreadable: string | null = null;
   isExported = false;
   private readonly reach: Reach;
   private readonly extent: Extent;
@@ -99,25 +99,17 @@ class ReferenceSearch {
       if (this.visited.has(`${name} ${path}`)) continue;
       this.visited.add(`${name} ${path}`);
       const program = openProgram(from, path);
-      if (!program) this.unreadable.push(path);
+      if (!program) this.unreadable ??= path;
       else for (const node of candidatesByName(program).get(name) ?? []) this.examine(node, name);
     }
   }
 
+  /** @param node one that `candidatesByName` lists under the name */
   private examine(node: Node, name: string): void {
-    if (
-      node.type === 'ExportSpecifier' &&
-      propertyName(node.local) === name &&
-      propertyName(node.exported) !== name
-    )
+    if (node.type === 'ExportSpecifier' && propertyName(node.exported) !== name)
       this.search(node, propertyName(node.exported));
-    if (
-      /^TS(?:Method|Property)Signature$|^TSAbstractMethod/.test(node.type) &&
-      'key' in node &&
-      propertyName(node.key) === name
-    )
-      this.unresolved.add(node);
-    const candidate = accessOf(node, name);
+    if (/^TS(?:Method|Property)Signature$|^TSAbstractMethod/.test(node.type)) this.unresolved.add(node);
+    const candidate = accessOf(node);
     if (!candidate) return;
     const variable = bindingOf(candidate);
     const expressions = variable ? readsOf(variable) : [candidate];
@@ -141,7 +133,7 @@ const candidatesByName = defineScan('references', (program: Node) =>
     if (node.type === 'MemberExpression' || node.type === 'Property') return propertyName(node);
     if (node.type === 'ExportSpecifier') return propertyName(node.local);
     if (node.type === 'ImportSpecifier') return propertyName(node.imported);
-    return 'key' in node ? propertyName(node.key) : accessOf(node, 'default') && 'default';
+    return 'key' in node ? propertyName(node.key) : accessOf(node) && 'default';
   }),
 );
 
@@ -150,21 +142,11 @@ export const isForeignCall = (node: Node | undefined): node is Invocation =>
   isInvocation(node) && !dottedNameOf(node.callee)?.startsWith('Object.') && !targetOf(node.callee);
 
 /** The member expression or local name through which a node reads an export or a property. */
-function accessOf(node: Node, name: string): Node | null {
-  switch (node.type) {
-    case 'MemberExpression':
-      return propertyName(node) === name ? node : null;
-    case 'ImportSpecifier':
-      return propertyName(node.imported) === name ? node.local : null;
-    case 'ImportDefaultSpecifier':
-      return name === 'default' ? node.local : null;
-    case 'CallExpression':
-      return name === 'default' && propertyName(node.callee) === 'require' ? node : null;
-    case 'Property':
-      return node.parent.type === 'ObjectPattern' && propertyName(node) === name ? node.value : null;
-    default:
-      return null;
-  }
+function accessOf(node: Node): Node | null {
+  if (node.type === 'MemberExpression') return node;
+  if (node.type === 'ImportSpecifier' || node.type === 'ImportDefaultSpecifier') return node.local;
+  if (node.type === 'CallExpression') return propertyName(node.callee) === 'require' ? node : null;
+  return node.type === 'Property' && node.parent.type === 'ObjectPattern' ? node.value : null;
 }
 
 const MAX_FILES_PER_NAME = 20;
@@ -272,9 +254,7 @@ export interface Callers {
   readonly isExported: boolean;
 }
 
-export const callersOf = (fn: FunctionNode, reach = PROJECT): Callers => searchCallers(fn, reach);
-
-const searchCallers = memoizeByReach((fn: FunctionNode, reach): Callers => findCallers(fn, reach), {
+export const callersOf = memoizeByReach((fn: FunctionNode, reach): Callers => findCallers(fn, reach), {
   calls: [],
   passedOn: [],
   possible: [],
@@ -287,18 +267,14 @@ const searchCallers = memoizeByReach((fn: FunctionNode, reach): Callers => findC
 export function findCallers(fn: FunctionNode, reach: Reach, { isExhaustive = false } = {}): Callers {
   const owner =
     fn.parent.type === 'MethodDefinition' && fn.parent.kind === 'constructor' ? classOf(fn) : null;
-  const {
-    references,
-    unresolved,
-    unreadable: [path],
-    isExported,
-  } = new ReferenceSearch(owner ?? fn, reach, isExhaustive ? 'exhaustive' : 'quick');
+  const extent = isExhaustive ? 'exhaustive' : 'quick';
+  const { references, unresolved, unreadable, isExported } = new ReferenceSearch(owner ?? fn, reach, extent);
   const calls = [...references].flatMap((node) => invocationOf(node) ?? []);
   const passedOn = [...references].filter((node) => !invocationOf(node) && !isStaticAccess(node, owner));
   const possible = [...unresolved].filter((node) => mayStandFor(node, fn, reach));
   const first = passedOn[0] ?? possible[0];
-  const escape: Span | null = first ? spanOf(first) : path ? { path, range: [0, 0] } : null;
-  return { calls, passedOn, possible, unreadable: path ?? null, isExported, escape };
+  const escape: Span | null = first ? spanOf(first) : unreadable ? { path: unreadable, range: [0, 0] } : null;
+  return { calls, passedOn, possible, unreadable, isExported, escape };
 }
 
 const isStaticAccess = ({ parent }: Node, owner: ClassNode | null): boolean =>
@@ -326,12 +302,8 @@ function isPooledConnection(object: Node): boolean {
 /** A namesake is ruled out by too few arguments, as in a pool's `client.release()`, or by not being a function at all. */
 function mayStandFor(node: Node, fn: FunctionNode, reach: Reach): boolean {
   const required = parametersOf(fn).filter((parameter) => !isOptional(parameter)).length;
-  const signature =
-    node.type === 'TSPropertySignature'
-      ? node.typeAnnotation?.typeAnnotation
-      : node.type === 'TSAbstractMethodDefinition'
-        ? node.value
-        : node;
+  const method = node.type === 'TSAbstractMethodDefinition' ? node.value : node;
+  const signature = node.type === 'TSPropertySignature' ? node.typeAnnotation?.typeAnnotation : method;
   if (signature && 'params' in signature)
     return signature.params.length >= required && !signaturesOf(fn).some((own) => own === signature);
   const call = invocationOf(node);

@@ -53,16 +53,10 @@ export function readsOfReply(call: CallExpression): Node[] {
   return variable ? readsOf(variable).map(wrapped) : [reply];
 }
 
-/** The `.catch(…)` that is chained directly to a call. */
-function catchOf(call: CallExpression): CallExpression | null {
-  const chained = chainedCall(call);
-  return chained && calleeName(chained) === 'catch' ? chained : null;
-}
-
 /** Widens `get(key)` to `get(key).catch(() => null)`, which takes an error for a missing key. */
 export function withEmptyFallback(call: CallExpression): CallExpression {
-  const caught = catchOf(call);
-  const [handler] = caught?.arguments ?? [];
+  const caught = chainedCall(call);
+  const [handler] = caught && calleeName(caught) === 'catch' ? caught.arguments : [];
   const body = handler?.type === 'ArrowFunctionExpression' ? handler.body : null;
   const isEmpty = body?.type === 'BlockStatement' ? body.body.length === 0 : isEmptyValue(body);
   return caught && isEmpty ? caught : call;

@@ -1,9 +1,8 @@
 /** Calls of our own runtime as the commands that they stand for: `tryAcquireLease(…)`, `locks.withLock(…)`, `lease.renew()`. */
 import type { CallExpression, Node } from '../support/types.js';
-import { unwrap } from './ast.js';
-import { propertyName } from 'lockproof-engine/syntax';
+import { calledOn, calleeName, unwrap } from './ast.js';
 import { clientOf } from './clients.js';
-import type { RedisCommand } from './commands.js';
+import { createCommand, type RedisCommand } from './commands.js';
 import { NO_OPTIONS } from './options.js';
 import { importOf, resolve } from './values.js';
 import { asParameter } from './functions.js';
@@ -31,58 +30,28 @@ const LEASE_METHODS: ReadonlyMap<string, RuntimeOp> = new Map([
   ['renew', 'renewLease'],
 ]);
 
-interface RuntimeCall {
-  op: RuntimeOp;
-  /** For a lease, the key of the call that acquired it. */
-  key: Node;
+export const readRuntimeCall = (call: CallExpression): RedisCommand | null =>
+  readAcquire(call) ?? readLeaseCall(call);
+
+function readAcquire(call: CallExpression): RedisCommand | null {
+  const [exported, callee] = [exportedName(call.callee), unwrap(call.callee)];
+  const op = exported === null ? METHODS.get(calleeName(call) ?? '') : EXPORTS.get(exported);
+  const key = call.arguments[exported === null ? 0 : 1];
+  if (!key || (op !== 'acquireLease' && op !== 'withLock')) return null;
+  const isOurs =
+    exported !== null ||
+    (callee.type === 'MemberExpression' && clientOf(callee.object, FILE) === 'lockproof');
+  if (!isOurs) return null;
+  return { ...createCommand(op, call, [key]), options: { ...NO_OPTIONS, nx: true, hidden: true } };
 }
 
-export function readRuntimeCall(call: CallExpression): RedisCommand | null {
-  const sent = decodeCall(call);
-  if (!sent) return null;
-  const { op, key } = sent;
-  const acquires = op === 'acquireLease' || op === 'withLock';
-  return {
-    op,
-    call,
-    receiver: null,
-    keys: [key],
-    value: null,
-    options: { ...NO_OPTIONS, nx: acquires, hidden: acquires },
-    script: null,
-    args: [],
-    queued: false,
-    callback: null,
-  };
-}
-
-function decodeCall(call: CallExpression): RuntimeCall | null {
-  const acquire = decodeAcquire(call);
-  if (acquire) return acquire;
+/** `releaseLease(redis, key, token)`, `releaseLease(lease)` and `lease.release()`, and the same for a renewal. */
+function readLeaseCall(call: CallExpression): RedisCommand | null {
   const exported = exportedName(call.callee);
-  const [first, key] = call.arguments;
-  if (exported !== null) {
-    const op = EXPORTS.get(exported);
-    const known = key ?? (first && keyOfLease(first));
-    return op && known ? { op, key: known } : null;
-  }
-  const callee = unwrap(call.callee);
-  const op = callee.type === 'MemberExpression' && LEASE_METHODS.get(propertyName(callee) ?? '');
-  const known = op && keyOfLease(callee.object);
-  return known ? { op, key: known } : null;
-}
-
-function decodeAcquire(call: CallExpression): RuntimeCall | null {
-  const exported = exportedName(call.callee);
-  if (exported !== null) {
-    const op = EXPORTS.get(exported);
-    const [, key] = call.arguments;
-    return key && (op === 'acquireLease' || op === 'withLock') ? { op, key } : null;
-  }
-  const callee = unwrap(call.callee);
-  const op = callee.type === 'MemberExpression' && METHODS.get(propertyName(callee) ?? '');
-  const [key] = call.arguments;
-  return op && key && clientOf(callee.object, FILE) === 'lockproof' ? { op, key } : null;
+  const op = exported === null ? LEASE_METHODS.get(calleeName(call) ?? '') : EXPORTS.get(exported);
+  const [lease, given] = exported === null ? [calledOn(call)] : call.arguments;
+  const key = op && lease && (given ?? keyOfLease(lease));
+  return key ? createCommand(op, call, [key]) : null;
 }
 
 export const isTrackLeaseCall = (node: Node): boolean =>
@@ -101,8 +70,8 @@ function exportedName(callee: Node): string | null {
 /** The key of the call that a lease comes from, or of the `withLock` that hands it to its work. */
 function keyOfLease(lease: Node): Node | null {
   const made = resolve(lease);
-  if (made.type === 'CallExpression') return decodeAcquire(made)?.key ?? null;
+  if (made.type === 'CallExpression') return readAcquire(made)?.keys[0] ?? null;
   const around = asParameter(made)?.fn.parent;
-  const acquire = around?.type === 'CallExpression' ? decodeAcquire(around) : null;
-  return acquire?.op === 'withLock' ? acquire.key : null;
+  const acquire = around?.type === 'CallExpression' ? readAcquire(around) : null;
+  return acquire?.op === 'withLock' ? (acquire.keys[0] ?? null) : null;
 }

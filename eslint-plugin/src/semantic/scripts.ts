@@ -1,8 +1,9 @@
 /** The Lua text that reaches eval, evalsha, defineCommand, defineScript, `new Script`. */
 import { holeName } from 'lockproof-engine/lua';
 import type { CallExpression, Node, TSESTree } from '../support/types.js';
-import { calleeName, objectProperty, stringValue, unwrap } from './ast.js';
+import { calledOn, calleeName, propertyValue, stringValue, unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
+import { isInvocation } from './functions.js';
 import { resolve } from './values.js';
 
 export interface ScriptSource {
@@ -12,7 +13,7 @@ export interface ScriptSource {
   node: Node;
 }
 
-interface CustomCommand {
+export interface CustomCommand {
   script: ScriptSource | null;
   /** numberOfKeys; null where each call gives it. */
   keys: number | null;
@@ -27,74 +28,48 @@ const LOADERS = new Set(['scriptLoad', 'script', 'createScript', 'defineScript',
 export function scriptOf(expression: Node, depth = 6): ScriptSource | null {
   if (depth === 0) return null;
   const node = resolve(expression);
-  const text = textOf(node, { count: 0 });
+  let holes = 0;
+  const text = textOf(node, () => holeName(holes++));
   if (text !== null) return { text, node };
-  if (
-    node.type === 'NewExpression' ||
-    (node.type === 'CallExpression' && LOADERS.has(calleeName(node) ?? ''))
-  ) {
-    for (const argument of node.arguments) {
-      const inner = unwrap(argument);
-      if (inner.type === 'ObjectExpression') {
-        const held = objectProperty(inner, 'SCRIPT') ?? objectProperty(inner, 'lua');
-        if (held) return scriptOf(held.value, depth - 1);
-      }
-      const found = stringValue(inner)?.toLowerCase() === 'load' ? null : scriptOf(inner, depth - 1);
-      if (found) return found;
-    }
+  if (!isInvocation(node) || (node.type === 'CallExpression' && !LOADERS.has(calleeName(node) ?? '')))
+    return null;
+  for (const argument of node.arguments.map(unwrap)) {
+    const held = propertyValue(argument, 'SCRIPT') ?? propertyValue(argument, 'lua');
+    if (held) return scriptOf(held, depth - 1);
+    const found = stringValue(argument)?.toLowerCase() === 'load' ? null : scriptOf(argument, depth - 1);
+    if (found) return found;
   }
   return null;
 }
 
 /** The text of a string expression, holes as identifiers; null when it is no string. */
-function textOf(expression: Node, holes: { count: number }): string | null {
+function textOf(expression: Node, nextHole: () => string): string | null {
   const node = unwrap(expression);
+  const read = (part: Node): string | null => textOf(resolve(part), nextHole);
+  const fill = (part: Node | null | undefined): string => (part ? (read(part) ?? nextHole()) : '');
   switch (node.type) {
-    case 'Literal':
-      return typeof node.value === 'string' ? node.value : null;
     case 'TaggedTemplateExpression':
-      return textOf(node.quasi, holes);
+      return textOf(node.quasi, nextHole);
     case 'TemplateLiteral':
       return node.quasis
-        .map((quasi, i) => {
-          const hole = node.expressions[i];
-          return (quasi.value.cooked ?? quasi.value.raw) + (hole ? holeText(hole, holes) : '');
-        })
+        .map(({ value }, i) => (value.cooked ?? value.raw) + fill(node.expressions[i]))
         .join('');
-    case 'BinaryExpression':
-      return node.operator === '+' ? concatenated(node, holes) : null;
-    case 'CallExpression':
-      return joined(node, holes);
+    case 'BinaryExpression': {
+      if (node.operator !== '+') return null;
+      const [left, right] = [read(node.left), read(node.right)];
+      return left === null && right === null ? null : (left ?? nextHole()) + (right ?? nextHole());
+    }
+    // `['…', '…'].join('\n')`, and `.trim()` and the like on a text.
+    case 'CallExpression': {
+      const [receiver, name, [glue]] = [calledOn(node), calleeName(node) ?? '', node.arguments];
+      if (receiver && ['trim', 'toString', 'replace', 'replaceAll'].includes(name)) return read(receiver);
+      const lines = receiver && name === 'join' ? resolve(receiver) : null;
+      if (lines?.type !== 'ArrayExpression') return null;
+      return lines.elements.map(fill).join(glue ? (stringValue(glue) ?? '\n') : ',');
+    }
     default:
-      return null;
+      return stringValue(node);
   }
-}
-
-const hole = (holes: { count: number }): string => holeName(holes.count++);
-
-function holeText(expression: Node, holes: { count: number }): string {
-  return textOf(resolve(expression), holes) ?? hole(holes);
-}
-
-function concatenated(node: TSESTree.BinaryExpression, holes: { count: number }): string | null {
-  const left = textOf(resolve(node.left), holes);
-  const right = textOf(resolve(node.right), holes);
-  if (left === null && right === null) return null;
-  return (left ?? hole(holes)) + (right ?? hole(holes));
-}
-
-/** `['…', '…'].join('\n')`, and `.trim()` and the like on a text. */
-function joined(call: CallExpression, holes: { count: number }): string | null {
-  const callee = unwrap(call.callee);
-  if (callee.type !== 'MemberExpression') return null;
-  const name = propertyName(callee);
-  const object = resolve(callee.object);
-  if (name === 'trim' || name === 'toString' || name === 'replace' || name === 'replaceAll') {
-    return textOf(object, holes);
-  }
-  if (name !== 'join' || object.type !== 'ArrayExpression') return null;
-  const glue = call.arguments[0] ? (stringValue(call.arguments[0]) ?? '\n') : ',';
-  return object.elements.map((element) => (element ? holeText(element, holes) : '')).join(glue);
 }
 
 /** Collects `defineCommand('name', { numberOfKeys, lua })` and `{ scripts: { name: … } }` of client options. */
@@ -107,9 +82,7 @@ export function collectScripts(calls: readonly (CallExpression | TSESTree.NewExp
       if (name && options?.type === 'ObjectExpression') table.set(name, customFrom(options));
       continue;
     }
-    const options = call.arguments[0] && unwrap(call.arguments[0]);
-    const scripts =
-      options?.type === 'ObjectExpression' ? objectProperty(options, 'scripts')?.value : undefined;
+    const scripts = call.arguments[0] && propertyValue(unwrap(call.arguments[0]), 'scripts');
     const object = scripts && resolve(scripts);
     if (object?.type !== 'ObjectExpression') continue;
     for (const property of object.properties) {
@@ -123,10 +96,9 @@ export function collectScripts(calls: readonly (CallExpression | TSESTree.NewExp
   return table;
 }
 
-function customFrom(options: TSESTree.ObjectExpression): CustomCommand {
-  const lua = objectProperty(options, 'lua') ?? objectProperty(options, 'SCRIPT');
-  const count = objectProperty(options, 'numberOfKeys') ?? objectProperty(options, 'NUMBER_OF_KEYS');
-  const keys =
-    count?.value.type === 'Literal' && typeof count.value.value === 'number' ? count.value.value : null;
-  return { script: lua ? scriptOf(lua.value) : null, keys };
+function customFrom(options: Node): CustomCommand {
+  const lua = propertyValue(options, 'lua') ?? propertyValue(options, 'SCRIPT');
+  const count = propertyValue(options, 'numberOfKeys') ?? propertyValue(options, 'NUMBER_OF_KEYS');
+  const keys = count?.type === 'Literal' && typeof count.value === 'number' ? count.value : null;
+  return { script: lua ? scriptOf(lua) : null, keys };
 }

@@ -152,6 +152,16 @@ export class SearchTooLarge extends Error {
   }
 }
 
+/** Null if the search is too large. */
+export function trySearch<Result>(search: () => Result): Result | null {
+  try {
+    return search();
+  } catch (error) {
+    if (error instanceof SearchTooLarge) return null;
+    throw error;
+  }
+}
+
 /** Runs a search on first use. One that is too large is not tried again, since it is the costliest of all. */
 export function lazySearch<Result>(search: () => Result): () => Result {
   const outcome = lazy(() => {

@@ -8,7 +8,7 @@
  */
 import { alwaysExits, ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../support/types.js';
-import { calledOn, calleeName, functionOf, stringValue, unwrap, wrapped } from './ast.js';
+import { calledOn, calleeName, functionOf, stringValue, textWithHoles, unwrap, wrapped } from './ast.js';
 import { argumentOfJson, qualifiedNameOf, TYPE_TESTS } from './built-ins.js';
 import { targetOf } from './definitions.js';
 import { parametersOf, patternOf } from './functions.js';
@@ -58,9 +58,7 @@ export function formOf(expression: Node, argument: StringArgument): Form | null 
       return form === 'list' && mayChangeList(node, argument) ? null : form;
     }
     case 'TemplateLiteral':
-      return node.quasis.map(({ value }) => value.raw).join('*') === '*'
-        ? convert(node.expressions[0])
-        : null;
+      return textWithHoles(node, '*') === '*' ? convert(node.expressions[0]) : null;
     case 'BinaryExpression': {
       const [operand, another] = [node.left, node.right].filter((side) => stringValue(side) !== '');
       return node.operator === '+' && !another ? convert(operand) : null;

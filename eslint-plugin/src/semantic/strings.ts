@@ -1,5 +1,5 @@
 /** Evaluates keys and values symbolically, so that two spellings of one string compare equal. */
-import { calledOn, calleeName, classOf, functionOf, objectProperty, stringValue, unwrap } from './ast.js';
+import { calledOn, calleeName, classOf, functionOf, propertyValue, stringValue, unwrap } from './ast.js';
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { builderOf, dropsOnlyEmpty } from './string-builders.js';
 import { resolve, soleValueOf } from './values.js';
@@ -246,8 +246,8 @@ function stepBackToProperty(object: Source, name: string | null, depth: number, 
   let holder: Source | null = object;
   for (let steps = depth; holder && steps < MAX_DEPTH; steps++) {
     const node = unwrap(holder.node);
-    const property = node.type === 'ObjectExpression' && objectProperty(node, name);
-    if (property) return { node: property.value, stack: holder.stack };
+    const value = propertyValue(node, name);
+    if (value) return { node: value, stack: holder.stack };
     holder = stepBack(node, holder.stack, steps + 1, reach);
   }
   return null;

@@ -18,7 +18,7 @@ import {
   subtypesOf,
   supertypesOf,
 } from './contracts.js';
-import { select, targetOf, valuesOf, type Definition } from './definitions.js';
+import { functionsAmong, select, targetOf, valuesOf, type Definition } from './definitions.js';
 import { invocationOf } from './functions.js';
 import { memoize } from './memoize.js';
 import { DISPATCH, PROJECT, type Reach } from './reach.js';
@@ -36,7 +36,7 @@ export const targetsOf: (call: CallExpression) => Targets = memoize<CallExpressi
     const [receiver, name] = [calledOn(call), calleeName(call)];
     const values =
       receiver && name !== null ? listMethods(call, receiver, name) : valuesOf(call.callee, DISPATCH);
-    const functions = values.flatMap(({ node }) => (node && isFunction(node) ? node : []));
+    const functions = functionsAmong(values);
     const other = values.find(({ node }) => !node || !isFunction(node));
     return {
       functions: [...new Set(functions)],
@@ -72,8 +72,8 @@ function listMethods(call: CallExpression, receiver: Node, name: string): Defini
   const declared = objects.flatMap((object) =>
     select([object], name, DISPATCH).map((method) => ({ ...method, node: method.node ?? object.node })),
   ) as Definition[];
-  const mixed = declared
-    .flatMap(({ node }) => (node && isFunction(node) ? listMixedOverrides(node, [call]) : []))
+  const mixed = functionsAmong(declared)
+    .flatMap((fn) => listMixedOverrides(fn, [call]))
     .map((node): Definition => ({ kind: 'value', node }));
   return [...declared, ...mixed, ...listReplacements(receiver, objects, name)];
 }

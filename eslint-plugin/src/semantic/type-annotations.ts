@@ -1,6 +1,6 @@
 /** Reads type annotations without a type checker. */
 import type { Node, TSESTree } from '../support/types.js';
-import { classOf, unwrap } from './ast.js';
+import { classOf, membersOf, unwrap } from './ast.js';
 import { propertyName } from 'lockproof-engine/syntax';
 import { soleValueOf } from './values.js';
 import { bindingOf } from './variables.js';
@@ -12,19 +12,14 @@ export function annotationOf(node: Node): TypeNode | null {
   if (node.type === 'Identifier') {
     const name = bindingOf(node)?.defs[0]?.name as Node | undefined;
     const field = name?.parent;
-    if (field?.type === 'Property' && field.parent.type === 'ObjectPattern') {
-      const type = field.parent.typeAnnotation?.typeAnnotation ?? null;
-      return fieldType(declaredType(type) ?? type, propertyName(field) ?? '');
-    }
+    if (field?.type === 'Property' && field.parent.type === 'ObjectPattern')
+      return typeOfField(field.parent.typeAnnotation?.typeAnnotation ?? null, propertyName(field) ?? '');
     return name?.type === 'Identifier' ? (name.typeAnnotation?.typeAnnotation ?? null) : null;
   }
   const name = node.type === 'MemberExpression' ? propertyName(node) : null;
   if (node.type !== 'MemberExpression' || name === null) return null;
   const object = unwrap(node.object);
-  if (object.type !== 'ThisExpression') {
-    const type = annotationOf(object);
-    return fieldType(declaredType(type) ?? type, name);
-  }
+  if (object.type !== 'ThisExpression') return typeOfField(annotationOf(object), name);
   for (const member of classOf(node)?.body.body ?? []) {
     if (member.type === 'PropertyDefinition' && propertyName(member) === name)
       return member.typeAnnotation?.typeAnnotation ?? null;
@@ -66,23 +61,12 @@ function declaredType(type: TypeNode | null): Node | null {
 }
 
 /** The type of a field in an alias, interface, class or type literal. */
-function fieldType(declared: Node | null, field: string): TypeNode | null {
-  if (declared?.type === 'TSTypeAliasDeclaration') return fieldType(declared.typeAnnotation, field);
-  for (const member of membersOf(declared)) {
+function typeOfField(type: TypeNode | null, field: string): TypeNode | null {
+  const named = declaredType(type) ?? type;
+  const declared = named?.type === 'TSTypeAliasDeclaration' ? named.typeAnnotation : named;
+  for (const member of declared ? membersOf(declared) : []) {
     const isField = member.type === 'TSPropertySignature' || member.type === 'PropertyDefinition';
     if (isField && propertyName(member) === field) return member.typeAnnotation?.typeAnnotation ?? null;
   }
   return null;
-}
-
-function membersOf(declared: Node | null): readonly Node[] {
-  switch (declared?.type) {
-    case 'ClassDeclaration':
-    case 'TSInterfaceDeclaration':
-      return declared.body.body;
-    case 'TSTypeLiteral':
-      return declared.members;
-    default:
-      return [];
-  }
 }

@@ -16,7 +16,9 @@ type ValueType = 'bytes' | 'empty' | 'number' | 'object' | 'string' | 'unknown';
 
 type Types = readonly ValueType[];
 
-const typesOf: (node: Node) => Types = memoize<Node, Types>((node) => [...new Set(infer(node))], ['unknown']);
+const UNKNOWN: Types = ['unknown'];
+
+const typesOf: (node: Node) => Types = memoize<Node, Types>((node) => [...new Set(infer(node))], UNKNOWN);
 
 /** True if the expression is shown to have none but these types. */
 export const hasType = (node: Node, ...allowed: Types): boolean =>
@@ -43,7 +45,7 @@ function infer(node: Node): Types {
     case 'AwaitExpression':
       return typesOf(node.argument);
     case 'UnaryExpression':
-      return node.operator === '+' || node.operator === '-' ? ['number'] : ['unknown'];
+      return node.operator === '+' || node.operator === '-' ? ['number'] : UNKNOWN;
     case 'BinaryExpression':
       return inferOperation(node);
     case 'LogicalExpression':
@@ -63,7 +65,7 @@ function infer(node: Node): Types {
     case 'MemberExpression':
       return inferName(node);
     default:
-      return ['unknown'];
+      return UNKNOWN;
   }
 }
 
@@ -79,7 +81,7 @@ const prefer = (declared: Types, inferred: () => Types): Types =>
   declared.includes('unknown') ? inferred() : declared;
 
 function inferOperation({ operator, left, right }: TSESTree.BinaryExpression): Types {
-  if (operator !== '+') return ['-', '*', '/', '%', '**'].includes(operator) ? ['number'] : ['unknown'];
+  if (operator !== '+') return ['-', '*', '/', '%', '**'].includes(operator) ? ['number'] : UNKNOWN;
   if (hasType(left, 'string') || hasType(right, 'string')) return ['string'];
   return hasType(left, 'number') && hasType(right, 'number') ? ['number'] : ['number', 'string'];
 }
@@ -97,7 +99,7 @@ function inferCall(call: CallExpression): Types {
   const fn = targetOf(call.callee);
   const results = fn ? resultsOf(fn) : [];
   return prefer(declaredTypes(fn?.returnType?.typeAnnotation), () =>
-    results.length > 0 ? results.flatMap(typesOf) : ['unknown'],
+    results.length > 0 ? results.flatMap(typesOf) : UNKNOWN,
   );
 }
 
@@ -128,10 +130,10 @@ function inferFromDefinitions(name: Node): Types {
   const variable = bindingOf(name);
   if (value && (!variable || writesOf(variable).length === 1)) return typesOf(value);
   const definitions = definitionsOf(name);
-  if (definitions.length === 0) return ['unknown'];
+  if (definitions.length === 0) return UNKNOWN;
   return definitions.flatMap(({ kind, node }): Types => {
     if (kind === 'instance' || kind === 'constructed' || kind === 'shape') return ['object'];
-    return node && node !== name ? typesOf(node) : ['unknown'];
+    return node && node !== name ? typesOf(node) : UNKNOWN;
   });
 }
 
@@ -146,43 +148,40 @@ const NAMED_TYPES: Readonly<Partial<Record<string, Types>>> = {
 };
 
 function declaredTypes(type: Node | null | undefined): Types {
-  return type ? typesOfAnnotation(type) : ['unknown'];
+  return type ? typesOfAnnotation(type) : UNKNOWN;
 }
 
-const typesOfAnnotation = memoize<Node, Types>(
-  (type) => {
-    switch (type.type) {
-      case 'TSStringKeyword':
-      case 'TSTemplateLiteralType':
-        return ['string'];
-      case 'TSNumberKeyword':
-        return ['number'];
-      case 'TSNullKeyword':
-      case 'TSUndefinedKeyword':
-        return ['empty'];
-      case 'TSLiteralType':
-        return typesOf(type.literal);
-      case 'TSUnionType':
-        return type.types.flatMap(declaredTypes);
-      // A branded type, such as `string & { brand: 'token' }`, is its primitive at run time.
-      case 'TSIntersectionType':
-        return type.types.some((part) => part.type === 'TSStringKeyword') ? ['string'] : ['unknown'];
-      case 'TSArrayType':
-      case 'TSInterfaceDeclaration':
-      case 'TSTypeLiteral':
-        return ['object'];
-      case 'TSTypeAliasDeclaration':
-        return declaredTypes(type.typeAnnotation);
-      case 'TSTypeReference':
-        return propertyName(type.typeName) === 'Promise'
-          ? declaredTypes(type.typeArguments?.params[0])
-          : (NAMED_TYPES[propertyName(type.typeName) ?? ''] ?? declaredTypes(declarationOf(type)));
-      default:
-        return ['unknown'];
-    }
-  },
-  ['unknown'],
-);
+const typesOfAnnotation = memoize<Node, Types>((type) => {
+  switch (type.type) {
+    case 'TSStringKeyword':
+    case 'TSTemplateLiteralType':
+      return ['string'];
+    case 'TSNumberKeyword':
+      return ['number'];
+    case 'TSNullKeyword':
+    case 'TSUndefinedKeyword':
+      return ['empty'];
+    case 'TSLiteralType':
+      return typesOf(type.literal);
+    case 'TSUnionType':
+      return type.types.flatMap(declaredTypes);
+    // A branded type, such as `string & { brand: 'token' }`, is its primitive at run time.
+    case 'TSIntersectionType':
+      return type.types.some((part) => part.type === 'TSStringKeyword') ? ['string'] : UNKNOWN;
+    case 'TSArrayType':
+    case 'TSInterfaceDeclaration':
+    case 'TSTypeLiteral':
+      return ['object'];
+    case 'TSTypeAliasDeclaration':
+      return declaredTypes(type.typeAnnotation);
+    case 'TSTypeReference':
+      return propertyName(type.typeName) === 'Promise'
+        ? declaredTypes(type.typeArguments?.params[0])
+        : (NAMED_TYPES[propertyName(type.typeName) ?? ''] ?? declaredTypes(declarationOf(type)));
+    default:
+      return UNKNOWN;
+  }
+}, UNKNOWN);
 
 const declarationOf = ({ typeName }: TSESTree.TSTypeReference): Node | null =>
   valuesOf(typeName)[0]?.node ?? null;
@@ -200,11 +199,7 @@ export function acceptsNull(read: Node): boolean {
   const type = annotationOf(read);
   const parts = type?.type === 'TSUnionType' ? type.types : [type];
   return (
-    !isTypeScript(read) ||
-    parts.some(
-      (part) =>
-        part?.type === 'TSNullKeyword' || part?.type === 'TSAnyKeyword' || part?.type === 'TSUnknownKeyword',
-    )
+    !isTypeScript(read) || parts.some((part) => /^TS(?:Null|Any|Unknown)Keyword$/.test(part?.type ?? ''))
   );
 }
 

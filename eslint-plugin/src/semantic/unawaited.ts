@@ -1,23 +1,18 @@
 /** Work that a `finally` does not wait for. */
-import type { CallExpression, Node, SourceCode, TSESTree } from '../support/types.js';
+import type { CallExpression, Node, TSESTree } from '../support/types.js';
+import { resultsOf } from './functions.js';
 import { annotationOf } from './type-annotations.js';
 import { functionOf, parentOf, unwrap } from './ast.js';
-import { walk } from '../support/walk.js';
 import { contains, isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
 import { targetOf } from './definitions.js';
 import { FILE } from './reach.js';
 
 /** `try { return run(async () => …); } finally { await release(); }` releases while `run` is at work. */
-export function workLeftBehind(sourceCode: SourceCode, release: Node): CallExpression[] {
-  const block = triedBefore(release);
-  if (!block || functionOf(block)?.async !== true) return [];
-  const found: CallExpression[] = [];
-  walk(block, sourceCode.visitorKeys, (node) => {
-    const work = node.type === 'ReturnStatement' ? node.argument : null;
-    if (work?.type === 'CallExpression' && isAsync(work)) found.push(work);
-    return !isFunction(node);
-  });
-  return found;
+export function workLeftBehind(release: Node): CallExpression[] {
+  const [block, fn] = [triedBefore(release), functionOf(release)];
+  if (!block || !fn?.async) return [];
+  const returned = resultsOf(fn).filter((result) => result.type === 'CallExpression');
+  return returned.filter((work) => contains(block, work) && isAsync(work));
 }
 
 /** The `try` whose `finally` holds a node. */

@@ -1,20 +1,14 @@
 /** Variables, with their reads and writes. */
 import { once } from '../support/once.js';
-import type { Node, Scope, Variable } from '../support/types.js';
+import type { Node, Variable } from '../support/types.js';
 import { findFile } from './sources.js';
 import { listWrites } from '../frontends/parse/observed.js';
 
 /** Resolves a name to its variable in the scope of a node. The types that a frontend adds are in no scope. */
 export function variableNamed(place: Node, name: string): Variable | null {
-  for (
-    let scope: Scope | null = findFile(place)?.sourceCode.getScope(place) ?? null;
-    scope;
-    scope = scope.upper
-  ) {
-    const variable = scope.set.get(name);
-    if (variable) return variable;
-  }
-  return null;
+  let scope = findFile(place)?.sourceCode.getScope(place) ?? null;
+  while (scope && !scope.set.has(name)) scope = scope.upper;
+  return scope?.set.get(name) ?? null;
 }
 
 /** The variable that a node names. */

@@ -1,18 +1,7 @@
 /** `settings.lockproof.wrappers`: the acquire, release and renew functions of a project's own lock helper. */
+import type { Wrapper } from 'lockproof-engine';
 
-type WrapperKind = 'acquire' | 'release' | 'renew';
-
-export interface Wrapper {
-  kind: WrapperKind;
-  /** `tryLock`, or `cache.tryLock` for that receiver alone. */
-  name: string;
-  /** The position of the key among the arguments, from 0. */
-  key: number;
-  /** The position of the token: what an acquire stores, what a release or renewal compares. */
-  token: number;
-}
-
-const KINDS: readonly WrapperKind[] = ['acquire', 'release', 'renew'];
+const KINDS: readonly Wrapper['kind'][] = ['acquire', 'release', 'renew'];
 
 /** Reads `{ acquire: ['tryLock', { name: 'put', key: 1, token: 2 }], release: […], renew: […] }`. */
 export function readWrappers(given: unknown): Wrapper[] {
@@ -23,7 +12,7 @@ export function readWrappers(given: unknown): Wrapper[] {
   });
 }
 
-function readWrapper(kind: WrapperKind, entry: unknown): Wrapper | null {
+function readWrapper(kind: Wrapper['kind'], entry: unknown): Wrapper | null {
   if (typeof entry === 'string') return { kind, name: entry, key: 0, token: 1 };
   if (typeof entry !== 'object' || entry === null) return null;
   const { name, key, token } = entry as Record<string, unknown>;

@@ -17,14 +17,22 @@ import {
   propertyName,
 } from 'lockproof-engine/syntax';
 import { hasLockWord, isAcquireName, isReleaseName } from 'lockproof-engine/vocabulary';
-import { calledOn, calleeName, rootOf, stringValue, unwrap, wrapped } from '../../semantic/ast.js';
+import {
+  calledOn,
+  calleeName,
+  propertyValuesOf,
+  rootOf,
+  textWithHoles,
+  unwrap,
+  wrapped,
+} from '../../semantic/ast.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../semantic/built-ins.js';
-import { isEmptyValue, targetOf, valuesOf } from '../../semantic/definitions.js';
+import { functionsAmong, isEmptyValue, targetOf, valuesOf } from '../../semantic/definitions.js';
 import { asParameter, chainedCall, resultsOf } from '../../semantic/functions.js';
 import { isLogCall, isNamedAsLog } from '../../semantic/logging.js';
 import { PROJECT, WITHOUT_CALLERS } from '../../semantic/reach.js';
 import { holderOf } from '../../semantic/reply-uses.js';
-import { fileOf, importsReach, SearchTooLarge } from '../../semantic/sources.js';
+import { fileOf, importsReach, trySearch } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/values.js';
 import { bindingOf, readsOf } from '../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.js';
@@ -150,14 +158,10 @@ export function listFunctions(expression: Node, owner: Node | null = expression)
   const isOpen =
     fileOf(expression).settings.imports &&
     near.every(({ kind, node }) => kind !== 'package' && !(node && isFunction(node)));
-  try {
-    return (isOpen ? valuesOf(expression, asksCallers ? PROJECT : WITHOUT_CALLERS) : near).flatMap(
-      ({ node }) => (node && isFunction(node) ? node : []),
-    );
-  } catch (error) {
-    if (error instanceof SearchTooLarge) return [];
-    throw error;
-  }
+  const values = isOpen
+    ? trySearch(() => valuesOf(expression, asksCallers ? PROJECT : WITHOUT_CALLERS))
+    : near;
+  return functionsAmong(values ?? []);
 }
 
 /** The functions in which to look for a call's writes. Empty if the call itself shows what it does. */
@@ -174,10 +178,7 @@ export function listCallees(call: Call, { callees, owner }: TracedWork): Functio
 /** What may run for `handlers[kind]`, and for a function that a package has wrapped, as in `const save = throttle(write)`. */
 function listAlternatives(callee: Node): readonly Node[] {
   const source = resolve(isSelected(callee) ? callee.object : callee);
-  if (source.type === 'CallExpression') return source.arguments;
-  return source.type === 'ObjectExpression'
-    ? source.properties.flatMap((one) => (one.type === 'Property' ? one.value : []))
-    : [];
+  return source.type === 'CallExpression' ? source.arguments : propertyValuesOf(source);
 }
 
 /** True for a helper of another lock. Its commands change no data. */
@@ -226,11 +227,7 @@ function isResponse(call: CallExpression): boolean {
 function sqlOf(call: Call): string | null {
   const [first] = call.type === 'CallExpression' ? call.arguments : [call];
   const node = first && resolve(first);
-  const literal = node?.type === 'TaggedTemplateExpression' ? node.quasi : node;
-  const text =
-    literal?.type === 'TemplateLiteral'
-      ? literal.quasis.map(({ value }) => value.raw).join('?')
-      : stringValue(literal);
+  const text = textWithHoles(node?.type === 'TaggedTemplateExpression' ? node.quasi : node, '?');
   return text && operationOfSql(text) ? text : null;
 }
 

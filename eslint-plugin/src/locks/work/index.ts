@@ -9,7 +9,7 @@ import {
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { sourceOf } from '../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../semantic/variables.js';
-import { groupBy } from '../../support/groups.js';
+import { distinct, groupBy } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import type { CallExpression, Node, Variable } from '../../support/types.js';
 import type { FileLock, Locks } from '../index.js';
@@ -74,7 +74,7 @@ export const listUnreportedSections = once((locks: Locks): WorkSection[] => {
       return (key && describeSection(locks, lock, key)) ?? [];
     });
   });
-  return [...groupBy(sections, ({ acquire }) => acquire).values()].map(([first]) => first);
+  return distinct(sections, ({ acquire }) => acquire);
 });
 
 /** True for a lease that the runtime renews, and whose variable shows every check of it. */

@@ -172,12 +172,8 @@ export class WorkOutliner {
     }
     const executor = executorOf(node);
     if (executor) this.run(executor, state, { ...place, mayCheck: place.mayCheck && !executor.async });
-    const wait =
-      node.type === 'AwaitExpression'
-        ? node
-        : node.type === 'ForOfStatement' && node.await
-          ? node.right
-          : null;
+    const awaitedList = node.type === 'ForOfStatement' && node.await ? node.right : null;
+    const wait = node.type === 'AwaitExpression' ? node : awaitedList;
     const isAssignment = node.type === 'AssignmentExpression' || node.type === 'UpdateExpression';
     if (!(wait ?? (isCall(node) || isAssignment)) || this.isOutsideWork(node, outline)) return state;
     // Mostly the paths without a release are those of a refusal, so only what a run did under the lock counts.
@@ -225,9 +221,7 @@ export class WorkOutliner {
   private isCheck(node: Node, outline: Outline): boolean {
     if (node.type === 'CallExpression')
       return (
-        node.parent.type === 'ExpressionStatement' &&
-        node.arguments.some((one) => this.isLease(one, outline)) &&
-        !isPassive(node)
+        node.parent.type === 'ExpressionStatement' && this.handsOverLease(node, outline) && !isPassive(node)
       );
     return (
       node.type === 'MemberExpression' &&

@@ -1,5 +1,5 @@
 /** The strings that a key expression may evaluate to. */
-import { unwrap, wrapped } from '../../semantic/ast.js';
+import { propertyValuesOf, unwrap, wrapped } from '../../semantic/ast.js';
 import { builderOf } from '../../semantic/string-builders.js';
 import type { Node } from '../../support/types.js';
 import { valuesOf } from '../../semantic/definitions.js';
@@ -97,7 +97,5 @@ function listChoices(node: Node): readonly Node[] {
 
 function listEntries(table: Node | null): Node[] {
   if (table?.type === 'ArrayExpression') return table.elements.flatMap((element) => element ?? []);
-  return table?.type === 'ObjectExpression'
-    ? table.properties.flatMap((property) => (property.type === 'Property' ? unwrap(property.value) : []))
-    : [];
+  return propertyValuesOf(table).map(unwrap);
 }

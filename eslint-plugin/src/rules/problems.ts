@@ -1,0 +1,34 @@
+/** Turns the engine's findings into problems that a rule can report as they are. Their message ids are the defects' names. */
+import type { Defect, Finding } from 'lockproof-engine';
+import type { FileLock, Locks } from '../locks/index.js';
+import type { LineOfFile } from '../support/text.js';
+import type { Node } from '../support/types.js';
+import { lineOf } from './messages.js';
+
+export interface DefectProblem<D extends Defect> {
+  readonly node: Node;
+  readonly messageId: D;
+  readonly lock: FileLock;
+  readonly finding: Finding;
+  readonly cause: Node | undefined;
+  /** The line of the related command, such as the GET before a DEL. */
+  readonly related: LineOfFile;
+  /** `line` is that of the release. A place that the finding does not name has the reported line. */
+  readonly data: Record<'acquire' | 'line' | 'counterpart', LineOfFile>;
+}
+
+export const listProblems = <D extends Defect>(locks: Locks, defects: readonly D[]): DefectProblem<D>[] =>
+  locks.findingsOf(...defects).map(({ defect, finding, lock, cause, relatedCall }) => {
+    const { acquire, release, counterpart } = finding.details ?? {};
+    const line = (node: Node | null | undefined): LineOfFile => lineOf(node ?? finding.site);
+    const data = { acquire: line(acquire), line: line(release), counterpart: line(counterpart) };
+    return {
+      node: finding.site,
+      messageId: defect,
+      lock,
+      finding,
+      cause,
+      related: line(relatedCall?.call),
+      data,
+    };
+  });
