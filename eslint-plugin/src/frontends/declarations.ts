@@ -1,6 +1,6 @@
 /** Builds the imports, exports and classes that all frontends lower their declarations to. */
 import type { Node } from '../support/types.js';
-import type { Span, Tree } from './tree.js';
+import { spanOf, type Span, type Tree } from './tree.js';
 
 interface Import {
   readonly source: string;
@@ -22,8 +22,7 @@ export function importNode(at: Span, { source, local, name }: Import, tree: Tree
 }
 
 export function exportNode(declaration: Node, tree: Tree): Node {
-  const at = { startIndex: declaration.range[0], endIndex: declaration.range[1] };
-  return tree.make(at, 'ExportNamedDeclaration', {
+  return tree.make(spanOf(declaration), 'ExportNamedDeclaration', {
     declaration,
     specifiers: [],
     source: null,
@@ -36,17 +35,17 @@ export const typeNode = (at: Span, type: string, tree: Tree): Node =>
     typeAnnotation: tree.make(at, 'TSTypeReference', { typeName: tree.name(at, type) }),
   });
 
+export const classNode = (at: Span, id: Node, superClass: Node | null, body: Node[], tree: Tree): Node =>
+  tree.make(at, 'ClassDeclaration', { id, superClass, body: tree.make(at, 'ClassBody', { body }) });
+
+export const fieldNode = (at: Span, key: Node, value: Node | null, tree: Tree, more?: object): Node =>
+  tree.make(at, 'PropertyDefinition', { key, value, static: false, computed: false, ...more });
+
 export const methodNode = (at: Span, key: Node, value: Node, tree: Tree, more?: object): Node =>
   tree.make(at, 'MethodDefinition', { key, value, kind: 'method', static: false, computed: false, ...more });
 
 /** A constructor or an accessor. Unlike other lowered functions, it is not async. */
 export function syncMethodNode(at: Span, name: string, params: Node[], body: Node, tree: Tree): Node {
-  const value = tree.make(at, 'FunctionExpression', {
-    id: null,
-    params,
-    body,
-    async: false,
-    generator: false,
-  });
+  const value = tree.fn(at, 'FunctionExpression', null, params, body, { async: false });
   return methodNode(at, tree.name(at, name), value, tree, { kind: name === 'constructor' ? name : 'method' });
 }

@@ -44,15 +44,5 @@ export function readNeighbours(location: SourceLocation, extension: string): Nei
   );
 }
 
-const MAX_CACHED_TEXTS = 2_000;
-
-/** Caches an index of a file by its content, so that an entry is never stale. */
-export function cacheByText<Index>(build: (text: string) => Index): (text: string) => Index {
-  const cache = new Map<string, Index>();
-  return (text) => {
-    if (cache.size >= MAX_CACHED_TEXTS) cache.clear();
-    const index = cache.get(text) ?? build(text);
-    cache.set(text, index);
-    return index;
-  };
-}
+/** For `memoizeByName`. The index of a file is cached by its content, so that an entry is never stale. */
+export const MAX_CACHED_TEXTS = 2_000;

@@ -47,11 +47,3 @@ export function lowerJump(node: Syntax, tree: Tree): Node {
   const type = node.type === 'break_statement' ? 'BreakStatement' : 'ContinueStatement';
   return tree.make(node, type, { label: label ? tree.name(label, label.text) : null });
 }
-
-/** `outer: for (…) { … }` @param read lowers a child statement */
-export function lowerLabelled(node: Syntax, tree: Tree, read: (part: Syntax) => Node[]): Node[] {
-  const [label, ...parts] = childrenOf(node);
-  const [body] = parts.flatMap(read);
-  if (!label || !body) return [];
-  return [tree.make(node, 'LabeledStatement', { label: tree.name(label, label.text), body })];
-}

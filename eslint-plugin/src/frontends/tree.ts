@@ -1,4 +1,5 @@
 /** Builds the ESTree that the engine executes. Each node keeps its position in the original source. */
+import { getOrInsert } from '../support/groups.js';
 import type { Node } from '../support/types.js';
 import { LineMap } from './parse/lines.js';
 
@@ -14,6 +15,8 @@ export const asTarget = (node: Node): Node =>
 
 /** The empty range at the start of a span, for code that lowering puts in front of it. */
 export const startOf = ({ startIndex }: Span): Span => ({ startIndex, endIndex: startIndex });
+
+export const spanOf = ({ range }: Node): Span => ({ startIndex: range[0], endIndex: range[1] });
 
 const LOGICAL = new Set(['&&', '||', '??']);
 
@@ -43,116 +46,93 @@ export function createTree(text: string, only?: Span) {
     return { type, ...fields, range: [start, end], loc } as unknown as Node;
   };
 
-  const idOf = createIds(text);
-  const name = (at: Span, text: string): Node => make(at, 'Identifier', { name: text });
-  /** An unknown value. Its name is neutral, so that no name heuristic applies. */
-  const unknown = (at: Span): Node => name(at, `value@${idOf(at)}`);
-  const literal = (at: Span, value: string | number | boolean | null): Node =>
-    make(at, 'Literal', { value, raw: JSON.stringify(value) });
-  const member = (at: Span, object: Node, property: string | Node): Node =>
-    make(at, 'MemberExpression', {
-      object,
-      property: typeof property === 'string' ? name(at, property) : property,
-      computed: typeof property !== 'string',
-      optional: false,
-    });
-  /** An optional member access, which yields undefined where JavaScript would throw. */
-  const read = (at: Span, object: Node, property: string | Node): Node =>
-    make(at, 'ChainExpression', { expression: { ...member(at, object, property), optional: true } });
-  const call = (at: Span, callee: Node, args: readonly Node[]): Node =>
-    make(at, 'CallExpression', { callee, arguments: args, optional: false });
-  const callMethod = (at: Span, object: Node, method: string, args: readonly Node[]): Node =>
-    call(at, member(at, object, method), args);
-  const list = (at: Span, elements: readonly Node[]): Node => make(at, 'ArrayExpression', { elements });
-  const object = (at: Span, fields: readonly (readonly [key: string, value: Node])[]): Node =>
-    make(at, 'ObjectExpression', {
-      properties: fields.map(([key, value]) =>
-        make(at, 'Property', {
-          kind: 'init',
-          key: name(at, key),
-          value,
-          computed: false,
-          method: false,
-          shorthand: false,
-        }),
-      ),
-    });
-  /** @param texts one more than `values` */
-  const template = (at: Span, texts: readonly string[], values: readonly Node[]): Node =>
-    make(at, 'TemplateLiteral', {
-      quasis: texts
-        .slice(0, values.length + 1)
-        .map((text, index) =>
-          make(at, 'TemplateElement', { value: { cooked: text, raw: text }, tail: index === values.length }),
-        ),
-      expressions: values,
-    });
-  /** @param places the placeholder style: `%s` or `{}` */
-  const format = (at: Span, places: '%' | '{}', values: readonly Node[]): Node =>
-    call(at, member(at, name(at, 'String'), places === '%' ? 'format' : 'fill'), values);
-  const block = (at: Span, body: readonly Node[]): Node => make(at, 'BlockStatement', { body });
-  const run = (at: Span, expression: Node): Node => make(at, 'ExpressionStatement', { expression });
-  const declare = (at: Span, id: Node, init: Node | null, kind = 'let'): Node =>
-    make(at, 'VariableDeclaration', { kind, declarations: [make(at, 'VariableDeclarator', { id, init })] });
-  const binary = (at: Span, left: Node, operator: string, right: Node): Node =>
-    make(at, LOGICAL.has(operator) ? 'LogicalExpression' : 'BinaryExpression', { left, operator, right });
-  const unary = (at: Span, operator: string | undefined, argument: Node): Node =>
-    make(at, 'UnaryExpression', { operator, argument, prefix: true });
-  const not = (at: Span, argument: Node): Node => unary(at, '!', argument);
-  const when = (at: Span, test: Node, consequent: Node, alternate: Node | null = null): Node =>
-    make(at, 'IfStatement', { test, consequent, alternate });
-  /** An `await` expression. */
-  const wait = (at: Span, argument: Node): Node => make(at, 'AwaitExpression', { argument });
-  const send = (at: Span, object: Node, method: string, args: readonly Node[]): Node =>
-    wait(at, callMethod(at, object, method, args));
-  /** An awaited call. */
-  const invoke = (at: Span, callee: Node, args: readonly Node[]): Node => wait(at, call(at, callee, args));
-  /** A call of a JavaScript global that the engine models, such as `process.exit()`. */
-  const callGlobal = (at: Span, object: string, method: string, args: readonly Node[] = []): Node =>
-    callMethod(at, name(at, object), method, args);
-  const fn = (at: Span, type: string, id: Node | null, params: readonly Node[], body: Node): Node =>
-    make(at, type, { id, params, body, async: true, generator: false, expression: false });
-  const arrow = (at: Span, params: readonly Node[], body: Node): Node =>
-    fn(at, 'ArrowFunctionExpression', null, params, body);
-  /** Binds a value to a temporary for the duration of some statements, as an expression. */
-  const withTemporary = (at: Span, value: Node, steps: (temporary: () => Node) => readonly Node[]): Node => {
-    const temporary = (): Node => name(at, `lent@${at.startIndex}`);
-    return invoke(at, arrow(at, [temporary()], block(at, steps(temporary))), [value]);
-  };
-
-  return {
+  const tree = {
     text,
-    idOf,
     make,
-    name,
-    unknown,
-    literal,
-    member,
-    read,
-    call,
-    list,
-    object,
-    template,
-    format,
-    block,
-    run,
-    declare,
-    binary,
-    not,
-    when,
-    wait,
-    send,
-    callGlobal,
-    fn,
-    withTemporary,
-    unary,
-    callMethod,
-    invoke,
-    arrow,
+    idOf: createIds(text),
+    name: (at: Span, text: string): Node => make(at, 'Identifier', { name: text }),
+    /** An unknown value. Its name is neutral, so that no name heuristic applies. */
+    unknown: (at: Span): Node => tree.name(at, `value@${tree.idOf(at)}`),
+    literal: (at: Span, value: string | number | boolean | null): Node =>
+      make(at, 'Literal', { value, raw: JSON.stringify(value) }),
+    member: (at: Span, object: Node, property: string | Node): Node =>
+      make(at, 'MemberExpression', {
+        object,
+        property: typeof property === 'string' ? tree.name(at, property) : property,
+        computed: typeof property !== 'string',
+        optional: false,
+      }),
+    /** An optional member access, which yields undefined where JavaScript would throw. */
+    read: (at: Span, object: Node, property: string | Node): Node =>
+      make(at, 'ChainExpression', { expression: { ...tree.member(at, object, property), optional: true } }),
+    call: (at: Span, callee: Node, args: readonly Node[]): Node =>
+      make(at, 'CallExpression', { callee, arguments: args, optional: false }),
+    callMethod: (at: Span, object: Node, method: string, args: readonly Node[]): Node =>
+      tree.call(at, tree.member(at, object, method), args),
+    list: (at: Span, elements: readonly Node[]): Node => make(at, 'ArrayExpression', { elements }),
+    object: (at: Span, fields: readonly (readonly [key: string, value: Node])[]): Node =>
+      make(at, 'ObjectExpression', {
+        properties: fields.map(([key, value]) =>
+          make(at, 'Property', {
+            kind: 'init',
+            key: tree.name(at, key),
+            value,
+            computed: false,
+            method: false,
+            shorthand: false,
+          }),
+        ),
+      }),
+    /** @param texts one more than `values` */
+    template: (at: Span, texts: readonly string[], values: readonly Node[]): Node =>
+      make(at, 'TemplateLiteral', {
+        quasis: texts
+          .slice(0, values.length + 1)
+          .map((text, index) =>
+            make(at, 'TemplateElement', {
+              value: { cooked: text, raw: text },
+              tail: index === values.length,
+            }),
+          ),
+        expressions: values,
+      }),
+    /** @param places the placeholder style: `%s` or `{}` */
+    format: (at: Span, places: '%' | '{}', values: readonly Node[]): Node =>
+      tree.call(at, tree.member(at, tree.name(at, 'String'), places === '%' ? 'format' : 'fill'), values),
+    block: (at: Span, body: readonly Node[]): Node => make(at, 'BlockStatement', { body }),
+    run: (at: Span, expression: Node): Node => make(at, 'ExpressionStatement', { expression }),
+    declare: (at: Span, id: Node, init: Node | null, kind = 'let'): Node =>
+      make(at, 'VariableDeclaration', { kind, declarations: [make(at, 'VariableDeclarator', { id, init })] }),
+    binary: (at: Span, left: Node, operator: string, right: Node): Node =>
+      make(at, LOGICAL.has(operator) ? 'LogicalExpression' : 'BinaryExpression', { left, operator, right }),
+    unary: (at: Span, operator: string | undefined, argument: Node): Node =>
+      make(at, 'UnaryExpression', { operator, argument, prefix: true }),
+    not: (at: Span, argument: Node): Node => tree.unary(at, '!', argument),
+    when: (at: Span, test: Node, consequent: Node, alternate: Node | null = null): Node =>
+      make(at, 'IfStatement', { test, consequent, alternate }),
+    /** An `await` expression. */
+    wait: (at: Span, argument: Node): Node => make(at, 'AwaitExpression', { argument }),
+    send: (at: Span, object: Node, method: string, args: readonly Node[]): Node =>
+      tree.wait(at, tree.callMethod(at, object, method, args)),
+    /** An awaited call. */
+    invoke: (at: Span, callee: Node, args: readonly Node[]): Node =>
+      tree.wait(at, tree.call(at, callee, args)),
+    /** A call of a JavaScript global that the engine models, such as `process.exit()`. */
+    callGlobal: (at: Span, object: string, method: string, args: readonly Node[] = []): Node =>
+      tree.callMethod(at, tree.name(at, object), method, args),
+    fn: (at: Span, type: string, id: Node | null, params: Node[], body: Node, flags?: Fields): Node =>
+      make(at, type, { id, params, body, async: true, generator: false, expression: false, ...flags }),
+    arrow: (at: Span, params: Node[], body: Node): Node =>
+      tree.fn(at, 'ArrowFunctionExpression', null, params, body),
+    /** Binds a value to a temporary for the duration of some statements, as an expression. */
+    withTemporary: (at: Span, value: Node, steps: (temporary: () => Node) => readonly Node[]): Node => {
+      const temporary = (): Node => tree.name(at, `lent@${at.startIndex}`);
+      return tree.invoke(at, tree.arrow(at, [temporary()], tree.block(at, steps(temporary))), [value]);
+    },
     assign: (at: Span, left: Node | undefined, right: Node | null, operator = '='): Node =>
       make(at, 'AssignmentExpression', { operator, left, right }),
     compareNull: (at: Span, value: Node, operator: '==' | '!='): Node =>
-      binary(at, value, operator, literal(at, null)),
+      tree.binary(at, value, operator, tree.literal(at, null)),
     choose: (at: Span, test: Node, consequent: Node, alternate: Node): Node =>
       make(at, 'ConditionalExpression', { test, consequent, alternate }),
     construct: (at: Span, callee: Node, args: readonly Node[]): Node =>
@@ -163,13 +143,26 @@ export function createTree(text: string, only?: Span) {
     returns: (at: Span, argument: Node | null = null): Node => make(at, 'ReturnStatement', { argument }),
     throws: (at: Span, argument: Node): Node => make(at, 'ThrowStatement', { argument }),
     loop: (at: Span, test: Node, body: Node): Node => make(at, 'WhileStatement', { test, body }),
-    forOf: (at: Span, left: Node, right: Node | null, body: Node): Node =>
-      make(at, 'ForOfStatement', { left, right, body, await: false }),
+    forOf: (at: Span, item: Node, right: Node | null, body: Node, kind = 'const'): Node =>
+      make(at, 'ForOfStatement', {
+        left: tree.declare(spanOf(item), item, null, kind),
+        right,
+        body,
+        await: false,
+      }),
+    update: (at: Span, argument: Node, operator = '++', prefix = false): Node =>
+      make(at, 'UpdateExpression', { operator, argument, prefix }),
+    sleep: (at: Span, args: readonly Node[]): Node => tree.invoke(at, tree.name(at, 'sleep'), args),
+    self: (at: Span): Node => make(at, 'ThisExpression'),
+    /** Gives `this` the name by which a method of Go or Python knows its object. */
+    declareReceiver: (at: Span, local: string): Node =>
+      tree.declare(at, tree.name(at, local), tree.self(at), 'const'),
     tryFinally: (at: Span, block: Node, finalizer: Node): Node =>
       make(at, 'TryStatement', { block, handler: null, finalizer }),
     labelled: (at: Span, label: string, body: Node): Node =>
-      make(at, 'LabeledStatement', { label: name(at, label), body }),
+      make(at, 'LabeledStatement', { label: tree.name(at, label), body }),
   };
+  return tree;
 }
 
 const ID_PREFIX_LENGTH = 16;
@@ -184,10 +177,9 @@ function createIds(text: string): (at: Span) => string {
     let hash = 0;
     for (let index = startIndex; index < Math.min(endIndex, startIndex + ID_PREFIX_LENGTH); index++)
       hash = (hash * 31 + text.charCodeAt(index)) >>> 0;
-    const spans = seen.get(hash) ?? [];
+    const spans = getOrInsert(seen, hash, () => []);
     const span = `${startIndex}-${endIndex}`;
     if (!spans.includes(span)) spans.push(span);
-    seen.set(hash, spans);
     return `${hash}-${spans.indexOf(span)}`;
   };
 }

@@ -10,7 +10,7 @@ import { lowerDatabaseCall } from './database.js';
 import { lowerAll, lowerExpression } from './expressions.js';
 import { isContext, type GoFile } from './file.js';
 import { lowerNewMutex } from './libraries.js';
-import { lowerKnownCall, isPureCall } from './known-functions.js';
+import { lowerKnownCall, PURE_CALL } from './known-functions.js';
 import { lowerTransaction } from './transactions.js';
 import { argumentsOf, field } from '../syntax.js';
 
@@ -31,7 +31,7 @@ export function lowerCall(node: Syntax, file: GoFile): Node {
   if (known) return known;
   const given = lowerAll(args, file);
   const made = tree.call(node, asTarget(lowerExpression(called, file)), given);
-  return isPureCall(canonicalName(called, file.imports)) ? made : tree.wait(node, made);
+  return PURE_CALL.test(canonicalName(called, file.imports)) ? made : tree.wait(node, made);
 }
 
 /** A script object is lowered to its source. redigo takes the key count before the source, EVAL after it. */

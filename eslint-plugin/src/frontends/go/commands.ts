@@ -42,11 +42,12 @@ export function methodOf(call: Syntax, file: GoFile): Method | null {
 }
 
 /** True for a method defined in this file, or a function of this module that is not named after a command. */
-const isOwn = ({ name, on }: Method, { methods, packages, typeOf }: GoFile): boolean => {
-  if (!isCommand(name) && resolvePackage(on, name, packages)) return true;
-  const receiver = on.type === 'selector_expression' ? field(on, 'field') : on;
-  return methods.get(typeOf.get(receiver?.text ?? '') ?? '')?.has(name) ?? false;
-};
+const isOwn = ({ name, on }: Method, file: GoFile): boolean =>
+  (!isCommand(name) && !!resolvePackage(on, name, file.packages)) ||
+  !!file.methods.get(typeOfReceiver(on, file))?.has(name);
+
+const typeOfReceiver = (on: Syntax, { typeOf }: GoFile): string =>
+  typeOf.get((field(on, 'field') ?? on).text) ?? '';
 
 export function isOwnCall(call: Syntax, file: GoFile): boolean {
   const method = methodOf(call, file);
@@ -144,10 +145,8 @@ const withoutClient = (args: readonly Syntax[]): readonly Syntax[] =>
 
 /** A project type that receives a command embeds the client: `type Cache struct { *redis.Client }`. */
 function lowerReceiver(on: Syntax, file: GoFile): Node {
-  const name = on.type === 'selector_expression' ? field(on, 'field') : on;
-  const type = file.typeOf.get(name?.text ?? '') ?? '';
   const found = lowerExpression(on, file);
-  return isProjectType(type, file) ? file.tree.read(on, found, 'embedded') : found;
+  return isProjectType(typeOfReceiver(on, file), file) ? file.tree.read(on, found, 'embedded') : found;
 }
 
 /** SETNX without a TTL returns a number, and so may a wrapper's. */

@@ -42,12 +42,7 @@ const lowerDefer: SequenceLowering = (node, rest, file) => {
   if (late.length === 0) return null;
   const run = (each: Syntax): Node => {
     const call = (): Node => tree.name(each, 'deferred call');
-    return tree.forOf(
-      each,
-      tree.declare(each, call(), null, 'const'),
-      nameOf(each, file),
-      tree.run(each, tree.invoke(each, call(), [])),
-    );
+    return tree.forOf(each, call(), nameOf(each, file), tree.run(each, tree.invoke(each, call(), [])));
   };
   return [
     ...late.map((each) => tree.declare(each, nameOf(each, file), tree.list(each, []))),

@@ -17,10 +17,9 @@ export const lowerAll = (nodes: readonly Syntax[], file: GoFile): Node[] =>
 
 export function lowerExpression(node: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const inner = (name: string): Node => {
-    const part = field(node, name);
-    return part ? lowerExpression(part, file) : tree.name(node, 'undefined');
-  };
+  const lower = (part?: Syntax | null): Node =>
+    part ? lowerExpression(part, file) : tree.name(node, 'undefined');
+  const inner = (name: string): Node => lower(field(node, name));
   switch (node.type) {
     case 'identifier':
     case 'field_identifier':
@@ -48,9 +47,9 @@ export function lowerExpression(node: Syntax, file: GoFile): Node {
       return tree.literal(node, Number(node.text.replaceAll('_', '')));
     case 'parenthesized_expression':
     case 'literal_element':
-      return lowerOnlyChild(node, file);
+      return lower(childrenOf(node)[0]);
     case 'variadic_argument':
-      return tree.spread(node, lowerOnlyChild(node, file));
+      return tree.spread(node, lower(childrenOf(node)[0]));
     case 'unary_expression':
       return lowerUnary(node, inner('operand'), file);
     case 'binary_expression':
@@ -75,11 +74,6 @@ export function lowerExpression(node: Syntax, file: GoFile): Node {
   }
 }
 
-const lowerOnlyChild = (node: Syntax, file: GoFile): Node => {
-  const [part] = childrenOf(node);
-  return part ? lowerExpression(part, file) : file.tree.name(node, 'undefined');
-};
-
 /** A sentinel error such as `ErrLocked` is non-nil and equals only itself. */
 const isError = (name: string): boolean => /^(?:Err|err)[A-Z]/.test(name);
 
@@ -94,7 +88,7 @@ function lowerUnary(node: Syntax, operand: Node, file: GoFile): Node {
   if (operator !== '<-') return operand;
   // A receive blocks for an unknown time.
   const given = ONLY_WAITS.test(node.text) ? [] : [operand];
-  const waited = tree.invoke(node, tree.name(node, 'sleep'), given);
+  const waited = tree.sleep(node, given);
   const channel = field(node, 'operand') ?? node;
   if (!resolveValue(channel, file).text.startsWith('make(')) return waited;
   return tree.sequence(node, [waited, lastSent(node, channel.text, tree)]);

@@ -46,11 +46,8 @@ export function lowerFunction(node: Syntax, kind: string, name: Syntax | null, f
   const results = resultsOf(node);
   const receiver = node.type === 'method_declaration' ? receiverOf(node).name : null;
   const body = field(node, 'body');
-  const start = startOf(body ?? node);
   const before = [
-    ...(receiver === null
-      ? []
-      : [tree.declare(start, tree.name(start, receiver), tree.make(start, 'ThisExpression'), 'const')]),
+    ...(receiver === null ? [] : [tree.declareReceiver(startOf(body ?? node), receiver)]),
     ...results.flatMap(({ at, name, type }) =>
       name === null ? [] : [tree.declare(at, tree.name(at, name), zeroValue(at, type, tree))],
     ),

@@ -32,11 +32,8 @@ const JS_EQUIVALENTS: readonly (readonly [RegExp, of: string, name: string])[] =
 ];
 
 /** Functions that do no I/O. A lease can expire during any other call. */
-const PURE_CALL =
+export const PURE_CALL =
   /^(?:(?:bytes|base64|context|errors|fmt|hex|json|log|math|rand|sort|strconv|strings|sync|uuid)\.|time\.(?!Sleep)|(?:cap|copy|make|max|min|print(?:ln)?)$)/;
-
-/** True if a lease cannot expire during the call. */
-export const isPureCall = (path: string): boolean => PURE_CALL.test(path);
 
 /** Lowers a call with at least one argument. */
 type CallModel = (at: Syntax, first: Syntax, rest: readonly Syntax[], file: GoFile) => Node | null;
@@ -61,8 +58,7 @@ const FUNCTIONS: Readonly<Record<string, CallModel>> = {
   'bytes.Equal': lowerEquality,
   'rueidis.IsRedisNil': lowerNilTest,
   'valkey.IsValkeyNil': lowerNilTest,
-  'time.Sleep': (at, first, _, file) =>
-    file.tree.invoke(at, file.tree.name(at, 'sleep'), [lowerExpression(first, file)]),
+  'time.Sleep': (at, first, _, file) => file.tree.sleep(at, [lowerExpression(first, file)]),
   'strconv.Atoi': parsed,
   'strconv.ParseInt': parsed,
   'json.Marshal': (at, first, _, file) => withoutError(at, json(at, 'stringify', first, file), file),

@@ -1,5 +1,6 @@
 /** Indexes the declarations of a Go package with regular expressions, because most of its files are never parsed. */
-import { cacheByText, type Neighbours } from '../files.js';
+import { memoizeByName } from 'lockproof-engine/memoize';
+import { MAX_CACHED_TEXTS, type Neighbours } from '../files.js';
 
 export interface Package {
   /** The declaring file of each top-level name. */
@@ -15,14 +16,14 @@ const GROUP = /^(?:var|const|type)\s*\(\r?\n([^]*?)^\)/gm;
 const COMMAND = /^func.*?\b(\w+)\(.*\)\s*\*\w+\.(\w*Cmd)\s*\{$/gm;
 const METHOD = /^func\s*\(\s*(?:\w+\s+)?\*?(\w+)[^)]*\)\s*(\w+)/gm;
 
-const scanDeclarations = cacheByText((text) => {
+const scanDeclarations = memoizeByName((text) => {
   const groups = [...text.matchAll(GROUP)].flatMap(([, lines = '']) => [...lines.matchAll(/^\t(\w+)/gm)]);
   return {
     names: [...text.matchAll(NAMED), ...groups],
     methods: [...text.matchAll(METHOD)],
     commands: [...text.matchAll(COMMAND)],
   };
-});
+}, MAX_CACHED_TEXTS);
 
 export function packageOf(neighbours: Neighbours): Package {
   const names = new Map<string, string>();

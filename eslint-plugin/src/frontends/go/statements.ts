@@ -53,7 +53,7 @@ export function lowerStatement(node: Syntax, file: GoFile): Node[] {
       if (!first) return [];
       const operator = node.type === 'inc_statement' ? '++' : '--';
       const argument = asTarget(lowerExpression(first, file));
-      return [tree.run(node, tree.make(node, 'UpdateExpression', { operator, argument, prefix: false }))];
+      return [tree.run(node, tree.update(node, argument, operator))];
     }
     case 'expression_statement':
       return first ? [lowerWait(first, file) ?? lowerCallStatement(node, first, file)] : [];
@@ -222,30 +222,21 @@ function lowerFor(node: Syntax, file: GoFile): Node {
     return part ? lowerStatement(part, file) : [];
   };
   // `for range ticker.C`: the channel of a ticker is never closed.
-  if (/^range (?:[\w.]+\.C|time\.Tick\(.*)$/.test(clause?.text ?? ''))
+  if (!clause || /^range (?:[\w.]+\.C|time\.Tick\(.*)$/.test(clause.text))
     return tree.loop(node, tree.literal(node, true), lowerBlock(block, file));
-  if (clause?.type === 'range_clause') {
+  if (clause.type === 'range_clause') {
     const [index, value] = itemsOf(field(clause, 'left'));
     const each = value ?? index;
-    const left = tree.declare(clause, tree.name(each ?? clause, each?.text ?? '_'), null, 'const');
+    const left = tree.name(each ?? clause, each?.text ?? '_');
     const counts = value && index && index.text !== '_';
     const count = (): Node => tree.name(index ?? clause, index?.text ?? '');
-    const next = { operator: '++', argument: count(), prefix: false };
-    const body = lowerBlock(
-      block,
-      file,
-      counts ? [tree.run(index, tree.make(index, 'UpdateExpression', next))] : [],
-    );
+    const body = lowerBlock(block, file, counts ? [tree.run(index, tree.update(index, count()))] : []);
     const right = rangeOf(field(clause, 'right') ?? clause, file);
     const made = tree.forOf(node, left, right, body);
     return counts ? tree.block(node, [tree.declare(index, count(), tree.literal(index, -1)), made]) : made;
   }
-  if (clause?.type !== 'for_clause')
-    return tree.loop(
-      node,
-      clause ? lowerExpression(clause, file) : tree.literal(node, true),
-      lowerBlock(block, file),
-    );
+  if (clause.type !== 'for_clause')
+    return tree.loop(node, lowerExpression(clause, file), lowerBlock(block, file));
   const condition = field(clause, 'condition');
   const [update] = run('update');
   const made = tree.make(node, 'ForStatement', {

@@ -1,24 +1,16 @@
 /** Lowers Go types with their methods to classes. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import type { Span } from '../tree.js';
 import { isAcquireCall } from './contexts.js';
 import { receiverOf, resultsOf, type GoFile } from './file.js';
 import { lowerFunction, isProjectType, lowerParameters } from './function.js';
 import { partOf } from './imports.js';
 import { field, childrenOf } from '../syntax.js';
-import { methodNode, syncMethodNode, typeNode } from '../declarations.js';
+import { classNode, fieldNode, methodNode, syncMethodNode, typeNode } from '../declarations.js';
 
 /** The type's `New…` function becomes the class constructor. */
 export function lowerClass(type: string, methods: readonly Syntax[], root: Syntax, file: GoFile): Node {
   const { tree, types, typeOf } = file;
-  const property = (place: Span, name: string, more: object): Node =>
-    tree.make(place, 'PropertyDefinition', {
-      key: tree.name(place, name),
-      static: false,
-      computed: false,
-      ...more,
-    });
   const factory = findFactory(type, root);
   const declared = types.get(type);
   const at = declared?.at ?? root;
@@ -29,10 +21,12 @@ export function lowerClass(type: string, methods: readonly Syntax[], root: Synta
   const body = [
     ...elsewhere.map(([name, from]) => {
       const model = tree.member(at, tree.name(at, partOf(type, from)), 'prototype');
-      return property(at, name, { value: tree.member(at, model, name) });
+      return fieldNode(at, tree.name(at, name), tree.member(at, model, name), tree);
     }),
     ...fields.map((name) =>
-      property(at, name, { value: null, typeAnnotation: typeNode(at, typeOf.get(name) ?? '', tree) }),
+      fieldNode(at, tree.name(at, name), null, tree, {
+        typeAnnotation: typeNode(at, typeOf.get(name) ?? '', tree),
+      }),
     ),
     ...(factory ? [lowerConstructor(factory, file)] : []),
     ...methods.map((method) => {
@@ -40,11 +34,7 @@ export function lowerClass(type: string, methods: readonly Syntax[], root: Synta
       return methodNode(method, key, lowerFunction(method, 'FunctionExpression', null, file), tree);
     }),
   ];
-  return tree.make(at, 'ClassDeclaration', {
-    id: tree.name(at, type),
-    superClass: null,
-    body: tree.make(at, 'ClassBody', { body }),
-  });
+  return classNode(at, tree.name(at, type), null, body, tree);
 }
 
 /** A function that also acquires the lock is not a plain constructor: it can fail on contention. */
@@ -79,7 +69,7 @@ function lowerConstructor(factory: Syntax, file: GoFile): Node {
   const call = tree.invoke(factory, callee, given());
   const hasError = resultsOf(factory).length > 1;
   const assign = tree.callGlobal(factory, 'Object', 'assign', [
-    tree.make(factory, 'ThisExpression'),
+    tree.self(factory),
     hasError ? tree.member(factory, call, tree.literal(factory, 0)) : call,
   ]);
   const body = tree.block(factory, [tree.run(factory, assign)]);

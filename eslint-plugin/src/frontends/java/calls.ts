@@ -8,7 +8,7 @@ import { lowerTransactionTemplate } from './database.js';
 import { lowerAll, lowerExpression } from './expressions.js';
 import { isProjectMethod, nameOfCalled, type JavaFile } from './file.js';
 import { lowerLibraryCall } from './locks.js';
-import { lowerKnownCall, isPureCall } from './known-methods.js';
+import { lowerKnownCall, PURE_CALL } from './known-methods.js';
 import { lowerThreadStart } from './threads.js';
 import { argumentsOf, field } from '../syntax.js';
 
@@ -32,7 +32,7 @@ export function lowerCall(node: Syntax, file: JavaFile): Node {
     : lowerUnqualifiedCallee(node, name, file);
   const made = tree.call(node, callee, lowerAll(args, file));
   // Project methods are always awaited, even if their names look pure: `RedisUtil.setNx(…)`.
-  const isPure = isPureCall(path) && !isOwn(node, file) && !(on && isProjectMethod(on, name, file));
+  const isPure = PURE_CALL.test(path) && !isOwn(node, file) && !(on && isProjectMethod(on, name, file));
   return isPure ? made : tree.wait(node, made);
 }
 
@@ -55,8 +55,6 @@ function lowerUnqualifiedCallee(at: Syntax, name: string, file: JavaFile): Node 
       ? owner
       : [...classes.values()].find(({ methods }) => methods.get(name)?.isStatic);
   if (!holder) return tree.name(at, name);
-  const on = holder.methods.get(name)?.isStatic
-    ? tree.name(at, holder.name)
-    : tree.make(at, 'ThisExpression');
+  const on = holder.methods.get(name)?.isStatic ? tree.name(at, holder.name) : tree.self(at);
   return tree.member(at, on, nameOfCalled(at, holder, file));
 }

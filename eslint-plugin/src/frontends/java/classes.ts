@@ -1,7 +1,7 @@
 /** Lowers Java classes. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { startOf } from '../tree.js';
+import { startOf, type Span } from '../tree.js';
 import { applyTransactional } from './database.js';
 import { lowerAll, lowerExpression } from './expressions.js';
 import {
@@ -19,7 +19,7 @@ import {
 } from './file.js';
 import { lowerBlock, lowerStatements } from './statements.js';
 import { argumentsOf, field, childrenOf } from '../syntax.js';
-import { methodNode, syncMethodNode, typeNode } from '../declarations.js';
+import { classNode, fieldNode, methodNode, syncMethodNode, typeNode } from '../declarations.js';
 
 export function lowerClass(owner: JavaClass, whole: JavaFile): Node {
   const { tree } = whole;
@@ -42,14 +42,11 @@ export function lowerClass(owner: JavaClass, whole: JavaFile): Node {
     }
     return hasBody(member) ? [lowerMethod(member, file)] : [];
   });
-  return tree.make(owner.at, 'ClassDeclaration', {
-    id: tree.name(field(owner.at, 'name') ?? owner.at, owner.name),
-    // An unknown superclass stands for members missing from the source: Lombok's, inherited ones, enum values.
-    superClass: tree.name(owner.at, isProjectType(superclass, file) ? superclass : `class ${owner.name}`),
-    body: tree.make(owner.at, 'ClassBody', {
-      body: [...(factory ? [lowerConstructor(factory, file)] : lowerRecord(owner, file)), ...body],
-    }),
-  });
+  const id = tree.name(field(owner.at, 'name') ?? owner.at, owner.name);
+  // An unknown superclass stands for members missing from the source: Lombok's, inherited ones, enum values.
+  const base = tree.name(owner.at, isProjectType(superclass, file) ? superclass : `class ${owner.name}`);
+  const construction = factory ? [lowerConstructor(factory, file)] : lowerRecord(owner, file);
+  return classNode(owner.at, id, base, [...construction, ...body], tree);
 }
 
 const isProjectType = (type: string, { classes, imported }: JavaFile): boolean =>
@@ -67,15 +64,9 @@ function lowerFields(member: Syntax, file: JavaFile): Node[] {
     const [name, value] = [field(each, 'name') ?? each, field(each, 'value')];
     const hidesMethod = file.owner?.methods.has(name.text) ?? false;
     if (!value && !isProjectType(type, file) && (isStatic(member) || hidesMethod)) return [];
-    return [
-      tree.make(each, 'PropertyDefinition', {
-        key: tree.name(name, name.text),
-        value: value && lowerExpression(value, { ...file, locals: localsOf(value) }),
-        static: isStatic(member),
-        computed: false,
-        ...typed(name, type, file),
-      }),
-    ];
+    const initial = value && lowerExpression(value, { ...file, locals: localsOf(value) });
+    const modifiers = { static: isStatic(member), ...typed(name, type, file) };
+    return [fieldNode(each, tree.name(name, name.text), initial, tree, modifiers)];
   });
 }
 
@@ -101,7 +92,7 @@ function lowerMethod(method: Syntax, whole: JavaFile): Node {
   const statements = file.isTest(method)
     ? []
     : [
-        ...dispatchOverloads(method, body, file),
+        ...dispatchOverloads(method, startOf(body), file),
         ...applyTransactional(method, lowerStatements(body, file), file),
       ];
   const value = tree.fn(method, 'FunctionExpression', null, params, tree.block(body, statements));
@@ -110,10 +101,9 @@ function lowerMethod(method: Syntax, whole: JavaFile): Node {
 }
 
 /** Other files call an overload by its plain name, so the longest one dispatches on the argument count. */
-function dispatchOverloads(method: Syntax, { startIndex }: Syntax, file: JavaFile): Node[] {
+function dispatchOverloads(method: Syntax, at: Span, file: JavaFile): Node[] {
   const { tree, owner } = file;
   const name = nameOfMethod(method, owner);
-  const at = { startIndex, endIndex: startIndex };
   const most = childrenOf(field(method, 'parameters')).length;
   const given = (): Node => tree.name(at, 'arguments');
   return (owner?.methods.get(name)?.overloads ?? []).flatMap(({ length }, index) => {
@@ -121,7 +111,7 @@ function dispatchOverloads(method: Syntax, { startIndex }: Syntax, file: JavaFil
     if (length === 0 || length === most) return [];
     const fits = tree.binary(at, tree.member(at, given(), 'length'), '===', tree.literal(at, length));
     const all = tree.spread(at, given());
-    const argument = tree.send(at, tree.make(at, 'ThisExpression'), `${name}$${index}`, [all]);
+    const argument = tree.send(at, tree.self(at), `${name}$${index}`, [all]);
     return [tree.when(at, fits, tree.returns(at, argument))];
   });
 }
@@ -149,8 +139,7 @@ function lowerRecord(owner: JavaClass, file: JavaFile): Node[] {
   const { components, methods } = owner;
   const at = field(owner.at, 'parameters');
   if (!at || components.length === 0) return [];
-  const place = (name: string): Node =>
-    tree.member(at, tree.make(at, 'ThisExpression'), nameOfField(name, owner));
+  const place = (name: string): Node => tree.member(at, tree.self(at), nameOfField(name, owner));
   const member = (name: string, params: Node[], body: Node[]): Node =>
     syncMethodNode(at, name, params, tree.block(at, body), tree);
   const kept = components.map((name) => tree.run(at, tree.assign(at, place(name), tree.name(at, name))));

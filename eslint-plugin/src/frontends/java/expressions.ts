@@ -14,16 +14,15 @@ export const lowerAll = (nodes: readonly Syntax[], file: JavaFile): Node[] =>
 
 export function lowerExpression(node: Syntax, file: JavaFile): Node {
   const { tree } = file;
-  const inner = (name: string): Node => {
-    const part = field(node, name);
-    return part ? lowerExpression(part, file) : tree.name(node, 'undefined');
-  };
+  const lower = (part?: Syntax | null): Node =>
+    part ? lowerExpression(part, file) : tree.name(node, 'undefined');
+  const inner = (name: string): Node => lower(field(node, name));
   const [first] = childrenOf(node);
   switch (node.type) {
     case 'identifier':
       return lowerIdentifier(node, file);
     case 'this':
-      return tree.make(node, 'ThisExpression');
+      return tree.self(node);
     case 'null_literal':
       return tree.literal(node, null);
     case 'true':
@@ -34,7 +33,7 @@ export function lowerExpression(node: Syntax, file: JavaFile): Node {
     case 'character_literal':
       return tree.literal(node, node.text.slice(1, -1));
     case 'parenthesized_expression':
-      return first ? lowerExpression(first, file) : tree.name(node, 'undefined');
+      return lower(first);
     case 'cast_expression':
       return inner('value');
     case 'instanceof_expression':
@@ -43,12 +42,8 @@ export function lowerExpression(node: Syntax, file: JavaFile): Node {
       return tree.unary(node, field(node, 'operator')?.text, inner('operand'));
     case 'update_expression': {
       const operator = node.text.includes('++') ? '++' : '--';
-      const argument = asTarget(first ? lowerExpression(first, file) : tree.name(node, 'undefined'));
-      return tree.make(node, 'UpdateExpression', {
-        operator,
-        argument,
-        prefix: node.text.startsWith(operator),
-      });
+      const argument = asTarget(lower(first));
+      return tree.update(node, argument, operator, node.text.startsWith(operator));
     }
     case 'binary_expression':
       return lowerBinary(node, file);
@@ -94,8 +89,7 @@ function lowerIdentifier(node: Syntax, { tree, locals, owner, classes }: JavaFil
     ? owner
     : [...classes.values()].find((each) => each.fields.get(text) === true);
   if (!holder) return tree.name(node, text);
-  const on =
-    holder.fields.get(text) === true ? tree.name(node, holder.name) : tree.make(node, 'ThisExpression');
+  const on = holder.fields.get(text) === true ? tree.name(node, holder.name) : tree.self(node);
   return tree.member(node, on, nameOfField(text, holder));
 }
 

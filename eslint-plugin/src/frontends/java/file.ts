@@ -185,7 +185,6 @@ export function nameOfCalled(call: Syntax, owner: JavaClass | null, { typeOf }: 
 
 const LOCALS = [
   'formal_parameter',
-  'spread_parameter',
   'catch_formal_parameter',
   'resource',
   'variable_declarator',
@@ -195,11 +194,7 @@ const LOCALS = [
 /** All names declared in a method or initialiser. */
 export const localsOf = (method: Syntax): ReadonlySet<string> =>
   new Set([
-    ...method.descendantsOfType(LOCALS).map((each) => {
-      const declared =
-        each.type === 'spread_parameter' ? each.descendantsOfType('variable_declarator')[0] : each;
-      return declared ? nameIn(declared) : '';
-    }),
+    ...method.descendantsOfType(LOCALS).map(nameIn),
     ...method.descendantsOfType('lambda_expression').flatMap((lambda) => {
       const params = field(lambda, 'parameters');
       return params?.type === 'identifier'

@@ -50,11 +50,8 @@ const FUNCTION =
   /^(?:\w*Supplier|Runnable|Callable|\w*Function|\w*Consumer|\w*Predicate|\w*Callback|\w*Operator)$/;
 
 /** Methods that do no I/O. A lease can expire during any other call. */
-const PURE_CALL =
+export const PURE_CALL =
   /^(?:log(?:ger)?|LOG(?:GER)?|System\.out|System\.err|System|Math|Objects|Arrays|Collections|List|Map|Set|\w*Utils?|StrUtil|JSON|Duration|TimeUnit\.\w+|Thread\.currentThread\(\))\.\w+$|\.(?:get[A-Z]\w*|is[A-Z]\w*|length|size|equals|hashCode|close|substring|split|replace|startsWith|endsWith|contains|append|put|add|printStackTrace|interrupt|compareTo)$/;
-
-/** True if a lease cannot expire during the call. */
-export const isPureCall = (path: string): boolean => PURE_CALL.test(path);
 
 /** Null if the method has no model. */
 export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
@@ -76,11 +73,7 @@ export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
   if (LISTS.test(path)) return tree.list(at, all());
   if (SLEEPS.test(path)) {
     const unit = name === 'parkNanos' ? 'NANOS' : (second?.text ?? on?.text ?? '');
-    return tree.invoke(
-      at,
-      tree.name(at, 'sleep'),
-      first ? [toMilliseconds(first, unitIn(unit) ?? 1, file)] : [],
-    );
+    return tree.sleep(at, first ? [toMilliseconds(first, unitIn(unit) ?? 1, file)] : []);
   }
   if (path === 'System.exit') return tree.callGlobal(at, 'process', 'exit');
   if (first) {

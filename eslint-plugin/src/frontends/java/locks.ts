@@ -13,15 +13,6 @@ export const REDISSON = 'org.redisson';
 
 const LOCK_FACTORY = /^get(?:Fair|Fenced|Spin)?Lock$/;
 
-/** Engine operations by method name. */
-const ACQUIRE_METHODS: ReadonlyMap<string, string> = new Map(
-  Object.entries({
-    lock: 'lock',
-    lockInterruptibly: 'lock',
-    tryLock: 'tryLock',
-  }),
-);
-
 /** Lowers the creation or acquisition of a lock; null for other calls. */
 export function lowerLibraryCall(call: Syntax, file: JavaFile): Node | null {
   const { tree } = file;
@@ -37,8 +28,8 @@ export function lowerLibraryCall(call: Syntax, file: JavaFile): Node | null {
       lowerAll(argumentsOf(factory), file),
     );
   if (isObject(on, file)) return lowerCommand(call, file) ?? tree.name(call, `${name}@${tree.idOf(call)}`);
-  const operation = ACQUIRE_METHODS.get(name);
-  if (operation === undefined || !isLock(on, file)) return null;
+  const operation = name === 'lockInterruptibly' ? 'lock' : name;
+  if ((operation !== 'lock' && operation !== 'tryLock') || !isLock(on, file)) return null;
   return tree.send(call, asTarget(lowerExpression(on, file)), operation, leaseOf(name, args, file));
 }
 

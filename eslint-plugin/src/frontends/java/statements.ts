@@ -5,7 +5,7 @@ import { lowerCatchClauses } from '../catch-clauses.js';
 import { lowerAssertion } from './assertions.js';
 import { lowerAll, lowerExpression } from './expressions.js';
 import { declaratorsOf, type JavaFile } from './file.js';
-import { field, lowerJump, lowerLabelled, childrenOf } from '../syntax.js';
+import { field, lowerJump, childrenOf } from '../syntax.js';
 
 export const lowerStatements = (block: Syntax, file: JavaFile): Node[] =>
   childrenOf(block).flatMap((each) => lowerStatement(each, file));
@@ -68,14 +68,7 @@ function lowerStatement(node: Syntax, file: JavaFile): Node[] {
     }
     case 'enhanced_for_statement': {
       const name = field(node, 'name') ?? node;
-      return [
-        tree.forOf(
-          node,
-          tree.declare(name, tree.name(name, name.text), null, 'const'),
-          value('value'),
-          body(),
-        ),
-      ];
+      return [tree.forOf(node, tree.name(name, name.text), value('value'), body())];
     }
     case 'try_statement':
     case 'try_with_resources_statement':
@@ -87,8 +80,10 @@ function lowerStatement(node: Syntax, file: JavaFile): Node[] {
     case 'block':
     case 'constructor_body':
       return [lowerBlock(node, file)];
-    case 'labeled_statement':
-      return lowerLabelled(node, tree, (part) => lowerStatement(part, file));
+    case 'labeled_statement': {
+      const [inner] = lowerStatements(node, file);
+      return first && inner ? [tree.labelled(first, first.text, inner)] : [];
+    }
     case 'break_statement':
     case 'continue_statement':
       return [lowerJump(node, tree)];

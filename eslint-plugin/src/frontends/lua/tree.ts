@@ -1,17 +1,8 @@
 /** The tree of a `.lua` file that ESLint and rules see: one node, and the comments. */
 import { rangeOf, type lua } from 'lockproof-engine/lua';
+import type { TSESTree } from '../../support/types.js';
 
-interface Position {
-  /** From 1. */
-  line: number;
-  /** From 0, in UTF-16 units. */
-  column: number;
-}
-
-export interface Loc {
-  start: Position;
-  end: Position;
-}
+export type Loc = TSESTree.SourceLocation;
 
 export interface LuaComment {
   type: 'Comment';
@@ -42,7 +33,7 @@ export const chunkOf = (text: string, comments: readonly lua.Comment[]): LuaChun
   }),
 });
 
-export function positionAt(text: string, offset: number): Position {
+export function positionAt(text: string, offset: number): TSESTree.Position {
   const lines = text.slice(0, offset).split(LINE_END);
   return { line: lines.length, column: lines.at(-1)?.length ?? 0 };
 }

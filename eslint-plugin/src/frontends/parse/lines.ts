@@ -11,6 +11,11 @@ export interface Location {
   readonly endColumn: number;
 }
 
+/** The place of a finding or a use, without its other fields. */
+export function locationOf({ path, range, line, column, endLine, endColumn }: Location): Location {
+  return { path, range, line, column, endLine, endColumn };
+}
+
 export const LINE_BREAK = /\r\n|[\r\n\u2028\u2029]/g;
 
 /** Binary search: the number of leading items that pass `test`, in a list where all that pass come first. */

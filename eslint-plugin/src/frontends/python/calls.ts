@@ -6,7 +6,7 @@ import { asTarget } from '../tree.js';
 import { lowerCommand } from './commands.js';
 import { lowerExpression } from './expressions.js';
 import { calleeOf, effectiveArguments, isClient, lastName, type PythonFile } from './file.js';
-import { lowerKnownCall, isPureCall } from './known-functions.js';
+import { lowerKnownCall, PURE_CALL } from './known-functions.js';
 import { lowerLibraryCall, toMilliseconds } from './locks.js';
 import type { Signature } from './outline.js';
 import { isRelevant } from './unrelated.js';
@@ -46,7 +46,7 @@ export function lowerCall(node: Syntax, file: PythonFile): Node {
     !isRelevant(`${called.text}(`) &&
     !isClient(field(called, 'object') ?? called, file);
   const made = tree.call(node, callee, isExternal ? lowerWithOptions(passed, node, file) : args());
-  return isPureCall(called.text) ? made : tree.wait(node, made);
+  return PURE_CALL.test(called.text) ? made : tree.wait(node, made);
 }
 
 /** A wrapper often has the name of the method that it calls, with other parameters, so the receiver selects the signature. */

@@ -6,7 +6,7 @@ import { asTarget } from '../tree.js';
 import { lowerExpression } from './expressions.js';
 import { lastName, type PythonClass, type PythonFile } from './file.js';
 import { lowerFunction } from './functions.js';
-import { syncMethodNode } from '../declarations.js';
+import { classNode, fieldNode, methodNode, syncMethodNode } from '../declarations.js';
 
 interface Member {
   readonly at: Syntax;
@@ -15,12 +15,13 @@ interface Member {
   readonly decorators: string;
 }
 
+const isStatic = ({ decorators }: Member): boolean => /@(?:static|class)method\b/.test(decorators);
+
 export function lowerClass(node: Syntax, whole: PythonFile): Node {
   const { tree } = whole;
   const members = childrenOf(field(node, 'body')).map(memberOf);
   const methods = members.filter(({ at }) => at.type === 'function_definition');
   const constants = members.filter(({ at }) => at.type === 'assignment' && field(at, 'right'));
-  const isStatic = ({ decorators }: Member): boolean => /@(?:static|class)method\b/.test(decorators);
   const changed = new Set(
     node.descendantsOfType('assignment').map((each) => field(each, 'left')?.text ?? ''),
   );
@@ -37,37 +38,26 @@ export function lowerClass(node: Syntax, whole: PythonFile): Node {
     superclass: superclass ? lastName(superclass.text) : null,
   };
   const file: PythonFile = { ...whole, owner };
-  const keyed = ({ at, name: key }: Member, type: string, fields: object): Node =>
-    tree.make(at, type, { key: tree.name(field(at, 'name') ?? at, key), computed: false, ...fields });
-  const record = lowerRecord(node, members, file);
-  return tree.make(node, 'ClassDeclaration', {
-    id: tree.name(name, name.text),
-    superClass: superclass ? asTarget(lowerExpression(superclass, whole)) : null,
-    body: tree.make(node, 'ClassBody', {
-      body: [
-        ...constants.map((member) =>
-          keyed(member, 'PropertyDefinition', {
-            value: lowerExpression(field(member.at, 'right') ?? member.at, whole),
-            static: isCommon(member),
-          }),
-        ),
-        ...record,
-        ...methods.map((member) => {
-          const isFactory = member.name === '__init__';
-          const kind = isFactory
-            ? 'constructor'
-            : /@(?:\w+\.)*(?:cached_)?property\b/.test(member.decorators)
-              ? 'get'
-              : 'method';
-          return keyed({ ...member, name: isFactory ? 'constructor' : member.name }, 'MethodDefinition', {
-            value: lowerFunction(member.at, 'FunctionExpression', file, kind === 'method'),
-            kind,
-            static: isStatic(member),
-          });
-        }),
-      ],
-    }),
+  const base = superclass ? asTarget(lowerExpression(superclass, whole)) : null;
+  const fields = constants.map((member) => {
+    const value = lowerExpression(field(member.at, 'right') ?? member.at, whole);
+    return fieldNode(member.at, tree.name(member.at, member.name), value, tree, { static: isCommon(member) });
   });
+  const body = [
+    ...fields,
+    ...lowerRecord(node, members, file),
+    ...methods.map((one) => lowerMethod(one, file)),
+  ];
+  return classNode(node, tree.name(name, name.text), base, body, tree);
+}
+
+function lowerMethod(member: Member, file: PythonFile): Node {
+  const { at, name, decorators } = member;
+  const isProperty = /@(?:\w+\.)*(?:cached_)?property\b/.test(decorators);
+  const kind = name === '__init__' ? 'constructor' : isProperty ? 'get' : 'method';
+  const key = file.tree.name(field(at, 'name') ?? at, kind === 'constructor' ? kind : name);
+  const value = lowerFunction(at, 'FunctionExpression', file, kind === 'method');
+  return methodNode(at, key, value, file.tree, { kind, static: isStatic(member) });
 }
 
 function memberOf(node: Syntax): Member {
@@ -87,7 +77,7 @@ function lowerRecord(node: Syntax, members: readonly Member[], { tree, outline }
   const fields = members.filter((member) => outline.params.get(name)?.includes(member.name));
   if (!outline.records.has(name) || members.some((member) => member.name === '__init__')) return [];
   const kept = fields.map(({ at, name: key }) => {
-    const left = tree.member(at, tree.make(at, 'ThisExpression'), key);
+    const left = tree.member(at, tree.self(at), key);
     const right = tree.name(at, key);
     return tree.run(at, tree.assign(at, left, right));
   });

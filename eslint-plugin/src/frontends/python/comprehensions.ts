@@ -24,10 +24,5 @@ function lowerClause(clause: Syntax, body: Node, file: PythonFile): Node {
   const { tree } = file;
   const [left, right] = [field(clause, 'left'), field(clause, 'right')];
   if (!left || !right) return tree.when(clause, lowerExpression(childrenOf(clause)[0] ?? clause, file), body);
-  return tree.forOf(
-    clause,
-    tree.declare(left, lowerTarget(left, file), null, 'const'),
-    lowerExpression(right, file),
-    body,
-  );
+  return tree.forOf(clause, lowerTarget(left, file), lowerExpression(right, file), body);
 }

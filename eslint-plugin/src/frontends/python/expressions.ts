@@ -19,11 +19,9 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
   const { tree } = file;
   const parts = childrenOf(node);
   const [first, second, third] = parts;
-  const nothing = (): Node => tree.name(node, 'undefined');
-  const inner = (name: string): Node => {
-    const part = field(node, name);
-    return part ? lowerExpression(part, file) : nothing();
-  };
+  const lower = (part?: Syntax | null): Node =>
+    part ? lowerExpression(part, file) : tree.name(node, 'undefined');
+  const inner = (name: string): Node => lower(field(node, name));
   switch (node.type) {
     case 'identifier':
       return tree.name(node, node.text);
@@ -40,11 +38,16 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
       return lowerString(node, file);
     case 'parenthesized_expression':
     case 'type':
-      return first ? lowerExpression(first, file) : nothing();
-    case 'await':
-      return lowerAwait(first, file) ?? nothing();
+      return lower(first);
+    case 'await': {
+      // Most lowered calls are awaited already.
+      const value = lower(first);
+      return first && (value.type === 'CallExpression' || value.type === 'Identifier')
+        ? tree.wait(first, value)
+        : value;
+    }
     case 'not_operator':
-      return tree.not(node, first ? lowerCondition(first, file) : nothing());
+      return tree.not(node, first ? lowerCondition(first, file) : lower(first));
     case 'unary_operator':
       return tree.unary(node, node.text.charAt(0), inner('argument'));
     case 'boolean_operator':
@@ -59,14 +62,7 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
     case 'comparison_operator':
       return lowerComparison(node, parts, file);
     case 'conditional_expression':
-      return first && second && third
-        ? tree.choose(
-            node,
-            lowerExpression(second, file),
-            lowerExpression(first, file),
-            lowerExpression(third, file),
-          )
-        : nothing();
+      return tree.choose(node, lower(second), lower(first), lower(third));
     case 'named_expression':
       return tree.assign(node, inner('name'), inner('value'));
     case 'attribute':
@@ -87,7 +83,7 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
     case 'generator_expression':
       return lowerComprehension(node, file);
     case 'list_splat':
-      return tree.spread(node, first ? lowerExpression(first, file) : nothing());
+      return tree.spread(node, lower(first));
     case 'dictionary':
       if (parts.some(({ type }) => type === 'dictionary_splat')) return tree.unknown(node);
       return tree.object(
@@ -121,13 +117,6 @@ function lowerYield(node: Syntax, value: Syntax | undefined, file: PythonFile): 
     argument: parts.length > 1 ? tree.sequence(node, parts) : (parts[0] ?? null),
     delegate: node.text.startsWith('yield from'),
   });
-}
-
-/** Most lowered calls are awaited already. */
-function lowerAwait(node: Syntax | undefined, file: PythonFile): Node | null {
-  if (!node) return null;
-  const value = lowerExpression(node, file);
-  return value.type === 'CallExpression' || value.type === 'Identifier' ? file.tree.wait(node, value) : value;
 }
 
 /** `self.KEY` of a constant belongs to the class. */

@@ -76,21 +76,14 @@ export function lowerFunction(
     isManager: file.outline.managers.has(name?.text ?? ''),
     caught: null,
   };
-  return tree.make(node, kind, {
-    id: kind === 'FunctionDeclaration' && name ? tree.name(name, name.text) : null,
-    params: lowerParameters(node, file, kind === 'FunctionDeclaration'),
-    body: tree.block(body, [
-      ...(isMethod
-        ? [tree.declare(start, tree.name(start, first), tree.make(start, 'ThisExpression'), 'const')]
-        : []),
-      ...(file.unrelated.has(node.startIndex) || file.isTest(node)
-        ? [opaqueBody(node, start, tree)]
-        : applyAtomic(decoratorsOf(node), lowerStatements(body, inside), tree)),
-    ]),
-    async: isAsync,
-    generator: yields(body),
-    expression: false,
-  });
+  const id = kind === 'FunctionDeclaration' && name ? tree.name(name, name.text) : null;
+  const params = lowerParameters(node, file, kind === 'FunctionDeclaration');
+  const statements =
+    file.unrelated.has(node.startIndex) || file.isTest(node)
+      ? [opaqueBody(node, start, tree)]
+      : applyAtomic(decoratorsOf(node), lowerStatements(body, inside), tree);
+  const block = tree.block(body, isMethod ? [tree.declareReceiver(start, first), ...statements] : statements);
+  return tree.fn(node, kind, id, params, block, { async: isAsync, generator: yields(body) });
 }
 
 const decoratorsOf = ({ parent }: Syntax): Syntax[] =>

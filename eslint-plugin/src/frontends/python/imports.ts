@@ -1,8 +1,10 @@
 /** Resolves and lowers Python imports. */
+import { relative, sep } from 'node:path';
+import { memoizeByName } from 'lockproof-engine/memoize';
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { foldersAbove } from '../../workspace/files.js';
-import { cacheByText, type SourceLocation } from '../files.js';
+import { MAX_CACHED_TEXTS, type SourceLocation } from '../files.js';
 import type { Tree } from '../tree.js';
 import { field } from '../syntax.js';
 import { CLIENT_PACKAGE } from './clients.js';
@@ -44,7 +46,7 @@ export function importsOf(root: Syntax, tree: Tree, location: SourceLocation): I
         outlines.set(home, cachedOutline(location.files.readText(home) ?? ''));
       if (module !== null) modules.add(named.as);
       if (CLIENT_PACKAGE.test(from ?? named.name)) fromClients.add(named.as);
-      const source = home === null ? packageName(from ?? named.name) : relative(folder, home);
+      const source = home === null ? packageName(from ?? named.name) : specifierOf(folder, home);
       const isWhole = from === null || module !== null;
       return importNode(named.at, { source, local: named.as, ...(!isWhole && { name: named.name }) }, tree);
     });
@@ -94,11 +96,7 @@ export function moduleFinder({ path, files }: SourceLocation): (module: string) 
   };
 }
 
-const cachedOutline = cacheByText(outlineOf);
+const cachedOutline = memoizeByName(outlineOf, MAX_CACHED_TEXTS);
 
-function relative(folder: string, file: string): string {
-  const [from = [], to = []] = [folder, file].map((path) => path.split(/[\\/]/));
-  const same = from.findIndex((part, index) => part !== to[index]);
-  const shared = same < 0 ? from.length : same;
-  return ['.', ...from.slice(shared).map(() => '..'), ...to.slice(shared)].join('/');
-}
+const specifierOf = (folder: string, file: string): string =>
+  `./${relative(folder, file).replaceAll(sep, '/')}`;

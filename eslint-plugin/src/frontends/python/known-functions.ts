@@ -39,7 +39,7 @@ const STARTS =
   /(?:^|\.)(?:create_task|ensure_future|run_coroutine_threadsafe|start_soon|create_background_task)$/;
 
 /** Functions that do no I/O. A lease can expire during any other call. */
-const PURE_CALL =
+export const PURE_CALL =
   /^(?:_?log(?:ger)?|LOG(?:GER)?|logging|self\.(?:_?log(?:ger)?)|print|math|re|os\.path)\b|^(?:max|min|abs|sum|round|any|all|range|enumerate|zip|type|super|map|filter|hash|timedelta|dict|set)$/;
 
 /** Collections that are lowered to an unknown value. */
@@ -73,9 +73,6 @@ const OF_OBJECT: ReadonlyMap<string, string> = new Map(
 const PLAIN =
   /^(?:extend|insert|pop|popitem|setdefault|update|copy|count|index|find|rfind|join|title|zfill|format_map|isdigit|isalnum|splitlines|rsplit|partition|rpartition|discard|remove|sort|reverse|hexdigest|digest|get)$/;
 
-/** True if a lease cannot expire during the call. */
-export const isPureCall = (path: string): boolean => PURE_CALL.test(path);
-
 /** Null if the function has no model. */
 export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
   const { tree } = file;
@@ -87,8 +84,7 @@ export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
   if (alike) return tree.callGlobal(at, alike[1], alike[2]);
   if (THREAD.test(path)) return tree.member(at, tree.name(at, 'process'), 'threadId');
   if (path === 'os.getpid') return tree.member(at, tree.name(at, 'process'), 'pid');
-  if (SLEEPS.test(path))
-    return tree.invoke(at, tree.name(at, 'sleep'), first ? [toMilliseconds(first, file)] : []);
+  if (SLEEPS.test(path)) return tree.sleep(at, first ? [toMilliseconds(first, file)] : []);
   if (path === 'os._exit') return tree.callGlobal(at, 'process', 'exit');
   if (first) {
     if (CONVERSION.test(path)) return lowerExpression(first, file);

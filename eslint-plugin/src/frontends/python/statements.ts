@@ -178,12 +178,7 @@ function lowerLoop(node: Syntax, outside: PythonFile): Node[] {
   const made =
     left && right
       ? (lowerRangeLoop(node, left, right, body, file) ??
-        tree.forOf(
-          node,
-          tree.declare(left, lowerTarget(left, file), null, 'var'),
-          lowerExpression(right, file),
-          body,
-        ))
+        tree.forOf(node, lowerTarget(left, file), lowerExpression(right, file), body, 'var'))
       : tree.loop(node, test ? lowerExpression(test, file) : tree.literal(node, true), body);
   const named = loop.isNamed || otherwise ? tree.labelled(node, loop.name, made) : made;
   if (!otherwise) return [named];
@@ -214,7 +209,7 @@ function lowerRangeLoop(
       'var',
     ),
     test: tree.binary(right, counter(), '<', lowerExpression(end, file)),
-    update: tree.make(left, 'UpdateExpression', { operator: '++', argument: counter(), prefix: false }),
+    update: tree.update(left, counter()),
     body,
   });
 }
@@ -244,18 +239,14 @@ function lowerTry(node: Syntax, file: PythonFile): Node {
   if (!otherwise)
     return tree.make(node, 'TryStatement', { block, handler: lowerCatchClauses(caught, tree), finalizer });
   // Handlers do not catch exceptions from `else`, and each handler skips it.
-  const label = (at: Span): Node => tree.name(at, `try@${node.startIndex}`);
-  const leaving = caught.map((each) => ({
-    ...each,
-    body: tree.block(each.at, [each.body, tree.make(each.at, 'BreakStatement', { label: label(each.at) })]),
-  }));
-  const both = tree.make(body, 'LabeledStatement', {
-    label: label(body),
-    body: tree.block(body, [
-      tree.make(body, 'TryStatement', { block, handler: lowerCatchClauses(leaving, tree), finalizer: null }),
-      lowerBlock(field(otherwise, 'body'), otherwise, file),
-    ]),
-  });
+  const label = `try@${node.startIndex}`;
+  const leave = (at: Span): Node => tree.make(at, 'BreakStatement', { label: tree.name(at, label) });
+  const leaving = caught.map((each) => ({ ...each, body: tree.block(each.at, [each.body, leave(each.at)]) }));
+  const inner = tree.block(body, [
+    tree.make(body, 'TryStatement', { block, handler: lowerCatchClauses(leaving, tree), finalizer: null }),
+    lowerBlock(field(otherwise, 'body'), otherwise, file),
+  ]);
+  const both = tree.labelled(body, label, inner);
   return finalizer ? tree.tryFinally(node, tree.block(body, [both]), finalizer) : both;
 }
 
