@@ -137,7 +137,7 @@ export class Project {
           planFix: (each) => this.planFix(each, { ...request, mayEdit }),
           listCallers: async (each) => (await this.affectedLocks(each, request)).paths,
           setText: (path, text) => {
-            if (!originals.has(path)) originals.set(path, this.session.overlayOf(path));
+            if (!originals.has(path)) originals.set(path, this.session.workspace.store.bufferOf(path));
             this.setText(path, text);
           },
         },
@@ -221,7 +221,7 @@ export class Project {
 
   /** Overlays a file with unsaved text; null returns to the text on disk. */
   setText(path: string, text: string | null): void {
-    this.session.setText(path, text);
+    this.session.workspace.store.setText(path, text);
   }
 
   /** Reports that a file was created, changed or deleted on disk. Without a path, everything is compared again. */

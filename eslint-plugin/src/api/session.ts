@@ -39,7 +39,6 @@ export class Session {
   readonly workspace: Workspace;
   readonly model: ProjectModel;
   private readonly options: ProjectOptions;
-  private readonly overlays = new Map<string, string>();
   private readonly frontends = new Map<FrontendId, Frontend>();
   private readonly hostConfigs = new Map<string, HostConfig | undefined>();
   private lastPath: string | undefined;
@@ -92,17 +91,6 @@ export class Session {
   /** For a request that concerns no file of its own, and so should evict nothing. */
   runBeside<T>(compute: () => T): Promise<T> {
     return this.run(this.lastPath, {}, compute);
-  }
-
-  setText(path: string, text: string | null): void {
-    if (text === null) this.overlays.delete(path);
-    else this.overlays.set(path, text);
-    this.workspace.store.setText(path, text);
-  }
-
-  /** Null if the file has the text on disk. */
-  overlayOf(path: string): string | null {
-    return this.overlays.get(path) ?? null;
   }
 
   settingsFor(path: string): LockproofSettings {

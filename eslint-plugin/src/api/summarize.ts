@@ -18,7 +18,7 @@ import {
 } from '../rules/define-rule.js';
 import { RULE_PREFIX } from '../rules/prefix.js';
 import { locate } from '../semantic/sources.js';
-import { groupBy } from '../support/groups.js';
+import { getOrInsert, groupBy } from '../support/groups.js';
 import { outlineOf } from '../locks/outline.js';
 import { raceOf } from '../locks/race.js';
 import { luaLanguage } from '../frontends/lua/language.js';
@@ -80,7 +80,7 @@ const MAX_MEGABYTES = String(MAX_FILE_BYTES / 2 ** 20);
 /** @param asksCallers false leaves out the gaps that only the file's callers show */
 export function summarizeFile(request: SummaryRequest, asksCallers = true): FileSummary {
   const { model, path, explicit } = request;
-  const kind = explicit && model.isGenerated(path) ? 'explicitSummary' : 'summary';
+  const kind = explicit && model.files.isGenerated(path) ? 'explicitSummary' : 'summary';
   const reads = new Set<Read>();
   const [own, callerGaps] = track(reads, () => {
     const result = analyzeFile(request, kind);
@@ -162,7 +162,7 @@ const admit = defineQuery(
     const explicit = kind === 'explicitSummary';
     const { workspace } = model;
     if (workspace.configOf(path).excludes(path)) return skip(request, 'excluded');
-    const isSkippedTest = model.isSkippedTest(path);
+    const isSkippedTest = model.files.isSkippedTest(path);
     // Tests are often a third of a project, and their extension is enough to skip them.
     if (![null, 'lua'].includes(languageOfFile(path)) && isSkippedTest) return skip(request, 'test');
     const content = workspace.store.read(path);
@@ -174,8 +174,8 @@ const admit = defineQuery(
     const language = languageOfFile(path, text);
     if (language === null) return skip(request, 'unsupported');
     if (language !== 'lua' && isSkippedTest) return skip(request, 'test');
-    if (!model.mayContainLock(path)) return null;
-    if (!explicit && model.isGenerated(path)) return skip(request, 'generated');
+    if (!model.files.mayContainLock(path)) return null;
+    if (!explicit && model.files.isGenerated(path)) return skip(request, 'generated');
     if (text.length > MAX_FILE_BYTES) return fail(request, 'tooLarge', MAX_MEGABYTES);
     if (language === 'lua') return 'lua';
     const parsed = model.parse(path);
@@ -206,20 +206,10 @@ const skip = (request: Subject, reason: SkipReason): StoredResult => ({
   outcome: { status: 'skipped', reason, message: OUTCOMES[reason][languageFor(request)], line: null },
 });
 
-const fail = (
-  request: Subject,
-  reason: FailureReason,
-  detail: string,
-  line: number | null = null,
-): StoredResult => ({
-  ...CLEAN,
-  outcome: {
-    status: 'failed',
-    reason,
-    message: fill(OUTCOMES[reason][languageFor(request)], { detail }),
-    line,
-  },
-});
+function fail(request: Subject, reason: FailureReason, detail: string, line?: number | null): StoredResult {
+  const message = fill(OUTCOMES[reason][languageFor(request)], { detail });
+  return { ...CLEAN, outcome: { status: 'failed', reason, message, line: line ?? null } };
+}
 
 function analyzeLua(request: SummaryRequest, text: string): StoredResult {
   const parsed = luaLanguage.parse({ body: text });
@@ -331,13 +321,9 @@ const reportsByFile = new WeakMap<OpenFile, () => Reported<Report>[]>();
 /** The findings of a file, each with the live report that a fix is planned from. */
 export function listReports(request: SummaryRequest, file: OpenFile): Reported<Report>[] {
   const { text, comments } = directivesIn(file.sourceCode);
-  const reported =
-    reportsByFile.get(file) ??
-    lazyUntilChanged(request.model.workspace.inputs, () =>
-      runRules(request, text, comments, (rule, options) => runRule(rule, file, options)),
-    );
-  reportsByFile.set(file, reported);
-  return reported();
+  const run = (): Reported<Report>[] =>
+    runRules(request, text, comments, (rule, options) => runRule(rule, file, options));
+  return getOrInsert(reportsByFile, file, () => lazyUntilChanged(request.model.workspace.inputs, run))();
 }
 
 const NAMED_RULES = defineFact('named rules', (text, path) =>

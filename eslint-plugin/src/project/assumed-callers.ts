@@ -186,9 +186,7 @@ function listUnfollowedUses(file: OpenFile, helper: FunctionNode): Node[] {
   const name = functionName(helper);
   if (!name || file.language) return [];
   const model = modelOf(file);
-  const others = listUserFiles(fileOf(helper), helper, [name]).filter((path) =>
-    model.isApplicationCode(path),
-  );
+  const others = listUserFiles(fileOf(helper), helper, [name]).filter(model.files.isApplicationCode);
   return [fileOf(helper).path, ...others].flatMap((path): Node[] => {
     const program = file.project.parse(path)?.sourceCode.ast;
     if (!program) return [];

@@ -1,6 +1,7 @@
 /** What a lock's verdict rests on, as plain data. */
 import { BASES, obligationRefutedBy, type BasisName, type Sighting } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
+import { locationOf } from '../frontends/parse/lines.js';
 import { distinct } from '../support/groups.js';
 import type { FileLock } from '../locks/index.js';
 import { hasUnsureOptions } from '../locks/unsure-options.js';
@@ -18,9 +19,8 @@ export const isAccepted = ({ acquire }: FileLock): boolean =>
 const isGap = (lock: FileLock, name: BasisName): boolean => BASES[name].kind === 'gap' && !isAccepted(lock);
 
 export function createBasis(name: BasisName, place: Location, language: keyof Text): Basis {
-  const { path, range, line, column, endLine, endColumn } = place;
   const { kind, [language]: message } = BASES[name];
-  return { path, range, line, column, endLine, endColumn, kind: name, isAssumption: kind !== 'run', message };
+  return { ...locationOf(place), kind: name, isAssumption: kind !== 'run', message };
 }
 
 /** A helper that runs as an entry assumes these of its callers. The run of a caller shows the same obligations. */
@@ -52,19 +52,16 @@ export const describeBases = (lock: FileLock, language: keyof Text): Basis[] =>
 export function sortSightings(file: OpenFile, lock: FileLock): Pick<LockFragment, 'basis' | 'refutations'> {
   const { ast } = file.facts().sourceCode;
   const { analysis, findingsOf } = file.locks();
-  const isAt =
-    ({ defect, site }: Sighting) =>
-    (other: Sighting): boolean =>
-      other.defect === defect && other.site === site;
   const basis: Basis[] = [];
   const refutations: Refutation[] = [];
   for (const sighting of distinct(lock.sightings, ({ defect, site }) => `${defect} ${site.range[0]}`)) {
     const { defect, site, confidence } = sighting;
+    const isSame = (other: Sighting): boolean => other.defect === defect && other.site === site;
     const location = confidence === 'confirmed' && obligationRefutedBy(defect) && locate(site);
     if (!location || (!file.language && !contains(ast, site) && isFallback(site))) continue;
-    if (!contains(ast, site) || findingsOf(defect).some(({ finding }) => isAt(sighting)(finding)))
+    if (!contains(ast, site) || findingsOf(defect).some(({ finding }) => isSame(finding)))
       refutations.push({ ...location, defect, isRuleOff: !!file.host().isUnreported?.(defect) });
-    else if (analysis.findings.some(isAt(sighting)))
+    else if (analysis.findings.some(isSame))
       basis.push(createBasis('callerToken', location, file.settings.language));
   }
   return { basis, refutations };

@@ -36,9 +36,9 @@ export function listUserFiles(
 const MAX_USERS = 6;
 
 const askUsers = defineQuery('users', (model, module: string, name: string): string[] =>
-  model
+  model.files
     .search(module, [name])
-    .filter((path) => path !== module && model.isApplicationCode(path) && mayUse(model, path, module)),
+    .filter((path) => path !== module && model.files.isApplicationCode(path) && mayUse(model, path, module)),
 );
 
 /** The other application files that mention a name, and whose imports lead to a module. */

@@ -1,5 +1,6 @@
 /** A helper that takes an optional token is reported for its fallback only while a lock may reach that. */
 import {
+  callStack,
   isDeliberateRelease,
   isTokenDefect,
   TOKEN_DEFECTS,
@@ -83,7 +84,7 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
     const home = path === file.path ? file : file.open(path);
     const locks = home?.localLocks();
     // A run that could not resolve the call has only modelled it, and has not entered the helper.
-    const traced = locks?.commands.filter(({ command }) => findArguments(command.activation, call)) ?? [];
+    const traced = locks?.commands.filter(({ command }) => findArguments(command, call)) ?? [];
     if (!home || !locks || traced.length === 0) return true;
     const { sightings, traces } = locks.analysis;
     if (isTokenDefect(defect))
@@ -108,18 +109,14 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
 export function sparesFallback(caller: OpenFile, traced: TracedCommand): boolean {
   return traced.command.callStack.some((fallback) => {
     const input = findFile(fallback)?.traits.language === null && findTokenBranch(fallback)?.input;
-    const call = input && findCallOf(traced.command.activation, input.fn);
-    const token = call && findUnknownToken(traced.command, call, input);
+    const call = input && callStack(traced.command).find(({ fn }) => fn === input.fn)?.site;
+    if (!call || !isInvocation(call)) return false;
+    const token = findUnknownToken(traced.command, call, input);
     if (!token) return false;
     const { path } = fileOf(fallback);
     const helper = path === caller.path ? caller : caller.open(path);
     return passesToken(call, input) || (!!helper && !mayBeMissing({ helper, caller }, token, traced));
   });
-}
-
-function findCallOf(activation: Command['activation'] | null, fn: Node): Invocation | null {
-  if (activation?.fn !== fn) return activation && findCallOf(activation.caller, fn);
-  return activation.site && isInvocation(activation.site) ? activation.site : null;
 }
 
 /** A handler that only a library calls gets whatever its message holds, so its own call of the helper has to show the token. */
@@ -146,8 +143,8 @@ const isPresent = (argument: Node): boolean =>
   hasType(unwrap(argument), 'string') || isPresenceAt(argument, textOf(argument), true);
 
 /** The arguments with which a run entered a function at a call. */
-const findArguments = (activation: Command['activation'] | null, call: Node): readonly Value[] | null =>
-  activation && (activation.site === call ? activation.args : findArguments(activation.caller, call));
+const findArguments = (command: Command, call: Node): readonly Value[] | undefined =>
+  callStack(command).find(({ site }) => site === call)?.args;
 
 interface UnknownToken {
   /** The token, or the object that should have it. */
@@ -157,12 +154,8 @@ interface UnknownToken {
 }
 
 /** A run has to guess whether a token that it does not know is there, so the branch that it takes shows nothing. */
-function findUnknownToken(
-  { activation }: Command,
-  call: Node,
-  { index, option }: Input,
-): UnknownToken | null {
-  const argument = findArguments(activation, call)?.[index];
+function findUnknownToken(command: Command, call: Node, { index, option }: Input): UnknownToken | null {
+  const argument = findArguments(command, call)?.[index];
   const field = argument?.kind === 'object' && option !== null ? argument.properties.get(option) : undefined;
   const value = field ?? (argument?.kind === 'object' ? argument.spread : argument);
   if (value?.kind !== 'unknown') return null;

@@ -20,7 +20,7 @@ import { listUnusedAnnotations } from '../semantic/annotations.js';
 import { describeBases, listUnfollowed, mergeBases } from './basis.js';
 import { findEscapes } from './escapes.js';
 import { describeHelperCalls } from './helper-callers.js';
-import { findFile, locate } from '../semantic/sources.js';
+import { fileOf, findFile, locate } from '../semantic/sources.js';
 import type { Confidence, Gap, Location, LockFragment, Role, Use } from './records.js';
 import { createGap } from './texts.js';
 import { distinctByStack, listWritten } from './written.js';
@@ -62,8 +62,7 @@ export const listEngineGaps = once(({ locks, settings }: OpenFile) =>
 
 /** The comments that declare a lock where the engine found none. */
 export function listAnnotationGaps(file: OpenFile): Gap[] {
-  const parsed = findFile(file.facts().sourceCode.ast);
-  if (!parsed) return [];
+  const parsed = fileOf(file.facts().sourceCode.ast);
   const { locks, undecided } = file.locks();
   const calls = [...locks, ...undecided].flatMap(({ commands }) =>
     commands.flatMap(({ command }) => command.callStack),

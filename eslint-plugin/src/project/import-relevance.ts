@@ -1,5 +1,5 @@
 /** Selects the imports that the engine executes. This is a heuristic: what a skipped module exports is unknown to the run. */
-import { extractScripts, isComponent } from '../frontends/parse/components.js';
+import { codeOf } from '../frontends/parse/components.js';
 import { SENDS_ACQUIRE } from '../workspace/prefilter.js';
 import { defineFact } from '../workspace/text-facts.js';
 import type { ProjectModel } from './model.js';
@@ -18,9 +18,6 @@ const RELEVANT_UTILITY = [
 ];
 
 const MAX_GENERATOR_CHARS = 20_000;
-
-const codeOf = (text: string, path: string): string =>
-  isComponent(path) ? (extractScripts(text) ?? '') : text;
 
 /** A larger collection of utilities counts if it has a generator of random values and does no I/O. */
 const IS_UTILITY = defineFact('isUtility', (text, path) => {

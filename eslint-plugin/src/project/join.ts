@@ -4,6 +4,7 @@ import { commandSpec } from 'lockproof-engine/commands';
 import { hasLockWord, isGenericName, isStoringName } from 'lockproof-engine/vocabulary';
 import { distinct, groupBy } from '../support/groups.js';
 import { once } from '../support/once.js';
+import { overlaps } from '../support/spans.js';
 import { listForcedBases } from './basis.js';
 import { crossCheck } from './key-search/index.js';
 import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
@@ -117,20 +118,15 @@ function inheritFromHelpers(
   const calls = uses.flatMap(({ path, callStack }) => callStack.filter((call) => call.path !== path));
   const onStack = new Set(uses.flatMap(({ callStack }) => callStack.map(idOfLocation)));
   const helpers = distinct(calls, idOfLocation).flatMap((call) => {
-    const { byUse, findings, suppressed } = indexOf(summaryOf(call.path));
+    const file = indexOf(summaryOf(call.path));
     // The call may also lead to the commands of another lock, which is held around this one.
-    const owners = (byUse.get(idOfLocation(call)) ?? []).filter(({ use }) =>
+    const owners = (file.byUse.get(idOfLocation(call)) ?? []).filter(({ use }) =>
       onStack.has(idOfLocation(use.callStack[0] ?? use)),
     );
-    return owners.map(({ lock }) => ({
-      ...lock,
-      findings: findings.get(lock.id) ?? [],
-      suppressed: suppressed.get(lock.id) ?? [],
-    }));
+    return owners.map(({ lock }) => ({ ...lock, file }));
   });
   const ownCalls = uses.flatMap(({ role, callStack }) => (role === 'forceRelease' ? [] : callStack));
-  const isReached = ({ path, range }: Location): boolean =>
-    ownCalls.some((call) => call.path === path && call.range[0] < range[1] && range[0] < call.range[1]);
+  const isReached = (place: Location): boolean => ownCalls.some((call) => overlaps(call, place));
   const isAtCommand = (place: Location): boolean =>
     indexOf(summaryOf(place.path)).byUse.has(idOfLocation(place));
   const harms = (finding: Finding): boolean => {
@@ -143,8 +139,8 @@ function inheritFromHelpers(
     return isReached(finding) || !isAtCommand(finding);
   };
   return {
-    findings: helpers.flatMap(({ findings }) => findings.filter(harms)),
-    suppressed: helpers.flatMap(({ suppressed }) => suppressed.filter(harms)),
+    findings: helpers.flatMap(({ file, id }) => file.findings.get(id)?.filter(harms) ?? []),
+    suppressed: helpers.flatMap(({ file, id }) => file.suppressed.get(id)?.filter(harms) ?? []),
     gaps: helpers.flatMap(({ gaps }) => gaps.filter((gap) => isInheritable(gap, { defects, uses }))),
   };
 }

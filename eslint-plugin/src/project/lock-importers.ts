@@ -32,11 +32,11 @@ export function listLockImporters(model: ProjectModel, path: string): readonly s
 /** The files that show a lock themselves, and then the callers of their helpers. */
 function listLockFiles(model: ProjectModel, from: string): string[] {
   const files = new Set(
-    [SENDS_ACQUIRE, SHOWS_LOCK].flatMap((filter) => model.search(from, [], filter)).filter(isScript),
+    [SENDS_ACQUIRE, SHOWS_LOCK].flatMap((filter) => model.files.search(from, [], filter)).filter(isScript),
   );
   for (const file of files)
     for (const { name, role } of model.helpers.exportedBy(file))
-      for (const caller of role === 'acquire' ? model.search(from, [name]) : [])
-        if (isScript(caller) && model.mayContainLock(caller)) files.add(caller);
-  return [...files].filter((file) => model.mayContainLock(file) && model.isApplicationCode(file));
+      for (const caller of role === 'acquire' ? model.files.search(from, [name]) : [])
+        if (isScript(caller) && model.files.mayContainLock(caller)) files.add(caller);
+  return [...files].filter((file) => model.files.mayContainLock(file) && model.files.isApplicationCode(file));
 }

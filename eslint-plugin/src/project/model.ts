@@ -1,35 +1,29 @@
-/** The synchronous core that ESLint, `lockproof check` and the language server share: parsed and analysed files, cached. */
+/** Keeps a project's trees, analyses and results until their inputs change. ESLint, `lockproof check` and the editor share it. */
 import { isAbsolute } from 'node:path';
-import type { SourceFile as Module } from 'lockproof-engine';
+import type { SourceFile as Module, Trace } from 'lockproof-engine';
 import { collect, markRead, track, untracked, type Read } from 'lockproof-engine/reads';
 import { createOpenFile, type OpenFile } from './open-file.js';
-import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../workspace/prefilter.js';
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { Program } from '../support/types.js';
 import { outlineOf } from '../frontends/parse/observed.js';
 import type { Cache } from '../workspace/cache.js';
 import { flatten, inputOfSettings, positionsIn } from '../workspace/inputs.js';
-import { namesOwnModule } from '../workspace/resolver.js';
 import { Results, type ResultsState } from '../workspace/results.js';
-import { defineFact, findFact } from '../workspace/text-facts.js';
+import { defineFact } from '../workspace/text-facts.js';
 import { Edits, type EditsState } from './edits/index.js';
-import { defineQuery, evaluateQuery, keyOf, pathOfKey } from './queries.js';
-import { attempt, ConfigError, HeapError } from '../workspace/errors.js';
-import { isGenerated } from '../workspace/generated.js';
-import { isWorthExecuting } from './import-relevance.js';
+import { evaluateQuery, keyOf, pathOfKey } from './queries.js';
+import { attempt, HeapError } from '../workspace/errors.js';
 import { HelperGraph, type HelpersState } from './helpers.js';
-import { isScript, languageOfFile, type LanguageId } from '../workspace/languages.js';
+import { languageOfFile, type LanguageId } from '../workspace/languages.js';
 import { codeOf, isComponent } from '../frontends/parse/components.js';
 import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.js';
 import { exceedsHeap } from '../frontends/parse/limits.js';
-import { lazy, once } from '../support/once.js';
-import type { TextFilter } from '../workspace/source-index.js';
-import type { SearchScope } from '../workspace/searches.js';
+import { lazy } from '../support/once.js';
 import { LAYOUT } from '../workspace/store.js';
 import type { Workspace } from '../workspace/workspace.js';
 import type { SourceFile } from '../semantic/sources.js';
 import { createAnalysisCache, createTreeCache } from './memory.js';
-import { mayCallHelper } from './providers.js';
+import { FileSelection } from './selection.js';
 import { createSourceFile } from './source-file.js';
 import { countParse } from './work.js';
 
@@ -68,16 +62,6 @@ const IS_IMPORTABLE = defineFact(
   'importable',
   (text, path) => codeOf(text, path).length <= MAX_IMPORTED_CHARS,
 );
-const IS_GENERATED = defineFact('generated', (text, path) => isGenerated(path, codeOf(text, path)));
-
-const askPrefilter = defineQuery('prefilter', (model, path: string) =>
-  model.isRelevant(path, model.readCode(path), () => model.workspace.index.importsOf(path)),
-);
-
-const askSearch = defineQuery('search', (model, from: string, filter: string, ...needles: string[]) => ({
-  repository: model.workspace.list(from).id,
-  paths: model.searchAnew(from, needles, findFact(filter) as TextFilter | undefined),
-}));
 
 export class ProjectModel {
   readonly id: string;
@@ -90,6 +74,7 @@ export class ProjectModel {
   readonly withFindings = new Set<string>();
   readonly results: Results;
   readonly helpers = new HelperGraph(this);
+  readonly files = new FileSelection(this);
   readonly settingsFor: ModelOptions['settingsFor'];
   readonly listUnreported: ModelOptions['listUnreported'];
   readonly checkCancelled: () => void;
@@ -184,23 +169,10 @@ export class ProjectModel {
     return file;
   }
 
-  /** The module behind an import, if it is worth executing. */
-  importModule(from: string, specifier: string): Module | null {
-    const path = this.workspace.resolver.resolve(from, specifier);
-    return path !== null && isWorthExecuting(this, from, path) ? this.parseModule(path) : null;
-  }
-
   /** Null if the file is too large to import, or does not parse. */
   parseModule(path: string): Module | null {
     const parsed = this.workspace.index.read(path, IS_IMPORTABLE) ? this.parse(path) : null;
     return !parsed || parsed instanceof Error ? null : { path, program: parsed.sourceCode.ast };
-  }
-
-  /** True if a specifier should name a source file of the project, but that is missing or cannot be analysed. */
-  isUnresolved(from: string, specifier: string): boolean {
-    const path = this.workspace.resolver.resolve(from, specifier);
-    if (path === null) return namesOwnModule(specifier);
-    return this.parseModule(path) === null;
   }
 
   /**
@@ -256,84 +228,14 @@ export class ProjectModel {
     return codeOf(this.workspace.store.readText(path) ?? '', path);
   }
 
-  mayContainLock(path: string): boolean {
-    return askPrefilter(this, path);
-  }
-
-  /** True if a file's text shows a lock, the user has declared one, or it may call a helper that it imports or receives. */
-  isRelevant(path: string, text: string, listImports: () => readonly string[]): boolean {
-    const settings = this.settingsFor(path);
-    return (
-      mayContainLock(text, [...namesIn(settings), ...settings.lockKeys]) ||
-      (settings.lockKeys.length > 0 && maySetAndDelete(text)) ||
-      hasAnnotation(text) ||
-      (settings.imports && isScript(path) && mayCallHelper(this, { path, text, imports: listImports() }))
-    );
-  }
-
-  /** The files in the repository of `from` that contain every needle, apart from the tests that are not analysed. */
-  search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
-    return filter && findFact(filter.id) !== filter
-      ? this.searchAnew(from, needles, filter)
-      : [...askSearch(this, this.representativeOf(from), filter?.id ?? '', ...needles).paths];
-  }
-
-  /**
-   * One file for all of a repository, so that a query about the whole of it is stored once. That query's answer has to include the
-   * listing's `id`, which changes if this file is deleted.
-   */
-  representativeOf(from: string): string {
-    const {
-      id,
-      sources: [first = from],
-    } = this.workspace.list(from);
-    return untracked(() => this.workspace.list(first).id) === id ? first : from;
-  }
-
-  /** The caller depends on the search itself, which a new test with its words puts in doubt. */
-  searchAnew(from: string, needles: readonly string[], filter?: TextFilter): string[] {
-    const listing = this.workspace.list(from);
-    return this.workspace.index.searches.find(
-      untracked(() => this.withoutTests(listing)),
-      needles,
-      filter,
-    );
-  }
-
-  /** Tests are often half of a project's text. */
-  private readonly withoutTests = once((listing: SearchScope): SearchScope => {
-    const tests = listing.sources.filter((path) => {
-      try {
-        return this.isSkippedTest(path);
-      } catch (error) {
-        // An invalid configuration is reported only if a search finds one of its files.
-        if (error instanceof ConfigError) return false;
-        throw error;
-      }
-    });
-    const omitted = new Set(tests);
-    const sources = listing.sources.filter((path) => !omitted.has(path));
-    return { id: `${listing.id}\0code ${this.id}`, sources, omitted };
-  });
-
-  isSkippedTest(path: string): boolean {
-    return this.workspace.isTest(path) && !this.settingsFor(path).tests;
-  }
+  readonly mayContainLock = this.files.mayContainLock.bind(this.files);
+  readonly isRelevant = this.files.isRelevant.bind(this.files);
+  readonly isGenerated = this.files.isGenerated.bind(this.files);
 
   /** Counts the traces of an analysis towards the size of the cache. */
-  retain(path: string, steps: number): void {
+  retain(path: string, traces: readonly Trace[]): void {
     this.hasUnsavedWork = true;
-    this.opened.addWeight(path, steps);
-  }
-
-  /** False for tests and generated files, whose commands are no part of the application's locks. */
-  isApplicationCode(path: string): boolean {
-    return !this.isSkippedTest(path) && !this.isGenerated(path);
-  }
-
-  /** True for the output of a compiler, bundler or minifier. */
-  isGenerated(path: string): boolean {
-    return this.workspace.buildOutput.includes(path) || this.workspace.index.read(path, IS_GENERATED);
+    for (const { run } of traces) this.opened.addWeight(path, run.steps + run.hiddenSteps);
   }
 
   trim(): void {

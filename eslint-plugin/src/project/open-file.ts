@@ -5,9 +5,11 @@ import type { Language } from '../frontends/traits.js';
 import { findLocks, type FileLock, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
 import { findAnnotation } from '../semantic/annotations.js';
+import { namesOwnModule } from '../workspace/resolver.js';
 import { listUsers } from './caller-files.js';
 import { findConfirmedByCallers } from './callers.js';
 import { withoutUnusedFallbacks } from './fallback-users.js';
+import { isWorthExecuting } from './import-relevance.js';
 import { crossCheck } from './key-search/index.js';
 import { describeLock } from './fragments.js';
 import { withHelperDefects } from './helper-defects.js';
@@ -55,13 +57,10 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
     reads.add(own);
     return () => track(own, memoized);
   };
-  const localHost = lazy(() => createHost(model, source, model.listUnreported?.(path)));
+  const localHost = lazy(() => createHost(model, source));
   const analyze = (given: Host): Locks => {
     const found = findLocks(facts(), given);
-    model.retain(
-      path,
-      found.analysis.traces.reduce((sum, { run }) => sum + run.steps + run.hiddenSteps, 0),
-    );
+    model.retain(path, found.analysis.traces);
     return found;
   };
   const localLocks = tracked(() => analyze(localHost()));
@@ -83,7 +82,6 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
       withoutUnusedFallbacks(file, host() === localHost() ? localLocks() : analyze(host())),
     ),
   );
-  const parse = (text: string): Program | null => model.parseEdited(path, text);
   const file: OpenFile = {
     ...source,
     root: model.workspace.root,
@@ -99,24 +97,29 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
         return model.trackPlan(file, compute);
       }),
     planReads: new Set(),
-    parse,
+    parse: (text) => model.parseEdited(path, text),
   };
   return file;
 }
 
-function createHost(
-  model: ProjectModel,
-  { path, traits, settings }: SourceFile,
-  unreported?: ReadonlySet<string>,
-): Host {
-  const { resolver } = model.workspace;
+function createHost(model: ProjectModel, { path, traits, settings }: SourceFile): Host {
+  const unreported = model.listUnreported?.(path);
+  const findModule = (from: string, specifier: string): string | null =>
+    settings.imports ? model.workspace.resolver.resolve(from, specifier) : null;
 
   return {
     path,
-    resolve: (from, specifier) => (settings.imports ? model.importModule(from, specifier) : null),
-    isUnresolved: (from, specifier) => settings.imports && model.isUnresolved(from, specifier),
+    resolve(from, specifier) {
+      const module = findModule(from, specifier);
+      return module !== null && isWorthExecuting(model, from, module) ? model.parseModule(module) : null;
+    },
+    // The specifier should name a source file of the project, but that is missing or cannot be analysed.
+    isUnresolved(from, specifier) {
+      const module = findModule(from, specifier);
+      return module === null ? settings.imports && namesOwnModule(specifier) : !model.parseModule(module);
+    },
     helpersOf(from, specifier) {
-      const module = settings.imports ? resolver.resolve(from, specifier) : null;
+      const module = findModule(from, specifier);
       return module === null ? [] : model.helpers.exportedBy(module);
     },
     mayExport: (from, specifier, name) => maySupply(model, from, specifier, name),

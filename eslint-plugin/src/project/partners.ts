@@ -21,22 +21,18 @@ export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFi
   const { path, settings } = file;
   const partners = settings.elsewhere[path] ?? (settings.imports ? findPartners(model, file) : null);
   if (!partners) return null;
+  const taken = settings.imports ? Object.entries(partners.taken) : [];
+  const lifetimes = taken.flatMap(([pattern, taker]) =>
+    readGroups(model, taker).flatMap(({ pattern: other, acts: [first] }) =>
+      other === pattern && first?.keptAs ? [[pattern, first.keptAs] as const] : [],
+    ),
+  );
   return {
     taken: new Map(Object.entries(partners.taken)),
     released: new Map(Object.entries(partners.released)),
-    lifetimes: new Map(
-      settings.imports
-        ? Object.entries(partners.taken).flatMap(([pattern, taker]) =>
-            readGroups(model, taker).flatMap(({ pattern: other, acts: [first] }) =>
-              other === pattern && first?.keptAs ? [[pattern, first.keptAs] as const] : [],
-            ),
-          )
-        : [],
-    ),
+    lifetimes: new Map(lifetimes),
     selfReleased: new Set(
-      settings.imports
-        ? Object.keys(partners.taken).filter((pattern) => isSelfReleased(model, pattern, path))
-        : [],
+      taken.flatMap(([pattern]) => (isSelfReleased(model, pattern, path) ? pattern : [])),
     ),
   };
 }
@@ -55,15 +51,15 @@ function findPartners(model: ProjectModel, file: OpenFile): Partners | null {
   );
   return pairGroups(groups, (pattern, group) =>
     (complete.has(pattern) ? [] : findCandidates(model, pattern, group))
-      .filter((path) => path !== file.path && model.mayContainLock(path))
+      .filter((path) => path !== file.path && model.files.mayContainLock(path))
       .flatMap((path) => readGroups(model, path).filter((other) => other.pattern === pattern)),
   );
 }
 
 /** True if every holder of a key releases it itself. One that imports `from` may call its delete on a path that no run took. */
 function isSelfReleased(model: ProjectModel, pattern: string, from: string): boolean {
-  const holds = findKeyFiles(model, pattern, from)
-    .filter((path) => path !== from && model.mayContainLock(path))
+  const holds = findKeyFiles(model, from, pattern)
+    .filter((path) => path !== from && model.files.mayContainLock(path))
     .flatMap((path) =>
       readHolds(model, path).flatMap((hold) => (hold.pattern === pattern ? { ...hold, path } : [])),
     );
@@ -89,9 +85,9 @@ function findCandidates(model: ProjectModel, pattern: string, { file, acts, isLo
         compares || hasLockWord([words, ...names].join(' ')) || names.some(isReleaseName),
     );
   // Most unpaired commands are cache writes and deletes, which justify only a narrow search.
-  if (isLockLike) return findKeyFiles(model, pattern, file);
+  if (isLockLike) return findKeyFiles(model, file, pattern);
   const filter = acts[0]?.role === 'acquire' ? undefined : acquiresNear(pattern);
-  return findLiteralFiles(model, pattern, file, filter).filter((path) => model.isApplicationCode(path));
+  return findLiteralFiles(model, pattern, file, filter).filter(model.files.isApplicationCode);
 }
 
 /** Heuristic: a conditional write stands close to the key's literal text. */

@@ -14,21 +14,20 @@ import { OPEN_CALL, SENDS_ACQUIRE } from '../workspace/prefilter.js';
 import { readCallText, type CallText, type TextCall } from './call-text.js';
 import { listFlagHelpers } from './flag-helpers.js';
 import type { ProjectModel } from './model.js';
-import { defineQuery } from './queries.js';
-
-/** The application files that mention a method and may send an acquire. */
-const listProviders = (model: ProjectModel, path: string, method: string): string[] =>
-  model.settingsFor(path).imports
-    ? model.search(path, [method], SENDS_ACQUIRE).filter((other) => model.isApplicationCode(other))
-    : [];
+import { defineQuery, defineRepositoryQuery } from './queries.js';
 
 export const mayImport = defineQuery('imports', (model, path: string, target: string) =>
   model.workspace.index.mayImport(path, target),
 );
 
-/** Those that import the file, and so may hand it any object: `new Orders({ locks: { acquire(key) { … } } })`. */
+/**
+ * The application files that mention a method, may send an acquire, and import the file. They may hand it any object, as in
+ * `new Orders({ locks: { acquire(key) { … } } })`.
+ */
 export const listImportingProviders = (model: ProjectModel, path: string, method: string): string[] =>
-  listProviders(model, path, method).filter((other) => other !== path && mayImport(model, other, path));
+  (model.settingsFor(path).imports ? model.files.search(path, [method], SENDS_ACQUIRE) : [])
+    .filter(model.files.isApplicationCode)
+    .filter((other) => other !== path && mayImport(model, other, path));
 
 interface Caller {
   readonly path: string;
@@ -88,26 +87,20 @@ function listReceivedHelpers(
 
 /** The helpers of each exported class, object or set of functions, anywhere in the project, that acquires through a name. */
 const listHelpersBeside = (model: ProjectModel, path: string, method: string): Helper[] =>
-  listExporters(model, path, method).flatMap((provider) => {
+  (model.settingsFor(path).imports ? askExporters(model, path, method) : []).flatMap((provider) => {
     const helpers = model.helpers.exportedBy(provider);
     const owners = helpers.filter(({ name, role }) => name === method && role === 'acquire').map(ownerOf);
     return helpers.filter((helper) => owners.includes(ownerOf(helper)));
   });
 
 /** The providers with a helper of this name. Nearly every lock file mentions `set`, so the answer must not depend on their texts. */
-const askExporters = defineQuery('exporters', (model, from: string, method: string) => {
+const askExporters = defineRepositoryQuery('exporters', (model, from, method: string) => {
   const lacksHelper = (other: string): boolean =>
-    untracked(() => model.isApplicationCode(other)) && !model.helpers.hasHelper(other, method);
-  return {
-    repository: model.workspace.list(from).id,
-    paths: model
-      .search(from, [method], SENDS_ACQUIRE)
-      .filter((other) => !lacksHelper(other) && model.isApplicationCode(other)),
-  };
+    untracked(() => model.files.isApplicationCode(other)) && !model.helpers.hasHelper(other, method);
+  return model.files
+    .search(from, [method], SENDS_ACQUIRE)
+    .filter((other) => !lacksHelper(other) && model.files.isApplicationCode(other));
 });
-
-const listExporters = (model: ProjectModel, path: string, method: string): readonly string[] =>
-  model.settingsFor(path).imports ? askExporters(model, model.representativeOf(path), method).paths : [];
 
 /** Null for a function that the module exports by itself. */
 const ownerOf = ({ name, holder }: Helper): string | null => (name === holder ? null : holder);

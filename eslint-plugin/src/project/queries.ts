@@ -2,6 +2,7 @@
  * A query is a stored result that can be computed from its arguments alone. Its caller depends on the answer, and not on what
  * was read to find that: after an edit the query is answered again first, and an equal answer repeats nothing else.
  */
+import { untracked } from 'lockproof-engine/reads';
 import type { ProjectModel } from './model.js';
 
 type Compute = (model: ProjectModel, ...values: string[]) => unknown;
@@ -22,6 +23,24 @@ export function defineQuery<Values extends [path: string, ...others: string[]], 
   queries.set(id, compute as Compute);
   return (model, ...values) =>
     model.results.get('query', [id, ...values].join(SEPARATOR), () => compute(model, ...values));
+}
+
+/** A query whose answer is the same for every file of a repository. It is stored once, under the repository's first file. */
+export function defineRepositoryQuery<Values extends string[], Answer>(
+  name: string,
+  compute: (model: ProjectModel, from: string, ...values: Values) => Answer,
+): typeof compute {
+  // The listing's id is part of the answer, because it changes if that file is deleted.
+  const ask = defineQuery(name, (model, from: string, ...values: Values) => ({
+    repository: model.workspace.list(from).id,
+    answer: compute(model, from, ...values),
+  }));
+  return (model, from, ...values) => {
+    const { id, sources } = model.workspace.list(from);
+    const [first = from] = sources;
+    return ask(model, untracked(() => model.workspace.list(first).id) === id ? first : from, ...values)
+      .answer;
+  };
 }
 
 /** The key of a result that can be moved. */

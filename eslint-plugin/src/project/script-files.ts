@@ -25,9 +25,9 @@ export function createScriptFiles(model: ProjectModel) {
     pathOf: (text: string) => paths.get(text),
     findDefiners: (from: string, command: string): string[] =>
       model.derive('definers', `${command} ${from}`, () =>
-        model
+        model.files
           .search(from, [command], DEFINES_COMMAND)
-          .filter((path) => model.isApplicationCode(path))
+          .filter(model.files.isApplicationCode)
           .map((path) => `./${relative(dirname(from), path)}`),
       ),
   };

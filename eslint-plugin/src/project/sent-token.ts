@@ -6,6 +6,7 @@
 import { fileWithPattern, keyNamesOf, type Command, type Trace } from 'lockproof-engine';
 import { isSendingName } from 'lockproof-engine/vocabulary';
 import { propertyName } from 'lockproof-engine/syntax';
+import { findRelease } from '../locks/holds.js';
 import { calleeName, stringValue } from '../semantic/ast.js';
 import { fileOf, nodesIn, searchPrograms } from '../semantic/sources.js';
 import { resolve } from '../semantic/values.js';
@@ -51,15 +52,11 @@ export function isSentByHolders(
 }
 
 /** The locks that a run without failures leaves held, each with the messages that it sends after the acquire. */
-function listHandOvers(
-  { stopped, plan, server, commands, events }: Trace,
-  pattern: string,
-): { token: Value; messages: Message[] }[] {
+function listHandOvers(trace: Trace, pattern: string): { token: Value; messages: Message[] }[] {
+  const { stopped, plan, server, events } = trace;
   if (stopped !== null || plan.failingCall) return [];
-  const deleted = commands.flatMap(({ effects }) => effects.filter(({ kind }) => kind === 'delete'));
   return server.acquired
-    .filter((held) => keyNamesOf(held.acquire).pattern === pattern)
-    .filter((held) => !deleted.some(({ keyState }) => keyState === held))
+    .filter((held) => keyNamesOf(held.acquire).pattern === pattern && !findRelease(trace, held))
     .map(({ acquire, value }) => ({
       token: value,
       messages: events

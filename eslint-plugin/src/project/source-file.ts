@@ -7,7 +7,7 @@ import { registerFile, type SourceFile, type Sources } from '../semantic/sources
 import { isScript } from '../workspace/languages.js';
 import type { ProjectModel } from './model.js';
 import { lazyUntilChanged } from '../workspace/cache.js';
-import { defineQuery } from './queries.js';
+import { defineQuery, defineRepositoryQuery } from './queries.js';
 
 export function createSourceFile(model: ProjectModel, parsed: ParsedFile): SourceFile {
   const facts = lazyUntilChanged(model.workspace.inputs, () => collectFileFacts(file));
@@ -54,12 +54,8 @@ export function maySupply(model: ProjectModel, from: string, specifier: string, 
   return module !== null && (!isScript(module) || askExport(model, module, name));
 }
 
-const askStoredSearch = defineQuery(
-  'stored search',
-  (model, from: string, id: string, ...values: string[]) => ({
-    repository: model.workspace.list(from).id,
-    answer: runSearch(createSources(model, from), id, values),
-  }),
+const askStoredSearch = defineRepositoryQuery('stored search', (model, from, id: string, ...rest: string[]) =>
+  runSearch(createSources(model, from), id, rest),
 );
 
 function createSources(model: ProjectModel, from: string): ModelSources {
@@ -77,12 +73,12 @@ function createSources(model: ProjectModel, from: string): ModelSources {
     maySupply: (specifier, name) => maySupply(model, from, specifier, name),
     mayUse: (path, module) => mayUse(model, path, module),
     filesContaining: (text, filter) => workspace.search(from, [text], filter),
-    codeContaining: (text, filter) => model.search(from, [text], filter),
-    answer: (id, values) => askStoredSearch(model, model.representativeOf(from), id, ...values).answer,
+    codeContaining: (text, filter) => model.files.search(from, [text], filter),
+    answer: (id, values) => askStoredSearch(model, from, id, ...values),
     passes: (path, filter) => workspace.index.passes(path, filter),
     isIndexComplete: () => workspace.list(from).isComplete,
     isTest: (path) => workspace.isTest(path),
-    isChecked: (path) => model.isApplicationCode(path) && model.mayContainLock(path),
+    isChecked: (path) => model.files.isApplicationCode(path) && model.files.mayContainLock(path),
     generation: () => model.generation(),
   };
 }

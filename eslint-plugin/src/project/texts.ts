@@ -1,5 +1,6 @@
 /** Messages for file outcomes and gaps. */
 import { BASES } from 'lockproof-engine';
+import { locationOf } from '../frontends/parse/lines.js';
 import { fill, type Text, type Texts } from '../support/text.js';
 import type { FailureReason, Gap, Location, Obligation, SkipReason } from './records.js';
 
@@ -126,23 +127,8 @@ export const GAP_REMEDIES: Readonly<Record<string, Text>> = {
   },
 } satisfies Partial<Texts<keyof typeof GAPS>>;
 
-export function createGap(
-  kind: keyof typeof GAPS,
-  location: Location,
-  language: keyof Text,
-  detail = '',
-): Gap {
-  const { path, range, line, column, endLine, endColumn } = location;
-  return {
-    path,
-    range,
-    line,
-    column,
-    endLine,
-    endColumn,
-    kind,
-    message: fill(GAPS[kind][language], { detail }),
-  };
+export function createGap(kind: keyof typeof GAPS, place: Location, language: keyof Text, detail = ''): Gap {
+  return { ...locationOf(place), kind, message: fill(GAPS[kind][language], { detail }) };
 }
 
 /** Gaps that limit what a fix may assume. The lock's own commands were still checked. */

@@ -29,16 +29,12 @@ export function countAsPlan<T>(name: string, compute: () => T): T {
   }
 }
 
+function publish(path: string, purpose: string, counts: Partial<Work>): void {
+  WORK.publish({ path, purpose, plan: runningPlan, parses: 0, parsedCalls: 0, runs: 0, steps: 0, ...counts });
+}
+
 export function countParse(path: string, purpose: string, parsedCalls: number): void {
-  WORK.publish({
-    path,
-    purpose,
-    plan: runningPlan,
-    parses: 1,
-    parsedCalls,
-    runs: 0,
-    steps: 0,
-  } satisfies Work);
+  publish(path, purpose, { parses: 1, parsedCalls });
 }
 
 /** The fields of a plan that make its run more than an entry's default path, the most specific first. */
@@ -55,13 +51,6 @@ const VARIATIONS = [
 
 export function countRun({ context, plan, run }: Trace, purpose?: string): void {
   if (!WORK.hasSubscribers) return;
-  WORK.publish({
-    path: context.path,
-    purpose: purpose ?? VARIATIONS.find((field) => plan[field] !== undefined) ?? 'default path',
-    plan: runningPlan,
-    parses: 0,
-    parsedCalls: 0,
-    runs: 1,
-    steps: run.steps + run.hiddenSteps,
-  } satisfies Work);
+  purpose ??= VARIATIONS.find((field) => plan[field] !== undefined) ?? 'default path';
+  publish(context.path, purpose, { runs: 1, steps: run.steps + run.hiddenSteps });
 }

@@ -21,6 +21,10 @@ export interface ProjectConfig {
   readonly baseline: { readonly file: string; readonly namedIn: string } | null;
 }
 
+type WrittenConfig = Partial<
+  Pick<ProjectConfig, 'preset' | 'rules'> & { exclude: string[]; baseline: string }
+>;
+
 export const NO_CONFIG: ProjectConfig = {
   preset: 'recommended',
   rules: {},
@@ -36,24 +40,9 @@ export function readConfig(path: string, text: string | null, schema: Schema): P
     throw new ConfigError(path, { en: 'the file must hold a JSON object', zh: '文件内容必须是 JSON 对象' });
   const [violation] = validate(json, schema);
   if (violation) throw new ConfigError(path, violation);
-  const {
-    preset = NO_CONFIG.preset,
-    rules = {},
-    exclude,
-    baseline,
-    ...settings
-  } = json as {
-    preset?: Preset;
-    rules?: RuleEntries;
-    exclude?: string[];
-    baseline?: string;
-  };
-  const match =
-    exclude &&
-    compilePatterns(
-      dirname(path),
-      exclude.map((each) => each.replace(/^(!?)\.\//, '$1/')),
-    );
+  const { preset = NO_CONFIG.preset, rules = {}, exclude, baseline, ...settings } = json as WrittenConfig;
+  const patterns = exclude?.map((each) => each.replace(/^(!?)\.\//, '$1/'));
+  const match = patterns && compilePatterns(dirname(path), patterns);
   return {
     preset,
     rules,

@@ -1,5 +1,6 @@
 /** Searches for words in a repository. Each search is an input, which changes when an edited, new or deleted file changes its result. */
 import { markRead, untracked } from 'lockproof-engine/reads';
+import { getOrInsert } from '../support/groups.js';
 import type { Inputs } from './inputs.js';
 import { isGenerated } from './generated.js';
 import { textOf, type FileStore } from './store.js';
@@ -149,16 +150,12 @@ export class Searches {
   /** The files with the first of the words. Scans one array, because a lookup by path for each file would cost more than the test. */
   private filesWith(scope: SearchScope, [hash]: Int32Array): readonly string[] {
     const { sources } = scope;
-    const listed: ListedWords = this.wordsByScope.get(scope) ?? {
+    const { words, files } = getOrInsert(this.wordsByScope, scope, () => ({
       words: sources.map((path) => this.wordsOf(path)),
       files: new Map(),
-    };
-    this.wordsByScope.set(scope, listed);
+    }));
     if (hash === undefined) return sources;
-    const files =
-      listed.files.get(hash) ?? sources.filter((_, at) => hasWord(listed.words[at] ?? NO_WORDS, hash));
-    listed.files.set(hash, files);
-    return files;
+    return getOrInsert(files, hash, () => sources.filter((_, at) => hasWord(words[at] ?? NO_WORDS, hash)));
   }
 
   private wordsOf(path: string): Words {

@@ -190,11 +190,8 @@ export class SourceIndex {
   private testFilter(path: string, filter: TextFact<unknown>): boolean {
     if (filter.ignoresText) return !!filter.test('', path);
     if (findFact(filter.id) === filter) return !!this.peek(path, filter.id);
-    const results = this.passed.get(filter) ?? new WeakMap<Facts, boolean>();
-    const facts = this.factsOf(path);
-    const result = results.get(facts) ?? !!filter.test(this.peekText(path), path);
-    this.passed.set(filter, results.set(facts, result));
-    return result;
+    const results = getOrInsert(this.passed, filter, () => new WeakMap());
+    return getOrInsert(results, this.factsOf(path), () => !!filter.test(this.peekText(path), path));
   }
 
   private factsOf(path: string): Facts {

@@ -180,6 +180,11 @@ export class FileStore {
     this.notify(path);
   }
 
+  /** Null if the file has the text on disk. */
+  bufferOf(path: string): string | null {
+    return this.buffers.get(path) ?? null;
+  }
+
   /** Compares a path with the disk again; without one, every path seen so far. */
   refresh(path?: string): void {
     const isEdit = path !== undefined && !!this.seen.get(path)?.stamp?.[0] && !!readStamp(path)?.[0];

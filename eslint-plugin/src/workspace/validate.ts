@@ -17,14 +17,11 @@ export interface Schema {
   readonly minLength?: 1;
 }
 
-const typeOf = (value: unknown): string =>
-  Array.isArray(value)
-    ? 'array'
-    : Number.isInteger(value)
-      ? 'integer'
-      : value === null
-        ? 'null'
-        : typeof value;
+function typeOf(value: unknown): string {
+  if (Array.isArray(value)) return 'array';
+  if (Number.isInteger(value)) return 'integer';
+  return value === null ? 'null' : typeof value;
+}
 
 /** Yields each violation. @param at the path of `value`, such as `rules.require-expiry` */
 export function* validate(value: unknown, schema: Schema, at = ''): Generator<Text> {

@@ -4,7 +4,7 @@ import { basename, dirname, join, sep } from 'node:path';
 import { foldersAbove } from './files.js';
 import { parseJsonObject } from './json.js';
 import { languageOfFile } from './languages.js';
-import type { FileStore } from './store.js';
+import { textOf, type FileStore } from './store.js';
 import { lazy } from '../support/once.js';
 import { escapeRegExp } from '../support/regexp.js';
 import vendor from '../support/vendor.cjs';
@@ -164,9 +164,7 @@ function listFolder(
 /** A file without an extension is a program if its `#!` line says so. */
 function isSource(store: FileStore, path: string, matchers: readonly PathMatcher[]): boolean {
   if (basename(path).includes('.')) return languageOfFile(path) !== null && !isIgnored(matchers, path);
-  if (isIgnored(matchers, path)) return false;
-  const content = store.peek(path);
-  return 'text' in content && languageOfFile(path, content.text) !== null;
+  return !isIgnored(matchers, path) && languageOfFile(path, textOf(store.peek(path)) ?? '') !== null;
 }
 
 export const mergeListings = (listings: readonly Listing[]): Listing => ({

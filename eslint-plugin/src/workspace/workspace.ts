@@ -181,7 +181,8 @@ export class Workspace {
     } else if (input === FOLDERS) for (const listing of this.listings.values()) this.relist(listing);
     else if (!input.startsWith('<')) {
       this.index.update(input);
-      this.updateSearches(input);
+      const isListed = [...this.listings.values()].some((listing) => sourcesOf(listing).has(input));
+      if (isListed) this.index.searches.update(input, true);
     }
   }
 
@@ -204,11 +205,6 @@ export class Workspace {
     if (hasOtherForeign) this.inputs.markChanged(FOREIGN_SOURCES);
     if (hasOtherForeign || changed.length > 0) this.merged.clear();
     for (const path of changed) this.index.searches.update(path, sourcesOf(after).has(path));
-  }
-
-  private updateSearches(path: string): void {
-    if ([...this.listings.values()].some((listing) => sourcesOf(listing).has(path)))
-      this.index.searches.update(path, true);
   }
 
   private listFolder(folder: string | null): Repository {

@@ -6,7 +6,7 @@ import type { HelperCall } from '../../project/records.js';
 import type { ProjectConfig } from '../../workspace/config.js';
 import { ConfigError } from '../../workspace/errors.js';
 import { quoteCode, type BareFinding, type Findings } from './candidates.js';
-import { readBaseline, realPathOf, type Entry } from './format.js';
+import { mapFiles, readBaseline, realPathOf, type Entry } from './format.js';
 import { subtractBaseline } from './subtract.js';
 
 /**
@@ -79,12 +79,5 @@ export function consultBaseline(model: ProjectModel, path: string, results: File
 /** Entries have real paths, but a host may reach its files through a symbolic link. */
 function spellAs(files: readonly string[], entries: readonly Entry[]): Entry[] {
   const spellings = new Map(files.map((file) => [realPathOf(file), file]));
-  const respell = <Item extends { file: string }>(item: Item): Item => ({
-    ...item,
-    file: spellings.get(item.file) ?? item.file,
-  });
-  return entries.map((entry) => ({
-    ...respell(entry),
-    ...(entry.callers && { callers: entry.callers.map(respell) }),
-  }));
+  return mapFiles(entries, (file) => spellings.get(file) ?? file);
 }

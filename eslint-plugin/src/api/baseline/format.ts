@@ -99,15 +99,16 @@ function parseBaseline(file: string, text: string): Entry[] {
     });
   }
   const base = version === VERSION ? folderOf(file) : inferBase(findings, folderOf(file));
-  const locate = <Item extends { file: string }>(item: Item): Item => ({
-    ...item,
-    file: realPathOf(resolve(base, item.file)),
-  });
-  return findings.map((entry) => ({
-    ...locate(entry),
-    ...(entry.callers && { callers: entry.callers.map(locate) }),
-  }));
+  return mapFiles(findings, (path) => realPathOf(resolve(base, path)));
 }
+
+/** Replaces the path of each entry, and of its callers. */
+export const mapFiles = (entries: readonly Entry[], rename: (file: string) => string): Entry[] =>
+  entries.map(({ file, callers, ...entry }) => ({
+    file: rename(file),
+    ...entry,
+    ...(callers && { callers: callers.map((caller) => ({ ...caller, file: rename(caller.file) })) }),
+  }));
 
 export const realPathOf = (path: string): string =>
   existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path));

@@ -20,7 +20,7 @@ export function findLiteralFiles(
   filter?: TextFilter,
 ): string[] {
   const segments = pattern.split(/[*:]/).filter((segment) => /\w/.test(segment));
-  return model.search(from, segments, spellsKey(pattern, filter?.id ?? ''));
+  return model.files.search(from, segments, spellsKey(pattern, filter?.id ?? ''));
 }
 
 /** @param filter the id of a further fact that has to hold, or empty */
@@ -41,19 +41,19 @@ const isSamePart = (part: string, other: string): boolean =>
   trimColons(part) === trimColons(other) && (!/^\w+:$/.test(part) || other.endsWith(':'));
 
 /** Adds the files that import the key from `from`, from its imports, or from one of `literalFiles`. */
-export const findKeyFiles = (model: ProjectModel, pattern: string, from: string): string[] =>
-  searchKeyFiles(model, from, pattern);
-
-const searchKeyFiles = defineQuery('key files', (model, from: string, pattern: string): string[] => {
+export const findKeyFiles = defineQuery('key files', (model, from: string, pattern: string): string[] => {
   const literalFiles = findLiteralFiles(model, pattern, from);
-  const files = new Set([from, ...literalFiles.filter((path) => model.isApplicationCode(path))]);
+  const files = new Set([from, ...literalFiles.filter(model.files.isApplicationCode)]);
   const definers = new Set([...files, ...listKeyImports(model, from, pattern)]);
   for (const definer of definers)
     for (const name of findNamesOfKey(model, definer, pattern))
-      for (const path of model.search(from, [name])) {
+      for (const path of model.files.search(from, [name])) {
         if (files.has(path) || (path !== definer && !model.workspace.index.mayImport(path, definer)))
           continue;
-        if (!model.isApplicationCode(path) || (path !== definer && declares(model.readCode(path), name)))
+        if (
+          !model.files.isApplicationCode(path) ||
+          (path !== definer && declares(model.readCode(path), name))
+        )
           continue;
         files.add(path);
         definers.add(path);

@@ -117,7 +117,7 @@ function listGlobs(text: string): string[] {
 
 /** A glob may end inside a word, or get all its words from callers, so no word of the key leads to it. */
 const findScans = defineQuery('scans', (model, from: string, own: string, name: string) =>
-  model
+  model.files
     .search(from, [name], SCANS)
     .filter((path) => path !== from && !model.workspace.isTest(path))
     .filter((path) => model.workspace.index.read(path, GLOBS).some((glob) => matchesGlob(glob, own))),

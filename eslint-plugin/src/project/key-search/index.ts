@@ -7,6 +7,7 @@
  */
 import type { FileLock } from '../../locks/index.js';
 import { lazySearch } from '../../semantic/sources.js';
+import { getOrInsert } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import { mergeFragments } from '../fragments.js';
 import type { ProjectModel } from '../model.js';
@@ -28,18 +29,11 @@ const recordsOf = once(() => new WeakMap<FileLock, LockRecord>());
 /** The lock with its uses in the whole repository. All findings and fixes of a lock share one record until a file changes. */
 export function recordOf(file: OpenFile, lock: FileLock): LockRecord {
   const records = recordsOf(file.project.generation());
-  const record = records.get(lock) ?? {
-    ...file.recordOf(lock),
-    flow: lazySearch(() =>
-      followKey(
-        file,
-        listKeys(lock).map((node) => ({ node, stack: [] })),
-        listComposedKeys(lock),
-      ),
-    ),
+  const follow = (): KeyFlow => {
+    const keys = listKeys(lock).map((node) => ({ node, stack: [] }));
+    return followKey(file, keys, listComposedKeys(lock));
   };
-  records.set(lock, record);
-  return record;
+  return getOrInsert(records, lock, () => ({ ...file.recordOf(lock), flow: lazySearch(follow) }));
 }
 
 /** @param from a file of the lock */
@@ -55,7 +49,7 @@ export function crossCheck(
   } = lock;
   if (keyPattern === null || !firstUse) return lock;
   const { imports, language } = model.settingsFor(from);
-  const files = imports ? findKeyFiles(model, keyPattern, from) : [from];
+  const files = imports ? findKeyFiles(model, from, keyPattern) : [from];
   const found = files.flatMap((path) => knownIn?.(path) ?? findReferences(model, path, keyPattern));
   if (imports && !model.workspace.list(from).isComplete)
     found.push(createGap('indexIncomplete', firstUse, language));

@@ -12,7 +12,7 @@ import { detach, splitsWord } from '../../workspace/words.js';
 import { distinct, getOrInsert } from '../../support/groups.js';
 import { defineFacts, matching } from '../../workspace/text-facts.js';
 import type { ProjectModel } from '../model.js';
-import { defineQuery } from '../queries.js';
+import { defineQuery, defineRepositoryQuery } from '../queries.js';
 import { modelOf } from '../source-file.js';
 
 interface Mention {
@@ -110,15 +110,14 @@ const spellingsOf = defineFacts(
 );
 
 /** The keys of a project share their commonest words. */
-const askSpellings = defineQuery('spellings', (model, from: string, word: string) => {
+const askSpellings = defineRepositoryQuery('spellings', (model, from, word: string) => {
   const { workspace } = model;
-  const scripts = model.search(from, [word]).filter((path) => isScript(path) && !workspace.isTest(path));
-  return {
-    repository: workspace.list(from).id,
-    files: scripts
-      .map((path) => ({ path, spellings: workspace.index.read(path, spellingsOf(word)) }))
-      .filter(({ spellings }) => spellings.length > 0),
-  };
+  const scripts = model.files
+    .search(from, [word])
+    .filter((path) => isScript(path) && !workspace.isTest(path));
+  return scripts
+    .map((path) => ({ path, spellings: workspace.index.read(path, spellingsOf(word)) }))
+    .filter(({ spellings }) => spellings.length > 0);
 });
 
 /** The application's scripts with a string that has the word and passes the test. The file `from` is left out. */
@@ -128,7 +127,7 @@ export function findScriptsSpelling(
   word: string,
   test: (spelling: Spelling, path: string) => boolean,
 ): string[] {
-  return askSpellings(model, model.representativeOf(from), word).files.flatMap(({ path, spellings }) =>
+  return askSpellings(model, from, word).flatMap(({ path, spellings }) =>
     path !== from && spellings.some((spelling) => test(spelling, path)) ? path : [],
   );
 }

@@ -47,7 +47,9 @@ export function withHome(from: Node, others: readonly string[]): readonly string
 const findRarestWord = defineQuery(
   'rarest word',
   (model, from: string, own: string): string | undefined =>
-    wordsOf(own).toSorted((a, b) => model.search(from, [a]).length - model.search(from, [b]).length)[0],
+    wordsOf(own).toSorted(
+      (a, b) => model.files.search(from, [a]).length - model.files.search(from, [b]).length,
+    )[0],
 );
 
 /** Heuristic: see `mayJoinWord`. */

@@ -54,7 +54,7 @@ const MAY_RE_EXPORT = matching(/\bexport\s*(?:\*|\{[^}]*\}\s*from)|[:=.]\s*requi
 export const readTraced = defineQuery(
   'traced',
   (model, path: string): { uses: [string, Use[]][]; calls: Span[] } => {
-    const file = model.mayContainLock(path) ? model.open(path) : null;
+    const file = model.files.mayContainLock(path) ? model.open(path) : null;
     if (!file) return { uses: [], calls: [] };
     const { commands } = file.locks();
     const calls = new Set(commands.flatMap(({ command }) => command.callStack));
@@ -84,7 +84,7 @@ function listReferences(model: ProjectModel, file: SourceFile, imports: readonly
     return call.arguments.flatMap(flattenArgument).flatMap((argument) => {
       const pattern = evaluate(keyYieldedBy(argument, reach));
       if (!/\p{L}/u.test(pattern) || evaluate(call) === pattern) return [];
-      return describeCall(file, call, command?.keys.includes(argument) ? command : null)
+      return describeCall(call, command?.keys.includes(argument) ? command : null)
         .filter(() => !command || !comparesTracedToken(command, tracedCalls))
         .map((each): [string, Use | Gap] => [pattern, each]);
     });
@@ -148,11 +148,8 @@ function flattenArgument(argument: Node | null): Node[] {
 /** Roles that cannot break a lock by accident, so they need no checker. */
 const SAFE_ROLES: ReadonlySet<Role> = new Set(['forceRelease', 'readValue', 'testExists']);
 
-function describeCall(
-  { settings }: SourceFile,
-  call: CallExpression,
-  command: RedisCommand | null,
-): (Use | Gap)[] {
+function describeCall(call: CallExpression, command: RedisCommand | null): (Use | Gap)[] {
+  const { settings } = fileOf(call);
   const role = roleFromSyntax(call, command);
   const use = createUse(call, role ?? 'unknown');
   if (!use) return [];

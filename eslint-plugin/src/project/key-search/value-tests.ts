@@ -3,9 +3,8 @@ import { isDistinctive } from '../../semantic/key-patterns.js';
 import type { SourceFile } from '../../semantic/sources.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import type { Span } from '../../support/types.js';
-import { listSpecifiers } from '../../workspace/module-facts.js';
 import type { ProjectModel } from '../model.js';
-import { defineQuery } from '../queries.js';
+import { defineQuery, defineRepositoryQuery } from '../queries.js';
 import { modelOf } from '../source-file.js';
 import { pointAt } from './mentions.js';
 
@@ -17,10 +16,9 @@ export const findTestsOfValue = (file: SourceFile, pattern: string, value: strin
 const askTestsOfValue = defineQuery('tests of value', searchTests);
 
 /** All locks of a project ask for `NX`. */
-const askTestsWith = defineQuery('tests with', ({ workspace }, from: string, word: string) => ({
-  repository: workspace.list(from).id,
-  tests: workspace.search(from, [word]).filter((path) => workspace.isTest(path)),
-}));
+const askTestsWith = defineRepositoryQuery('tests with', ({ workspace }, from, word: string) =>
+  workspace.search(from, [word]).filter((path) => workspace.isTest(path)),
+);
 
 function searchTests(model: ProjectModel, own: string, pattern: string, value: string): Span[] {
   const { workspace } = model;
@@ -40,15 +38,12 @@ function searchTests(model: ProjectModel, own: string, pattern: string, value: s
     `/${moduleName}(?:\\.\\w+)?['"]|\\b(?:from|import) (?:\\w+\\.)*${moduleName}\\b`,
   );
   const parts = pattern.split('*').filter(isDistinctive);
-  const from = model.representativeOf(own);
-  return [...new Set([value, 'NX', 'nx'].flatMap((word) => askTestsWith(model, from, word).tests))].flatMap(
+  return [...new Set([value, 'NX', 'nx'].flatMap((word) => askTestsWith(model, own, word)))].flatMap(
     (path) => {
       const text = workspace.store.readText(path) ?? '';
       const offset = text.search(expectation);
       if (offset < 0) return [];
-      const imported = listSpecifiers(text).flatMap(
-        (specifier) => workspace.resolver.resolve(path, specifier) ?? [],
-      );
+      const imported = workspace.index.importsIn(path, text);
       const texts = [text, ...imported.map((module) => workspace.store.readText(module) ?? '')];
       return importsModule.test(text) || parts.some((part) => texts.some((one) => one.includes(part)))
         ? pointAt(path, offset)
