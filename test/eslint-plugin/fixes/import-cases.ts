@@ -221,25 +221,27 @@ const merged = cases('merged', 'esm/a.js', {
     after:
       "import {\n  withLock, // all of it\n  releaseLease,\n} from 'lockproof';\nreleaseLease(withLock);\n",
   },
-  'into empty braces': {
+  'beside empty braces': {
     before: "import {} from 'lockproof';\nRELEASE();\n",
-    after: "import { releaseLease } from 'lockproof';\nreleaseLease();\n",
+    after: "import {} from 'lockproof';\nimport { releaseLease } from 'lockproof';\nreleaseLease();\n",
   },
-  'into braces with a comment': {
+  'beside braces with a comment': {
     before: "import { // later\n} from 'lockproof';\nRELEASE();\n",
-    after: "import { // later\nreleaseLease\n} from 'lockproof';\nreleaseLease();\n",
+    after:
+      "import { // later\n} from 'lockproof';\nimport { releaseLease } from 'lockproof';\nreleaseLease();\n",
   },
-  'into a default import': {
+  'beside a default import': {
     before: "import lock from 'lockproof';\nRELEASE(lock);\n",
-    after: "import lock, { releaseLease } from 'lockproof';\nreleaseLease(lock);\n",
+    after: "import lock from 'lockproof';\nimport { releaseLease } from 'lockproof';\nreleaseLease(lock);\n",
   },
   'into default and named': {
     before: "import lock, { withLock } from 'lockproof';\nRELEASE(lock, withLock);\n",
     after: "import lock, { withLock, releaseLease } from 'lockproof';\nreleaseLease(lock, withLock);\n",
   },
-  'into default and empty braces': {
+  'beside default and empty braces': {
     before: "import lock, {} from 'lockproof';\nRELEASE(lock);\n",
-    after: "import lock, { releaseLease } from 'lockproof';\nreleaseLease(lock);\n",
+    after:
+      "import lock, {} from 'lockproof';\nimport { releaseLease } from 'lockproof';\nreleaseLease(lock);\n",
   },
   'not into an import for its effect': {
     before: "import 'lockproof';\nRELEASE();\n",
@@ -253,9 +255,10 @@ const merged = cases('merged', 'esm/a.js', {
     before: "const { withLock } = require('lockproof');\nRELEASE(withLock);\n",
     after: "const { withLock, releaseLease } = require('lockproof');\nreleaseLease(withLock);\n",
   },
-  'into a require that destructures nothing': {
+  'beside a require that destructures nothing': {
     before: "const {} = require('lockproof');\nRELEASE();\n",
-    after: "const { releaseLease } = require('lockproof');\nreleaseLease();\n",
+    after:
+      "const {} = require('lockproof');\nconst { releaseLease } = require('lockproof');\nreleaseLease();\n",
   },
   'into one of several requires': {
     before: "var a = require('a'),\n  { withLock } = require('lockproof');\nRELEASE(a, withLock);\n",

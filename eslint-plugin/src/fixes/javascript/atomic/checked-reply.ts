@@ -9,6 +9,7 @@ import { isEmptyValue } from '../../../semantic/definitions.js';
 import { asParameter, chainedCall } from '../../../semantic/functions.js';
 import { isPure } from '../../../semantic/purity.js';
 import {
+  conditionsAround,
   conditionsOf,
   holderOf,
   isEquality,
@@ -100,23 +101,15 @@ export const listEqualOwners = (
 
 /** True behind `if (raw?.startsWith(owner))`, which fails for a missing key. */
 function isNarrowedByChain(place: Node, get: CallExpression): boolean {
-  const reads = readsOfReply(get);
-  return listConditions(place).some(
-    ([condition, isTrue]) =>
-      isTrue &&
-      condition.type === 'ChainExpression' &&
-      reads.some(
-        ({ parent }) =>
-          parent?.type === 'MemberExpression' &&
-          parent.optional &&
-          contains(condition, parent) &&
-          parent.range[0] === condition.range[0],
-      ),
+  const accesses = readsOfReply(get).flatMap(({ parent }) =>
+    parent?.type === 'MemberExpression' && parent.optional ? parent : [],
   );
+  return conditionsAround(place)
+    .filter(([condition, isTrue]) => isTrue && condition.type === 'ChainExpression')
+    .some(([chain]) =>
+      accesses.some((access) => contains(chain, access) && access.range[0] === chain.range[0]),
+    );
 }
-
-const listConditions = (place: Node): ReturnType<typeof conditionsOf> =>
-  [place, ...ancestorsOf(place)].flatMap(conditionsOf);
 
 /** True if the statement always evaluates the expression, once, and has no effect before that. */
 export const mayMoveAhead = (expression: Node, statement: Node): boolean =>
@@ -161,7 +154,7 @@ export function findReplyList({ call, command, wrappers }: JavaScriptUse): Reply
 
 /** The reads of the one reply in the list on which the branches around a place depend, nearest first. Empty if there are several. */
 export function listTestedItems(place: Node, list: ReplyList): Node[] {
-  const sources = new Set(listConditions(place).map(([condition]) => condition));
+  const sources = new Set(conditionsAround(place).map(([condition]) => condition));
   const items = new Map<Node, string>();
   for (const source of sources)
     for (const node of nodesIn(source).filter((one) => unwrap(one) === one)) {

@@ -11,11 +11,19 @@ import type { Finding } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
+import { liftKey, namesSameKey } from '../../../project/description/uses/generic-wrappers.js';
+import {
+  findOwnUses,
+  findTracedUses,
+  findUses,
+  type JavaScriptUse,
+} from '../../../project/description/uses/index.js';
+import { isParsedAsJson } from '../../../project/description/uses/roles.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { activationOf, isErrorHandled } from '../../../semantic/functions.js';
 import { readsOfReply } from '../../../semantic/reply-uses.js';
-import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import {
@@ -26,22 +34,14 @@ import {
   type Draft,
   type DraftEdit,
 } from '../../plan/draft.js';
-import { listCaveats } from '../token/caveats.js';
-import { CHECKED_VALUES, findCallBeside, type Check, type CheckedValue } from './checked-value.js';
-import { liftKey, namesSameKey } from '../../../project/description/uses/generic-wrappers.js';
 import { makeAtomic } from '../command/make-atomic.js';
-import { assertValueFits } from '../command/stored-value.js';
-import { TokenPlan } from '../token/plan.js';
-import {
-  findOwnUses,
-  findTracedUses,
-  findUses,
-  type JavaScriptUse,
-} from '../../../project/description/uses/index.js';
-import { isParsedAsJson } from '../../../project/description/uses/roles.js';
 import { findConcurrentUpdate, listWritesBetween } from '../command/match/value-updates.js';
+import { assertValueFits } from '../command/stored-value.js';
 import { recordLossInGuard } from '../command/write/check.js';
 import { writeLossWarning } from '../command/write/loss.js';
+import { listCaveats } from '../token/caveats.js';
+import { TokenPlan } from '../token/plan.js';
+import { CHECKED_VALUES, findCallBeside, type Check, type CheckedValue } from './checked-value.js';
 
 /** Null unless the reported call sends a release or renewal behind this GET. */
 export function findCheck(
@@ -62,14 +62,12 @@ export function findCheck(
   // If another file spells the key and sends all commands, only the run leads to them.
   const isSearched = searched.some(({ call }) => call === reported || toCommand.includes(call));
   const uses = isSearched || toCommand.length < 2 ? searched : findTracedUses(lock, lock.commands);
-  const own = uses.find(({ call }) => call === reported) ?? uses.find(({ call }) => toCommand.includes(call));
-  const read =
-    own &&
-    (own.guard?.read ??
-      findLastRead(own, uses) ??
-      uses.find(({ call }) => call === get) ??
-      uses.find(({ call }) => toRead.includes(call)));
-  if (!own || !read || !['overwrite', 'release', 'renew'].includes(own.role) || own.isAtomic) return null;
+  const useAt = (...calls: Node[]): JavaScriptUse | undefined =>
+    uses.find(({ call }) => calls.includes(call));
+  const own = useAt(reported) ?? useAt(...toCommand);
+  if (!own || !['overwrite', 'release', 'renew'].includes(own.role) || own.isAtomic) return null;
+  const read = own.guard?.read ?? findLastRead(own, uses) ?? useAt(get) ?? useAt(...toRead);
+  if (!read) return null;
   const calls = toRead.includes(read.call) ? toRead : [read.command.call, ...read.wrappers];
   const use = liftToCheck(own, toCommand, calls);
   const acquires = uses.filter(({ role }) => role === 'acquire');
@@ -81,11 +79,11 @@ function listCallsToCommand(
   { related, baselineTrace, faultTrace }: Finding,
   reported: Node,
 ): readonly Node[] {
+  if (!related) return [];
   const { commands = [] } =
-    [faultTrace, baselineTrace].find((trace) => related && trace?.commands.includes(related)) ?? {};
+    [faultTrace, baselineTrace].find((trace) => trace?.commands.includes(related)) ?? {};
   const sent = commands.find(
     ({ number, callStack, name, effects }) =>
-      !!related &&
       number > related.number &&
       callStack.includes(reported) &&
       commandSpec(name)?.kind !== 'read' &&
@@ -101,9 +99,7 @@ function listCallsToCommand(
 function liftToCheck(use: JavaScriptUse, toCommand: readonly Node[], toRead: readonly Node[]): JavaScriptUse {
   const call = toCommand.includes(use.call) ? toCommand[toCommand.indexOf(use.call) + 1] : null;
   const helper = activationOf(use.call);
-  const doesMore = nodesIn(helper).some(
-    (node) => node.type === 'AwaitExpression' && !contains(node, use.call),
-  );
+  const doesMore = nodesOfType(helper, 'AwaitExpression').some((wait) => !contains(wait, use.call));
   const hasCheck = toRead.some((one) => contains(helper, one) || contains(one, helper));
   if (call?.type !== 'CallExpression' || doesMore || hasCheck) return use;
   const key = liftKey(use.key, [call]) ?? call.arguments[0] ?? use.key;
@@ -186,6 +182,4 @@ function writeCheckFix(
 
 /** A check that only compares the owner records a lost lock, whether or not it could be merged into the command. */
 const recordLossInPlainCheck = ({ call, guard, key, role }: JavaScriptUse): DraftEdit[] =>
-  guard?.owner && guard.removable
-    ? recordLossInGuard(guard, writeLossWarning(call, key, role === 'release' ? 'release' : 'renewal'))
-    : [];
+  guard?.owner && guard.removable ? recordLossInGuard(guard, writeLossWarning(call, key, role)) : [];

@@ -3,12 +3,12 @@ import { contains, isFunction } from 'lockproof-engine/syntax';
 import { calleeName, classOf, isClass, unwrap } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { takenMethod } from '../../../semantic/commands.js';
+import { isPure } from '../../../semantic/purity.js';
 import { scriptOf } from '../../../semantic/scripts.js';
-import { nodesIn } from '../../../semantic/sources.js';
+import { nodesIn, nodesOfType } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { bindingOf, readsOf, writesOf } from '../../../semantic/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
-import { isPure } from '../../../semantic/purity.js';
 import {
   isKeptToClass,
   isPrivate,
@@ -50,12 +50,8 @@ function findVariable(read: Node): Binding | null {
       ? { declared, reads: reads.filter((one) => !contains(node, one)), findParts: () => [node] }
       : null;
   }
-  if (
-    node.type === 'VariableDeclarator'
-      ? node.parent.parent.type === 'ExportNamedDeclaration'
-      : !isFunction(node)
-  )
-    return null;
+  const isLocal = node.type === 'VariableDeclarator' && node.parent.parent.type !== 'ExportNamedDeclaration';
+  if (!isLocal && !isFunction(node)) return null;
   const findParts: Binding['findParts'] = (isDead) => {
     const writes = writesOf(variable).filter(({ identifier, init }) => !init && !isDead(identifier));
     const parts = [
@@ -81,7 +77,7 @@ function findOwnPart(name: Node, isDead: (node: Node) => boolean): Node | null {
   const declarator = (pattern ?? name).parent;
   if (declarator?.type !== 'VariableDeclarator' || !statementsIn(declarator.parent.parent)) return null;
   const { init, parent: declaration } = declarator;
-  if (!init || [isFunction, isPure, loadsScript, requiresBuiltIn, takesMethod].some((test) => test(init)))
+  if (!init || isFunction(init) || isPure(init) || onlyPrepares(init))
     return isLastOf(declaration.declarations, declarator, isDead) ? declaration : declarator;
   if (declaration.declarations.length > 1) return null;
   const value = unwrap(init);
@@ -89,22 +85,14 @@ function findOwnPart(name: Node, isDead: (node: Node) => boolean): Node | null {
   return init.type === 'AwaitExpression' ? pattern : null;
 }
 
-const requiresBuiltIn = (expression: Node): boolean =>
-  expression.type === 'CallExpression' &&
-  ['crypto', 'os', 'util'].includes(qualifiedNameOf(expression) ?? '');
-
-const takesMethod = (expression: Node): boolean =>
-  expression.type === 'CallExpression' &&
-  !!takenMethod(expression) &&
-  nodesIn(expression).every((node) => node.type !== 'CallExpression' || !!takenMethod(node));
-
-/** Loading a script changes nothing that other code could see. */
-const loadsScript = (expression: Node): boolean => {
+/** True for a call that changes nothing that other code could see: it loads a script or a module of Node.js, or takes a client's method. */
+function onlyPrepares(expression: Node): boolean {
   const call = unwrap(expression);
-  return (
-    call.type === 'CallExpression' && /^script(?:Load)?$/.test(calleeName(call) ?? '') && !!scriptOf(call)
-  );
-};
+  if (call.type !== 'CallExpression') return false;
+  if (/^script(?:Load)?$/.test(calleeName(call) ?? '')) return !!scriptOf(call);
+  const isBuiltIn = ['crypto', 'os', 'util'].includes(qualifiedNameOf(call) ?? '');
+  return isBuiltIn || nodesOfType(call, 'CallExpression').every((one) => takenMethod(one));
+}
 
 /** The statement that does nothing but assign to this variable or field. */
 function removableWriteOf(target: Node): Node | null {

@@ -8,7 +8,7 @@ import { childrenOf, propertyName } from 'lockproof-engine/syntax';
 import type { OpenFile } from '../../../project/open-file.js';
 import { functionOf, isClass } from '../../../semantic/ast.js';
 import { asParameter } from '../../../semantic/functions.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
+import { nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { lazy } from '../../../support/once.js';
 import type { Node, Range } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
@@ -74,9 +74,8 @@ const isRewritten = (node: Node, edits: readonly DraftEdit[]): boolean =>
 /** Callers still pass the parameter, so it only gets the `_` that linters accept. */
 function markUnused(parameter: Node): DraftEdit[] {
   const name = propertyName(parameter) ?? '_';
-  const isTaken = nodesIn(functionOf(parameter) ?? parameter).some(
-    (node) => node.type === 'Identifier' && node.name === `_${name}`,
-  );
+  const names = nodesOfType(functionOf(parameter) ?? parameter, 'Identifier');
+  const isTaken = names.some((other) => other.name === `_${name}`);
   return name.startsWith('_') || isTaken || parameter.parent?.type === 'TSParameterProperty'
     ? []
     : [prepend(parameter, '_')];
@@ -109,14 +108,10 @@ function removeDeclaration(node: Node, dead: ReadonlySet<Node>): DraftEdit {
   const items = itemsOf(node.parent).filter(({ type }) => type === node.type);
   if (items.length === 0) return removeKeepingLoad(node);
   const later = items.slice(items.indexOf(node) + 1);
+  if (later[0] && !later.every((one) => dead.has(one)))
+    return replaceRange(node, [node.range[0], later[0].range[0]], '');
   const start = items[items.indexOf(node) - 1]?.range[1] ?? node.range[0];
-  return replaceRange(
-    node,
-    later[0] && !later.every((one) => dead.has(one))
-      ? [node.range[0], later[0].range[0]]
-      : [start, node.range[1]],
-    '',
-  );
+  return replaceRange(node, [start, node.range[1]], '');
 }
 
 /** A line that is inserted before or after a removed statement takes its place. */

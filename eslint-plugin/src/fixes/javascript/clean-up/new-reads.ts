@@ -6,6 +6,7 @@ import type { Node } from '../../../support/types.js';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import type { Edit } from '../../result.js';
+import { findEditAround, oldOffsetOf, placeEdits } from '../text/reflow.js';
 
 interface NewReads {
   /** The offsets, in the old text, of the names that declare these variables. */
@@ -20,14 +21,16 @@ export function findNewReads(file: OpenFile, unsorted: readonly DraftEdit[]): Ne
   const edits = normalizeEdits([...unsorted, ...emptyOtherFunctions(ast, unsorted)]);
   const program = edits && file.parse(applyEdits(text, edits));
   if (!program) return null;
-  const oldOffsetOf = ({ range: [start] }: Node): number | null => findOldOffset(start, edits);
+  const placed = placeEdits(edits);
+  const findOldOffset = ({ range: [start] }: Node): number | null =>
+    findEditAround([start, start + 1], placed) ? null : oldOffsetOf(start, placed);
   const references = sourceOf(program).scopeManager?.scopes.flatMap((scope) => scope.references) ?? [];
-  const added = references.filter(({ identifier }) => oldOffsetOf(identifier) === null);
+  const added = references.filter(({ identifier }) => findOldOffset(identifier) === null);
   const accesses = nodesIn(program).filter(
-    (node) => node.type === 'MemberExpression' && oldOffsetOf(node.property) === null,
+    (node) => node.type === 'MemberExpression' && findOldOffset(node.property) === null,
   );
   return {
-    variables: new Set(added.flatMap(({ resolved }) => resolved?.identifiers.map(oldOffsetOf) ?? [])),
+    variables: new Set(added.flatMap(({ resolved }) => resolved?.identifiers.map(findOldOffset) ?? [])),
     members: new Set(accesses.map(textOf)),
   };
 }
@@ -39,18 +42,4 @@ function emptyOtherFunctions(node: Node, edits: readonly Edit[]): Edit[] {
   return edits.some(({ range }) => range[0] <= end && start <= range[1])
     ? childrenOf(node).flatMap((child) => emptyOtherFunctions(child, edits))
     : [{ range: [start, end], text: '{}' }];
-}
-
-/** Null within new text. */
-function findOldOffset(offset: number, edits: readonly Edit[]): number | null {
-  let old = offset;
-  for (const {
-    range: [start, end],
-    text,
-  } of edits) {
-    if (old < start) break;
-    if (old < start + text.length) return null;
-    old += end - start - text.length;
-  }
-  return old;
 }

@@ -22,22 +22,24 @@ import { valuesOf } from '../../../semantic/definitions.js';
 import { invocationOf } from '../../../semantic/functions.js';
 import { DECLARED, DISPATCH, PROJECT } from '../../../semantic/reach.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, searchPrograms, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesOfType, searchPrograms, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { dependsOn } from '../../../workspace/packages.js';
 import { decline, type Caveat } from '../../plan/draft.js';
+import { stringLiteral } from '../text/edits.js';
 import {
   assertSentAlone,
+  doubtsAt,
   findSpelledLibrary,
   hasPromises,
   isBoundToPromiseClient,
+  listCommandsOn,
   traceClient,
   withSettings,
 } from './client.js';
 import { repliesNumbersAsText } from './custom-client.js';
-import { stringLiteral } from '../text/edits.js';
 
 /** `words` is `send('EVAL', S, '1', key)`. The two other raw forms have the list of their namesakes. */
 export type ArgumentForm = ScriptForm | 'words';
@@ -72,7 +74,8 @@ export function channelOf(command: RedisCommand, isBypassed = false): Channel {
   assertSentAlone(command, isBypassed);
   const isRaw = isWrittenAsRaw(calleeName(call) ?? '');
   if (!receiver) return isRaw ? describeRaw(call) : decline('sentElsewhere', call);
-  if (!isRaw && isUnsupported(receiver)) decline('otherClient', call);
+  const packages = isRaw ? [] : valuesOf(receiver).filter((one) => one.kind === 'package');
+  if (packages.some(({ name }) => UNSUPPORTED_CLIENTS.has(name))) decline('otherClient', call);
   const shape = findShape(receiver);
   if (isRaw && (shape || !libraryOf(receiver, PROJECT))) return describeRaw(call);
   if (shape) return describeShape(shape, receiver, call);
@@ -87,13 +90,16 @@ export function channelOf(command: RedisCommand, isBypassed = false): Channel {
   // Only a reply that the code drops or awaits can be converted.
   const custom = settings.find((one) => !repliesNumbersAsText(one) || byCallback || !isDropped(call));
   if (custom) decline('customClient', custom);
+  // An unidentified client that answers other commands by callback may be one of redis 3, which the runtime refuses.
+  const mayBeOld =
+    client.certainty === 'guessed' && listCommandsOn(receiver).some(({ callback }) => callback);
   const form = isOld ? 'count' : (dialectOf(library).script ?? null);
   return {
     library,
     form,
     callee: promisified ?? methodFor(form),
     reply: byCallback ? 'callback' : settings.length > 0 ? 'text' : 'promise',
-    suitsRuntime: !isOld && !isNodeStyle && (client.certainty !== 'guessed' || !getsCallbacks(receiver)),
+    suitsRuntime: !isOld && !isNodeStyle && !mayBeOld,
     doubts,
   };
 }
@@ -104,15 +110,6 @@ export function channelOfClient(command: RedisCommand): Channel {
   const receiver = (batch && calledOn(batch)) ?? command.receiver;
   return channelOf({ ...command, receiver, queued: false, keys: command.keys.slice(0, 1) }, true);
 }
-
-/** An unidentified client that answers other commands by callback may be one of redis 3, which the runtime refuses. */
-const getsCallbacks = (receiver: Node): boolean =>
-  fileOf(receiver)
-    .facts()
-    .commands.some((one) => one.callback && one.receiver && textOf(one.receiver) === textOf(receiver));
-
-const isUnsupported = (receiver: Node): boolean =>
-  valuesOf(receiver).some((one) => one.kind === 'package' && UNSUPPORTED_CLIENTS.has(one.name));
 
 export const methodFor = (form: ArgumentForm | null): Callee & { name: string } => ({
   kind: 'method',
@@ -164,11 +161,8 @@ function describeShape(shape: Shape, receiver: Node, call: CallExpression): Chan
   const own = withSettings({ library, certainty: 'traced', doubts: [] }, receiver, call);
   if (own.settings[0]) decline('customClient', own.settings[0]);
   if (findCallback(call) || !hasPromises(call, library)) decline('answersCallback', call);
-  const doubts: Caveat[] = [
-    ...own.doubts,
-    ...stubs.map((stub): Caveat => ({ change: 'stubClient', at: spanOf(stub) })),
-    ...(traced ? [] : [{ change: 'unknownClient' as const, at: spanOf(call) }]),
-  ];
+  const doubts = [...own.doubts, ...doubtsAt('stubClient', stubs)];
+  if (!traced) doubts.push({ change: 'unknownClient', at: spanOf(call) });
   const channel = { library, form, reply: 'promise', suitsRuntime: false, doubts } as const;
   const script = declared('eval');
   if (script && formOfSignature(script) === form) return { ...channel, callee: methodFor(form) };
@@ -212,9 +206,7 @@ export const EVAL_SIGNATURES: Partial<Record<ArgumentForm, string>> = {
 
 /** By the type of the parameter after the script. */
 function formOfSignature(member: Node): ScriptForm | null {
-  const signature = nodesIn(member).find(
-    (node) => node.type === 'TSMethodSignature' || node.type === 'TSFunctionType',
-  );
+  const [signature] = nodesOfType(member, 'TSMethodSignature', 'TSFunctionType');
   const [, second] = signature?.params ?? [];
   const type = second?.type === 'Identifier' ? second.typeAnnotation?.typeAnnotation.type : null;
   if (type === 'TSNumberKeyword') return 'count';
@@ -231,19 +223,13 @@ function findPromisified(call: CallExpression, receiver: Node): Callee | null {
   if (isBoundToPromiseClient(call, receiver)) return null;
   const variable = bindingOf(call.callee);
   const declarator: Node | undefined = variable?.defs[0]?.node;
-  const calls = declarator ? nodesIn(declarator).filter((node) => node.type === 'CallExpression') : [];
+  if (!variable || declarator?.type !== 'VariableDeclarator') decline('takenMethod', call);
+  const bindsClient = (one: CallExpression): boolean =>
+    calleeName(one) === 'bind' && one.arguments.map(textOf).join() === textOf(receiver);
+  const others = nodesOfType(declarator, 'CallExpression').filter((one) => !bindsClient(one));
+  const onlyPromisifies = others.length > 0 && others.every((one) => calleeName(one) === 'promisify');
+  const isPlain = onlyPromisifies && !!statementsIn(declarator.parent.parent) && !isReassigned(variable);
   const taken = receiver.parent;
-  const isPlain =
-    declarator?.type === 'VariableDeclarator' &&
-    !!statementsIn(declarator.parent.parent) &&
-    !!variable &&
-    !isReassigned(variable) &&
-    calls.some((one) => calleeName(one) === 'promisify') &&
-    calls.every((one) =>
-      calleeName(one) === 'bind'
-        ? one.arguments.map(textOf).join() === textOf(receiver)
-        : calleeName(one) === 'promisify',
-    );
   return isPlain && taken?.type === 'MemberExpression' && !taken.computed
     ? { kind: 'promisified', declarator, method: taken.property }
     : decline('takenMethod', call);
@@ -264,13 +250,9 @@ export function mayLackPromise(call: CallExpression): boolean {
 
 /** The last argument, if it is a function: one that is written in place, or a name that is called elsewhere. */
 export function findCallback(call: CallExpression): Node | null {
-  const { arguments: args } = call;
-  const last = args.length > 1 ? args.at(-1) : undefined;
-  const variable = last && bindingOf(last);
-  const isCallback =
-    !!last &&
-    (!!callbackOf(call) ||
-      valuesOf(last).some(({ node }) => !!node && isFunction(node)) ||
-      (!!variable && readsOf(variable).some(invocationOf)));
-  return isCallback ? last : null;
+  const last = call.arguments.slice(1).at(-1);
+  if (!last) return null;
+  if (callbackOf(call) || valuesOf(last).some(({ node }) => node && isFunction(node))) return last;
+  const variable = bindingOf(last);
+  return variable && readsOf(variable).some(invocationOf) ? last : null;
 }

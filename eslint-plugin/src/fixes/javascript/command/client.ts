@@ -1,8 +1,19 @@
 /** Identifies the Redis client behind a command, and how generated code can name it. */
 import { isWrittenAsRaw } from 'lockproof-engine';
+import {
+  dialectOf,
+  hasBooleanFlags,
+  libraryOfSpelling,
+  packagesOf,
+  PLATFORMS_WITHOUT_SCRIPTS,
+  returnsPromises,
+  type ClientLibrary,
+} from 'lockproof-engine/clients';
 import { commandSpec } from 'lockproof-engine/commands';
-import { dependsOn, installedMajor } from '../../../workspace/packages.js';
-import { hasOwnShape, annotationOf } from '../../../semantic/type-annotations.js';
+import { contains, endsWithThrow, propertyName } from 'lockproof-engine/syntax';
+import { liftKey, liftOperand } from '../../../project/description/uses/generic-wrappers.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { restIndexOf } from '../../../project/key-search/keys.js';
 import {
   calledOn,
   calleeName,
@@ -14,39 +25,30 @@ import {
   unwrap,
   wrapped,
 } from '../../../semantic/ast.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
-import { clientOf, hasWrongType, libraryOf, clientsOf } from '../../../semantic/clients.js';
-import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
-import { importOf, resolve } from '../../../semantic/values.js';
-import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { valuesOf, type Definition } from '../../../semantic/definitions.js';
-import { asParameter, isInCleanup, isInvocation, invocationOf } from '../../../semantic/functions.js';
-import { isLogCall } from '../../../semantic/logging.js';
-import { isDropped, holderOf } from '../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, textOf, spanOf, isTypeScript } from '../../../semantic/sources.js';
-import { targetsOf } from '../../../semantic/targets.js';
-import { decline, type Caveat } from '../../plan/draft.js';
-import { contains, propertyName } from 'lockproof-engine/syntax';
-import { operandText } from '../text/edits.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { liftKey, liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import {
-  packagesOf,
-  PLATFORMS_WITHOUT_SCRIPTS,
-  type ClientLibrary,
-  libraryOfSpelling,
-  returnsPromises,
-  dialectOf,
-  hasBooleanFlags,
-} from 'lockproof-engine/clients';
-import { DISPATCH, PROJECT } from '../../../semantic/reach.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { clientOf, clientsOf, hasWrongType, libraryOf } from '../../../semantic/clients.js';
+import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
+import { valuesOf, type Definition } from '../../../semantic/definitions.js';
 import { libraryOfFramework } from '../../../semantic/framework-clients.js';
-import { restIndexOf } from '../../../project/key-search/keys.js';
-import { listCustomSettings, isOfOtherClient } from './custom-client.js';
+import { asParameter, invocationOf, isInCleanup, isInvocation } from '../../../semantic/functions.js';
+import { isLogCall } from '../../../semantic/logging.js';
+import { DISPATCH, PROJECT } from '../../../semantic/reach.js';
+import { referencesTo } from '../../../semantic/references.js';
+import { holderOf, isDropped } from '../../../semantic/reply-uses.js';
+import { fileOf, isTypeScript, nodesIn, nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
+import { onlyStatementOf } from '../../../semantic/statements.js';
+import { targetsOf } from '../../../semantic/targets.js';
+import { annotationOf, hasOwnShape } from '../../../semantic/type-annotations.js';
+import { importOf, resolve } from '../../../semantic/values.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
+import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
+import { dependsOn, installedMajor } from '../../../workspace/packages.js';
+import { decline, type Caveat } from '../../plan/draft.js';
+import { operandText } from '../text/edits.js';
+import { namesSameAt } from '../text/names.js';
+import { isOfOtherClient, listCustomSettings } from './custom-client.js';
 import { listOtherTargets } from './match/implementations.js';
 import { listDeclaredTypes } from './match/wrapper-family.js';
-import { referencesTo } from '../../../semantic/references.js';
 
 interface IdentifiedClient {
   readonly library: ClientLibrary | null;
@@ -61,10 +63,11 @@ export function identifyClient(command: RedisCommand): IdentifiedClient {
   const { call, receiver, callback } = command;
   assertSentAlone(command, false);
   if (callback) decline('answersCallback', call);
-  const isTaken = !!receiver && !calledOn(call);
-  if (isTaken && !isBoundToPromiseClient(call, receiver)) decline('takenMethod', call);
   if (!receiver) decline('sentElsewhere', call);
-  if (!isTaken && calleeName(call)?.endsWith('Async')) decline('takenMethod', call);
+  const isTaken = calledOn(call)
+    ? calleeName(call)?.endsWith('Async')
+    : !isBoundToPromiseClient(call, receiver);
+  if (isTaken) decline('takenMethod', call);
   const client = withSettings(traceClient(receiver, call), receiver, call);
   if (!hasPromises(call, client.library)) decline('answersCallback', call);
   return client.settings[0] ? decline('customClient', client.settings[0]) : client;
@@ -94,15 +97,19 @@ export function withSettings(
 ): IdentifiedClient & { readonly settings: readonly Node[] } {
   const all = listCustomSettings(call);
   const settings = all.filter((setting) => !isOfOtherClient(setting, receiver));
+  // A container or a caller may supply the project's own object where a client is declared.
+  const standIns = client.doubts.length === 0 ? targetsOf(call).functions.slice(0, 1) : [];
+  const others = all.filter((setting) => !settings.includes(setting));
   const doubts = [
     ...client.doubts,
-    ...(client.doubts.length === 0 ? findStandIn(call) : []),
-    ...all.flatMap((one): Caveat | [] =>
-      settings.includes(one) ? [] : { change: 'customSetting', at: spanOf(one) },
-    ),
+    ...doubtsAt('stubClient', standIns),
+    ...doubtsAt('customSetting', others),
   ];
   return { ...client, certainty: doubts.length > 0 ? 'guessed' : client.certainty, doubts, settings };
 }
+
+export const doubtsAt = (change: Caveat['change'], nodes: readonly Node[]): Caveat[] =>
+  nodes.map((node) => ({ change, at: spanOf(node) }));
 
 /** On such a platform, any client that is not traced to a library is taken for the platform's own, however it is wrapped or typed. */
 function isOnPlatformWithoutScripts(client: Node): boolean {
@@ -113,12 +120,6 @@ function isOnPlatformWithoutScripts(client: Node): boolean {
   return PLATFORMS_WITHOUT_SCRIPTS.some(isUsed) && !libraryOf(client, PROJECT);
 }
 
-/** A container or a caller may supply the project's own object where a client is declared. */
-const findStandIn = (call: CallExpression): Caveat[] =>
-  targetsOf(call)
-    .functions.slice(0, 1)
-    .map((fn) => ({ change: 'stubClient', at: spanOf(fn) }));
-
 export function assertDeclaredAsProvided(receiver: Node | null): void {
   if (receiver && hasWrongType(receiver)) decline('wrongClientType', receiver);
 }
@@ -127,12 +128,13 @@ export function assertDeclaredAsProvided(receiver: Node | null): void {
 export const findSpelledLibrary = (receiver: Node): ClientLibrary | null =>
   libraryOfSpelling(listSets(receiver).find(({ options }) => options.nx)?.options.spelling ?? 'none');
 
-const listSets = (receiver: Node): RedisCommand[] =>
-  fileOf(receiver)
-    .facts()
-    .commands.filter(
-      (one) => one.op === 'set' && one.receiver && textOf(unwrap(one.receiver)) === textOf(unwrap(receiver)),
-    );
+/** The commands that the file sends through this client. */
+export function listCommandsOn(client: Node): RedisCommand[] {
+  const { commands } = fileOf(client).facts();
+  return commands.filter(({ receiver }) => receiver && textOf(unwrap(receiver)) === textOf(unwrap(client)));
+}
+
+const listSets = (client: Node): RedisCommand[] => listCommandsOn(client).filter(({ op }) => op === 'set');
 
 /** True for a platform's own store, such as `kv.set(key, { token }, { ttlSec })`. Only Upstash takes objects, and spells its options otherwise. */
 const storesObjects = (receiver: Node): boolean =>
@@ -188,11 +190,7 @@ function findClientBesideStub(receiver: Node): IdentifiedClient | null {
     return null;
   if (isTypeScript(receiver) && annotationOf(receiver)?.type !== 'TSAnyKeyword' && !stubs.every(losesItsType))
     return null;
-  return {
-    library,
-    certainty: 'guessed',
-    doubts: stubs.map((stub) => ({ change: 'stubClient', at: spanOf(stub) })),
-  };
+  return { library, certainty: 'guessed', doubts: doubtsAt('stubClient', stubs) };
 }
 
 /** True if the object, or an instance of the class, is cast or stored in a variable of type `any`. */
@@ -214,22 +212,13 @@ const losesItsType = (stub: Node): boolean =>
  */
 export function isBoundToPromiseClient(call: CallExpression, receiver: Node): boolean {
   const client = bindingOf(receiver);
-  const [bind, another] = nodesIn(resolve(call.callee))
-    .filter((node) => node.type === 'CallExpression')
-    .filter((node) => calleeName(node) === 'bind');
+  const calls = nodesOfType(resolve(call.callee), 'CallExpression');
+  const [bind, another] = calls.filter((one) => calleeName(one) === 'bind');
   const [self, preset] = bind?.arguments ?? [];
   const method = bindingOf(call.callee);
-  return (
-    !!client &&
-    !!method &&
-    !!self &&
-    !another &&
-    !preset &&
-    bindingOf(self) === client &&
-    variableNamed(call, client.name) === client &&
-    ![client, method].some(isReassigned) &&
-    !!dialectOf(libraryOf(receiver, PROJECT)).takesCallbacks
-  );
+  if (!client || !method || [client, method].some(isReassigned)) return false;
+  const isBound = !!self && !another && !preset && bindingOf(self) === client;
+  return isBound && namesSameAt(receiver, call) && !!dialectOf(libraryOf(receiver, PROJECT)).takesCallbacks;
 }
 
 /** A spread in the stored value, as in `JSON.stringify({ ...lock })`, adds no argument. */
@@ -240,9 +229,8 @@ export const hasSpread = ({ arguments: args }: CallExpression): boolean =>
 
 /** After `await client.multi()` as a statement, the client itself queues the commands. */
 const followsMulti = (command: CallExpression, receiver: Node): boolean =>
-  nodesIn(functionOf(command) ?? command).some(
+  nodesOfType(functionOf(command) ?? command, 'CallExpression').some(
     (call) =>
-      call.type === 'CallExpression' &&
       call.range[1] <= command.range[0] &&
       calleeName(call) === 'multi' &&
       replyNode(call).parent?.type === 'ExpressionStatement' &&
@@ -285,18 +273,10 @@ export function findClientText(use: JavaScriptUse): string | null {
 export function findClientBehind(use: JavaScriptUse, mayUse: (operand: Node) => boolean): string | null {
   const { call, command, wrappers } = use;
   const [fn, [key], { receiver }] = [functionOf(command.call), command.keys, command];
-  if (
-    !receiver ||
-    !fn ||
-    !(calledOn(command.call) ?? isBoundToPromiseClient(command.call, receiver)) ||
-    wrappers.length !== 1 ||
-    isOptionalChain(call) ||
-    !key ||
-    !(asParameter(key) ?? restIndexOf(key) !== null) ||
-    !liftKey(key, wrappers) ||
-    listOtherTargets(use).length > 0
-  )
-    return null;
+  if (!receiver || !fn || !key || wrappers.length !== 1 || isOptionalChain(call)) return null;
+  if (!calledOn(command.call) && !isBoundToPromiseClient(command.call, receiver)) return null;
+  const passesKeyOn = (asParameter(key) ?? restIndexOf(key) !== null) && liftKey(key, wrappers);
+  if (!passesKeyOn || listOtherTargets(use).length > 0) return null;
   const passed = liftOperand(receiver, wrappers);
   if (passed) return mayUse(passed) ? operandText(passed) : null;
   const [variable, service] = [bindingOf(receiver), calledOn(call)];
@@ -315,8 +295,8 @@ export function findClientBehind(use: JavaScriptUse, mayUse: (operand: Node) => 
 function findAccessor(method: FunctionNode, client: Node): string | null {
   const members = (classOf(method)?.body.body ?? []).filter((member) => member.type === 'MethodDefinition');
   const accessor = members.find(({ accessibility, key, value, static: isStatic }) => {
-    const [only, another] = value.body?.body ?? [];
-    const result = only?.type === 'ReturnStatement' && !another ? only.argument : null;
+    const only = value.body && onlyStatementOf(value.body);
+    const result = only?.type === 'ReturnStatement' ? only.argument : null;
     const isPlain =
       (accessibility ?? 'public') === 'public' && key.type === 'Identifier' && !isStatic && !value.async;
     return isPlain && value.params.length === 0 && !!result && textOf(result) === textOf(client);
@@ -330,7 +310,7 @@ export const clientText = (use: JavaScriptUse): string =>
 /** True if bypassing the wrapper loses nothing: it has no branch, no other call, and swallows no error. */
 export const onlyForwards = (fn: Node, { call }: RedisCommand): boolean =>
   nodesIn(fn).every((node) => {
-    if (node.type === 'CatchClause') return node.body.body.at(-1)?.type === 'ThrowStatement';
+    if (node.type === 'CatchClause') return endsWithThrow(node.body);
     if (!isInvocation(node)) return node.type !== 'IfStatement' || testsForKeys(node.test);
     return contains(call, node) || (isInCleanup(node) && isLogCall(node));
   });

@@ -50,26 +50,28 @@ function sentNameOf(call: CallExpression): string {
   return (made.type === 'CallExpression' ? takenMethod(made)?.method : null) ?? name;
 }
 
+/** Null unless the name is that of EXPIRE or PEXPIRE. */
+export function unitOfExpire(method: string | null): 'ms' | 's' | null {
+  const name = method?.toLowerCase();
+  return name === 'expire' ? 's' : name === 'pexpire' ? 'ms' : null;
+}
+
 /** The TTL that an acquire or renewal sets; null for a deadline, and for an EXPIRE that is conditional or deletes. */
 export function ttlOf({
   command: { options, args, call },
   wrappers,
 }: Pick<JavaScriptUse, 'command' | 'wrappers'>): Ttl | null {
-  const method = /^(p?)expire$/.exec(commandName(sentNameOf(call)));
-  const unit = method ? (method[1] ? 'ms' : 's') : options.ttl?.unit;
-  const node = liftOperand(method ? args[0] : options.ttl?.node, wrappers);
+  const ofExpire = unitOfExpire(commandName(sentNameOf(call)));
+  const unit = ofExpire ?? options.ttl?.unit;
+  const node = liftOperand(ofExpire ? args[0] : options.ttl?.node, wrappers);
   if (!node || options.hidden || (unit !== 's' && unit !== 'ms') || args.length > 1) return null;
   const identity = identityOf(evaluateString(node));
   const ms = Number(identity) * (unit === 's' ? 1000 : 1);
   if (ms <= 0) return null;
-  const text =
-    unit === 'ms'
-      ? (writeNumber(node) ?? textOf(node))
-      : unwrap(node).type === 'Literal'
-        ? String(ms)
-        : `${writeFactor(node)} * 1000`;
+  const fromSeconds = (): string =>
+    unwrap(node).type === 'Literal' ? String(ms) : `${writeFactor(node)} * 1000`;
   return {
-    text,
+    text: unit === 'ms' ? (writeNumber(node) ?? textOf(node)) : fromSeconds(),
     identity: Number.isNaN(ms) ? identity + unit : String(ms),
     suitsLease: Number.isNaN(ms) ? unit === 's' && hasType(node, 'number', 'string') : ms >= MIN_LEASE_MS,
   };

@@ -1,5 +1,12 @@
 /** Finds the errors that no code may receive. In Node.js, a rejection without a handler ends the process. */
-import { ancestorsOf, contains, isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
+import {
+  ancestorsOf,
+  contains,
+  isFunction,
+  isPromiseMethod,
+  propertyName,
+  rejectionHandlerOf,
+} from 'lockproof-engine/syntax';
 import { calleeName, functionOf, parentOf, wrapped } from '../../../semantic/ast.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import {
@@ -12,7 +19,7 @@ import {
 import { callersOf, isForeignCall } from '../../../semantic/references.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
-import type { Node } from '../../../support/types.js';
+import type { Node, TSESTree } from '../../../support/types.js';
 import { installedMajor } from '../../../workspace/packages.js';
 
 /** A handler that sees an error, or the place where its promise is dropped. */
@@ -39,7 +46,7 @@ export function* followRejection(call: Node, seen = new Set<object>()): Generato
     yield* isFloating(call) ? [{ kind: 'unhandled', node: call } as const] : followThrow(call, seen);
     return;
   }
-  const handler = next.arguments[calleeName(next) === 'catch' ? 0 : 1];
+  const handler = rejectionHandlerOf(next);
   if (handler) yield { kind: 'handler', node: handler };
   if (!handler || rethrows(handler)) yield* followRejection(next, seen);
 }
@@ -151,3 +158,7 @@ export function isFloating(promise: Node): boolean {
       return false;
   }
 }
+
+/** The `try` statements in whose first block a node is, innermost first. */
+export const listTriesAround = (node: Node): TSESTree.TryStatement[] =>
+  ancestorsOf(node).flatMap((one) => (one.type === 'TryStatement' && contains(one.block, node) ? one : []));

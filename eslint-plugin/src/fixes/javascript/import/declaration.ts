@@ -1,10 +1,11 @@
 /** Writes a new import or require in the style of the existing ones. */
-import type { Node, SourceCode } from '../../../support/types.js';
-import { once } from '../../../support/once.js';
-import { placeFor } from './place.js';
-import { isDirective, type Syntax, specifierOf } from './syntax.js';
-import { insert, type ImportEdit } from './text.js';
 import { childrenOf } from 'lockproof-engine/syntax';
+import { once } from '../../../support/once.js';
+import type { Node, SourceCode } from '../../../support/types.js';
+import type { Edit } from '../../result.js';
+import { placeFor } from './place.js';
+import { isDirective, specifierOf, type Syntax } from './syntax.js';
+import { insert } from './text.js';
 
 export interface NewDeclaration {
   syntax: Syntax;
@@ -17,23 +18,17 @@ export function newDeclaration(
   sourceCode: SourceCode,
   wanted: NewDeclaration,
   usedAt: readonly Node[],
-): ImportEdit {
+): Edit {
   const style = styleOf(sourceCode);
   const place = placeFor(sourceCode, wanted, usedAt);
   const semicolon = style.semicolon || place.needsSemicolon ? ';' : '';
-  const statement = statementText(wanted, style.quote + wanted.source + style.quote) + semicolon;
-  return insert(place.at, place.before + statement + place.after);
-}
-
-function statementText({ syntax, bound }: NewDeclaration, source: string): string {
-  switch (syntax) {
-    case 'import':
-      return `import ${bound} from ${source}`;
-    case 'require':
-      return `const ${bound} = require(${source})`;
-    case 'import =':
-      return `import ${bound} = require(${source})`;
-  }
+  const [{ bound }, source] = [wanted, style.quote + wanted.source + style.quote];
+  const statement = {
+    import: `import ${bound} from ${source}`,
+    require: `const ${bound} = require(${source})`,
+    'import =': `import ${bound} = require(${source})`,
+  }[wanted.syntax];
+  return insert(place.at, place.before + statement + semicolon + place.after);
 }
 
 /** Quotes and semicolon as the file's first import or require has them, else its first directive, else most of its code. */
@@ -56,6 +51,3 @@ export const styleOf = once((sourceCode: SourceCode): { quote: string; semicolon
     semicolon: !holdsForMost(statements, ({ range }) => sourceCode.text[range[1] - 1] !== ';'),
   };
 });
-
-export const listImportSources = (sourceCode: SourceCode): string[] =>
-  sourceCode.ast.body.flatMap((statement) => specifierOf(statement)?.value ?? []);

@@ -1,11 +1,11 @@
 /** Imports names from a package, through an existing import or require where there is one. */
 import type { Node, SourceCode } from '../../../support/types.js';
-import { bindingsOf, type Binding } from './bindings.js';
+import type { Edit } from '../../result.js';
+import { listBindings, type Binding } from './bindings.js';
 import { newDeclaration } from './declaration.js';
-import { mergeInto, specifiers } from './list.js';
+import { appendNames, specifiers } from './list.js';
 import { freeName, isVisible } from './names.js';
 import { syntaxOf } from './syntax.js';
-import type { ImportEdit } from './text.js';
 
 export interface ImportRequest {
   source: string;
@@ -21,7 +21,7 @@ export interface ImportedNames {
   /** What to write for each name: itself, an alias, or a member of the whole module. */
   local: Readonly<Record<string, string>>;
   /** In source order; empty if every name is already imported. */
-  edits: readonly ImportEdit[];
+  edits: readonly Edit[];
 }
 
 /** Null where neither the file nor its package tells an ES module from CommonJS. */
@@ -30,20 +30,13 @@ export function ensureImport(sourceCode: SourceCode, request: ImportRequest): Im
   const places = [request.at].flat() as readonly Node[];
   const syntax = syntaxOf(sourceCode, filename);
   if (!syntax) return null;
-  const { bindings, typeBindings, list } = bindingsOf(sourceCode, source, places);
+  const bindings = listBindings(sourceCode, source, places);
+  const list = bindings.find((one) => one.list)?.list;
 
-  const local: Record<string, string> = {};
-  const missing: string[] = [];
-  for (const name of names) {
-    const known = knownAs(
-      sourceCode,
-      types?.has(name) ? [...bindings, ...typeBindings] : bindings,
-      name,
-      places,
-    );
-    if (known) local[name] = known;
-    else missing.push(name);
-  }
+  const local = Object.fromEntries(
+    names.map((name) => [name, knownAs(sourceCode, bindings, name, places, types) ?? '']),
+  );
+  const missing = names.filter((name) => !local[name]);
   if (missing.length === 0) return { local, edits: [] };
 
   if (!list && syntax === 'import =') {
@@ -57,14 +50,14 @@ export function ensureImport(sourceCode: SourceCode, request: ImportRequest): Im
     isType: !!types?.has(name),
   }));
   for (const item of added) local[item.name] = item.local;
-  if (list) return { local, edits: mergeInto(sourceCode, list, added) };
+  if (list) return { local, edits: appendNames(sourceCode, list, added) };
   const bound = `{ ${specifiers(added, syntax === 'import' ? ' as ' : ': ').join(', ')} }`;
   return { local, edits: [newDeclaration(sourceCode, { syntax, source, bound }, places)] };
 }
 
 /** The expression for a package's export at a place; null if the file does not import it. */
 export const nameAt = (sourceCode: SourceCode, source: string, name: string, at: Node): string | null =>
-  knownAs(sourceCode, bindingsOf(sourceCode, source, [at]).bindings, name, [at]);
+  knownAs(sourceCode, listBindings(sourceCode, source, [at]), name, [at]);
 
 /** Prefers the export's own binding to a member of the whole module. */
 function knownAs(
@@ -72,8 +65,10 @@ function knownAs(
   bindings: readonly Binding[],
   name: string,
   places: readonly Node[],
+  types?: ReadonlySet<string>,
 ): string | null {
-  const visible = bindings.filter(({ local }) => isVisible(sourceCode, places, local));
+  const usable = bindings.filter(({ isType }) => !isType || types?.has(name));
+  const visible = usable.filter(({ local }) => isVisible(sourceCode, places, local));
   const own = visible.find(({ imported }) => imported === name);
   if (own) return own.local;
   const whole = visible.find(({ imported }) => imported === null);

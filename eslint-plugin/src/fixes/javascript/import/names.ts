@@ -1,6 +1,5 @@
 /** Resolves names at the places where a fix uses them. */
 import type { Node, Scope, SourceCode } from '../../../support/types.js';
-import { once } from '../../../support/once.js';
 
 /** True if no inner scope shadows the module-level name at any of the places. */
 export function isVisible(sourceCode: SourceCode, places: readonly Node[], name: string): boolean {
@@ -11,27 +10,19 @@ export function isVisible(sourceCode: SourceCode, places: readonly Node[], name:
 
 /** The name, with as many underscores as make it free in the module and around the places. */
 export function freeName(sourceCode: SourceCode, places: readonly Node[], wanted: string): string {
-  const scopes = [...moduleScopes(sourceCode), ...places.flatMap((place) => scopesAround(sourceCode, place))];
-  const globalsInUse = globalNames(sourceCode);
+  const scopes = places.flatMap((place) => scopesAround(sourceCode, place));
+  const globals = sourceCode.scopeManager?.globalScope?.through ?? [];
   const isTaken = (name: string): boolean =>
-    scopes.some((scope) => scope.set.has(name)) || globalsInUse.has(name);
+    scopes.some(({ set }) => set.has(name)) || globals.some(({ identifier }) => identifier.name === name);
   let name = wanted;
   while (isTaken(name)) name += '_';
   return name;
 }
 
-const moduleScopes = once(
-  (sourceCode: SourceCode): Scope[] =>
-    sourceCode.scopeManager?.scopes.filter(({ block }) => block.type === 'Program') ?? [],
-);
-
-const globalNames = once(
-  (sourceCode: SourceCode) =>
-    new Set(sourceCode.scopeManager?.globalScope?.through.map(({ identifier }) => identifier.name)),
-);
-
 function scopesAround(sourceCode: SourceCode, place: Node): Scope[] {
   const scopes: Scope[] = [];
-  for (let scope: Scope | null = sourceCode.getScope(place); scope; scope = scope.upper) scopes.push(scope);
+  // For the program itself, `getScope` skips the scope of the module.
+  const innermost = sourceCode.scopeManager?.acquire(place, true) ?? sourceCode.getScope(place);
+  for (let scope: Scope | null = innermost; scope; scope = scope.upper) scopes.push(scope);
   return scopes;
 }

@@ -1,9 +1,8 @@
 /** Where a new import or require goes. */
 import { isBuiltin } from 'node:module';
 import type { Node, Program, SourceCode, TSESTree } from '../../../support/types.js';
-import { once } from '../../../support/once.js';
 import { startWithOwnComments } from './header.js';
-import { importEqualsSource, isDirective, requiredSource, type Syntax, specifierOf } from './syntax.js';
+import { importEqualsSource, isDirective, requiredSource, specifierOf, type Syntax } from './syntax.js';
 import { endOfLine, indentAt, newlineOf } from './text.js';
 
 export interface ImportPlace {
@@ -24,7 +23,7 @@ export function placeFor(
   const program = sourceCode.ast;
   const newline = newlineOf(sourceCode);
   const loads = syntax === 'require' ? listLeadingRequires(program, usedAt) : program.body.filter(isImport);
-  const neighbour = findNeighbour(program, loads, source) ?? lastDirective(program);
+  const neighbour = findNeighbour(program, loads, source) ?? program.body.findLast(isDirective);
   if (neighbour) {
     const lineEnd = endOfLine(sourceCode, neighbour.range[1]);
     return {
@@ -69,8 +68,6 @@ function findNeighbour({ body }: Program, loads: readonly Node[], source: string
 
 /** Not `./redis`, `@/lib/redis`, `~/redis`, `#redis` or `src/redis`. */
 const namesPackage = (source: string): boolean => !/^(?:[.#~/]|@\/|src\/)/.test(source);
-
-const lastDirective = once(({ body }: Program) => body.findLast(isDirective));
 
 /** The declarations in the leading block of requires that precede every use. */
 function listLeadingRequires({ body }: Program, usedAt: readonly Node[]): Node[] {

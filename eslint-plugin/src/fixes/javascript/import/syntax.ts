@@ -1,8 +1,8 @@
 /** Detects a file's module syntax. */
-import { moduleTypeOf } from '../../../workspace/packages.js';
-import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
-import { once } from '../../../support/once.js';
 import { propertyName } from 'lockproof-engine/syntax';
+import { once } from '../../../support/once.js';
+import type { Node, SourceCode, TSESTree } from '../../../support/types.js';
+import { moduleTypeOf } from '../../../workspace/packages.js';
 
 /** `import =` is TypeScript's own form of CommonJS, the only one that `verbatimModuleSyntax` allows there. */
 export type Syntax = 'import' | 'require' | 'import =';
@@ -20,12 +20,10 @@ export function syntaxOf(sourceCode: SourceCode, filename: string): Syntax | nul
 const writtenSyntax = once((sourceCode: SourceCode): Syntax | null => {
   const { body } = sourceCode.ast;
   if (body.some(isEsModuleSyntax)) return 'import';
-  if (body.some((statement) => importEqualsSource(statement) !== null || isExportEquals(statement)))
+  if (body.some((statement) => statement.type === 'TSExportAssignment' || importEqualsSource(statement)))
     return 'import =';
   return usesCommonJs(sourceCode) ? 'require' : null;
 });
-
-const isExportEquals = (statement: Node): boolean => statement.type === 'TSExportAssignment';
 
 const isEsModuleSyntax = (statement: Node): boolean =>
   statement.type === 'ImportDeclaration' ||
@@ -59,22 +57,13 @@ export function requiredSource(node: Node | null): TSESTree.StringLiteral | null
 export const isDirective = (statement: Node): boolean =>
   statement.type === 'ExpressionStatement' && typeof statement.directive === 'string';
 
-/** True if the file uses the globals `require`, `exports` or `module.exports`. */
-function usesCommonJs(sourceCode: SourceCode): boolean {
-  return (
-    globalUses(sourceCode, 'require').length > 0 ||
-    globalUses(sourceCode, 'exports').length > 0 ||
-    globalUses(sourceCode, 'module').some(({ parent }) => parent && propertyName(parent) === 'exports')
+/** True if the file uses the globals `require`, `exports` or `module.exports`, whether the linter knows them or not. */
+function usesCommonJs({ scopeManager }: SourceCode): boolean {
+  const { variables = [], through = [] } = scopeManager?.globalScope ?? {};
+  const known = variables.flatMap(({ defs, references }) => (defs.length === 0 ? references : []));
+  return [...known, ...through].some(({ identifier: { name, parent } }) =>
+    name === 'module' ? propertyName(parent) === 'exports' : name === 'require' || name === 'exports',
   );
-}
-
-/** Uses of a name that the file does not declare, whether the linter knows the global or not. */
-function globalUses(sourceCode: SourceCode, name: string): Node[] {
-  const globalScope = sourceCode.scopeManager?.globalScope;
-  const variable = globalScope?.set.get(name);
-  const known = variable?.defs.length === 0 ? variable.references : [];
-  const unknown = globalScope?.through.filter(({ identifier }) => identifier.name === name) ?? [];
-  return [...known, ...unknown].map(({ identifier }) => identifier);
 }
 
 /** The module specifier of an import or require statement. */

@@ -1,13 +1,9 @@
 /** Line endings, indentation and other properties of a file's text. */
 import { once } from '../../../support/once.js';
-import type { Range, SourceCode } from '../../../support/types.js';
+import type { SourceCode } from '../../../support/types.js';
+import type { Edit } from '../../result.js';
 
-export interface ImportEdit {
-  range: Range;
-  text: string;
-}
-
-export const insert = (at: number, text: string): ImportEdit => ({ range: [at, at], text });
+export const insert = (at: number, text: string): Edit => ({ range: [at, at], text });
 
 export const newlineOf = once((sourceCode: SourceCode): string =>
   sourceCode.text.includes('\r\n') ? '\r\n' : '\n',

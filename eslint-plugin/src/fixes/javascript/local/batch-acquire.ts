@@ -1,21 +1,22 @@
 /** Turns `multi().setnx(key, value).expire(key, ttl).exec()` into one SET with NX, so that a refused request renews nothing. */
-import { alwaysExits, contains } from 'lockproof-engine/syntax';
+import { dialectOf } from 'lockproof-engine/clients';
+import { alwaysExits, contains, propertyName } from 'lockproof-engine/syntax';
 import type { FileLock, LockCall } from '../../../locks/index.js';
 import { calleeName, functionOf, isOptionalChain, unwrap, wrapped } from '../../../semantic/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { chainedCall } from '../../../semantic/functions.js';
+import { isPure } from '../../../semantic/purity.js';
 import { widenTest } from '../../../semantic/reply-uses.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
-import { isPure } from '../../../semantic/purity.js';
-import { writeCall, operandText, replace, replaceRange, withParentheses } from '../text/edits.js';
+import { unitOfExpire } from '../command/operands.js';
+import { operandText, replace, replaceRange, withParentheses, writeCall } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import { adaptTest } from './expiry.js';
-import { writeLockOptions, spellingOf } from './options.js';
-import { dialectOf } from 'lockproof-engine/clients';
+import { spellingOf, writeLockOptions } from './options.js';
 
 /** Where the first command's reply is in the result of `exec()`. */
 const FIRST_REPLY = { pair: [0, 1], reply: [0] };
@@ -26,32 +27,25 @@ export function mergeBatchIntoSet(expire: RedisCommand, { releases }: FileLock):
   const { client, acquire, exec } = batch;
   const { library, certainty } = identifyClient({ ...acquire, queued: false });
   const { batchItem } = dialectOf(library);
-  const [path, spelling] =
-    batchItem && certainty === 'traced' ? [FIRST_REPLY[batchItem], spellingOf(library)] : [];
-  const [[key], [ttl, mode]] = [acquire.keys, expire.args];
-  const unit = { expire: 'EX', pexpire: 'PX' } as const;
-  const method = calleeName(expire.call)?.toLowerCase();
-  if (!path || !spelling || !key || !acquire.value || !ttl || mode) return null;
-  if (method !== 'expire' && method !== 'pexpire') return null;
+  const spelling = certainty === 'traced' && spellingOf(library);
+  const [[key], [ttl, mode], unit] = [acquire.keys, expire.args, unitOfExpire(calleeName(expire.call))];
+  if (!batchItem || !spelling || !key || !acquire.value || !ttl || !unit || mode) return null;
   if (!isPure(key) || expire.keys.map(textOf).join() !== textOf(key)) return null;
   const reply = replyNode(exec);
   const declarator = reply.parent;
-  if (declarator?.type !== 'VariableDeclarator' || unwrap(reply) !== exec || !isAwaited(exec)) return null;
-  const first = findFirstReply(declarator.id, path);
+  if (declarator?.type !== 'VariableDeclarator' || unwrap(reply) !== exec) return null;
+  if (wrapped(exec).parent?.type !== 'AwaitExpression') return null;
+  const first = findFirstReply(declarator.id, FIRST_REPLY[batchItem]);
   const tests = first?.reads.map(adaptTest);
   if (!first || !tests?.every((edits) => edits !== null)) return null;
   const name = first.name ?? new Names().declare(declarator.parent.parent, 'acquired');
-  const head = `${name} = await `;
-  const set = writeCall(`${operandText(client)}.set`, [
-    textOf(key),
-    textOf(acquire.value),
-    ...writeLockOptions(exec, spelling, unit[method], ttl),
-  ]);
+  const options = writeLockOptions(exec, spelling, unit, ttl);
+  const set = writeCall(`${operandText(client)}.set`, [textOf(key), textOf(acquire.value), options]);
   return {
     title: 'setWithExpiry',
     caveats: refusalEndsRequest(first.reads, releases) ? [] : [{ change: 'holderStopsRenewing' }],
     edits: [
-      replace(declarator, head + set),
+      replace(declarator, `${name} = await ${set}`),
       ...first.reads.map((read) => replaceRange(read, withParentheses(read), name)),
       ...tests.flat(),
     ],
@@ -69,8 +63,6 @@ function refusalEndsRequest([read, another]: readonly Node[], releases: FileLock
     isPositive ? contains(branch.consequent, call) : call.range[0] > branch.range[1];
   return (isPositive || alwaysExits(branch.consequent)) && own.length > 0 && own.every(isGuarded);
 }
-
-const isAwaited = (call: CallExpression): boolean => wrapped(call).parent?.type === 'AwaitExpression';
 
 const objectOf = (call: Node | null): Node | null =>
   call?.type === 'CallExpression' && call.callee.type === 'MemberExpression' ? call.callee.object : null;
@@ -115,11 +107,6 @@ function followIndexes(read: Node, [index, ...rest]: readonly number[]): Node | 
   const outer = wrapped(read);
   if (index === undefined) return outer;
   const { parent } = outer;
-  const isElement =
-    parent?.type === 'MemberExpression' &&
-    parent.object === outer &&
-    parent.computed &&
-    parent.property.type === 'Literal' &&
-    parent.property.value === index;
+  const isElement = parent?.type === 'MemberExpression' && propertyName(parent) === String(index);
   return isElement ? followIndexes(parent, rest) : null;
 }

@@ -1,4 +1,5 @@
 /** Finds the reply of a queued command among those of its pipeline or MULTI. */
+import { dialectOf } from 'lockproof-engine/clients';
 import { calleeName, isOptionalChain } from '../../../semantic/ast.js';
 import { batchOf, replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { listChain } from '../../../semantic/functions.js';
@@ -9,7 +10,7 @@ import { isReassigned, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
-import { dialectOf } from 'lockproof-engine/clients';
+import { findAwaitingStatement } from '../command/match/reply.js';
 
 export interface BatchReply {
   /** The `exec()`, which is awaited as a statement. */
@@ -34,8 +35,7 @@ export function findBatchReply(command: RedisCommand): BatchReply {
     certainty !== 'traced' ||
     !batchItem ||
     isOptionalChain(exec) ||
-    replyNode(exec).type !== 'AwaitExpression' ||
-    replyNode(exec).parent?.type !== 'ExpressionStatement'
+    !findAwaitingStatement(exec)
   )
     decline('inPipeline', call);
   return {

@@ -6,23 +6,24 @@
  */
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import type { LockCall } from '../../../locks/calls.js';
+import { isLogStatement } from '../../../project/description/uses/check-branches.js';
 import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { isInCleanup, resultsOf } from '../../../semantic/functions.js';
 import { isNamedAsLog } from '../../../semantic/logging.js';
+import { isPure } from '../../../semantic/purity.js';
 import { readsOfReply, testsOf, testsPresence, widenTest, type Test } from '../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn, statementStartingWith } from '../../../semantic/statements.js';
-import { readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
-import { isLogStatement } from '../../../project/description/uses/check-branches.js';
 import { hasSpread, identifyClient } from '../command/client.js';
+import { findAwaitingStatement } from '../command/match/reply.js';
 import { mayBeList } from '../command/operands.js';
-import { writeCall, lines, operandText, prepend, removeStatement, replace } from '../text/edits.js';
+import { referencesTo } from '../ordering/work.js';
+import { lines, operandText, prepend, removeStatement, replace, writeCall } from '../text/edits.js';
 import { Names } from '../text/names.js';
-import { isPure } from '../../../semantic/purity.js';
 import { mayThrowAt, readsSharedState } from './early-reads.js';
 import { writeCallOfNxMethod } from './nx-method.js';
 import { spellingOf, writeLockOptions } from './options.js';
@@ -41,9 +42,8 @@ export function mergeCheckIntoSet(
   { call: sent }: LockCall,
 ): Draft | null {
   const read = findCallBeside(sent, call);
-  const [check, statement] = [matchCheck(read), replyNode(call).parent];
-  if (!check || statement?.type !== 'ExpressionStatement' || statement.expression.type !== 'AwaitExpression')
-    return null;
+  const [check, statement] = [matchCheck(read), findAwaitingStatement(call)];
+  if (!check || !statement) return null;
   const { first, branch, test } = check;
   // The SET may open a `try`, which it then leaves.
   const opened = statement.parent.parent;
@@ -98,13 +98,19 @@ function writeAcquire(call: CallExpression, written: RedisCommand | null, names:
   if (own) return { code: own, edits: [], isWrapped: true, isGuessed: false };
   const wrapper = matchSetWrapper(call);
   const command = wrapper?.command ?? written;
-  const args = command && writeSetArguments(command);
-  if (!args || !command.receiver) return null;
-  const set = writeCall(`${operandText(command.receiver)}.set`, args);
+  if (!command) return null;
+  const { library, certainty } = identifyClient(command);
+  const { receiver, keys, value } = command;
+  const { ttl, hidden, xx, get } = command.options;
+  const spelling = spellingOf(library);
+  if (!spelling || !receiver || !value || isOptionalChain(command.call)) return null;
+  if (!ttl || ttl.unit === 'unix' || hidden || xx || get) return null;
+  const options = writeLockOptions(command.call, spelling, ttl.unit, ttl.node);
+  const set = writeCall(`${operandText(receiver)}.set`, [...keys.map(textOf), textOf(value), options]);
   return {
     ...(wrapper ? writeSetIfAbsent(wrapper, call, set, names) : { code: set, edits: [] }),
     isWrapped: !!wrapper,
-    isGuessed: identifyClient(command).certainty !== 'traced',
+    isGuessed: certainty !== 'traced',
   };
 }
 
@@ -112,7 +118,7 @@ function writeAcquire(call: CallExpression, written: RedisCommand | null, names:
 function findCallBeside(check: CallExpression, set: CallExpression): CallExpression {
   const helper = functionOf(check);
   if (!helper || helper === functionOf(set)) return check;
-  const calls = nodesIn(functionOf(set) ?? set).filter((node) => node.type === 'CallExpression');
+  const calls = nodesOfType(functionOf(set) ?? set, 'CallExpression');
   const [only = check, another] = calls.filter(({ callee }) => targetOf(callee) === helper);
   return another ? check : only;
 }
@@ -164,24 +170,4 @@ function listStatementsBetween({ branch, test }: Check, end: Node): Node[] | nul
 }
 
 const isReadBy = (users: readonly Node[], declaration: Node): boolean =>
-  sourceOf(declaration)
-    .getDeclaredVariables(declaration)
-    .flatMap(readsOf)
-    .some((read) => users.some((user) => contains(user, read)));
-
-function writeSetArguments(command: RedisCommand): string[] | null {
-  const {
-    call,
-    keys,
-    value,
-    options: { ttl, hidden, xx, get },
-  } = command;
-  const spelling = spellingOf(identifyClient(command).library);
-  if (!spelling || !value || !ttl || ttl.unit === 'unix' || hidden || xx || get || isOptionalChain(call))
-    return null;
-  return [
-    ...keys.map(textOf),
-    textOf(value),
-    ...writeLockOptions(call, spelling, ttl.unit === 's' ? 'EX' : 'PX', ttl.node),
-  ];
-}
+  referencesTo([declaration]).some((read) => users.some((user) => contains(user, read)));

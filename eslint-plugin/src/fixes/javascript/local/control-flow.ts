@@ -1,15 +1,16 @@
 /** Fixes for when the work and the release run. */
+import { ancestorsOf, contains, isFinallyBlock } from 'lockproof-engine/syntax';
 import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/ast.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { variableNamed } from '../../../semantic/variables.js';
 import { replyNode } from '../../../semantic/commands.js';
-import type { Node } from '../../../support/types.js';
-import type { Draft } from '../../plan/draft.js';
 import { holderOf, isCondition, outcomeAt, readsOfReply, widenTest } from '../../../semantic/reply-uses.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { statementsIn } from '../../../semantic/statements.js';
+import { variableNamed } from '../../../semantic/variables.js';
+import type { Node } from '../../../support/types.js';
+import type { Draft } from '../../plan/draft.js';
 import { mayLackPromise } from '../command/channel.js';
+import { findAwaitingStatement } from '../command/match/reply.js';
 import {
   append,
   ifStatement,
@@ -33,17 +34,13 @@ export function removeDelete({ call, command }: LockCall): Draft | null {
 }
 
 export function throwWhenBusy({ call, command }: LockCall): Draft | null {
-  const reply = replyNode(call);
-  if (reply.type !== 'AwaitExpression' || reply.parent.type !== 'ExpressionStatement' || command?.options.get)
-    return null;
-  const code = ifStatement(
-    reply,
-    `!(${textOf(reply)})`,
-    `throw new Error(${stringLiteral(call, 'the lock is busy')});`,
-  );
+  const statement = findAwaitingStatement(call);
+  if (!statement || command?.options.get) return null;
+  const failure = `throw new Error(${stringLiteral(call, 'the lock is busy')});`;
+  const code = ifStatement(statement, `!(${textOf(statement.expression)})`, failure);
   return {
     title: 'throwWhenBusy',
-    edits: [replaceStatement(reply.parent, code)],
+    edits: [replaceStatement(statement, code)],
     caveats: [{ change: 'stopsWhenBusy' }],
   };
 }
@@ -73,20 +70,12 @@ export const awaitWork = (work: Node): Draft => ({
 /** Only where the acquire and its test are the first statements of the block. */
 export function acquireBeforeTry(acquire: LockCall, release: LockCall): Draft | null {
   const source = sourceOf(release.call);
-  const region = ancestorsOf(release.call)
-    .filter((node) => node.type === 'TryStatement')
-    .find(({ finalizer }) => finalizer && contains(finalizer, release.call));
-  const [first, second] = region?.block.body ?? [];
+  const region = ancestorsOf(release.call).find(isFinallyBlock)?.parent;
+  if (region?.type !== 'TryStatement') return null;
+  const [first, second] = region.block.body;
   const last = first?.type === 'IfStatement' ? first : second;
-  if (
-    !region ||
-    !first ||
-    !contains(first, acquire.call) ||
-    last?.type !== 'IfStatement' ||
-    last.alternate ||
-    outcomeAt(last.consequent, acquire.call) === true
-  )
-    return null;
+  if (!first || !contains(first, acquire.call) || last?.type !== 'IfStatement') return null;
+  if (last.alternate || outcomeAt(last.consequent, acquire.call) === true) return null;
   if (source.getDeclaredVariables(first).some(({ name }) => variableNamed(region, name))) return null;
   const moved = source.text
     .slice(first.range[0], last.range[1])

@@ -1,44 +1,47 @@
 /** Sets the key and its TTL in one command. */
+import { contains } from 'lockproof-engine/syntax';
 import type { LockCall } from '../../../locks/index.js';
+import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import type { Node } from '../../../support/types.js';
-import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { targetOf } from '../../../semantic/definitions.js';
+import { isPure } from '../../../semantic/purity.js';
 import {
-  conditionsOf,
+  conditionsAround,
   holderOf,
   isCondition,
   isEquality,
-  otherOperand,
   isPresenceAt,
+  otherOperand,
   readsOfReply,
   splitCondition,
   testsOf,
   widenTest,
 } from '../../../semantic/reply-uses.js';
-import { isTypeScript, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
+import { statementsIn } from '../../../semantic/statements.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
 import { mayHaveType } from '../../../semantic/types.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
-import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import { removeExpiryStatement } from '../text/comments.js';
-import { isPure } from '../../../semantic/purity.js';
+import type { Node } from '../../../support/types.js';
+import { decline, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { doubtsAt, identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
+import { unitOfExpire } from '../command/operands.js';
+import { listTriesAround } from '../command/unhandled.js';
+import { dropComments, removeWithNote } from '../text/comments.js';
 import {
-  writeCall,
   operandText,
   prepend,
+  removeStatement,
   replace,
   replaceOperand,
   replaceRange,
   stringLiteral,
   withParentheses,
+  writeCall,
 } from '../text/edits.js';
 import { mayChangeBefore, mayThrowAt } from './early-reads.js';
-import { writeLockOptions, spellingOf } from './options.js';
+import { spellingOf, writeLockOptions } from './options.js';
 
 export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere }: LockCall): Draft | null {
   if (!command || isSentElsewhere) decline('sentElsewhere', call);
@@ -47,22 +50,14 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
   // A helper sets the TTL of other keys too, so its call goes instead.
   const wrappers =
     fn && helper && fn !== helper && onlyForwards(helper, command)
-      ? nodesIn(fn)
-          .filter((node) => node.type === 'CallExpression')
-          .filter(({ callee }) => targetOf(callee) === helper)
+      ? nodesOfType(fn, 'CallExpression').filter(({ callee }) => targetOf(callee) === helper)
       : [];
   const statement = replyNode(wrappers[0] ?? call).parent;
   const ttl =
     wrappers.length <= 1 && command.args.length === 1 ? liftOperand(command.args[0], wrappers) : null;
-  const method = /^(p?)expire$/i.exec(calleeName(call) ?? '');
-  if (
-    !ttl ||
-    !method ||
-    !isPure(ttl) ||
-    statement?.type !== 'ExpressionStatement' ||
-    functionOf(statement) !== fn
-  )
-    return null;
+  const unit = unitOfExpire(calleeName(call));
+  if (!ttl || !unit || !isPure(ttl)) return null;
+  if (statement?.type !== 'ExpressionStatement' || functionOf(statement) !== fn) return null;
   if (isDeclaredLater(ttl, acquire.call) || mayChangeBefore(ttl, acquire.call, statement))
     decline('outOfScope', ttl);
   // Only a check between the two commands may have shown that there is a TTL.
@@ -73,24 +68,17 @@ export function mergeExpiry(acquire: LockCall, { command, call, isSentElsewhere 
   const onlyTestsReply = (node: Node): boolean =>
     tests.includes(node) ||
     (node.type === 'LogicalExpression' && [node.left, node.right].every(onlyTestsReply));
-  const others = [statement, ...ancestorsOf(statement)]
-    .flatMap(conditionsOf)
+  const others = conditionsAround(statement)
     .filter(([condition]) => condition.range[1] >= acquire.call.range[1])
     .flatMap(splitCondition)
     .filter(([condition]) => !onlyTestsReply(condition));
   if (others.length > 0) return null;
-  const draft = setWithTtl(acquire, method[1] ? 'PX' : 'EX', ttl);
-  if (!draft) return null;
+  const set = setWithTtl(acquire, unit, ttl);
+  if (!set) return null;
   const mayFail =
     mayThrowAt(ttl, acquire.call) || (isHandledApart(statement, acquire.call) && !isPositiveInteger(ttl));
-  return {
-    ...draft,
-    edits: [...draft.edits, removeExpire(statement, acquire.call)],
-    caveats: [
-      ...(draft.caveats ?? []),
-      ...(mayFail ? [{ change: 'behaviour', at: spanOf(call) } as const] : []),
-    ],
-  };
+  const caveats = [...set.caveats, ...doubtsAt('behaviour', mayFail ? [call] : [])];
+  return { title: 'setWithExpiry', edits: [...set.edits, removeExpire(statement, acquire.call)], caveats };
 }
 
 const isDeclaredLater = (ttl: Node, acquire: Node): boolean =>
@@ -100,15 +88,11 @@ const isDeclaredLater = (ttl: Node, acquire: Node): boolean =>
 
 /** True if a `catch` takes an error of the EXPIRE, such as for a TTL that is no integer, but would not take that of the acquire. */
 const isHandledApart = (expire: Node, acquire: Node): boolean =>
-  ancestorsOf(expire).some(
-    (node) =>
-      node.type === 'TryStatement' &&
-      node.handler &&
-      contains(node.block, expire) &&
-      !contains(node, acquire),
-  );
+  listTriesAround(expire).some((region) => region.handler && !contains(region, acquire));
 
 const isPositiveInteger = (ttl: Node): boolean => /^[1-9]\d*$/.test(identityOf(evaluateString(ttl)));
+
+const NAMES_EXPIRY = /expir|\bTTL\b|过期/i;
 
 /** Also removes the `if`, `else`, `try` or `finally` that held nothing else. */
 function removeExpire(statement: Node, acquire: Node): DraftEdit {
@@ -121,55 +105,40 @@ function removeExpire(statement: Node, acquire: Node): DraftEdit {
     return owner.finalizer ? decline('expiryApart', owner) : removeExpire(owner, acquire);
   if (owner?.type === 'IfStatement' && owner.alternate === branch)
     return replaceRange(owner, [owner.consequent.range[1], owner.range[1]], '');
-  if (
-    owner?.type === 'IfStatement' &&
-    !owner.alternate &&
-    !contains(owner, acquire) &&
-    statementsIn(owner.parent)
-  )
-    return removeExpiryStatement(owner);
-  return siblings ? removeExpiryStatement(statement) : decline('expiryApart', statement);
+  const isWhole = owner?.type === 'IfStatement' && !owner.alternate && !contains(owner, acquire);
+  const removed = isWhole && statementsIn(owner.parent) ? owner : statement;
+  if (!statementsIn(removed.parent)) decline('expiryApart', statement);
+  return removeWithNote(removed, NAMES_EXPIRY) ?? dropComments(removeStatement(removed));
 }
 
 const DEFAULT_TTL_SECONDS = 600;
 
 export function addExpiry(acquire: LockCall): Draft | null {
-  const draft = acquire.command?.op === 'script' ? null : setWithTtl(acquire, 'EX', DEFAULT_TTL_SECONDS);
-  return (
-    draft && { ...draft, title: 'setWithLimit', caveats: [...(draft.caveats ?? []), { change: 'addsTtl' }] }
-  );
+  const set = acquire.command?.op === 'script' ? null : setWithTtl(acquire, 's', DEFAULT_TTL_SECONDS);
+  return set && { title: 'setWithLimit', edits: set.edits, caveats: [...set.caveats, { change: 'addsTtl' }] };
 }
 
 function setWithTtl(
   { command, call, isSentElsewhere }: LockCall,
-  unit: 'EX' | 'PX',
+  unit: 'ms' | 's',
   ttl: Node | number,
-): Draft | null {
+): { edits: DraftEdit[]; caveats: Caveat[] } | null {
   if (!command || isSentElsewhere) decline('sentElsewhere', call);
-  const {
-    receiver,
-    keys: [key],
-    value,
-    options,
-    op,
-  } = command;
+  const { receiver, keys, value, options, op } = command;
   const { library, certainty } = identifyClient(command);
   // Other clients silently ignore options in a foreign spelling, which would drop NX.
   const spelling = spellingOf(library ?? (calleeName(call) === 'setNX' ? 'node-redis' : 'ioredis'));
-  if (!receiver || !key || !value || !spelling || isOptionalChain(call)) return null;
+  if (!receiver || !value || !spelling || isOptionalChain(call)) return null;
   const written = writeLockOptions(call, spelling, unit, ttl);
-  const draft = {
-    title: 'setWithExpiry',
-    caveats: certainty === 'guessed' ? [{ change: 'unknownClient' } as const] : [],
-  } as const;
+  const caveats: Caveat[] = certainty === 'guessed' ? [{ change: 'unknownClient' }] : [];
   const [, , only, another] = call.arguments;
   if (op === 'set')
     return options.spelling === spelling && options.nx && !options.get && !options.hidden && only && !another
-      ? { ...draft, edits: [replace(only, written.join(', '))] }
+      ? { caveats, edits: [replace(only, written)] }
       : null;
   const reply = replyNode(call);
   if (op !== 'setnx' || reply.type !== 'AwaitExpression') return null;
-  const set = writeCall(`${operandText(receiver)}.set`, [textOf(key), textOf(value), ...written]);
+  const set = writeCall(`${operandText(receiver)}.set`, [...keys.map(textOf), textOf(value), written]);
   const variable = holderOf(reply);
   const type = variable?.identifiers[0]?.typeAnnotation?.typeAnnotation.type ?? 'TSAnyKeyword';
   const tests =
@@ -177,16 +146,9 @@ function setWithTtl(
       ? [null]
       : readsOfReply(call).map(adaptTest);
   if (tests.every((edits) => edits !== null))
-    return { ...draft, edits: [replace(call, set), ...tests.flat()] };
-  return {
-    ...draft,
-    edits: [
-      replaceOperand(
-        reply,
-        repliesWithBooleans(command) ? `(await ${set}) !== null` : `(await ${set}) ? 1 : 0`,
-      ),
-    ],
-  };
+    return { caveats, edits: [replace(call, set), ...tests.flat()] };
+  const oldReply = repliesWithBooleans(command) ? `(await ${set}) !== null` : `(await ${set}) ? 1 : 0`;
+  return { caveats, edits: [replaceOperand(reply, oldReply)] };
 }
 
 /** SET replies `'OK'` or null where SETNX replied 1 or 0. Null if the reply is more than tested. */

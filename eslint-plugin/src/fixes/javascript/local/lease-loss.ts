@@ -1,6 +1,6 @@
 /** Fixes that make code notice a lost lease, and stop a renewal with its work. */
 import { failsHealthyWork, type Finding } from 'lockproof-engine';
-import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
+import { contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
@@ -15,6 +15,7 @@ import { decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.
 import { matchHeldFlag } from '../command/match/held.js';
 import { isOnTimer, matchWorkFailure } from '../command/match/work-failure.js';
 import { existingRef } from '../command/token-ref.js';
+import { listTriesAround } from '../command/unhandled.js';
 import { writeHeldFlag } from '../command/write/held.js';
 import { checkReply, writeIsFailure, writeLossWarning, writeWorkFailure } from '../command/write/loss.js';
 import { insertParameter } from '../signature/write.js';
@@ -127,9 +128,7 @@ function warnsItself({ callee }: CallExpression): boolean {
 
 export function rethrowLoss(renewal: CallExpression): Draft | null {
   if (isOnTimer(renewal)) decline('onTimer', renewal);
-  const handler = ancestorsOf(renewal)
-    .filter((node) => node.type === 'TryStatement')
-    .find((node) => node.handler && contains(node.block, renewal))?.handler;
+  const handler = listTriesAround(renewal).find((region) => region.handler)?.handler;
   const last = handler?.body.body.at(-1);
   return handler?.param?.type === 'Identifier' && last && functionOf(last) === functionOf(renewal)
     ? stopWhenLost([insertAfter(last, `throw ${handler.param.name};`)])

@@ -10,7 +10,7 @@ import type { RedisCommand } from '../../../semantic/commands.js';
 import { listMethods, ownerOf } from '../../../semantic/contracts.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { asParameter } from '../../../semantic/functions.js';
-import { fileOf, nodesIn, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { targetsOf } from '../../../semantic/targets.js';
 import { hasType } from '../../../semantic/types.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
@@ -54,17 +54,12 @@ export function writeCallOfNxMethod(call: CallExpression): string | null {
   return name ? writeCall(`${operandText(receiver)}.${name}`, call.arguments.map(textOf)) : null;
 }
 
-function listSent(fn: FunctionNode, depth = MAX_WRAPPERS): Sent[] {
-  return nodesIn(fn.body).flatMap((call) => {
-    if (call.type !== 'CallExpression') return [];
-    const target = depth > 0 && targetOf(call.callee);
-    if (target)
-      return listSent(target, depth - 1).map(({ command, wrappers }) => ({
-        command,
-        wrappers: [...wrappers, call],
-      }));
+function listSent(fn: FunctionNode, wrappers: readonly CallExpression[] = []): Sent[] {
+  return nodesOfType(fn.body, 'CallExpression').flatMap((call) => {
+    const target = wrappers.length < MAX_WRAPPERS && targetOf(call.callee);
+    if (target) return listSent(target, [call, ...wrappers]);
     const command = fileOf(call).facts().commandOf.get(call);
-    return command ? { command, wrappers: [] } : [];
+    return command ? { command, wrappers } : [];
   });
 }
 

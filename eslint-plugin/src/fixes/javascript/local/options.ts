@@ -1,19 +1,19 @@
 /** Fixes for the options and arguments of one command. */
-import type { LockCall } from '../../../locks/index.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
+import { dialectOf, libraryOfSpelling, type ClientLibrary } from 'lockproof-engine/clients';
 import { SCRIPT_CALLS, type Mismatch } from '../../../locks/dialects.js';
-import { type ClientLibrary, dialectOf, libraryOfSpelling } from 'lockproof-engine/clients';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
+import type { LockCall } from '../../../locks/index.js';
 import { functionOf } from '../../../semantic/ast.js';
+import { clientOf } from '../../../semantic/clients.js';
+import type { RedisCommand } from '../../../semantic/commands.js';
+import { PROJECT } from '../../../semantic/reach.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
-import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
-import { assertDeclaredAsProvided } from '../command/client.js';
-import { clientOf } from '../../../semantic/clients.js';
 import { hasType } from '../../../semantic/types.js';
-import { PROJECT } from '../../../semantic/reach.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { decline, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { assertDeclaredAsProvided } from '../command/client.js';
+import { append, replace, replaceRange, stringLiteral } from '../text/edits.js';
 
 type Spelling = NonNullable<Mismatch['right']>;
 
@@ -31,16 +31,16 @@ const needsNumber = (spelling: Spelling, ttl: Node): boolean =>
 export function writeLockOptions(
   at: Node,
   spelling: Spelling,
-  unit: 'EX' | 'PX',
+  unit: 'ms' | 's',
   amount: Node | number,
-): string[] {
+): string {
   const isNumber = typeof amount === 'number';
   const written = isNumber ? String(amount) : textOf(amount);
   const ttl = !isNumber && needsNumber(spelling, amount) ? `Number(${written})` : written;
-  if (spelling === 'positional') return [stringLiteral(at, unit), ttl, stringLiteral(at, 'NX')];
-  return [
-    spelling === 'upper' ? `{ NX: true, ${unit}: ${ttl} }` : `{ nx: true, ${unit.toLowerCase()}: ${ttl} }`,
-  ];
+  const option = unit === 's' ? 'EX' : 'PX';
+  if (spelling === 'positional') return `${stringLiteral(at, option)}, ${ttl}, ${stringLiteral(at, 'NX')}`;
+  if (spelling === 'upper') return `{ NX: true, ${option}: ${ttl} }`;
+  return `{ nx: true, ${option.toLowerCase()}: ${ttl} }`;
 }
 
 function replaceArguments(call: CallExpression, from: number, code: string): DraftEdit {
@@ -70,16 +70,8 @@ export function respellOptions(
       ),
     };
   if (hidden) return null;
-  return {
-    title: 'otherSpelling',
-    edits: [
-      replaceArguments(
-        call,
-        2,
-        writeLockOptions(call, right, ttl.unit === 's' ? 'EX' : 'PX', ttl.node).join(', '),
-      ),
-    ],
-  };
+  const options = writeLockOptions(call, right, ttl.unit, ttl.node);
+  return { title: 'otherSpelling', edits: [replaceArguments(call, 2, options)] };
 }
 
 export function respellScriptKeys(

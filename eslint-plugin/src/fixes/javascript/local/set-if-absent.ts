@@ -5,12 +5,11 @@
  *       await redis.set(key, value, 'EX', ttl);        return (await redis.set(key, value, 'EX', ttl, 'NX')) === 'OK';
  *     }                                              }
  */
-import { contains } from 'lockproof-engine/syntax';
 import { calleeName, isOptionalChain } from '../../../semantic/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
 import { ownerOf } from '../../../semantic/contracts.js';
 import { isPure } from '../../../semantic/purity.js';
-import { fileOf, textOf } from '../../../semantic/sources.js';
+import { commandsIn, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { targetsOf } from '../../../semantic/targets.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
@@ -40,9 +39,7 @@ export function matchSetWrapper(call: CallExpression): SetWrapper | null {
   const { functions, gap } = targetsOf(call);
   const [fn, other] = functions;
   if (!fn || other || gap || isOptionalChain(call)) return null;
-  const [command, another] = fileOf(fn)
-    .facts()
-    .commands.filter((one) => contains(fn, one.call));
+  const [command, another] = commandsIn(fn);
   const declaration = findWrapperDeclaration(fn, call);
   if (!command || another || !declaration || ('override' in declaration.whole && declaration.whole.override))
     return null;

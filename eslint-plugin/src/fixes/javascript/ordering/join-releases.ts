@@ -18,29 +18,28 @@ import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { outcomeAt } from '../../../semantic/reply-uses.js';
-import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../semantic/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import type { Draft, DraftEdit } from '../../plan/draft.js';
+import type { DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { dropComments, removeWithComments } from '../text/comments.js';
+import { removeWithComments, removeWithNote } from '../text/comments.js';
 import {
   append,
   asCode,
   block,
-  indentRange,
   ifStatement,
+  indentRange,
   insertAfter,
   insertBefore,
   lines,
   prepend,
-  removeLines,
   replaceRange,
 } from '../text/edits.js';
 import { Names } from '../text/names.js';
-import { findStartOfWork, mayKeepForLaterRequest, referencesTo } from './work.js';
+import { findStartOfWork, listCallsTo, mayKeepForLaterRequest, referencesTo } from './work.js';
 
-export function joinReleases({ file, finding, lock }: FixRequest): Draft | null {
+export function joinReleases({ file, finding, lock }: FixRequest): DraftEdit[] | null {
   const model = finding?.details?.release && statementOf(finding.details.release);
   const fn = model && functionOf(model);
   if (!finding || !lock || !fn || model.type !== 'ExpressionStatement') return null;
@@ -48,10 +47,7 @@ export function joinReleases({ file, finding, lock }: FixRequest): Draft | null 
   const releases = nodesIn(fn.body).filter(
     (node) => node.type === model.type && textOf(node) === textOf(model),
   );
-  const sent = lock.commands.flatMap(({ command, effect }) =>
-    effect.kind === 'delete' ? command.callStack : [],
-  );
-  const areAlike = sent.every(
+  const areAlike = listCallsTo('delete', lock).every(
     (call) => !contains(fn.body, call) || releases.some((one) => contains(one, call)),
   );
   const work = acquire?.type === 'CallExpression' && areAlike ? findWork(acquire, model, releases) : [];
@@ -60,17 +56,14 @@ export function joinReleases({ file, finding, lock }: FixRequest): Draft | null 
   if (!releases.every((release) => functionOf(release) === fn && statementsIn(release.parent))) return null;
   const kept = releases.filter((release) => !mayBeJoined(release, work));
   const isInWork = (node: Node): boolean => work.some((statement) => contains(statement, node));
-  const acquiresAgain = lock.commands.some(
-    ({ command, effect }) => effect.kind === 'acquire' && command.callStack.some(isInWork),
-  );
+  const acquiresAgain = listCallsTo('acquire', lock).some(isInWork);
   if (!kept.every(isInWork) || (kept.length > 0 && acquiresAgain)) return null;
   if (mayKeepForLaterRequest(work, file, lock)) return null;
   const removals = releases.filter((release) => !kept.includes(release)).map(removeRelease);
   if (!removals.every((edit) => edit !== null)) return null;
   const isKept = ({ range: [at] }: DraftEdit): boolean =>
     !removals.some(({ range }) => range[0] <= at && at < range[1]);
-  const names = new Names();
-  const flag = kept.length > 0 && names.declare(first.parent, 'isReleased', 'hasReleased');
+  const flag = kept.length > 0 && new Names().declare(first.parent, 'isReleased', 'hasReleased');
   const release = asCode(textOf(model), model);
   const finalizer = block('finally', flag ? ifStatement(model, `!${flag}`, release) : release);
   const marks = flag
@@ -87,11 +80,7 @@ export function joinReleases({ file, finding, lock }: FixRequest): Draft | null 
           ...indentRange(first.parent, [first.range[0], last.range[1]]).filter(isKept),
           insertAfter(last, `} ${finalizer}`),
         ];
-  return {
-    title: 'releaseInFinally',
-    edits: [...marks.slice(0, 1), ...wrapping, ...marks.slice(1), ...removals],
-    caveats: [{ change: 'releasesOnError' }],
-  };
+  return [...marks.slice(0, 1), ...wrapping, ...marks.slice(1), ...removals];
 }
 
 /** The statements from the successful acquire to the last release. Empty unless their normal end releases the lock. */
@@ -165,15 +154,8 @@ const NAMES_RELEASE = /releas|unlock|释放|解锁/i;
 /** Null if it would leave an empty block. */
 function removeRelease(release: Node): DraftEdit | null {
   const { parent } = release;
-  const [comment, another] = sourceOf(release).getCommentsBefore(release);
-  const isAbove =
-    comment?.type === 'Line' &&
-    !another &&
-    sourceOf(release).lines[comment.loc.start.line - 1]?.trim().startsWith('//');
   if (statementsIn(parent)?.length !== 1)
-    return isAbove && NAMES_RELEASE.test(comment.value)
-      ? dropComments(removeLines(release, comment.range[0]))
-      : removeWithComments(release);
+    return removeWithNote(release, NAMES_RELEASE) ?? removeWithComments(release);
   const region = parent?.parent;
   return region?.type === 'TryStatement' && region.finalizer === parent && region.handler
     ? replaceRange(region, [region.handler.range[1], region.range[1]], '')

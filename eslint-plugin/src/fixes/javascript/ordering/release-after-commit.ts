@@ -1,10 +1,11 @@
 /** Swaps a release with the commit that directly follows it, or a transaction with the lock call that is its whole body. */
+import { contains } from 'lockproof-engine/syntax';
+import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { nodesIn, sourceOf } from '../../../semantic/sources.js';
-import { contains } from 'lockproof-engine/syntax';
+import { referencesTo } from './work.js';
 
 export function releaseAfterCommit({ node, finding }: FixRequest): Draft | null {
   const commit = finding?.details?.counterpart;
@@ -41,18 +42,12 @@ function callbackOf(call: Node): TSESTree.ArrowFunctionExpression | null {
 function swapCalls(transaction: Node, lock: Node): DraftEdit[] | null {
   const [outer, inner] = [callbackOf(transaction), callbackOf(lock)];
   if (!outer || !inner || onlyCallOf(outer.body) !== lock || inner.params.length > 0) return null;
-  const source = sourceOf(lock);
-  const handles = source.getDeclaredVariables(outer).flatMap(({ references }) => references);
   const head = (call: Node, callback: Node): Range => [call.range[0], callback.range[0]];
-  if (
-    handles.some(({ identifier }) => !contains(inner.body, identifier)) ||
-    nodesIn(transaction).some(
-      (node) =>
-        node.type === 'AwaitExpression' &&
-        (node.range[0] < outer.range[0] || (contains(lock, node) && node.range[0] < inner.range[0])),
-    )
-  )
-    return null;
+  const needsTransaction = referencesTo([outer]).some((handle) => !contains(inner.body, handle));
+  const waitsInHead = nodesOfType(transaction, 'AwaitExpression').some(
+    (wait) => wait.range[0] < outer.range[0] || (contains(lock, wait) && wait.range[0] < inner.range[0]),
+  );
+  if (needsTransaction || waitsInHead) return null;
   return [
     ...swap(lock, head(transaction, outer), head(lock, inner)),
     ...swap(lock, rangeOfParameters(outer), rangeOfParameters(inner)),

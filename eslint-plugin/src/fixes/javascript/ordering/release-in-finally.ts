@@ -1,18 +1,20 @@
 /** Wraps the work between an acquire and its release in `try`, and the release in `finally`. */
 import { contains, isJump } from 'lockproof-engine/syntax';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { Node, TSESTree } from '../../../support/types.js';
-import type { Draft } from '../../plan/draft.js';
+import type { Draft, DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { indentRange, lines, prepend, replaceRange } from '../text/edits.js';
 import { joinReleases } from './join-releases.js';
-import { findStartOfWork, mayKeepForLaterRequest, referencesTo } from './work.js';
+import { findStartOfWork, listCallsTo, mayKeepForLaterRequest, referencesTo } from './work.js';
 
-export const releaseInFinally = (request: FixRequest): Draft | null =>
-  wrapOnlyRelease(request) ?? joinReleases(request);
+export function releaseInFinally(request: FixRequest): Draft | null {
+  const edits = wrapOnlyRelease(request) ?? joinReleases(request);
+  return edits && { title: 'releaseInFinally', edits, caveats: [{ change: 'releasesOnError' }] };
+}
 
-function wrapOnlyRelease({ file, finding, lock }: FixRequest): Draft | null {
+function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | null {
   const release = finding?.details?.release && statementOf(finding.details.release);
   if (!finding || !lock || !release?.parent || !canRunInFinally(release)) return null;
   const existing = tryThatOnlyRuns(release);
@@ -21,37 +23,25 @@ function wrapOnlyRelease({ file, finding, lock }: FixRequest): Draft | null {
   const work = body.slice(findStartOfWork(body, finding.keyState.acquire.callStack), body.indexOf(end));
   const [first] = work;
   if (!first || first.loc.start.line === end.loc.start.line) return null;
-  const releases = lock.commands.flatMap(({ command, effect }) =>
-    effect.kind === 'delete' ? command.callStack : [],
-  );
+  const releases = listCallsTo('delete', lock);
   if (work.some((statement) => releases.some((call) => contains(statement, call)))) return null;
   if (mayKeepForLaterRequest(work, file, lock)) return null;
   if (existing) return moveIntoTry(first, work, existing);
   const last = body.at(-1);
   // `return result` after the release moves into the block that declares `result`.
-  const moved =
-    last &&
-    body.at(-2) === release &&
-    returnsVariable(last) &&
-    sourceOf(last).getCommentsBefore(last).length === 0
-      ? last
-      : null;
+  const moved = last && body.at(-2) === release && isBareReturn(last) ? last : null;
   const escaping = referencesTo(work).filter(
     ({ range }) => range[0] >= release.range[0] || range[0] < first.range[0],
   );
   if (escaping.some((name) => !moved || !contains(moved, name))) return null;
   const movesReturn = moved && escaping.length > 0;
-  return {
-    title: 'releaseInFinally',
-    edits: [
-      prepend(first, lines('try {', '\t')),
-      ...indentRange(release.parent, [first.range[0], release.range[0]]),
-      prepend(release, lines(...(movesReturn ? [`\t${textOf(moved)}`] : []), '} finally {', '\t')),
-      ...indentRange(release, release.range),
-      replaceRange(release, [release.range[1], (movesReturn ? moved : release).range[1]], lines('', '}')),
-    ],
-    caveats: [{ change: 'releasesOnError' }],
-  };
+  return [
+    prepend(first, lines('try {', '\t')),
+    ...indentRange(release.parent, [first.range[0], release.range[0]]),
+    prepend(release, lines(...(movesReturn ? [`\t${textOf(moved)}`] : []), '} finally {', '\t')),
+    ...indentRange(release, release.range),
+    replaceRange(release, [release.range[1], (movesReturn ? moved : release).range[1]], lines('', '}')),
+  ];
 }
 
 /** A `catch` would swallow the errors of statements that move into the `try`, and other clean-up may depend on them. */
@@ -69,32 +59,29 @@ function moveIntoTry(
   first: Node,
   work: readonly Node[],
   { block, range, parent }: TSESTree.TryStatement,
-): Draft | null {
+): DraftEdit[] | null {
   const source = sourceOf(block);
   const [next] = block.body;
   if (!next || source.getCommentsBefore(next).length + source.getCommentsBefore(block).length > 0)
     return null;
-  const declared = new Set(
-    block.body.flatMap((node) => source.getDeclaredVariables(node)).map(({ name }) => name),
-  );
+  const declared = block.body.flatMap((node) => source.getDeclaredVariables(node)).map(({ name }) => name);
   const isShadowed = work
-    .flatMap((node) => nodesIn(node))
-    .some((node) => node.type === 'Identifier' && declared.has(node.name));
+    .flatMap(nodesIn)
+    .some((one) => one.type === 'Identifier' && declared.includes(one.name));
   const escapes = referencesTo(work).some(({ range: [at] }) => at < first.range[0] || at >= block.range[1]);
   if (isShadowed || escapes) return null;
-  return {
-    title: 'releaseInFinally',
-    edits: [
-      prepend(first, lines('try {', '\t')),
-      ...indentRange(parent, [first.range[0], range[0]]),
-      replaceRange(block, [range[0], next.range[0]], lines('\t')),
-    ],
-    caveats: [{ change: 'releasesOnError' }],
-  };
+  return [
+    prepend(first, lines('try {', '\t')),
+    ...indentRange(parent, [first.range[0], range[0]]),
+    replaceRange(block, [range[0], next.range[0]], lines('\t')),
+  ];
 }
 
-const returnsVariable = (statement: Node): boolean =>
-  statement.type === 'ReturnStatement' && statement.argument?.type === 'Identifier';
+/** True for `return name` without a comment above it. */
+const isBareReturn = (statement: Node): boolean =>
+  statement.type === 'ReturnStatement' &&
+  statement.argument?.type === 'Identifier' &&
+  sourceOf(statement).getCommentsBefore(statement).length === 0;
 
 /** A jump out of `finally` would discard the work's result or error. */
 const canRunInFinally = (statement: Node): boolean =>

@@ -6,7 +6,7 @@ import { isPaired, withCallers } from '../../../project/description/sites/index.
 import type { OpenFile } from '../../../project/open-file.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { PROJECT } from '../../../semantic/reach.js';
-import { nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { catchObstacle, Obstacle } from '../../plan/draft.js';
 
@@ -40,19 +40,18 @@ export function findStartOfWork(body: readonly Node[], acquires: readonly Node[]
     : body.length;
 }
 
-const returnsEarly = (work: readonly Node[]): boolean =>
-  work.some((statement) =>
-    nodesIn(statement).some(
-      (node) => node.type === 'ReturnStatement' && functionOf(node) === functionOf(statement),
-    ),
-  );
-
 /** A `return` may keep the lock for a later request, as a booking does until it is paid. A `finally` would end the lock at once. */
 export function mayKeepForLaterRequest(work: readonly Node[], file: OpenFile, lock: FileLock): boolean {
-  if (!returnsEarly(work)) return false;
+  const returns = (statement: Node): boolean =>
+    nodesOfType(statement, 'ReturnStatement').some((exit) => functionOf(exit) === functionOf(statement));
+  if (!work.some(returns)) return false;
   const sites = catchObstacle(() => descriptionOf(file, lock, PROJECT).all);
   return (
     !(sites instanceof Obstacle) &&
     sites.some((site) => site.use.role === 'release' && !withCallers(site).every(isPaired))
   );
 }
+
+/** The commands with this effect on the lock, and the calls that have led to them. */
+export const listCallsTo = (kind: 'acquire' | 'delete', { commands }: FileLock): Node[] =>
+  commands.flatMap(({ command, effect }) => (effect.kind === kind ? command.callStack : []));

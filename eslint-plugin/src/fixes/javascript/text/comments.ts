@@ -1,4 +1,5 @@
 /** Removes the comments that a fix makes untrue, or leaves without a subject. All others stay. */
+import { ancestorsOf } from 'lockproof-engine/syntax';
 import { stringValue } from '../../../semantic/ast.js';
 import { sourceOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
@@ -7,7 +8,6 @@ import type { DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine } from '../import/text.js';
 import { removeLines, replaceRange } from './edits.js';
-import { ancestorsOf } from 'lockproof-engine/syntax';
 
 const deliberate = new WeakSet<DraftEdit>();
 
@@ -52,13 +52,11 @@ export function removeWithComments(statement: Node, mayDropAbove = true): DraftE
   return dropComments(removeLines(statement, start, end ?? undefined));
 }
 
-const NAMES_EXPIRY = /expir|\bTTL\b|过期/i;
-
-/** Removes a statement that only sets a TTL, with the comments in it, and with one above it that speaks of the TTL. */
-export function removeExpiryStatement(statement: Node): DraftEdit {
+/** Removes a statement with the comments in it, and with the one above it. Null unless that one speaks of this subject. */
+export function removeWithNote(statement: Node, subject: RegExp): DraftEdit | null {
   const [note, another] = commentsAbove(statement);
-  const isOwn = note && !another && !isDirective(note) && NAMES_EXPIRY.test(note.value);
-  return dropComments(removeLines(statement, (isOwn ? note : statement).range[0]));
+  const isOwn = note && !another && !isDirective(note) && subject.test(note.value);
+  return isOwn ? dropComments(removeLines(statement, note.range[0])) : null;
 }
 
 /** The statement, method or member that holds a function or signature, and has its comments. */
@@ -74,50 +72,34 @@ export const docCommentOf = (fn: Node): TSESTree.Comment | undefined =>
 
 /** Removes the brackets of `@param {string} [token]`. */
 export function documentAsRequired(fn: Node, name: string): DraftEdit[] {
-  const comment = docCommentOf(fn);
-  const tags = [...(comment?.value ?? '').matchAll(/(?<=@param (?:\{.*?\} )?)\[([\w$]+)(?:=[^\]]*)?\]/g)];
-  return tags.flatMap(({ 0: whole, 1: tagged, index }) => {
-    const start = (comment?.range[0] ?? 0) + 2 + index;
-    return tagged === name ? replaceRange(fn, [start, start + whole.length], name) : [];
-  });
+  const tags = findInComment(docCommentOf(fn), /(?<=@param (?:\{.*?\} )?)\[([\w$]+)(?:=[^\]]*)?\]/g);
+  return tags.flatMap(([[, tagged], range]) => (tagged === name ? replaceRange(fn, range, name) : []));
 }
 
-/** Where a comment quotes a string, in any quotes. */
-function findQuotations(comment: TSESTree.Comment, value: Node): Range[] {
-  const text = stringValue(value);
-  return [...comment.value.matchAll(/(['"`])([^'"`\n]+)\1/g)]
-    .filter((match) => match[2] === text)
-    .map(({ 0: whole, index }) => [
-      comment.range[0] + 2 + index,
-      comment.range[0] + 2 + index + whole.length,
-    ]);
+/** The matches of a pattern in a comment, with their ranges in the file. */
+function findInComment(comment: TSESTree.Comment | undefined, pattern: RegExp): [RegExpExecArray, Range][] {
+  return [...(comment?.value ?? '').matchAll(pattern)].map((match) => {
+    const start = (comment?.range[0] ?? 0) + '/*'.length + match.index;
+    return [match, [start, start + match[0].length]];
+  });
 }
 
 /** Names the token where a comment above the command spells it out with its old value, as in `// SET key "1" NX`. */
 export function requoteValue(value: Node, token: string): DraftEdit[] {
   const statement = statementOf(value);
-  return (statement ? commentsAbove(statement) : []).flatMap((comment) =>
-    findQuotations(comment, value)
-      .filter(([start]) => /\bSET(?:NX)? \S+ $/.test(sourceOf(value).text.slice(comment.range[0], start)))
-      .map((range) => replaceRange(value, range, token)),
-  );
+  return (statement ? commentsAbove(statement) : [])
+    .flatMap((comment) => findInComment(comment, /(?<=\bSET(?:NX)? \S+ )['"`]([^'"`\n]+)['"`]/g))
+    .flatMap(([[, quoted], range]) =>
+      quoted === stringValue(value) ? replaceRange(value, range, token) : [],
+    );
 }
 
 /** Removes an aside such as `(default: 'locked')` from the `@param` tag of a parameter that loses this default. */
 export function removeDocumentedDefault(fn: Node, name: string, fallback: Node): DraftEdit[] {
-  const comment = docCommentOf(fn);
-  if (!comment) return [];
-  const quotations = findQuotations(comment, fallback);
-  return [
-    ...comment.value.matchAll(
-      /(@param (?:\{.*?\} )?(\S+) [^(（\n]*?) ?[(（][^'"`()（）\n]*(['"`])[^'"`\n]+\3[)）]/g,
-    ),
-  ].flatMap(({ 0: whole, 1: kept = '', 2: tagged, index }) => {
-    const start = comment.range[0] + 2 + index;
-    const range: Range = [start + kept.length, start + whole.length];
-    const isStale = tagged === name && quotations.some(([from, to]) => range[0] < from && to < range[1]);
-    return isStale ? replaceRange(fn, range, '') : [];
-  });
+  const aside = /(?<=@param (?:\{.*?\} )?(\S+) [^(（\n]*) ?[(（][^'"`()（）\n]*['"`]([^'"`\n]+)['"`][)）]/g;
+  return findInComment(docCommentOf(fn), aside).flatMap(([[, tagged, quoted], range]) =>
+    tagged === name && quoted === stringValue(fallback) ? replaceRange(fn, range, '') : [],
+  );
 }
 
 /** Heuristic: a note that the command is not atomic yet. */

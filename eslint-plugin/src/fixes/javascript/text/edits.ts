@@ -1,14 +1,14 @@
 /** Edits in the style of their file. Generated code has a tab per level and semicolons, which `render` converts. */
 import { parentOf } from '../../../semantic/ast.js';
+import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { statementsIn } from '../../../semantic/statements.js';
 import type { CallExpression, Node, Range, TSESTree } from '../../../support/types.js';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
-import { type DraftEdit, decline } from '../../plan/draft.js';
-import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
 import { styleOf } from '../import/declaration.js';
 import { startWithComments } from '../import/header.js';
 import { endOfLine, newlineOf } from '../import/text.js';
 import { columnsOf, layoutOf } from './layout.js';
-import { statementsIn } from '../../../semantic/statements.js';
 
 /** Marks a line break of generated code, so that line breaks in the user's own expressions stay as they are. */
 const BREAK = '\0';
@@ -22,14 +22,10 @@ export const indentOf = (node: Node): string =>
   /^\s*/.exec(sourceOf(node).lines[node.loc.start.line - 1] ?? '')?.[0] ?? '';
 
 /** The user's text of a statement as generated code, which takes the indentation of its new place. */
-export const asCode = (text: string, statement: Node): string =>
-  lines(
-    ...text
-      .split(/\r?\n/)
-      .map((line, index) =>
-        index > 0 && line.startsWith(indentOf(statement)) ? line.slice(indentOf(statement).length) : line,
-      ),
-  );
+export function asCode(text: string, statement: Node): string {
+  const lineStart = new RegExp(String.raw`\r?\n(?:${indentOf(statement)})?`);
+  return lines(...text.split(lineStart));
+}
 
 /** The code in front of a node on its line. */
 export const textBefore = (node: Node): string =>
@@ -172,12 +168,10 @@ export function declareBefore(node: Node, code: string): DraftEdit[] {
   ];
 }
 
-export const insertAfter = (statement: Node, code: string): DraftEdit =>
-  insertAt(
-    statement,
-    endOfLine(sourceOf(statement), ownRange(statement)[1]) ?? ownRange(statement)[1],
-    lines('', code),
-  );
+export function insertAfter(statement: Node, code: string): DraftEdit {
+  const [, end] = ownRange(statement);
+  return insertAt(statement, endOfLine(sourceOf(statement), end) ?? end, lines('', code));
+}
 
 /** Adds braces to a branch without them, and spreads a one-line block over lines. */
 export function replaceStatement(statement: Node, code: string): DraftEdit {
@@ -218,11 +212,8 @@ export function removeLines(statement: Node, from: number, to = ownRange(stateme
 /** The offsets of the lines that start within a range, except those inside template literals. */
 function listLineStarts(container: Node, [start, end]: Range): number[] {
   const templates = nodesIn(container).filter(({ type }) => type === 'TemplateElement');
-  return [
-    ...sourceOf(container)
-      .text.slice(start, end)
-      .matchAll(/\n(?=[ \t]*\S)/g),
-  ]
+  const text = sourceOf(container).text.slice(start, end);
+  return [...text.matchAll(/\n(?=[ \t]*\S)/g)]
     .map(({ index }) => start + index + 1)
     .filter((offset) => !templates.some(({ range }) => range[0] < offset && offset < range[1]));
 }

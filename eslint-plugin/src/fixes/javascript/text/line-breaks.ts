@@ -8,8 +8,8 @@ import type { Layout } from './layout.js';
 interface Break {
   readonly at: number;
   readonly isIndented: boolean;
-  /** The trailing comma of a list, if it gets one. */
-  readonly comma?: ',';
+  /** The trailing comma of a list, or nothing. */
+  readonly comma: string;
 }
 
 /** Breaks that are made together. */
@@ -94,7 +94,7 @@ function listLinks(call: Node, text: string): Break[] {
   return text[object.range[1]] === '.' ? [...listLinks(object, text), indentAt(object.range[1])] : [];
 }
 
-const indentAt = (at: number): Break => ({ at, isIndented: true });
+const indentAt = (at: number): Break => ({ at, isIndented: true, comma: '' });
 
 const hang = ({ range: [start, end] }: Node): Group => ({ breaks: [indentAt(start)], end });
 
@@ -114,15 +114,11 @@ function inBrackets(
     /^,? ?$/.test(text.slice(items[index]?.range[1], range[0])),
   );
   if (!isPlain || text.charAt(open) + text.charAt(close) !== brackets) return [];
-  const closing: Break = {
+  const closing = {
     at: close,
     isIndented: false,
-    ...(endsInComma && last.type !== 'RestElement' && { comma: ',' }),
+    comma: endsInComma && last.type !== 'RestElement' ? ',' : '',
   };
-  return [
-    {
-      breaks: [indentAt(first.range[0]), ...others.map(({ range }) => indentAt(range[0])), closing],
-      end: close + 1,
-    },
-  ];
+  const between = others.map(({ range }) => indentAt(range[0]));
+  return [{ breaks: [indentAt(first.range[0]), ...between, closing], end: close + 1 }];
 }

@@ -1,17 +1,17 @@
 /** The level and the arguments of a warning, from a call that the user's code makes to the same logger. */
-import { PROJECT } from '../../../semantic/reach.js';
+import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { calledOn, calleeName, objectProperty, stringValue } from '../../../semantic/ast.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
+import { listSignatures } from '../../../semantic/contracts.js';
 import { select, targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { isOptional, parametersOf } from '../../../semantic/functions.js';
-import { hasType } from '../../../semantic/types.js';
-import { isTypeScript, projectOf, textOf } from '../../../semantic/sources.js';
 import { isLogCall, isSentence } from '../../../semantic/logging.js';
-import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { listSignatures } from '../../../semantic/contracts.js';
+import { PROJECT } from '../../../semantic/reach.js';
 import { isPresenceAt, testsPresence } from '../../../semantic/reply-uses.js';
+import { isTypeScript, projectOf, textOf } from '../../../semantic/sources.js';
+import { hasType } from '../../../semantic/types.js';
 import { resolve } from '../../../semantic/values.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import type { CallExpression, Node } from '../../../support/types.js';
 
 export const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/common)$/;
 
@@ -21,13 +21,12 @@ export const isPlainLogger = ({ callee }: CallExpression): boolean =>
 /** `warn` if the logger is shown to have it, else the model's own level, or `error` in place of `debug`, which is usually off. */
 export function findMethod(model: CallExpression): string | null {
   const level = calleeName(model);
-  const members = select(valuesOf(calledOn(model) ?? model), 'warn', PROJECT);
-  const hasTwin = members.every(({ node }) => {
-    const own = targetOf(model.callee);
-    return !!own && !!node && 'params' in node && node.params.length === own.params.length;
-  });
+  const [logger, own] = [calledOn(model) ?? model, targetOf(model.callee)];
+  const members = select(valuesOf(logger), 'warn', PROJECT);
+  const hasTwin = members.every(
+    ({ node }) => node && 'params' in node && node.params.length === own?.params.length,
+  );
   if (level === 'warn' || isPlainLogger(model) || (members.length > 0 && hasTwin)) return 'warn';
-  const logger = calledOn(model) ?? model;
   const isOutOfSight = valuesOf(logger).every(({ kind }) => kind === 'package' || kind === 'unknown');
   if (level !== 'debug') return level === 'info' && isOutOfSight && warnsElsewhere(logger) ? 'warn' : level;
   // Every set of levels with `debug` has `error`, but the declared type of a parameter or field may leave it out.
@@ -52,20 +51,16 @@ export function listArguments(model: CallExpression, message: string): string[] 
   const own = targetOf(model.callee);
   const required = own && parametersOf(own).filter((one) => !isOptional(one));
   if (hasType(first, 'string')) {
+    if (!second) return [message];
     if (required)
-      return !second ||
-        required.length <= 1 ||
-        (!isTypeScript(model) && required.slice(1).every(mayBeLeftOut))
-        ? [message]
-        : null;
-    const isEnough = second?.type === 'ObjectExpression' && !isTypeScript(model);
+      return required.slice(1).every((one) => !isTypeScript(model) && mayBeLeftOut(one)) ? [message] : null;
+    const isEnough = second.type === 'ObjectExpression' && !isTypeScript(model);
     // Without types, a missing error or object of fields is simply undefined. The loggers of packages make them optional.
     const takesData =
-      !!second &&
       (!isTypeScript(model) || valuesOf(model.callee).every(({ kind }) => kind === 'package')) &&
       isSentence(first) &&
       !model.arguments.slice(1).some(isText);
-    return !second || isEnough || takesData ? [message] : null;
+    return isEnough || takesData ? [message] : null;
   }
   if (first.type !== 'ObjectExpression' || third) return null;
   const type = required?.[0]?.type === 'Identifier' ? required[0].typeAnnotation?.typeAnnotation : undefined;

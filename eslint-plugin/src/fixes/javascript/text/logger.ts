@@ -1,5 +1,5 @@
 /** Writes a warning through the logger that the file or the class already uses, in the form of one of its calls. */
-import { once } from '../../../support/once.js';
+import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import {
   calledOn,
   calleeName,
@@ -9,23 +9,23 @@ import {
   isClass,
   rootOf,
 } from '../../../semantic/ast.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
-import type { CallExpression, Node } from '../../../support/types.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { mayHaveType } from '../../../semantic/types.js';
-import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { writeCall } from './edits.js';
-import { forbidsConsoleWarn } from './project-style.js';
-import { installedMajor } from '../../../workspace/packages.js';
-import { findMethod, isPlainLogger, listArguments, PLAIN_LOGGERS, requiresMore } from './log-call.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { isLogCall } from '../../../semantic/logging.js';
-import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { supertypesOf } from '../../../semantic/contracts.js';
-import { groupBy } from '../../../support/groups.js';
+import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { isLogCall } from '../../../semantic/logging.js';
 import { storedIn } from '../../../semantic/members.js';
 import { conditionsOf, testsPresence } from '../../../semantic/reply-uses.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { mayHaveType } from '../../../semantic/types.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
+import { groupBy } from '../../../support/groups.js';
+import { once } from '../../../support/once.js';
+import type { CallExpression, Node } from '../../../support/types.js';
+import { installedMajor } from '../../../workspace/packages.js';
 import { isPrivate, membersNamed } from '../clean-up/private-members.js';
+import { writeCall } from './edits.js';
+import { findMethod, isPlainLogger, listArguments, PLAIN_LOGGERS, requiresMore } from './log-call.js';
+import { forbidsConsoleWarn } from './project-style.js';
 
 /** In the order in which their calls serve as a model. */
 const LEVELS = ['warn', 'error', 'info', 'log', 'debug'];
@@ -83,14 +83,11 @@ export function writeOwnWarning(at: Node, message: string): string | null {
 /** True for `this.logger?.warn(…)`, if what holds the logger is always there or optional too. */
 function allowsMissingLogger({ callee }: CallExpression): boolean {
   if (callee.type !== 'MemberExpression' || !callee.optional) return false;
-  const logger = callee.object;
-  return (
-    logger.type !== 'MemberExpression' ||
-    logger.optional ||
-    logger.object.type === 'ThisExpression' ||
-    isAlwaysSet(logger.object)
-  );
+  return (callee.object.type === 'MemberExpression' && callee.object.optional) || isHolderSet(callee.object);
 }
+
+const isHolderSet = (logger: Node): boolean =>
+  logger.type !== 'MemberExpression' || logger.object.type === 'ThisExpression' || isAlwaysSet(logger.object);
 
 /** The calls of a base class on a logger in one of its fields, unless that is private. */
 function listInheritedLogCalls(at: Node): CallExpression[] {
@@ -139,10 +136,8 @@ function findUnusedLogger(at: Node): string | null {
 }
 
 const listLogCalls = once((program: Node) => {
-  const calls = nodesIn(program)
-    .filter((node) => node.type === 'CallExpression')
-    .filter((call) => LEVELS.includes(calleeName(call) ?? '') && isLogger(call));
-  return LEVELS.flatMap((level) => calls.filter((call) => calleeName(call) === level));
+  const calls = nodesIn(program).filter((node) => node.type === 'CallExpression');
+  return LEVELS.flatMap((level) => calls.filter((call) => calleeName(call) === level && isLogger(call)));
 });
 
 /** By logger: the same text, read from the same variable or `this`. */
@@ -227,9 +222,7 @@ export const isAlwaysSet: (logger: Node) => boolean = once((logger: Node) => {
     !(variable && isReassigned(variable)) &&
     (writes.length === 0 || writes.some(isInitialised)) &&
     !nodesIn(sourceOf(logger).ast).some(isTested) &&
-    (logger.type !== 'MemberExpression' ||
-      logger.object.type === 'ThisExpression' ||
-      isAlwaysSet(logger.object))
+    isHolderSet(logger)
   );
 });
 

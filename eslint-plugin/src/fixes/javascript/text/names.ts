@@ -7,11 +7,11 @@ import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import { once } from '../../../support/once.js';
-import type { Node } from '../../../support/types.js';
+import type { Node, TSESTree } from '../../../support/types.js';
 import { mayImportRuntime, mayLackRandomUuid, RUNTIME, targetsEdge } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { listImportSources } from '../import/declaration.js';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
+import { specifierOf } from '../import/syntax.js';
 import { insertBefore, lines, stringLiteral } from './edits.js';
 
 const UUID_FUNCTIONS = [
@@ -26,14 +26,10 @@ interface Import {
   readonly names: Set<string>;
 }
 
-const namesUsedIn = once(
-  (scope: Node) =>
-    new Set(
-      nodesIn(scope).flatMap((node) =>
-        node.type === 'Identifier' && !isPropertyName(node) ? node.name : [],
-      ),
-    ),
-);
+const namesUsedIn = once((scope: Node) => {
+  const variables = nodesIn(scope).filter((node) => node.type === 'Identifier' && !isPropertyName(node));
+  return new Set(variables.map(propertyName));
+});
 
 const usesGlobalCrypto = once((program: Node) => nodesIn(program).some(needsGlobalCrypto));
 
@@ -95,7 +91,8 @@ export class Names {
     if (usesGlobal && !variableNamed(at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
     if (isOld) return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${stringLiteral(at, 'hex')})`;
     if (qualifiesCrypto(at)) return 'crypto.randomUUID()';
-    return `${this.import(at, 'randomUUID', listImportSources(source).includes('crypto') ? 'crypto' : 'node:crypto')}()`;
+    const omitsPrefix = source.ast.body.some((statement) => specifierOf(statement)?.value === 'crypto');
+    return `${this.import(at, 'randomUUID', omitsPrefix ? 'crypto' : 'node:crypto')}()`;
   }
 
   /** A module constant with this Lua script. One that the file already has is used again. */
@@ -165,65 +162,47 @@ function qualifiesCrypto(at: Node): boolean {
 function needsGlobalCrypto(node: Node): boolean {
   if (node.type === 'MemberExpression')
     return propertyName(node) === 'randomUUID' && propertyName(node.object) === 'crypto';
-  const [name, value] =
-    node.type === 'VariableDeclarator'
-      ? [node.id, node.init]
-      : node.type === 'Property'
-        ? [node.key, node.value]
-        : [];
-  return !!name && propertyName(name) === 'runtime' && !!stringValue(value)?.startsWith('edge');
+  if (node.type !== 'VariableDeclarator' && node.type !== 'Property') return false;
+  const [name, value] = node.type === 'Property' ? [node.key, node.value] : [node.id, node.init];
+  return propertyName(name) === 'runtime' && !!stringValue(value)?.startsWith('edge');
 }
 
-function findScriptConstant(at: Node, script: string): string | undefined {
-  const declarators = sourceOf(at).ast.body.flatMap((statement) => {
-    const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
-    return declaration?.type === 'VariableDeclaration' && declaration.kind === 'const'
-      ? declaration.declarations
-      : [];
-  });
-  return declarators.flatMap(({ id, init }) => {
-    const text = stringValue(init);
-    const isUsable =
-      id.type === 'Identifier' && id.range[0] < at.range[0] && variableNamed(at, id.name) === bindingOf(id);
-    return isUsable && text?.includes('KEYS') && outlineScript(text)?.shape === outlineScript(script)?.shape
-      ? id.name
-      : [];
-  })[0];
+function findScriptConstant(at: Node, script: string): string | null {
+  const known = sourceOf(at)
+    .ast.body.flatMap(declaratorsOf)
+    .find(({ id, init, parent }) => {
+      const text = parent.kind === 'const' ? stringValue(init) : null;
+      const isUsable = id.range[0] < at.range[0] && text?.includes('KEYS') && namesSameAt(id, at);
+      return text && isUsable && outlineScript(text)?.shape === outlineScript(script)?.shape;
+    });
+  return known ? propertyName(known.id) : null;
 }
 
 /** Constants go above the module's first function or class, so that they are initialised before any use. */
 function firstStatementWithCode(use: Node): Node {
   const { body } = sourceOf(use).ast;
-  let statement =
-    body.find(
-      (one) =>
-        contains(one, use) ||
-        nodesIn(one).some(
-          (node) =>
-            node.type === 'ClassBody' ||
-            (node.type === 'AwaitExpression' && node.parent.parent?.type !== 'Program') ||
-            node.type === 'FunctionDeclaration' ||
-            // An overload must stay directly above its implementation.
-            node.type === 'TSDeclareFunction',
-        ),
-    ) ?? use;
+  const startsCode = (node: Node): boolean =>
+    node.type === 'ClassBody' ||
+    (node.type === 'AwaitExpression' && node.parent.parent?.type !== 'Program') ||
+    node.type === 'FunctionDeclaration' ||
+    // An overload must stay directly above its implementation.
+    node.type === 'TSDeclareFunction';
+  const index = body.findIndex((one) => contains(one, use) || nodesIn(one).some(startsCode));
+  let statement = body[index] ?? use;
   // Arrow functions on consecutive lines stay together.
-  const index = body.findIndex((one) => one === statement);
   for (const above of body.slice(0, Math.max(0, index)).reverse()) {
     const [first = statement] = sourceOf(use).getCommentsBefore(statement);
-    if (above.loc.end.line + 1 < first.loc.start.line || !declaresFunction(above)) break;
+    const declaresFunction = declaratorsOf(above).some(({ init }) => init && isFunction(init));
+    if (above.loc.end.line + 1 < first.loc.start.line || !declaresFunction) break;
     statement = above;
   }
   // Decorators may stand before `export`, outside the statement's range.
   return nodesIn(statement).find(({ range }) => range[0] < statement.range[0]) ?? statement;
 }
 
-function declaresFunction(statement: Node): boolean {
+function declaratorsOf(statement: Node): TSESTree.VariableDeclarator[] {
   const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
-  return (
-    declaration?.type === 'VariableDeclaration' &&
-    declaration.declarations.every(({ init }) => !!init && isFunction(init))
-  );
+  return declaration?.type === 'VariableDeclaration' ? declaration.declarations : [];
 }
 
 /** The exports that fixes write only in annotations. Rules such as `consistent-type-imports` want them marked. */
@@ -237,7 +216,7 @@ function resolveImport({ at, source, names }: Import): ImportedNames | null {
     (written.length > 0 ? sourceCode.scopeManager : null)?.scopes.filter(
       ({ set, block }) => block.type !== 'Program' && written.some((name) => set.has(name)),
     ) ?? [];
-  const request = {
+  return ensureImport(sourceCode, {
     source,
     names: [...names].sort(
       (a, b) => Number(RUNTIME_TYPES.has(a)) - Number(RUNTIME_TYPES.has(b)) || (a < b ? -1 : 1),
@@ -245,8 +224,7 @@ function resolveImport({ at, source, names }: Import): ImportedNames | null {
     types: RUNTIME_TYPES,
     at: [...at, ...shadowing.map(({ block }) => block)],
     filename: fileOf(at[0]).path,
-  };
-  return ensureImport(sourceCode, request);
+  });
 }
 
 export function isPropertyName(node: Node): boolean {

@@ -24,7 +24,7 @@ interface PlacedEdit extends Edit {
 export function reflow(file: OpenFile, change: FileChange): FileChange {
   const { path, before } = change;
   const closed = normalizeEdits(change.edits.map((edit) => closeGap(before, edit))) ?? change.edits;
-  const placed = place(closed);
+  const placed = placeEdits(closed);
   const edits = compose(placed, breakLongLines(file, applyEdits(before, closed), placed)) ?? closed;
   return { path, before, edits, after: applyEdits(before, edits) };
 }
@@ -42,7 +42,7 @@ function closeGap(text: string, edit: Edit): Edit {
     : edit;
 }
 
-function place(edits: readonly Edit[]): PlacedEdit[] {
+export function placeEdits(edits: readonly Edit[]): PlacedEdit[] {
   let growth = 0;
   return edits.map(({ range, text }) => {
     const start = range[0] + growth;
@@ -52,12 +52,12 @@ function place(edits: readonly Edit[]): PlacedEdit[] {
 }
 
 /** @param offset in the result, outside the text of all edits */
-function oldOffsetOf(offset: number, edits: readonly PlacedEdit[]): number {
+export function oldOffsetOf(offset: number, edits: readonly PlacedEdit[]): number {
   const previous = edits.findLast(({ placed }) => placed[1] <= offset);
   return previous ? offset - previous.placed[1] + previous.range[1] : offset;
 }
 
-const findEditAround = ([start, end]: Range, edits: readonly PlacedEdit[]): PlacedEdit | undefined =>
+export const findEditAround = ([start, end]: Range, edits: readonly PlacedEdit[]): PlacedEdit | undefined =>
   edits.find(({ placed }) => placed[0] <= start && end <= placed[1]);
 
 /** Edits of the old text with the effect of both lists. Each break replaces at most one character, so none straddles an edit. */
@@ -80,24 +80,15 @@ function compose(edits: readonly PlacedEdit[], breaks: readonly Edit[]): Edit[] 
   ]);
 }
 
-function listChangedLines(text: string, edits: readonly PlacedEdit[]): { line: string; index: number }[] {
-  const lines = new Map<number, string>();
-  for (const { placed } of edits) {
-    const pattern = /.+/g;
-    pattern.lastIndex = text.lastIndexOf('\n', placed[0] - 1) + 1;
-    for (const { 0: line, index } of text.matchAll(pattern)) {
-      if (index >= placed[1]) break;
-      lines.set(index, line);
-    }
-  }
-  return [...lines].map(([index, line]) => ({ line, index }));
-}
-
 /** Returns sorted edits of the result. */
 function breakLongLines(file: OpenFile, text: string, edits: readonly PlacedEdit[]): Edit[] {
   const old = file.facts().sourceCode;
   const layout = layoutOf(old.ast);
-  const long = listChangedLines(text, edits).filter(({ line }) => columnsOf(line) > layout.width);
+  const long = [...text.matchAll(/.+/g)]
+    .filter(([line]) => columnsOf(line) > layout.width)
+    .filter(({ 0: line, index }) =>
+      edits.some(({ placed }) => placed[0] <= index + line.length && index < placed[1]),
+    );
   const program = long.length > 0 && file.parse(text);
   if (!program) return [];
   const isNew = ({ breaks: [{ at }] }: Group): boolean => !!findEditAround([at - 1, at + 1], edits);
@@ -109,7 +100,7 @@ function breakLongLines(file: OpenFile, text: string, edits: readonly PlacedEdit
     );
   };
   const comments = sourceOf(program).getAllComments();
-  return long.flatMap(({ line, index }) => {
+  return long.flatMap(({ 0: line, index }) => {
     const margin = line.slice(0, line.length - line.trimStart().length);
     const above = text.slice(text.lastIndexOf('\n', index - 2) + 1, index);
     // A directive would no longer cover the code that moves to another line.
@@ -148,10 +139,7 @@ function breakLine(line: LongLine, [start, end]: Range, margin: string, comma = 
   return (group?.breaks ?? []).flatMap((one, index, breaks) => {
     const [next, own] = [breaks[index + 1], one.isIndented ? margin + layout.indent : margin];
     return [
-      {
-        range: [text[one.at - 1] === ' ' ? one.at - 1 : one.at, one.at],
-        text: (one.comma ?? '') + newline + own,
-      },
+      { range: [text[one.at - 1] === ' ' ? one.at - 1 : one.at, one.at], text: one.comma + newline + own },
       ...breakLine(line, [one.at, next?.at ?? end], own, next ? next.comma : comma),
     ];
   });

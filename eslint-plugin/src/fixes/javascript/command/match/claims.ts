@@ -1,16 +1,16 @@
 /** Finds the code with which a helper announces success behind a command whose reply it drops. For a lost lock, that would be untrue. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
+import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { functionOf, rootOf, stringValue, unwrap } from '../../../../semantic/ast.js';
-import { replyNode } from '../../../../semantic/commands.js';
 import { isInCleanup } from '../../../../semantic/functions.js';
 import { holderOf } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { statementsAfter, upToExit } from '../../../../semantic/statements.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import type { CallFacts } from './placement.js';
+import { findAwaitingStatement } from './reply.js';
 
 /** The claims that stand in the command's block, and so can read its outcome. */
 export interface Claims {
@@ -38,9 +38,8 @@ export function matchClaims(
   { call }: JavaScriptUse,
   { isConditional, reply: yields }: CallFacts,
 ): Claims | Denial | KeptClaim | null {
-  const [fn, reply] = [functionOf(call), replyNode(call)];
-  const statement = reply.type === 'AwaitExpression' ? reply.parent : null;
-  if (!fn || statement?.type !== 'ExpressionStatement') return null;
+  const [fn, statement] = [functionOf(call), findAwaitingStatement(call)];
+  if (!fn || !statement) return null;
   const isHelper = !isInCleanup(call) && onlySends(fn, call);
   // Within a request, a log changes only where the fix's own warning would contradict it.
   if (!isHelper && yields !== 'unlogged') return null;

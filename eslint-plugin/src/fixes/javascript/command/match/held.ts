@@ -1,5 +1,7 @@
 /** A `finally` around the acquire also runs for a refused request, whose release would report a lease that it never had as lost. */
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
+import { hasSameKey } from '../../../../project/description/sites/same-key.js';
 import { replyNode } from '../../../../semantic/commands.js';
 import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../../semantic/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
@@ -7,29 +9,26 @@ import { statementOf, statementsIn } from '../../../../semantic/statements.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
-import { hasSameKey } from '../../../../project/description/sites/same-key.js';
-import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
+import { listTriesAround } from '../unhandled.js';
 import { maySkipCall } from './only-releases.js';
 
 /** A flag that says whether the lock was acquired, to be declared above the `try`. */
 export interface HeldFlag {
   readonly acquire: CallExpression;
   readonly region: TSESTree.TryStatement;
+  /** The statement before or after which the acquire is first known to have succeeded. */
+  readonly success: { readonly statement: Node; readonly isBefore: boolean };
 }
 
 /** Null if the release needs none. */
 export function matchHeldFlag(acquire: CallExpression, release: Node): HeldFlag | null {
-  const around = ancestorsOf(release);
-  const region = around
-    .filter((node) => node.type === 'TryStatement')
-    .find(({ block }) => contains(block, acquire) && !contains(block, release));
+  const region = listTriesAround(acquire).find(
+    (one) => contains(one, release) && !contains(one.block, release),
+  );
   if (!region || outcomeAt(release, acquire) === true) return null;
-  const conditions = around
-    .slice(0, around.indexOf(region))
-    .flatMap(conditionsOf)
-    .flatMap(([condition]) => nodesIn(condition));
-  if (conditions.some((node) => isAssignedAfter(node, statementOf(acquire) ?? acquire))) return null;
-  if (findSuccessBranch(acquire)) return { acquire, region };
+  if (testsFlagSetAfter(statementOf(acquire) ?? acquire, release, region)) return null;
+  const success = findSuccessBranch(acquire);
+  if (success) return { acquire, region, success };
   // A check followed by a plain SET has no reply to track until the two are merged.
   if (isDropped(acquire) && conditionsOf(statementOf(acquire) ?? acquire).length > 0)
     decline('takenUnknown', release);
@@ -52,19 +51,12 @@ export interface RefusedCaller {
 export const matchRefusedCallers = (site: Site): RefusedCaller[] =>
   pairedSitesOf(site).flatMap((caller) => {
     const statement = replyNode(caller.call).parent;
-    if (
-      !caller.inner ||
-      !maySkipCall(caller) ||
-      statement?.type !== 'ExpressionStatement' ||
-      statement.parent.type !== 'BlockStatement'
-    )
-      return [];
-    const flag = matchHeldFlagAt(caller);
+    if (statement?.type !== 'ExpressionStatement' || statement.parent.type !== 'BlockStatement') return [];
+    const flag = caller.inner && maySkipCall(caller) && matchHeldFlagAt(caller);
     return flag ? { statement, flag } : [];
   });
 
-/** The statement before or after which the acquire is first known to have succeeded. */
-export function findSuccessBranch(acquire: CallExpression): { statement: Node; isBefore: boolean } | null {
+function findSuccessBranch(acquire: CallExpression): HeldFlag['success'] | null {
   for (const { node, isPositive } of testsOf(acquire)) {
     const branch = node.parent;
     if (branch?.type !== 'IfStatement' || !statementsIn(branch.parent)) continue;
@@ -75,7 +67,10 @@ export function findSuccessBranch(acquire: CallExpression): { statement: Node; i
   return null;
 }
 
-export const isAssignedAfter = (name: Node, { range: [start] }: Node): boolean =>
-  !!bindingOf(name)?.references.some(
-    (reference) => reference.isWrite() && !reference.init && reference.identifier.range[0] >= start,
-  );
+/** True if a condition around the release, within a region, reads a variable that is assigned from `start` on. */
+export const testsFlagSetAfter = (start: Node, release: Node, region: Node): boolean =>
+  ancestorsOf(release)
+    .flatMap(conditionsOf)
+    .flatMap(([condition]) => (contains(region, condition) ? nodesIn(condition) : []))
+    .flatMap((name) => bindingOf(name)?.references ?? [])
+    .some((one) => one.isWrite() && !one.init && one.identifier.range[0] >= start.range[0]);

@@ -5,7 +5,10 @@
  *     del(key) { return super.del(this.prefix + key); }   forwards it
  *     del(key) { this.items.delete(key); }                stands in for Redis
  */
-import { contains, functionName } from 'lockproof-engine/syntax';
+import { functionName } from 'lockproof-engine/syntax';
+import type { Site } from '../../../../project/description/sites/index.js';
+import { valueParameterOf, wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calledOn, calleeName } from '../../../../semantic/ast.js';
 import { isCollection } from '../../../../semantic/clients.js';
 import { replyNode, type RedisCommand } from '../../../../semantic/commands.js';
@@ -14,23 +17,17 @@ import { resultsOf } from '../../../../semantic/functions.js';
 import { isLogCall } from '../../../../semantic/logging.js';
 import { isPure } from '../../../../semantic/purity.js';
 import { PROJECT } from '../../../../semantic/reach.js';
-import { fileOf, nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
+import { commandsIn, fileOf, nodesOfType, spanOf, textOf } from '../../../../semantic/sources.js';
 import { argumentOfSerialiser } from '../../../../semantic/string-argument.js';
 import { targetsOf } from '../../../../semantic/targets.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
-import type { Site } from '../../../../project/description/sites/index.js';
-import { valueParameterOf, wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 export type Implementation = { readonly fn: FunctionNode } & (
   | { readonly kind: 'sends'; readonly command: RedisCommand }
   | { readonly kind: 'forwards'; readonly calls: readonly CallExpression[] }
   | { readonly kind: 'standsIn' }
 );
-
-const callsIn = (fn: FunctionNode): CallExpression[] =>
-  nodesIn(fn.body).filter((node) => node.type === 'CallExpression');
 
 /** The calls of a use's wrappers, with the function that the analysis has followed each into. */
 const listFollowed = ({
@@ -50,17 +47,15 @@ export const listOtherTargets = (use: JavaScriptUse): FunctionNode[] =>
 /** Declines for a function that may reach Redis in a way of its own. */
 export function matchImplementation(fn: FunctionNode, use: JavaScriptUse): Implementation {
   if (fn === wrapperAround(use.command.call, use.command)) return { fn, kind: 'sends', command: use.command };
-  const { commands, commandOf } = fileOf(fn).facts();
+  const { commandOf } = fileOf(fn).facts();
   const isOwnFunction = (call: CallExpression): boolean => !targetsOf(call).gap;
-  const calls = callsIn(fn).filter(
+  const calls = nodesOfType(fn.body, 'CallExpression').filter(
     (call) =>
       use.wrappers.includes(call) ||
       ((calleeName(call) === functionName(fn) || commandOf.get(call)?.op === use.command.op) &&
         isOwnFunction(call)),
   );
-  const [command, another] = commands.filter(
-    ({ call }) => contains(fn, call) && !calls.includes(call) && !isLocal(call),
-  );
+  const [command, another] = commandsIn(fn).filter(({ call }) => !calls.includes(call) && !isLocal(call));
   // Of two calls with different arguments, only one can be about the lock.
   const argumentLists = new Set(calls.map((call) => call.arguments.map(textOf).join()));
   if (argumentLists.size === 1 && !command) return { fn, kind: 'forwards', calls };
@@ -86,7 +81,7 @@ const LOCAL_GLOBALS = /^(?:(?:set|clear)Timeout|Date\.now|Promise\.resolve)$/;
 function staysInProcess(start: FunctionNode): boolean {
   const functions = new Set([start]);
   for (const fn of functions)
-    for (const call of callsIn(fn).filter((one) => !isLocal(one))) {
+    for (const call of nodesOfType(fn.body, 'CallExpression').filter((one) => !isLocal(one))) {
       const targets = targetsOf(call);
       if (targets.gap) return false;
       for (const target of targets.functions) functions.add(target);
@@ -131,14 +126,13 @@ export function checkImplementations(use: JavaScriptUse, site: Site | undefined)
       : acquire,
   );
   const reads = use.guard ? [use.guard.read] : [];
-  const [converting] = [
-    ...acquires.flatMap((acquire) =>
-      [...listOtherImplementations(acquire), ...listFollowedAlternatives(acquire)].filter(
-        (one) => !storesUnchanged(one, acquire),
-      ),
+  const storing = acquires.flatMap((acquire) =>
+    [...listOtherImplementations(acquire), ...listFollowedAlternatives(acquire)].filter(
+      (one) => !storesUnchanged(one, acquire),
     ),
-    ...reads.flatMap(listOtherImplementations).filter((one) => !readsUnchanged(one)),
-  ];
+  );
+  const converting =
+    storing[0] ?? reads.flatMap(listOtherImplementations).find((one) => !readsUnchanged(one));
   if (converting) decline('otherWrapper', converting.fn);
   const [gap] = [use, ...reads, ...acquires]
     .flatMap(listFollowed)

@@ -33,13 +33,8 @@ function findMethodName({ call, wrappers }: JavaScriptUse): Node | null {
 /** @param keepsCheck true if the token is what a check in front of the command has read or compared */
 export function matchQueued(use: JavaScriptUse, token: TokenRef, keepsCheck: boolean): ScriptInPlace | null {
   const { command, role } = use;
-  if (
-    command.keys.length > 1 ||
-    hasSpread(use.call) ||
-    mayBeList(use.key) ||
-    (token.isNullable && !keepsCheck)
-  )
-    return null;
+  if (command.keys.length > 1 || hasSpread(use.call) || mayBeList(use.key)) return null;
+  if (token.isNullable && !keepsCheck) return null;
   const channel = channelOfClient(command);
   const method = channel.suitsRuntime && dialectOf(channel.library).batchItem && findMethodName(use);
   const exec = execOf(command);
@@ -72,10 +67,8 @@ export function matchCallback(
   const operands = call.arguments.filter((one) => one !== callback);
   const [isRelease, last] = [role === 'release' && command.op === 'del', operands.at(-1)];
   const channel = channelOf({ ...command, keys: [key] });
-  const ttl =
-    keepsCheck && role === 'renew' && command.op === 'expire' && operands.length === 2
-      ? ttlOf({ ...use, command: { ...command, args: operands.slice(1) } })
-      : null;
+  const isRenewal = keepsCheck && role === 'renew' && command.op === 'expire' && operands.length === 2;
+  const ttl = isRenewal ? ttlOf({ ...use, command: { ...command, args: operands.slice(1) } }) : null;
   const method = findMethodName(use);
   if (!method || !last || guard || readsTypedReply(command) || operands[0] !== key || mayBeList(key))
     return null;

@@ -1,15 +1,15 @@
 /** Where an owner check has to stay, a command that finds the lock lost takes the path that the code has for another holder. */
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { contains } from 'lockproof-engine/syntax';
+import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { functionOf } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
 import { isInCleanup } from '../../../../semantic/functions.js';
-import { conditionsOf, isDropped } from '../../../../semantic/reply-uses.js';
-import { nodesIn, sourceOf } from '../../../../semantic/sources.js';
+import { conditionsAround, isDropped } from '../../../../semantic/reply-uses.js';
+import { nodesIn, nodesOfType, sourceOf } from '../../../../semantic/sources.js';
 import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../../semantic/statements.js';
 import { bindingOf, writesOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
-import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 
 /** The `return` or `throw` of that path, which is repeated behind the command. */
 export interface Refusal {
@@ -31,16 +31,11 @@ export function matchKeptCheck(
   { call, role }: JavaScriptUse,
   read: CallExpression,
 ): JoinedCheck | Refusal | null {
+  if (!isDropped(call) || isInCleanup(call)) return null;
   const [condition, isPositive = false] =
-    [call, ...ancestorsOf(call)].flatMap(conditionsOf).find(([test]) => dependsOn(test, read)) ?? [];
+    conditionsAround(call).find(([test]) => dependsOn(test, read)) ?? [];
   const branch = condition?.parent;
-  if (
-    branch?.type !== 'IfStatement' ||
-    functionOf(branch) !== functionOf(call) ||
-    !isDropped(call) ||
-    isInCleanup(call)
-  )
-    return null;
+  if (branch?.type !== 'IfStatement' || functionOf(branch) !== functionOf(call)) return null;
   const [own, other] = [listPath(branch, isPositive), listPath(branch, !isPositive)];
   const statement = replyNode(call).type === 'AwaitExpression' ? replyNode(call).parent : undefined;
   const after = own.filter(({ range }) => range[0] > call.range[0]);
@@ -89,9 +84,6 @@ const mayRepeat = (exit: Node, read: Node): boolean =>
 
 /** The value that was read still names this request, so a result without a `false` would tell the caller that it holds the lock. */
 const returnsStaleValue = (statement: Node, read: Node): boolean =>
-  nodesIn(statement).some(
-    (exit) =>
-      exit.type === 'ReturnStatement' &&
-      dependsOn(exit, read) &&
-      !nodesIn(exit).some((node) => node.type === 'Literal' && node.value === false),
+  nodesOfType(statement, 'ReturnStatement').some(
+    (exit) => dependsOn(exit, read) && !nodesOfType(exit, 'Literal').some(({ value }) => value === false),
   );

@@ -1,6 +1,8 @@
 /** Decides whether a script and its warning go into one function of the file, rather than to each release or renewal. */
 import { functionName, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
+import type { Site } from '../../../../project/description/sites/index.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { functionsAround, isOptionalChain, unwrap } from '../../../../semantic/ast.js';
 import { ownerOf } from '../../../../semantic/contracts.js';
 import { asParameter } from '../../../../semantic/functions.js';
@@ -10,8 +12,6 @@ import { hasType } from '../../../../semantic/types.js';
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { isAlwaysSet, writeOwnWarning } from '../../text/logger.js';
-import type { Site } from '../../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { listCompareAndDeletes } from './own-release.js';
 import { matchReply } from './reply.js';
 import type { Script } from './sender.js';
@@ -97,7 +97,7 @@ const isDirect = ({ call, command, wrappers }: JavaScriptUse): boolean =>
 
 /** True if the warning could only follow in a `.then`. */
 const needsCallback = (call: CallExpression): boolean =>
-  matchReply(call, { isUnread: false, handlesLoss: true, isConditional: false }).kind === 'promise';
+  matchReply(call, { isUnread: false, isConditional: false }, true).kind === 'promise';
 
 /** The outermost place that has the same logger as the command. */
 function findHost(call: Node, needsThis: boolean): Node | undefined {

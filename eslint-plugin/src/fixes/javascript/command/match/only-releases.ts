@@ -1,5 +1,5 @@
 /** A fix may skip a call only if the release is all that the call does. */
-import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { contains } from 'lockproof-engine/syntax';
 import { chainOf, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import { calleeName, functionOf } from '../../../../semantic/ast.js';
 import { listEffects } from '../../../../semantic/effects.js';
@@ -8,6 +8,7 @@ import { findTokenBranch } from '../../../../semantic/optional-token.js';
 import { nodesIn, textOf } from '../../../../semantic/sources.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
+import { listTriesAround } from '../unhandled.js';
 
 /** True if neither the arguments of a release's call nor the helpers below it do anything else. */
 export const maySkipCall = (site: Site): boolean =>
@@ -26,9 +27,7 @@ export function onlyReleases(site: Site): boolean {
   const chain = [call, ...listChain(call)];
   const errorHandlers = [
     ...chain.flatMap((link) => (calleeName(link) === 'catch' ? link.arguments : [])),
-    ...ancestorsOf(call).flatMap((node) =>
-      node.type === 'TryStatement' && contains(node.block, call) ? (node.handler ?? []) : [],
-    ),
+    ...listTriesAround(call).flatMap(({ handler }) => handler ?? []),
   ];
   const otherBranch = [...(use.tokenCheck?.fallback ?? []), ...(findTokenBranch(call)?.calls ?? [])];
   const own = [...client, ...errorHandlers, ...otherBranch, ...(use.guard ? [use.guard.read.call] : [])];

@@ -1,25 +1,25 @@
 /** Finds the project's own compare-and-delete, such as `deleteIfEquals(key, value)` beside a store's `delete(key)`. */
 import { outlineScript } from 'lockproof-engine/lua';
-import { contains, functionName } from 'lockproof-engine/syntax';
+import { functionName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
+import { keyParameterOf } from '../../../../project/description/uses/generic-wrappers.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { describeCommand, scriptTextOf } from '../../../../project/description/uses/roles.js';
 import { functionOf, isOptionalChain } from '../../../../semantic/ast.js';
 import type { RedisCommand } from '../../../../semantic/commands.js';
 import { methodsNamed, ownerOf } from '../../../../semantic/contracts.js';
 import { asParameter, isErrorHandled, isInvocation, resultsOf } from '../../../../semantic/functions.js';
 import { isLogCall } from '../../../../semantic/logging.js';
+import { isPure } from '../../../../semantic/purity.js';
 import { callersOf } from '../../../../semantic/references.js';
 import { testsOf } from '../../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, textOf } from '../../../../semantic/sources.js';
+import { commandsIn, fileOf, nodesIn, textOf } from '../../../../semantic/sources.js';
 import { resolve } from '../../../../semantic/values.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { editRange, replace } from '../../text/edits.js';
-import { isPure } from '../../../../semantic/purity.js';
-import { keyParameterOf } from '../../../../project/description/uses/generic-wrappers.js';
-import { describeCommand, scriptTextOf } from '../../../../project/description/uses/roles.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { listOtherTargets } from './implementations.js';
-import { findDeclaringType, listDeclaredTypes } from './wrapper-family.js';
 import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
+import { findDeclaringType, listDeclaredTypes } from './wrapper-family.js';
 
 export interface OwnRelease {
   readonly name: string;
@@ -33,15 +33,8 @@ export interface OwnRelease {
 export function matchOwnRelease(use: JavaScriptUse): OwnRelease | null {
   const { call, command, role, wrappers } = use;
   const [wrapper, [key]] = [functionOf(command.call), command.keys];
-  if (
-    !wrapper ||
-    !key ||
-    role !== 'release' ||
-    wrappers.length !== 1 ||
-    call.arguments.length !== 1 ||
-    isOptionalChain(call)
-  )
-    return null;
+  const isPlain = wrappers.length === 1 && call.arguments.length === 1 && !isOptionalChain(call);
+  if (!wrapper || !key || role !== 'release' || !isPlain) return null;
   for (const { fn, script } of listCompareAndDeletes(command)) {
     const [name, [ownKey = key]] = [functionName(fn), script.keys];
     const isAlike =
@@ -74,16 +67,11 @@ export function listCompareAndDeletes({
     const fn = functionOf(script.call);
     if (script.op !== 'script' || fn?.params.length !== 2 || clientOf(script.receiver) !== clientOf(receiver))
       return [];
-    const { role, value, isAtomic } = describeCommand(
-      script,
-      script.call,
-      script.keys[0] ?? script.call,
-      undefined,
-    );
+    const [key = script.call] = script.keys;
+    const { role, value, isAtomic } = describeCommand(script, script.call, key, undefined);
     const comparesParameter = role === 'release' && isAtomic && value && asParameter(value)?.index === 1;
     const doesNoMore =
-      outlineScript(scriptTextOf(script))?.commands.length === 2 &&
-      commands.every((other) => other === script || !contains(fn, other.call));
+      outlineScript(scriptTextOf(script))?.commands.length === 2 && commandsIn(fn).length === 1;
     return comparesParameter && doesNoMore ? { fn, script } : [];
   });
 }
@@ -92,11 +80,8 @@ export function listCompareAndDeletes({
 function spellKey(key: Node): string {
   const made = resolve(key);
   const reads = nodesIn(made).filter((node) => asParameter(node)?.index === 0);
-  return editRange(
-    made,
-    made.range,
-    reads.map((read) => replace(read, '‹key›')),
-  );
+  const placeholders = reads.map((read) => replace(read, '‹key›'));
+  return editRange(made, made.range, placeholders);
 }
 
 const listOtherCallees = (fn: FunctionNode, { call }: RedisCommand): string[] =>

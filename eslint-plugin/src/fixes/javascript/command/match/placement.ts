@@ -1,12 +1,12 @@
 /** Decides where the outcome of an atomic call goes, and what the code then does for a lost lease. */
+import type { Site } from '../../../../project/description/sites/index.js';
+import { findPlainCheck } from '../../../../project/description/uses/check-branches.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { replyNode } from '../../../../semantic/commands.js';
-import { isDropped, withEmptyFallback } from '../../../../semantic/reply-uses.js';
-import { sourceOf, spanOf } from '../../../../semantic/sources.js';
+import { isDropped } from '../../../../semantic/reply-uses.js';
 import type { CallExpression } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
-import { findPlainCheck } from '../../../../project/description/uses/check-branches.js';
-import type { Site } from '../../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { doubtsAt } from '../client.js';
 import { matchMergedCheck, type MergedCheck } from './check.js';
 import { matchClaims, type Claims, type Denial } from './claims.js';
 import { matchKeptCheck, type JoinedCheck, type Refusal } from './kept-check.js';
@@ -17,7 +17,7 @@ import type { StepDown } from './step-down.js';
 export interface Placement {
   readonly place: Claims | JoinedCheck | MergedCheck | ReplyUse;
   /** Null if a lost lease is only logged. */
-  readonly loss: Denial | Refusal | RenewalLoss | StepDown | { readonly kind: 'expected' } | null;
+  readonly loss: Denial | Refusal | RenewalLoss | StepDown | null;
   readonly doubts: readonly Caveat[];
 }
 
@@ -48,49 +48,15 @@ export function matchPlacement(use: JavaScriptUse, facts: CallFacts): Placement 
   if (merged) return { place: merged, loss: failure, doubts: [] };
   const reaction =
     failure ?? (showsOutcome ? ((read && matchKeptCheck(use, read)) ?? matchClaims(use, facts)) : null);
-  switch (reaction?.kind) {
-    case 'claimed':
-    case 'joinsCheck':
-      return { place: reaction, loss: facts.servesFollowers ? { kind: 'expected' } : null, doubts: [] };
-    case 'kept':
-      return {
-        place: matchOwnPlace(use, facts, false),
-        loss: null,
-        doubts: [{ change: 'claimsSuccess', at: spanOf(reaction.result) }],
-      };
-    default:
-      return {
-        place: matchOwnPlace(use, facts, !!reaction && reaction.kind !== 'inCaller'),
-        loss: reaction ?? (facts.servesFollowers ? { kind: 'expected' } : null),
-        doubts: [],
-      };
-  }
-}
-
-function matchOwnPlace(
-  { call, role }: JavaScriptUse,
-  { reply, isUnread, isConditional, servesFollowers }: CallFacts,
-  reacts: boolean,
-): ReplyUse {
+  if (reaction?.kind === 'claimed' || reaction?.kind === 'joinsCheck')
+    return { place: reaction, loss: null, doubts: [] };
+  const loss = reaction?.kind === 'kept' ? null : reaction;
+  const doubts = reaction?.kind === 'kept' ? doubtsAt('claimsSuccess', [reaction.result]) : [];
   if ((reply === 'opaque' || reply === 'count') && !isDropped(call))
-    return isConditional ? decline('replyPassedOn', call) : { kind: 'same' };
-  const place = matchReply(call, {
-    isUnread,
-    isConditional,
-    handlesLoss: reacts || (reply === 'unlogged' && !servesFollowers),
-  });
-  return place.kind === 'promise' && reply === 'runtime' && role === 'release'
-    ? { ...place, emptyCatch: findEmptyCatch(call) }
-    : place;
-}
-
-/** A `.catch(() => {})` on a dropped reply. The runtime's release needs none, as it rejects only on request. */
-export function findEmptyCatch(call: CallExpression): CallExpression | null {
-  const caught = withEmptyFallback(call);
-  const isAwaited = caught !== call && replyNode(caught).type === 'AwaitExpression';
-  return isAwaited && isDropped(call) && sourceOf(call).getCommentsInside(caught).length === 0
-    ? caught
-    : null;
+    return isConditional ? decline('replyPassedOn', call) : { place: { kind: 'same' }, loss, doubts };
+  const handlesLoss =
+    (!!loss && loss.kind !== 'inCaller') || (reply === 'unlogged' && !facts.servesFollowers);
+  return { place: matchReply(call, facts, handlesLoss), loss, doubts };
 }
 
 /** True without a check, and for one that decides about nothing else. */

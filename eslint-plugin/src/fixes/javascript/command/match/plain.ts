@@ -1,6 +1,6 @@
 /** Matches a release or renewal of one key that returns a promise: who sends it, where it goes, and what a lost lease does. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { connect, isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
+import { connect, isPaired, type Site } from '../../../../project/description/sites/index.js';
 import { isSentOnlyByLeader } from '../../../../project/description/sites/leader.js';
 import { restoresString, returnsRawValue } from '../../../../project/description/uses/generic-wrappers.js';
 import type { Guard } from '../../../../project/description/uses/guard.js';
@@ -12,23 +12,16 @@ import { isDropped } from '../../../../semantic/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, Node, Span } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
+import { stringLiteral } from '../../text/edits.js';
 import { channelOf } from '../channel.js';
 import { findClientText, repliesWithBooleans } from '../client.js';
-import { ttlOf } from '../operands.js';
-import { stringRef, type TokenRef } from '../token-ref.js';
+import { stringRef, unquotedTextOf, type TokenRef } from '../token-ref.js';
 import { matchHeldFlagAt, matchRefusedCallers, type HeldFlag, type RefusedCaller } from './held.js';
 import { checkImplementations } from './implementations.js';
 import { matchCallback, type ScriptInPlace } from './in-place.js';
-import { matchLocalHelper, type LocalHelper } from './local-helper.js';
 import { findArgumentEffect } from './only-releases.js';
 import { matchOwnRelease, type OwnRelease } from './own-release.js';
-import {
-  findEmptyCatch,
-  matchPlacement,
-  onlyGuardsCommand,
-  type CallFacts,
-  type Placement,
-} from './placement.js';
+import { matchPlacement, onlyGuardsCommand, type CallFacts, type Placement } from './placement.js';
 import { findRepeatedRelease } from './repeated-release.js';
 import { isResultUnread } from './reply.js';
 import { matchSender, type DirectSender } from './sender.js';
@@ -60,20 +53,21 @@ type FunctionSender = Pick<DirectSender, 'doubts' | 'requires'> &
         readonly inner: ReadonlyMap<WrapperCopy, PlainCommand | ScriptInPlace>;
       }
     | { readonly kind: 'own'; readonly release: OwnRelease }
-    | { readonly kind: 'local'; readonly helper: LocalHelper }
   );
 
 export interface PlainCommand extends Placement {
   readonly kind: 'plain';
   readonly sender: DirectSender | FunctionSender;
-  /** What the old command replied for success. */
-  readonly success: 'OK' | true | 1;
+  /** What the old command replied for success and for failure. */
+  readonly replies: readonly [success: string, failure: string];
+  /** True if a failure is no loss, because a process that has never led may send the command. */
+  readonly servesFollowers: boolean;
   readonly held: HeldFlag | null;
   readonly refusedCallers: readonly RefusedCaller[];
 }
 
 export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: LockContext): PlainCommand {
-  const { call, command, guard, role } = use;
+  const { call, guard, role } = use;
   const site = context.all.find((one) => one.call === call);
   assertComparable(use, token, site);
   const ofTargets = checkImplementations(use, site);
@@ -93,9 +87,10 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
   const servesFollowers = !!leader && !isSentOnlyByLeader(leader, context.all);
   const sender =
     matchWrapperSender(use, site, token, needsOutcome) ??
-    matchClientSender(use, token, context, { throws, servesFollowers });
+    matchSender(use, token, { ...context, throws, servesFollowers });
   const held = site ? matchHeldFlagAt(site) : null;
-  const skipped = site && (!!held || sender.requires.includes('token')) && findArgumentEffect(site);
+  const skipped =
+    site && (!!held || sender.requires.includes(unquotedTextOf(token))) && findArgumentEffect(site);
   if (skipped) decline('sideEffect', skipped);
   const placement = matchPlacement(use, {
     site,
@@ -110,9 +105,8 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
     kind: 'plain',
     sender,
     ...placement,
-    success: command.value
-      ? 'OK'
-      : (command.op === 'expire' && repliesWithBooleans(command, channelOf(command).library)) || 1,
+    replies: listReplies(use),
+    servesFollowers,
     held,
     refusedCallers: site && !token.isNullable ? matchRefusedCallers(site) : [],
     doubts: [
@@ -123,6 +117,12 @@ export function matchPlainCommand(use: JavaScriptUse, token: TokenRef, context: 
       ...findScriptFallback(call, context.all),
     ],
   };
+}
+
+function listReplies({ call, command }: JavaScriptUse): PlainCommand['replies'] {
+  if (command.value) return [stringLiteral(call, 'OK'), 'null'];
+  const isBoolean = command.op === 'expire' && repliesWithBooleans(command, channelOf(command).library);
+  return isBoolean ? ['true', 'false'] : ['1', '0'];
 }
 
 /** Declines if comparing the token in Redis would not do what the command and its check did. */
@@ -152,7 +152,7 @@ function matchWrapperSender(
   token: TokenRef,
   needsOutcome: boolean,
 ): FunctionSender | null {
-  const requires = token.isNullable ? ['token' as const] : [];
+  const requires = token.isNullable ? [unquotedTextOf(token)] : [];
   const release = token.isLease ? null : matchOwnRelease(use);
   if (release && isDropped(use.call)) return { kind: 'own', release, requires, doubts: [] };
   if (use.wrappers.length === 0 || findClientText(use) !== null) return null;
@@ -168,29 +168,6 @@ function matchCommandOfCopy(copy: WrapperCopy): PlainCommand | ScriptInPlace {
     return matchCallback(inner, token, true) ?? decline('answersCallback', inner.call);
   const form = matchPlainCommand(inner, token, { all: [], keepsRedisErrors: true, within: copy });
   return gainsResult(copy) ? { ...form, place: { kind: 'returned' } } : form;
-}
-
-function matchClientSender(
-  use: JavaScriptUse,
-  token: TokenRef,
-  { all, within, needsScript }: LockContext,
-  { throws, servesFollowers }: { readonly throws: boolean; readonly servesFollowers: boolean },
-): PlainCommand['sender'] {
-  const sender = matchSender(use, token, {
-    throws: throws && !findEmptyCatch(use.call),
-    keepsTtl: hasOneTtl(all),
-    isPerKey: !!within?.oneKey,
-    needsScript,
-    isSilent: servesFollowers,
-  });
-  const { requires, doubts } = sender;
-  const mayShare =
-    !within &&
-    !servesFollowers &&
-    token.isString &&
-    (isDropped(use.call) || (!use.guard && requires.length === 0));
-  const helper = sender.kind === 'script' && mayShare && matchLocalHelper(use, sender.script, all);
-  return helper ? { kind: 'local', helper, requires, doubts } : sender;
 }
 
 function replyOf(sender: PlainCommand['sender']): CallFacts['reply'] {
@@ -211,21 +188,11 @@ function isOnRoute({ signatures = [] }: LockContext, call: CallExpression): bool
   return signatures.some((one) => one.path === path && one.range === range);
 }
 
-const hasOneTtl = (sites: readonly Site[]): boolean =>
-  sites.some(isAcquire) &&
-  new Set(
-    sites.flatMap(({ use }) =>
-      use.role === 'acquire' || use.role === 'renew' ? [ttlOf(use)?.identity] : [],
-    ),
-  ).size === 1;
-
 /** In the `catch` of nothing but a script, the command may serve a server that refuses scripts. */
 function findScriptFallback(call: Node, all: readonly Site[]): Caveat[] {
   const region = ancestorsOf(call).find((node) => node.type === 'CatchClause')?.parent;
-  const sent =
-    region?.type === 'TryStatement'
-      ? nodesIn(region.block).filter((node) => isInvocation(node) && !isLogCall(node))
-      : [];
+  if (region?.type !== 'TryStatement') return [];
+  const sent = nodesIn(region.block).filter((node) => isInvocation(node) && !isLogCall(node));
   const isScript = (node: Node): boolean => all.some(({ use }) => use.isAtomic && contains(use.call, node));
   return sent.length > 0 && sent.every(isScript) ? [{ change: 'behaviour', at: spanOf(call) }] : [];
 }

@@ -1,19 +1,19 @@
 /** Finds a release that one request sends twice. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
+import { hasSameKey } from '../../../../project/description/sites/same-key.js';
 import { calledOn, calleeName, functionOf, functionsAround, parentOf } from '../../../../semantic/ast.js';
 import { asParameter, invocationOf, isInCleanup } from '../../../../semantic/functions.js';
 import { referencesTo } from '../../../../semantic/references.js';
-import { conditionsOf } from '../../../../semantic/reply-uses.js';
-import { nodesIn, spanOf } from '../../../../semantic/sources.js';
+import { conditionsAround } from '../../../../semantic/reply-uses.js';
+import { spanOf } from '../../../../semantic/sources.js';
 import { statementOf } from '../../../../semantic/statements.js';
 import { constantTextOf } from '../../../../semantic/strings.js';
 import { resolve } from '../../../../semantic/values.js';
 import { bindingOf } from '../../../../semantic/variables.js';
 import type { Node } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
-import { hasSameKey } from '../../../../project/description/sites/same-key.js';
-import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { isAssignedAfter } from './held.js';
+import { testsFlagSetAfter } from './held.js';
 
 /** @throws {Obstacle} if every successful request would log a lost lease */
 export function findRepeatedRelease(site: Site): Caveat[] {
@@ -57,9 +57,7 @@ export function isReleasedAgain(site: Site): boolean {
 /** The references to the function that sends the release, unless a condition in it may skip that. */
 function listUnguardedSenders(release: Node): Node[] {
   const fn = functionOf(release);
-  const isGuarded = [release, ...ancestorsOf(release)].some(
-    (node) => fn && contains(fn.body, node) && conditionsOf(node).length > 0,
-  );
+  const isGuarded = conditionsAround(release).some(([condition]) => fn && contains(fn.body, condition));
   return !fn || isGuarded ? [] : [fn, ...referencesTo(fn)];
 }
 
@@ -104,14 +102,9 @@ function isRepeatedInFinally(site: Site, releases: readonly Site[]): boolean {
   return ancestorsOf(site.call).some((region) => {
     const finalizer = region.type === 'TryStatement' && region.finalizer;
     if (!finalizer || contains(finalizer, site.call)) return false;
+    const block = statementOf(site.call)?.parent ?? site.call;
     return releases.some(
-      ({ call }) =>
-        contains(finalizer, call) &&
-        !ancestorsOf(call)
-          .filter((node) => contains(finalizer, node))
-          .flatMap(conditionsOf)
-          .flatMap(([condition]) => nodesIn(condition))
-          .some((name) => isAssignedAfter(name, statementOf(site.call)?.parent ?? site.call)),
+      ({ call }) => contains(finalizer, call) && !testsFlagSetAfter(block, call, finalizer),
     );
   });
 }

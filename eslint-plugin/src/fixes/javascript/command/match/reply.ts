@@ -1,5 +1,6 @@
 /** Decides where the atomic call goes, so that the code does with its outcome what it did with the reply of the DEL or EXPIRE. */
 import { contains } from 'lockproof-engine/syntax';
+import { onlyReadOf } from '../../../../project/description/uses/check-branches.js';
 import { functionOf } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
 import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
@@ -8,10 +9,10 @@ import { findCallers } from '../../../../semantic/references.js';
 import { isDropped, widenTest, type Test } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { statementOf, statementsIn, statementStartingWith } from '../../../../semantic/statements.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
+import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { decline } from '../../../plan/draft.js';
-import { onlyReadOf } from '../../../../project/description/uses/check-branches.js';
+import type { CallFacts } from './placement.js';
 
 /** A read of the reply, with the largest expression that only tests it. */
 export interface ReplyRead {
@@ -23,12 +24,7 @@ export type ReplyUse =
   /** Nothing reads the reply, and the command's statement is replaced. */
   | { readonly kind: 'unread'; readonly statement: Node }
   /** The promise is passed on, chained or not awaited. `conditional` is the statement that gets the precondition. */
-  | {
-      readonly kind: 'promise';
-      readonly isRead: boolean;
-      readonly conditional: Node | null;
-      readonly emptyCatch?: Node | null;
-    }
+  | { readonly kind: 'promise'; readonly isRead: boolean; readonly conditional: Node | null }
   /** The reply is read within an expression that cannot move. */
   | { readonly kind: 'inline'; readonly read: ReplyRead }
   /** The outcome is declared above the statement, or in its place if that only declares the reply. */
@@ -38,16 +34,12 @@ export type ReplyUse =
   /** The helper ends with the command, and now returns whether it succeeded. */
   | { readonly kind: 'returned' };
 
-interface ReplyFacts {
-  /** True if the reply is returned, and no caller reads it. */
-  readonly isUnread: boolean;
-  /** True if a statement has to run for a lost lease. */
-  readonly handlesLoss: boolean;
-  /** True if the new call has a precondition. */
-  readonly isConditional: boolean;
-}
-
-export function matchReply(call: CallExpression, facts: ReplyFacts): ReplyUse {
+/** @param handlesLoss true if a statement has to run for a lost lease */
+export function matchReply(
+  call: CallExpression,
+  facts: Pick<CallFacts, 'isConditional' | 'isUnread'>,
+  handlesLoss: boolean,
+): ReplyUse {
   const [reply, fn] = [replyNode(call), functionOf(call)];
   const { parent } = reply;
   const isAwaited = nodesIn(reply).some((node) => node.type === 'AwaitExpression' && contains(node, call));
@@ -58,7 +50,7 @@ export function matchReply(call: CallExpression, facts: ReplyFacts): ReplyUse {
   const statement = statementStartingWith(reply);
   const isRead = !facts.isUnread && !isDropped(call);
   const mayAwait = isAwaited || (isReturned && !isErrorHandled(call));
-  if (!mayAwait || (facts.handlesLoss ? !statement : !isRead))
+  if (!mayAwait || (handlesLoss ? !statement : !isRead))
     return { kind: 'promise', isRead, conditional: facts.isConditional ? findOwnStatement(call) : null };
   const node = (statement && onlyReadOf(reply)) ?? reply;
   const read = { node, test: widenTest(node) };
@@ -92,4 +84,10 @@ export function isResultUnread(call: CallExpression): boolean {
     calls.length > 0 &&
     calls.every((one) => one.type === 'CallExpression' && isDropped(one))
   );
+}
+
+/** The statement that does nothing but await a call. */
+export function findAwaitingStatement(call: CallExpression): TSESTree.ExpressionStatement | null {
+  const { type, parent } = replyNode(call);
+  return type === 'AwaitExpression' && parent.type === 'ExpressionStatement' ? parent : null;
 }

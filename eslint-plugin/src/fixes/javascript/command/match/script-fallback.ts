@@ -1,6 +1,6 @@
 /** Recognises the command that a project sends when its script has failed. That command has to work on a server which refuses scripts. */
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, functionOf, unwrap } from '../../../../semantic/ast.js';
+import { ancestorsOf, contains, isFunction, protectedBlockOf } from 'lockproof-engine/syntax';
+import { calleeName, functionOf, unwrap } from '../../../../semantic/ast.js';
 import type { RedisCommand } from '../../../../semantic/commands.js';
 import { isInvocation } from '../../../../semantic/functions.js';
 import { isLogCall } from '../../../../semantic/logging.js';
@@ -11,24 +11,12 @@ import type { Node } from '../../../../support/types.js';
 
 /** True if the call runs only after a script has failed, also in a helper that nothing else calls. */
 export function isFallbackOfScript(call: Node, seen: readonly Node[] = []): boolean {
-  const attempts = ancestorsOf(call).flatMap((node) => findAttempt(node) ?? []);
+  const attempts = ancestorsOf(call).flatMap((node) => protectedBlockOf(node) ?? []);
   if (attempts.some(onlyTriesScript)) return true;
   const fn = functionOf(call);
   if (!fn || seen.includes(fn)) return false;
   const { calls, escape } = callersOf(fn);
   return !escape && calls.length > 0 && calls.every((caller) => isFallbackOfScript(caller, [...seen, fn]));
-}
-
-/** The code whose errors a `catch` clause or a rejection handler receives. */
-function findAttempt(handler: Node): Node | null {
-  if (handler.type === 'CatchClause') return handler.parent.block;
-  const { parent } = handler;
-  if (parent?.type !== 'CallExpression') return null;
-  const name = calleeName(parent);
-  const handlesError =
-    (name === 'catch' && parent.arguments[0] === handler) ||
-    (name === 'then' && parent.arguments[1] === handler);
-  return handlesError ? calledOn(parent) : null;
 }
 
 /** False if the attempt also waits for an acquire or for work, whose errors the handler is there for. */

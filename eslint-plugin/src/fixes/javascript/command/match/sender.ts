@@ -1,11 +1,14 @@
 /** Decides how a compare-and-delete or compare-and-expire is sent: by the runtime, or by the client's own `eval`. */
 import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
 import { contains } from 'lockproof-engine/syntax';
+import { isAcquire, type Site } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, functionOf, isOptionalChain, wrapped } from '../../../../semantic/ast.js';
+import { replyNode } from '../../../../semantic/commands.js';
 import { listEffects } from '../../../../semantic/effects.js';
 import { listChain } from '../../../../semantic/functions.js';
-import { fileOf, isTypeScript, nodesIn, textOf } from '../../../../semantic/sources.js';
+import { isDropped, withEmptyFallback } from '../../../../semantic/reply-uses.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { hasType, mayHaveType } from '../../../../semantic/types.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { mayImportRuntime } from '../../../manifest.js';
@@ -13,8 +16,10 @@ import { decline, type Caveat } from '../../../plan/draft.js';
 import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
 import { clientText } from '../client.js';
 import { mayBeList, suitsRuntime, ttlOf, type Ttl } from '../operands.js';
-import type { TokenRef } from '../token-ref.js';
+import { unquotedTextOf, type TokenRef } from '../token-ref.js';
 import { isFloating, mayRejectUnhandled } from '../unhandled.js';
+import { matchLocalHelper, type LocalHelper } from './local-helper.js';
+import type { LockContext } from './plain.js';
 
 export interface Script {
   readonly channel: Channel;
@@ -28,37 +33,35 @@ export interface Script {
 export type DirectSender = {
   /** An expression for the client. */
   readonly client: string;
-  /** What may be missing, in which case nothing is sent. */
-  readonly requires: readonly ('client' | 'token')[];
+  /** The client or the token, if it may be missing, in which case nothing is sent. */
+  readonly requires: readonly string[];
   readonly doubts: readonly Caveat[];
 } & (
   | { readonly kind: 'script'; readonly script: Script }
+  | { readonly kind: 'local'; readonly helper: LocalHelper }
   | {
       readonly kind: 'runtime';
       readonly ttl: Ttl | null;
       readonly option: 'exact' | 'throws' | null;
       readonly convertsToken: boolean;
+      readonly emptyCatch: Node | null;
     }
 );
 
-interface Needs {
+interface Needs extends LockContext {
   /** True if the code depends on an error from Redis. */
   readonly throws: boolean;
-  /** True if a renewal sets the TTL that the lock was acquired with. */
-  readonly keepsTtl?: boolean;
-  /** True if the command names a list of keys, and the new one gets them one by one. */
-  readonly isPerKey?: boolean | undefined;
-  readonly needsScript?: boolean | undefined;
-  /** True if a failure is no loss. The runtime would publish one. */
-  readonly isSilent?: boolean;
+  /** True if a failure is no loss. The runtime and a local helper would report one. */
+  readonly servesFollowers: boolean;
 }
 
-export function matchSender(
-  use: JavaScriptUse,
-  token: TokenRef,
-  { throws, keepsTtl, isPerKey = false, needsScript, isSilent }: Needs,
-): DirectSender {
+export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): DirectSender {
+  const { all, within, needsScript, servesFollowers } = needs;
   const { call, command, key, role } = use;
+  const emptyCatch = findEmptyCatch(call);
+  const throws = needs.throws && !emptyCatch;
+  // The copy of a wrapper gets one key where the original takes a list.
+  const isPerKey = !!within?.oneKey;
   const channel = channelOf(command, use.wrappers.length > 0 || isPerKey);
   const [{ library }, doubts] = [channel, [...channel.doubts]];
   if (channel.reply === 'callback') decline('answersCallback', call);
@@ -66,44 +69,37 @@ export function matchSender(
   const client = command.receiver ? matchClient(use) : '';
   const newValue = role === 'overwrite' ? matchNewValue(use, library) : null;
   const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('unreadTtl', call));
-  const requires: DirectSender['requires'][number][] = isOptionalChain(call) ? ['client'] : [];
+  const requires = isOptionalChain(call) ? [client] : [];
   // The runtime rejects when Redis stalls, where the client would have waited.
   const mayCrash = (): boolean => (!!ttl || throws) && mayRejectUnhandled(call);
   // The runtime would refuse a stub, which can be given an `eval`.
   const mayBeStub = doubts.some(({ change }) => change === 'stubClient');
   const prefersRuntime =
     !mayBeStub &&
-    !isSilent &&
+    !servesFollowers &&
     mayImportRuntime(fileOf(call)) &&
     (isPerKey || suitsRuntime(key)) &&
     !mayCrash() &&
     (!!ttl || !hasRacingHandler(call));
   // The runtime stores no new value, but only it can tell how an unidentified client spells `eval`.
   if (newValue || needsScript || !channel.suitsRuntime || (library && !token.isLease && !prefersRuntime)) {
-    if (token.isNullable && !newValue) requires.push('token');
-    return {
-      kind: 'script',
-      script: { ...matchScript(channel, call), ttl, newValue },
-      client,
-      requires,
-      doubts,
-    };
+    if (token.isNullable && !newValue) requires.push(unquotedTextOf(token));
+    const script = { ...matchScript(channel, call), ttl, newValue };
+    const keepsReply = isDropped(call) || (!use.guard && requires.length === 0);
+    const helper =
+      keepsReply && token.isString && !within && !servesFollowers && matchLocalHelper(use, script, all);
+    return helper
+      ? { kind: 'local', helper, client, requires, doubts }
+      : { kind: 'script', script, client, requires, doubts };
   }
   // The old command may have answered without a promise, and nothing would handle that of the runtime.
   if (mayCrash() && isFloating(call)) decline('otherClient', call);
   if (mayCrash()) doubts.push({ change: 'runtimeErrors', at: use });
-  if (narrowsToken(use, token) || (token.isNullable && token.parsed)) requires.push('token');
-  const needsOption = ttl ? !keepsTtl || !ttl.suitsLease : throws;
-  const option = ttl ? 'exact' : 'throws';
-  return {
-    kind: 'runtime',
-    ttl,
-    option: needsOption ? option : null,
-    convertsToken: needsConversion(use, token, library),
-    client,
-    requires,
-    doubts,
-  };
+  if (narrowsToken(use, token) || (token.isNullable && token.parsed)) requires.push(unquotedTextOf(token));
+  const isExact = !!ttl && !(hasOneTtl(all) && ttl.suitsLease);
+  const option = isExact ? 'exact' : !ttl && throws ? 'throws' : null;
+  const convertsToken = needsConversion(use, token, library);
+  return { kind: 'runtime', ttl, option, convertsToken, emptyCatch, client, requires, doubts };
 }
 
 /**
@@ -169,3 +165,18 @@ const narrowsToken = ({ call, guard }: JavaScriptUse, { isNullable, text }: Toke
   nodesIn(functionOf(call) ?? call).some(
     (node) => node.range[0] > guard.test.node.range[1] && !contains(call, node) && textOf(node) === text,
   );
+
+/** True if every renewal sets the TTL that the lock was acquired with. */
+function hasOneTtl(sites: readonly Site[]): boolean {
+  const setters = sites.filter(({ use }) => use.role === 'acquire' || use.role === 'renew');
+  return sites.some(isAcquire) && new Set(setters.map(({ use }) => ttlOf(use)?.identity)).size === 1;
+}
+
+/** A `.catch(() => {})` on a dropped reply. The runtime's release needs none, as it rejects only on request. */
+function findEmptyCatch(call: CallExpression): CallExpression | null {
+  const caught = withEmptyFallback(call);
+  const isAwaited = caught !== call && replyNode(caught).type === 'AwaitExpression';
+  return isAwaited && isDropped(call) && sourceOf(call).getCommentsInside(caught).length === 0
+    ? caught
+    : null;
+}

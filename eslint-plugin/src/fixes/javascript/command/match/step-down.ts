@@ -17,13 +17,13 @@ import { resultsOf } from '../../../../semantic/functions.js';
 import { isDropped } from '../../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../../semantic/sources.js';
 import { statementsAfter, upToExit } from '../../../../semantic/statements.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
+import type { Node } from '../../../../support/types.js';
 import { namesSameAt } from '../../text/names.js';
 
 export interface StepDown {
   readonly kind: 'stepDown';
-  /** The leader's flag, or a call by which the project clears that elsewhere. */
-  readonly action: { readonly flag: Node } | { readonly call: CallExpression; readonly isAsync: boolean };
+  /** The expression that clears the leader's flag, or the call by which the project does that elsewhere. */
+  readonly action: string;
   /** True if work follows the renewal in its function, and has to be skipped. */
   readonly leaves: boolean;
 }
@@ -40,16 +40,12 @@ export function matchStepDown(renewal: Site, all: readonly Site[]): StepDown | n
   if (leaves && (replyNode(call).type !== 'AwaitExpression' || resultsOf(fn).length > 0)) return null;
   // Without a test of the flag, the renewals would go on after it is cleared. Only the project's own function may stop their timer.
   const flag = flags.find((one) => isUnderFlag(renewal, one));
-  const action = findOwnStepDown(flags, call, all) ?? (flag && { flag });
+  const action = findOwnStepDown(flags, call, all) ?? (flag && `${textOf(flag)} = false`);
   return action ? { kind: 'stepDown', action, leaves } : null;
 }
 
 /** A function without arguments that clears the flag and sends no command of the lock, and that the election itself calls. */
-function findOwnStepDown(
-  flags: readonly Node[],
-  renewal: Node,
-  all: readonly Site[],
-): StepDown['action'] | null {
+function findOwnStepDown(flags: readonly Node[], renewal: Node, all: readonly Site[]): string | null {
   const sites = all.flatMap(withCallers);
   const names = flags.map(textOf);
   const election = sites.flatMap(({ call, use }) => (use.role === 'release' ? [] : (functionOf(call) ?? [])));
@@ -61,7 +57,7 @@ function findOwnStepDown(
     const cleared = nodesIn(target).flatMap((node) => findFlagSetTo(node, false) ?? []);
     const isAsync = target.async;
     if (cleared.some((flag) => names.includes(textOf(flag))) && (!isAsync || functionOf(renewal)?.async))
-      return { call, isAsync };
+      return (isAsync ? 'await ' : '') + textOf(call);
   }
   return null;
 }

@@ -10,10 +10,10 @@ import {
 import { calleeName, functionOf, functionsAround } from '../../../../semantic/ast.js';
 import { isInCleanup, resultsOf } from '../../../../semantic/functions.js';
 import { isLogCall } from '../../../../semantic/logging.js';
-import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
+import { isTypeScript, nodesIn, nodesOfType, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { firstCommonStatement, statementsIn } from '../../../../semantic/statements.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
-import { mayThrowUnhandled } from '../unhandled.js';
+import { listTriesAround, mayThrowUnhandled } from '../unhandled.js';
 
 /**
  * `throw` fails at the renewal. `return` leaves there, so that the work's own handler does not write without the lock. `flag` is for
@@ -32,7 +32,7 @@ export interface WorkEnd {
 /** Null if no error or flag would stop the work. */
 export function matchWorkFailure(renewal: Node): WorkFailure | null {
   if (isOnTimer(renewal)) return matchFailureAfterWork(renewal);
-  const swallowing = findSwallowingTry(renewal);
+  const swallowing = listTriesAround(renewal).find(({ handler }) => handler && !alwaysExits(handler.body));
   if (!swallowing) return { kind: 'throw' };
   const fn = functionOf(swallowing);
   const isOwn = fn === functionOf(renewal);
@@ -90,28 +90,17 @@ const isTimer = (node: Node): boolean =>
 /** True if a timer runs the node, directly or by the name of a function around it. */
 export function isOnTimer(node: Node): boolean {
   const names = functionsAround(node).map(functionName);
-  return nodesIn(sourceOf(node).ast).some(
-    (timer) =>
-      isTimer(timer) &&
-      (contains(timer, node) ||
-        nodesIn(timer).some((inner) => inner.type === 'Identifier' && names.includes(inner.name))),
-  );
+  const timers = nodesIn(sourceOf(node).ast).filter(isTimer);
+  return timers
+    .flatMap(nodesIn)
+    .some((one) => one === node || (one.type === 'Identifier' && names.includes(one.name)));
 }
-
-/** The innermost one, also around a callback. */
-const findSwallowingTry = (node: Node): TSESTree.TryStatement | undefined =>
-  ancestorsOf(node)
-    .filter((one) => one.type === 'TryStatement')
-    .find((one) => contains(one.block, node) && one.handler && !alwaysExits(one.handler.body));
 
 const findWorkBesideTimer = (renewal: Node): TSESTree.TryStatement | undefined =>
   functionsAround(renewal)
     .slice(1)
-    .flatMap((fn) =>
-      nodesIn(fn)
-        .filter((node) => node.type === 'TryStatement')
-        .filter((node) => node.finalizer && functionOf(node) === fn && node.range[1] > renewal.range[1]),
-    )[0];
+    .flatMap((fn) => nodesOfType(fn, 'TryStatement').filter((node) => functionOf(node) === fn))
+    .find(({ finalizer, range }) => finalizer && range[1] > renewal.range[1]);
 
 /** In a variable, an object literal loses the narrow types that a declared or contextual result would give it. */
 function mayBeStored(result: TSESTree.ReturnStatement): boolean {

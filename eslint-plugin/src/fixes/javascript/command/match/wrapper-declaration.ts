@@ -66,12 +66,8 @@ export function findWrapperDeclaration(fn: FunctionNode, call: CallExpression): 
   const name = findDeclaredName(fn);
   const whole = [fn, ...ancestorsOf(fn)].find((node) => node.parent?.type === 'Program');
   if (!name || !whole || functionOf(fn) || propertyName(call.callee) !== name.name) return null;
-  const variable =
-    parent.type === 'AssignmentExpression'
-      ? null
-      : sourceOf(fn).getDeclaredVariables(
-          whole.type === 'ExportNamedDeclaration' ? (whole.declaration ?? whole) : whole,
-        )[0];
+  const declared = whole.type === 'ExportNamedDeclaration' ? (whole.declaration ?? whole) : whole;
+  const [variable] = sourceOf(fn).getDeclaredVariables(declared);
   if (variable && variable.defs.length > 1) return null;
   const listings = (variable ? readsOf(variable) : []).flatMap(({ parent: item }) =>
     (item?.type === 'ExportSpecifier' || item?.type === 'Property') && textOf(item) === name.name ? item : [],
@@ -98,12 +94,8 @@ export function findWrapperDeclaration(fn: FunctionNode, call: CallExpression): 
 
 function findDeclaredName({ id, parent, type }: FunctionNode): TSESTree.Identifier | null {
   if (type === 'FunctionDeclaration') return parent.type === 'ExportDefaultDeclaration' ? null : id;
-  if (parent.type === 'VariableDeclarator')
-    return parent.id.type === 'Identifier' &&
-      !parent.id.typeAnnotation &&
-      parent.parent.declarations.length === 1
-      ? parent.id
-      : null;
+  if (parent.type === 'VariableDeclarator' && parent.parent.declarations.length === 1)
+    return parent.id.type === 'Identifier' && !parent.id.typeAnnotation ? parent.id : null;
   const target =
     parent.type === 'AssignmentExpression' && parent.parent.parent?.type === 'Program' ? parent.left : null;
   const isExport = target?.type === 'MemberExpression' && propertyName(target.object) === 'exports';
@@ -114,9 +106,6 @@ function findImportSource(name: Node): string | null {
   const declared: Node | undefined = bindingOf(name)?.defs[0]?.node;
   if (declared?.type === 'ImportSpecifier')
     return stringValue('source' in declared.parent ? declared.parent.source : null);
-  const init =
-    declared?.type === 'VariableDeclarator' && declared.id.type === 'ObjectPattern' && !functionOf(declared)
-      ? declared.init
-      : null;
-  return requireSource(init)?.value ?? null;
+  const isDestructured = declared?.type === 'VariableDeclarator' && declared.id.type === 'ObjectPattern';
+  return isDestructured && !functionOf(declared) ? stringValue(requireSource(declared.init)) : null;
 }

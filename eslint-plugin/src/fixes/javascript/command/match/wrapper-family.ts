@@ -5,6 +5,8 @@
 
 import { propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
+import type { Site } from '../../../../project/description/sites/index.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, isClass, unwrap } from '../../../../semantic/ast.js';
 import {
   listSignatures,
@@ -32,8 +34,6 @@ import { hasType } from '../../../../semantic/types.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
-import type { Site } from '../../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { forwardToMember } from '../../tests/new-members.js';
 import { isMember } from '../../tests/stubs.js';
 import { matchImplementation, type Implementation } from './implementations.js';
@@ -104,13 +104,9 @@ export function matchWrapperFamily(
   const members = [...senders, ...relatives].map(({ declaration }) => declaration.whole);
   const isNew = ({ declaration }: Relative | WrapperCopy): boolean => !hasCopy(declaration);
   // A copy from an earlier fix may have dropped a result that no caller read.
-  const showsOutcome =
-    needsOutcome &&
-    !keepsResult &&
-    senders.every(
-      (copy) =>
-        (returnsReply(copy) || gainsResult(copy)) && (isNew(copy) || hasCopyWithResult(copy.declaration)),
-    );
+  const hasResult = (copy: WrapperCopy): boolean =>
+    (returnsReply(copy) || gainsResult(copy)) && (isNew(copy) || hasCopyWithResult(copy.declaration));
+  const showsOutcome = needsOutcome && !keepsResult && senders.every(hasResult);
   return {
     sources,
     showsOutcome,
@@ -127,10 +123,8 @@ const passesOneString = ({ arguments: [key, another] }: CallExpression): boolean
   !!key && !another && key.type !== 'SpreadElement' && hasType(key, 'string');
 
 function collectMembers(use: JavaScriptUse): Members {
-  const [functions, signatures] = [
-    new Map<FunctionNode, CallExpression>(),
-    new Map<Signature, CallExpression>(),
-  ];
+  const functions = new Map<FunctionNode, CallExpression>();
+  const signatures = new Map<Signature, CallExpression>();
   const doubts: Caveat[] = [];
   const add = (found: readonly FunctionNode[], call: CallExpression): void => {
     for (const fn of found) if (!functions.has(fn)) functions.set(fn, call);

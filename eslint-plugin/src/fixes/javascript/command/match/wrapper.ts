@@ -1,23 +1,24 @@
 /** A generic `cache.del(key)` must go on deleting any key, so the lock gets a copy of that function which compares the token. */
 import { contains, propertyName } from 'lockproof-engine/syntax';
+import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
+import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import { keyParameterOf, wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { isOptionalChain } from '../../../../semantic/ast.js';
 import { replyNode, type RedisCommand } from '../../../../semantic/commands.js';
 import type { Signature } from '../../../../semantic/contracts.js';
 import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
-import { fileOf, isTypeScript, nodesIn, spanOf } from '../../../../semantic/sources.js';
+import { commandsIn, isTypeScript, nodesIn, nodesOfType, spanOf } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/statements.js';
 import { branchOf, formOf, isSkipped, type StringArgument } from '../../../../semantic/string-argument.js';
+import { logCallAround } from '../../../../semantic/trace.js';
 import { hasType, mayHaveType } from '../../../../semantic/types.js';
+import { isReassigned, readsOf } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { mayBeList, suitsRuntime } from '../operands.js';
-import { keyParameterOf, wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
-import { hasSameKey } from '../../../../project/description/sites/same-key.js';
-import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { findAwaitingStatement } from './reply.js';
 import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
-import { isReassigned, readsOf } from '../../../../semantic/variables.js';
-import { logCallAround } from '../../../../semantic/trace.js';
 
 export interface WrapperCopy {
   readonly fn: FunctionNode;
@@ -28,11 +29,12 @@ export interface WrapperCopy {
   readonly keepsResult?: boolean;
   readonly doubts: readonly Caveat[];
   /** Set if the original takes a list of keys. The copy takes one. */
-  readonly oneKey: (ListUses & { readonly parameter: TSESTree.Identifier }) | null;
+  readonly oneKey: ListParameter | null;
 }
 
 /** What a wrapper does with its list of keys, apart from sending it. */
-interface ListUses {
+interface ListParameter {
+  readonly parameter: TSESTree.Identifier;
   /** The statements that do nothing for one key, such as `if (keys.length === 0) return`. */
   readonly skipped: readonly Node[];
   /** The reads of a rest parameter in log lines. */
@@ -48,9 +50,7 @@ export function matchWrapperCopy(use: JavaScriptUse, site: Site | undefined): Wr
   const declaration = findWrapperDeclaration(fn, call) ?? decline('wrapperOutOfReach', call);
   const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
   // A second store, such as an in-memory fallback, goes on deleting unconditionally.
-  const fallback = nodesIn(fn).find(
-    (node) => node.type === 'MemberExpression' && propertyName(node) === 'delete',
-  );
+  const fallback = nodesOfType(fn, 'MemberExpression').find((node) => propertyName(node) === 'delete');
   const doubts: Caveat[] = fallback ? [{ change: 'uncheckedChange', at: spanOf(fallback) }] : [];
   return { fn, declaration, doubts, inner, oneKey };
 }
@@ -61,21 +61,13 @@ export const returnsReply = ({ fn, inner: { call } }: WrapperCopy): boolean =>
 
 /** True for a wrapper that ends with a renewal and returns nothing. Its copy returns the outcome, which the caller has to act on. */
 export function gainsResult({ fn, keepsResult, inner: { call, role } }: WrapperCopy): boolean {
-  const reply = replyNode(call);
-  return (
-    !keepsResult &&
-    role === 'renew' &&
-    reply.type === 'AwaitExpression' &&
-    !isOptionalChain(call) &&
-    statementsIn(fn.body)?.at(-1) === reply.parent &&
-    !nodesIn(fn).some(({ type }) => type === 'ReturnStatement')
-  );
+  if (keepsResult || role !== 'renew' || isOptionalChain(call)) return false;
+  const isLast = statementsIn(fn.body)?.at(-1) === findAwaitingStatement(call);
+  return isLast && nodesOfType(fn, 'ReturnStatement').length === 0;
 }
 
 const listOtherCommands = (fn: FunctionNode, command: RedisCommand): RedisCommand[] =>
-  fileOf(fn)
-    .facts()
-    .commands.filter((other) => other !== command && contains(fn, other.call));
+  commandsIn(fn).filter((other) => other !== command);
 
 /** True if a token can follow the arguments of a call. It takes the place of further keys in a rest parameter. */
 export function takesToken(fn: FunctionNode | Signature, call: CallExpression): boolean {
@@ -106,23 +98,17 @@ function matchListParameter(use: JavaScriptUse, key: Node, site: Site | undefine
     formOf(key, given) === 'list' ||
     (isTypeScript(key) ? !!type && mayHaveType(key, 'object') : mayBeList(key));
   if (!takesList) return null;
-  const uses =
-    (!type || acceptsAnyString(type)) && passesOneKey(use, site) && matchListUses(given, use.command);
-  return uses ? { parameter, ...uses } : decline('severalKeys', use.call);
-}
-
-/** Null if any other code needs the list too. */
-function matchListUses(given: StringArgument, command: RedisCommand): ListUses | null {
   const { fn, variable, isRest } = given;
   const skipped = (statementsIn(fn.body) ?? []).filter(
     (node) => node.type === 'IfStatement' && branchOf(node, given) === null,
   );
-  const stays = (node: Node): boolean => ![command.call, ...skipped].some((part) => contains(part, node));
+  const stays = (node: Node): boolean => ![use.command.call, ...skipped].some((part) => contains(part, node));
   const logged = readsOf(variable).filter(stays);
   const isOnlyLogged = logged.every((read) => isRest && logCallAround(read)) && !isReassigned(variable);
-  return isOnlyLogged && !listOtherCommands(fn, command).some(({ call }) => stays(call))
-    ? { skipped, logged }
-    : null;
+  const needsList = !isOnlyLogged || commandsIn(fn).some(({ call }) => stays(call));
+  if (needsList || (type && !acceptsAnyString(type)) || !passesOneKey(use, site))
+    decline('severalKeys', use.call);
+  return { parameter, skipped, logged };
 }
 
 /** The copy's key is a `string`. A narrower or generic type may be needed by the wrapper's other code. */

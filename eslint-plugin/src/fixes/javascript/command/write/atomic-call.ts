@@ -22,7 +22,7 @@ import {
 import type { Declaration, Names } from '../../text/names.js';
 import { EVAL_SIGNATURES, listEvalArguments, type ArgumentForm, type Shape } from '../channel.js';
 import type { DirectSender, Script } from '../match/sender.js';
-import { unquotedTextOf, type TokenRef } from '../token-ref.js';
+import type { TokenRef } from '../token-ref.js';
 
 /** The command to rewrite, and how generated code names its operands there. */
 export interface Target {
@@ -35,41 +35,47 @@ export interface Target {
 
 export interface AtomicCall {
   readonly code: string;
-  /** The property of the result that says whether it succeeded; empty if the result itself does. */
-  readonly outcome: '.released' | '';
+  /** The property of the result that says whether it succeeded, unless the result itself does. */
+  readonly outcome?: '.released';
   /** The runtime records a lost lease by itself. */
   readonly recordsLoss: boolean;
-  /** False if the outcome is only truthy or falsy. */
-  readonly isBoolean: boolean;
-  /** Guard for the generated call, such as `token`. Null if the call always runs. */
-  readonly precondition: string | null;
+  /** Without it, the outcome is only truthy or falsy. */
+  readonly isBoolean?: true;
+  /** The command's `.catch(() => {})`, if the call replaces that too. */
+  readonly emptyCatch?: Node | null;
   /** The declarations that the call needs. */
   readonly edits: readonly DraftEdit[];
 }
 
-export function writeAtomicCall(sender: DirectSender, target: Target): AtomicCall {
-  const { client } = sender;
-  const operands = { client, token: unquotedTextOf(target.token) };
-  const isRuntime = sender.kind === 'runtime';
-  const [name, ...args] = isRuntime
-    ? writeRuntimeCall(sender, client, target)
-    : writeScriptCall(sender.script, target);
-  const callee = isRuntime ? { name, edits: [] } : declareCallee(sender.script, `${client}.${name}`, target);
-  const isText = !isRuntime && sender.script.channel.reply === 'text';
-  return {
-    code: writeCall(callee.name, args) + (isText ? '.then(Number)' : ''),
-    outcome: isRuntime && !sender.ttl ? '.released' : '',
-    recordsLoss: isRuntime,
-    isBoolean: isRuntime,
-    precondition: sender.requires.map((operand) => operands[operand]).join(' && ') || null,
-    edits: callee.edits,
-  };
+export function callRuntime(sender: DirectSender & { kind: 'runtime' }, target: Target): AtomicCall {
+  const { client, ttl, option, convertsToken, emptyCatch } = sender;
+  const { names, use, token, element } = target;
+  const { receiver } = use.command;
+  const bare = receiver && client === operandText(receiver) ? textOf(receiver) : client;
+  const code = writeCall(names.import(use.call, ttl ? 'renewLease' : 'releaseLease'), [
+    ...(token.isLease ? [] : [bare, element ?? textOf(use.key)]),
+    convertsToken ? `String(${token.text})` : token.text,
+    ...(ttl ? [ttl.text] : []),
+    ...(option ? [`{ ${option}: true }`] : []),
+  ]);
+  const call = { code, recordsLoss: true, isBoolean: true, edits: [] } as const;
+  return ttl ? call : { ...call, outcome: '.released', emptyCatch };
 }
 
-/** What sends the script, with the declaration that it needs. @param method the client's method, as it is called here */
+export function callScript(
+  { client, script }: { client: string; script: Script },
+  target: Target,
+): AtomicCall {
+  const args = listScriptArguments(script, target);
+  const { name, edits } = declareCallee(script, client, target);
+  const conversion = script.channel.reply === 'text' ? '.then(Number)' : '';
+  return { code: writeCall(name, args) + conversion, recordsLoss: false, edits };
+}
+
+/** What sends the script, with the declaration that it needs. */
 function declareCallee(
   { channel: { callee }, form }: Script,
-  method: string,
+  client: string,
   { names }: Target,
 ): Declaration {
   if (callee.kind === 'function') return { name: callee.text, edits: [] };
@@ -77,27 +83,20 @@ function declareCallee(
     const { lacking } = callee;
     const shared =
       lacking && names.share(lacking, () => ({ name: 'eval', edits: declareEval(lacking, form) }));
-    return { name: method, edits: shared?.edits ?? [] };
+    return { name: `${client}.${callee.name}`, edits: shared?.edits ?? [] };
   }
-  const { id, init, parent: statement } = callee.declarator;
+  const { id, range, parent: statement } = callee.declarator;
   const write = (name: string): string =>
-    editRange(
-      statement,
-      [id.range[0], (init ?? id).range[1]],
-      [replace(id, name), replace(callee.method, 'eval')],
-    );
+    editRange(statement, range, [replace(id, name), replace(callee.method, 'eval')]);
   const known = statementsIn(statement.parent)
     ?.flatMap((one) => (one.type === 'VariableDeclaration' ? one.declarations : []))
     .find((one) => textOf(one) === write(textOf(one.id)));
   if (known) return { name: textOf(known.id), edits: [] };
-  return names.share(
-    statement.parent,
-    () => {
-      const name = names.declare(statement.parent, 'evalAsync');
-      return { name, edits: [insertAfter(statement, `${statement.kind} ${write(name)};`)] };
-    },
-    write(''),
-  );
+  const declare = (): Declaration => {
+    const name = names.declare(statement.parent, 'evalAsync');
+    return { name, edits: [insertAfter(statement, `${statement.kind} ${write(name)};`)] };
+  };
+  return names.share(statement.parent, declare, write(''));
 }
 
 function declareEval(shape: Shape, form: ArgumentForm): DraftEdit[] {
@@ -119,62 +118,22 @@ export function callWithToken(
   ttlMs?: string,
 ): AtomicCall {
   const last = token.isString || !isTypeScript(use.call) ? token.text : `String(${token.text})`;
-  return {
-    code: writeCall(callee, [...args.map(textOf), last, ...(ttlMs ? [ttlMs] : [])]),
-    outcome: '',
-    recordsLoss: true,
-    isBoolean: false,
-    precondition: token.isNullable ? unquotedTextOf(token) : null,
-    edits: [],
-  };
+  const code = writeCall(callee, [...args.map(textOf), last, ...(ttlMs ? [ttlMs] : [])]);
+  return { code, recordsLoss: true, edits: [] };
 }
 
-/** An argument that is a list stands for the properties of an object. */
-type Call = readonly [callee: string, ...args: (string | readonly string[])[]];
-
-function writeRuntimeCall(
-  { ttl, option, convertsToken }: Extract<DirectSender, { kind: 'runtime' }>,
-  client: string,
-  {
-    names,
-    use: {
-      call,
-      command: { receiver },
-      key,
-    },
-    token,
-    element,
-  }: Target,
-): Call {
-  const bare = receiver && client === operandText(receiver) ? textOf(receiver) : client;
-  return [
-    names.import(call, ttl ? 'renewLease' : 'releaseLease'),
-    ...(token.isLease ? [] : [bare, element ?? textOf(key)]),
-    convertsToken ? `String(${token.text})` : token.text,
-    ...(ttl ? [ttl.text] : []),
-    ...(option ? [[`${option}: true`]] : []),
-  ];
-}
-
-/** The method and the arguments with which a client runs the script itself. */
-export function writeScriptCall(script: Script, target: Target): Call {
+/** The arguments with which a client runs the script itself. */
+export function listScriptArguments(script: Script, target: Target): (string | string[])[] {
   const { use, element: key = textOf(use.key) } = target;
-  const [name, values] = [declareScript(script, target), writeScriptArguments(script, target)];
-  const { callee } = script.channel;
-  return [
-    callee.kind === 'method' ? callee.name : 'eval',
-    ...listEvalArguments(script.form, use.call, name, key, values),
-  ];
+  const [name, values] = [declareScript(script, target), writeArgv(script, target)];
+  return listEvalArguments(script.form, use.call, name, key, values);
 }
 
 function declareScript({ ttl, newValue }: Script, { names, use: { call, command }, token }: Target): string {
   // With XX, a missing key stays missing.
-  if (newValue)
-    return names.script(
-      call,
-      'UPDATE_LOCK_SCRIPT',
-      ifOwner("'set', KEYS[1], ARGV[3], 'PX', ARGV[2]", token.isNullable && !command.options.xx),
-    );
+  const mayBeMissing = token.isNullable && !command.options.xx;
+  const update = ifOwner("'set', KEYS[1], ARGV[3], 'PX', ARGV[2]", mayBeMissing);
+  if (newValue) return names.script(call, 'UPDATE_LOCK_SCRIPT', update);
   return ttl
     ? names.script(call, 'RENEW_LOCK_SCRIPT', ifOwner("'pexpire', KEYS[1], ARGV[2]"))
     : names.script(call, 'RELEASE_LOCK_SCRIPT', ifOwner("'del', KEYS[1]"));
@@ -188,7 +147,7 @@ const ifOwner = (command: string, mayBeMissing = false): string[] => [
   '\treturn 0',
 ];
 
-function writeScriptArguments(
+function writeArgv(
   { channel: { library }, form, ttl, newValue }: Script,
   { use: { call }, token }: Target,
 ): string[] {

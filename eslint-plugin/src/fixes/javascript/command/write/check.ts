@@ -5,8 +5,14 @@
  *     await redis.del(key);                                      if (!released) return false;
  */
 import { alwaysExits } from 'lockproof-engine/syntax';
+import {
+  findNeedlessReturn,
+  handlesLoss,
+  onlyReadOf,
+} from '../../../../project/description/uses/check-branches.js';
+import type { Guard } from '../../../../project/description/uses/guard.js';
 import { replyNode } from '../../../../semantic/commands.js';
-import { widenTest, type Test } from '../../../../semantic/reply-uses.js';
+import { widenTest } from '../../../../semantic/reply-uses.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
 import { onlyStatementOf, statementsIn } from '../../../../semantic/statements.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
@@ -26,12 +32,7 @@ import {
   replaceStatement,
   withParentheses,
 } from '../../text/edits.js';
-import {
-  findNeedlessReturn,
-  handlesLoss,
-  onlyReadOf,
-} from '../../../../project/description/uses/check-branches.js';
-import type { Guard } from '../../../../project/description/uses/guard.js';
+import type { Declaration } from '../../text/names.js';
 import type { MergedCheck } from '../match/check.js';
 import type { JoinedCheck } from '../match/kept-check.js';
 import { declareOutcome, writeLossCheck, writeOutcome, writeStatements, type Rewriting } from './reply.js';
@@ -53,7 +54,7 @@ function branchOnOutcome(rewriting: Rewriting, guard: Guard, statement: Node): D
   const own = reply.parent?.type === 'ExpressionStatement' ? reply.parent : null;
   const emptied = own && removeOwnBranch(branch, test.isPositive, own);
   if (emptied) return [...head, replace(test.node, `!${name}`), emptied];
-  const tested = replaceTest(test, name);
+  const tested = replaceRange(test.node, withParentheses(test.node), test.isPositive ? name : `!${name}`);
   if (!own) return [...head, tested, ...assumeSuccess(reply, rewriting.replies[0])];
   const exit = findNeedlessReturn(branch, own);
   const isAlone = branch.type === 'IfStatement' && onlyStatementOf(branch.consequent) === exit;
@@ -80,18 +81,15 @@ function removeOwnBranch(branch: Node, isPositive: boolean, statement: Node): Dr
  *     if (holder === me) {                     if (holder === me && (await renewLease(redis, key, holder, 30000))) {
  *       await redis.expire(key, 30);
  */
-export function joinCheck(
-  { branch, isPositive, statement }: JoinedCheck,
-  { atomic }: Rewriting,
-): DraftEdit[] {
+export function joinCheck({ branch, isPositive, statement }: JoinedCheck, rewriting: Rewriting): DraftEdit[] {
   const { test } = branch;
-  const outcome = writeOutcome(atomic);
+  const outcome = writeOutcome(rewriting);
   const emptied = removeOwnBranch(branch, isPositive, statement);
   const isLooser =
     test.type === 'LogicalExpression'
       ? test.operator !== (isPositive ? '&&' : '||')
       : test.type === 'ConditionalExpression' || test.type === 'AssignmentExpression';
-  const term = isPositive ? ` && ${outcome}` : ` || !${atomic.precondition ? `(${outcome})` : outcome}`;
+  const term = isPositive ? ` && ${outcome}` : ` || !${rewriting.precondition ? `(${outcome})` : outcome}`;
   const isNegated = isPositive && !!emptied;
   return [
     prepend(test, (isNegated ? '!(' : '') + (isLooser ? '(' : '')),
@@ -100,14 +98,7 @@ export function joinCheck(
   ];
 }
 
-const replaceTest = ({ node, isPositive }: Test, outcome: string): DraftEdit =>
-  replaceRange(node, withParentheses(node), isPositive ? outcome : `!${outcome}`);
-
-function declareBeforeCheck(
-  rewriting: Rewriting,
-  guard: Guard,
-  statement: Node,
-): { name: string; edits: DraftEdit[] } {
+function declareBeforeCheck(rewriting: Rewriting, guard: Guard, statement: Node): Declaration {
   const { removable, branch, test } = guard;
   const { name, code } = declareOutcome(rewriting, statement);
   const takesElse =
@@ -116,7 +107,7 @@ function declareBeforeCheck(
     branch.consequent.type === 'BlockStatement' &&
     !alwaysExits(branch.consequent);
   const inBranch =
-    rewriting.onLoss && (!test.isPositive || takesElse) && !rewriting.atomic.precondition
+    rewriting.onLoss && (!test.isPositive || takesElse) && !rewriting.precondition
       ? recordLossInGuard(guard, rewriting.onLoss)
       : [];
   const loss =
@@ -152,21 +143,11 @@ function assumeSuccess(reply: Node, success: string): DraftEdit[] {
 
 /** A check that stays would hide the loss from the atomic call behind it, so its other branch records it. */
 export function recordLossInGuard({ branch, test, expectsMismatch }: Guard, warning: string): DraftEdit[] {
-  if (
-    expectsMismatch ||
-    branch.type !== 'IfStatement' ||
-    branch.test !== test.node ||
-    handlesLoss(branch, test.isPositive)
-  )
-    return [];
+  if (branch.type !== 'IfStatement' || branch.test !== test.node) return [];
+  if (expectsMismatch || handlesLoss(branch, test.isPositive)) return [];
   const lost: TSESTree.Statement | null = test.isPositive ? branch.alternate : branch.consequent;
-  if (!lost)
-    return [
-      append(
-        branch,
-        branch.consequent.type === 'BlockStatement' ? block(' else', warning) : lines('', `else ${warning}`),
-      ),
-    ];
+  const hasBraces = branch.consequent.type === 'BlockStatement';
+  if (!lost) return [append(branch, hasBraces ? block(' else', warning) : lines('', `else ${warning}`))];
   if (lost.type !== 'BlockStatement') return [replaceStatement(lost, lines(warning, textOf(lost)))];
   return lost.body[0] ? [insertBefore(lost.body[0], warning)] : [];
 }

@@ -7,24 +7,22 @@
 import type { DraftEdit } from '../../../plan/draft.js';
 import { block, ifStatement, replaceRange, stringLiteral, writeCall } from '../../text/edits.js';
 import type { ScriptInPlace } from '../match/in-place.js';
-import { writeScriptCall, type Target } from './atomic-call.js';
-import { writeLossWarning } from './loss.js';
+import { listScriptArguments, type Target } from './atomic-call.js';
+import { nameOutcome, writeLossWarning } from './loss.js';
 
 export function writeInPlace(form: ScriptInPlace, target: Target): DraftEdit {
   const { method, script } = form;
   const { names, token, use } = target;
-  const { call, key } = use;
+  const { call, key, role } = use;
   // A check may pass for a missing key, and a client rejects null.
   const text = token.isNullable ? `${token.text} || ${stringLiteral(call, '')}` : token.text;
-  const [name, ...args] = writeScriptCall(script, { ...target, token: { ...token, text } });
+  const name = script.channel.callee.kind === 'method' ? script.channel.callee.name : 'eval';
+  const args = listScriptArguments(script, { ...target, token: { ...token, text } });
   if (form.kind === 'queued')
     return replaceRange(method, [method.range[0], call.range[1]], writeCall(name, args));
   if (!form.hasCallback) {
-    const [flag, action] = script.ttl
-      ? (['renewed', 'renewal'] as const)
-      : (['released', 'release'] as const);
-    const [error, reply] = [names.declare(call, '_error'), names.declare(call, flag)];
-    const warning = ifStatement(call, `!${reply}`, writeLossWarning(call, key, action), 1);
+    const [error, reply] = [names.declare(call, '_error'), names.declare(call, nameOutcome(role))];
+    const warning = ifStatement(call, `!${reply}`, writeLossWarning(call, key, role), 1);
     args.push(block(`(${error}, ${reply}) =>`, warning));
   }
   return replaceRange(call, [method.range[0], form.last.range[1]], `${name}(${args.join(', ')}`);

@@ -11,22 +11,17 @@
 import { isTypeScript } from '../../../../semantic/sources.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { block, ifStatement, insertAfter, lines, operandText, writeCall } from '../../text/edits.js';
+import type { Declaration } from '../../text/names.js';
 import type { LocalHelper } from '../match/local-helper.js';
 import { stringRef } from '../token-ref.js';
-import { callWithToken, writeScriptCall, type AtomicCall, type Target } from './atomic-call.js';
-import { writeLossWarning } from './loss.js';
+import { callScript, callWithToken, type AtomicCall, type Target } from './atomic-call.js';
+import { nameOutcome, writeLossWarning } from './loss.js';
 
 export function callLocalHelper(helper: LocalHelper, target: Target): AtomicCall {
   const { name, script, host, client, takesClient, exists } = helper;
   const isMethod = host.type === 'MethodDefinition';
-  const { edits } = target.names.share(
-    host.parent ?? host,
-    () => ({
-      name,
-      edits: exists ? [] : declareHelper(helper, target),
-    }),
-    name,
-  );
+  const declare = (): Declaration => ({ name, edits: exists ? [] : declareHelper(helper, target) });
+  const { edits } = target.names.share(host.parent ?? host, declare, name);
   const args = [...(takesClient ? [client] : []), target.use.key];
   return { ...callWithToken(isMethod ? `this.${name}` : name, args, target, script.ttl?.text), edits };
 }
@@ -37,7 +32,7 @@ function declareHelper(
 ): DraftEdit[] {
   const isTyped = isTypeScript(host);
   const { ttl } = script;
-  const [flag, action] = ttl ? (['renewed', 'renewal'] as const) : (['released', 'release'] as const);
+  const flag = nameOutcome(use.role);
   const typed = (code: string, type: string): string => (isTyped ? `${code}: ${type}` : code);
   const parameters = [
     ...(takesClient ? ['client'] : []),
@@ -45,20 +40,15 @@ function declareHelper(
     typed('token', 'string'),
     ...(ttl ? [typed('ttlMs', 'number')] : []),
   ];
-  const [method, ...args] = writeScriptCall(
-    { ...script, ttl: ttl && { ...ttl, text: 'ttlMs' } },
-    {
-      names,
-      use,
-      token: stringRef('token'),
-      element: 'key',
-    },
-  );
-  const call = writeCall(`${takesClient ? 'client' : operandText(client)}.${method}`, args);
+  const sender = {
+    client: takesClient ? 'client' : operandText(client),
+    script: { ...script, ttl: ttl && { ...ttl, text: 'ttlMs' } },
+  };
+  const call = callScript(sender, { names, use, token: stringRef('token'), element: 'key' });
   const code = block(
     typed(writeCall(name, parameters), 'Promise<number>'),
-    `const ${flag} = await ${call};`,
-    ifStatement(host, `!${flag}`, writeLossWarning(host, 'key', action), 1),
+    `const ${flag} = await ${call.code};`,
+    ifStatement(host, `!${flag}`, writeLossWarning(host, 'key', use.role), 1),
     `return ${isTyped ? `Number(${flag})` : flag};`,
   );
   if (host.type === 'MethodDefinition')

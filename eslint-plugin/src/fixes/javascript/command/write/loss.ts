@@ -3,11 +3,10 @@ import { outlineScript } from 'lockproof-engine/lua';
 import { isFunction } from 'lockproof-engine/syntax';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { calleeName, isOptionalChain } from '../../../../semantic/ast.js';
-import { replyNode } from '../../../../semantic/commands.js';
 import { chainedCall, resultsOf } from '../../../../semantic/functions.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/statements.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
+import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
 import {
   append,
@@ -24,25 +23,23 @@ import {
 import { writeWarning } from '../../text/logger.js';
 import type { Names } from '../../text/names.js';
 import { mayLackPromise } from '../channel.js';
-import type { StepDown } from '../match/step-down.js';
+import { findAwaitingStatement } from '../match/reply.js';
 import type { WorkEnd, WorkFailure } from '../match/work-failure.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
 import type { Target } from './atomic-call.js';
 
+type UseRole = JavaScriptUse['role'];
+
 /** @param key an expression, or the name of a variable that the fix declares */
-export function writeLossWarning(
-  at: Node,
-  key: Node | string | null,
-  action: 'release' | 'renewal' = 'release',
-): string {
+export function writeLossWarning(at: Node, key: Node | string | null, role: UseRole = 'release'): string {
   const name = typeof key === 'string' ? `\${${key}}` : key && writeKeyInMessage(key);
-  return writeWarning(
-    at,
-    name
-      ? `\`${name.startsWith('lock') ? '' : 'Lock '}${name} expired before ${action}\``
-      : stringLiteral(at, `Lock expired before ${action}`),
-  );
+  const loss = `expired before ${role === 'release' ? 'release' : 'renewal'}`;
+  if (!name) return writeWarning(at, stringLiteral(at, `Lock ${loss}`));
+  return writeWarning(at, `\`${name.startsWith('lock') ? '' : 'Lock '}${name} ${loss}\``);
 }
+
+/** The name for a variable that says whether the command has succeeded. */
+export const nameOutcome = (role: UseRole): string => (role === 'release' ? 'released' : 'renewed');
 
 /** The key as a part of a template. Null if it is too long for a message, or evaluating it again may have an effect. */
 function writeKeyInMessage(key: Node): string | null {
@@ -70,24 +67,20 @@ export function checkReply(
 ): DraftEdit[] {
   if (mayLackPromise(call)) decline('answersCallback', call);
   const caught = findSilentCatch(call);
-  const reply = replyNode(caught ?? call);
-  const statement = reply.parent;
-  if (reply.type !== 'AwaitExpression' || statement?.type !== 'ExpressionStatement') {
-    return [
-      append(
-        call,
-        `.then(${block(`(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`, ifStatement(call, writeTest(flag), onLoss))})`,
-      ),
-    ];
+  const statement = findAwaitingStatement(caught ?? call);
+  if (!statement) {
+    const parameter = `(${flag}${isTypeScript(call) ? ': unknown' : ''}) =>`;
+    return [append(call, `.then(${block(parameter, ifStatement(call, writeTest(flag), onLoss))})`)];
   }
   const name = names.declare(statement.parent, flag);
   const check = ifStatement(statement, (caught ? `${name} !== undefined && ` : '') + writeTest(name), onLoss);
-  const hasOwnLine =
-    statementsIn(statement.parent) && statement.loc.start.line > statement.parent.loc.start.line;
-  return hasOwnLine
+  return hasOwnLine(statement)
     ? [prepend(statement, `const ${name} = `), insertAfter(statement, check)]
-    : [replaceStatement(statement, lines(`const ${name} = ${textOf(reply)};`, check))];
+    : [replaceStatement(statement, lines(`const ${name} = ${textOf(statement.expression)};`, check))];
 }
+
+const hasOwnLine = ({ loc, parent }: TSESTree.Statement): boolean =>
+  !!statementsIn(parent) && loc.start.line > parent.loc.start.line;
 
 /** The `.catch(() => {})` behind a call. Its result tells an error from any reply. */
 function findSilentCatch(call: CallExpression): CallExpression | null {
@@ -105,25 +98,12 @@ interface LossHandler {
 export function writeWorkFailure(failure: WorkFailure, names: Names, renewal: Node): LossHandler {
   const fail = `throw new Error(${stringLiteral(renewal, 'the lock was lost')});`;
   if (failure.kind === 'return')
-    return { statement: lines(writeLossWarning(renewal, null, 'renewal'), 'return;'), edits: [] };
+    return { statement: lines(writeLossWarning(renewal, null, 'renew'), 'return;'), edits: [] };
   if (failure.kind !== 'flag') return { statement: fail, edits: [] };
   const { start, end } = failure;
   const flag = names.declare(start.parent ?? start, 'isLost');
-  return {
-    statement: `${flag} = true;`,
-    edits: [
-      insertBefore(start, `let ${flag} = false;`),
-      ...insertAtEnd(end, names, ifStatement(end.statement, flag, fail)),
-    ],
-  };
-}
-
-export function writeStepDown({ action, leaves }: StepDown): string {
-  const code =
-    'flag' in action
-      ? `${textOf(action.flag)} = false`
-      : (action.isAsync ? 'await ' : '') + textOf(action.call);
-  return lines(`${code};`, ...(leaves ? ['return;'] : []));
+  const check = insertAtEnd(end, names, ifStatement(end.statement, flag, fail));
+  return { statement: `${flag} = true;`, edits: [insertBefore(start, `let ${flag} = false;`), ...check] };
 }
 
 function insertAtEnd({ position, statement }: WorkEnd, names: Names, code: string): DraftEdit[] {
@@ -142,18 +122,9 @@ export function checkScriptReply(
   { call, command, key }: JavaScriptUse,
   token: TokenRef,
 ): DraftEdit[] {
-  const reply = replyNode(call);
-  const statement = reply.type === 'AwaitExpression' ? reply.parent : null;
-  if (
-    statement?.type !== 'ExpressionStatement' ||
-    !statementsIn(statement.parent) ||
-    !outlineScript(command.script?.text ?? '')?.returnsCount
-  )
-    return [];
-  const name = names.declare(statement.parent, 'released');
-  const test = `${token.isNullable ? `${unquotedTextOf(token)} && ` : ''}${name} === 0`;
-  return [
-    prepend(statement, `const ${name} = `),
-    insertAfter(statement, ifStatement(statement, test, writeLossWarning(call, key))),
-  ];
+  const statement = findAwaitingStatement(call);
+  const returnsCount = outlineScript(command.script?.text ?? '')?.returnsCount;
+  if (!statement || !hasOwnLine(statement) || !returnsCount) return [];
+  const held = token.isNullable ? `${unquotedTextOf(token)} && ` : '';
+  return checkReply(names, call, 'released', writeLossWarning(call, key), (name) => `${held}${name} === 0`);
 }

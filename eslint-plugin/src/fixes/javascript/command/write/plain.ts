@@ -1,42 +1,41 @@
 /** Puts together the rewrite of a plain release or renewal: its call, its reaction to a lost lease, and the code around it. */
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { textOf } from '../../../../semantic/sources.js';
-import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { removeNotesOfRace, requoteValue } from '../../text/comments.js';
 import { asCode, editRange, lines, replace, replaceOperand, stringLiteral } from '../../text/edits.js';
-import type { Names } from '../../text/names.js';
 import type { PlainCommand } from '../match/plain.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
-import { writeAtomicCall, type AtomicCall, type Target } from './atomic-call.js';
+import { callRuntime, callScript, type AtomicCall, type Target } from './atomic-call.js';
 import { joinCheck, mergeCheck, recordLossInGuard } from './check.js';
 import { skipRefusedCallers, writeHeldFlag } from './held.js';
 import { writeInPlace } from './in-place.js';
 import { callLocalHelper } from './local-helper.js';
-import { checkReply, writeLossWarning, writeStepDown, writeWorkFailure } from './loss.js';
+import { checkReply, nameOutcome, writeLossWarning, writeWorkFailure } from './loss.js';
 import { writeClaims, writeReply, type Rewriting } from './reply.js';
 import { callOwnerCheckedCopy, callOwnRelease } from './wrapper.js';
 
 export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit[] {
-  const {
-    names,
-    use: { call, guard, key, role },
-    element,
-  } = target;
-  const atomic = requireHeld(writeSender(form, target), form, names);
+  const { names, use, element } = target;
+  const { call, guard, key, role } = use;
+  const atomic = writeSender(form, target);
+  const held = form.held && writeHeldFlag(form.held, names);
+  const conditions = [...(held ? [held.name] : []), ...form.sender.requires];
   const skipped = skipRefusedCallers(form.refusedCallers, names);
-  const warning = writeLossWarning(call, element ?? key, role === 'release' ? 'release' : 'renewal');
+  const warning = writeLossWarning(call, element ?? key, role);
   const { statement, edits = [] } = writeLoss(form, target, atomic.recordsLoss ? [] : [warning]);
   const rewriting: Rewriting = {
     names,
     call,
     atomic,
-    flag: role === 'release' ? 'released' : 'renewed',
-    onLoss: statement ?? (atomic.recordsLoss || form.loss?.kind === 'expected' ? null : warning),
-    replies: writeReplies(form, call),
+    precondition: conditions.join(' && '),
+    flag: nameOutcome(role),
+    onLoss: statement ?? (atomic.recordsLoss || form.servesFollowers ? null : warning),
+    replies: form.replies,
   };
   return [
     ...atomic.edits,
+    ...(held?.edits ?? []),
     ...skipped,
     ...edits,
     ...removeNotesOfRace([guard?.read.call ?? call, guard?.branch ?? call]),
@@ -47,19 +46,13 @@ export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit
 function writeSender({ sender }: PlainCommand, target: Target): AtomicCall {
   if (sender.kind === 'own') return callOwnRelease(sender.release, target);
   if (sender.kind === 'local') return callLocalHelper(sender.helper, target);
-  if (sender.kind !== 'copy') return writeAtomicCall(sender, target);
+  if (sender.kind === 'runtime') return callRuntime(sender, target);
+  if (sender.kind === 'script') return callScript(sender, target);
   return callOwnerCheckedCopy(sender.family, target, (copy, within) => {
     const inner = sender.inner.get(copy);
     if (!inner) return [];
     return inner.kind === 'plain' ? writePlainCommand(inner, within) : [writeInPlace(inner, within)];
   });
-}
-
-function requireHeld(atomic: AtomicCall, { held }: PlainCommand, names: Names): AtomicCall {
-  if (!held) return atomic;
-  const { name, edits } = writeHeldFlag(held, names);
-  const precondition = atomic.precondition ? `${name} && ${atomic.precondition}` : name;
-  return { ...atomic, precondition, edits: [...atomic.edits, ...edits] };
 }
 
 function writeLoss(
@@ -69,18 +62,13 @@ function writeLoss(
 ): { statement?: string; edits?: readonly DraftEdit[] } {
   switch (loss?.kind) {
     case undefined:
-    case 'expected':
       return {};
     case 'stepDown':
-      return { statement: writeStepDown(loss) };
+      return { statement: lines(`${loss.action};`, ...(loss.leaves ? ['return;'] : [])) };
     case 'denied': {
       const { result, success } = loss;
-      return {
-        statement: lines(
-          ...log,
-          `return ${asCode(editRange(result, result.range, [replace(success, 'false')]), result)};`,
-        ),
-      };
+      const denial = editRange(result, result.range, [replace(success, 'false')]);
+      return { statement: lines(...log, `return ${asCode(denial, result)};`) };
     }
     case 'refused':
       return { statement: textOf(loss.exit).replace(/;?$/, ';') };
@@ -93,11 +81,6 @@ function writeLoss(
       return { edits: [...edits, ...checkReply(names, loss.call, 'renewed', statement)] };
     }
   }
-}
-
-function writeReplies({ success }: PlainCommand, at: Node): Rewriting['replies'] {
-  if (success === 'OK') return [stringLiteral(at, success), 'null'];
-  return success === 1 ? ['1', '0'] : ['true', 'false'];
 }
 
 function writePlace(

@@ -5,6 +5,7 @@
  *     return count === 1;                        return released;
  */
 import { contains } from 'lockproof-engine/syntax';
+import { handlesLoss } from '../../../../project/description/uses/check-branches.js';
 import { functionOf } from '../../../../semantic/ast.js';
 import { replyNode } from '../../../../semantic/commands.js';
 import { isCondition } from '../../../../semantic/reply-uses.js';
@@ -32,8 +33,8 @@ import {
   withParentheses,
 } from '../../text/edits.js';
 import type { Names } from '../../text/names.js';
-import { handlesLoss } from '../../../../project/description/uses/check-branches.js';
 import type { Claims } from '../match/claims.js';
+import type { PlainCommand } from '../match/plain.js';
 import type { ReplyRead, ReplyUse } from '../match/reply.js';
 import type { AtomicCall } from './atomic-call.js';
 
@@ -41,23 +42,22 @@ export interface Rewriting {
   readonly names: Names;
   readonly call: CallExpression;
   readonly atomic: AtomicCall;
+  /** Guard for the call, such as `token`. Empty if the call always runs. */
+  readonly precondition: string;
   /** The name for the outcome. */
-  readonly flag: 'released' | 'renewed';
+  readonly flag: string;
   /** The statement to run for a lost lease, if the call does not record that itself. */
   readonly onLoss: string | null;
-  /** What the old command replied for success and for failure. */
-  readonly replies: readonly [success: string, failure: string];
+  readonly replies: PlainCommand['replies'];
 }
 
 /** `const released = await …;`, as a statement in front of `at`. */
-export function declareOutcome({ names, atomic, flag }: Rewriting, at: Node): { name: string; code: string } {
-  const name = names.declare(
-    statementsIn(at.parent) ? (at.parent ?? at) : at,
-    flag,
-    `lock${flag.replace('r', 'R')}`,
-  );
-  if (atomic.precondition) {
-    const value = `${writeOutcome(atomic)};`;
+export function declareOutcome(rewriting: Rewriting, at: Node): { name: string; code: string } {
+  const { names, atomic, precondition, flag } = rewriting;
+  const scope = statementsIn(at.parent) ? (at.parent ?? at) : at;
+  const name = names.declare(scope, flag, `lock${flag.replace('r', 'R')}`);
+  if (precondition) {
+    const value = `${writeOutcome(rewriting)};`;
     const line = `const ${name} = ${value}`;
     return { name, code: fitsLine(at, line) ? line : lines(`const ${name} =`, indent(value)) };
   }
@@ -65,24 +65,22 @@ export function declareOutcome({ names, atomic, flag }: Rewriting, at: Node): { 
   return { name, code: `${head}${atomic.code};` };
 }
 
-export const writeOutcome = ({ precondition, code, outcome }: AtomicCall): string =>
-  `${precondition ? `${precondition} && ` : ''}(await ${code})${outcome}`;
+export const writeOutcome = ({ precondition, atomic: { code, outcome } }: Rewriting): string =>
+  `${precondition ? `${precondition} && ` : ''}(await ${code})${outcome ?? ''}`;
 
 /** A request without a token or a client has lost nothing. */
-export const writeLossCheck = ({ atomic, onLoss }: Rewriting, at: Node, name: string): string[] =>
-  onLoss
-    ? [ifStatement(at, `${atomic.precondition ? `${atomic.precondition} && ` : ''}!${name}`, onLoss)]
-    : [];
+export const writeLossCheck = ({ precondition, onLoss }: Rewriting, at: Node, name: string): string[] =>
+  onLoss ? [ifStatement(at, `${precondition ? `${precondition} && ` : ''}!${name}`, onLoss)] : [];
 
 /** The call as statements of their own. */
 export function writeStatements(rewriting: Rewriting, at: Node): string {
-  const { atomic, onLoss } = rewriting;
+  const { atomic, precondition, onLoss } = rewriting;
   let code = `await ${atomic.code};`;
   if (onLoss) {
-    const outcome = declareOutcome({ ...rewriting, atomic: { ...atomic, precondition: null } }, at);
-    code = lines(outcome.code, ifStatement(at, `!${outcome.name}`, onLoss, atomic.precondition ? 1 : 0));
+    const outcome = declareOutcome({ ...rewriting, precondition: '' }, at);
+    code = lines(outcome.code, ifStatement(at, `!${outcome.name}`, onLoss, precondition ? 1 : 0));
   }
-  return atomic.precondition ? ifStatement(at, atomic.precondition, code) : code;
+  return precondition ? ifStatement(at, precondition, code) : code;
 }
 
 export function writeReply(form: ReplyUse, rewriting: Rewriting): DraftEdit[] {
@@ -102,24 +100,24 @@ export function writeReply(form: ReplyUse, rewriting: Rewriting): DraftEdit[] {
   }
 }
 
-const yieldsBoolean = ({ isBoolean, precondition }: AtomicCall): boolean => isBoolean && !precondition;
+const yieldsBoolean = ({ atomic, precondition }: Rewriting): boolean => !!atomic.isBoolean && !precondition;
 
 function replaceRead(rewriting: Rewriting, { node, test }: ReplyRead, outcome: string): DraftEdit {
   if (test.node === node && !isCondition(node) && rewriting.replies[0] !== 'true')
     return hasSameReply(rewriting)
       ? replace(node, outcome)
       : replaceOperand(node, `${outcome} ? ${rewriting.replies.join(' : ')}`);
-  const truth = yieldsBoolean(rewriting.atomic) || isCondition(test.node) ? outcome : `Boolean(${outcome})`;
+  const truth = yieldsBoolean(rewriting) || isCondition(test.node) ? outcome : `Boolean(${outcome})`;
   return replaceRange(node, withParentheses(test.node), test.isPositive ? truth : `!${outcome}`);
 }
 
 function rewriteInline(rewriting: Rewriting, read: ReplyRead): DraftEdit {
-  const { atomic } = rewriting;
+  const { atomic, precondition } = rewriting;
   const { node, isPositive } = read.test;
-  const isOutcome = yieldsBoolean(atomic) && !atomic.outcome && isPositive && node !== read.node;
+  const isOutcome = yieldsBoolean(rewriting) && !atomic.outcome && isPositive && node !== read.node;
   if (isOutcome && node.parent?.type === 'AssignmentExpression') return replace(node, `await ${atomic.code}`);
-  const outcome = writeOutcome(atomic);
-  return replaceRead(rewriting, read, atomic.precondition ? `(${outcome})` : outcome);
+  const outcome = writeOutcome(rewriting);
+  return replaceRead(rewriting, read, precondition ? `(${outcome})` : outcome);
 }
 
 function rewriteWithDeclaration(rewriting: Rewriting, statement: Node, read: ReplyRead): DraftEdit[] {
@@ -136,26 +134,25 @@ function rewriteWithDeclaration(rewriting: Rewriting, statement: Node, read: Rep
 }
 
 /** A script of the fix replies 1 or 0 itself, but TypeScript does not know that. */
-const hasSameReply = ({ atomic, replies, call }: Rewriting): boolean =>
-  !atomic.recordsLoss && !atomic.precondition && replies[0] === '1' && !isTypeScript(call);
+const hasSameReply = ({ atomic, precondition, replies, call }: Rewriting): boolean =>
+  !atomic.recordsLoss && !precondition && replies[0] === '1' && !isTypeScript(call);
 
 function returnOutcome({ call, atomic }: Rewriting): DraftEdit[] {
   const type = functionOf(call)?.returnType?.typeAnnotation;
   const reply = replyNode(call);
   const head = reply.parent?.type === 'ExpressionStatement' ? 'return ' : '';
-  const { code } = atomic;
   return [
     ...(type ? [replace(type, 'Promise<boolean>')] : []),
-    replace(reply, head + (atomic.isBoolean ? code : `(await ${code}) === 1`)),
+    replace(reply, head + (atomic.isBoolean ? atomic.code : `(await ${atomic.code}) === 1`)),
   ];
 }
 
 /** A comment behind the statement, such as a directive for the linter, stays behind the call. */
 function replaceOwnStatement(rewriting: Rewriting, statement: Node): DraftEdit[] {
-  const { atomic, onLoss } = rewriting;
+  const { precondition, onLoss } = rewriting;
   const next = sourceOf(statement).getTokenAfter(statement, { includeComments: true });
   const isCommented = next?.type === 'Line' && next.loc.start.line === statement.loc.end.line;
-  if (!isCommented || !onLoss || atomic.precondition || !statementsIn(statement.parent))
+  if (!isCommented || !onLoss || precondition || !statementsIn(statement.parent))
     return replaceKeepingComments([statement], writeStatements(rewriting, statement));
   const { name, code } = declareOutcome(rewriting, statement);
   return [
@@ -166,9 +163,9 @@ function replaceOwnStatement(rewriting: Rewriting, statement: Node): DraftEdit[]
 
 function rewritePromise(
   rewriting: Rewriting,
-  { isRead, conditional, emptyCatch }: Extract<ReplyUse, { kind: 'promise' }>,
+  { isRead, conditional }: Extract<ReplyUse, { kind: 'promise' }>,
 ): DraftEdit[] {
-  const { call, atomic, onLoss, flag, replies } = rewriting;
+  const { call, atomic, precondition, onLoss, flag, replies } = rewriting;
   const converted = hasSameReply(rewriting) ? onLoss && flag : `${flag} ? ${replies.join(' : ')}`;
   const result = isRead ? converted : null;
   const type = isTypeScript(call) && !atomic.recordsLoss ? ': unknown' : '';
@@ -189,14 +186,14 @@ function rewritePromise(
     : result && `${parameter} (${result})`;
   const then = callback ? `.then(${callback})` : '';
   // A chain that was broken over lines continues after the new call, as that is laid out.
-  const last = emptyCatch ?? call;
+  const last = atomic.emptyCatch ?? call;
   const next = sourceOf(call).getTokenAfter(last, { includeComments: true });
   const dot = next?.value === '.' ? next : null;
   const code = breaksChain ? lines(written, indent(then), ...(dot ? [indent('')] : [])) : written + then;
   const edit = replaceRange(call, [call.range[0], dot?.range[0] ?? last.range[1]], code);
-  if (!conditional || !atomic.precondition) return [edit];
+  if (!conditional || !precondition) return [edit];
   const statement = asCode(editRange(call, ownRange(conditional), [edit]), conditional);
-  return [replace(conditional, ifStatement(conditional, atomic.precondition, statement))];
+  return [replace(conditional, ifStatement(conditional, precondition, statement))];
 }
 
 /**
@@ -208,17 +205,14 @@ function rewritePromise(
  */
 export function writeClaims({ statement, logs, success }: Claims, rewriting: Rewriting): DraftEdit[] {
   const { name, code } = declareOutcome(rewriting, statement);
-  const [log, ...others] = logs;
+  const [log] = logs;
   const { onLoss } = rewriting;
   const choice =
     log && onLoss && replace(log, block(`${block(`if (${name})`, asCode(textOf(log), log))} else`, onLoss));
+  const check = choice ? [] : writeLossCheck(rewriting, statement, name);
   return [
-    ...replaceKeepingComments(
-      [statement],
-      lines(code, ...(choice ? [] : writeLossCheck(rewriting, statement, name))),
-    ),
-    ...(choice ? [choice] : []),
-    ...(choice ? others : logs).flatMap((one) => underCondition(one, name)),
+    ...replaceKeepingComments([statement], lines(code, ...check)),
+    ...logs.flatMap((one) => (choice && one === log ? choice : underCondition(one, name))),
     ...(success ? [replace(success, rewriting.atomic.isBoolean ? name : `Boolean(${name})`)] : []),
   ];
 }

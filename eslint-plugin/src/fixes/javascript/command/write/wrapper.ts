@@ -21,7 +21,7 @@ import {
   replace,
   replaceRange,
 } from '../../text/edits.js';
-import type { Names } from '../../text/names.js';
+import type { Declaration, Names } from '../../text/names.js';
 import type { OwnRelease } from '../match/own-release.js';
 import { mayBeRemoved, type WrapperDeclaration } from '../match/wrapper-declaration.js';
 import type { Relative, WrapperFamily } from '../match/wrapper-family.js';
@@ -38,22 +38,16 @@ export function callOwnerCheckedCopy(
   writeInner: InnerWriter,
 ): AtomicCall {
   const { names, use } = target;
-  const declare = (
-    { fn, declaration }: Relative | WrapperCopy,
-    write: () => CopyText,
-  ): readonly DraftEdit[] =>
-    names.share(fn, () => {
-      const { comment, edits } = write();
-      const keyword = family.withoutBase.includes(declaration.whole) ? removeOverride(declaration.whole) : [];
-      const name = declaration.name.name + OWNER_SUFFIX;
-      return { name, edits: declareCopy(declaration, name, comment, [...keyword, ...edits]) };
-    }).edits;
-  const edits = [
-    ...family.senders.flatMap((copy) => declare(copy, () => writeSender(copy, names, writeInner))),
-    ...family.relatives.flatMap((relative) =>
-      declare(relative, () => writeRelative(relative, family, names)),
-    ),
-  ];
+  const declare = (member: Relative | WrapperCopy): Declaration => {
+    const { declaration } = member;
+    const edits =
+      'inner' in member ? writeSender(member, names, writeInner) : writeRelative(member, family, names);
+    const keyword = family.withoutBase.includes(declaration.whole) ? removeOverride(declaration.whole) : [];
+    const name = declaration.name.name + OWNER_SUFFIX;
+    return { name, edits: declareCopy(declaration, name, describeCopy(member), [...keyword, ...edits]) };
+  };
+  const members = [...family.senders, ...family.relatives];
+  const edits = members.flatMap((member) => names.share(member.fn, () => declare(member)).edits);
   return { ...callWithToken(nameCopy(use.call, family, names), use.call.arguments, target), edits };
 }
 
@@ -63,61 +57,45 @@ function nameCopy(call: CallExpression, { sources }: WrapperFamily, names: Names
 }
 
 export function callOwnRelease({ name, source, returnsOutcome }: OwnRelease, target: Target): AtomicCall {
-  const {
-    names,
-    use: { call },
-  } = target;
+  const { call } = target.use;
   const receiver = call.callee.type === 'MemberExpression' ? `${operandText(call.callee.object)}.` : '';
-  const callee = source ? names.import(call, name, source) : receiver + name;
+  const callee = source ? target.names.import(call, name, source) : receiver + name;
   return { ...callWithToken(callee, call.arguments, target), recordsLoss: !returnsOutcome };
 }
 
-/** How a copy differs from its original, apart from its name. */
-interface CopyText {
-  readonly comment: string;
-  readonly edits: readonly DraftEdit[];
+function describeCopy(member: Relative | WrapperCopy): string {
+  if ('kind' in member && member.kind === 'standsIn')
+    return 'This implementation does not use Redis, and compares no token.';
+  return mayBeRemoved(member.declaration)
+    ? 'Changes the key only while it still holds this token.'
+    : `Like \`${member.declaration.name.name}\`, but only while the key still holds this token.`;
 }
 
-const describeCopy = (declaration: WrapperDeclaration): string =>
-  mayBeRemoved(declaration)
-    ? 'Changes the key only while it still holds this token.'
-    : `Like \`${declaration.name.name}\`, but only while the key still holds this token.`;
-
-function writeSender(copy: WrapperCopy, names: Names, writeInner: InnerWriter): CopyText {
-  const { fn, declaration, inner, oneKey } = copy;
+function writeSender(copy: WrapperCopy, names: Names, writeInner: InnerWriter): DraftEdit[] {
+  const { fn, inner, oneKey } = copy;
   const token = names.declare(fn, 'token');
   const element =
     fn.params.at(-1)?.type === 'RestElement' ? names.declare(fn, 'key') : oneKey?.parameter.name;
   const rewritten = writeInner(copy, { names, use: inner, token: stringRef(token), element });
   const listType = oneKey?.parameter.typeAnnotation?.typeAnnotation;
-  return {
-    comment: describeCopy(declaration),
-    edits: [
-      ...appendToken(fn, token, element),
-      ...(listType ? [replace(listType, 'string')] : []),
-      ...(oneKey?.skipped ?? []).map((statement) => removeWithComments(statement)),
-      ...(oneKey?.logged ?? []).map((read) => replace(read, `[${element ?? ''}]`)),
-      ...rewritten,
-    ],
-  };
+  return [
+    ...appendToken(fn, token, element),
+    ...(listType ? [replace(listType, 'string')] : []),
+    ...(oneKey?.skipped ?? []).map((statement) => removeWithComments(statement)),
+    ...(oneKey?.logged ?? []).map((read) => replace(read, `[${element ?? ''}]`)),
+    ...rewritten,
+  ];
 }
 
-function writeRelative(relative: Relative, family: WrapperFamily, names: Names): CopyText {
-  const comment = describeCopy(relative.declaration);
-  switch (relative.kind) {
-    case 'standsIn':
-      return { comment: 'This implementation does not use Redis, and compares no token.', edits: [] };
-    case 'declares':
-      return { comment, edits: appendToken(relative.fn, 'token', 'key') };
-    case 'forwards': {
-      const token = names.declare(relative.fn, 'token');
-      const calls = relative.calls.flatMap((call) => [
-        replace(call.callee, nameCopy(call, family, names)),
-        insertArgument(call, call.arguments.length, token),
-      ]);
-      return { comment, edits: [...appendToken(relative.fn, token), ...calls] };
-    }
-  }
+function writeRelative(relative: Relative, family: WrapperFamily, names: Names): DraftEdit[] {
+  if (relative.kind === 'standsIn') return [];
+  if (relative.kind === 'declares') return appendToken(relative.fn, 'token', 'key');
+  const token = names.declare(relative.fn, 'token');
+  const calls = relative.calls.flatMap((call) => [
+    replace(call.callee, nameCopy(call, family, names)),
+    insertArgument(call, call.arguments.length, token),
+  ]);
+  return [...appendToken(relative.fn, token), ...calls];
 }
 
 /** Declares a copy of a function or signature after it, under another name and with some edits. */
