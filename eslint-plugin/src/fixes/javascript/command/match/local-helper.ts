@@ -4,11 +4,15 @@ import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import type { Site } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { functionsAround, isOptionalChain, unwrap } from '../../../../semantic/ast.js';
+import type { RedisCommand } from '../../../../semantic/commands.js';
 import { ownerOf } from '../../../../semantic/contracts.js';
 import { asParameter } from '../../../../semantic/functions.js';
+import { callersOf } from '../../../../semantic/references.js';
 import { isDropped } from '../../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
+import { evaluateString, keyPatternOf } from '../../../../semantic/strings.js';
 import { hasType } from '../../../../semantic/types.js';
+import { resolve } from '../../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { isAlwaysSet, writeOwnWarning } from '../../text/logger.js';
@@ -47,36 +51,43 @@ export function matchLocalHelper(
     return null;
   const host = findHost(call, !takesClient && nodesIn(client).some(({ type }) => type === 'ThisExpression'));
   if (!host) return null;
-  const exists =
-    !takesClient &&
-    listCompareAndDeletes(command).some(
-      ({ fn, script: { keys } }) =>
-        functionName(fn) === name &&
-        (ownerOf(fn) ? fn.parent : fn).parent === host.parent &&
-        keys.every(asParameter),
-    );
+  const exists = listCompareAndDeletes(command, takesClient).some(
+    ({ fn, script: { keys } }) =>
+      functionName(fn) === name &&
+      (ownerOf(fn) ? fn.parent : fn).parent === host.parent &&
+      keys.every(asParameter) &&
+      // A helper that is given its client spells `eval` for the library of its callers.
+      (!takesClient ||
+        callersOf(fn).calls.some(({ arguments: [given] }) => given && isSameClient(given, client))),
+  );
   const alike = all.filter((site) => site.use.path === use.path && isPlain(site.use));
-  // A move matches each command by itself, so a repeated renewal is also looked for in the file.
-  const isRepeated =
-    !!script.ttl &&
-    fileOf(call)
-      .facts()
-      .commands.some((other) => other.call !== call && textOf(other.call) === textOf(call));
-  const isWanted = alike.length > 1 || isRepeated || needsCallback(call);
+  // A later fix may rewrite a twin of this command, and both should read alike.
+  const { commands } = fileOf(call).facts();
+  const twinWants = commands
+    .filter((other) => other.call !== call && other.op === command.op && !other.queued)
+    .some((other) =>
+      script.ttl ? textOf(other.call) === textOf(call) : namesKey(other, key) && needsCallback(other.call),
+    );
+  const isWanted = alike.length > 1 || twinWants || needsCallback(call);
   const isNameFree = (): boolean => nodesIn(sourceOf(call).ast).every((node) => propertyName(node) !== name);
   // Any such command of the file may get to share the helper.
-  const hasOneClient = fileOf(call)
-    .facts()
-    .commands.every(
-      ({ op, queued, receiver }) =>
-        (op !== command.op && !alike.some((site) => site.use.command.op === op)) ||
-        queued ||
-        !receiver ||
-        (textOf(receiver) === textOf(client) && isLocal(receiver) === takesClient),
-    );
+  const hasOneClient = commands.every(
+    ({ op, queued, receiver }) =>
+      (op !== command.op && !alike.some((site) => site.use.command.op === op)) ||
+      queued ||
+      !receiver ||
+      (textOf(receiver) === textOf(client) && isLocal(receiver) === takesClient),
+  );
   return exists || (isWanted && hasOneClient && isNameFree())
     ? { name, script, client, takesClient, host, exists }
     : null;
+}
+
+const isSameClient = (one: Node, other: Node): boolean => textOf(resolve(one)) === textOf(resolve(other));
+
+function namesKey({ keys }: RedisCommand, key: Node): boolean {
+  const pattern = keyPatternOf(evaluateString(key));
+  return pattern !== '*' && keys.every((other) => keyPatternOf(evaluateString(other)) === pattern);
 }
 
 /** True if the expression reads a variable of a function. */

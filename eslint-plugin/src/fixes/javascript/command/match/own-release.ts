@@ -56,23 +56,27 @@ export function matchOwnRelease(use: JavaScriptUse): OwnRelease | null {
   return null;
 }
 
-/** The functions of `(key, token)` in a command's file that send nothing but a compare-and-delete, through the same client. */
-export function listCompareAndDeletes({
-  call,
-  receiver,
-}: RedisCommand): { fn: FunctionNode; script: RedisCommand }[] {
+/**
+ * The functions of `(key, token)` in a command's file that send nothing but a compare-and-delete, through the same client.
+ * @param takesClient true for those of `(client, key, token)` instead
+ */
+export function listCompareAndDeletes(
+  { call, receiver }: RedisCommand,
+  takesClient = false,
+): { fn: FunctionNode; script: RedisCommand }[] {
   const { commands } = fileOf(call).facts();
   const clientOf = (node: Node | null): string | null => node && textOf(resolve(node));
   return commands.flatMap((script) => {
     const fn = functionOf(script.call);
-    if (script.op !== 'script' || fn?.params.length !== 2 || clientOf(script.receiver) !== clientOf(receiver))
-      return [];
+    if (script.op !== 'script' || fn?.params.length !== (takesClient ? 3 : 2)) return [];
+    const isPassed = !!script.receiver && asParameter(script.receiver)?.index === 0;
+    if (takesClient ? !isPassed : clientOf(script.receiver) !== clientOf(receiver)) return [];
     const [key = script.call] = script.keys;
     const { role, value, isAtomic } = describeCommand(script, script.call, key, undefined);
-    const comparesParameter = role === 'release' && isAtomic && value && asParameter(value)?.index === 1;
+    const comparesParameter = value && asParameter(value)?.index === fn.params.length - 1;
     const doesNoMore =
       outlineScript(scriptTextOf(script))?.commands.length === 2 && commandsIn(fn).length === 1;
-    return comparesParameter && doesNoMore ? { fn, script } : [];
+    return role === 'release' && isAtomic && comparesParameter && doesNoMore ? { fn, script } : [];
   });
 }
 

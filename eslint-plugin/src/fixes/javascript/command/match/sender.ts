@@ -77,6 +77,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   const prefersRuntime =
     !mayBeStub &&
     !servesFollowers &&
+    !hasQueuedTwin(use, all) &&
     mayImportRuntime(fileOf(call)) &&
     (isPerKey || suitsRuntime(key)) &&
     !mayCrash() &&
@@ -86,8 +87,9 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
     if (token.isNullable && !newValue) requires.push(unquotedTextOf(token));
     const script = { ...matchScript(channel, call), ttl, newValue };
     const keepsReply = isDropped(call) || (!use.guard && requires.length === 0);
+    const takesToken = token.isString || !isTypeScript(call);
     const helper =
-      keepsReply && token.isString && !within && !servesFollowers && matchLocalHelper(use, script, all);
+      keepsReply && takesToken && !within && !servesFollowers && matchLocalHelper(use, script, all);
     return helper
       ? { kind: 'local', helper, client, requires, doubts }
       : { kind: 'script', script, client, requires, doubts };
@@ -112,6 +114,13 @@ function hasRacingHandler(call: CallExpression): boolean {
   const isUnawaited = parent?.type === 'ExpressionStatement' || parent?.type === 'UnaryExpression';
   return isUnawaited && listEffects(end).some((effect) => functionOf(effect) !== functionOf(call));
 }
+
+/** True if the request also sends this command in a batch. That needs the script in the file, so both commands use it. */
+const hasQueuedTwin = ({ call, path, role }: JavaScriptUse, all: readonly Site[]): boolean =>
+  all
+    .flatMap((site) => (site.call === call ? site.partners : []))
+    .flatMap(({ partners }) => partners)
+    .some(({ use }) => use.command.queued && !use.isAtomic && use.role === role && use.path === path);
 
 /** The script of a release. */
 export const matchScript = (channel: Channel, at: Node): Script => ({

@@ -110,18 +110,6 @@ function declareEval(shape: Shape, form: ArgumentForm): DraftEdit[] {
     );
 }
 
-/** The call of a function of the project that takes the token after its own arguments, and records a lost lease. */
-export function callWithToken(
-  callee: string,
-  args: readonly Node[],
-  { use, token }: Target,
-  ttlMs?: string,
-): AtomicCall {
-  const last = token.isString || !isTypeScript(use.call) ? token.text : `String(${token.text})`;
-  const code = writeCall(callee, [...args.map(textOf), last, ...(ttlMs ? [ttlMs] : [])]);
-  return { code, recordsLoss: true, edits: [] };
-}
-
 /** The arguments with which a client runs the script itself. */
 export function listScriptArguments(script: Script, target: Target): (string | string[])[] {
   const { use, element: key = textOf(use.key) } = target;
@@ -147,7 +135,8 @@ const ifOwner = (command: string, mayBeMissing = false): string[] => [
   '\treturn 0',
 ];
 
-function writeArgv(
+/** The token as the client accepts it, then the TTL and the new value. */
+export function writeArgv(
   { channel: { library }, form, ttl, newValue }: Script,
   { use: { call }, token }: Target,
 ): string[] {

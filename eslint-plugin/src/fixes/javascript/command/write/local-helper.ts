@@ -8,13 +8,13 @@
  *                                         }
  *     retry(() => redis.del(key));        retry(() => deleteIfOwner(key, token));
  */
-import { isTypeScript } from '../../../../semantic/sources.js';
+import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { block, ifStatement, insertAfter, lines, operandText, writeCall } from '../../text/edits.js';
 import type { Declaration } from '../../text/names.js';
 import type { LocalHelper } from '../match/local-helper.js';
 import { stringRef } from '../token-ref.js';
-import { callScript, callWithToken, type AtomicCall, type Target } from './atomic-call.js';
+import { callScript, writeArgv, type AtomicCall, type Target } from './atomic-call.js';
 import { nameOutcome, writeLossWarning } from './loss.js';
 
 export function callLocalHelper(helper: LocalHelper, target: Target): AtomicCall {
@@ -22,8 +22,10 @@ export function callLocalHelper(helper: LocalHelper, target: Target): AtomicCall
   const isMethod = host.type === 'MethodDefinition';
   const declare = (): Declaration => ({ name, edits: exists ? [] : declareHelper(helper, target) });
   const { edits } = target.names.share(host.parent ?? host, declare, name);
-  const args = [...(takesClient ? [client] : []), target.use.key];
-  return { ...callWithToken(isMethod ? `this.${name}` : name, args, target, script.ttl?.text), edits };
+  const [token = ''] = writeArgv(script, target);
+  const operands = [...(takesClient ? [client] : []), target.use.key].map(textOf);
+  const args = [...operands, token, ...(script.ttl ? [script.ttl.text] : [])];
+  return { code: writeCall(isMethod ? `this.${name}` : name, args), recordsLoss: true, edits };
 }
 
 function declareHelper(

@@ -20,6 +20,7 @@ import {
   operandText,
   replace,
   replaceRange,
+  writeCall,
 } from '../../text/edits.js';
 import type { Declaration, Names } from '../../text/names.js';
 import type { OwnRelease } from '../match/own-release.js';
@@ -27,7 +28,7 @@ import { mayBeRemoved, type WrapperDeclaration } from '../match/wrapper-declarat
 import type { Relative, WrapperFamily } from '../match/wrapper-family.js';
 import type { WrapperCopy } from '../match/wrapper.js';
 import { stringRef } from '../token-ref.js';
-import { callWithToken, type AtomicCall, type Target } from './atomic-call.js';
+import type { AtomicCall, Target } from './atomic-call.js';
 
 type InnerWriter = (copy: WrapperCopy, target: Target) => DraftEdit[];
 
@@ -48,7 +49,7 @@ export function callOwnerCheckedCopy(
   };
   const members = [...family.senders, ...family.relatives];
   const edits = members.flatMap((member) => names.share(member.fn, () => declare(member)).edits);
-  return { ...callWithToken(nameCopy(use.call, family, names), use.call.arguments, target), edits };
+  return { ...callWithToken(nameCopy(use.call, family, names), target), edits };
 }
 
 function nameCopy(call: CallExpression, { sources }: WrapperFamily, names: Names): string {
@@ -60,7 +61,7 @@ export function callOwnRelease({ name, source, returnsOutcome }: OwnRelease, tar
   const { call } = target.use;
   const receiver = call.callee.type === 'MemberExpression' ? `${operandText(call.callee.object)}.` : '';
   const callee = source ? target.names.import(call, name, source) : receiver + name;
-  return { ...callWithToken(callee, call.arguments, target), recordsLoss: !returnsOutcome };
+  return { ...callWithToken(callee, target), recordsLoss: !returnsOutcome };
 }
 
 function describeCopy(member: Relative | WrapperCopy): string {
@@ -143,4 +144,10 @@ function appendToken(fn: FunctionNode | Signature, token: string, key = ''): Dra
   return last?.type === 'RestElement'
     ? [replace(last, `${key}${type}, ${token}${type}`)]
     : insertParameter(fn, token + type);
+}
+
+/** The call of a function of the project that takes the token after its own arguments, and records a lost lease. */
+function callWithToken(callee: string, { use, token }: Target): AtomicCall {
+  const last = token.isString || !isTypeScript(use.call) ? token.text : `String(${token.text})`;
+  return { code: writeCall(callee, [...use.call.arguments.map(textOf), last]), recordsLoss: true, edits: [] };
 }
