@@ -7,39 +7,31 @@
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { functionOf } from '../../semantic/ast.js';
 import { isDropped, testsOf } from '../../semantic/reply-uses.js';
-import { locate, nodesIn, textOf } from '../../semantic/sources.js';
+import { nodesIn, textOf } from '../../semantic/sources.js';
 import { statementsIn } from '../../semantic/statements.js';
 import type { CallExpression, Node } from '../../support/types.js';
-import { copyWrapper, findCallback, keepCallback, returnOutcome, writeIf } from './replace-command.js';
+import type { Read } from './readers.js';
+import { copyWrapper, findCallback, keepCallback, returnOutcome, testAwaited } from './replace-command.js';
 import { listValueUses } from './replies.js';
-import { findChannel, quoteTtl, type Site } from './sites.js';
-import { giveUp, sentences, type Change, type Subject } from './step.js';
-import {
-  awaitingStatement,
-  copyOf,
-  HOLE,
-  isInScopeAt,
-  replace,
-  replaceStatement,
-  rewrite,
-  rewriteRange,
-} from './syntax.js';
-import { WITHOUT_NX } from './summary.js';
-import { COMMAND_STEPS as STEPS } from './texts.js';
+import { findChannel, type Site } from './sites.js';
+import { giveUp, sentences, type Change } from './step.js';
+import { lacksNx } from './summary.js';
+import { awaitingStatement, copyOf, HOLE, isInScopeAt, replace, rewrite } from './syntax.js';
+import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
 
 export const THROW_BUSY = "throw new Error('The lock is busy');";
 
 /** The statements by which the user's own check leaves when it finds the key, if they can be written again at the acquire. */
-function quoteRefusal(checks: readonly CallExpression[], acquire: Node): string[] | null {
-  const tests = checks.filter((check) => functionOf(check) === functionOf(acquire)).flatMap(testsOf);
+function quoteRefusal(checks: readonly Read[], acquire: Node): string[] | null {
+  const tests = checks.flatMap(({ call }) => (functionOf(call) === functionOf(acquire) ? testsOf(call) : []));
   const staysThere = (node: Node): boolean =>
     ['BreakStatement', 'ContinueStatement'].includes(node.type) ||
     tests.some((test) => textOf(test.node) === textOf(node));
   for (const { node, isPositive } of tests) {
     const branch = isPositive && node.parent?.type === 'IfStatement' ? node.parent.consequent : null;
     if (branch && alwaysExits(branch) && !nodesIn(branch).some(staysThere) && isInScopeAt(branch, acquire))
-      return (statementsIn(branch) ?? [branch]).map(copyOf);
+      return (statementsIn(branch) ?? [branch]).map((one) => copyOf(one));
   }
   return null;
 }
@@ -54,13 +46,12 @@ function replaceSetnx(writer: StepWriter, call: CallExpression, change: Change):
     return { node: comparison ?? node, change: reply ? replace(operand, reply) : null };
   });
   const around = uses.find((use) => use.change && contains(use.node, call));
-  writer.write(around?.change ? rewrite(around.node, [change, around.change]) : change, [
-    STEPS.replaceAcquire,
-  ]);
+  const replaced = around?.change ? rewrite(around.node, change, around.change) : change;
+  writer.write(replaced, STEPS.replaceAcquire);
   for (const use of uses)
-    if (use.change && use !== around) writer.write(rewrite(use.node, [use.change]), [STEPS.replaceTest]);
+    if (use.change && use !== around) writer.write(rewrite(use.node, use.change), STEPS.replaceTest);
   const others = uses.flatMap((use) => (use.change ? [] : use.node));
-  writer.sayAt(STEPS.replyIsOk, others.map(locate));
+  writer.say(STEPS.replyIsOk, others);
 }
 
 /**
@@ -69,48 +60,36 @@ function replaceSetnx(writer: StepWriter, call: CallExpression, change: Change):
  */
 export function rewriteAcquire(
   writer: StepWriter,
-  { style, messageIds }: Subject,
   site: Site,
   token: string | null,
-  checks: readonly CallExpression[],
+  checks: readonly Read[],
 ): void {
   const { call, own, record, passed } = site;
-  const [channel, ttl] = [findChannel(site, style), quoteTtl(site, style)];
-  const value = (own === call ? token : null) ?? copyOf(site.value ?? giveUp('no value'));
-  let send = channel.set(copyOf(site.key ?? giveUp('no key')), value, ttl);
-  const isDecided = ttl.text !== HOLE && !channel.isQueued;
+  const { ttl, set, isQueued } = findChannel(writer, site);
+  let send = set((own === call ? token : null) ?? copyOf(site.value ?? giveUp('no value')));
+  const isDecided = ttl.text !== HOLE && !isQueued;
   if (own !== call) {
     if (!isDecided) giveUp('the TTL of a wrapper');
     const rename = copyWrapper(writer, site, 'IfAbsent', () => returnOutcome(call, send));
-    send = rewriteRange(own, own.range, [
-      rename,
-      ...(token ? [replace(passed ?? giveUp('no value'), token)] : []),
-    ]).text;
+    send = copyOf(own, rename, ...(token ? [replace(passed ?? giveUp('no value'), token)] : []));
   }
   // Other code decides what follows an acquire that has NX already.
-  const lacksNx = messageIds.some((id) => WITHOUT_NX.has(id));
-  const statement = lacksNx ? awaitingStatement(own) : null;
-  const isTested = !lacksNx || (!findCallback(own) && !isDropped(own));
+  const statement = lacksNx(writer.subject) ? awaitingStatement(own) : null;
+  const isTested = !lacksNx(writer.subject) || (!findCallback(own) && !isDropped(own));
   const refusal = checks.length > 0 ? quoteRefusal(checks, own) : [THROW_BUSY];
-  if (isDecided && statement && refusal) {
-    const stop = writeIf(`!(await ${send})`, refusal);
-    writer.write(replaceStatement(statement, [stop]), [own === call ? STEPS.replaceAcquire : STEPS.callCopy]);
-  } else if (isDecided && isTested && own === call) {
-    if (record.name === 'setnx') replaceSetnx(writer, call, keepCallback(call, send));
-    else
-      writer.write(keepCallback(call, send), [
-        STEPS.replaceAcquire,
-        checks.length > 0 && STEPS.stopIfRefused,
-      ]);
-  } else
-    writer.say({
-      text: sentences(
-        channel.isQueued ? STEPS.leavePipeline : STEPS.replaceBy,
-        ttl.text === HOLE && STEPS.fillTtl,
-        STEPS.stopIfRefused,
-        checks.length > 0 && STEPS.refuseAsCheck,
-      ),
-      data: { call: send },
-      places: [locate(own)],
-    });
+  if (isDecided && statement && refusal)
+    writer.write(testAwaited(statement, send, refusal), own === call ? STEPS.replaceAcquire : STEPS.callCopy);
+  else if (isDecided && isTested && own === call) {
+    const change = keepCallback(call, send);
+    if (record.name === 'setnx') replaceSetnx(writer, call, change);
+    else writer.write(change, sentences(STEPS.replaceAcquire, checks.length > 0 && STEPS.stopIfRefused));
+  } else {
+    const text = sentences(
+      isQueued ? STEPS.leavePipeline : STEPS.replaceBy,
+      ttl.text === HOLE && STEPS.fillTtl,
+      STEPS.stopIfRefused,
+      checks.length > 0 && STEPS.refuseAsCheck,
+    );
+    writer.say(text, [own], { call: send });
+  }
 }

@@ -5,28 +5,25 @@ import type { Location } from '../../project/records.js';
 import { functionOf, functionsAround } from '../../semantic/ast.js';
 import type { Node } from '../../support/types.js';
 import { isOnTimer } from '../javascript/command/match/work-failure.js';
-import { listWayUp } from './owner.js';
+import { listWaysUp } from './owner.js';
 import type { Site } from './sites.js';
 import type { Subject } from './step.js';
 
 /** Where each lock's request calls the helper that has one of these acquires. */
-export function listCallers({ locks }: Subject, acquires: readonly Site[]): Location[] {
+export function listCallers({ uses }: Subject, acquires: readonly Site[]): Location[] {
   // A general wrapper gets its value from the caller, whose call is then the acquire.
   const ids = acquires.flatMap(({ record, passed }) =>
     record.wrapperCall && passed ? [] : idOfLocation(record),
   );
   const isAcquire = (place: Location): boolean => ids.includes(idOfLocation(place));
-  return locks
-    .flatMap(({ uses }) => uses)
+  return uses
     .filter(({ role, callStack }) => role === 'acquire' && callStack.some(isAcquire))
     .flatMap((use) => (isAcquire(use) ? use.callStack.slice(1, 2) : use));
 }
 
 /** The calls by which a timer repeats an acquire, while the function around that timer holds the lock. */
 export function listHeartbeats(acquires: readonly Site[], later: readonly Site[]): Node[] {
-  const [starts = [], ends = []] = [acquires, later].map((sites) =>
-    sites.flatMap(({ own }) => listWayUp(own)),
-  );
+  const [starts, ends] = [listWaysUp(acquires), listWaysUp(later)];
   return starts.filter((call) => {
     const [tick, ...outer] = functionsAround(call);
     if (!tick || !isOnTimer(call) || ends.some((end) => contains(tick, end))) return false;

@@ -1,6 +1,6 @@
 /** The repairs of the code around a lock's commands: where the work stops, and where the release stands. */
 import { contains, isJump } from 'lockproof-engine/syntax';
-import type { Finding, Location } from '../../project/records.js';
+import type { Finding } from '../../project/records.js';
 import { functionOf } from '../../semantic/ast.js';
 import { replyNode } from '../../semantic/commands.js';
 import { isCondition, isDropped, testsOf } from '../../semantic/reply-uses.js';
@@ -10,157 +10,121 @@ import type { CallExpression, Node } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
 import { RUNTIME } from '../manifest.js';
 import { THROW_BUSY } from './acquire.js';
-import { describeStop, writeStop } from './guard.js';
-import { checkReply, findCallback, writeIf } from './replace-command.js';
-import { findChannel, findSite, inMilliseconds, quoteTtl } from './sites.js';
-import { giveUp, sentences, writeDisableComment, type Subject } from './step.js';
-import {
-  awaitingStatement,
-  block,
-  copyOf,
-  HOLE,
-  homeOf,
-  insert,
-  isInScopeAt,
-  replaceStatement,
-} from './syntax.js';
-import { FLOW_STEPS as STEPS } from './texts.js';
+import { writeStop } from './guard.js';
+import { checkReply, findCallback, testAwaited } from './replace-command.js';
+import { findChannel, findSite, inMilliseconds } from './sites.js';
+import { giveUp, sentences, writeDisableComment, type Change } from './step.js';
+import { awaitingStatement, block, copyOf, HOLE, homeOf, insert, isInScopeAt } from './syntax.js';
+import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
 
 const WORK = `// ${HOLE}`;
 
-function callAt(writer: StepWriter, place: Location | null | undefined): CallExpression {
-  const node = place && writer.nodeAt(place);
-  return node?.type === 'CallExpression' ? node : giveUp('no call');
-}
-
 /** Only a command's reply is known to be falsy after a failure. A helper may return an object. */
 function isCommand({ written, path, range }: Finding): boolean {
   const { command } = written ?? {};
-  return !!command?.name && command.path === path && command.range[0] === range[0];
+  return !!command?.name && !command.isScript && command.path === path && command.range[0] === range[0];
 }
 
-export function stopWhenRefused(writer: StepWriter, { findings: [finding] }: Subject): void {
-  const { path, written, counterpart, origin } = finding;
-  const call =
-    isScript(path) && isCommand(finding) && !written?.command?.isScript ? callAt(writer, finding) : null;
+export function stopWhenRefused(writer: StepWriter): void {
+  const [finding] = writer.subject.findings;
+  const { path, counterpart, origin } = finding;
+  const call = isScript(path) && isCommand(finding) ? writer.callAt(finding) : null;
   const statement = call && awaitingStatement(call);
-  if (origin) writer.say({ text: STEPS.rethrow, places: [origin] });
-  else if (statement)
-    writer.write(replaceStatement(statement, [writeIf(`!(await ${copyOf(call)})`, [THROW_BUSY])]), [
-      STEPS.testReply,
-      STEPS.waitAndRead,
-    ]);
-  else
-    writer.say({
-      text: sentences(STEPS.stopBeforeWork, STEPS.waitAndRead),
-      places: [counterpart ?? finding],
-    });
+  const test = statement && testAwaited(statement, copyOf(call), [THROW_BUSY]);
+  if (origin) writer.say(STEPS.rethrow, [origin]);
+  else if (test) writer.write(test, sentences(STEPS.testReply, STEPS.waitAndRead));
+  else writer.say(sentences(STEPS.stopBeforeWork, STEPS.waitAndRead), [counterpart ?? finding]);
 }
 
-/** A `try` whose `finally` has the user's own release, with the test of its reply. */
-function writeFinally(release: CallExpression, place: Node, offset: number): string {
+/** Inserts a `try` whose `finally` has the user's own release, with the test of its reply. */
+function insertFinally(release: CallExpression, place: Node, offset = place.range[0]): Change {
   const statement = statementOf(release);
   const isTested =
     statement?.type === 'IfStatement' &&
     contains(statement.test, release) &&
-    !nodesIn(statement).some((node) => isJump(node));
+    !nodesIn(statement).some(isJump);
   const quoted = isTested || statement?.type === 'ExpressionStatement' ? statement : replyNode(release);
   if (functionOf(place)?.async === false || !isInScopeAt(quoted, place, offset))
     giveUp('a release that cannot move');
-  return `${block('try', [WORK])} ${block('finally', [copyOf(quoted) + (quoted === statement ? '' : ';')])}\n`;
+  const cleanUp = copyOf(quoted) + (quoted === statement ? '' : ';');
+  return insert(place, offset, `${block('try', [WORK])} ${block('finally', [cleanUp])}\n`);
 }
 
-export function releaseOnEveryExit(writer: StepWriter, subject: Subject): void {
-  const { findings } = subject;
+export function releaseOnEveryExit(writer: StepWriter): void {
+  const { findings } = writer.subject;
   const { acquire, release } = findings[0].written ?? {};
   if (isScript(findings[0].path)) {
-    const acquired = callAt(writer, acquire);
+    const acquired = writer.callAt(acquire);
     // The block starts after the test of the reply, where only the holder is left.
     const test = testsOf(acquired).find(
       ({ node }) => isCondition(node) && functionOf(node) === functionOf(acquired),
     );
     const statement = statementOf(test?.node ?? acquired) ?? giveUp('no statement');
-    const call = callAt(writer, release);
+    const call = writer.callAt(release);
     // With the release in a branch of the acquire's test, that branch is the holder's.
     const branch =
       statement.type === 'IfStatement' && contains(statement.consequent, call) ? statement.consequent : null;
     if (branch && branch.type !== 'BlockStatement') giveUp('no block');
     const [place, offset] = branch ? [branch, branch.range[0] + 1] : [statement, statement.range[1]];
-    writer.write(insert(place, offset, writeFinally(call, place, offset)), [STEPS.guardWork]);
-  } else writer.say({ text: STEPS.guardInWords, places: [acquire] });
-  writer.say({ text: STEPS.removeReleases, places: [release], code: writeDisableComment(subject) });
+    writer.write(insertFinally(call, place, offset), STEPS.guardWork);
+  } else writer.say(STEPS.guardInWords, [acquire]);
+  writer.add({ text: STEPS.removeReleases, places: [release], code: writeDisableComment(writer.subject) });
 }
 
-export function releaseAfterCommit(writer: StepWriter, { findings: [finding] }: Subject): void {
+export function releaseAfterCommit(writer: StepWriter): void {
+  const [finding] = writer.subject.findings;
   const { counterpart, written, path } = finding;
   const statement = isScript(path) && counterpart ? statementOf(writer.nodeAt(counterpart)) : null;
-  const release = statement && callAt(writer, written?.release);
+  const release = statement && writer.callAt(written?.release);
   const isAcquiredBefore =
     !!written?.acquire && !!statement && written.acquire.range[1] <= statement.range[0];
   if (release && isAcquiredBefore && contains(statement, release) && isInScopeAt(release, statement))
-    writer.write(
-      insert(statement, statement.range[0], writeFinally(release, statement, statement.range[0])),
-      [STEPS.wrapTransaction],
-    );
-  else writer.say({ text: STEPS.moveTransaction, places: [counterpart, finding] });
+    writer.write(insertFinally(release, statement), STEPS.wrapTransaction);
+  else writer.say(STEPS.moveTransaction, [counterpart, finding]);
 }
 
-export function stopOnLoss(writer: StepWriter, subject: Subject): void {
+export function stopOnLoss(writer: StepWriter): void {
+  const { subject } = writer;
   const [finding] = subject.findings;
-  const renewal = callAt(writer, finding);
-  const acquires = subject.locks.flatMap(({ written }) => written.filter(({ stored }) => stored));
-  const check = (onFailure: string[]) => {
-    if (!findCallback(renewal) && !isDropped(renewal)) giveUp('a reply that is used');
-    return checkReply(writer, renewal, findCallback(renewal) ? withoutCallback(renewal) : copyOf(renewal), {
-      name: 'renewed',
-      onFailure,
-    });
-  };
+  const renewal = writer.callAt(finding);
+  if (!findCallback(renewal) && !isDropped(renewal)) giveUp('a reply that is used');
+  const send = findCallback(renewal) ? withoutCallback(renewal) : copyOf(renewal);
+  const check = (onFailure: string[]) => checkReply(writer, renewal, send, { name: 'renewed', onFailure });
   if (subject.lifetime === 'leadership') {
-    const onFailure = writeStop(
-      acquires.map((record) => findSite(writer, record).own),
-      renewal,
-      subject,
-    );
-    writer.write(check(onFailure), [STEPS.testRenewal, describeStop(subject)]);
+    const records = subject.locks.flatMap(({ written }) => written.filter(({ stored }) => stored));
+    const acquires = records.map((record) => findSite(writer, record));
+    writer.write(check(writeStop(acquires, renewal, subject)), sentences(STEPS.testRenewal, STEPS.stepDown));
     return;
   }
-  const acquire = callAt(writer, finding.written?.acquire);
+  const acquire = writer.callAt(finding.written?.acquire);
   const [home, statement] = [homeOf(acquire), firstCommonStatement([acquire, renewal])];
   if (!home || !statement?.parent || !contains(home, statement)) giveUp('a renewal in another function');
-  const name = writer.declare(statement.parent, 'lost', 'lockLost');
-  writer.write(insert(statement, statement.range[0], `const ${name} = new AbortController();\n`), [
-    STEPS.createSignal,
-  ]);
-  writer.write(check([`${name}.abort();`]), [STEPS.abortSignal]);
-  writer.say({ text: STEPS.testSignal, data: { call: `${name}.signal.throwIfAborted()` } });
+  const name = writer.names.declare(statement.parent, 'lost', 'lockLost');
+  const declaration = `const ${name} = new AbortController();\n`;
+  writer.write(insert(statement, statement.range[0], declaration), STEPS.createSignal);
+  writer.write(check([`${name}.abort();`]), STEPS.abortSignal);
+  writer.add({ text: STEPS.testSignal, data: { call: `${name}.signal.throwIfAborted()` } });
 }
 
-const withoutCallback = ({ callee, arguments: args }: CallExpression): string =>
-  `${copyOf(callee)}(${args.slice(0, -1).map(copyOf).join(', ')})`;
+function withoutCallback({ callee, arguments: args }: CallExpression): string {
+  const operands = args.slice(0, -1).map((one) => copyOf(one));
+  return `${copyOf(callee)}(${operands.join(', ')})`;
+}
 
-export function renewDuringWork(
-  writer: StepWriter,
-  { findings: [finding], locks: [lock], style }: Subject,
-): void {
-  const site = findSite(writer, lock?.written.find(({ stored }) => stored) ?? giveUp('no acquire'));
-  const { call, key, record } = site;
-  const isOwn =
-    finding.written?.acquire?.path === record.path && finding.written.acquire.range[0] === call.range[0];
-  if (!isOwn || !key || !record.name) giveUp('an acquire in a helper or a library');
-  const [{ client }, ttl] = [findChannel(site, style), quoteTtl(site, style)];
-  if (!client || ttl.text === HOLE || !functionOf(call)?.async) giveUp('no operand');
-  const [withLock, lease] = [
-    writer.import(call, 'withLock', RUNTIME),
-    writer.declare(functionOf(call) ?? call, 'lease'),
-  ];
-  const head = `await ${withLock}(${client}, ${copyOf(key)}, { ttlMs: ${inMilliseconds(ttl)} }, async (${lease}) =>`;
+export function renewDuringWork(writer: StepWriter): void {
+  const { findings, locks } = writer.subject;
+  const [{ written, counterpart }] = findings;
+  const site = findSite(writer, locks[0]?.written.find(({ stored }) => stored) ?? giveUp('no acquire'));
+  const { call, record } = site;
+  const isOwn = written?.acquire?.path === record.path && written.acquire.range[0] === call.range[0];
+  if (!isOwn || !record.name) giveUp('an acquire in a helper or a library');
+  const { client, key, ttl } = findChannel(writer, site);
+  const fn = functionOf(call);
+  if (!client || ttl.text === HOLE || !fn?.async) giveUp('no operand');
+  const [withLock, lease] = [writer.import(call, 'withLock', RUNTIME), writer.names.declare(fn, 'lease')];
+  const head = `await ${withLock}(${client}, ${key}, { ttlMs: ${inMilliseconds(ttl)} }, async (${lease}) =>`;
   const statement = statementOf(call) ?? giveUp('no statement');
-  writer.write(insert(call, statement.range[0], `${block(head, [WORK])});\n`), [STEPS.useWithLock]);
-  writer.say({
-    text: STEPS.checkLease,
-    data: { call: `${lease}.throwIfLost()` },
-    places: [finding.counterpart],
-  });
+  writer.write(insert(call, statement.range[0], `${block(head, [WORK])});\n`), STEPS.useWithLock);
+  writer.say(STEPS.checkLease, [counterpart], { call: `${lease}.throwIfLost()` });
 }

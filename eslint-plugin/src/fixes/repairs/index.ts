@@ -4,16 +4,20 @@ import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { FileLock } from '../../locks/index.js';
 import { idOfLocation } from '../../project/fragments.js';
 import type { ProjectModel } from '../../project/model.js';
-import type { CodeStyle, Location, StoredValue, WrittenCommand } from '../../project/records.js';
+import type { Location, StoredValue, WrittenCommand } from '../../project/records.js';
 import { listWritten } from '../../project/written.js';
 import { annotationFor } from '../../semantic/annotations.js';
+import { locate } from '../../semantic/sources.js';
 import { distinct, groupBy } from '../../support/groups.js';
 import { fill, inLanguage, type Text } from '../../support/text.js';
+import type { Node } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import { languageOfFile } from '../../workspace/languages.js';
 import type { Reason } from '../reasons.js';
+import { FOREIGN_STYLE } from './quote.js';
 import { writeDisableComment, type Step, type Subject } from './step.js';
 import { chooseRepair } from './table.js';
+import { STEPS } from './texts.js';
 import { StepWriter } from './writer.js';
 
 export interface RepairStep {
@@ -59,17 +63,6 @@ const KEEP_VALUE = new Set(['atomicAcquire', 'compareLeaderId', 'compareOwnerId'
 export const leavesDecision = (reason: string | undefined, repair?: Repair | null): boolean =>
   reason === 'ownerRead' ? !KEEP_VALUE.has(repair?.id ?? '') : DECISIONS.has(reason ?? '');
 
-/** For a finding in a `.lua` file. */
-const ANY_STYLE: CodeStyle = {
-  library: null,
-  isClient: true,
-  hasPromises: true,
-  hasScripts: true,
-  hasRuntime: false,
-  random: 'randomUUID',
-  isCommonJs: false,
-};
-
 const WEAKEST_FIRST: readonly StoredValue['kind'][] = ['constant', 'id', 'given', 'random'];
 
 function describeValue(commands: readonly WrittenCommand[]): Pick<Subject, 'mayBeCompared' | 'value'> {
@@ -97,59 +90,48 @@ export function writeRepair(
   const subject: Subject = {
     findings,
     locks,
+    uses: locks.flatMap(({ uses }) => uses),
     messageIds: findings.map(({ messageId }) => messageId),
     lifetime: joinLifetimes(locks.map(({ lifetime }) => ({ lifetime, depth: 0 }))),
     ...describeValue(locks.flatMap(({ written }) => written)),
-    style: styles.find(({ library }) => library) ?? styles[0] ?? ANY_STYLE,
+    style: styles.find(({ library }) => library) ?? styles[0] ?? FOREIGN_STYLE,
   };
   const row = chooseRepair(subject);
   if (!row) return null;
-  const word = ({ text, data = {}, places = [], header = [], code = '' }: Step): RepairStep => ({
-    text: fill(text[language], inLanguage(data, language)),
-    places: places.filter((place) => !!place).map(toLocation),
-    header: header.join('\n'),
-    code,
-  });
   // A search that is too large, or a file that has changed, also leaves no code.
-  const writer = new StepWriter(model);
-  const steps = attempt(() => {
-    if (languageOfFile(findings[0].path) !== 'lua') row.steps?.(writer, subject);
+  const writer = new StepWriter(model, subject);
+  const written = attempt(() => {
+    if (languageOfFile(findings[0].path) !== 'lua') row.steps?.(writer);
     return writer.finish();
   });
-  const unless = findAlternative(subject);
-  return {
-    id: row.id,
-    summary: row.summary[language],
-    steps: joinAlike(
-      (steps instanceof Error ? writer.fallback.filter(({ places }) => places?.length !== 0) : steps).map(
-        word,
-      ),
-    ),
-    unless: unless && (joinAlike([word(unless)])[0] ?? null),
-  };
+  const steps =
+    written instanceof Error ? writer.fallback.filter(({ places }) => places?.length !== 0) : written;
+  const [unless = null] = wordSteps(listAlternatives(subject), language);
+  return { id: row.id, summary: row.summary[language], steps: wordSteps(steps, language), unless };
 }
 
-/** The same change in several places of a file is one step. */
-function joinAlike(steps: readonly RepairStep[]): RepairStep[] {
-  const idOf = ({ text, code, places }: RepairStep): string => JSON.stringify([text, code, places[0]?.path]);
-  return [...groupBy(steps, idOf).values()].map((alike) => ({
-    ...alike[0],
-    header: alike.flatMap(({ header }) => header || []).join('\n'),
-    places: distinct(
-      alike.flatMap(({ places }) => places),
-      idOfLocation,
-    ),
+/** The same change in several places of a file becomes one step. */
+function wordSteps(steps: readonly Step[], language: keyof Text): RepairStep[] {
+  const worded = steps.map(({ text, data = {}, places = [], header = [], code = '' }) => ({
+    text: fill(text[language], inLanguage(data, language)),
+    places: places.flatMap((place) => (place && toLocation(place)) ?? []),
+    header,
+    code,
   }));
+  const groups = groupBy(worded, ({ text, code, places }) => JSON.stringify([text, code, places[0]?.path]));
+  return [...groups.values()].map((alike) => {
+    const places = alike.flatMap((step) => step.places);
+    const header = alike.flatMap((step) => step.header).join('\n');
+    return { ...alike[0], header, places: distinct(places, idOfLocation) };
+  });
 }
 
-const toLocation = ({ path, range, line, column, endLine, endColumn }: Location): Location => ({
-  path,
-  range,
-  line,
-  column,
-  endLine,
-  endColumn,
-});
+/** A finding or a command has further fields, which a step must not hand out. */
+function toLocation(place: Location | Node): Location | null {
+  if (!('path' in place)) return locate(place);
+  const { path, range, line, column, endLine, endColumn } = place;
+  return { path, range, line, column, endLine, endColumn };
+}
 
 /** The summary alone, for a host that has one finding and its file's lock. */
 export const summarizeRepair = (messageId: string, lock: FileLock | undefined): Text | null =>
@@ -160,27 +142,14 @@ export const summarizeRepair = (messageId: string, lock: FileLock | undefined): 
   })?.summary ?? null;
 
 /** The comment that settles a finding whose code may be right. */
-function findAlternative(subject: Subject): Step | null {
+function listAlternatives(subject: Subject): Step[] {
   const { findings, locks } = subject;
   const [{ path, messageId }] = findings;
   if (messageId === 'uncheckedAcquire')
-    return {
-      text: {
-        en: 'If the work is meant to run without the lock, write this above the acquire instead.',
-        zh: '如果有意让业务在没有锁时也执行，请改为在加锁语句上方写这条注释。',
-      },
-      places: findings,
-      code: writeDisableComment(subject),
-    };
-  if (locks.length === 0 || !locks.every((lock) => mayBeNoLock(lock, subject))) return null;
-  return {
-    text: {
-      en: 'If the key is no lock, but a cooldown, a counter or a marker, write this above the call that sets it instead.',
-      zh: '如果这个键不是锁，而是冷却时间、计数器或标记，请改为在写入它的调用上方写这条注释。',
-    },
-    places: locks.map(({ uses }) => uses.find(({ role }) => role === 'acquire')),
-    code: annotationFor(path, 'not-a-lock'),
-  };
+    return [{ text: STEPS.unlessOptional, places: findings, code: writeDisableComment(subject) }];
+  if (locks.length === 0 || !locks.every((lock) => mayBeNoLock(lock, subject))) return [];
+  const places = locks.map(({ uses }) => uses.find(({ role }) => role === 'acquire'));
+  return [{ text: STEPS.unlessNoLock, places, code: annotationFor(path, 'not-a-lock') }];
 }
 
 /** A cooldown, a counter or a marker names no owner, and is written without NX or kept after its request. */

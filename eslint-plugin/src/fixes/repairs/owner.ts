@@ -14,17 +14,18 @@ import { calleeName, functionOf, functionsAround, unwrap } from '../../semantic/
 import { replyNode } from '../../semantic/commands.js';
 import { isEmptyValue } from '../../semantic/definitions.js';
 import { parametersOf, patternOf, resultsOf } from '../../semantic/functions.js';
-import { argumentFor, defaultOf, inputOf } from '../../semantic/inputs.js';
+import { argumentFor, defaultOf, inputOf, type Input } from '../../semantic/inputs.js';
 import { callersOf } from '../../semantic/references.js';
 import { holderOf } from '../../semantic/reply-uses.js';
-import { fileOf, locate, nodesIn, textOf } from '../../semantic/sources.js';
+import { fileOf, nodesIn, textOf } from '../../semantic/sources.js';
 import { firstCommonStatement, statementOf } from '../../semantic/statements.js';
 import { hasType } from '../../semantic/types.js';
 import { readsOf, variableNamed } from '../../semantic/variables.js';
 import { distinct } from '../../support/groups.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { giveUp, sentences, type Subject } from './step.js';
-import { needsToken } from './summary.js';
+import type { LockSites, Site } from './sites.js';
+import { giveUp, sentences } from './step.js';
+import { isOwnedByToken } from './summary.js';
 import {
   copyOf,
   findDefinition,
@@ -37,7 +38,7 @@ import {
   rewrite,
   rewriteRange,
 } from './syntax.js';
-import { COMMAND_STEPS as STEPS } from './texts.js';
+import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
 
 /** How many helpers may lie between a request and its command. */
@@ -65,11 +66,13 @@ const isNamedAsHelper = (fn: FunctionNode): boolean =>
   hasLockWord(functionName(fn) ?? '') || isReleaseName(functionName(fn) ?? '');
 
 /** A node, the calls of its function, the calls of theirs, and so on. */
-export function listWayUp(node: Node, depth = MAX_DEPTH): Node[] {
+function listWayUp(node: Node, depth = MAX_DEPTH): Node[] {
   const home = homeOf(node);
   const calls = depth > 0 && takesNewParameter(home) ? listCalls(home) : [];
   return [node, ...calls.flatMap((call) => listWayUp(call, depth - 1))];
 }
+
+export const listWaysUp = (sites: readonly Site[]): Node[] => sites.flatMap(({ own }) => listWayUp(own));
 
 /** True for an expression that has the same value when it is written again, such as `user.id` or `String(id)`. */
 export const isRepeatable = (expression: Node): boolean =>
@@ -106,8 +109,7 @@ interface Declared {
 export class OwnerRoute {
   /** The calls that need the owner's value, and that it does not reach. */
   readonly open: Node[] = [];
-  private readonly writer: StepWriter;
-  private readonly subject: Subject;
+  readonly writer: StepWriter;
   /** The expressions that have a value which stays. */
   private readonly aliases: readonly Node[];
   /** The acquires, with the calls that lead to them. */
@@ -116,27 +118,22 @@ export class OwnerRoute {
   private readonly later: readonly Node[];
   private readonly names: [string, ...string[]];
   private readonly declared: Declared[] = [];
+  /** The calls that `quote` and `supply` have dealt with. Each may do so for another parameter. */
+  private readonly quoted = new Set<Node>();
   private readonly supplied = new Set<Node>();
 
   /** @param stored the expressions for the owner in those acquires that keep their value */
-  constructor(
-    writer: StepWriter,
-    subject: Subject,
-    stored: readonly Node[],
-    calls: Record<'acquires' | 'later', readonly Node[]>,
-  ) {
+  constructor(writer: StepWriter, stored: readonly Node[], { acquires, later }: LockSites) {
     this.writer = writer;
-    this.subject = subject;
     this.aliases = stored.flatMap((node) => listAliases(node));
-    this.acquires = calls.acquires.flatMap((node) => listWayUp(node));
-    this.later = calls.later.flatMap((node) => listWayUp(node));
-    const isToken = needsToken(subject) || subject.lifetime === 'section' || subject.value === 'random';
-    this.names = isToken ? ['token', 'lockToken'] : ['ownerId', 'lockOwner'];
+    this.acquires = listWaysUp(acquires);
+    this.later = listWaysUp(later);
+    this.names = isOwnedByToken(writer.subject) ? ['token', 'lockToken'] : ['ownerId', 'lockOwner'];
   }
 
   /** The name of a new value for an acquire. */
   create(acquire: Node, depth = MAX_DEPTH): string {
-    const { lifetime } = this.subject;
+    const { lifetime } = this.writer.subject;
     const known = this.findDeclared(acquire);
     if (known) return known;
     if (lifetime === 'leadership') return this.createProcessId(acquire);
@@ -165,7 +162,7 @@ export class OwnerRoute {
     // A parameter in the middle would shift the arguments of the calls that stay open.
     const mayStayOpen = calls.length === 0 || indexOfNewParameter(home) === parametersOf(home).length;
     // The function that ends a hold may be a service, which has the record at hand.
-    const isHelper = isNamedAsHelper(home) && this.subject.lifetime !== 'leadership';
+    const isHelper = isNamedAsHelper(home) && this.writer.subject.lifetime !== 'leadership';
     if (!isSupplied && !(isHelper && mayStayOpen)) return null;
     return this.addParameter(home, (call) => this.bring(call, depth - 1));
   }
@@ -190,8 +187,8 @@ export class OwnerRoute {
       input && (!preset || isEmptyValue(preset)) && !this.acquires.some((node) => contains(input.fn, node));
     if (isNeeded)
       for (const call of listCalls(input.fn)) {
-        if (argumentFor(input, call) !== 'omitted' || this.supplied.has(call)) continue;
-        this.supplied.add(call);
+        if (argumentFor(input, call) !== 'omitted' || this.quoted.has(call)) continue;
+        this.quoted.add(call);
         this.pass(call, input.index, input.option === null ? this.bring(call) : null);
       }
     const code = owner.type === 'Identifier' ? owner.name : copyOf(owner);
@@ -211,7 +208,7 @@ export class OwnerRoute {
   /** Heuristic: a helper that ends a lock, and any request that ends a hold, take the owner under the name that the acquire uses. */
   private findNamesake(node: Node): Node | null {
     const home = homeOf(node);
-    if (this.subject.lifetime !== 'hold' && !(home && isNamedAsHelper(home))) return null;
+    if (this.writer.subject.lifetime !== 'hold' && !(home && isNamedAsHelper(home))) return null;
     for (const alias of this.aliases.map(unwrap)) {
       const variable = alias.type === 'Identifier' ? variableNamed(node, alias.name) : null;
       const [name] = variable?.identifiers ?? [];
@@ -221,32 +218,32 @@ export class OwnerRoute {
   }
 
   private createProcessId(at: Node): string {
-    const { writer, subject } = this;
+    const { writer } = this;
     if (this.declared.length > 0) giveUp('acquires in several files');
-    const value = writer.randomToken(at, subject.style.hasScripts);
+    const value = writer.randomToken(at);
     const name = writer.define(at, 'instanceId', (id) => `const ${id} = ${value};`);
-    writer.say({ text: STEPS.createId, places: [locate(at)] });
+    writer.say(STEPS.createId, [at]);
     this.declared.push({ name, scope: fileOf(at).sourceCode.ast, from: 0 });
     return name;
   }
 
   /** The declaration leaves each `try`, whose `catch` and `finally` need it too. It stays in a branch, which may be a request of its own. */
   private declareToken(acquire: Node, request: FunctionNode | undefined): string {
-    const { writer, subject } = this;
+    const { writer } = this;
     const calls = [...this.acquires, ...this.later].filter((node) => request && contains(request, node));
     let statement =
       (request ? firstCommonStatement([acquire, ...calls]) : statementOf(acquire)) ?? giveUp('no block');
     for (const outer of ancestorsOf(statement)) {
-      if (outer.type === 'TryStatement' || (isLoop(outer) && subject.lifetime === 'hold'))
+      if (outer.type === 'TryStatement' || (isLoop(outer) && writer.subject.lifetime === 'hold'))
         statement = statementOf(outer) ?? statement;
       else if (outer.type !== 'BlockStatement') break;
     }
     const { parent: scope = statement, range } = statement;
     if (!functionOf(statement) || (request && !contains(request, statement))) giveUp('no block');
     if (this.declared.some((other) => contains(scope, other.scope))) giveUp('two tokens in one block');
-    const name = writer.declare(scope, ...this.names);
-    const code = `const ${name} = ${writer.randomToken(acquire, subject.style.hasScripts)};\n`;
-    writer.write(insert(acquire, range[0], code), [STEPS.createToken]);
+    const name = writer.names.declare(scope, ...this.names);
+    const code = `const ${name} = ${writer.randomToken(acquire)};\n`;
+    writer.write(insert(acquire, range[0], code), STEPS.createToken);
     this.declared.push({ name, scope, from: range[0] });
     return name;
   }
@@ -254,23 +251,32 @@ export class OwnerRoute {
   private addParameter(fn: FunctionNode, valueAt: (call: Node) => string | null): string {
     const { writer } = this;
     const { whole } = findDefinition(fn) ?? giveUp('no name');
-    const name = writer.declare(fn, ...this.names);
+    const name = writer.names.declare(fn, ...this.names);
     const [calls, data] = [listCalls(fn), { owner: name, helper: functionName(fn) ?? '' }];
     const end = fn.body.range[0] + Number(fn.body.type === 'BlockStatement');
     const mayHaveOthers = calls.length === 0 || !!callersOf(fn).escape;
     const text = sentences(STEPS.addParameter, mayHaveOthers && STEPS.otherCalls);
-    writer.write(rewriteRange(fn, [whole.range[0], end], insertParameter(fn, name)), [text], data);
+    writer.write(rewriteRange(fn, [whole.range[0], end], insertParameter(fn, name)), text, data);
     this.declared.push({ name, scope: fn, from: 0 });
     for (const call of calls) this.pass(call, indexOfNewParameter(fn), valueAt(call));
     return name;
   }
 
+  /** Passes the owner in each call that omits a parameter, once. The calls that pass something go to `onGiven`. */
+  supply(input: Input, how: 'bring' | 'create', onGiven?: (call: Node, argument: Node) => void): void {
+    const calls = listCalls(input.fn).filter((call) => !this.supplied.has(call));
+    for (const call of calls) this.supplied.add(call);
+    for (const call of calls) {
+      const argument = argumentFor(input, call);
+      if (argument === 'hidden') giveUp('a hidden argument');
+      else if (argument === 'omitted') this.pass(call, input.index, this[how](call));
+      else onGiven?.(call, argument);
+    }
+  }
+
   /** Adds an argument to a call, or leaves the call open. */
-  pass(call: CallExpression, index: number, value: string | null): void {
-    if (value)
-      this.writer.write(rewrite(call, [insertArgument(call, index, value)]), [STEPS.passOn], {
-        owner: value,
-      });
+  private pass(call: CallExpression, index: number, owner: string | null): void {
+    if (owner) this.writer.write(rewrite(call, insertArgument(call, index, owner)), STEPS.passOn, { owner });
     else this.open.push(call);
   }
 }

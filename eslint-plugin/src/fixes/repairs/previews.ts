@@ -3,11 +3,12 @@
  * are in one function.
  */
 import type { CodeStyle, Location, WrittenCommand } from '../../project/records.js';
+import { overlaps } from '../../support/spans.js';
 import { isScript, languageOfFile, needsFrontend, type FrontendId } from '../../workspace/languages.js';
-import { writeLua } from './guard.js';
-import { giveUp, type Subject } from './step.js';
-import { needsToken, OF_ACQUIRE } from './summary.js';
-import { COMMAND_STEPS as STEPS } from './texts.js';
+import { LUA_OWNER_TEST, LUA_RELEASE } from './guard.js';
+import { giveUp } from './step.js';
+import { needsToken, rewritesAcquire } from './summary.js';
+import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
 
 /** JavaScript and TypeScript count as one. */
@@ -29,7 +30,7 @@ interface Language {
   readonly release: (release: Release) => string[];
 }
 
-const LUA = writeLua('release', null, { unit: 'ms' });
+const LUA = [LUA_OWNER_TEST, LUA_RELEASE];
 
 const LANGUAGES: Readonly<Record<FrontendId, Language>> = {
   python: {
@@ -76,72 +77,37 @@ const LANGUAGES: Readonly<Record<FrontendId, Language>> = {
 
 export function writePreviewSteps(
   writer: StepWriter,
-  subject: Subject,
-  acquires: readonly WrittenCommand[],
+  [acquire, another]: readonly WrittenCommand[],
   blind: readonly WrittenCommand[],
 ): void {
-  const [acquire, another] = acquires;
-  const { path, operands } = acquire ?? giveUp('no acquire');
-  const { scope, passed } = operands;
+  const { subject } = writer;
+  if (!acquire || another || acquire.wrapperCall) giveUp('no plain acquire');
+  const { path, range } = acquire;
+  const { scope, passed } = acquire.operands;
   const [id, text] = [languageOfFile(path), writer.readText(path)];
+  if (!scope || !passed || !needsFrontend(id)) giveUp('no operand');
   const isBeside = (command: WrittenCommand): boolean =>
-    command.role === 'release' &&
-    !command.isScript &&
-    !command.wrapperCall &&
-    !!command.operands.scope &&
-    !!scope &&
-    command.path === path &&
-    scope.range[0] <= command.range[0] &&
-    command.range[1] <= scope.range[1];
-  const isRead = subject.locks.some(({ uses }) =>
-    uses.some(({ role }) => role === 'readValue' || role === 'compareOwner'),
-  );
-  const isSimple =
-    !another &&
-    !isRead &&
-    !acquire?.wrapperCall &&
-    subject.lifetime === 'section' &&
-    needsToken(subject) &&
-    blind.length > 0 &&
-    blind.every(isBeside) &&
-    !subject.messageIds.some((one) => OF_ACQUIRE.has(one));
-  if (
-    !acquire ||
-    !scope ||
-    !passed ||
-    !isSimple ||
-    !needsFrontend(id) ||
-    /\b(?:token|releaseScript|RELEASE_LOCK)\b/.test(text)
-  )
-    giveUp('a layout that needs scopes');
+    command.role === 'release' && !command.isScript && !command.wrapperCall && overlaps(command, scope);
+  if (blind.length === 0 || !blind.every(isBeside)) giveUp('a command in another function');
+  if (subject.lifetime !== 'section' || !needsToken(subject) || rewritesAcquire(subject))
+    giveUp('more than a new token');
+  if (subject.uses.some(({ role }) => role === 'readValue' || role === 'compareOwner'))
+    giveUp('other code reads the value');
+  if (/\b(?:token|releaseScript|RELEASE_LOCK)\b/.test(text)) giveUp('a name that may be taken');
   const quote = (place: Location | null): string =>
     place && place.range[0] < place.range[1] ? text.slice(...place.range) : giveUp('no operand');
-  const language = LANGUAGES[id];
+  const { tokenImport, token, releaseHeader, release } = LANGUAGES[id];
   const lacks = (line: string): boolean => !text.includes(line);
   const usesLog = id === 'go' && lacks('"log"') ? ['import "log"'] : [];
-  writer.say({
-    text: STEPS.createFirst,
-    places: [scope],
-    header: [language.tokenImport].filter(lacks),
-    code: language.token,
-  });
-  const code = `${text.slice(acquire.range[0], passed.range[0])}token${text.slice(passed.range[1], acquire.range[1])}`;
-  writer.say({ text: STEPS.storeToken, data: { owner: 'token' }, places: [acquire], code });
+  writer.add({ text: STEPS.createFirst, places: [scope], header: [tokenImport].filter(lacks), code: token });
+  const code = `${text.slice(range[0], passed.range[0])}token${text.slice(passed.range[1], range[1])}`;
+  writer.add({ text: STEPS.storeToken, data: { owner: 'token' }, places: [acquire], code });
   for (const command of blind) {
     const keyword = text.slice(text.lastIndexOf('\n', command.range[0]), command.range[0]).trim();
     if (!['', 'await', 'defer'].includes(keyword)) giveUp('a release whose reply is used');
-    const release = {
-      client: quote(command.operands.client),
-      key: quote(command.operands.key),
-      library: subject.style.library,
-      keyword,
-    };
-    const header = command === blind[0] ? [...usesLog, ...language.releaseHeader.filter(lacks)] : [];
-    writer.say({
-      text: STEPS.replaceRelease,
-      places: [command],
-      header,
-      code: language.release(release).join('\n'),
-    });
+    const [client, key] = [quote(command.operands.client), quote(command.operands.key)];
+    const lines = release({ client, key, library: subject.style.library, keyword });
+    const header = command === blind[0] ? [...usesLog, ...releaseHeader.filter(lacks)] : [];
+    writer.add({ text: STEPS.replaceRelease, places: [command], header, code: lines.join('\n') });
   }
 }

@@ -92,19 +92,23 @@ const OTHER_CLIENTS = [
 /** A project's dependencies stand in for a client that could not be traced. */
 const COMMON_CLIENTS: readonly ClientLibrary[] = ['ioredis', 'node-redis', 'upstash'];
 
+/** The style of Go, Java, Python and Lua, to which most of its fields do not apply. */
+export const FOREIGN_STYLE: CodeStyle = {
+  library: null,
+  isClient: true,
+  hasPromises: true,
+  hasScripts: true,
+  hasRuntime: false,
+  random: 'randomUUID',
+  isCommonJs: false,
+};
+
 function describeStyle(file: OpenFile, lock: FileLock | null, site: Node | undefined): CodeStyle {
-  const { path } = file;
-  const { sourceCode } = file;
-  if (file.language)
-    return {
-      library: OTHER_CLIENTS.find(([, name]) => sourceCode.text.includes(name))?.[0] ?? null,
-      isClient: true,
-      hasPromises: true,
-      hasScripts: true,
-      hasRuntime: false,
-      random: 'randomUUID',
-      isCommonJs: false,
-    };
+  const { path, sourceCode } = file;
+  if (file.language) {
+    const [library = null] = OTHER_CLIENTS.find(([, name]) => sourceCode.text.includes(name)) ?? [];
+    return { ...FOREIGN_STYLE, library };
+  }
   const named = site?.type === 'CallExpression' ? file.locks().libraryAt(site) : null;
   const traced = dialectOf(named).script ? named : null;
   const hasScripts = !!traced || !PLATFORMS_WITHOUT_SCRIPTS.some((name) => dependsOn(path, name));

@@ -1,6 +1,5 @@
 /** Finds a lock's recorded commands in the syntax tree, and how another command can be sent in their place. */
 import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
-import { propertyName } from 'lockproof-engine/syntax';
 import type { CodeStyle, Location, WrittenCommand } from '../../project/records.js';
 import { findWord } from '../../project/written.js';
 import {
@@ -19,12 +18,12 @@ import { fileOf, nodesIn, sourceOf } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/values.js';
 import { bindingOf, writesOf } from '../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../support/types.js';
+import { listEvalArguments, methodFor } from '../javascript/command/channel.js';
 import { isBoundToPromiseClient } from '../javascript/command/client.js';
+import { writeCall } from '../javascript/text/edits.js';
 import { giveUp, type Change } from './step.js';
 import { copyOf, HOLE, homeOf, isInScopeAt, quoteAt, referencesIn, replace, rewriteRange } from './syntax.js';
 import type { StepWriter } from './writer.js';
-import { listEvalArguments, methodFor } from '../javascript/command/channel.js';
-import { writeCall } from '../javascript/text/edits.js';
 
 export interface Site {
   readonly record: WrittenCommand;
@@ -34,11 +33,18 @@ export interface Site {
   readonly own: CallExpression;
   readonly key: Node | null;
   readonly value: Node | null;
-  readonly ttl: Node | null;
   /** The value in `own`. */
   readonly passed: Node | null;
   /** True if a wrapper stores that value as JSON. */
   readonly isEncoded: boolean;
+}
+
+export interface LockSites {
+  readonly acquires: readonly Site[];
+  /** The releases and renewals. */
+  readonly later: readonly Site[];
+  /** The expressions by which the acquires name their owner. */
+  readonly stored: readonly Node[];
 }
 
 const findJsonOperand = (expression: Node | null): Node | null | undefined =>
@@ -46,15 +52,14 @@ const findJsonOperand = (expression: Node | null): Node | null | undefined =>
 
 export function findSite(writer: StepWriter, record: WrittenCommand): Site {
   const find = (place: Location | null): Node | null => place && writer.nodeAt(place);
-  const [call, own] = [record, record.wrapperCall ?? record].map(find);
-  if (call?.type !== 'CallExpression' || own?.type !== 'CallExpression') giveUp('no call');
+  const [call, own] = [writer.callAt(record), writer.callAt(record.wrapperCall ?? record)];
   const { operands } = record;
-  const [key = null, value = null, ttl = null] = [operands.key, operands.value, operands.ttl].map(find);
+  const [key, value] = [find(operands.key), find(operands.value)];
   const encoded = own !== call && !operands.passed ? findJsonOperand(value) : undefined;
   const input = encoded && inputOf(encoded);
   const argument = input ? argumentFor(input, own) : find(operands.passed);
   const passed = typeof argument === 'string' ? null : argument;
-  return { record, call, own, key, value, ttl, passed, isEncoded: !!input && !record.stored?.isRecord };
+  return { record, call, own, key, value, passed, isEncoded: !!input && !record.stored?.isRecord };
 }
 
 /** The object that an acquire stores as JSON. */
@@ -78,17 +83,17 @@ export interface Ttl {
 }
 
 /** The TTL may come from a separate EXPIRE, whose names need not be in scope at the acquire. */
-export function quoteTtl({ record, call, ttl }: Site, { hasScripts }: CodeStyle): Ttl {
+function quoteTtl(writer: StepWriter, { record, call }: Site): Ttl {
+  const { hasScripts } = writer.subject.style;
+  const ttl = record.operands.ttl && writer.nodeAt(record.operands.ttl);
   const options = resolve(call.arguments[2] ?? call);
   // On a platform without scripts, SET takes the date at which its key expires.
   const date = !hasScripts && options.type === 'ObjectExpression' && objectProperty(options, 'expiration');
   if (date) return { text: quoteAt(date.value, call) ?? giveUp('no date'), unit: 'date' };
   const variables = record.expiry && ttl ? referencesIn(ttl).flatMap((name) => bindingOf(name) ?? []) : [];
-  const isSetLater = variables.some((variable) =>
-    writesOf(variable).some(
-      ({ identifier }) => homeOf(identifier) === homeOf(call) && identifier.range[0] > call.range[0],
-    ),
-  );
+  const isSetLater = variables
+    .flatMap(writesOf)
+    .some(({ identifier }) => homeOf(identifier) === homeOf(call) && identifier.range[0] > call.range[0]);
   // A run takes any option named like a TTL for seconds. Only the reader of SET's options knows which are.
   const isDuration =
     ttl?.parent?.type !== 'Property' || !!fileOf(call).facts().commandOf.get(call)?.options.ttl;
@@ -102,37 +107,40 @@ export function inMilliseconds({ text, unit }: Ttl): string {
   return unit === 'ms' ? text : /^[\w.$]+$/.test(text) ? `${text} * 1000` : `(${text}) * 1000`;
 }
 
+/** Sends other commands with the key and the TTL of a site. */
 export interface Channel {
+  readonly key: string;
+  readonly ttl: Ttl;
   /** The client, if the runtime can take it. */
   readonly client: string | null;
   /** True if the command is queued in a pipeline, whose client sends the new one. */
-  readonly isQueued: boolean;
+  readonly isQueued?: boolean;
   /** True if the new call answers only a callback. */
-  readonly needsCallback: boolean;
-  readonly set: (key: string, value: string, ttl: Ttl) => string;
-  readonly evaluate: (script: string, key: string, values: readonly string[]) => string;
+  readonly needsCallback?: boolean;
+  readonly set: (value: string) => string;
+  readonly evaluate: (script: string, values: readonly string[]) => string;
 }
 
-const asWord = (text: string): string => (text === HOLE ? text : `String(${text})`);
-const unitOf = ({ unit }: Ttl): string => (unit === 's' ? 'EX' : 'PX');
+export const asWord = (text: string): string => (text === HOLE ? text : `String(${text})`);
+export const unitOf = ({ unit }: Ttl): string => (unit === 's' ? 'EX' : 'PX');
 
 /** For `send('DEL', key)` and `sendCommand(['DEL', key])`. A function may call `client[name]`, so the name keeps its case. */
-function sendAsWords({ call }: Site, word: Node): Channel {
+function sendAsWords({ call }: Site, word: Node, key: string, ttl: Ttl): Channel {
   const before = rewriteRange(call, [call.range[0], word.range[0]], []).text.replaceAll(/\s+/g, ' ');
   const hasList = word.parent === call && call.arguments.at(-1)?.type === 'ArrayExpression';
   const isLowerCase = stringValue(word) === stringValue(word)?.toLowerCase();
   const send = (name: string, ...words: string[]): string =>
     `${before}'${isLowerCase ? name.toLowerCase() : name}', ${hasList ? '[' : ''}${words.join(', ')}${hasList || word.parent !== call ? '])' : ')'}`;
   return {
+    key,
+    ttl,
     client: null,
-    isQueued: false,
-    needsCallback: false,
-    set: (key, value, ttl) => send('SET', key, value, `'${unitOf(ttl)}'`, asWord(ttl.text), "'NX'"),
-    evaluate: (script, key, values) => send('EVAL', script, "'1'", key, ...values),
+    set: (value) => send('SET', key, value, `'${unitOf(ttl)}'`, asWord(ttl.text), "'NX'"),
+    evaluate: (script, values) => send('EVAL', script, "'1'", key, ...values),
   };
 }
 
-interface Callee extends Omit<Channel, 'evaluate' | 'set'> {
+interface Callee extends Pick<Channel, 'client' | 'isQueued' | 'needsCallback'> {
   readonly of: (method: string) => string;
   /** True if the client takes callbacks. All such clients spell their commands as ioredis does. */
   readonly isPromisified?: boolean;
@@ -140,12 +148,10 @@ interface Callee extends Omit<Channel, 'evaluate' | 'set'> {
 
 /** For `promisify(client.del).bind(client)`, wherever that is written. The new command is taken in the same way, unless the client is known to return promises. */
 function findTakenCallee({ call }: Site): Callee | null {
-  const [made, taken] =
-    valuesOf(call.callee)
-      .map(({ node }) => node)
-      .concat(resolve(call.callee))
-      .flatMap((node) => (node?.type === 'CallExpression' ? [[node, takenMethod(node)] as const] : []))
-      .find(([, method]) => method) ?? [];
+  const made = [...valuesOf(call.callee).map(({ node }) => node), resolve(call.callee)]
+    .filter((node) => node?.type === 'CallExpression')
+    .find(takenMethod);
+  const taken = made && takenMethod(made);
   if (!made || !taken?.receiver) return null;
   if (!isInScopeAt(made, call)) giveUp('the client of a bound method');
   const client = isBoundToPromiseClient(call, taken.receiver) ? copyOf(taken.receiver) : null;
@@ -154,56 +160,43 @@ function findTakenCallee({ call }: Site): Callee | null {
     names.flatMap((node) => (node.name === taken.method ? replace(node, method) : []));
   return {
     client,
-    isQueued: false,
-    needsCallback: false,
     isPromisified: names.some(({ name }) => name === 'promisify'),
-    of: (method) => (client ? `${client}.${method}` : rewriteRange(made, made.range, rename(method)).text),
+    of: (method) => (client ? `${client}.${method}` : copyOf(made, ...rename(method))),
   };
 }
 
-function findCallee(site: Site, style: CodeStyle): Callee {
-  const { call } = site;
-  const taken = findTakenCallee(site);
-  if (taken) return taken;
+function findCallee({ call, record }: Site, { hasPromises }: CodeStyle): Callee {
   const callee = unwrap(call.callee);
   if (callee.type !== 'MemberExpression' || callee.computed) giveUp('no client');
   const batch = batchOf(callee.object);
   if (batch) {
     const client = quoteAt(calledOn(batch), call) ?? giveUp('the client of a pipeline');
-    return {
-      client,
-      isQueued: true,
-      needsCallback: !style.hasPromises,
-      of: (method) => `${client}.${method}`,
-    };
+    return { client, isQueued: true, needsCallback: !hasPromises, of: (method) => `${client}.${method}` };
   }
-  if (
-    calleeName(call)
-      ?.toLowerCase()
-      .replace(/async$/, '') !== site.record.name &&
-    !site.record.isScript
-  )
+  const name = calleeName(call) ?? '';
+  if (name.toLowerCase().replace(/async$/, '') !== record.name && !record.isScript)
     giveUp('a method that is no command');
   // Bluebird's `promisifyAll` gives every command a second method.
-  const suffix = propertyName(callee)?.endsWith('Async') ? 'Async' : '';
+  const suffix = name.endsWith('Async') ? 'Async' : '';
   const receiver = sourceOf(call)
     .text.slice(call.range[0], callee.property.range[0])
     .replaceAll(/\s*\n\s*/g, '');
   return {
     client: suffix || isOptionalChain(call) || callee.object.type === 'Super' ? null : copyOf(callee.object),
-    isQueued: false,
-    needsCallback: !style.hasPromises && !suffix,
+    needsCallback: !hasPromises && !suffix,
     of: (method) => receiver + method + suffix,
   };
 }
 
-export function findChannel(site: Site, style: CodeStyle): Channel {
+export function findChannel(writer: StepWriter, site: Site): Channel {
+  const { style } = writer.subject;
+  const [key, ttl] = [copyOf(site.key ?? giveUp('no key')), quoteTtl(writer, site)];
   const word = findWord(site.call, site.record.name);
-  if (word) return sendAsWords(site, word);
-  const { of, isPromisified, ...channel } = findCallee(site, style);
+  if (word) return sendAsWords(site, word, key, ttl);
+  const { of, isPromisified, ...channel } = findTakenCallee(site) ?? findCallee(site, style);
   const library = style.hasPromises && !isPromisified ? (style.library as ClientLibrary | null) : 'ioredis';
   const { script: form, spellings: [spelling] = [] } = dialectOf(library);
-  const writeOptions = (ttl: Ttl): string => {
+  const writeOptions = (): string => {
     if (!style.hasScripts)
       return `{ nx: true, expiration: ${ttl.unit === 'date' ? ttl.text : `new Date(Date.now() + ${inMilliseconds(ttl)})`} }`;
     if (spelling === 'upper') return `{ NX: true, ${unitOf(ttl)}: ${ttl.text} }`;
@@ -212,10 +205,12 @@ export function findChannel(site: Site, style: CodeStyle): Channel {
   };
   return {
     ...channel,
-    set: (key, value, ttl) => `${of('set')}(${key}, ${value}, ${writeOptions(ttl)})`,
-    evaluate: (...operands) =>
+    key,
+    ttl,
+    set: (value) => `${of('set')}(${key}, ${value}, ${writeOptions()})`,
+    evaluate: (script, values) =>
       form
-        ? writeCall(of(methodFor(form).name), listEvalArguments(form, site.call, ...operands))
+        ? writeCall(of(methodFor(form).name), listEvalArguments(form, site.call, script, key, values))
         : giveUp('one of several clients'),
   };
 }

@@ -1,8 +1,8 @@
 /** What the rows of the table of repairs are given, and what they return. */
 import type { Lifetime } from 'lockproof-engine/lifetimes';
 import type { CodeStyle, Finding, Location, Lock, LockFragment, StoredValue } from '../../project/records.js';
-import type { Range } from '../../support/types.js';
 import type { Text, TextData } from '../../support/text.js';
+import type { Node, Span } from '../../support/types.js';
 import { languageOfFile } from '../../workspace/languages.js';
 
 /** All that the choice of a repair depends on. */
@@ -18,20 +18,23 @@ export interface Situation {
 export interface Subject extends Situation {
   readonly findings: readonly [Finding, ...Finding[]];
   readonly locks: readonly (LockFragment & Partial<Pick<Lock, 'suppressed'>>)[];
+  /** Those of all the locks. */
+  readonly uses: LockFragment['uses'];
   readonly style: CodeStyle;
 }
 
 /** Code that replaces a range of a file. An empty range is an insertion. */
-export interface Change {
-  readonly path: string;
-  readonly range: Range;
+export interface Change extends Span {
   readonly text: string;
 }
+
+/** A place that is missing is left out. */
+export type Places = readonly (Location | Node | null | undefined)[];
 
 export interface Step {
   readonly text: Text;
   readonly data?: TextData;
-  readonly places?: readonly (Location | null | undefined)[];
+  readonly places?: Places;
   /** Imports and constants for the file of the first place. */
   readonly header?: readonly string[];
   /** It replaces each place, unless it is a comment. */

@@ -11,17 +11,19 @@ import type { Text } from '../../support/text.js';
 import type { Situation } from './step.js';
 import { COMMAND_SUMMARIES as SUMMARIES } from './texts.js';
 
-export const WITHOUT_NX = new Set(['checkThenSet', 'setWithoutNx']);
-export const OF_ACQUIRE = new Set([...WITHOUT_NX, 'missingExpiry', 'nonAtomicExpiry']);
+const WITHOUT_NX = new Set(['checkThenSet', 'setWithoutNx']);
+const OF_ACQUIRE = new Set([...WITHOUT_NX, 'missingExpiry', 'nonAtomicExpiry']);
+const CHECKED_IN_CLIENT = new Set(['compareInClient', 'comparesBytes', 'compareThenRenew', 'sharedWatch']);
 
-export const CHECKED_IN_CLIENT = new Set([
-  'compareInClient',
-  'comparesBytes',
-  'compareThenRenew',
-  'sharedWatch',
-]);
+type Reported = Pick<Situation, 'messageIds'>;
 
-const rewritesAcquire = ({ messageIds }: Situation): boolean => messageIds.some((id) => OF_ACQUIRE.has(id));
+export const lacksNx = ({ messageIds }: Reported): boolean => messageIds.some((id) => WITHOUT_NX.has(id));
+
+export const rewritesAcquire = ({ messageIds }: Reported): boolean =>
+  messageIds.some((id) => OF_ACQUIRE.has(id));
+
+export const isCheckedInClient = ({ messageIds }: Reported): boolean =>
+  messageIds.some((id) => CHECKED_IN_CLIENT.has(id));
 
 /** Without NX nothing shows who owns the key, so its blind release may be reported only after the repair. */
 export const changesOwner = ({ messageIds }: Situation): boolean =>
@@ -29,21 +31,22 @@ export const changesOwner = ({ messageIds }: Situation): boolean =>
 
 export const needsToken = (situation: Situation): boolean => {
   const { messageIds, value, lifetime, mayBeCompared } = situation;
-  const isCheckedInClient = messageIds.some((id) => CHECKED_IN_CLIENT.has(id));
+  const isChecked = isCheckedInClient(situation);
   // Only a comparison shows that what a caller passes is meant as a token.
-  const isToken =
-    value === 'random' || value === null || (value === 'given' && (mayBeCompared || isCheckedInClient));
-  const isOwner = lifetime === 'section' ? isToken : value !== 'constant' || isCheckedInClient;
+  const isToken = value === 'random' || value === null || (value === 'given' && (mayBeCompared || isChecked));
+  const isOwner = lifetime === 'section' ? isToken : value !== 'constant' || isChecked;
   return changesOwner(situation) && (!isOwner || messageIds.some(isTokenDefect));
 };
 
-type Owner = Exclude<keyof typeof SUMMARIES, 'atomicAcquire'>;
+/** False if an id, such as that of a user or of the process, names the owner. */
+export const isOwnedByToken = (situation: Situation): boolean =>
+  needsToken(situation) || situation.lifetime === 'section' || situation.value === 'random';
 
-function chooseOwner(situation: Situation): Owner {
+function chooseOwner(situation: Situation): keyof typeof SUMMARIES {
   const isNew = needsToken(situation);
   if (situation.lifetime === 'leadership') return isNew ? 'newLeaderId' : 'compareLeaderId';
   if (situation.lifetime === 'section') return isNew ? 'newToken' : 'compareToken';
-  return isNew || situation.value === 'random' ? 'savedToken' : 'compareOwnerId';
+  return isOwnedByToken(situation) ? 'savedToken' : 'compareOwnerId';
 }
 
 export function summarizeCommands(situation: Situation): { id: string; summary: Text } {
@@ -51,14 +54,8 @@ export function summarizeCommands(situation: Situation): { id: string; summary: 
   if (situation.messageIds.every((id) => OF_ACQUIRE.has(id)) && !needsToken(situation))
     return { id: 'atomicAcquire', summary: atomicAcquire };
   const id = chooseOwner(situation);
+  if (!rewritesAcquire(situation)) return { id, summary: SUMMARIES[id] };
   const { en, zh } = SUMMARIES[id];
-  return {
-    id,
-    summary: rewritesAcquire(situation)
-      ? {
-          en: `${atomicAcquire.en}, ${en.includes(', and') ? '' : 'and '}${en}`,
-          zh: `${atomicAcquire.zh}，${zh}`,
-        }
-      : { en, zh },
-  };
+  const and = en.includes(', and') ? '' : 'and ';
+  return { id, summary: { en: `${atomicAcquire.en}, ${and}${en}`, zh: `${atomicAcquire.zh}，${zh}` } };
 }

@@ -1,26 +1,22 @@
 /** Quotes the user's code for a step, and changes parts of it. */
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
-import { classOf, functionsAround, isCallback, wrapped } from '../../semantic/ast.js';
-import { isOptional, parametersOf } from '../../semantic/functions.js';
-import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../semantic/sources.js';
+import { contains, isFunction } from 'lockproof-engine/syntax';
+import { classOf, functionOf, functionsAround, isCallback, wrapped } from '../../semantic/ast.js';
+import { isInvocation, isOptional, parametersOf } from '../../semantic/functions.js';
+import { fileOf, isTypeScript, nodesIn, sourceOf, spanOf, textOf } from '../../semantic/sources.js';
 import { statementsIn } from '../../semantic/statements.js';
 import { bindingOf, variableNamed } from '../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, Range } from '../../support/types.js';
+import { insertParameter as editParameters } from '../javascript/signature/write.js';
 import { insertArgument as editArguments } from '../javascript/text/edits.js';
 import { isPropertyName } from '../javascript/text/names.js';
 import { applyEdits, normalizeEdits } from '../plan/apply.js';
-import { giveUp, type Change } from './step.js';
 import type { DraftEdit } from '../plan/draft.js';
-import { insertParameter as editParameters } from '../javascript/signature/write.js';
+import { giveUp, type Change } from './step.js';
 
 /** Stands for an operand that only the user knows. Code with it is no code to copy, so it goes into the step's sentence. */
 export const HOLE = '…';
 
-export const changeRange = (at: Node, range: Range, text: string): Change => ({
-  path: fileOf(at).path,
-  range,
-  text,
-});
+export const changeRange = (at: Node, range: Range, text: string): Change => ({ ...spanOf(at), range, text });
 
 /** A shorthand property keeps its name. */
 export function replace(node: Node, text: string): Change {
@@ -64,15 +60,20 @@ export function rewriteText(text: string, [start, end]: Range, changes: readonly
 }
 
 /** A node with some changes. The body of a function that follows them stays out of it, since it may be long. */
-export function rewrite(node: Node, changes: readonly Change[] = []): Change {
+export function rewrite(node: Node, ...changes: readonly Change[]): Change {
   const last = Math.max(...changes.map(({ range }) => range[1]));
   const body = nodesIn(node)
     .filter(isFunction)
-    .find((fn) => fn.body.type === 'BlockStatement' && changes.length > 0 && fn.body.range[0] >= last)?.body;
+    .find((fn) => fn.body.type === 'BlockStatement' && fn.body.range[0] >= last)?.body;
   return rewriteRange(node, [node.range[0], body ? body.range[0] + 1 : node.range[1]], changes);
 }
 
-export const copyOf = (node: Node): string => rewrite(node).text;
+/** The whole text of a node, with some changes. */
+export const copyOf = (node: Node, ...changes: readonly Change[]): string =>
+  rewriteRange(node, node.range, changes).text;
+
+export const isSpelledAlike = (a: Node | null, b: Node | null): boolean =>
+  !!a && !!b && textOf(a) === textOf(b);
 
 export const referencesIn = (expression: Node): Node[] =>
   nodesIn(expression).filter((node) => node.type === 'Identifier' && !isPropertyName(node));
@@ -93,7 +94,7 @@ export function isInScopeAt(expression: Node, place: Node, offset = place.range[
     const isLater =
       definition?.node.type === 'VariableDeclarator' &&
       definition.node.range[1] > offset &&
-      functionsAround(definition.node)[0] === functionsAround(place)[0];
+      functionOf(definition.node) === functionOf(place);
     return !isLater && variableNamed(place, variable?.name ?? textOf(name)) === variable;
   };
   const usesThis = nodesIn(expression).some(({ type }) => type === 'ThisExpression');
@@ -145,7 +146,4 @@ export function findDefinition(fn: FunctionNode): { whole: Node; name: Node } | 
 
 /** The innermost function that is no callback within another. */
 export const homeOf = (node: Node): FunctionNode | undefined =>
-  functionsAround(node).find(
-    (fn) =>
-      !['CallExpression', 'NewExpression'].includes(fn.parent.type) || !ancestorsOf(fn).some(isFunction),
-  );
+  functionsAround(node).find((fn) => !isInvocation(fn.parent) || !functionOf(fn));

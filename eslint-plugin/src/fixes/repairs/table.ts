@@ -4,7 +4,7 @@
  */
 import type { Defect } from 'lockproof-engine';
 import type { Text } from '../../support/text.js';
-import { writeCommandSteps } from './commands.js';
+import { WITHOUT_LOCK, writeCommandSteps } from './commands.js';
 import {
   releaseAfterCommit,
   releaseOnEveryExit,
@@ -12,17 +12,15 @@ import {
   stopOnLoss,
   stopWhenRefused,
 } from './flow.js';
-import type { Situation, Subject } from './step.js';
+import type { Situation } from './step.js';
 import { summarizeCommands } from './summary.js';
 import type { StepWriter } from './writer.js';
 
 interface Row {
   readonly id: string;
   readonly summary: Text;
-  readonly steps?: (writer: StepWriter, subject: Subject) => void;
+  readonly steps?: (writer: StepWriter) => void;
 }
-
-type Choice = (situation: Situation) => Row;
 
 /** The messages that a rule reports without a defect of the engine. */
 type RuleMessage =
@@ -43,23 +41,17 @@ type RuleMessage =
   | 'undefinedVariable'
   | 'unusedFallback';
 
-const row =
-  (id: string, en: string, zh: string, steps?: Row['steps']): Choice =>
-  () => ({ id, summary: { en, zh }, ...(steps && { steps }) });
-
-const COMMANDS: Choice = (situation) => ({ ...summarizeCommands(situation), steps: writeCommandSteps });
+const row = (id: string, en: string, zh: string, steps?: Row['steps']): Row => ({
+  id,
+  summary: { en, zh },
+  ...(steps && { steps }),
+});
 
 const IF_ACQUIRED = row(
   'releaseIfAcquired',
   'release only where the acquire has succeeded, and remove the release from code that never acquires',
   '只在加锁成功的分支里释放，并删掉从不加锁的代码里的释放',
 );
-
-/** A release that compares a token does no harm in a request without the lock, so the repair of the commands covers these too. */
-const WITHOUT_LOCK: Choice = (situation) =>
-  situation.messageIds.some((id) => BY_MESSAGE.get(id) === COMMANDS)
-    ? COMMANDS(situation)
-    : IF_ACQUIRED(situation);
 
 const FINALLY = row(
   'releaseOnEveryExit',
@@ -104,27 +96,28 @@ const LONGER_TTL = row(
   '让加锁时的 TTL 大于整个工作可能花费的最长时间，或者为锁续期',
 );
 
-const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
+/** `commands` stands for the repair of the lock's commands, which depends on all of its findings. */
+const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
   abandonedWait: row(
     'testDeadline',
     'test a deadline before each retry, instead of rejecting from a timer',
     '在每次重试之前检查截止时间，而不是在定时器里 reject',
   ),
-  blindDelete: COMMANDS,
-  blindRenew: COMMANDS,
-  builtKey: COMMANDS,
-  businessValue: COMMANDS,
+  blindDelete: 'commands',
+  blindRenew: 'commands',
+  builtKey: 'commands',
+  businessValue: 'commands',
   cancellableRelease: OPEN_CONTEXT,
   cannotFail: REPLY,
-  checkThenSet: COMMANDS,
+  checkThenSet: 'commands',
   clearedExpiry: row(
     'keepTtl',
     'give this write a TTL, or keep the old one with KEEPTTL',
     '给这次写入加上 TTL，或者用 KEEPTTL 保留原来的 TTL',
   ),
-  compareInClient: COMMANDS,
-  comparesBytes: COMMANDS,
-  compareThenRenew: COMMANDS,
+  compareInClient: 'commands',
+  comparesBytes: 'commands',
+  compareThenRenew: 'commands',
   deafLoop: row(
     'checkLease',
     "test the lock's `signal`, or call `throwIfLost()`, at the start of each iteration",
@@ -163,7 +156,7 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     '让这次释放在令牌一致时删除该键',
   ),
   failingRelease: CATCH,
-  fixedValue: COMMANDS,
+  fixedValue: 'commands',
   floatingRelease: CATCH,
   foreignClient: row(
     'ioredisClient',
@@ -190,13 +183,13 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     'before this work, renew the hold if its owner matches, and stop if it does not',
     '执行这项业务之前，先在持有者一致时为占位续期，不一致则停止',
   ),
-  lostRelease: COMMANDS,
+  lostRelease: 'commands',
   missingArgument: row(
     'scriptArguments',
     'pass the script what it reads, in KEYS and ARGV',
     '通过 KEYS 和 ARGV 传入脚本要读取的值',
   ),
-  missingExpiry: COMMANDS,
+  missingExpiry: 'commands',
   missingMethod: DIALECT,
   mixedDialects: DIALECT,
   nestedAcquire: row(
@@ -206,7 +199,7 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
   ),
   neverReleased: FINALLY,
   neverSent: OPEN_CONTEXT,
-  nonAtomicExpiry: COMMANDS,
+  nonAtomicExpiry: 'commands',
   onlyFirstKey: DIALECT,
   otherDialect: row(
     'setOptions',
@@ -239,7 +232,7 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     '在事务结束之后再释放',
     releaseAfterCommit,
   ),
-  releaseByNonHolder: WITHOUT_LOCK,
+  releaseByNonHolder: IF_ACQUIRED,
   releasedOnTimeout: row(
     'releaseAfterWork',
     'put the timeout around the function that acquires and releases, or keep the promise of the work and await it before the release',
@@ -251,11 +244,11 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     '保留所有退出路径都会经过的那一次释放，删掉另一次',
   ),
   releaseOfNothing: IF_ACQUIRED,
-  releaseWithoutAcquire: WITHOUT_LOCK,
-  setWithoutNx: COMMANDS,
-  sharedSlot: COMMANDS,
-  sharedToken: COMMANDS,
-  sharedWatch: COMMANDS,
+  releaseWithoutAcquire: IF_ACQUIRED,
+  setWithoutNx: 'commands',
+  sharedSlot: 'commands',
+  sharedToken: 'commands',
+  sharedWatch: 'commands',
   shorterThanLimit: LONGER_TTL,
   staleRead: row('readUnderLock', 'read the data after the acquire', '在加锁之后再读取数据'),
   swallowedLoss: row(
@@ -297,7 +290,7 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     'correct the name, or declare it with `local` and take its value from KEYS or ARGV',
     '改正这个名字，或者用 `local` 声明它，并从 KEYS 或 ARGV 取值',
   ),
-  unguardedScript: COMMANDS,
+  unguardedScript: 'commands',
   unguardedWrite: row(
     'guardWrite',
     'write only if the version that was read or a fencing token still matches, and stop if nothing was written',
@@ -310,7 +303,7 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
     '把令牌改为必填，并删掉没有令牌时执行的分支',
   ),
   waitExceedsTtl: LONGER_TTL,
-  weakToken: COMMANDS,
+  weakToken: 'commands',
   workOutsideLock: row('releaseAfterWork', 'move the release after the work', '把释放移到工作之后'),
   wrongUnit: row(
     'convertTtl',
@@ -322,9 +315,16 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Choice>> = {
 const BY_MESSAGE = new Map(Object.entries(REPAIRS));
 
 /** The first message decides. Null for a message that reports no defect. */
-export const chooseRepair = (situation: Situation): Row | null =>
-  BY_MESSAGE.get(situation.messageIds[0] ?? '')?.(situation) ?? null;
+export function chooseRepair(situation: Situation): Row | null {
+  const [first = '', ...others] = situation.messageIds;
+  const chosen = BY_MESSAGE.get(first) ?? null;
+  // A release that compares a token does no harm in a request without the lock, so the repair of the commands covers that too.
+  const isCovered = WITHOUT_LOCK.has(first) && others.some((id) => BY_MESSAGE.get(id) === 'commands');
+  return chosen === 'commands' || isCovered
+    ? { ...summarizeCommands(situation), steps: writeCommandSteps }
+    : chosen;
+}
 
 /** True if the repair of a lock's commands removes the finding. */
 export const rewritesCommands = (messageId: string): boolean =>
-  [COMMANDS, WITHOUT_LOCK].some((choice) => BY_MESSAGE.get(messageId) === choice);
+  BY_MESSAGE.get(messageId) === 'commands' || WITHOUT_LOCK.has(messageId);

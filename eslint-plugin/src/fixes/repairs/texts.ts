@@ -32,7 +32,7 @@ export const COMMAND_SUMMARIES = {
   },
 } satisfies Texts<string>;
 
-export const COMMAND_STEPS = {
+export const STEPS = {
   changeStore: {
     en: 'These commands go to a store that is not known to have NX or `eval`. If a Redis client is behind it, send all commands of this lock through that client. Otherwise the store needs a conditional write with a TTL for the acquire, and an atomic compare for each release and renewal.',
     zh: '无法确定接收这些命令的存储是否支持 NX 和 `eval`。如果它背后有 Redis 客户端，请改用该客户端发送这把锁的所有命令。否则，该存储需要为加锁提供带 TTL 的条件写入，并为每次释放和续期提供原子比较。',
@@ -186,9 +186,7 @@ export const COMMAND_STEPS = {
     en: "This code writes to the lock's key too. Let it store the same value, or move its data to a key of its own.",
     zh: '这些代码也会写入锁的键。请让它们存入相同的值，或者把数据移到单独的键。',
   },
-} satisfies Texts<string>;
 
-export const FLOW_STEPS = {
   testReply: { en: 'Test the reply, and throw or return.', zh: '检查返回值，然后抛出异常或返回。' },
   stopBeforeWork: {
     en: 'Throw or return before a refused request gets to the work: where the result shows the refusal, or after the last retry.',
@@ -242,5 +240,14 @@ export const FLOW_STEPS = {
   checkLease: {
     en: 'Call `{{call}}` just before the first write.',
     zh: '在紧挨着第一次写入之前调用 `{{call}}`。',
+  },
+
+  unlessOptional: {
+    en: 'If the work is meant to run without the lock, write this above the acquire instead.',
+    zh: '如果有意让业务在没有锁时也执行，请改为在加锁语句上方写这条注释。',
+  },
+  unlessNoLock: {
+    en: 'If the key is no lock, but a cooldown, a counter or a marker, write this above the call that sets it instead.',
+    zh: '如果这个键不是锁，而是冷却时间、计数器或标记，请改为在写入它的调用上方写这条注释。',
   },
 } satisfies Texts<string>;

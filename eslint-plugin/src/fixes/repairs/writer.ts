@@ -1,10 +1,9 @@
 /** Collects the steps of one repair in JavaScript, gives their new names, and checks the files that result. */
 import type { ProjectModel } from '../../project/model.js';
-import type { Location } from '../../project/records.js';
-import { fileOf, sourceOf } from '../../semantic/sources.js';
-import { groupBy } from '../../support/groups.js';
+import { fileOf, sourceOf, type SourceFile } from '../../semantic/sources.js';
+import { getOrInsert, groupBy } from '../../support/groups.js';
 import type { Text, TextData } from '../../support/text.js';
-import type { Node, Program, SourceCode, Span } from '../../support/types.js';
+import type { CallExpression, Node, SourceCode, Span } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
 import { nameAt } from '../javascript/import/index.js';
 import { syntaxOf } from '../javascript/import/syntax.js';
@@ -12,26 +11,28 @@ import { Names } from '../javascript/text/names.js';
 import { mayLackRandomUuid } from '../manifest.js';
 import { applyEdits, normalizeEdits } from '../plan/apply.js';
 import { GLOBALS } from '../plan/verify.js';
-import { giveUp, sentences, type Change, type Step } from './step.js';
-import { rewriteText } from './syntax.js';
+import { giveUp, type Change, type Places, type Step, type Subject } from './step.js';
+import { insert, rewriteText } from './syntax.js';
 
 /** The characters of its lines that a step repeats around its change. */
 const MAX_CONTEXT = 120;
 
-const isInsertion = ({ range }: Change): boolean => range[0] === range[1];
-
 export class StepWriter {
+  readonly subject: Subject;
   private readonly model: ProjectModel;
   private readonly steps: (Step & { readonly change?: Change })[] = [];
   private readonly changes: Change[] = [];
-  private readonly names = new Names();
+  readonly names = new Names();
+  /** The name of each wrapper's copy, by the location of the command that differs in it. */
+  readonly copies = new Map<string, string>();
   private readonly defined = new Map<string, string>();
   /** The imports and constants that the next step brings. */
   private header: string[] = [];
   /** Steps in words, which are printed in place of the others if those give up. One without a place is left out. */
   readonly fallback: Step[] = [];
 
-  constructor(model: ProjectModel) {
+  constructor(model: ProjectModel, subject: Subject) {
+    this.subject = subject;
     this.model = model;
   }
 
@@ -39,49 +40,47 @@ export class StepWriter {
     return this.model.workspace.store.readText(path) ?? giveUp('unreadable file');
   }
 
+  private parse(path: string): SourceFile {
+    const file = isScript(path) ? this.model.parse(path) : giveUp('another language');
+    return file instanceof Error ? giveUp('unreadable file') : file;
+  }
+
   /** The innermost node with exactly this range. */
   nodeAt({ path, range }: Span): Node {
-    const file = isScript(path) ? this.model.parse(path) : giveUp('another language');
-    let node: Node | null | undefined =
-      file instanceof Error ? null : file.sourceCode.getNodeByRangeIndex(range[0]);
+    let node: Node | null | undefined = this.parse(path).sourceCode.getNodeByRangeIndex(range[0]);
     while (node && node.range.join() !== range.join()) node = node.parent;
     return node ?? giveUp('the file has changed');
   }
 
-  /** The first of the wanted names that collides with none in or around a block or function. */
-  declare(scope: Node, ...wanted: [string, ...string[]]): string {
-    return this.names.declare(scope, ...wanted);
+  callAt(place: Span | null | undefined): CallExpression {
+    const node = place && this.nodeAt(place);
+    return node?.type === 'CallExpression' ? node : giveUp('no call');
   }
 
   /** A name at the top of a node's file, declared once. */
   define(at: Node, wanted: string, write: (name: string) => string, variant = ''): string {
     const { path, sourceCode } = fileOf(at);
-    const id = `${path} ${wanted} ${variant}`;
-    const known = this.defined.get(id);
-    if (known) return known;
-    const name = this.declare(sourceCode.ast, wanted);
-    const [text, offset] = [write(name), sourceCode.ast.body[0]?.range[0] ?? 0];
-    this.defined.set(id, name);
-    this.header.push(text);
-    this.changes.push({ path, range: [offset, offset], text: `${text}\n` });
-    return name;
+    return getOrInsert(this.defined, `${path} ${wanted} ${variant}`, () => {
+      const name = this.names.declare(sourceCode.ast, wanted);
+      this.header.push(write(name));
+      this.changes.push(insert(at, sourceCode.ast.body[0]?.range[0] ?? 0, `${write(name)}\n`));
+      return name;
+    });
   }
 
   import(at: Node, wanted: string, module: string): string {
     const { path, sourceCode } = fileOf(at);
-    const isCommonJs = syntaxOf(sourceCode, path) !== 'import';
-    const write = (name: string): string => {
-      const specifier = name === wanted ? name : `${wanted}${isCommonJs ? ':' : ' as'} ${name}`;
-      return isCommonJs
-        ? `const { ${specifier} } = require('${module}');`
-        : `import { ${specifier} } from '${module}';`;
-    };
+    const write = (name: string): string =>
+      syntaxOf(sourceCode, path) === 'import'
+        ? `import { ${name === wanted ? name : `${wanted} as ${name}`} } from '${module}';`
+        : `const { ${name === wanted ? name : `${wanted}: ${name}`} } = require('${module}');`;
     return nameAt(sourceCode, module, wanted, at) ?? this.define(at, wanted, write);
   }
 
   /** What a fix would write, such as the file's own `uuid()`, or the global `crypto` of an edge runtime. */
-  randomToken(at: Node, hasNodeModules: boolean): string {
-    if (!hasNodeModules) return 'crypto.randomUUID()';
+  randomToken(at: Node): string {
+    // The platforms without scripts lack the modules of Node.js too.
+    if (!this.subject.style.hasScripts) return 'crypto.randomUUID()';
     const names = new Names();
     const call = names.randomToken(at);
     if (names.finish().edits.length === 0) return call;
@@ -90,40 +89,35 @@ export class StepWriter {
       : `${this.import(at, 'randomUUID', 'node:crypto')}()`;
   }
 
-  /** A step that its text says in full, apart from imports and constants. */
-  say(step: Step): void {
+  add(step: Step & { readonly change?: Change }): void {
     this.steps.push({ header: this.header.splice(0), ...step });
   }
 
-  sayAt(text: Text, places: NonNullable<Step['places']>): void {
-    if (places.length > 0) this.say({ text, places });
+  /** A step that its text says in full, apart from imports and constants. It is left out if it has no place. */
+  say(text: Text, places: Places, data: TextData = {}): void {
+    if (places.length > 0) this.add({ text, places, data });
   }
 
   /** A step whose code replaces its place. */
-  write(change: Change, parts: readonly (Text | false | null | undefined)[], data: TextData = {}): void {
+  write(change: Change, text: Text, data: TextData = {}): void {
     this.changes.push(change);
-    this.steps.push({ text: sentences(...parts), data, header: this.header.splice(0), change });
+    this.add({ text, data, change });
   }
 
-  private locate({ path, range }: Span): Location {
-    const file = this.model.parse(path);
-    return file instanceof Error ? giveUp('unreadable file') : file.lines.locate(path, range);
-  }
-
-  /** Gives up unless each changed file parses, resolves its new names, and declares none of them twice */
+  /** Gives up unless each changed file parses, resolves its new names, and declares none of them twice. */
   finish(): Step[] {
     for (const [path, changes] of groupBy(this.changes, (change) => change.path)) {
-      const before = this.model.parse(path);
-      const edits = normalizeEdits(changes) ?? giveUp('steps overlap');
-      const after: Program | null = this.model.parseEdited(path, applyEdits(this.readText(path), edits));
-      if (!after || before instanceof Error) giveUp('the result does not parse');
+      const before = this.parse(path);
+      const edited = applyEdits(this.readText(path), normalizeEdits(changes) ?? giveUp('steps overlap'));
+      const after = this.model.parseEdited(path, edited) ?? giveUp('the result does not parse');
       const known = new Set([...GLOBALS, 'AbortController', 'Date', ...listFaultyNames(before.sourceCode)]);
       const faulty = listFaultyNames(sourceOf(after)).find((name) => !known.has(name));
       if (faulty) giveUp(`the name ${faulty}`);
     }
     return this.steps.map(({ change, ...step }) => {
-      const shown = change && this.widenToLines(change);
-      return shown ? { ...step, places: [this.locate(shown)], code: shown.text.trim() } : step;
+      if (!change) return step;
+      const { path, range, text } = this.widenToLines(change);
+      return { ...step, places: [this.parse(path).lines.locate(path, range)], code: text.trim() };
     });
   }
 
@@ -134,16 +128,11 @@ export class StepWriter {
     const [start, end] = [text.lastIndexOf('\n', range[0] - 1) + 1, `${text}\n`.indexOf('\n', range[1])];
     const [before, after] = [text.slice(start, range[0]).trimStart(), text.slice(range[1], end).trimEnd()];
     const lines = [range[0] - before.length, range[1] + after.length] as const;
-    const sharesLine = (other: Change | undefined): boolean =>
-      !!other &&
-      other !== change &&
-      other.path === path &&
-      other.range[0] <= lines[1] &&
-      lines[0] < other.range[1];
-    const isWidened =
-      !isInsertion(change) &&
-      before.length + after.length < MAX_CONTEXT &&
-      !this.steps.some((step) => sharesLine(step.change));
+    const sharesLine = this.steps.some(
+      ({ change: other }) =>
+        other !== change && other?.path === path && other.range[0] <= lines[1] && lines[0] < other.range[1],
+    );
+    const isWidened = range[0] < range[1] && before.length + after.length < MAX_CONTEXT && !sharesLine;
     return isWidened ? { path, range: lines, text: rewriteText(text, lines, [change]) } : change;
   }
 }
