@@ -2,7 +2,7 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { childrenOf, contains, field } from '../../frontends/syntax.js';
 import { Obstacle } from '../plan/draft.js';
-import type { Dialect } from './dialect.js';
+import type { Dialect, Source } from './dialect.js';
 import { enclosingFunction, scopeOf, statementOf } from './nodes.js';
 
 const MEMBER_NAMES: Readonly<Record<string, string>> = {
@@ -23,23 +23,37 @@ export const findReferences = (name: string, scope: Syntax): Syntax[] =>
 const BINDER =
   /^(?:\w*assignment\w*|short_var_declaration|variable_declarator|(?:var|const)_spec|named_expression|(?:enhanced_)?for_statement|for_in_clause|range_clause|resource|\w*parameter(?:_declaration)?)$/;
 
+/** These nodes write every name directly below them. */
+const BINDS_CHILDREN =
+  /^(?:\w*parameters|typed_parameter|as_pattern_target|update_expression|(?:inc|dec)_statement)$/;
+
 /** The declaration, assignment or parameter that writes this node; null if the node is read. */
 export function binderOf(target: Syntax): Syntax | null {
   const { parent } = target;
   if (!parent) return null;
   if (/^(?:expression_list|pattern_list|tuple_pattern)$/.test(parent.type)) return binderOf(parent);
-  if (
-    /^(?:\w*parameters|typed_parameter|as_pattern_target|update_expression|(?:inc|dec)_statement)$/.test(
-      parent.type,
-    )
-  )
-    return parent;
+  if (BINDS_CHILDREN.test(parent.type)) return parent;
   const targets = [field(parent, 'left'), ...parent.childrenForFieldName('name')];
   return BINDER.test(parent.type) && targets.some((each) => each?.id === target.id) ? parent : null;
 }
 
 export const findDefinitions = (name: string, scope: Syntax): Syntax[] =>
   findReferences(name, scope).filter(binderOf);
+
+/** The definitions of the variables of an expression, within its outermost function. */
+export const findOperandDefinitions = (expression: Syntax): Syntax[] =>
+  listVariables(expression).flatMap(({ text }) => findDefinitions(text, scopeOf(expression)));
+
+/** The declarations of a name outside any function. */
+export const findTopLevel = (name: string, root: Syntax, types: string[]): Syntax[] =>
+  root.descendantsOfType(types).filter((each) => !enclosingFunction(each) && declares(each, name));
+
+const declares = (node: Syntax, name: string): boolean =>
+  node.childrenForFieldName('name').some(({ text }) => text === name);
+
+/** True if a Python function says `global name`. */
+export const isDeclaredGlobal = (name: string, scope: Syntax): boolean =>
+  scope.descendantsOfType('global_statement').some((each) => findReferences(name, each).length > 0);
 
 /** The value of an assignment with one target; null for parameters, loops and multiple assignments. */
 export function assignedValue(target: Syntax): Syntax | null {
@@ -71,21 +85,11 @@ export function soleDefinition(variable: Syntax, uses: readonly Syntax[]): Synta
   if (!binder || other || binder.type.startsWith('assignment_')) return null;
   const statement = statementOf(definition);
   const isHeader = /^(?:if|\w*for|try\w*|\w*switch)_statement$/.test(statement.type);
-  const scope = binder.type.includes('parameter')
-    ? enclosingFunction(definition)
-    : isHeader
-      ? statement
-      : statement.parent;
-  if (
-    !scope ||
-    scopeOf(variable)
-      .descendantsOfType('global_statement')
-      .some((each) => findReferences(variable.text, each).length > 0)
-  )
-    return null;
-  return uses.every((use) => contains(scope, use) && use.startIndex >= definition.endIndex)
-    ? definition
-    : null;
+  const block = isHeader ? statement : statement.parent;
+  const scope = binder.type.includes('parameter') ? enclosingFunction(definition) : block;
+  if (!scope || isDeclaredGlobal(variable.text, scopeOf(variable))) return null;
+  const isInScope = (use: Syntax): boolean => contains(scope, use) && use.startIndex >= definition.endIndex;
+  return uses.every(isInScope) ? definition : null;
 }
 
 export function freeName(names: readonly string[], scopes: readonly Syntax[]): string {
@@ -95,10 +99,11 @@ export function freeName(names: readonly string[], scopes: readonly Syntax[]): s
 }
 
 /** True if no other file can be using the declaration with this name. */
-export function isFileLocal(name: Syntax, { source, visibility }: Dialect): boolean {
-  const { project } = source.file;
-  return (
-    visibility(name) === 'file' ||
-    (project.isIndexComplete() && project.filesContaining(name.text).every((path) => path === source.path))
-  );
-}
+export const isFileLocal = (name: Syntax, { file: { project }, path, visibility }: Dialect): boolean =>
+  visibility(name) === 'file' ||
+  (project.isIndexComplete() && project.filesContaining(name.text).every((each) => each === path));
+/** The other files of the language that contain a name, without tests. */
+export const listOtherFiles = (name: string, suffix: string, { file: { project }, path }: Source): string[] =>
+  project
+    .filesContaining(name)
+    .filter((each) => each !== path && each.endsWith(suffix) && !project.isTest(each));

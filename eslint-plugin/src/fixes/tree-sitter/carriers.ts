@@ -16,13 +16,11 @@ import type { Dialect, Writer } from './dialect.js';
 import { hasWord, insertBefore, replace } from './edits.js';
 import { isLockObjectField } from './field-carrier.js';
 import { commonStatement, enclosingFunction, inSameFunction, isPure, scopeOf, statementOf } from './nodes.js';
-import type { LockSyntax, OwnerAction } from './uses.js';
-import { isReplaceable, isTokenPosition, storedValue, withoutEncoding } from './values.js';
+import type { LockSyntax } from './uses.js';
+import { isReplaceable, isTokenPosition } from './values.js';
 
 export interface TokenPlan {
-  /** The token expression at a release or renewal. */
-  readonly at: (action: OwnerAction) => string;
-  /** What the acquires store afterwards; null if the value stays. */
+  /** What the acquires store afterwards, and the releases and renewals compare; null if the value stays. */
   readonly stored: string | null;
   readonly edits: readonly Edit[];
   /** The functions that gain a parameter. */
@@ -35,17 +33,13 @@ export type CarrierStrategy = (lock: LockSyntax, dialect: Dialect, writer: Write
 /** The stored value identifies the owner, so only the comparison moves into Redis. */
 export const carryExisting: CarrierStrategy = (lock, dialect) => {
   const blind = lock.actions.filter(({ command }) => command);
-  const value = storedValue(lock);
+  const { value } = lock;
   const unchecked = blind.filter(({ check }) => !check).map(({ call }) => call);
   if (!blind.every(({ check }) => !check || (isPure(check.owner) && dialect.isToken(check.owner))))
     return null;
-  const plan: TokenPlan = {
-    at: ({ check }) => (check ? withoutEncoding(check.owner) : (value?.text ?? '')),
-    stored: null,
-    edits: [],
-  };
+  const plan: TokenPlan = { stored: null, edits: [] };
   if (unchecked.length === 0) return plan;
-  if (!value || !dialect.source.lock.token.isOwn || !dialect.isToken(value)) return null;
+  if (!value || !dialect.lock.token.isOwn || !dialect.isToken(value)) return null;
   const acquires = lock.acquires.map(({ call }) => call);
   if (soleDefinition(value, [...acquires, ...unchecked]))
     return unchecked.every((call) => followsAcquire(call, acquires)) ? plan : null;
@@ -56,24 +50,25 @@ export const carryInVariable: CarrierStrategy = (lock, dialect, writer) => {
   const [acquires, actions] = [lock.acquires.map(({ call }) => call), lock.actions.map(({ call }) => call)];
   const start = findDeclarationPoint(acquires, actions);
   if (!start) return null;
-  const value = storedValue(lock);
+  const { value } = lock;
   const definition = value && soleDefinition(value, [...acquires, ...actions]);
-  const initial =
-    definition && inSameFunction(definition, start) && enclosingFunction(start) && assignedValue(definition);
+  const isOfRequest =
+    definition &&
+    enclosingFunction(start) &&
+    inSameFunction(definition, start) &&
+    !outlivesIteration(definition, start);
+  const initial = isOfRequest && assignedValue(definition);
+  const isTokenUse = (each: Syntax): boolean => each.id === definition?.id || isTokenPosition(each, lock);
   if (
     initial &&
-    !outlivesIteration(definition, start) &&
     isReplaceable(initial, dialect) &&
-    findReferences(value.text, scopeOf(value)).every(
-      (each) => each.id === definition.id || isTokenPosition(each, lock),
-    )
+    findReferences(value.text, scopeOf(value)).every(isTokenUse)
   )
-    return { at: () => value.text, stored: value.text, edits: [replace(initial, writer.newToken(initial))] };
-  const name = freeName(dialect.tokenNames, [scopeOf(start)]);
+    return { stored: value.text, edits: [replace(initial, writer.newToken(initial))] };
+  const stored = freeName(dialect.tokenNames, [scopeOf(start)]);
   return {
-    at: () => name,
-    stored: name,
-    edits: [insertBefore(start, dialect.declareToken(name, writer.newToken(start), start))],
+    stored,
+    edits: [insertBefore(start, dialect.declareToken(stored, writer.newToken(start), start))],
   };
 };
 
@@ -84,11 +79,9 @@ export function findDeclarationPoint(acquires: readonly Syntax[], actions: reado
     return null;
   const start = commonStatement(first, others);
   // A Python closure sees the variable's latest value, which the next iteration replaces.
-  const bindsLate =
-    closest(start, LOOPS) !== null &&
-    actions.some(
-      (action) => !inSameFunction(action, start) && closest(action, ['function_definition', 'lambda']),
-    );
+  const isInClosure = (action: Syntax): boolean =>
+    !inSameFunction(action, start) && !!closest(action, ['function_definition', 'lambda']);
+  const bindsLate = closest(start, LOOPS) !== null && actions.some(isInClosure);
   return !bindsLate && acquires.every((acquire) => inSameFunction(acquire, start)) ? start : null;
 }
 
@@ -108,15 +101,13 @@ const followsAcquire = (action: Syntax, acquires: readonly Syntax[]): boolean =>
       (!isConditional(acquire, action) || testsReplyOf(action, acquire)),
   );
 
+const BRANCH =
+  /_case$|^(?:case_clause|switch_block|ternary_expression|conditional_expression|except_clause|catch_clause)$/;
+
 function isConditional(node: Syntax, action: Syntax): boolean {
   const { parent } = node;
   if (!parent || contains(node, action)) return false;
-  if (
-    /_case$|^(?:case_clause|switch_block|ternary_expression|conditional_expression|except_clause|catch_clause)$/.test(
-      node.type,
-    )
-  )
-    return true;
+  if (BRANCH.test(node.type)) return true;
   const isShortCircuit = /^(?:&&|\|\||and|or)$/.test(field(parent, 'operator')?.text ?? '');
   const optional = ['consequence', 'alternative', ...(isShortCircuit ? ['right'] : [])].flatMap((name) =>
     parent.childrenForFieldName(name),
@@ -133,8 +124,6 @@ function testsReplyOf(action: Syntax, acquire: Syntax): boolean {
     (each) => each.id === flag.id || /^(?:false|none|null)$/i.test(assignedValue(each)?.text ?? ''),
   );
   const condition = field(branch, 'condition')?.text ?? '';
-  return (
-    startsFalse &&
-    ((hasWord(condition, flag.text) && !/\bor\b|\|\|/.test(condition)) || testsReplyOf(branch, acquire))
-  );
+  const requiresFlag = hasWord(condition, flag.text) && !/\bor\b|\|\|/.test(condition);
+  return startsFalse && (requiresFlag || testsReplyOf(branch, acquire));
 }

@@ -1,11 +1,12 @@
 /** What the shared emitter for Go, Java and Python needs from each language. */
+import type { Defect } from 'lockproof-engine';
 import type { Node as Syntax } from 'web-tree-sitter';
 import type { SourceLocation } from '../../frontends/files.js';
-import type { FixContext } from '../request.js';
-import { Obstacle, type Caveat, type Draft } from '../plan/draft.js';
 import type { Span } from '../../support/types.js';
-import type { Edit } from '../result.js';
+import { Obstacle, type Caveat, type Draft } from '../plan/draft.js';
 import type { Reason } from '../reasons.js';
+import type { FixContext } from '../request.js';
+import type { Edit } from '../result.js';
 import { rangeOf } from './edits.js';
 
 export interface Source extends FixContext, SourceLocation {
@@ -15,26 +16,22 @@ export interface Source extends FixContext, SourceLocation {
   readonly parse: (text: string) => Syntax;
 }
 
-type CommandName = 'del' | 'expire' | 'get' | 'set';
-
 /** The commands of the frontends' client tables that a fix can rewrite. */
-export const REWRITABLE: ReadonlyMap<string | undefined, CommandName> = new Map(
-  Object.entries({
-    set: 'set',
-    setnx: 'set',
-    get: 'get',
-    del: 'del',
-    delete: 'del',
-    unlink: 'del',
-    expire: 'expire',
-    pexpire: 'expire',
-  } as const),
-);
+export const REWRITABLE: ReadonlyMap<string | undefined, Command['name']> = new Map([
+  ['set', 'set'],
+  ['setnx', 'set'],
+  ['get', 'get'],
+  ['del', 'del'],
+  ['delete', 'del'],
+  ['unlink', 'del'],
+  ['expire', 'expire'],
+  ['pexpire', 'expire'],
+]);
 
 /** A client call on a single key, as written. */
 export interface Command {
   readonly call: Syntax;
-  readonly name: CommandName;
+  readonly name: 'del' | 'expire' | 'get' | 'set';
   readonly client: Syntax;
   readonly key: Syntax;
   /** The arguments after the key. For SET, the first is the value. */
@@ -51,8 +48,13 @@ export interface Writer {
   readonly finish: (edits: readonly Edit[]) => Edit[];
 }
 
-export interface Dialect {
-  readonly source: Source;
+export interface LoggingWriter extends Writer {
+  /** A statement that logs a warning, also in a static method. @param message an expression */
+  readonly warn: (message: string) => string;
+}
+
+/** A file with the rules of its language. */
+export interface Dialect extends Source {
   readonly commandOf: (call: Syntax) => Command | null;
   /** Throws an `Obstacle` if the receiver may be a wrapper, which could lack EVAL or transform keys and values. */
   readonly checkClient: (command: Command) => readonly Caveat[];
@@ -71,10 +73,15 @@ export interface Dialect {
   readonly visibility: (name: Syntax) => 'file' | 'project' | 'public';
   readonly createWriter: () => Writer;
   /** Fixes that change a single call instead of the token. */
-  readonly fixCall: (call: Syntax) => Draft | null;
+  readonly fixCall: (call: Syntax, dialect: Dialect) => Draft | null;
 }
 
 export const spanOf = ({ path }: Source, node: Syntax): Span => ({ path, range: rangeOf(node) });
 
 export const obstacleAt = (source: Source, reason: Reason, node: Syntax): Obstacle =>
   new Obstacle(reason, spanOf(source, node));
+
+export function hasDefect({ file, lock }: Source, ...defects: readonly Defect[]): boolean {
+  const findings = file.locks().findingsOf(...defects);
+  return findings.some((each) => each.lock === lock);
+}

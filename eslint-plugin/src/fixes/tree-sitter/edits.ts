@@ -1,6 +1,6 @@
 /** Text edits at tree-sitter nodes. Generated text uses `\n`; `listCandidates` converts it to the file's line ending. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { childrenOf } from '../../frontends/syntax.js';
+import { childrenOf, field } from '../../frontends/syntax.js';
 import type { Range } from '../../support/types.js';
 import { Obstacle } from '../plan/draft.js';
 import type { Edit } from '../result.js';
@@ -86,8 +86,9 @@ export const removeLine = (node: Syntax): Edit => ({
   text: '',
 });
 
-/** Appends to an argument or parameter list. */
-export function appendItem(list: Syntax, item: string): Edit {
+/** Appends to the arguments of a call, or to a list of parameters. */
+export function appendItem(owner: Syntax, item: string): Edit {
+  const list = field(owner, 'arguments') ?? owner;
   const last = childrenOf(list).at(-1);
   return last ? insertAt(last.endIndex, `, ${item}`) : insertAt(list.startIndex + 1, item);
 }

@@ -1,31 +1,25 @@
 /** The planner's emitter for languages that are parsed by tree-sitter. A `Dialect` supplies the syntax. */
 import type { Defect } from 'lockproof-engine';
+import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt } from '../../frontends/syntax.js';
-import type { Role } from '../../project/records.js';
 import { weighUses } from '../plan/concerns.js';
-import { catchObstacle, Obstacle, type Candidate, type Draft } from '../plan/draft.js';
+import { catchObstacle, Obstacle, type Candidate, type Caveat, type Draft } from '../plan/draft.js';
 import type { Edit } from '../result.js';
 import type { Title } from '../titles.js';
-import { carryExisting, carryInVariable, type CarrierStrategy, type TokenPlan } from './carriers.js';
+import { carryExisting, carryInVariable, type CarrierStrategy } from './carriers.js';
 import { removeDeadVariables } from './dead-code.js';
-import { obstacleAt, spanOf, type Dialect, type Source, type Writer } from './dialect.js';
+import { hasDefect, obstacleAt, spanOf, type Dialect, type Writer } from './dialect.js';
 import { replace } from './edits.js';
 import { carryInField } from './field-carrier.js';
 import { mergeOwnerCheck } from './merge-check.js';
 import { isPure } from './nodes.js';
 import { carryInParameter } from './parameter-carrier.js';
 import { listTestCaveats } from './tests.js';
-import { readLock, type Acquire, type LockSyntax, type OwnerAction } from './uses.js';
-import { findScriptToken, isAnonymous, isSameValue, storedValue } from './values.js';
-
-interface Token extends TokenPlan {
-  readonly writer: Writer;
-}
+import { readLock, type LockSyntax, type OwnerAction } from './uses.js';
+import { findScriptToken, isAnonymous, isSameValue, withoutEncoding } from './values.js';
 
 /** How a new token gets from the acquire to each release and renewal, least invasive first. */
-const NEW_CARRIERS: readonly CarrierStrategy[] = [carryInVariable, carryInField, carryInParameter];
-
-const REWRITTEN: ReadonlySet<Role> = new Set(['acquire', 'compareOwner', 'renew', 'release']);
+const NEW_CARRIERS = [carryInVariable, carryInField, carryInParameter];
 
 const TOKEN_DEFECTS = ['businessValue', 'fixedValue', 'sharedToken', 'weakToken'] as const;
 
@@ -41,45 +35,32 @@ const TITLES: Partial<Record<Defect, Title>> = {
 
 /** The drafts for a finding, best first, and the obstacles met on the way. */
 export function listCandidates(dialect: Dialect): Candidate[] {
-  const { root, text, finding } = dialect.source;
+  const { root, text, finding } = dialect;
   const call = callAt(root, finding.site);
   const title = TITLES[finding.defect];
   const rewrites = title ? catchObstacle(() => listRewrites(dialect, title)) : [];
   const newline = /\r?\n/.exec(text)?.[0] ?? '\n';
-  return [rewrites, call && catchObstacle(() => dialect.fixCall(call))].flat().map((candidate) =>
-    !candidate || candidate instanceof Obstacle
-      ? candidate
-      : {
-          ...candidate,
-          edits: candidate.edits.map((edit) => ({ ...edit, text: edit.text.replace(/\r?\n/g, newline) })),
-        },
-  );
+  const convert = (edit: Edit): Edit => ({ ...edit, text: edit.text.replace(/\r?\n/g, newline) });
+  return [rewrites, call && catchObstacle(() => dialect.fixCall(call, dialect))]
+    .flat()
+    .map((each) => (!each || each instanceof Obstacle ? each : { ...each, edits: each.edits.map(convert) }));
 }
-
-const hasDefect = ({ file, lock }: Source, ...defects: readonly Defect[]): boolean =>
-  file
-    .locks()
-    .findingsOf(...defects)
-    .some((each) => each.lock === lock);
 
 /** One candidate for each carrier that applies. @throws {Obstacle} if none does */
 function listRewrites(dialect: Dialect, title: Title): Candidate[] {
-  const { source } = dialect;
   // Without NX, requests overwrite each other's tokens.
-  if (hasDefect(source, 'checkThenSet', 'setWithoutNx')) throw new Obstacle('withoutNx');
+  if (hasDefect(dialect, 'checkThenSet', 'setWithoutNx')) throw new Obstacle('withoutNx');
   const lock = readLock(dialect);
   const commands = [...lock.acquires, ...lock.actions.flatMap(({ command }) => command ?? [])];
   const caveats = commands.flatMap(dialect.checkClient).slice(0, 1);
   const encodings = commands.map(({ client }) => dialect.encodingOf?.(client));
   const other = commands.find((_, index) => encodings[index] !== encodings[0]);
-  if (other) throw obstacleAt(source, 'twoEncodings', other.client);
-  const carriers = hasDefect(source, ...TOKEN_DEFECTS) ? NEW_CARRIERS : [carryExisting, ...NEW_CARRIERS];
+  if (other) throw obstacleAt(dialect, 'twoEncodings', other.client);
+  const carriers = hasDefect(dialect, ...TOKEN_DEFECTS) ? NEW_CARRIERS : [carryExisting, ...NEW_CARRIERS];
   const candidates = carriers.map((carry) =>
     catchObstacle(() => {
-      const writer = dialect.createWriter();
-      const plan = carry(lock, dialect, writer);
-      const token = plan && { ...plan, writer, caveats: [...caveats, ...(plan.caveats ?? [])] };
-      return token && { title, ...rewriteLock(lock, token, dialect) };
+      const draft = rewriteLock(lock, carry, dialect);
+      return draft && { ...draft, title, caveats: [...caveats, ...(draft.caveats ?? [])] };
     }),
   );
   if (candidates.some(Boolean)) return candidates;
@@ -87,61 +68,68 @@ function listRewrites(dialect: Dialect, title: Title): Candidate[] {
   throw new Obstacle('callersToken');
 }
 
-function rewriteLock(lock: LockSyntax, token: Token, dialect: Dialect): Omit<Draft, 'title'> {
-  const { source } = dialect;
-  const changesValue = token.stored !== null;
-  const doubts = weighUses(lock.uses, changesValue);
-  const edits = lock.uses
-    .filter(({ role }) => REWRITTEN.has(role))
-    .flatMap(({ acquire, action }) => {
-      if (acquire) return rewriteAcquire(acquire, token, source);
-      return action ? rewriteAction(action, token, lock, dialect) : [];
-    });
-  const dropsOwner = changesValue && !lock.acquires.every(({ value }) => isAnonymous(value, source));
+/** Null if the carrier does not apply. */
+function rewriteLock(
+  lock: LockSyntax,
+  carry: CarrierStrategy,
+  dialect: Dialect,
+): Omit<Draft, 'title'> | null {
+  const writer = dialect.createWriter();
+  const plan = carry(lock, dialect, writer);
+  if (!plan) return null;
+  const { stored, signatures = [], caveats = [] } = plan;
+  const doubts = weighUses(lock.uses, stored !== null);
+  const replaced = stored === null ? [] : lock.acquires.map(({ value }) => value);
+  const edits = [
+    ...plan.edits,
+    ...replaced.flatMap((value) => rewriteValue(value, stored, dialect)),
+    ...lock.actions.flatMap((action) => rewriteAction(action, stored, lock, dialect, writer)),
+  ];
+  const dropsOwner = !replaced.every((value) => isAnonymous(value, dialect));
+  const ofValue: Caveat[] = dropsOwner ? [{ change: 'newValue' }] : [];
   return {
-    signatures: (token.signatures ?? []).map((node) => spanOf(source, node)),
-    edits: token.writer.finish(removeDeadVariables([...token.edits, ...edits], dialect)),
-    caveats: [
-      ...(token.caveats ?? []),
-      ...listTestCaveats(source, changesValue ? lock.acquires : []),
-      ...(dropsOwner ? [{ change: 'newValue' as const }] : []),
-      ...doubts,
-    ],
+    signatures: signatures.map((node) => spanOf(dialect, node)),
+    edits: writer.finish(removeDeadVariables(edits, dialect)),
+    caveats: [...caveats, ...listTestCaveats(dialect, replaced), ...ofValue, ...doubts],
   };
 }
 
-function rewriteAcquire({ value }: Acquire, { stored }: Token, source: Source): Edit[] {
+function rewriteValue(value: Syntax, stored: string | null, dialect: Dialect): Edit[] {
   if (stored === null || stored === value.text) return [];
-  if (!isPure(value)) throw obstacleAt(source, 'sideEffect', value);
+  if (!isPure(value)) throw obstacleAt(dialect, 'sideEffect', value);
   return [replace(value, stored)];
 }
 
-function rewriteAction(action: OwnerAction, token: Token, lock: LockSyntax, dialect: Dialect): Edit[] {
-  const { source } = dialect;
-  const { call, command, check } = action;
-  const value = storedValue(lock);
-  const keepsValue = token.stored === null;
+function rewriteAction(
+  { call, command, check }: OwnerAction,
+  stored: string | null,
+  { value, actions }: LockSyntax,
+  dialect: Dialect,
+  writer: Writer,
+): Edit[] {
+  const keepsValue = stored === null;
   if (!command) {
     if (keepsValue) return [];
     const argument = value && findScriptToken(call, value);
-    if (!argument) throw obstacleAt(source, 'otherCommand', call);
-    return [replace(argument, token.at(action))];
+    if (!argument) throw obstacleAt(dialect, 'otherCommand', call);
+    return [replace(argument, stored)];
   }
-  const guarded = token.writer.guard(command, token.at(action));
+  const existing = check ? withoutEncoding(check.owner) : (value?.text ?? '');
+  const guarded = writer.guard(command, stored ?? existing);
   // A comparison that was not recognised may accept more values than the token.
-  const comparesInClient = source.file
+  const comparesInClient = dialect.file
     .locks()
     .findingsOf('compareInClient', 'compareThenRenew')
     .some(({ reportedCall }) => reportedCall.call.range[0] === call.startIndex);
-  if (!check && comparesInClient) throw obstacleAt(source, 'checkApart', call);
+  if (!check && comparesInClient) throw obstacleAt(dialect, 'checkApart', call);
   if (!check) return [replace(call, guarded)];
   if (!keepsValue && !(value && isSameValue(check.owner, value)))
-    throw obstacleAt(source, 'ownerRead', check.owner);
-  const isShared = lock.actions.some((other) => other !== action && other.check === check);
+    throw obstacleAt(dialect, 'ownerRead', check.owner);
+  const isShared = actions.filter((each) => each.check === check).length > 1;
   const merged = isShared ? null : mergeOwnerCheck(check, command, guarded, dialect);
   if (merged) return merged;
   // A check that stays must still succeed for the owner.
-  if (!keepsValue || source.file.language?.comparesBytes(source.text, source.finding))
-    throw obstacleAt(source, 'checkApart', check.branch);
+  if (!keepsValue || dialect.file.language?.comparesBytes(dialect.text, dialect.finding))
+    throw obstacleAt(dialect, 'checkApart', check.branch);
   return [replace(call, guarded)];
 }

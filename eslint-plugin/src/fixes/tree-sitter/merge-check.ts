@@ -56,8 +56,8 @@ function testReplyInstead(
   guarded: Syntax,
   test: (expected: boolean) => string | null,
 ): Edit[] | null {
-  const otherwise = field(branch, 'alternative');
-  const leavesEmptyBody = !isNegated && listStatements(field(branch, 'consequence')).length === 1;
+  const [body, otherwise] = [field(branch, 'consequence'), field(branch, 'alternative')];
+  const leavesEmptyBody = !isNegated && listStatements(body).length === 1;
   const text = test(!isNegated && !leavesEmptyBody);
   if (text === null || (isNegated && otherwise)) return null;
   const start = (field(branch, 'initializer') ?? condition).startIndex;
@@ -67,10 +67,7 @@ function testReplyInstead(
   ];
   if (!leavesEmptyBody) return [...edits, removeStatement(guarded)];
   // `if (owned) { delete } else { … }` becomes `if (!released) { … }`.
-  const [body, elseBody] = [
-    field(branch, 'consequence'),
-    otherwise && (field(otherwise, 'body') ?? otherwise),
-  ];
+  const elseBody = otherwise && (field(otherwise, 'body') ?? otherwise);
   if (!body || elseBody?.type !== 'block' || branch.descendantsOfType(COMMENTS).length > 0) return null;
   marginOf(guarded);
   return [...edits, { range: [body.startIndex, elseBody.startIndex], text: '' }];

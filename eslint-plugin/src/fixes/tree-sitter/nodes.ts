@@ -23,6 +23,26 @@ export function scopeOf(node: Syntax): Syntax {
   return enclosingFunction(fn) ? scopeOf(fn) : fn;
 }
 
+/** The name of a declaration; empty if it has none. */
+export const nameOf = (node: Syntax | null): string => (node && field(node, 'name')?.text) ?? '';
+
+/** The nodes below `scope` that spell a name, by default as a variable or a field. */
+export const findMentions = (
+  name: string,
+  scope: Syntax,
+  types = ['identifier', 'field_identifier'],
+): Syntax[] => scope.descendantsOfType(types).filter(({ text }) => text === name);
+
+/** The functions and methods of a node's file that have a name. */
+export const findFunctions = (name: string, { tree }: Syntax): Syntax[] =>
+  tree.rootNode.descendantsOfType(NAMED_FUNCTIONS).filter((fn) => nameOf(fn) === name);
+
+/** The call whose callee ends with this name. */
+export function callOf(mention: Syntax): Syntax | null {
+  const call = closest(mention, CALLS);
+  return call && field(call, 'arguments')?.startIndex === mention.endIndex ? call : null;
+}
+
 export const inSameFunction = (a: Syntax, b: Syntax): boolean =>
   enclosingFunction(a)?.id === enclosingFunction(b)?.id;
 
@@ -74,13 +94,8 @@ const PURE_CALL =
   /^(?:str|int|float|string|int64|uuid[14]|time|(?:time|datetime|uuid|UUID|strconv|String|Long|Instant|LocalDateTime)\..*|fmt\.Sprintf?|os\.[gG]etpid|System\.(?:currentTimeMillis|nanoTime)|Thread\.currentThread.*|.*\.(?:encode|toString|String|Unix\w*|isoformat|timestamp))$/s;
 
 /** A function of the file may do anything, whatever it is called. Go and Java reserve two names for formatting. */
-function callsOwnFunction(call: Syntax): boolean {
-  const name = methodName(call);
-  return (
-    !/^(?:toString|String)$/.test(name) &&
-    call.tree.rootNode.descendantsOfType(NAMED_FUNCTIONS).some((fn) => field(fn, 'name')?.text === name)
-  );
-}
+const callsOwnFunction = (call: Syntax): boolean =>
+  !/^(?:toString|String)$/.test(methodName(call)) && findFunctions(methodName(call), call).length > 0;
 
 /** True if evaluating the expression can be dropped or repeated. */
 export const isPure = (node: Syntax): boolean =>

@@ -8,26 +8,26 @@ import type { Source } from './dialect.js';
 import { scopeOf } from './nodes.js';
 import { findOwnerCheck, isGuardedBy } from './owner-check.js';
 
+export const isAmong = (span: Span, uses: readonly Span[]): boolean =>
+  uses.some((use) => overlaps(use, span));
+
 /** The uses and gaps that the fix does not rewrite. */
 export function listOtherUses(lock: FileLock, known: readonly LockUse[], source: Source): LockUse[] {
   const { uses, gaps } = source.file.recordOf(lock);
-  const others = uses.filter((use) => !known.some((each) => overlaps(each, use.callStack[0] ?? use)));
+  const others = uses.filter((use) => !isAmong(use.callStack[0] ?? use, known));
   // Another critical section on the same key releases its own acquisition, whatever this one stores.
   const hasOwnAcquire = ({ path }: Span): boolean =>
     others.some((use) => use.role === 'acquire' && use.path === path);
-  return [
-    ...others.flatMap(({ role, path, range }): LockUse[] => {
-      const span = { path, range };
-      if (role === 'compareOwner')
-        return hasOwnAcquire(span) && guardsOwnRelease(span, source) ? [] : [{ ...span, role: 'readValue' }];
-      if (role === 'acquire' || role === 'release' || role === 'renew')
-        return hasOwnAcquire(span) ? [] : [{ ...span, role: 'unknown' }];
-      return [{ ...span, role }];
-    }),
-    ...gaps
-      .filter((gap) => gap.kind !== 'commandNotReached' || !known.some((use) => overlaps(use, gap)))
-      .map(({ path, range }): LockUse => ({ path, range, role: 'unknown' })),
-  ];
+  const remaining = others.flatMap((use): LockUse | [] => {
+    const { role, path, range } = use;
+    if (role === 'compareOwner')
+      return hasOwnAcquire(use) && guardsOwnRelease(use, source) ? [] : { path, range, role: 'readValue' };
+    if (role === 'acquire' || role === 'release' || role === 'renew')
+      return hasOwnAcquire(use) ? [] : { path, range, role: 'unknown' };
+    return { path, range, role };
+  });
+  const open = gaps.filter((gap) => gap.kind !== 'commandNotReached' || !isAmong(gap, known));
+  return [...remaining, ...open.map(({ path, range }): LockUse => ({ path, range, role: 'unknown' }))];
 }
 
 /** True for a GET that guards a release in the function that also acquires. */

@@ -62,14 +62,9 @@ export function findOwnerCheck(get: Syntax): OwnerCheck | null {
 
 function findLaterReferences(target: Syntax, statement: Syntax): Syntax[] {
   const isFunctionScoped = binderOf(target)?.type.startsWith('assignment');
-  const scope = isFunctionScoped
-    ? scopeOf(target)
-    : statement.type === 'if_statement'
-      ? statement
-      : statement.parent;
-  return findReferences(target.text, scope ?? statement).filter(
-    ({ startIndex }) => startIndex > target.startIndex,
-  );
+  const block = statement.type === 'if_statement' ? statement : (statement.parent ?? statement);
+  const references = findReferences(target.text, isFunctionScoped ? scopeOf(target) : block);
+  return references.filter(({ startIndex }) => startIndex > target.startIndex);
 }
 
 function matchCondition(value: Syntax, targets: readonly Syntax[]): Omit<OwnerCheck, 'binding'> | null {
@@ -81,14 +76,8 @@ function matchCondition(value: Syntax, targets: readonly Syntax[]): Omit<OwnerCh
     const terms = splitTerms(condition, isNegated ? /^(?:\|\||or)$/ : /^(?:&&|and)$/);
     const term = terms.find((each) => contains(each, value));
     const operands = term ? equalityOperands(term, isNegated) : [];
-    const owner = operands.find(({ id }) => id !== value.id);
-    if (
-      !owner ||
-      isNull(owner) ||
-      /^b?(["'])\1$/.test(owner.text) ||
-      !operands.some(({ id }) => id === value.id)
-    )
-      continue;
+    const owner = operands.some(({ id }) => id === value.id) && operands.find(({ id }) => id !== value.id);
+    if (!owner || isNull(owner) || /^b?(["'])\1$/.test(owner.text)) continue;
     const isExclusive = terms.every((each) => each === term || isNullTest(each, targets, isNegated));
     return { branch, condition, owner, isNegated, isExclusive };
   }

@@ -1,12 +1,13 @@
 /** The carrier `parameter`: each caller creates a token and passes it to the acquire and release functions. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { argumentsOf, CALLS, childrenOf, closest, field } from '../../frontends/syntax.js';
+import { argumentsOf, childrenOf, field } from '../../frontends/syntax.js';
+import { distinct } from '../../support/groups.js';
 import type { Edit } from '../result.js';
 import { freeName, isFileLocal } from './bindings.js';
 import { findDeclarationPoint, type CarrierStrategy } from './carriers.js';
-import type { Dialect } from './dialect.js';
+import type { Command, Dialect } from './dialect.js';
 import { appendItem, insertBefore } from './edits.js';
-import { calleeText, enclosingClass, scopeOf } from './nodes.js';
+import { calleeText, callOf, enclosingClass, findMentions, nameOf, scopeOf } from './nodes.js';
 
 interface LockFunction {
   readonly node: Syntax;
@@ -29,25 +30,18 @@ export const carryInParameter: CarrierStrategy = (lock, dialect, writer) => {
   );
   if (!starts.every((start) => start !== null)) return null;
   const token = freeName(dialect.tokenNames, scopes);
+  const declare = (start: Syntax): Edit =>
+    insertBefore(start, dialect.declareToken(token, writer.newToken(start), start));
+  const isPublic = functions.some(({ name }) => dialect.visibility(name) === 'public');
   return {
-    at: () => token,
     stored: token,
-    edits: [
-      ...starts.map((start) =>
-        insertBefore(start, dialect.declareToken(token, writer.newToken(start), start)),
-      ),
-      ...functions.flatMap((each) => addParameter(each, token, dialect)),
-    ],
+    edits: [...starts.map(declare), ...functions.flatMap((each) => addParameter(each, token, dialect))],
     signatures: functions.map(({ node }) => node),
-    caveats: functions.some(({ name }) => dialect.visibility(name) === 'public')
-      ? [{ change: 'newSignature' }]
-      : [],
+    caveats: isPublic ? [{ change: 'newSignature' }] : [],
   };
 };
 
-const distinctScopes = (nodes: readonly Syntax[]): Syntax[] => [
-  ...new Map(nodes.map(scopeOf).map((scope) => [scope.id, scope])).values(),
-];
+const distinctScopes = (nodes: readonly Syntax[]): Syntax[] => distinct(nodes.map(scopeOf), ({ id }) => id);
 
 const callsIn = (caller: Syntax, functions: readonly LockFunction[]): Syntax[] =>
   functions.flatMap(({ calls }) => calls).filter((call) => scopeOf(call).id === caller.id);
@@ -60,13 +54,9 @@ function findCallerStart(acquires: readonly Syntax[], releases: readonly Syntax[
     : null;
 }
 
-function findLockFunctions(
-  commands: readonly { readonly call: Syntax }[],
-  dialect: Dialect,
-): LockFunction[] | null {
-  const functions = distinctScopes(commands.map(({ call }) => call)).map((node) =>
-    readLockFunction(node, dialect),
-  );
+function findLockFunctions(uses: readonly Pick<Command, 'call'>[], dialect: Dialect): LockFunction[] | null {
+  const scopes = distinctScopes(uses.map(({ call }) => call));
+  const functions = scopes.map((node) => readLockFunction(node, dialect));
   return functions.length > 0 && functions.every((each) => each !== null) ? functions : null;
 }
 
@@ -77,27 +67,20 @@ function readLockFunction(node: Syntax, dialect: Dialect): LockFunction | null {
   if (!name || !parameters || node.text.startsWith('@') || node.parent?.type === 'decorated_definition')
     return null;
   if (/\.\.\.|[(,]\s*\*/.test(parameters.text) || !isFileLocal(name, dialect)) return null;
-  const calls = dialect.source.root
-    .descendantsOfType(['identifier', 'field_identifier'])
-    .filter(({ id, text }) => text === name.text && id !== name.id)
-    .map((mention) => findDirectCall(mention, node));
-  return calls.length > 0 && calls.every((call) => call !== null) ? { node, name, parameters, calls } : null;
+  const mentions = findMentions(name.text, dialect.root).filter(({ id }) => id !== name.id);
+  const calls = mentions.flatMap((each) => callOf(each) ?? []).filter((call) => isDirectCall(call, node));
+  return calls.length > 0 && calls.length === mentions.length ? { node, name, parameters, calls } : null;
 }
 
-function findDirectCall(mention: Syntax, fn: Syntax): Syntax | null {
-  const call = closest(mention, CALLS);
-  if (!call || field(call, 'arguments')?.startIndex !== mention.endIndex) return null;
-  const prefix = calleeText(call).slice(0, -mention.text.length);
+function isDirectCall(call: Syntax, fn: Syntax): boolean {
+  const prefix = calleeText(call).slice(0, -nameOf(fn).length);
   const receiver = field(fn, 'receiver')?.text;
   if (receiver)
-    return receiver === field(scopeOf(call), 'receiver')?.text &&
-      receiver.startsWith(`(${prefix.slice(0, -1)} `)
-      ? call
-      : null;
+    return (
+      receiver === field(scopeOf(call), 'receiver')?.text && receiver.startsWith(`(${prefix.slice(0, -1)} `)
+    );
   const type = enclosingClass(fn);
-  return (type ? enclosingClass(call)?.id === type.id && /^(?:self\.|this\.)?$/.test(prefix) : prefix === '')
-    ? call
-    : null;
+  return type ? enclosingClass(call)?.id === type.id && /^(?:self\.|this\.)?$/.test(prefix) : prefix === '';
 }
 
 /** After Python's default or keyword arguments, the token has to be a keyword too. */
@@ -109,7 +92,7 @@ function addParameter({ parameters, calls }: LockFunction, token: string, dialec
       const isKeyword =
         hasDefaults ||
         argumentsOf(call).some(({ type }) => /^(?:keyword_argument|dictionary_splat)$/.test(type));
-      return appendItem(field(call, 'arguments') ?? call, isKeyword ? `${token}=${token}` : token);
+      return appendItem(call, isKeyword ? `${token}=${token}` : token);
     }),
   ];
 }

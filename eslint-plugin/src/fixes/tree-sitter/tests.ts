@@ -1,10 +1,10 @@
 /** Finds the tests that a fix would break: those that expect the old commands or value, and fake clients without EVAL. */
-import type { Caveat } from '../plan/draft.js';
+import type { Node as Syntax } from 'web-tree-sitter';
 import { pointAt } from '../../project/key-search/mentions.js';
 import { findTestsOfValue } from '../../project/key-search/value-tests.js';
+import type { Caveat } from '../plan/draft.js';
 import type { Source } from './dialect.js';
 import { isLiteral } from './nodes.js';
-import type { Acquire } from './uses.js';
 
 /** The spellings of unittest.mock, redismock and Mockito. */
 const EXPECTS_DELETE =
@@ -20,18 +20,12 @@ const MOCKS_CLIENT = {
   test: (text: string) => EXPECTS_DELETE.test(text) || lacksEval(text),
 };
 
-export function listTestCaveats(source: Source, replaced: readonly Acquire[]): Caveat[] {
-  const { file, lock } = source;
-  const pattern = lock.acquire?.pattern ?? '';
-  const values = replaced.flatMap(({ value }) =>
-    isLiteral(value) ? value.text.replaceAll(/^b?["']|["']$/g, '') : [],
-  );
-  return [
-    ...listMocks(source),
-    ...values
-      .flatMap((value) => findTestsOfValue(file, pattern, value))
-      .map((at): Caveat => ({ change: 'testExpectsValue', at })),
-  ];
+/** @param replaced the values that the fix no longer stores */
+export function listTestCaveats(source: Source, replaced: readonly Syntax[]): Caveat[] {
+  const pattern = source.lock.acquire?.pattern ?? '';
+  const values = replaced.filter(isLiteral).map(({ text }) => text.replaceAll(/^b?["']|["']$/g, ''));
+  const tests = values.flatMap((value) => findTestsOfValue(source.file, pattern, value));
+  return [...listMocks(source), ...tests.map((at): Caveat => ({ change: 'testExpectsValue', at }))];
 }
 
 /** Heuristic: a test belongs to the file if it names the file's module or class, or is in its Go package. */

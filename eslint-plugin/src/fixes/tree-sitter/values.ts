@@ -1,15 +1,9 @@
 /** The value that a lock stores today, and where it is used as the token. */
 import type { Node as Syntax } from 'web-tree-sitter';
 import { argumentsOf, closest, contains } from '../../frontends/syntax.js';
-import type { Dialect, Source } from './dialect.js';
-import { isLiteral, isPure } from './nodes.js';
+import { hasDefect, type Dialect, type Source } from './dialect.js';
+import { findMentions, isLiteral, isPure } from './nodes.js';
 import type { LockSyntax } from './uses.js';
-
-/** Null unless all acquires store the same expression. */
-export function storedValue({ acquires }: LockSyntax): Syntax | null {
-  const value = acquires[0]?.value;
-  return value && acquires.every((each) => each.value.text === value.text) ? value : null;
-}
 
 /** redis-py encodes arguments itself, so `token.encode()` and `b"1"` mean the same as `token` and `"1"`. */
 export const withoutEncoding = ({ text }: Syntax): string =>
@@ -23,9 +17,7 @@ export function isSameValue(a: Syntax, b: Syntax): boolean {
 
 /** The argument of a comparing script that repeats the stored value; null unless there is exactly one. */
 export function findScriptToken(call: Syntax, value: Syntax): Syntax | null {
-  const [token, other] = argumentsOf(call)
-    .flatMap((argument) => argument.descendantsOfType(value.type))
-    .filter(({ text }) => text === value.text);
+  const [token, other] = argumentsOf(call).flatMap((each) => findMentions(value.text, each, [value.type]));
   // A number may be the key count or a TTL.
   return token && !other && !/^\d+$/.test(token.text) ? token : null;
 }
@@ -41,14 +33,7 @@ export const isReplaceable = (initial: Syntax, { acceptsString }: Dialect): bool
   isPure(initial) && acceptsString(initial) && !closest(initial, ['const_spec']);
 
 /** True for a constant or a timestamp. Any other value may tell an operator who holds the lock. */
-export function isAnonymous(value: Syntax, { file, lock }: Source): boolean {
-  return (
-    isLiteral(value) ||
-    lock.token.weak === 'clock' ||
-    lock.token.isUnique ||
-    file
-      .locks()
-      .findingsOf('fixedValue')
-      .some((each) => each.lock === lock)
-  );
+export function isAnonymous(value: Syntax, source: Source): boolean {
+  const { weak, isUnique } = source.lock.token;
+  return isLiteral(value) || weak === 'clock' || isUnique || hasDefect(source, 'fixedValue');
 }

@@ -4,11 +4,18 @@ import { methodOf } from '../../../frontends/go/commands.js';
 import { resultsOf, type GoFile } from '../../../frontends/go/file.js';
 import { argumentsOf, closest, contains, field } from '../../../frontends/syntax.js';
 import { Obstacle, type Draft } from '../../plan/draft.js';
-import { findDefinitions, findReferences, freeName, listVariables } from '../bindings.js';
+import { findOperandDefinitions, findReferences, freeName } from '../bindings.js';
 import { removeDeadVariables } from '../dead-code.js';
-import { obstacleAt, type Dialect, type Source } from '../dialect.js';
+import { obstacleAt, type Dialect } from '../dialect.js';
 import { replace, replaceStatement } from '../edits.js';
-import { discardingStatement, enclosingFunction, methodName, scopeOf, statementOf } from '../nodes.js';
+import {
+  discardingStatement,
+  enclosingFunction,
+  findFunctions,
+  methodName,
+  scopeOf,
+  statementOf,
+} from '../nodes.js';
 import { assertNoCleanUpAfter, removeLateExpire } from '../statements.js';
 import { identifyGoClient } from './client.js';
 import { findCallerWithDeadline } from './deadlines.js';
@@ -16,16 +23,15 @@ import { logPackage } from './templates.js';
 import { contextOf, createGoWriter, type GoWriter } from './writer.js';
 
 export function fixGoCall(call: Syntax, dialect: Dialect, file: GoFile): Draft | null {
-  const { source } = dialect;
-  const writer = createGoWriter(source, file);
+  const writer = createGoWriter(dialect, file);
   const finish = (draft: Draft | null): Draft | null =>
     draft && { ...draft, edits: writer.finish(removeDeadVariables(draft.edits, dialect)) };
-  switch (source.finding.defect) {
+  switch (dialect.finding.defect) {
     case 'cancellableRelease':
     case 'neverSent':
-      return finish(detachContext(call, source, file, writer));
+      return finish(detachContext(call, dialect, file, writer));
     case 'uncheckedRelease':
-      return finish(logLoss(call, source, file, writer) ?? returnLoss(call, source, file, writer));
+      return finish(logLoss(call, dialect, file, writer) ?? returnLoss(call, dialect, file, writer));
     case 'nonAtomicExpiry':
       return finish(mergeExpiry(call, dialect));
     case 'missingExpiry':
@@ -37,12 +43,12 @@ export function fixGoCall(call: Syntax, dialect: Dialect, file: GoFile): Draft |
   }
 }
 
-function detachContext(call: Syntax, source: Source, file: GoFile, { detach }: GoWriter): Draft | null {
+function detachContext(call: Syntax, dialect: Dialect, file: GoFile, { detach }: GoWriter): Draft | null {
   // A plain DEL would now be sent just after a timeout, when another request is most likely to hold the lock.
-  const isBlind = source.lock.releases.some(({ compares, command }) => !compares && command?.op === 'del');
-  if (isBlind) throw obstacleAt(source, 'blindRelease', call);
+  const isBlind = dialect.lock.releases.some(({ compares, command }) => !compares && command?.op === 'del');
+  if (isBlind) throw obstacleAt(dialect, 'blindRelease', call);
   const context = contextOf(call, file);
-  const caller = context && findCallerWithDeadline(call, source, file);
+  const caller = context && findCallerWithDeadline(call, dialect, file);
   if (caller) throw new Obstacle('callersDeadline', caller);
   return context && { title: 'openContext', edits: [replace(context, detach(context))] };
 }
@@ -58,11 +64,11 @@ function mergeExpiry(call: Syntax, dialect: Dialect): Draft | null {
 }
 
 /** An expression that returns a script's reply as a number and an error; null unless a known client runs it. */
-function countReply(call: Syntax, source: Source, file: GoFile, { imports }: GoWriter): string | null {
+function countReply(call: Syntax, dialect: Dialect, file: GoFile, { imports }: GoWriter): string | null {
   const method = methodOf(call, file);
   if (!method || !/^(?:Eval|EvalSha|Run|Do)$/.test(method.name)) return null;
   const client = [method.on, ...method.args.slice(0, 1)]
-    .map((each) => identifyGoClient(each, source, file))
+    .map((each) => identifyGoClient(each, dialect, file))
     .find(Boolean);
   if (!client) return null;
   return client.library === 'redigo'
@@ -71,30 +77,25 @@ function countReply(call: Syntax, source: Source, file: GoFile, { imports }: GoW
 }
 
 /** The header of an `if` that binds `err` and is true when the release failed. */
-function testRelease(call: Syntax, source: Source, file: GoFile, writer: GoWriter): string | null {
-  const count = countReply(call, source, file, writer);
+function testRelease(call: Syntax, dialect: Dialect, file: GoFile, writer: GoWriter): string | null {
+  const count = countReply(call, dialect, file, writer);
   if (count) return `n, err := ${count}; err != nil || n == 0`;
-  const results = source.root
-    .descendantsOfType(['function_declaration', 'method_declaration'])
-    .filter((fn) => field(fn, 'name')?.text === methodName(call) && !contains(fn, call))
+  const results = findFunctions(methodName(call), call)
+    .filter((fn) => !contains(fn, call))
     .flatMap(resultsOf)
     .map(({ type }) => type)
     .join();
-  const library =
-    results === '' &&
-    /^(?:Unlock(?:Context)?|Release)$/.test(methodName(call)) &&
-    source.lock.releases.every((each) => !each.isSentElsewhere)
-      ? file.library
-      : null;
+  const isImported = results === '' && dialect.lock.releases.every((each) => !each.isSentElsewhere);
+  const library = isImported && /^(?:Unlock(?:Context)?|Release)$/.test(methodName(call)) && file.library;
   // Early versions of redsync return only a bool.
-  if (results === 'bool,error' || (library === 'redsync' && source.text.includes('/redsync/v')))
+  if (results === 'bool,error' || (library === 'redsync' && dialect.text.includes('/redsync/v')))
     return `ok, err := ${call.text}; err != nil || !ok`;
   return results === 'error' || library === 'redislock' ? `err := ${call.text}; err != nil` : null;
 }
 
-function logLoss(call: Syntax, source: Source, file: GoFile, writer: GoWriter): Draft | null {
+function logLoss(call: Syntax, dialect: Dialect, file: GoFile, writer: GoWriter): Draft | null {
   const statement = discardingStatement(call);
-  const test = statement && testRelease(call, source, file, writer);
+  const test = statement && testRelease(call, dialect, file, writer);
   if (!statement || !test) return null;
   const lines = [
     `if ${test} {`,
@@ -104,39 +105,26 @@ function logLoss(call: Syntax, source: Source, file: GoFile, writer: GoWriter): 
   if (statement.type !== 'defer_statement')
     return { title: 'reportLoss', edits: [replaceStatement(statement, lines)] };
   // `defer f(x)` evaluates x at once; a closure evaluates it when the function returns.
-  const changesLater = listVariables(call).some(({ text }) =>
-    findDefinitions(text, scopeOf(call)).some(({ startIndex }) => startIndex > call.startIndex),
-  );
-  if (changesLater || closest(call, ['for_statement'])) throw obstacleAt(source, 'deferredOperand', call);
-  return {
-    title: 'reportLoss',
-    edits: [replaceStatement(statement, ['defer func() {', ...lines.map((line) => `\t${line}`), '}()'])],
-  };
+  const changesLater = findOperandDefinitions(call).some(({ startIndex }) => startIndex > call.startIndex);
+  if (changesLater || closest(call, ['for_statement'])) throw obstacleAt(dialect, 'deferredOperand', call);
+  const deferred = ['defer func() {', ...lines.map((line) => `\t${line}`), '}()'];
+  return { title: 'reportLoss', edits: [replaceStatement(statement, deferred)] };
 }
 
 /** Where the script's error is handled, a lost lock becomes such an error. */
-function returnLoss(call: Syntax, source: Source, file: GoFile, writer: GoWriter): Draft | null {
+function returnLoss(call: Syntax, dialect: Dialect, file: GoFile, writer: GoWriter): Draft | null {
   const statement = statementOf(call);
-  const count = countReply(call, source, file, writer);
+  const count = countReply(call, dialect, file, writer);
   const header = field(statement, 'initializer');
   const shape = (header ?? statement).text.replace(call.text, '@');
   if (!count || !/^(?:(?:return|err :=) @\.Err\(\)|_, err := @(?:\.Result\(\))?)$/.test(shape)) return null;
+  const isLater = ({ startIndex }: Syntax): boolean => startIndex >= statement.endIndex;
   // Moving `err` out of the `if` must not capture or redeclare another variable.
-  if (
-    header &&
-    (statement.type !== 'if_statement' ||
-      findReferences('err', scopeOf(call)).some(({ startIndex }) => startIndex >= statement.endIndex))
-  )
+  if (header && (statement.type !== 'if_statement' || findReferences('err', scopeOf(call)).some(isLater)))
     return null;
   const fn = enclosingFunction(call);
-  const errorTest = fn
-    ?.descendantsOfType('if_statement')
-    .find(
-      (each) =>
-        each.endIndex > call.endIndex &&
-        (header ? each.id === statement.id : each.startIndex >= statement.endIndex),
-    );
-  if (errorTest && !shape.startsWith('return')) assertNoCleanUpAfter(errorTest, fn, source);
+  const errorTest = header ? statement : fn?.descendantsOfType('if_statement').find(isLater);
+  if (errorTest && !shape.startsWith('return')) assertNoCleanUpAfter(errorTest, fn, dialect);
   const released = freeName(['released', 'deleted'], [scopeOf(call)]);
   const lines = [
     `${released}, err := ${count}`,

@@ -4,10 +4,10 @@ import { readNeighbours } from '../../../frontends/files.js';
 import { listImports } from '../../../frontends/go/aliases.js';
 import { itemsOf, receiverOf, type GoFile } from '../../../frontends/go/file.js';
 import { childrenOf, closest, field } from '../../../frontends/syntax.js';
-import { binderOf, findDefinitions } from '../bindings.js';
+import { binderOf, findDefinitions, findTopLevel } from '../bindings.js';
 import type { Source } from '../dialect.js';
 import { hasWord } from '../edits.js';
-import { enclosingFunction, methodName, scopeOf } from '../nodes.js';
+import { enclosingFunction, methodName, nameOf, scopeOf } from '../nodes.js';
 
 export interface GoClient {
   readonly library: 'go-redis' | 'redigo';
@@ -78,17 +78,15 @@ function findDeclarations(node: Syntax, source: Source, { packages }: GoFile): S
   const others = folders
     .flatMap((texts) => [...texts])
     .filter(([file, text]) => !file.endsWith('_test.go') && hasWord(text, name));
-  const declarations = [...(qualifier ? [] : [source.root]), ...others.map(([, text]) => source.parse(text))]
-    .flatMap((root) => root.descendantsOfType(DECLARATIONS))
-    .filter(
-      (each) =>
-        !enclosingFunction(each) && each.childrenForFieldName('name').some(({ text }) => text === name),
-    );
+  const declarations = [
+    ...(qualifier ? [] : [source.root]),
+    ...others.map(([, text]) => source.parse(text)),
+  ].flatMap((root) => findTopLevel(name, root, DECLARATIONS));
   if (qualifier || node.type === 'identifier')
     return declarations.filter(({ type }) => type === 'var_spec' || type === 'function_declaration');
   const receiver = receiverOf(scopeOf(node));
   const ownFields = declarations.filter(
-    (each) => field(closest(each, ['type_spec']) ?? each, 'name')?.text === receiver.type,
+    (each) => nameOf(closest(each, ['type_spec']) ?? each) === receiver.type,
   );
   return receiver.name === field(node, 'operand')?.text && ownFields.length > 0 ? ownFields : declarations;
 }

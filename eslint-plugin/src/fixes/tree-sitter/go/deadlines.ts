@@ -3,12 +3,12 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import { isNeverCancelled, usesRequestContext } from '../../../frontends/go/contexts.js';
 import { resolveValue } from '../../../frontends/go/definitions.js';
 import type { GoFile } from '../../../frontends/go/file.js';
-import { argumentsOf, CALLS, closest, contains, field } from '../../../frontends/syntax.js';
-import type { Span } from '../../../support/types.js';
+import { argumentsOf, contains, field } from '../../../frontends/syntax.js';
 import { pointAt } from '../../../project/key-search/mentions.js';
-import { findDefinitions } from '../bindings.js';
+import type { Span } from '../../../support/types.js';
+import { findDefinitions, listOtherFiles } from '../bindings.js';
 import { spanOf, type Source } from '../dialect.js';
-import { scopeOf } from '../nodes.js';
+import { callOf, findMentions, scopeOf } from '../nodes.js';
 
 /** A use of the function around a release that may pass a context made for that release. Null if the context is no parameter. */
 export function findCallerWithDeadline(
@@ -26,19 +26,20 @@ export function findCallerWithDeadline(
   // The callers of a function literal cannot be listed by name.
   if (!name || !contains(field(scope, 'parameters') ?? name, definition)) return spanOf(source, definition);
   const hasNoOwnDeadline = (mention: Syntax): boolean => {
-    const call = closest(mention, CALLS);
-    if (!call || field(call, 'arguments')?.startIndex !== mention.endIndex) return false;
+    const call = callOf(mention);
+    if (!call) return false;
     if (usesRequestContext(call, file) || isNeverCancelled(call, file)) return true;
     if (visited.includes(call.id) || !forwardsParameter(call)) return false;
     return findCallerWithDeadline(call, source, file, [...visited, call.id]) === null;
   };
-  const mention = source.root
-    .descendantsOfType(['identifier', 'field_identifier'])
-    .find((each) => each.text === name.text && each.id !== name.id && !hasNoOwnDeadline(each));
-  if (mention) return spanOf(source, mention);
-  return (
-    findCallElsewhere(name.text, source) ?? (isImportable(name.text, source) ? spanOf(source, name) : null)
+  const mention = findMentions(name.text, source.root).find(
+    (each) => each.id !== name.id && !hasNoOwnDeadline(each),
   );
+  if (mention) return spanOf(source, mention);
+  const [elsewhere] = listOtherFiles(name.text, '.go', source).flatMap((path) =>
+    pointAt(path, source.file.project.textOf(path)?.search(new RegExp(`\\b${name.text}\\(`)) ?? -1),
+  );
+  return elsewhere ?? (isImportable(name.text, source) ? spanOf(source, name) : null);
 }
 
 /** True if other modules, whose calls cannot be listed, can call this function or method. */
@@ -50,14 +51,4 @@ function forwardsParameter(call: Syntax): boolean {
   const [context] = argumentsOf(call);
   const definitions = context ? findDefinitions(context.text, scopeOf(call)) : [];
   return definitions.length === 1 && definitions[0]?.parent?.type === 'parameter_declaration';
-}
-
-function findCallElsewhere(name: string, { file: { project }, path: own }: Source): Span | null {
-  const call = new RegExp(`\\b${name}\\(`);
-  return (
-    project
-      .filesContaining(name)
-      .filter((path) => path !== own && path.endsWith('.go') && !project.isTest(path))
-      .flatMap((path) => pointAt(path, project.textOf(path)?.search(call) ?? -1))[0] ?? null
-  );
 }

@@ -3,25 +3,20 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import { readNeighbours } from '../../../frontends/files.js';
 import { defaultPackageName, type ImportSpec } from '../../../frontends/go/aliases.js';
 import type { GoFile } from '../../../frontends/go/file.js';
+import { groupBy } from '../../../support/groups.js';
 import { Obstacle } from '../../plan/draft.js';
 import type { Edit } from '../../result.js';
-import { findDefinitions } from '../bindings.js';
+import { findDefinitions, findTopLevel } from '../bindings.js';
 import type { Source } from '../dialect.js';
 import { hasWord, insertAfter, insertAt, insertBefore, isReplaced, removeLine, replace } from '../edits.js';
-import { enclosingFunction, scopeOf } from '../nodes.js';
+import { findMentions, scopeOf } from '../nodes.js';
 
 const isStandard = (path: string): boolean => !path.split('/')[0]?.includes('.');
 
-const declaresAtTopLevel = (root: Syntax, name: string): boolean =>
-  root
-    .descendantsOfType(['const_spec', 'function_declaration', 'type_alias', 'type_spec', 'var_spec'])
-    .some(
-      (each) =>
-        each.childrenForFieldName('name').some(({ text }) => text === name) && !enclosingFunction(each),
-    );
+const DECLARATIONS = ['const_spec', 'function_declaration', 'type_alias', 'type_spec', 'var_spec'];
 
 export class GoImports {
-  private readonly wanted = new Map<string, string>();
+  private readonly wanted = new Map<string, Import>();
   private readonly source: Source;
   private readonly file: GoFile;
 
@@ -45,7 +40,7 @@ export class GoImports {
     const plain = defaultPackageName(path);
     const name = [plain, `${isStandard(path) ? 'std' : 'go'}${plain}`].find((each) => !this.isTaken(each));
     if (name === undefined) throw new Obstacle('importClash');
-    this.wanted.set(path, name);
+    this.wanted.set(path, { path, name });
     return name;
   }
 
@@ -54,9 +49,9 @@ export class GoImports {
     const { root, parse } = this.source;
     return (
       this.file.imports.some((each) => each.name === name) ||
-      root.descendantsOfType(['identifier', 'type_identifier']).some(({ text }) => text === name) ||
+      findMentions(name, root, ['identifier', 'type_identifier']).length > 0 ||
       [...readNeighbours(this.source, '.go').values()].some(
-        (text) => hasWord(text, name) && declaresAtTopLevel(parse(text), name),
+        (text) => hasWord(text, name) && findTopLevel(name, parse(text), DECLARATIONS).length > 0,
       )
     );
   }
@@ -73,9 +68,7 @@ export class GoImports {
       return uses.length > 0 && uses.every((use) => isReplaced(use, edits)) && !isWritten(name);
     });
     const kept = this.file.imports.filter((each) => !unused.includes(each));
-    const added = [...this.wanted]
-      .map(([path, name]) => ({ path, name }))
-      .filter(({ name }) => isWritten(name));
+    const added = [...this.wanted.values()].filter(({ name }) => isWritten(name));
     const removals = unused.map(({ at }) =>
       removeLine(at.parent?.type === 'import_declaration' ? at.parent : at),
     );
@@ -91,21 +84,19 @@ const writeImport = ({ path, name }: Import): string =>
 const writeGroup = (group: readonly Import[]): string => group.map(writeImport).join('\n\t');
 
 /** In gofmt's order, with the standard library in a group of its own. */
-const groupImports = (imports: readonly Import[]): Import[][] =>
-  [true, false]
-    .map((standard) =>
-      imports.filter(({ path }) => isStandard(path) === standard).sort((a, b) => (a.path < b.path ? -1 : 1)),
-    )
-    .filter((group) => group.length > 0);
+function groupImports(imports: readonly Import[]): Import[][] {
+  const sorted = imports.toSorted((a, b) => (a.path < b.path ? -1 : 1));
+  const groups = groupBy(sorted, ({ path }) => isStandard(path));
+  return [groups.get(true), groups.get(false)].filter((group) => !!group);
+}
 
 function insertImports(added: readonly Import[], kept: readonly ImportSpec[], root: Syntax): Edit[] {
   const listed = kept.filter(({ at }) => at.parent?.type === 'import_spec_list');
   if (listed.length > 0) return groupImports(added).flatMap((group) => insertGroup(group, listed));
   // cgo needs `import "C"` on its own.
   const single = kept.find(({ path }) => path !== 'C');
-  const list = `(\n\t${groupImports(single ? [...added, single] : added)
-    .map(writeGroup)
-    .join('\n\n\t')}\n)`;
+  const groups = groupImports(single ? [...added, single] : added);
+  const list = `(\n\t${groups.map(writeGroup).join('\n\n\t')}\n)`;
   return single
     ? [replace(single.at, list)]
     : root.descendantsOfType('package_clause').map((clause) => insertAfter(clause, ['', `import ${list}`]));

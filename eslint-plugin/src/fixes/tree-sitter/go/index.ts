@@ -1,7 +1,7 @@
 /** Fixes in Go, for go-redis and redigo. */
 import type { Node as Syntax } from 'web-tree-sitter';
-import { COMMANDS } from '../../../frontends/go/clients.js';
 import { readNeighbours } from '../../../frontends/files.js';
+import { COMMANDS } from '../../../frontends/go/clients.js';
 import { methodOf } from '../../../frontends/go/commands.js';
 import { indexFile, type GoFile } from '../../../frontends/go/file.js';
 import { packagesFor } from '../../../frontends/go/module.js';
@@ -19,9 +19,8 @@ function readCommand(call: Syntax, file: GoFile): Command | null {
   const method = methodOf(call, file);
   if (!method) return null;
   const isRaw = method.name === 'Do';
-  const name = REWRITABLE.get(
-    COMMANDS[(isRaw ? (method.args[0]?.text.slice(1, -1) ?? '') : method.name).toLowerCase()]?.name,
-  );
+  const written = isRaw ? (method.args[0]?.text.slice(1, -1) ?? '') : method.name;
+  const name = REWRITABLE.get(COMMANDS[written.toLowerCase()]?.name);
   const [key, ...args] = method.args.slice(isRaw ? 1 : 0);
   const returnsOldValue = args.some(({ text }) => /\bGet:|"GET"/i.test(text));
   return name && key && !returnsOldValue ? { call, name, client: method.on, key, args } : null;
@@ -29,14 +28,10 @@ function readCommand(call: Syntax, file: GoFile): Command | null {
 
 export function createGoDialect(source: Source): Dialect {
   const { root, text } = source;
-  const file = indexFile(
-    root,
-    createTree(text),
-    packageOf(readNeighbours(source, '.go')),
-    packagesFor(root, source),
-  );
-  const dialect: Dialect = {
-    source,
+  const neighbours = readNeighbours(source, '.go');
+  const file = indexFile(root, createTree(text), packageOf(neighbours), packagesFor(root, source));
+  return {
+    ...source,
     commandOf: (call) => readCommand(call, file),
     checkClient({ client }) {
       if (!identifyGoClient(client, source, file)) throw obstacleAt(source, 'otherClient', client);
@@ -64,12 +59,9 @@ export function createGoDialect(source: Source): Dialect {
     },
     visibility({ text: name }) {
       if (/^[A-Z]/.test(name)) return 'public';
-      return [...readNeighbours(source, '.go').values()].some((other) => hasWord(other, name))
-        ? 'project'
-        : 'file';
+      return [...neighbours.values()].some((other) => hasWord(other, name)) ? 'project' : 'file';
     },
     createWriter: () => createGoWriter(source, file),
-    fixCall: (call) => fixGoCall(call, dialect, file),
+    fixCall: (call, dialect) => fixGoCall(call, dialect, file),
   };
-  return dialect;
 }

@@ -5,8 +5,8 @@ import { mayBeCancelled } from '../../../frontends/go/contexts.js';
 import { isAnyContext, type GoFile } from '../../../frontends/go/file.js';
 import { findModule } from '../../../frontends/go/module.js';
 import { argumentsOf } from '../../../frontends/syntax.js';
-import { mayContainLock } from '../../../workspace/prefilter.js';
 import { basename } from '../../../workspace/files.js';
+import { mayContainLock } from '../../../workspace/prefilter.js';
 import { obstacleAt, type Source, type Writer } from '../dialect.js';
 import { insertAt } from '../edits.js';
 import { containsCode, Helpers, type HelperTemplate } from '../helpers.js';
@@ -32,34 +32,17 @@ export function contextOf(call: Syntax, file: GoFile): Syntax | null {
 export function createGoWriter(source: Source, file: GoFile): GoWriter {
   const module = findModule(source);
   const imports = new GoImports(source, file);
-  const neighbours = readNeighbours(source, '.go');
-  const helpers = new Helpers(
-    [
-      source.text,
-      ...[...neighbours].map(([name, text]) => (isAlwaysBuilt(name, text) ? text : listWords(text))),
-    ].join('\n'),
-  );
+  const neighbours = [...readNeighbours(source, '.go')];
+  const visible = neighbours.map(([name, text]) => (isAlwaysBuilt(name, text) ? text : listWords(text)));
+  const helpers = new Helpers([source.text, ...visible].join('\n'));
   const useHelper = (verb: string, noun: string, template: HelperTemplate): string => {
+    const nameIn = (path: string): string => verb + pascalCase(basename(path).replace(/\.go$/, '')) + noun;
+    for (const [path, text] of neighbours)
+      for (const name of isAlwaysBuilt(path, text) ? [verb + noun, nameIn(path)] : [])
+        if (text.includes(name) && containsCode(text, template(name))) return name;
     // ESLint fixes the files of a package independently, so each file with a lock needs a name of its own.
-    const isAlone = ![...neighbours].some(
-      ([name, text]) =>
-        !name.endsWith('_test.go') &&
-        /\.(?:Del|Unlink|Do|P?Expire|SetNX)\(/.test(text) &&
-        mayContainLock(text),
-    );
-    const nameIn = (path: string): string =>
-      `${verb}${pascalCase(basename(path).replace(/\.go$/, ''))}${noun}`;
-    const shared = [...neighbours]
-      .filter(([name, text]) => isAlwaysBuilt(name, text))
-      .flatMap(([path, text]) =>
-        [verb + noun, nameIn(path)].filter(
-          (name) => text.includes(name) && containsCode(text, template(name)),
-        ),
-      );
-    return (
-      shared[0] ??
-      helpers.use(isAlone ? [verb + noun, `${verb}Owned${noun}`] : [nameIn(source.path)], template)
-    );
+    const isAlone = !neighbours.some(([name, text]) => mayGetHelper(name, text));
+    return helpers.use(isAlone ? [verb + noun, `${verb}Owned${noun}`] : [nameIn(source.path)], template);
   };
   const detach = (context: Syntax): string =>
     `${imports.use('context', context)}.${module.hasWithoutCancel ? `WithoutCancel(${context.text})` : 'Background()'}`;
@@ -80,11 +63,8 @@ export function createGoWriter(source: Source, file: GoFile): GoWriter {
       if (!known || isRaw !== (known.library === 'redigo') || (isRaw && isRenewal))
         throw obstacleAt(source, 'otherCommand', call);
       const context = contextOf(call, file);
-      const helper = useHelper(
-        isRenewal ? 'renew' : 'release',
-        'Lock',
-        guardTemplate(known, { hasContext: !!context, isRenewal }, imports),
-      );
+      const template = guardTemplate(known, { hasContext: !!context, isRenewal }, imports);
+      const helper = useHelper(isRenewal ? 'renew' : 'release', 'Lock', template);
       const detaches =
         !isRenewal && mayBeCancelled(call, file) && !findCallerWithDeadline(call, source, file);
       const first = context ? [detaches ? detach(context) : context.text] : [];
@@ -97,6 +77,9 @@ export function createGoWriter(source: Source, file: GoFile): GoWriter {
     },
   };
 }
+
+const mayGetHelper = (name: string, text: string): boolean =>
+  !name.endsWith('_test.go') && /\.(?:Del|Unlink|Do|P?Expire|SetNX)\(/.test(text) && mayContainLock(text);
 
 const isAlwaysBuilt = (name: string, text: string): boolean =>
   !/_(?:test|linux|darwin|windows|freebsd|amd64|arm64|wasm)\.go$/.test(name) &&

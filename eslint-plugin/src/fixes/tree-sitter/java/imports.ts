@@ -3,6 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import { childrenOf } from '../../../frontends/syntax.js';
 import type { Edit } from '../../result.js';
 import { insertAfter, insertAt } from '../edits.js';
+import { findMentions } from '../nodes.js';
 
 export class JavaImports {
   private readonly added = new Set<string>();
@@ -22,8 +23,7 @@ export class JavaImports {
     const explicit = this.present.find(({ text }) => text.endsWith(`.${name};`));
     if (explicit) return explicit.text === `import ${qualified};` ? name : qualified;
     if (this.present.some(({ text }) => text === `import ${qualified.replace(/\w+$/, '*')};`)) return name;
-    if (this.root.descendantsOfType(['identifier', 'type_identifier']).some(({ text }) => text === name))
-      return qualified;
+    if (findMentions(name, this.root, ['identifier', 'type_identifier']).length > 0) return qualified;
     this.added.add(`import ${qualified};`);
     return name;
   }

@@ -19,8 +19,8 @@ function readCommand(call: Syntax): Command | null {
 }
 
 export function createJavaDialect(source: Source): Dialect {
-  const dialect: Dialect = {
-    source,
+  return {
+    ...source,
     commandOf: readCommand,
     checkClient({ call, client, key }) {
       if (!libraryOf(client)) throw obstacleAt(source, 'otherClient', client);
@@ -49,7 +49,6 @@ export function createJavaDialect(source: Source): Dialect {
       return /\bprivate\b/.test(modifiers) ? 'file' : 'project';
     },
     createWriter: () => createJavaWriter(source),
-    fixCall: (call) => fixJavaCall(call, dialect),
+    fixCall: fixJavaCall,
   };
-  return dialect;
 }

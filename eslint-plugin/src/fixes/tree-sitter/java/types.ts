@@ -3,7 +3,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import { initializerOf } from '../../../frontends/java/file.js';
 import { childrenOf, field } from '../../../frontends/syntax.js';
 import { binderOf, findDefinitions } from '../bindings.js';
-import { calleeText, scopeOf } from '../nodes.js';
+import { calleeText, findFunctions, scopeOf } from '../nodes.js';
 
 /** The type of a variable, field or own method call, without spaces; empty if it is unknown or ambiguous. */
 export function typeOfExpression(node: Syntax): string {
@@ -13,34 +13,27 @@ export function typeOfExpression(node: Syntax): string {
   return types.size === 1 ? [...types].join() : '';
 }
 
+const withoutThis = (name: string): string => name.replace(/^this\./, '');
+
 function findTypedDeclarations(node: Syntax): Syntax[] {
-  const root = node.tree.rootNode;
-  if (node.type === 'method_invocation')
-    return root
-      .descendantsOfType('method_declaration')
-      .filter((method) => field(method, 'name')?.text === calleeText(node).replace(/^this\./, ''));
+  if (node.type === 'method_invocation') return findFunctions(withoutThis(calleeText(node)), node);
   const declarationsIn = (scope: Syntax, name: string): Syntax[] =>
     findDefinitions(name, scope)
       .flatMap((each) => binderOf(each) ?? [])
       .filter(({ type }) => type !== 'assignment_expression')
       .map((binder) => (binder.type === 'variable_declarator' ? (binder.parent ?? binder) : binder));
   const local = declarationsIn(scopeOf(node), node.text);
-  return local.length > 0
-    ? local
-    : declarationsIn(root, node.text.replace(/^this\./, '')).filter(
-        ({ type }) => type === 'field_declaration',
-      );
+  if (local.length > 0) return local;
+  const inFile = declarationsIn(node.tree.rootNode, withoutThis(node.text));
+  return inFile.filter(({ type }) => type === 'field_declaration');
 }
 
 export function isString(node: Syntax): boolean {
   if (node.type === 'binary_expression')
     return field(node, 'operator')?.text === '+' && childrenOf(node).some(isString);
-  if (
-    node.type === 'method_invocation' &&
-    /^String\.(?:valueOf|format|join)$|\.toString$/.test(calleeText(node))
-  )
+  const callee = node.type === 'method_invocation' ? calleeText(node) : '';
+  if (node.type === 'string_literal' || /^String\.(?:valueOf|format|join)$|\.toString$/.test(callee))
     return true;
-  if (node.type === 'string_literal') return true;
   const type = typeOfExpression(node);
   const initial = type === 'var' ? initializerOf(node) : null;
   return initial ? isString(initial) : type === 'String';
@@ -64,16 +57,13 @@ export function libraryOf(client: Syntax): JavaLibrary | null {
   const type = typeOfExpression(client);
   const [library, packageName] = CLIENT_TYPES.find(([, , pattern]) => pattern.test(type)) ?? [];
   if (!library) return null;
-  const isImported = new RegExp(
-    `^import ${packageName ?? ''}[a-z.]+(?:\\*|${type.replace(/<.*/, '')});`,
-    'm',
-  ).test(client.tree.rootNode.text);
-  return isImported ? library : null;
+  const declaration = `^import ${packageName ?? ''}[a-z.]+(?:\\*|${type.replace(/<.*/, '')});`;
+  return new RegExp(declaration, 'm').test(client.tree.rootNode.text) ? library : null;
 }
 
 /** Each `RedisTemplate` bean has serializers of its own, whatever its type arguments are. The other clients store UTF-8. */
 export function encodingOf(client: Syntax): string {
   const type = typeOfExpression(client);
   const isText = libraryOf(client) !== 'spring' || type === 'StringRedisTemplate';
-  return isText ? 'text' : `${type} ${client.text.replace(/^this\./, '')}`;
+  return isText ? 'text' : `${type} ${withoutThis(client.text)}`;
 }

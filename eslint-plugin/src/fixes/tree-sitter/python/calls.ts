@@ -2,17 +2,18 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { valuesOf } from '../../../frontends/python/replies.js';
 import { argumentsOf, field } from '../../../frontends/syntax.js';
-import { Obstacle, type Draft } from '../../plan/draft.js';
+import { Obstacle, type Caveat, type Draft } from '../../plan/draft.js';
 import type { Edit } from '../../result.js';
 import type { Dialect } from '../dialect.js';
 import { appendItem, indentUnit, insertAt, replace } from '../edits.js';
 import { methodName, withAwait } from '../nodes.js';
 import {
-  insertReplyTest,
+  BUSY_MESSAGE,
   releaseWhenHeld,
   removeLateExpire,
   throwWhenBusy,
-  type WriteIf,
+  warnWhenLost,
+  type ReplySyntax,
 } from '../statements.js';
 import { useDjangoRedisLock } from './django.js';
 import { awaitPrefix, createPythonWriter } from './writer.js';
@@ -20,39 +21,27 @@ import { awaitPrefix, createPythonWriter } from './writer.js';
 const TTL_LIMIT_SECONDS = 600;
 
 export function fixPythonCall(call: Syntax, dialect: Dialect): Draft | null {
-  const { source } = dialect;
-  const writeIf: WriteIf = (condition, statement) => [
-    `if ${condition}:`,
-    indentUnit(source.text) + statement,
-  ];
-  switch (source.finding.defect) {
+  const syntax: ReplySyntax = {
+    writeIf: (condition, statement) => [`if ${condition}:`, indentUnit(dialect.text) + statement],
+    failed: (reply) => `not ${reply}`,
+  };
+  switch (dialect.finding.defect) {
     case 'blindDelete':
     case 'fixedValue':
       return useDjangoRedisLock(dialect);
     case 'releaseOfNothing': {
       const lock = findLockFactory(call) && field(field(call, 'function') ?? call, 'object');
-      return lock ? releaseWhenHeld(call, `${awaitPrefix(call)}${lock.text}.owned()`, writeIf) : null;
+      return lock ? releaseWhenHeld(call, `${awaitPrefix(call)}${lock.text}.owned()`, syntax) : null;
     }
     case 'uncheckedAcquire':
-      return throwWhenBusy(
-        call,
-        'raise RuntimeError("The lock is held by another request")',
-        (reply) => `not ${reply}`,
-        writeIf,
-      );
-    case 'uncheckedRelease': {
+      return throwWhenBusy(call, `raise RuntimeError(${BUSY_MESSAGE})`, syntax);
+    case 'uncheckedRelease':
       // The `release()` of a library lock returns None on success.
-      if (source.finding.keyState.acquire.library !== null) return null;
-      const writer = createPythonWriter(source);
-      const warning = writer.warn('"The lock was lost before its release"');
-      return {
-        title: 'reportLoss',
-        edits: writer.finish([insertReplyTest(call, (reply) => writeIf(`not ${reply}`, warning))]),
-      };
-    }
+      if (dialect.finding.keyState.acquire.library !== null) return null;
+      return warnWhenLost(call, createPythonWriter(dialect), syntax);
     case 'missingExpiry':
     case 'nonAtomicExpiry':
-      return limitLibraryLock(call) ?? addExpiry(call, dialect);
+      return addExpiry(call, dialect);
     default:
       return null;
   }
@@ -69,30 +58,20 @@ function findLockFactory(call: Syntax): Syntax | null {
 function appendTtl(call: Syntax, positional: number, options: string): Edit {
   const isUnrelated = ({ text }: Syntax): boolean => /^(?:nx|blocking\w*|sleep|thread_local)\s*=/.test(text);
   if (!argumentsOf(call).slice(positional).every(isUnrelated)) throw new Obstacle('unknownDuration');
-  return appendItem(field(call, 'arguments') ?? call, options);
+  return appendItem(call, options);
 }
 
-function limitLibraryLock(call: Syntax): Draft | null {
-  const factory = findLockFactory(call);
-  return (
-    factory && {
-      title: 'setWithLimit',
-      edits: [appendTtl(factory, 1, `timeout=${TTL_LIMIT_SECONDS}`)],
-      caveats: [{ change: 'addsTtl' }],
-    }
-  );
+function draftLimit(edits: Edit[], caveats: readonly Caveat[] = []): Draft {
+  return { title: 'setWithLimit', edits, caveats: [...caveats, { change: 'addsTtl' }] };
 }
 
 function addExpiry(call: Syntax, dialect: Dialect): Draft | null {
+  const factory = findLockFactory(call);
+  if (factory) return draftLimit([appendTtl(factory, 1, `timeout=${TTL_LIMIT_SECONDS}`)]);
   const command = dialect.commandOf(call);
   if (command?.name !== 'set') return null;
   const caveats = dialect.checkClient(command);
-  if (!dialect.source.finding.related)
-    return {
-      title: 'setWithLimit',
-      edits: setWithOption(call, `ex=${TTL_LIMIT_SECONDS}`),
-      caveats: [...caveats, { change: 'addsTtl' }],
-    };
+  if (!dialect.finding.related) return draftLimit(setWithOption(call, `ex=${TTL_LIMIT_SECONDS}`), caveats);
   const { expire, edit } = removeLateExpire(call, dialect);
   const option = `${methodName(expire.call) === 'pexpire' ? 'px' : 'ex'}=${expire.args[0]?.text ?? ''}`;
   return { title: 'setWithExpiry', edits: [...setWithOption(call, option), edit], caveats };

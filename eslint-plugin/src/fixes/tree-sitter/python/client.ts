@@ -2,10 +2,9 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { moduleFinder } from '../../../frontends/python/imports.js';
 import { childrenOf, field } from '../../../frontends/syntax.js';
-import { binderOf } from '../bindings.js';
+import { binderOf, isDeclaredGlobal } from '../bindings.js';
 import type { Source } from '../dialect.js';
-import { hasWord } from '../edits.js';
-import { enclosingClass, enclosingFunction, isNull, scopeOf } from '../nodes.js';
+import { enclosingClass, enclosingFunction, findMentions, isNull, nameOf, scopeOf } from '../nodes.js';
 import { listPythonImports } from './imports.js';
 
 /** `untyped` is a parameter without an annotation. */
@@ -43,7 +42,6 @@ function classify(node: Syntax, outer: Lookup): ClientKind {
     case 'binary_operator':
     case 'boolean_operator':
     case 'parenthesized_expression':
-    case 'return_statement':
     case 'type':
     case 'type_parameter':
     case 'union_type':
@@ -64,10 +62,8 @@ function classify(node: Syntax, outer: Lookup): ClientKind {
       return 'untyped';
     case 'function_definition': {
       const type = field(node, 'return_type');
-      return classifyAll(
-        type ? [type] : node.descendantsOfType('return_statement').map((each) => each.firstNamedChild),
-        lookup,
-      );
+      const results = node.descendantsOfType('return_statement').map((each) => each.firstNamedChild);
+      return classifyAll(type ? [type] : results, lookup);
     }
     case 'attribute':
     case 'identifier':
@@ -77,51 +73,38 @@ function classify(node: Syntax, outer: Lookup): ClientKind {
   }
 }
 
-const findBindings = (names: readonly string[], scope: Syntax): Syntax[] =>
-  scope
-    .descendantsOfType(['identifier', 'attribute'])
-    .filter(({ text }) => names.includes(text))
+/** True for `client = None`, which says nothing about the later value. */
+const isPlaceholder = (binder: Syntax): boolean =>
+  binder.type === 'assignment' && !field(binder, 'type') && field(binder, 'right')?.type === 'none';
+
+const findBindings = (name: string, scope: Syntax): Syntax[] =>
+  findMentions(name, scope, ['identifier', 'attribute'])
     .flatMap((each) => (each.parent?.type === 'function_definition' ? each.parent : (binderOf(each) ?? [])))
-    .filter(
-      (binder) =>
-        binder.type !== 'assignment' ||
-        field(binder, 'type') !== null ||
-        field(binder, 'right')?.type !== 'none',
-    );
+    .filter((binder) => !isPlaceholder(binder));
 
 function classifyName(node: Syntax, lookup: Lookup): ClientKind {
   const [head = '', member = '', ...rest] = node.text.split('.');
   const type = enclosingClass(node);
   if (type && /^(?:self|cls)$/.test(head) && rest.length === 0) return classifyMember(member, type, lookup);
-  const local = enclosingFunction(node)
-    ? findBindings([head], field(scopeOf(node), 'body') ?? node).concat(
-        findBindings([head], field(scopeOf(node), 'parameters') ?? node),
-      )
-    : [];
+  const parts = enclosingFunction(node) ? ['body', 'parameters'] : [];
+  const local = parts.flatMap((part) => findBindings(head, field(scopeOf(node), part) ?? node));
   if (local.length > 0) return member === '' ? classifyAll(local, lookup) : 'other';
   return classifyGlobal(node.text, node.tree.rootNode, lookup);
 }
 
-const classifyMember = (name: string, type: Syntax, lookup: Lookup): ClientKind =>
-  classifyAll(
-    [
-      ...findBindings([`self.${name}`, `cls.${name}`], type),
-      ...findBindings([name], type).filter((each) => !enclosingFunction(each)),
-    ],
-    lookup,
-  );
+function classifyMember(name: string, type: Syntax, lookup: Lookup): ClientKind {
+  const assigned = ['self', 'cls'].flatMap((owner) => findBindings(`${owner}.${name}`, type));
+  const declared = findBindings(name, type).filter((each) => !enclosingFunction(each));
+  return classifyAll([...assigned, ...declared], lookup);
+}
 
 function classifyGlobal(dotted: string, root: Syntax, lookup: Lookup): ClientKind {
   const [head = '', ...members] = dotted.split('.');
   const isGlobal = (binder: Syntax): boolean =>
-    enclosingFunction(binder)
-      ? scopeOf(binder)
-          .descendantsOfType('global_statement')
-          .some(({ text }) => hasWord(text, head))
-      : !enclosingClass(binder);
-  const bindings = findBindings([head], root).filter(isGlobal);
+    enclosingFunction(binder) ? isDeclaredGlobal(head, scopeOf(binder)) : !enclosingClass(binder);
+  const bindings = findBindings(head, root).filter(isGlobal);
   if (bindings.length > 0 && members.length === 0) return classifyAll(bindings, lookup);
-  const type = root.descendantsOfType('class_definition').find((each) => field(each, 'name')?.text === head);
+  const type = root.descendantsOfType('class_definition').find((each) => nameOf(each) === head);
   if (type) return classifyMember(members.join('.'), type, lookup);
   const imported = listPythonImports(root).filter(({ local }) => local === head);
   return combine(imported.map(({ qualified }) => classifyImport([qualified, ...members].join('.'), lookup)));
@@ -131,18 +114,12 @@ function classifyImport(qualified: string, { source, path, depth }: Lookup): Cli
   if (REDIS_CLIENT.test(qualified)) return 'redis';
   if (qualified === 'django.core.cache.cache') return 'djangoCache';
   const find = moduleFinder({ path, files: source.files });
-  for (
-    let dot = qualified.lastIndexOf('.');
-    dot > 0 && depth < MAX_DEPTH;
-    dot = qualified.lastIndexOf('.', dot - 1)
-  ) {
+  if (depth >= MAX_DEPTH) return 'other';
+  for (let dot = qualified.lastIndexOf('.'); dot > 0; dot = qualified.lastIndexOf('.', dot - 1)) {
     const home = find(qualified.slice(0, dot));
-    if (home !== null)
-      return classifyGlobal(qualified.slice(dot + 1), source.parse(source.files.readText(home) ?? ''), {
-        source,
-        path: home,
-        depth: depth + 1,
-      });
+    if (home === null) continue;
+    const root = source.parse(source.files.readText(home) ?? '');
+    return classifyGlobal(qualified.slice(dot + 1), root, { source, path: home, depth: depth + 1 });
   }
   return 'other';
 }

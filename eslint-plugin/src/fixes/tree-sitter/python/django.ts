@@ -18,31 +18,19 @@ function usesDjangoRedis({ file: { project } }: Source): boolean {
 }
 
 export function useDjangoRedisLock(dialect: Dialect): Draft | null {
-  const { source } = dialect;
-  const {
-    acquires: [acquire, other],
-    actions,
-    uses,
-  } = readLock(dialect);
+  const { acquires, actions, uses } = readLock(dialect);
+  const [acquire, other] = acquires;
   if (!acquire || other || methodName(acquire.call) !== 'add') return null;
-  if (classifyReceiver(acquire.client, source) !== 'djangoCache' || !usesDjangoRedis(source)) return null;
-  // The lock keeps its token per thread, and stores a value that `cache.get` cannot decode.
+  if (classifyReceiver(acquire.client, dialect) !== 'djangoCache' || !usesDjangoRedis(dialect)) return null;
+  // The lock stores a value that `cache.get` cannot decode.
+  if (!uses.every(({ role }) => role === 'acquire' || role === 'release')) return null;
   const releases = actions.map(({ call }) => call);
-  if (
-    !uses.every(({ role }) => role === 'acquire' || role === 'release') ||
-    !releases.every((call) => inSameFunction(call, acquire.call) && discardingStatement(call))
-  )
-    return null;
+  // The lock keeps its token per thread.
+  if (!releases.every((call) => inSameFunction(call, acquire.call) && discardingStatement(call))) return null;
   const start = findDeclarationPoint([acquire.call], releases);
-  const ttl = acquire.args[1];
-  if (
-    start?.id !== statementOf(acquire.call).id ||
-    !ttl ||
-    isNull(ttl) ||
-    argumentsOf(acquire.call).length !== 3
-  )
-    return null;
-  for (const call of releases) assertNoCleanUpAfter(call, closest(call, ['finally_clause']), source);
+  const ttl = argumentsOf(acquire.call).length === 3 && acquire.args[1];
+  if (start?.id !== statementOf(acquire.call).id || !ttl || isNull(ttl)) return null;
+  for (const call of releases) assertNoCleanUpAfter(call, closest(call, ['finally_clause']), dialect);
   const lock = freeName(['lock', 'cache_lock'], [scopeOf(start)]);
   return {
     title: 'cacheLock',

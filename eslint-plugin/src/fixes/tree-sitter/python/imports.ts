@@ -25,6 +25,8 @@ export const listPythonImports = (root: Syntax): PythonImport[] =>
     });
   });
 
+const isTopLevel = ({ statement }: PythonImport): boolean => statement.parent?.type === 'module';
+
 const isPreamble = ({ type, firstNamedChild }: Syntax): boolean =>
   type === 'future_import_statement' ||
   (type === 'expression_statement' && firstNamedChild?.type === 'string');
@@ -43,8 +45,7 @@ export class PythonImports {
   use(module: string, member: string): string {
     const find = (name: string): string | undefined =>
       this.present.find(
-        ({ qualified, local, statement }) =>
-          qualified === name && statement.parent?.id === this.root.id && this.countBindings(local) === 1,
+        (each) => each.qualified === name && isTopLevel(each) && this.countBindings(each.local) === 1,
       )?.local;
     const [direct, parent] = [find(`${module}.${member}`), find(module)];
     if (direct) return direct;
@@ -64,29 +65,20 @@ export class PythonImports {
 
   /** The import edits that go with the other edits of a draft. */
   update(edits: readonly Edit[]): Edit[] {
-    const unused = this.present.filter(({ statement, local }) => {
-      if (
-        !isStandardImport(statement) ||
-        statement.parent?.id !== this.root.id ||
-        statement.text.includes(',')
-      )
-        return false;
+    const unused = this.present.filter(isTopLevel).filter(({ statement, local }) => {
+      if (!isStandardImport(statement) || statement.text.includes(',')) return false;
       const uses = findReferences(local, this.root).filter((each) => !contains(statement, each));
       return uses.length > 0 && !staysInUse(local, uses, edits);
     });
-    return [
-      ...this.insertLines([...this.added].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1))),
-      ...unused.map(({ statement }) => removeLine(statement)),
-    ];
+    return [...this.insertAdded(), ...unused.map(({ statement }) => removeLine(statement))];
   }
 
   /** Follows isort: the standard library comes first, and `import` before `from`. */
-  private insertLines(lines: readonly string[]): Edit[] {
+  private insertAdded(): Edit[] {
+    const lines = [...this.added].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1));
     const statements = childrenOf(this.root).filter((each) => !isPreamble(each));
-    const group = statements.slice(
-      0,
-      statements.findIndex((each) => !isStandardImport(each)),
-    );
+    const firstOther = statements.findIndex((each) => !isStandardImport(each));
+    const group = statements.slice(0, firstOther);
     const last = group.at(-1);
     if (!last)
       return lines.length > 0 ? [insertAt(statements[0]?.startIndex ?? 0, `${lines.join('\n')}\n\n`)] : [];

@@ -23,8 +23,8 @@ function readCommand(call: Syntax): Command | null {
 }
 
 export function createPythonDialect(source: Source): Dialect {
-  const dialect: Dialect = {
-    source,
+  return {
+    ...source,
     commandOf: readCommand,
     checkClient({ call, client }) {
       const kind = classifyReceiver(client, source);
@@ -42,7 +42,6 @@ export function createPythonDialect(source: Source): Dialect {
     testReply: ({ call }, reply, expected) => `${expected ? '' : 'not '}${awaitPrefix(call)}${reply}`,
     visibility: ({ text }) => (text.startsWith('_') ? 'project' : 'public'),
     createWriter: () => createPythonWriter(source),
-    fixCall: (call) => fixPythonCall(call, dialect),
+    fixCall: fixPythonCall,
   };
-  return dialect;
 }

@@ -2,23 +2,18 @@
 import type { Node as Syntax } from 'web-tree-sitter';
 import { valuesOf } from '../../../frontends/python/replies.js';
 import { argumentsOf, childrenOf } from '../../../frontends/syntax.js';
-import { obstacleAt, type Command, type Source, type Writer } from '../dialect.js';
+import { obstacleAt, type Command, type LoggingWriter, type Source } from '../dialect.js';
 import { indentUnit, insertAt, reindent, withLeadingComments } from '../edits.js';
 import { guardedScript, Helpers, type HelperTemplate } from '../helpers.js';
 import { methodName } from '../nodes.js';
 import { PythonImports } from './imports.js';
-
-interface PythonWriter extends Writer {
-  /** A statement that logs a warning. @param message a Python expression */
-  readonly warn: (message: string) => string;
-}
 
 const MODULE_LOGGER =
   /^(\w+)(?:: [\w.]+)? = [\w.]*get_?(?:task_)?logger\(|^from loguru import (logger)\s*$/im;
 
 export const awaitPrefix = (call: Syntax): string => (call.parent?.type === 'await' ? 'await ' : '');
 
-export function createPythonWriter(source: Source): PythonWriter {
+export function createPythonWriter(source: Source): LoggingWriter {
   const { root, text } = source;
   const imports = new PythonImports(root);
   const helpers = new Helpers(text);
@@ -33,21 +28,18 @@ export function createPythonWriter(source: Source): PythonWriter {
       // EXPIRE also accepts a timedelta and options, but EVAL does not.
       if (name === 'expire' && (argumentsOf(call).length !== 2 || !args.every(isInteger)))
         throw obstacleAt(source, 'otherCommand', call);
-      const helper = helpers.use(
-        [name === 'del' ? '_release_owned_lock' : '_renew_owned_lock'],
-        pythonGuardTemplate(command, warn),
-      );
+      const verb = name === 'del' ? 'release' : 'renew';
+      const helper = helpers.use([`_${verb}_owned_lock`], pythonGuardTemplate(command, warn));
       return `${helper}(${[client.text, key.text, token, ...args.map((each) => each.text)].join(', ')})`;
     },
     finish(edits) {
       // A helper must be defined before module-level code calls it.
       const offset = Math.min(...edits.filter((edit) => edit.text !== '').map(({ range }) => range[0]));
       const first = childrenOf(root).find(({ endIndex }) => endIndex > offset) ?? root;
+      const { startIndex } = withLeadingComments(first);
       const added = helpers
         .list()
-        .map((code) =>
-          insertAt(withLeadingComments(first).startIndex, `${reindent(code, indentUnit(text))}\n\n`),
-        );
+        .map((code) => insertAt(startIndex, `${reindent(code, indentUnit(text))}\n\n`));
       return [...imports.update([...added, ...edits]), ...added, ...edits];
     },
   };
@@ -62,7 +54,7 @@ function isInteger(node: Syntax): boolean {
   );
 }
 
-function pythonGuardTemplate({ call, name: command }: Command, warn: PythonWriter['warn']): HelperTemplate {
+function pythonGuardTemplate({ call, name: command }: Command, warn: LoggingWriter['warn']): HelperTemplate {
   const isRenewal = command === 'expire';
   const [test, action] = guardedScript(isRenewal ? methodName(call) : 'del');
   const ttl = isRenewal ? ', ttl' : '';
