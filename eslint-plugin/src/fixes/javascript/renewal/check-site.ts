@@ -8,12 +8,13 @@
 import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import type { LateWrite } from '../../../locks/work/outline.js';
 import { functionOf } from '../../../semantic/ast.js';
+import { isPure } from '../../../semantic/purity.js';
 import { conditionsOf } from '../../../semantic/reply-uses.js';
-import { nodesIn, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { bindingOf, isReassigned } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
-import { Obstacle, type DraftEdit } from '../../plan/draft.js';
+import type { DraftEdit } from '../../plan/draft.js';
 import {
   declareBefore,
   indent,
@@ -24,18 +25,15 @@ import {
   withParentheses,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
-import { isPure } from '../../../semantic/purity.js';
 
-export type CheckSite =
-  /** `place` is a statement, or the body of an arrow function. */
-  | { readonly kind: 'before'; readonly place: Node }
-  | { readonly kind: 'afterRead'; readonly place: Node; readonly read: Node };
+export interface CheckSite {
+  /** A statement, or the body of an arrow function. */
+  readonly place: Node;
+  /** An `await` in it that has to move in front of the check. */
+  readonly read?: Node;
+}
 
-const SIMPLE_STATEMENTS: ReadonlySet<string> = new Set([
-  'ExpressionStatement',
-  'ReturnStatement',
-  'VariableDeclaration',
-]);
+const SIMPLE_STATEMENTS = ['ExpressionStatement', 'ReturnStatement', 'VariableDeclaration'];
 
 const isArrowBody = (node: Node): boolean =>
   node.parent?.type === 'ArrowFunctionExpression' && node.parent.body === node;
@@ -47,56 +45,48 @@ const takesStatement = (node: Node): boolean =>
 export const findInsertionPlace = (node: Node): Node =>
   [node, ...ancestorsOf(node)].find((one) => takesStatement(one) || isArrowBody(one)) ?? node;
 
-/** @param isPlainRead false for an `await` that contains another edit, and so cannot move */
-export function matchCheckBefore(
-  { site, wait }: LateWrite,
-  isPlainRead: (read: Node) => boolean,
-): CheckSite | Obstacle {
-  const around = [site, ...ancestorsOf(site)];
-  const statement = around.find(takesStatement) ?? site;
+/** True if a node runs only under a condition that lies within `root`. */
+export const isConditionalIn = (root: Node, node: Node): boolean =>
+  listPathIn(root, node).some((one) => conditionsOf(one).length > 0);
+
+/** A node and those of its ancestors that lie below `root`. */
+const listPathIn = (root: Node, node: Node): Node[] =>
+  [node, ...ancestorsOf(node)].filter((one) => one !== root && contains(root, one));
+
+/** True if the lease may be lost between a check in front of a statement and a write within it: in a loop, or at an earlier wait. */
+export const waitsBetween = (place: Node, site: Node, waits: Iterable<Node>): boolean =>
+  ancestorsOf(site).some((node) => isLoop(node) && contains(place, node)) ||
   // An `await` around the write itself is that of an earlier iteration.
-  const waitsWithin = (place: Node): boolean =>
-    contains(place, wait) &&
-    ((wait.range[1] <= site.range[1] && !contains(wait, site)) ||
-      around.some((node) => isLoop(node) && contains(place, node)));
-  const place = [statement, findInsertionPlace(site)].find((one) => !waitsWithin(one));
-  if (place) return { kind: 'before', place };
-  return mayRunFirst(wait, statement) && isPlainRead(wait)
-    ? { kind: 'afterRead', place: statement, read: wait }
-    : new Obstacle('writeInExpression', spanOf(site));
+  [...waits].some((wait) => contains(place, wait) && wait.range[1] <= site.range[1] && !contains(wait, site));
+
+/** @param edited the nodes with other edits; an `await` around one of them cannot move */
+export function matchCheckBefore({ site, wait }: LateWrite, edited: readonly Node[]): CheckSite | null {
+  const statement = [site, ...ancestorsOf(site)].find(takesStatement) ?? site;
+  for (const place of [statement, findInsertionPlace(site)])
+    if (!contains(place, wait) || !waitsBetween(place, site, [wait])) return { place };
+  const mayMove = mayRunFirst(wait, statement) && !edited.some((node) => contains(wait, node));
+  return mayMove ? { place: statement, read: wait } : null;
 }
 
 /** True if a statement always evaluates the read, and nothing before it could tell that it has moved. */
 function mayRunFirst(read: Node, statement: Node): boolean {
-  const isConditional = [read, ...ancestorsOf(read)].some(
-    (node) =>
-      node !== statement &&
-      contains(statement, node) &&
-      (isFunction(node) ||
-        node.type === 'ChainExpression' ||
-        node.type === 'LogicalExpression' ||
-        conditionsOf(node).length > 0),
-  );
+  const maySkip = (node: Node): boolean =>
+    isFunction(node) || node.type === 'ChainExpression' || node.type === 'LogicalExpression';
+  const isConditional = isConditionalIn(statement, read) || listPathIn(statement, read).some(maySkip);
   const isAffected = nodesIn(statement).some((node) => {
     const variable = bindingOf(node);
     return node.range[1] <= read.range[0] && (!isPure(node) || (!!variable && isReassigned(variable)));
   });
-  return (
-    read.type === 'AwaitExpression' &&
-    SIMPLE_STATEMENTS.has(statement.type) &&
-    !!statementsIn(statement.parent) &&
-    !isConditional &&
-    !isAffected
-  );
+  const isSimple = SIMPLE_STATEMENTS.includes(statement.type) && !!statementsIn(statement.parent);
+  return read.type === 'AwaitExpression' && isSimple && !isConditional && !isAffected;
 }
 
-export function writeCheck(site: CheckSite, check: string, names: Names): DraftEdit[] {
-  const { place } = site;
-  if (site.kind === 'before') return insertStatement(place, check);
+export function writeCheck({ place, read }: CheckSite, check: string, names: Names): DraftEdit[] {
+  if (!read) return insertStatement(place, check);
   const name = names.declare(functionOf(place) ?? place, 'result', 'value');
   return [
-    insertBefore(place, lines(`const ${name} = ${textOf(site.read)};`, check)),
-    replaceRange(site.read, withParentheses(site.read), name),
+    insertBefore(place, lines(`const ${name} = ${textOf(read)};`, check)),
+    replaceRange(read, withParentheses(read), name),
   ];
 }
 

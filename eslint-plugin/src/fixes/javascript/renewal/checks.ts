@@ -2,7 +2,7 @@
  * Checks the lease before the first write of each unit of work, in the section or in a function that the lease can be passed to.
  * `units.ts` says which write is the first, and `error-path.ts` where a check may throw. Every other write keeps its finding.
  */
-import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
+import { ancestorsOf } from 'lockproof-engine/syntax';
 import { listOutlines, listUnreportedWork, type WorkSection } from '../../../locks/work/index.js';
 import type { LateWrite, Outline, WorkCall } from '../../../locks/work/outline.js';
 import { targetOf } from '../../../semantic/definitions.js';
@@ -10,7 +10,7 @@ import { fileOf, spanOf } from '../../../semantic/sources.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { Obstacle, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import type { Names } from '../text/names.js';
-import { matchCheckBefore, writeCheck, type CheckSite } from './check-site.js';
+import { matchCheckBefore, waitsBetween, writeCheck, type CheckSite } from './check-site.js';
 import { ErrorPath } from './error-path.js';
 import {
   matchLeaseParameter,
@@ -71,7 +71,8 @@ export function matchChecks(section: WorkSection, { editsOtherFiles, reportsLoss
   const at = unchecked[0]?.at;
   const caveats: Caveat[] = hasEdits(root) ? [{ change: 'stopsWrites' }] : [];
   if (at) caveats.push({ change: 'uncheckedWrite', at });
-  return { root, checkedWrites: matcher.listCheckedWrites(), unchecked, caveats };
+  const checkedWrites = [...matcher.checked].filter((write) => !matcher.obstacles.has(write));
+  return { root, checkedWrites, unchecked, caveats };
 }
 
 const listLateWrites = (outline: Outline): Node[] =>
@@ -83,15 +84,11 @@ class CheckMatcher {
   private readonly section: WorkSection;
   private readonly editsOtherFiles: boolean;
   private readonly matched = new Map<Outline, FunctionChecks>();
-  private readonly checked = new Set<Node>();
+  readonly checked = new Set<Node>();
 
   constructor(section: WorkSection, editsOtherFiles: boolean) {
     this.section = section;
     this.editsOtherFiles = editsOtherFiles;
-  }
-
-  listCheckedWrites(): Node[] {
-    return [...this.checked].filter((write) => !this.obstacles.has(write));
   }
 
   /** @param isFollowed true if the caller writes after the function has returned */
@@ -108,8 +105,8 @@ class CheckMatcher {
     for (const call of outline.calls) own.handovers.push(...this.matchHandover(call, frame));
     const edited = [...outline.lateWrites.keys(), ...own.handovers.map(({ call }) => call)];
     for (const write of outline.lateWrites.values()) {
-      const site = this.matchWrite(write, frame, (read) => !edited.some((node) => contains(read, node)));
-      if (site && !own.sites.some(({ kind, place }) => kind === site.kind && place === site.place))
+      const site = this.matchWrite(write, frame, edited);
+      if (site && !own.sites.some(({ place, read }) => !read === !site.read && place === site.place))
         own.sites.push(site);
     }
     return own;
@@ -119,26 +116,22 @@ class CheckMatcher {
    * The check stands directly in front of the write if it may. Otherwise it moves out to an enclosing statement, such as the `try`
    * in a loop's body, so that the loop at least starts no further pass.
    */
-  private matchWrite(write: LateWrite, frame: Frame, isPlainRead: (read: Node) => boolean): CheckSite | null {
+  private matchWrite(write: LateWrite, frame: Frame, edited: readonly Node[]): CheckSite | null {
     const { site, mayCheck } = write;
     const { outline, order } = frame;
-    if (!mayCheck || !order.isFirst(site)) {
-      this.obstacles.set(site, new Obstacle(mayCheck ? 'followsWrite' : 'writeInCleanUp', spanOf(site)));
+    const reason = !mayCheck ? 'writeInCleanUp' : order.isFirst(site) ? null : 'followsWrite';
+    const direct = reason ? null : matchCheckBefore(write, edited);
+    if (!direct) {
+      this.obstacles.set(site, new Obstacle(reason ?? 'writeInExpression', spanOf(site)));
       return null;
     }
-    const direct = matchCheckBefore(write, isPlainRead);
-    const result = direct instanceof Obstacle ? direct : (findObstacleAt(direct.place, frame) ?? direct);
-    if (!(result instanceof Obstacle)) {
-      this.checked.add(site);
-      return result;
-    }
-    const place =
-      direct instanceof Obstacle
-        ? undefined
-        : ancestorsOf(direct.place).find((one) => outline.afterWait.has(one) && !findObstacleAt(one, frame));
-    if (place && !waitsBetween(place, site, outline)) this.checked.add(site);
-    else this.obstacles.set(site, result);
-    return place ? { kind: 'before', place } : null;
+    const obstacle = findObstacleAt(direct.place, frame);
+    const takesCheck = (one: Node): boolean => outline.afterWait.has(one) && !findObstacleAt(one, frame);
+    const place = obstacle && ancestorsOf(direct.place).find(takesCheck);
+    if (obstacle && (!place || waitsBetween(place, site, outline.waits))) this.obstacles.set(site, obstacle);
+    else this.checked.add(site);
+    if (!obstacle) return direct;
+    return place ? { place } : null;
   }
 
   private matchHandover(workCall: WorkCall, frame: Frame): Handover[] {
@@ -189,11 +182,6 @@ class CheckMatcher {
 
 const findObstacleAt = (place: Node, { order, errors }: Frame): Obstacle | null =>
   order.interruptsBatch(place) ? new Obstacle('followsWrite', spanOf(place)) : errors.fromThrow(place);
-
-/** True if the lease may be lost between a check in front of a statement and a write within it. */
-const waitsBetween = (place: Node, site: Node, { waits }: Outline): boolean =>
-  ancestorsOf(site).some((node) => isLoop(node) && contains(place, node)) ||
-  [...waits].some((wait) => contains(place, wait) && wait.range[1] <= site.range[1] && !contains(wait, site));
 
 export function writeChecks({ root }: Checks, lease: LeaseName, names: Names): DraftEdit[] {
   const edits: DraftEdit[] = [];

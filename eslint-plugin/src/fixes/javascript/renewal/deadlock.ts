@@ -17,12 +17,8 @@ export function findNestedWait({ key, work }: WorkSection): Node | undefined {
   const leadsToWait = (call: CallExpression, isWaiting: boolean, depth: number): boolean => {
     const waits = isWaiting || waitsForEver(call);
     if (call === site) return waits;
-    return (
-      depth < MAX_DEPTH &&
-      listFunctions(call.callee, work.fn).some((fn) =>
-        listAwaitedCalls(fn).some((inner) => leadsToWait(inner, waits, depth + 1)),
-      )
-    );
+    const targets = depth < MAX_DEPTH ? listFunctions(call.callee, work.fn) : [];
+    return targets.some((fn) => listAwaitedCalls(fn).some((inner) => leadsToWait(inner, waits, depth + 1)));
   };
   const calls = listOutlines(work).flatMap((outline) =>
     outline === work ? [...work.waits].map(unwrap) : listAwaitedCalls(outline.fn),
@@ -36,24 +32,18 @@ const listAwaitedCalls = once((fn: FunctionNode): CallExpression[] =>
     .filter((call) => findConsumer(call)),
 );
 
+/** The jumps that may end a loop. */
+export const listExits = (loop: Node): Node[] =>
+  nodesIn(loop).filter((node) => isJump(node) && node.type !== 'ContinueStatement');
+
 /** True in a loop that only the call's success ends, and in a function that calls itself. */
 function waitsForEver(call: CallExpression): boolean {
   const fn = functionOf(call);
   const isEndless = (loop: Node): boolean =>
     'test' in loop &&
     (!loop.test || loop.test.type === 'Literal' || testsOf(call).some(({ node }) => node === loop.test)) &&
-    !nodesIn(loop).some(
-      (node) =>
-        isJump(node) &&
-        node.type !== 'ContinueStatement' &&
-        functionOf(node) === fn &&
-        outcomeAt(node, call) !== true,
-    );
-  return (
-    ancestorsOf(call).some((node) => isLoop(node) && isEndless(node)) ||
-    (!!fn &&
-      listAwaitedCalls(fn).some(
-        (other) => calleeName(other) === functionName(fn) && listFunctions(other.callee).includes(fn),
-      ))
-  );
+    listExits(loop).every((exit) => functionOf(exit) !== fn || outcomeAt(exit, call) === true);
+  if (ancestorsOf(call).filter(isLoop).some(isEndless)) return true;
+  const namesakes = fn ? listAwaitedCalls(fn).filter((other) => calleeName(other) === functionName(fn)) : [];
+  return namesakes.flatMap(({ callee }) => listFunctions(callee)).some((target) => target === fn);
 }

@@ -9,6 +9,7 @@
 import {
   ancestorsOf,
   contains,
+  endsWithThrow,
   isFunction,
   isJump,
   isPromiseMethod,
@@ -19,24 +20,23 @@ import {
   findConsumer,
   isCall,
   isCertainWrite,
-  isListMethod,
   isLeftToRun,
+  isListMethod,
   mayHaveEffect,
   type Call,
 } from '../../../locks/work/calls.js';
 import type { WorkSection } from '../../../locks/work/index.js';
 import type { Outline } from '../../../locks/work/outline.js';
 import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/ast.js';
+import { isCollection } from '../../../semantic/clients.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { chainedCall } from '../../../semantic/functions.js';
-import { conditionsOf } from '../../../semantic/reply-uses.js';
+import { FILE } from '../../../semantic/reach.js';
 import { nodesIn, spanOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { catchObstacle, Obstacle } from '../../plan/draft.js';
 import { followRejection, followThrow, type ErrorStop } from '../command/unhandled.js';
-import { isCollection } from '../../../semantic/clients.js';
-import { FILE } from '../../../semantic/reach.js';
+import { isConditionalIn } from './check-site.js';
 
 /** The way of an error out of one function of the work. Each method returns what stands in that way, or null. */
 export class ErrorPath {
@@ -100,7 +100,7 @@ export class ErrorPath {
   private findReaction({ block, handler, finalizer }: TSESTree.TryStatement): Node | null {
     if (contains(block, this.section.acquire) && this.releasesIn(block)) return null;
     if (handler && !this.passesErrorOn(handler.body)) return handler;
-    return finalizer && this.doesMoreThanCleanUp(finalizer) ? finalizer : null;
+    return finalizer && (mayDropError(finalizer) || this.writesInCleanUp(finalizer)) ? finalizer : null;
   }
 
   private findHandlerOf(link: CallExpression): Node | null {
@@ -114,25 +114,14 @@ export class ErrorPath {
 
   /** True for a handler that may log, roll back and release, and then always throws. */
   private passesErrorOn(body: Node): boolean {
-    return (
-      statementsIn(body)?.at(-1)?.type === 'ThrowStatement' &&
-      !mayDropError(body) &&
-      this.listWrites(body).length === 0
-    );
-  }
-
-  private doesMoreThanCleanUp(finalizer: Node): boolean {
-    return mayDropError(finalizer) || this.writesInCleanUp(finalizer);
+    return endsWithThrow(body) && !mayDropError(body) && this.listWrites(body).length === 0;
   }
 
   /** An unknown call in a `finally` mostly closes something. Behind a condition, as in `if (!isDone)`, it may undo the work. */
   private writesInCleanUp(body: Node): boolean {
-    const isConditional = (call: Call): boolean =>
-      [call, ...ancestorsOf(call)].some(
-        (node) => node !== body && contains(body, node) && conditionsOf(node).length > 0,
-      );
     return this.listWrites(body).some(
-      (call) => (isCertainWrite(call) && !isOnCollection(call)) || (hasPromise(call) && isConditional(call)),
+      (call) =>
+        (isCertainWrite(call) && !isOnCollection(call)) || (hasPromise(call) && isConditionalIn(body, call)),
     );
   }
 

@@ -16,10 +16,8 @@ import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sourc
 import { statementsIn } from '../../../semantic/statements.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
-import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
+import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { OPTION } from '../token/move/widening.js';
-import { addTokenMember } from '../token/move/write.js';
 import { findOwnShape, type Shape } from '../signature/shapes.js';
 import {
   append,
@@ -32,6 +30,8 @@ import {
   replaceRange,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
+import { OPTION } from '../token/move/widening.js';
+import { addTokenMember } from '../token/move/write.js';
 
 type Field = TSESTree.PropertyDefinition | TSESTree.TSParameterProperty;
 
@@ -44,39 +44,20 @@ export interface TokenVariable {
   readonly acquire: CallExpression;
 }
 
-interface Getter {
-  readonly kind: 'getter';
-  readonly field: Field;
-  /** The member that the getter follows; null if the class has the getter already. */
-  readonly after: Node | null;
-  readonly isLease: boolean;
-  /** The interfaces through which the work sees the object. */
+export interface Exposure {
+  /** The property from which the work can read the token afterwards. */
+  readonly property: string;
+  /** The interfaces and type literals that gain it. */
   readonly types: readonly Shape[];
+  readonly write: (names: Names) => DraftEdit[];
 }
-
-interface ObjectHandles {
-  readonly kind: 'objects';
-  readonly token: TokenVariable;
-  readonly handles: readonly TSESTree.ObjectExpression[];
-  readonly types: readonly Shape[];
-}
-
-interface FunctionHandle {
-  readonly kind: 'function';
-  readonly token: TokenVariable;
-  readonly handle: Node;
-  readonly statement: Node;
-  readonly type: Node | undefined;
-}
-
-export type Exposure = { readonly property: string } & (FunctionHandle | Getter | ObjectHandles);
 
 const keyOf = (field: Field): Node => (field.type === 'PropertyDefinition' ? field.key : patternOf(field));
 
 const spell = (key: Node): string | null =>
   key.type === 'PrivateIdentifier' ? textOf(key) : propertyName(key);
 
-const withBaseClasses = (type: Node): Node[] => [type, ...supertypesOf(type).filter(isClass)];
+const withBaseClasses = (type: Node): ClassNode[] => [type, ...supertypesOf(type)].filter(isClass);
 
 const findField = (type: Node, property: string): Field | undefined =>
   withBaseClasses(type)
@@ -93,7 +74,7 @@ export function hidesField(type: Node, property: string): boolean {
   return !!field && isHidden(field);
 }
 
-/** Null unless the objects are of one class, and it or an interface hides the property. */
+/** Null unless the objects are of one class, and it or an interface hides the property. @param types the interfaces through which the work sees them */
 export function matchGetter(
   objects: readonly Node[],
   { property: hidden, isLease = false }: TokenHolder,
@@ -106,11 +87,18 @@ export function matchGetter(
   const field = findField(made.node, hidden);
   // An interface declares the token as a string.
   if (!field || (types.length > 0 && !isLease && !isDeclaredString(field))) return null;
-  const exposure = { kind: 'getter', field, isLease, types: [...new Set(types)] } as const;
-  if (!isHidden(field) && !isLease)
-    return types.length > 0 ? { ...exposure, property: hidden, after: null } : null;
-  const classes = withBaseClasses(made.node).filter(isClass);
+  const expose = (property: string, ...edits: DraftEdit[]): Exposure => ({
+    property,
+    types,
+    write: () => [
+      ...edits,
+      ...[...new Set(types)].flatMap((type) => addTokenMember(type, isLease, property)),
+    ],
+  });
+  if (!isHidden(field) && !isLease) return types.length > 0 ? expose(hidden) : null;
+  const classes = withBaseClasses(made.node);
   const members = classes.find((one) => contains(one, field))?.body.body ?? [];
+  const read = `this.${hidden}${isLease ? '?.token' : ''}`;
   const existing = members.find(
     (member) =>
       member.type === 'MethodDefinition' &&
@@ -118,39 +106,41 @@ export function matchGetter(
       member.key.type === 'Identifier' &&
       (member.accessibility ?? 'public') === 'public' &&
       isFunction(member.value) &&
-      resultsOf(member.value).map(textOf).join() === readToken(exposure),
+      resultsOf(member.value).map(textOf).join() === read,
   );
-  const taken = classes
-    .flatMap(nodesIn)
-    .map((node) =>
-      node.type === 'MemberExpression'
-        ? spell(node.property)
-        : node.parent?.type === 'ClassBody' && 'key' in node
-          ? spell(node.key)
-          : null,
-    );
-  const property = existing
-    ? propertyName(existing)
-    : [OPTION, 'lockToken'].find((name) => !taken.includes(name));
+  if (existing) return expose(propertyName(existing) ?? '');
+  const taken = classes.flatMap(nodesIn).map((node) => {
+    if (node.type === 'MemberExpression') return spell(node.property);
+    return node.parent?.type === 'ClassBody' && 'key' in node ? spell(node.key) : null;
+  });
+  const property = [OPTION, 'lockToken'].find((name) => !taken.includes(name));
   const after = members.findLast(
     (one) => one.type === 'PropertyDefinition' || propertyName(one) === 'constructor',
   );
-  return property && after ? { ...exposure, property, after: existing ? null : after } : null;
+  if (!property || !after) return null;
+  const type = writeType(field);
+  const getter = block(
+    `get ${property}()${type && isLease ? ': string | undefined' : type}`,
+    `return ${read};`,
+  );
+  const isSpaced = sourceOf(after).lines[after.loc.end.line]?.trim() === '';
+  return expose(property, insertAfter(after, isSpaced ? lines('', getter) : getter));
 }
 
-const readToken = ({ field, isLease }: Pick<Getter, 'field' | 'isLease'>): string =>
-  `this.${spell(keyOf(field))}${isLease ? '?.token' : ''}`;
+/** A parameter property is always a plain name. */
+const declarationOf = (field: Field): TSESTree.Identifier | TSESTree.PropertyDefinition =>
+  field.type === 'PropertyDefinition' ? field : (patternOf(field) as TSESTree.Identifier);
 
-const declarationOf = (field: Field): Node =>
-  field.type === 'PropertyDefinition' ? field : patternOf(field);
+/** The annotation of a field, for a getter that returns it; empty if it has none. */
+function writeType(field: Field): string {
+  const { typeAnnotation, optional } = declarationOf(field);
+  return typeAnnotation ? textOf(typeAnnotation) + (optional ? ' | undefined' : '') : '';
+}
 
 /** Also true for a field whose type is inferred from the value that it starts with. */
 function isDeclaredString(field: Field): boolean {
-  const declaration = declarationOf(field);
-  const annotation = 'typeAnnotation' in declaration && declaration.typeAnnotation;
-  return annotation
-    ? nodesIn(annotation).at(1)?.type === 'TSStringKeyword'
-    : field.type === 'PropertyDefinition';
+  const type = declarationOf(field).typeAnnotation?.typeAnnotation;
+  return type ? type.type === 'TSStringKeyword' : field.type === 'PropertyDefinition';
 }
 
 const listBranches = (node: Node): Node[] =>
@@ -177,20 +167,15 @@ export function matchHandleField(maker: FunctionNode, token: TokenVariable): Exp
   const isDeclaredElsewhere = maker.parent.type === 'VariableDeclarator' && !!maker.parent.id.typeAnnotation;
   const values = held.map((one) => resolve(one));
   if (!handle || isDeclaredElsewhere || !values.every((one) => functionOf(one) === maker)) return null;
-  const declared = [maker, ...signaturesOf(maker)].flatMap(({ returnType }) =>
-    returnType ? listResultTypes(returnType.typeAnnotation) : [],
-  );
-  const base = { property: OPTION, token };
+  const declared = [maker, ...signaturesOf(maker)].flatMap(({ returnType }) => listResultTypes(returnType));
   if (values.every((one) => takesToken(one, id))) {
     const types = declared.flatMap((type) => findOwnShape(type) ?? []);
-    return types.length === declared.length
-      ? {
-          ...base,
-          kind: 'objects',
-          handles: values.filter((one) => !objectProperty(one, OPTION)),
-          types: [...new Set(types)],
-        }
-      : null;
+    const lacking = values.filter((one) => !objectProperty(one, OPTION));
+    const write = (): DraftEdit[] => [
+      ...lacking.map((one) => insertIntoList(one.properties, Infinity, writeProperty(one, token))),
+      ...[...new Set(types)].flatMap((type) => addTokenMember(type, false)),
+    ];
+    return types.length === declared.length ? { property: OPTION, types, write } : null;
   }
   const [{ parent: statement }, [type, another]] = [handle, declared];
   // Without a declared type, each function that TypeScript sees returned needs the property.
@@ -198,13 +183,12 @@ export function matchHandleField(maker: FunctionNode, token: TokenVariable): Exp
   const isUntyped = !bindingOf(handle)?.identifiers[0]?.typeAnnotation;
   // In a variable, a parameter would lose the type that the result gives it.
   const isPlain = values.every((one) => isFunction(one) && one.params.length === 0);
-  return isOnly &&
-    isUntyped &&
-    isPlain &&
-    statement?.type === 'ReturnStatement' &&
-    statementsIn(statement.parent)
-    ? { ...base, kind: 'function', handle, statement, type }
-    : null;
+  const isReturned = statement?.type === 'ReturnStatement' && statementsIn(statement.parent);
+  const write = (names: Names) => [
+    ...writeFunctionProperty(handle, token, names),
+    ...widenFunctionType(type),
+  ];
+  return isOnly && isUntyped && isPlain && isReturned ? { property: OPTION, types: [], write } : null;
 }
 
 /** True for an object whose `token` is free, or yields this token already. */
@@ -215,48 +199,13 @@ function takesToken(node: Node, token: Node): node is TSESTree.ObjectExpression 
 }
 
 /** `A` and `B` for `Promise<A | B | null>`. */
-export function listResultTypes(type: Node): Node[] {
+export function listResultTypes(type: Node | undefined): Node[] {
+  if (!type) return [];
+  if (type.type === 'TSTypeAnnotation') return listResultTypes(type.typeAnnotation);
   if (type.type === 'TSUnionType') return type.types.flatMap(listResultTypes);
   if (type.type === 'TSTypeReference' && propertyName(type.typeName) === 'Promise')
     return type.typeArguments?.params.flatMap(listResultTypes) ?? [];
   return ['TSLiteralType', 'TSNullKeyword', 'TSUndefinedKeyword'].includes(type.type) ? [] : [type];
-}
-
-export function writeExposure(exposure: Exposure, names: Names): DraftEdit[] {
-  switch (exposure.kind) {
-    case 'getter':
-      return [
-        ...writeGetter(exposure),
-        ...exposure.types.flatMap((type) => addTokenMember(type, exposure.isLease, exposure.property)),
-      ];
-    case 'objects':
-      return [
-        ...exposure.handles.map((handle) =>
-          insertIntoList(handle.properties, Infinity, writeProperty(handle, exposure.token)),
-        ),
-        ...exposure.types.flatMap((type) => addTokenMember(type, false)),
-      ];
-    case 'function':
-      return [
-        ...writeFunctionProperty(exposure, names),
-        ...(exposure.type ? widenFunctionType(exposure.type) : []),
-      ];
-  }
-}
-
-function writeGetter({ field, after, property, isLease }: Exposure & Getter): DraftEdit[] {
-  if (!after) return [];
-  const declaration = declarationOf(field);
-  const annotation = 'typeAnnotation' in declaration && declaration.typeAnnotation;
-  const isOptional = 'optional' in declaration && declaration.optional;
-  const type = !annotation
-    ? ''
-    : isLease
-      ? ': string | undefined'
-      : textOf(annotation) + (isOptional ? ' | undefined' : '');
-  const getter = block(`get ${property}()${type}`, `return ${readToken({ field, isLease })};`);
-  const isSpaced = sourceOf(after).lines[after.loc.end.line]?.trim() === '';
-  return [insertAfter(after, isSpaced ? lines('', getter) : getter)];
 }
 
 /** A lock object whose own method acquires may get its token only then. */
@@ -268,22 +217,20 @@ function writeProperty(handle: Node, { id, member, acquire }: TokenVariable): st
   return code === OPTION ? OPTION : `${OPTION}: ${code}`;
 }
 
-function writeFunctionProperty({ handle, statement, token }: FunctionHandle, names: Names): DraftEdit[] {
+function writeFunctionProperty(handle: Node, token: TokenVariable, names: Names): DraftEdit[] {
+  const { parent: statement = handle } = handle;
   const assign = (name: string): string => `${name}.${OPTION} = ${token.id.name}${token.member};`;
   if (handle.type === 'Identifier') return [insertBefore(statement, assign(handle.name))];
-  const [name, [start]] = [
-    names.declare(statement.parent ?? statement, 'release', 'unlock'),
-    statement.range,
-  ];
+  const name = names.declare(statement.parent ?? statement, 'release', 'unlock');
+  const [start] = statement.range;
   return [
     replaceRange(statement, [start, start + 'return'.length], `const ${name} =`),
     insertAfter(statement, lines(assign(name), `return ${name};`)),
   ];
 }
 
-function widenFunctionType(type: Node): DraftEdit[] {
+function widenFunctionType(type: Node | undefined): DraftEdit[] {
   const member = ` & { ${OPTION}?: string }`;
-  return type.type === 'TSFunctionType'
-    ? [prepend(type, '('), append(type, `)${member}`)]
-    : [append(type, member)];
+  if (type?.type === 'TSFunctionType') return [prepend(type, '('), append(type, `)${member}`)];
+  return type ? [append(type, member)] : [];
 }

@@ -2,23 +2,22 @@
 import { contains } from 'lockproof-engine/syntax';
 import { describeSection, listUnreportedSections, type WorkSection } from '../../../locks/work/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
-import { spanOf } from '../../../semantic/sources.js';
 import { mayImportRuntime } from '../../manifest.js';
 import {
   catchObstacle,
+  decline,
   Obstacle,
   type Candidate,
   type Caveat,
   type Draft,
-  type DraftEdit,
 } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { Names } from '../text/names.js';
 import { hasEdits, matchChecks, writeChecks, type Checks } from './checks.js';
 import { findNestedWait } from './deadlock.js';
 import { swapInLease, swapInWithLock } from './inline-lock.js';
-import { matchKeptLease, writeKeptLease } from './kept-lease.js';
-import { matchLeaseVariable, matchRuntimeLease, writeRuntimeLease } from './runtime-lease.js';
+import { keepLease } from './kept-lease.js';
+import { matchLeaseVariable, turnOnRenewal } from './runtime-lease.js';
 import { verifyRenewal } from './verify.js';
 
 /** Lazily, best first. Empty for the message of another rule. */
@@ -26,15 +25,13 @@ export function* listRenewals(request: FixRequest): Generator<Candidate> {
   const { file, messageId, node } = request;
   if (messageId !== 'unrenewedLease' && messageId !== 'uncheckedWrite') return;
   const section = findWorkSection(request);
-  if (!section) {
-    yield new Obstacle('workNotInTry', spanOf(node));
-    return;
-  }
-  const best = catchObstacle(() => draftRenewal(file, section, true));
+  const draft = (editsOtherFiles: boolean): Draft | Obstacle =>
+    catchObstacle(() => draftRenewal(file, section ?? decline('workNotInTry', node), editsOtherFiles));
+  const best = draft(true);
   yield best;
   // ESLint cannot edit the callbacks in other files.
   if (!(best instanceof Obstacle) && best.edits.some(({ path = file.path }) => path !== file.path))
-    yield catchObstacle(() => draftRenewal(file, section, false));
+    yield draft(false);
 }
 
 /** `withLock` ends the finding of a lock that does not renew, so for that finding it has to check every write. */
@@ -55,73 +52,57 @@ function findWorkSection({ file, lock, finding, node }: FixRequest): WorkSection
   return listUnreportedSections(file.locks()).find(({ acquire }) => acquire === node) ?? null;
 }
 
-function draftRenewal(file: OpenFile, section: WorkSection, editsOtherFiles: boolean): Draft | Obstacle {
+function draftRenewal(file: OpenFile, section: WorkSection, editsOtherFiles: boolean): Draft {
   const { key, renewal } = section;
-  const obstacle = renewal ? null : findObstacle(section);
-  if (obstacle) return obstacle;
+  if (!renewal) assertRenewable(section);
   const checks = matchChecks(section, { editsOtherFiles });
   const draft = renewal ? addChecks(section, checks) : startRenewal(file, section, checks);
-  if (draft instanceof Obstacle) return draft;
-  const caveats: Caveat[] = [
-    ...(renewal ? [] : ([{ change: 'keepsLease' }, { change: 'limitsHold' }] as const)),
-    ...checks.caveats,
-    ...(draft.caveats ?? []),
-  ];
+  const started: Caveat[] = renewal ? [] : [{ change: 'keepsLease' }, { change: 'limitsHold' }];
   return {
     ...draft,
     title: 'renewLease',
-    caveats,
+    caveats: [...started, ...checks.caveats, ...(draft.caveats ?? [])],
     verify: (verifier) => verifyRenewal(verifier, key, checks.checkedWrites),
   };
 }
 
-/** What rules out any renewal. */
-function findObstacle(section: WorkSection): Obstacle | null {
+/** Declines a lock for which any renewal would be wrong. */
+function assertRenewable(section: WorkSection): void {
   const { key, acquire, strayRelease, outliner } = section;
   const { library } = key.keyState.acquire;
-  if (library && library !== 'lockproof') return new Obstacle('libraryLock', spanOf(acquire));
+  if (library && library !== 'lockproof') decline('libraryLock', acquire);
   const detached = strayRelease ?? outliner.handoff;
-  if (detached) return new Obstacle('releaseInCallback', spanOf(detached));
+  if (detached) decline('releaseInCallback', detached);
   const nested = findNestedWait(section);
-  return nested ? new Obstacle('waitsForItself', spanOf(nested)) : null;
+  if (nested) decline('waitsForItself', nested);
 }
 
-function startRenewal(file: OpenFile, section: WorkSection, checks: Checks): Draft | Obstacle {
+function startRenewal(file: OpenFile, section: WorkSection, checks: Checks): Draft {
   const own = catchObstacle(() => renewInPlace(file, section, checks));
-  if (own && !(own instanceof Obstacle)) return own;
-  const lease = matchKeptLease(section);
-  if (lease instanceof Obstacle) return lease;
-  const caveats: Caveat[] = lease.token.exposure ? [{ change: 'exposesToken' }] : [];
-  return writeDraft(
-    (names) => writeKeptLease(lease, checks, names),
-    [...(lease.set?.caveats ?? []), ...caveats],
-  );
+  return own && !(own instanceof Obstacle) ? own : writeDraft((names) => keepLease(section, checks, names));
 }
 
 /** The shorter fix, for a function that acquires and releases by itself. */
-function renewInPlace(file: OpenFile, section: WorkSection, checks: Checks): Candidate {
+function renewInPlace(file: OpenFile, section: WorkSection, checks: Checks): Draft | null {
   const { key, releases, work } = section;
   if (!releases.every((release) => contains(work.fn, release))) return null;
   if (!key.keyState.acquire.library) return swapInLease(file, section, checks);
-  const lease = matchRuntimeLease(section);
-  return lease instanceof Obstacle ? lease : writeDraft((names) => writeRuntimeLease(lease, checks, names));
+  return writeDraft((names) => ({ edits: turnOnRenewal(section, checks, names) }));
 }
 
 /** For a lease that renews already. */
-function addChecks({ renewal, key, acquire }: WorkSection, checks: Checks): Draft | Obstacle {
-  if (!hasEdits(checks.root)) return checks.unchecked[0] ?? new Obstacle('notReported');
+function addChecks({ renewal, key, acquire }: WorkSection, checks: Checks): Draft {
+  if (!hasEdits(checks.root)) throw checks.unchecked[0] ?? new Obstacle('notReported');
   // A helper may return a handle around the lease.
   const isLease = renewal !== acquire || key.keyState.acquire.site === acquire;
-  const lease =
-    isLease && renewal?.type === 'CallExpression'
-      ? matchLeaseVariable(renewal)
-      : new Obstacle('outOfScope', spanOf(acquire));
-  return lease instanceof Obstacle ? lease : writeDraft((names) => writeChecks(checks, lease, names));
+  if (!isLease || renewal?.type !== 'CallExpression') decline('outOfScope', acquire);
+  const lease = matchLeaseVariable(renewal) ?? decline('outOfScope', renewal);
+  return writeDraft((names) => ({ edits: writeChecks(checks, lease, names) }));
 }
 
-function writeDraft(write: (names: Names) => DraftEdit[], caveats: readonly Caveat[] = []): Draft {
+function writeDraft(write: (names: Names) => Pick<Draft, 'caveats' | 'edits'>): Draft {
   const names = new Names();
-  const code = write(names);
+  const { edits: code, caveats = [] } = write(names);
   const { edits, importsRuntime } = names.finish();
   return {
     title: 'renewLease',

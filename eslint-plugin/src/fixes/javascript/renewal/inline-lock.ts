@@ -10,11 +10,11 @@ import { contains } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import type { Draft } from '../../plan/draft.js';
-import { swapInRuntime } from '../token/index.js';
-import { carryInLease, wrapInWithLock } from '../token/lease.js';
 import { mayThrowUnhandled } from '../command/unhandled.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { removeNotesOfSet } from '../text/comments.js';
+import { swapInRuntime } from '../token/index.js';
+import { carryInLease, wrapInWithLock } from '../token/lease.js';
 import { writeChecks, type Checks } from './checks.js';
 import { writeHoldLimit } from './hold-limit.js';
 
@@ -28,11 +28,8 @@ export function swapInLease(file: OpenFile, workSection: WorkSection, checks: Ch
     const { release, work } = section;
     // Clean-up that throws before the release would leave the lease renewing.
     const [cleanUp = work] = work.finalizer?.body ?? [];
-    if (
-      !contains(cleanUp, release.guard?.read.call ?? release.call) ||
-      mayReplaceClient([acquire, release.call])
-    )
-      return null;
+    if (!contains(cleanUp, release.guard?.read.call ?? release.call)) return null;
+    if (mayReplaceClient([acquire, release.call])) return null;
     const plan = carryInLease(section, ['renew: true', ...writeHoldLimit(workSection, acquire)]);
     const name = plan.refs.get(release)?.text ?? '';
     plan.edits.push(...removeNotesOfSet(acquire), ...writeChecks(checks, { name, isPresentAt }, plan.names));

@@ -5,6 +5,7 @@
  *     exclusively(key, () => …)       exclusively(key, (lease) => …)
  */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
+import { rivalsOf } from '../../../project/description/sites/callers.js';
 import { unwrap } from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import {
@@ -13,13 +14,13 @@ import {
   isOptional,
   parametersOf,
   patternOf,
+  type Invocation,
 } from '../../../semantic/functions.js';
 import { callersOf } from '../../../semantic/references.js';
 import { fileOf, isTypeScript } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { rivalsOf } from '../../../project/description/sites/callers.js';
 import { describeDependents, takesAnyCount } from '../signature/dependents.js';
 import { insertParameter } from '../signature/write.js';
 import { insertArgument } from '../text/edits.js';
@@ -32,29 +33,23 @@ export type LeaseParameter =
   /** The function is written as an argument. `type` declares it in the function that calls it. */
   | { readonly kind: 'callback'; readonly type: TSESTree.TSFunctionType | null };
 
+const spreadsArguments = (call: Invocation): boolean =>
+  call.arguments.some(({ type }) => type === 'SpreadElement');
+
 /** Null if some caller, override or framework could mistake the new argument, or other files share the function. */
 export function matchLeaseParameter(call: CallExpression, fn: FunctionNode): LeaseParameter | null {
   const { length } = call.arguments;
   const parameters = parametersOf(fn);
-  if (call.arguments.some(({ type }) => type === 'SpreadElement') || takesAnyCount(fn)) return null;
-  const variable =
-    targetOf(call.callee) === fn &&
-    length < parameters.length &&
-    findLeaseParameter(fn, parameters.length - 1);
+  if (spreadsArguments(call) || takesAnyCount(fn)) return null;
+  const isDirect = targetOf(call.callee) === fn;
+  const variable = isDirect && length < parameters.length && findLeaseParameter(fn, parameters.length - 1);
   if (variable) return { kind: 'existing', variable };
   if (asParameter(call.callee)) return parameters.length === length ? matchCallback(call, fn) : null;
-  if (fileOf(fn).path !== fileOf(call).path || targetOf(call.callee) !== fn || hasFixedSignature(fn))
-    return null;
+  if (fileOf(fn).path !== fileOf(call).path || !isDirect || hasFixedSignature(fn)) return null;
   const { calls, isExported } = callersOf(fn);
   const isMethod = fn.parent.parent?.type === 'ClassBody';
-  if (
-    (isExported && !isMethod) ||
-    calls.some(
-      (other) =>
-        other.arguments.length > parameters.length ||
-        other.arguments.some(({ type }) => type === 'SpreadElement'),
-    )
-  )
+  if (isExported && !isMethod) return null;
+  if (calls.some((other) => other.arguments.length > parameters.length || spreadsArguments(other)))
     return null;
   // Tests call even private methods.
   return { kind: 'new', hasOtherCallers: isMethod || calls.length > 1 || parameters.some(isOptional) };
@@ -70,14 +65,12 @@ function findLeaseParameter(
   const variable = parameter && !seen.has(parameter) && bindingOf(patternOf(parameter));
   if (!variable) return null;
   seen.add(parameter);
-  const isChecked = (read: Node): boolean =>
-    read.parent?.type === 'CallExpression'
-      ? !!findLeaseParameter(
-          targetOf(read.parent.callee),
-          read.parent.arguments.findIndex((one) => one === read),
-          seen,
-        )
-      : !!read.parent && propertyName(read.parent) === 'throwIfLost';
+  const isChecked = (read: Node): boolean => {
+    const { parent = read } = read;
+    if (parent.type !== 'CallExpression') return propertyName(parent) === 'throwIfLost';
+    const index = parent.arguments.findIndex((one) => one === read);
+    return !!findLeaseParameter(targetOf(parent.callee), index, seen);
+  };
   return readsOf(variable).some(isChecked) ? variable : null;
 }
 
@@ -85,25 +78,15 @@ function findLeaseParameter(
 function hasFixedSignature(fn: FunctionNode): boolean {
   const { signatures, otherDeclaration } = describeDependents(fn);
   const { calls, escape } = callersOf(fn);
-  return (
-    !!otherDeclaration ||
-    !!escape ||
-    signatures.length > 0 ||
-    rivalsOf(
-      fn,
-      calls.filter((one) => one.type === 'CallExpression'),
-    ).length > 0
-  );
+  const direct = calls.filter((one) => one.type === 'CallExpression');
+  return !!otherDeclaration || !!escape || signatures.length > 0 || rivalsOf(fn, direct).length > 0;
 }
 
 function matchCallback(call: CallExpression, callback: FunctionNode): LeaseParameter | null {
   const parameter = asParameter(call.callee);
-  if (
-    !parameter ||
-    readsOf(parameter.variable).some((read) => invocationOf(read) !== call) ||
-    hasFixedSignature(parameter.fn)
-  )
-    return null;
+  const isOnlyCalledHere =
+    parameter && readsOf(parameter.variable).every((read) => invocationOf(read) === call);
+  if (!isOnlyCalledHere || hasFixedSignature(parameter.fn)) return null;
   const passed = callersOf(parameter.fn).calls.flatMap(({ arguments: args }) => args[parameter.index] ?? []);
   const ignoresLease = (argument: Node): boolean => {
     const fn = isFunction(unwrap(argument)) || !asParameter(argument) ? targetOf(argument) : null;
@@ -112,11 +95,8 @@ function matchCallback(call: CallExpression, callback: FunctionNode): LeaseParam
   if (!passed.some((one) => one === callback) || !passed.every(ignoresLease)) return null;
   const type = parameter.variable.identifiers[0]?.typeAnnotation?.typeAnnotation;
   if (!type) return isTypeScript(call) || isTypeScript(callback) ? null : { kind: 'callback', type: null };
-  return type.type === 'TSFunctionType' &&
-    type.params.length === call.arguments.length &&
-    !type.params.some(isOptional)
-    ? { kind: 'callback', type }
-    : null;
+  if (type.type !== 'TSFunctionType' || type.params.some(isOptional)) return null;
+  return type.params.length === call.arguments.length ? { kind: 'callback', type } : null;
 }
 
 /** Optional arguments that the call leaves out become `undefined`. */
@@ -152,12 +132,9 @@ export function writeLeaseParameter(
     const type = isTypeScript(at) && names.import(at, 'LockLease');
     return !type ? '' : isRequired ? `: ${type}` : `?: ${type} | null`;
   };
-  const edits =
-    parameter.kind === 'new'
-      ? insertParameter(fn, name + typeAt(fn))
-      : [
-          ...insertParameter(fn, name),
-          ...(parameter.type ? insertParameter(parameter.type, `lease${typeAt(parameter.type)}`) : []),
-        ];
+  // A callback gets the type of its parameter from the declaration.
+  const edits = insertParameter(fn, parameter.kind === 'new' ? name + typeAt(fn) : name);
+  if (parameter.kind === 'callback' && parameter.type)
+    edits.push(...insertParameter(parameter.type, `lease${typeAt(parameter.type)}`));
   return { name, isPresentAt: () => isRequired, edits };
 }

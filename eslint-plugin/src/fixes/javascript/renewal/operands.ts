@@ -6,7 +6,7 @@ import { isInvocation } from '../../../semantic/functions.js';
 import { isPure } from '../../../semantic/purity.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
-import type { Node } from '../../../support/types.js';
+import type { Node, Variable } from '../../../support/types.js';
 
 /** An operand of the acquiring command, as the work's function writes it. Null unless each helper passes it on unchanged. */
 export function liftToOwner({ key, acquire }: WorkSection, operand: Node | undefined): Node | null {
@@ -14,15 +14,12 @@ export function liftToOwner({ key, acquire }: WorkSection, operand: Node | undef
   return liftOperand(operand, callStack.slice(1, callStack.indexOf(acquire) + 1).filter(isInvocation));
 }
 
-export const isReadableAt = (expression: Node, place: Node): boolean =>
-  (expression.type === 'ObjectPattern'
-    ? expression.properties.at(-1)?.type === 'Property'
-    : isPure(expression)) &&
-  nodesIn(expression).every((node) => {
-    const variable = bindingOf(node);
-    return (
-      !variable ||
-      (variableNamed(place, variable.name) === variable &&
-        !variable.identifiers.some((id) => contains(place, id)))
-    );
-  });
+/** A pattern counts if it can take another property. */
+export function isReadableAt(node: Node, place: Node): boolean {
+  const isPlain = node.type === 'ObjectPattern' ? node.properties.at(-1)?.type === 'Property' : isPure(node);
+  const isDeclared = (variable: Variable): boolean =>
+    variableNamed(place, variable.name) === variable &&
+    !variable.identifiers.some((id) => contains(place, id));
+  const variables = nodesIn(node).flatMap((one) => bindingOf(one) ?? []);
+  return isPlain && variables.every(isDeclared);
+}

@@ -5,37 +5,29 @@
  *
  *     await tryAcquireLease(redis, key, { ttlMs, renew: true, maxHoldMs: 10 * ttlMs });
  */
-import { ancestorsOf, contains, isJump, isLoop } from 'lockproof-engine/syntax';
+import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { holderOf, outcomeAt, splitCondition, testsOf } from '../../../semantic/reply-uses.js';
-import { fileOf, nodesIn, spanOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn } from '../../../semantic/sources.js';
 import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/statements.js';
 import { isReassigned } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
 import { append, insertIntoList, lines } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { writeChecks, type Checks } from './checks.js';
+import { listExits } from './deadlock.js';
 import { writeHoldLimit } from './hold-limit.js';
 import type { LeaseName } from './lease-parameter.js';
 import { matchWrap, writeWrap, type Wrap } from './section.js';
 
-export interface RuntimeLease {
-  readonly lease: LeaseName;
-  /** The options of the acquire or, if it has none, its key. */
-  readonly lastArgument: Node;
-  readonly limit: readonly string[];
-  /** Null if every path releases the lease. */
-  readonly wrap: Wrap | null;
-}
-
 /** @param call an acquire of the runtime, or `keepLease` */
-export function matchLeaseVariable(call: CallExpression): LeaseName | Obstacle {
+export function matchLeaseVariable(call: CallExpression): LeaseName | null {
   const variable = holderOf(replyNode(call));
-  if (!variable) return new Obstacle('outOfScope', spanOf(call));
+  if (!variable) return null;
   const isConstant = !isReassigned(variable);
   const isCertain = isConstant && !!calleeName(call)?.startsWith('acquire');
   return {
@@ -46,24 +38,28 @@ export function matchLeaseVariable(call: CallExpression): LeaseName | Obstacle {
   };
 }
 
-export function matchRuntimeLease(section: WorkSection): RuntimeLease | Obstacle {
+export function turnOnRenewal(section: WorkSection, checks: Checks, names: Names): DraftEdit[] {
   const { acquire } = section;
   const command = fileOf(acquire).facts().commandOf.get(acquire);
-  if (command?.op !== 'acquireLease') return new Obstacle('outOfScope', spanOf(acquire));
   const lease = matchLeaseVariable(acquire);
-  if (lease instanceof Obstacle) return lease;
-  const lastArgument = acquire.arguments.at(-1) ?? acquire;
-  const isOpen =
-    lastArgument.type === 'ObjectExpression'
-      ? lastArgument.properties.length > 0
-      : lastArgument === command.keys[0];
-  if (!isOpen) return new Obstacle('outOfScope', spanOf(lastArgument));
+  if (command?.op !== 'acquireLease' || !lease) decline('outOfScope', acquire);
+  // The last argument holds the options of the acquire or, if it has none, its key.
+  const last = acquire.arguments.at(-1) ?? acquire;
+  const hasOptions = last.type === 'ObjectExpression';
+  if (hasOptions ? last.properties.length === 0 : last !== command.keys[0]) decline('outOfScope', last);
   const wrap = matchEnd(section);
-  if (wrap instanceof Obstacle) return wrap;
-  return { lease, lastArgument, wrap, limit: writeHoldLimit(section, acquire) };
+  const options = ['renew: true', ...writeHoldLimit(section, acquire)];
+  const edits = hasOptions
+    ? options.map((option) => insertIntoList(last.properties, Infinity, option))
+    : [append(last, `, { ${options.join(', ')} }`)];
+  edits.push(...writeChecks(checks, lease, names));
+  if (!wrap) return edits;
+  const stop = `${lease.name}${lease.isPresentAt(wrap.first) ? '.' : '?.'}letExpire();`;
+  return writeWrap(wrap, lines('// Ends the renewal even if the release is skipped.', stop), edits);
 }
 
-function matchEnd({ acquire, work }: WorkSection): Wrap | Obstacle | null {
+/** Null if every path releases the lease. */
+function matchEnd({ acquire, work }: WorkSection): Wrap | null {
   const declaration = statementOf(acquire);
   if (declaration?.type === 'VariableDeclaration' && declaration.kind === 'await using') return null;
   const releases = [...work.releases];
@@ -71,7 +67,7 @@ function matchEnd({ acquire, work }: WorkSection): Wrap | Obstacle | null {
   const loop = ancestorsOf(acquire).find(
     (node) => isLoop(node) && contains(common, node) && !endsOnSuccess(node, acquire),
   );
-  if (loop) return new Obstacle('releaseNotInFinally', spanOf(loop));
+  if (loop) decline('releaseNotInFinally', loop);
   const siblings = statementsIn(common.parent) ?? [];
   const isOwnStatement = common === declaration && common.type !== 'IfStatement';
   const first =
@@ -83,7 +79,7 @@ function matchEnd({ acquire, work }: WorkSection): Wrap | Obstacle | null {
   const floating = releases.find(
     (release) => !isDirect(release) && release.parent?.type !== 'AwaitExpression',
   );
-  return floating ? new Obstacle('releaseNotInFinally', spanOf(floating)) : matchWrap(first, releases);
+  return floating ? decline('releaseNotInFinally', floating) : matchWrap(first, releases);
 }
 
 const startsWith = (statement: Node, call: Node): boolean =>
@@ -109,44 +105,17 @@ function findFirstHeld(statements: readonly Node[], acquire: CallExpression): No
 
 /** True for a log line, and for a declaration that calls and reads nothing. */
 function isHarmless(statement: Node): boolean {
-  if (statement.type === 'ExpressionStatement')
-    return (
-      statement.expression.type === 'CallExpression' &&
-      isLogCall(statement.expression) &&
-      !nodesIn(statement).some(({ type }) => type === 'AwaitExpression')
-    );
-  return (
-    statement.type === 'VariableDeclaration' &&
-    statement.declarations.every(({ init }) => !init || init.type === 'Literal')
-  );
+  if (statement.type === 'VariableDeclaration')
+    return statement.declarations.every(({ init }) => !init || init.type === 'Literal');
+  const call = statement.type === 'ExpressionStatement' ? statement.expression : null;
+  const isLog = call?.type === 'CallExpression' && isLogCall(call);
+  return isLog && !nodesIn(call).some(({ type }) => type === 'AwaitExpression');
 }
 
 /** False for a loop that may acquire again, and so drop a lease that goes on renewing. */
-const endsOnSuccess = (loop: Node, acquire: CallExpression): boolean =>
-  testsOf(acquire).some(
-    ({ node, isPositive }) =>
-      !isPositive &&
-      'test' in loop &&
-      !!loop.test &&
-      splitCondition([loop.test, true]).some(([part]) => part === node),
-  ) ||
-  nodesIn(loop).some(
-    (node) => isJump(node) && node.type !== 'ContinueStatement' && outcomeAt(node, acquire) === true,
-  );
-
-export function writeRuntimeLease(
-  { lease, lastArgument, limit, wrap }: RuntimeLease,
-  checks: Checks,
-  names: Names,
-): DraftEdit[] {
-  const options = ['renew: true', ...limit];
-  const edits = [
-    ...(lastArgument.type === 'ObjectExpression'
-      ? options.map((option) => insertIntoList(lastArgument.properties, Infinity, option))
-      : [append(lastArgument, `, { ${options.join(', ')} }`)]),
-    ...writeChecks(checks, lease, names),
-  ];
-  if (!wrap) return edits;
-  const stop = `${lease.name}${lease.isPresentAt(wrap.first) ? '.' : '?.'}letExpire();`;
-  return writeWrap(wrap, lines('// Ends the renewal even if the release is skipped.', stop), edits);
+function endsOnSuccess(loop: Node, acquire: CallExpression): boolean {
+  const conditions = 'test' in loop && loop.test ? splitCondition([loop.test, true]) : [];
+  const refusals = testsOf(acquire).flatMap(({ node, isPositive }) => (isPositive ? [] : node));
+  if (conditions.some(([part]) => refusals.includes(part))) return true;
+  return listExits(loop).some((exit) => outcomeAt(exit, acquire) === true);
 }

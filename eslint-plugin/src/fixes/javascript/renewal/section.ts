@@ -1,13 +1,13 @@
 /** Ends a renewal in a `finally`, since a lease that renews for ever would block its key. The TTL then ends the lock as it did before. */
 import { contains } from 'lockproof-engine/syntax';
-import { sourceOf, spanOf } from '../../../semantic/sources.js';
+import { sourceOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import type { Node } from '../../../support/types.js';
-import { Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';
+import { referencesTo } from '../ordering/work.js';
 import { append, block, insertAfter, insertAt, lines } from '../text/edits.js';
 import { indentWithEdits } from '../text/indent.js';
-import { referencesTo } from '../ordering/work.js';
 
 /** Consecutive statements that get a new `finally`. */
 export interface Wrap {
@@ -16,24 +16,22 @@ export interface Wrap {
 }
 
 /** The statements from `first` to the last of the nodes, and further ones that need their variables. */
-export function matchWrap(first: Node, nodes: readonly Node[]): Wrap | Obstacle {
+export function matchWrap(first: Node, nodes: readonly Node[]): Wrap {
   const siblings = statementsIn(first.parent) ?? [];
   const rest = siblings.slice(siblings.indexOf(first));
   const outside = nodes.find((node) => !rest.some((statement) => contains(statement, node)));
-  if (outside) return new Obstacle('workNotInTry', spanOf(outside));
-  const wrapped = rest.slice(
-    0,
-    rest.findLastIndex((statement) => nodes.some((node) => contains(statement, node))) + 1,
-  );
+  if (outside) decline('workNotInTry', outside);
+  const lastIndex = rest.findLastIndex((statement) => nodes.some((node) => contains(statement, node)));
+  const wrapped = rest.slice(0, lastIndex + 1);
   for (const next of rest.slice(wrapped.length))
     if (referencesTo(wrapped).some(({ range }) => range[0] >= next.range[0])) wrapped.push(next);
   const last = wrapped.at(-1) ?? first;
   const stranded = referencesTo(wrapped).find(
     ({ range }) => range[0] < first.range[0] || range[1] > last.range[1],
   );
-  if (stranded) return new Obstacle('workNotInTry', spanOf(stranded));
+  if (stranded) decline('workNotInTry', stranded);
   const startsLine = sourceOf(first).getTokenBefore(first)?.loc.end.line !== first.loc.start.line;
-  return startsLine ? { first, last } : new Obstacle('sharedLine', spanOf(first));
+  return startsLine ? { first, last } : decline('sharedLine', first);
 }
 
 /** Returns `edits` too, indented where they fall into the new `try`. */

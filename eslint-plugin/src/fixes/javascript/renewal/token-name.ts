@@ -15,11 +15,11 @@ import { replyNode } from '../../../semantic/commands.js';
 import { targetOf, valuesOf } from '../../../semantic/definitions.js';
 import { resultsOf } from '../../../semantic/functions.js';
 import { holderOf, outcomeAt } from '../../../semantic/reply-uses.js';
-import { isTypeScript, nodesIn, spanOf } from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn } from '../../../semantic/sources.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, writesOf } from '../../../semantic/variables.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
-import { Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { decline, type DraftEdit } from '../../plan/draft.js';
 import { findOwnShape, type Shape } from '../signature/shapes.js';
 import { insertIntoList, operandText } from '../text/edits.js';
 import type { Names } from '../text/names.js';
@@ -29,21 +29,18 @@ import {
   listResultTypes,
   matchGetter,
   matchHandleField,
-  writeExposure,
   type Exposure,
   type TokenVariable,
 } from './hidden-token.js';
 import { isReadableAt, liftToOwner } from './operands.js';
 import { matchLeaseVariable } from './runtime-lease.js';
 
-export interface TokenName {
+interface TokenName {
   /** The token itself, the object that has it, or the pattern that takes that object apart. */
   readonly node: Node;
   readonly property: string | null;
   /** True if the property holds a lease of the runtime. */
   readonly isLease?: boolean | undefined;
-  /** True if the object may be missing where the work starts. */
-  readonly isOptional?: boolean;
   readonly exposure?: Exposure;
 }
 
@@ -53,12 +50,29 @@ interface Holder {
   readonly maker: FunctionNode | null;
 }
 
+const quote = (node: Node): string => (node.type === 'Identifier' ? node.name : operandText(node));
+
 /** @param place the start of the work */
-export function matchTokenName(section: WorkSection, place: Node): TokenName | Obstacle {
-  for (const name of listTokenNames(section))
-    if (name && isReadableAt(name.node, place))
-      return { ...name, isOptional: !outcomeAt(place, section.acquire) };
-  return new Obstacle('leaseOutOfReach', spanOf(section.acquire));
+export function nameToken(
+  section: WorkSection,
+  place: Node,
+  names: Names,
+): { code: string; edits: DraftEdit[]; isExposed: boolean } {
+  for (const name of listTokenNames(section)) {
+    if (!name || !isReadableAt(name.node, place)) continue;
+    const { node, property, isLease, exposure } = name;
+    const edits = exposure?.write(names) ?? [];
+    // The object may be missing unless the acquire is known to have succeeded.
+    let code = quote(node) + (property ? `${outcomeAt(place, section.acquire) ? '.' : '?.'}${property}` : '');
+    if (node.type === 'ObjectPattern' && property) {
+      code = names.declare(functionOf(node) ?? node, property, 'lockToken');
+      edits.push(
+        insertIntoList(node.properties, Infinity, code === property ? code : `${property}: ${code}`),
+      );
+    }
+    return { code: isLease ? `${code}?.token` : code, edits, isExposed: !!exposure };
+  }
+  return decline('leaseOutOfReach', section.acquire);
 }
 
 /**
@@ -66,15 +80,13 @@ export function matchTokenName(section: WorkSection, place: Node): TokenName | O
  * a batch does. Null if only a helper knows the key and each acquire makes its own token, which then names the lock by itself.
  * @param operand the key of the SET
  */
-export function matchKeyName(section: WorkSection, operand: Node, place: Node): TokenName | Obstacle | null {
+export function nameKey(section: WorkSection, operand: Node, place: Node): string | null {
   const { key, acquire } = section;
   const node = liftToOwner(section, operand);
-  if (node && isReadableAt(node, place)) return { node, property: null };
+  if (node && isReadableAt(node, place)) return quote(node);
   if (traceNewToken(key)?.some(isRepeatedForOtherKeys) === false) return null;
-  return (
-    listKeyHolders(key).find((holder) => holder.property === null && isReadableAt(holder.node, place)) ??
-    new Obstacle('keyOutOfReach', spanOf(acquire))
-  );
+  const holder = listKeyHolders(key).find((one) => one.property === null && isReadableAt(one.node, place));
+  return holder ? quote(holder.node) : decline('keyOutOfReach', acquire);
 }
 
 /**
@@ -107,7 +119,7 @@ function* listTokenNames({ key, acquire }: WorkSection): Generator<TokenName | n
   const result =
     reply.parent?.type === 'VariableDeclarator' ? reply.parent.id : holderOf(reply)?.identifiers[0];
   const describe = (node: Node): Holder => {
-    const made = unwrap(resolve(node));
+    const made = resolve(node);
     return {
       node: node === acquire ? (result ?? node) : unwrap(node),
       maker: made.type === 'CallExpression' ? targetOf(made.callee) : null,
@@ -134,7 +146,7 @@ function findTokenVariable(key: HeldKey, maker: FunctionNode): TokenVariable | n
     const variable = contains(maker, site) ? holderOf(replyNode(site)) : null;
     const [id] = variable?.identifiers ?? [];
     const lease = matchLeaseVariable(site);
-    if (!id || lease instanceof Obstacle) return null;
+    if (!id || !lease) return null;
     const isPresent = resultsOf(maker).every(
       (one) => outcomeAt(one, site) === false || lease.isPresentAt(one),
     );
@@ -164,67 +176,34 @@ function matchVisible(holder: Holder & TokenHolder): TokenName | null {
   return isHidden ? null : { node, property, isLease };
 }
 
-function listDeclaredTypes(node: Node): Node[] {
-  const annotation = (node.type === 'ObjectPattern' ? node : bindingOf(node)?.identifiers[0])?.typeAnnotation;
-  return annotation ? listResultTypes(annotation.typeAnnotation) : [];
-}
+const listDeclaredTypes = (node: Node): Node[] =>
+  listResultTypes((node.type === 'ObjectPattern' ? node : bindingOf(node)?.identifiers[0])?.typeAnnotation);
 
 const listTypes = ({ node, maker }: Holder): Node[] => [
   ...listDeclaredTypes(node),
-  ...(maker?.returnType ? listResultTypes(maker.returnType.typeAnnotation) : []),
+  ...listResultTypes(maker?.returnType),
 ];
 
 /** The interfaces and type literals that limit what TypeScript lets the work read. */
 const listShapes = (holder: Holder): Shape[] => listTypes(holder).flatMap((type) => findOwnShape(type) ?? []);
 
-const NARROWING_TYPES: ReadonlySet<string | null> = new Set([
-  'AsyncDisposable',
-  'Disposable',
-  'Omit',
-  'Pick',
-]);
+const NARROWING_TYPES = ['AsyncDisposable', 'Disposable', 'Omit', 'Pick'];
+
+const isNarrowing = (type: Node): boolean =>
+  type.type === 'TSTypeReference' && NARROWING_TYPES.includes(propertyName(type.typeName) ?? '');
 
 /** TypeScript completes a union only of object literals, so a stand-in beside a lease or an instance hides the property. */
 function mayLackInType(holder: Holder, property: string): boolean {
   const { maker, node } = holder;
-  if (
-    listTypes(holder).some(
-      (type) => type.type === 'TSTypeReference' && NARROWING_TYPES.has(propertyName(type.typeName)),
-    )
-  )
-    return true;
+  if (listTypes(holder).some(isNarrowing)) return true;
   if (!maker || maker.returnType || !isTypeScript(node)) return false;
   const results = listHandles(maker);
+  const isStandIn = (one: Node): boolean => one.type === 'ObjectExpression' && !objectProperty(one, property);
   return (
-    results.some((one) => one.type !== 'ObjectExpression') &&
-    results
-      .map((one) => resolve(one))
-      .some((one) => one.type === 'ObjectExpression' && !objectProperty(one, property))
+    results.some((one) => one.type !== 'ObjectExpression') && results.some((one) => isStandIn(resolve(one)))
   );
 }
 
 /** False if the holder declares a type of its own, which would not get the property. */
 const isTypedBy = (exposure: Exposure, holder: Node): boolean =>
-  listDeclaredTypes(holder).every(
-    (type) => exposure.kind === 'objects' && exposure.types.some((one) => one === findOwnShape(type)),
-  );
-
-export function writeTokenName(
-  { node, property, isOptional, isLease, exposure }: TokenName,
-  names: Names,
-): { code: string; edits: DraftEdit[] } {
-  const edits = exposure ? writeExposure(exposure, names) : [];
-  const member = isLease ? '?.token' : '';
-  if (node.type === 'ObjectPattern' && property) {
-    const code = names.declare(functionOf(node) ?? node, property, 'lockToken');
-    return {
-      code: code + member,
-      edits: [
-        ...edits,
-        insertIntoList(node.properties, Infinity, code === property ? code : `${property}: ${code}`),
-      ],
-    };
-  }
-  const object = node.type === 'Identifier' ? node.name : operandText(node);
-  return { code: (property ? `${object}${isOptional ? '?.' : '.'}${property}` : object) + member, edits };
-}
+  listDeclaredTypes(holder).every((type) => exposure.types.some((one) => one === findOwnShape(type)));

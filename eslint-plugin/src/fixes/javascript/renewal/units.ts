@@ -17,8 +17,7 @@ import type { Outline } from '../../../locks/work/outline.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { runFlow } from '../../../semantic/flow.js';
 import { isInCleanup, isInvocation } from '../../../semantic/functions.js';
-import { sourceOf } from '../../../semantic/sources.js';
-import { readsOf } from '../../../semantic/variables.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
 
 /** The order of the writes in one function of the work. */
@@ -47,14 +46,9 @@ export class WriteOrder {
 
   /** True in a loop whose passes are no units of their own, because a later write may record all of them. */
   interruptsBatch(place: Node): boolean {
-    return ancestorsOf(place).some(
-      (node) =>
-        isLoop(node) &&
-        contains(this.fn, node) &&
-        !contains(node, this.acquire) &&
-        this.precedesWrite(node) &&
-        !this.isRolledBackWhole(node),
-    );
+    return ancestorsOf(place)
+      .filter((node) => isLoop(node) && contains(this.fn, node) && !contains(node, this.acquire))
+      .some((loop) => this.precedesWrite(loop) && !this.isRolledBackWhole(loop));
   }
 
   /** The order of the source is enough here: counting a write of another branch only costs a check. */
@@ -98,9 +92,7 @@ export class WriteOrder {
 const isRolledBack = (write: Node, place: Node): boolean =>
   ancestorsOf(place).some((fn) => {
     if (!isFunction(fn) || fn.parent.type !== 'CallExpression' || !onlyBegins(fn.parent)) return false;
-    const handle = sourceOf(fn)
-      .getDeclaredVariables(fn)
-      .find(({ identifiers: [name] }) => name === fn.params[0]);
+    const handle = fn.params[0] && bindingOf(fn.params[0]);
     return !!handle && !contains(write, fn) && readsOf(handle).some((read) => contains(write, read));
   });
 

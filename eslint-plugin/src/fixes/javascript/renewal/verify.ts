@@ -1,6 +1,6 @@
 /** Has the engine run a renewal fix with a lost lease. */
 import { findRenewalFault, type FixVerifier, type HeldKey } from 'lockproof-engine';
-import { fileOf, findFile } from '../../../semantic/sources.js';
+import { findFile } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { Obstacle } from '../../plan/draft.js';
 import { spanBeforeFix } from '../../plan/verify.js';
@@ -13,13 +13,9 @@ export function verifyRenewal(
 ): Obstacle | null {
   const fixed = verifier.replay(baselineTrace);
   if (!fixed) return new Obstacle('notRenewed');
-  const isChecked = (site: Node): boolean =>
-    checkedWrites.some(
-      (write) =>
-        write.type === site.type &&
-        write.range[0] === site.range[0] &&
-        fileOf(write).path === findFile(site)?.path,
-    );
-  const fault = findRenewalFault(fixed, keyState, isChecked);
+  // The fixed program has nodes of its own, which keep their old offsets.
+  const idOf = (node: Node): string => [node.type, node.range[0], findFile(node)?.path].join();
+  const checked = checkedWrites.map(idOf);
+  const fault = findRenewalFault(fixed, keyState, (site) => checked.includes(idOf(site)));
   return fault && new Obstacle(fault.kind, spanBeforeFix(fault.site));
 }
