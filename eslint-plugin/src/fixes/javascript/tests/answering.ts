@@ -9,15 +9,14 @@ import { calledOn, calleeName, wrapped } from '../../../semantic/ast.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { resultsOf } from '../../../semantic/functions.js';
 import { FILE } from '../../../semantic/reach.js';
-import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/statements.js';
 import { resolve } from '../../../semantic/values.js';
 import { bindingOf, readsOf, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
-import { foldersAbove, join } from '../../../workspace/files.js';
-import { jsonAt } from '../../../workspace/json.js';
+import { manifestsAbove } from '../../../workspace/manifests.js';
 import { mayImportRuntime, RUNTIME } from '../../manifest.js';
-import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
+import type { DraftEdit } from '../../plan/draft.js';
 import {
   append,
   declareBefore,
@@ -28,12 +27,12 @@ import {
   replaceRange,
   stringLiteral,
 } from '../text/edits.js';
-import { Names } from '../text/names.js';
+import { Names, type Declaration } from '../text/names.js';
 import type { ChangedUse } from './change.js';
 import { callsIn, isCallOf } from './frameworks.js';
 import type { GeneratedVariable } from './generated-variable.js';
 import { listStubUses, siblingOf, type Member } from './stubs.js';
-import { isUsedByApplication, testFilesOf } from './test-files.js';
+import { isEntry, isUsedByApplication, listSetups } from './test-files.js';
 
 export const HELPER = 'answerLockScripts';
 const SOURCE = `${RUNTIME}/testing`;
@@ -51,21 +50,17 @@ const doubleOf = ({ parent }: Member): Node => (parent.type === 'ClassBody' ? pa
 
 /** True if only the double's own test file has it, and neither configures nor asserts the calls of a method. */
 const isUnobserved = (member: Member, method: string): boolean =>
-  testFilesOf(member).entries.has(fileOf(member).path) &&
-  !testFilesOf(member).setups.some(({ path }) => path === fileOf(member).path) &&
+  isEntry(projectOf(member), fileOf(member).path) &&
+  !listSetups(projectOf(member)).some(({ path }) => path === fileOf(member).path) &&
   listStubUses({ programs: [sourceOf(member).ast] }, method).length === 0;
 
 /** True if the helper would make the calls that the application made before the fix, as far as a test can tell. */
 function isReplayable(member: Member, use: ChangedUse): boolean {
   const name = propertyName(member) ?? '';
-  const called = METHODS.find((methods) => methods.includes(name))?.find((method) =>
-    siblingOf(member, method),
-  );
-  return (
-    (called === name ||
-      (called === 'expire' && [called, name].every((method) => isUnobserved(member, method)))) &&
-    isOwnerCheckReplayable(use)
-  );
+  const family = METHODS.find((methods) => methods.includes(name));
+  const called = family?.find((method) => siblingOf(member, method));
+  if (!isOwnerCheckReplayable(use)) return false;
+  return called === name || (called === 'expire' && [called, name].every((one) => isUnobserved(member, one)));
 }
 
 /** False if the fix removes a check other than a comparison of the owner with the reply of a GET. */
@@ -87,16 +82,15 @@ export const passesForClient = (member: Member): boolean =>
 
 export function isAnswering(member: Member, use: ChangedUse): boolean {
   const call = findHelperCall(member);
-  const checksOwner = !!call?.arguments[1];
-  return (
-    !!call &&
-    isReplayable(member, use) &&
-    (checksOwner === !!use.guard?.removable || (checksOwner && hasStore(member)))
-  );
+  if (!call || !isReplayable(member, use)) return false;
+  const checksOwner = !!call.arguments[1];
+  return use.guard?.removable ? checksOwner : !checksOwner || hasStore(member);
 }
 
+/** Tests may also import a development dependency. */
 export const mayImportHelper = (double: Node): boolean =>
-  mayImportRuntime(fileOf(double)) || isRuntimeDeclared(fileOf(double).path);
+  mayImportRuntime(fileOf(double)) ||
+  manifestsAbove(fileOf(double).path).some(({ json }) => RUNTIME in Object(json.devDependencies));
 
 const mayUpdate = (double: Node): boolean => mayImportHelper(double) && !isUsedByApplication(double);
 
@@ -114,14 +108,9 @@ export function writeAnswering(member: Member, use: ChangedUse): DraftEdit[] | n
   if (!helper) return null;
   if (name && statement)
     return [...helper.edits, insertAfter(statement, `${helper.name}(${name}${options});`)];
-  return isResult || double.type === 'ClassDeclaration'
-    ? null
-    : [
-        ...helper.edits,
-        ...dropParentheses(double),
-        prepend(double, `${helper.name}(`),
-        append(double, `${options})`),
-      ];
+  if (isResult || double.type === 'ClassDeclaration') return null;
+  const call = [prepend(double, `${helper.name}(`), append(double, `${options})`)];
+  return [...helper.edits, ...dropParentheses(double), ...call];
 }
 
 /** For a variable that holds a generated double, which has every method. Null if it has to be updated by hand. */
@@ -133,7 +122,7 @@ export function writeGeneratedAnswering(
   if (!isPreferred || !isOwnerCheckReplayable(use) || !mayUpdate(name) || findHoistedCall(name)) return null;
   const helper = importHelper(statement);
   const options = use.guard?.removable ? CHECK_OWNER : '';
-  return helper && [...helper.edits, insertAfter(statement, `${helper.name}(${textOf(name)}${options});`)];
+  return [...helper.edits, insertAfter(statement, `${helper.name}(${textOf(name)}${options});`)];
 }
 
 /** The variable that the double's own statement declares or assigns. */
@@ -189,15 +178,9 @@ function findHoistedName(double: Node): string | null {
   return bound?.type === 'Identifier' ? bound.name : null;
 }
 
-interface Helper {
-  readonly name: string;
-  readonly edits: readonly DraftEdit[];
-}
-
-function importHelper(at: Node): Helper | null {
+function importHelper(at: Node): Declaration {
   const names = new Names();
-  const name = catchObstacle(() => names.import(at, HELPER, SOURCE));
-  if (name instanceof Obstacle) return null;
+  const name = names.import(at, HELPER, SOURCE);
   const { edits } = names.finish();
   // TypeScript compiles an import to a `require` in its place, and tests often declare their doubles above their imports.
   const first = ancestorsOf(at).at(-2) ?? at;
@@ -207,7 +190,7 @@ function importHelper(at: Node): Helper | null {
 }
 
 /** A factory may run before the imports of its file, so it loads the helper itself. */
-function loadHelperInFactory(mock: CallExpression): Helper | null {
+function loadHelperInFactory(mock: CallExpression): Declaration | null {
   const [, factory] = mock.arguments;
   if (!factory || !isFunction(factory) || factory.returnType) return null;
   const { body } = factory;
@@ -233,12 +216,6 @@ function dropParentheses(body: Node): DraftEdit[] {
   const isWrapped = body.parent?.type === 'ArrowFunctionExpression' && open?.value === '(' && !!close;
   return isWrapped ? [open, close].map(({ range }) => replaceRange(body, range, '')) : [];
 }
-
-/** Tests may also import a development dependency. */
-const isRuntimeDeclared = (path: string): boolean =>
-  foldersAbove(path).some(
-    (folder) => RUNTIME in Object(jsonAt(join(folder, 'package.json'))?.json.devDependencies),
-  );
 
 /** True if the block that assigns a method, as in `this.del = …`, also passes that object to the helper. */
 export const isAssignedAnswering = (target: Node): boolean =>

@@ -20,7 +20,6 @@ import {
   listLoadedByCall,
   mayNameFile,
   packageFolderOf,
-  testFilesOf,
   withImporters,
   type TestIndex,
 } from './test-files.js';
@@ -46,13 +45,11 @@ export function examineSuites(
 ): Caveat[] {
   const [from] = targets;
   if (!from) return [];
-  const [project, tests] = [projectOf(from), testFilesOf(from)];
+  const project = projectOf(from);
   const generatesDouble = (path: string): boolean => {
     const programs = [openProgram(from, path) ?? []].flat();
     const mocks = programs.flatMap(listModuleMocks);
-    return (
-      mocks.some(mocksCrypto) || stubbed.some((call) => findGeneratedDouble({ tests, programs, mocks }, call))
-    );
+    return mocks.some(mocksCrypto) || stubbed.some((call) => findGeneratedDouble({ programs, mocks }, call));
   };
   const selection: Selection = {
     values,
@@ -63,7 +60,7 @@ export function examineSuites(
   };
   return selectSuites(project, JSON.stringify(selection)).flatMap((entry, index): Caveat[] =>
     index < MAX_SUITES
-      ? examine(openSuite(from, tests, entry))
+      ? examine(openSuite(from, entry))
       : [{ change: 'testsNotRead', at: { path: entry, range: [0, 0] } }],
   );
 }
@@ -146,7 +143,7 @@ function listStubbingFiles(project: Sources, tests: TestIndex, method: string): 
       const factories = program
         ? nodesNamed({ programs: [program] }, name)
             .filter((node) => (name === method ? node.type !== 'Identifier' : isUse(node)))
-            .map((node) => sharedFactoryOf(tests, node))
+            .map((node) => sharedFactoryOf(node))
         : [null];
       for (const factory of factories)
         if (factory === null) files.add(path);
@@ -157,12 +154,8 @@ function listStubbingFiles(project: Sources, tests: TestIndex, method: string): 
 
 /** The tests for which one of the files is loaded: through imports, as a setup file or as a manual mock. */
 function listEntriesWith(project: Sources, tests: TestIndex, files: readonly string[]): string[] {
-  const found = new Set(
-    withImporters(
-      tests,
-      files.filter((path) => tests.all.has(path)),
-    ),
-  );
+  const testCode = files.filter((path) => tests.all.has(path));
+  const found = new Set(withImporters(tests, testCode));
   const folders = [
     ...tests.setups.filter(({ path }) => found.has(path)).map(({ folder }) => folder),
     ...tests.manualMocks.filter((path) => found.has(path)).map((path) => packageFolderOf(project, path)),

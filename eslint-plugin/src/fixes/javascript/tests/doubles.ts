@@ -13,11 +13,11 @@ import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { foldersAbove } from '../../../workspace/files.js';
-import { isUse, sharedFactoryOf } from './shared-factories.js';
 import { AUTOMOCKS, callsIn, CLIENT_WORD, isCallOf, moduleNamedBy, type ModuleMock } from './frameworks.js';
-import { isMember, nodesNamed, siblingOf, siblingsOf, type Member } from './stubs.js';
+import { isUse, sharedFactoryOf } from './shared-factories.js';
+import { membersNamed, nodesNamed, siblingOf, siblingsOf, type Member } from './stubs.js';
 import type { Suite } from './suite.js';
-import { followImports, moduleMockedBy, packageFolderOf, testFilesOf } from './test-files.js';
+import { followImports, isEntry, listManualMocks, moduleMockedBy, packageFolderOf } from './test-files.js';
 
 /** Packages that imitate a client and run no Lua. */
 const FAKES_WITHOUT_LUA = ['fakeredis', 'redis-js', 'redis-mock'];
@@ -52,28 +52,21 @@ export function providesReceiver(module: string, call: CallExpression): boolean 
   const { files, isComplete } = originOf(call);
   if (files.has(module) || isClientPackage(module)) return true;
   const isResolved = projectOf(call).files.exists(module);
-  return (
-    (!isComplete || !isResolved) &&
-    module !== fileOf(call).path &&
-    (libraryOfPackage(module) !== null || CLIENT_WORD.test(moduleNameOf(module)))
-  );
+  if ((isComplete && isResolved) || module === fileOf(call).path) return false;
+  return libraryOfPackage(module) !== null || CLIENT_WORD.test(moduleNameOf(module));
 }
 
 /** The members with a name in the objects and classes that may stand in for the receiver. */
 export const listStandIns = (suite: Suite, call: CallExpression, name: string): Member[] =>
-  nodesNamed(suite, name)
-    .filter(isMember)
+  membersNamed(suite, name)
     .filter(mayBeOfClient)
     .filter((member) => {
       if (suite.overridden.some((mock) => contains(mock.call, member))) return false;
-      const factory = sharedFactoryOf(suite.tests, member);
+      const factory = sharedFactoryOf(member);
       if (factory !== null && !nodesNamed(suite, factory).some(isUse)) return false;
       const modules = listModulesMockedWith(suite, member);
-      return (
-        modules.length === 0 ||
-        !originOf(call).isComplete ||
-        modules.some((module) => providesReceiver(module, call))
-      );
+      if (modules.length === 0 || !originOf(call).isComplete) return true;
+      return modules.some((module) => providesReceiver(module, call));
     });
 
 /** False for the `del` of `{ list, create, del }`: its object has further methods, but no other command of Redis. */
@@ -90,12 +83,12 @@ function mayBeOfClient(member: Member): boolean {
 }
 
 /** The modules whose mock contains a member, or reads the variable around it. */
-function listModulesMockedWith({ mocks, tests }: Suite, member: Member): string[] {
+function listModulesMockedWith({ mocks }: Suite, member: Member): string[] {
   const { path, project } = fileOf(member);
   const declarator = ancestorsOf(member).find((node) => node.type === 'VariableDeclarator');
   const variable = declarator && bindingOf(declarator.id);
   const places = [member, ...(variable ? readsOf(variable) : [])];
-  const manual = tests.manualMocks.includes(path) ? moduleMockedBy(project, path) : null;
+  const manual = listManualMocks(project).includes(path) ? moduleMockedBy(project, path) : null;
   return mocks.flatMap(({ call, module }) =>
     module === manual || places.some((place) => contains(call, place)) ? module : [],
   );
@@ -103,11 +96,11 @@ function listModulesMockedWith({ mocks, tests }: Suite, member: Member): string[
 
 /** A double whose methods are not written out: an automatic mock, a proxy, or a package without Lua. */
 export function findGeneratedDouble(
-  suite: Pick<Suite, 'mocks' | 'programs' | 'tests'>,
+  suite: Pick<Suite, 'mocks' | 'programs'>,
   call: CallExpression,
 ): Node | undefined {
   const project = projectOf(call);
-  const manual = suite.tests.manualMocks.map((path) => moduleMockedBy(project, path));
+  const manual = listManualMocks(project).map((path) => moduleMockedBy(project, path));
   const mocks = suite.mocks.filter(({ module }) => providesReceiver(module, call));
   const isAutomock = (made: CallExpression): boolean =>
     isCallOf(made, AUTOMOCKS) &&
@@ -116,7 +109,7 @@ export function findGeneratedDouble(
   // A test may inject a proxy that it makes anywhere.
   const injecting = originOf(call).isComplete
     ? []
-    : suite.programs.filter((program) => suite.tests.entries.has(fileOf(program).path));
+    : suite.programs.filter((program) => isEntry(project, fileOf(program).path));
   return (
     mocks.find(({ factory, module }) => !factory && !manual.includes(module))?.call ??
     [...mocks.map((mock) => mock.call), ...injecting]
@@ -129,7 +122,7 @@ export function findGeneratedDouble(
 
 /** The files in `__mocks__` that stand in for a module which provides the receiver. */
 export const listManualMocksOf = (call: CallExpression): string[] =>
-  testFilesOf(call).manualMocks.filter(
+  listManualMocks(projectOf(call)).filter(
     (path) =>
       foldersAbove(fileOf(call).path).includes(packageFolderOf(projectOf(call), path)) &&
       providesReceiver(moduleMockedBy(projectOf(call), path), call),

@@ -7,7 +7,7 @@
  */
 import { isClientPackage } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
-import { functionOf, unwrap } from '../../../semantic/ast.js';
+import { unwrap } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { FILE, IMPORTS } from '../../../semantic/reach.js';
@@ -33,11 +33,9 @@ export function listGeneratedVariables(suite: Suite, method: string): GeneratedV
     return (stub.type === 'MemberExpression' ? bindingOf(unwrap(stub.object)) : null) ?? [];
   });
   return [...new Set(variables)].flatMap(writesOf).flatMap(({ identifier: name, writeExpr: value }) => {
+    // The next statement has to run right after the assignment. There is none in `beforeEach(() => (redis = …))`.
     const statement = statementOf(name);
-    // The next statement has to run right after the assignment, which it does not after `beforeEach(() => (redis = …))`.
-    const isListed =
-      !!statement && !!statementsIn(statement.parent) && functionOf(statement) === functionOf(name);
-    return isListed && value && generatesClient(value) ? { name, statement } : [];
+    return statement && value && generatesClient(value) ? { name, statement } : [];
   });
 }
 

@@ -25,9 +25,8 @@ import {
 import { CLIENT_WORD, listModuleMocks } from './frameworks.js';
 import { mayRun } from './runs.js';
 import { listScriptDoubts, listUnusedMockDoubts } from './scripts.js';
-import { isMember, listSpies, listStubUses, mayReadArgument, nodesNamed, stubNamesOf } from './stubs.js';
-import type { Suite } from './suite.js';
-import { testFilesOf } from './test-files.js';
+import { listSpies, listStubUses, mayReadArgument, membersNamed, stubNamesOf } from './stubs.js';
+import { hasTests, isTestCode } from './test-files.js';
 import { findWarningDoubts } from './warnings.js';
 
 const callsOf = ({ call, command }: ChangedUse): CallExpression[] => [call, command.call];
@@ -37,12 +36,11 @@ export function findTestDoubts(change: LockChange): Caveat[] {
   const scripts = uses.filter(becomesScript);
   const acquires = changesValue ? uses.filter(({ role }) => role === 'acquire') : [];
   const callers = moved.map(({ call }) => call);
+  const reads = scripts.flatMap(({ guard }) => guard?.read ?? []);
+  const tokenMakers = callers.length > 0 ? callers : acquires.map(({ call }) => call);
   const wanted = {
     stubbed: scripts.flatMap(callsOf),
-    asserted: [
-      ...[...acquires, ...scripts.flatMap(({ guard }) => guard?.read ?? [])].flatMap(callsOf),
-      ...callers,
-    ],
+    asserted: [...[...acquires, ...reads].flatMap(callsOf), ...callers],
     values: acquires.flatMap(({ value }) => (value && constantTextOf(value)) ?? []),
     targets: callers.length > 0 ? callers : [...scripts, ...acquires].flatMap(callsOf),
   };
@@ -54,7 +52,9 @@ export function findTestDoubts(change: LockChange): Caveat[] {
       ...scripts.flatMap((use) => listScriptDoubts(suite, use, scripts, once(runs))),
       ...acquires.flatMap((use) => listValueDoubts(suite, use, runs)),
       ...moved.flatMap((call) => listArgumentDoubts(suite, call)),
-      ...listCryptoDoubts(suite, callers.length > 0 ? callers : acquires.map(({ call }) => call)),
+      ...suite.mocks
+        .filter((mock) => mocksCrypto(mock) && tokenMakers.some((node) => mayRun(suite, node)))
+        .map(({ call }): Caveat => ({ change: 'testMocksCrypto', at: spanOf(call) })),
     ];
   });
   return [...doubts, ...scripts.flatMap((use) => listUnusedMockDoubts(use, scripts))];
@@ -66,17 +66,13 @@ export function noteBrokenTests(file: SourceFile, candidate: Candidate): Candida
   const edits = candidate.edits.filter(({ path = file.path }) => path === file.path);
   // Code that only moves, or is only indented, sends what it sent before.
   const squeeze = (code: string): string => code.replace(/\s+/g, '');
+  const changes = edits.filter(
+    ({ range, text }) => squeeze(text) !== squeeze(file.sourceCode.text.slice(...range)),
+  );
   const isChanged = (node: Node): boolean =>
-    edits.some(
-      ({ range, text }) =>
-        range[0] < node.range[1] &&
-        node.range[0] < range[1] &&
-        squeeze(text) !== squeeze(file.sourceCode.text.slice(...range)),
-    ) && !edits.some(({ text }) => squeeze(text).includes(squeeze(textOf(node))));
-  const calls = file
-    .facts()
-    .commands.map(({ call }) => call)
-    .filter(isChanged);
+    changes.some(({ range }) => range[0] < node.range[1] && node.range[0] < range[1]) &&
+    !edits.some(({ text }) => squeeze(text).includes(squeeze(textOf(node))));
+  const calls = file.facts().commands.flatMap(({ call }) => (isChanged(call) ? call : []));
   const replaced = calls.filter(({ callee }) => isChanged(callee));
   const doubts = examineSuites({ stubbed: replaced, asserted: calls, targets: calls }, (suite) =>
     calls.flatMap((call): Caveat | [] => {
@@ -109,31 +105,25 @@ export const findClientDoubts = (set: CallExpression, caller: CallExpression): C
 /** True if any test code may replace the client of these commands, or one of their methods. */
 export const mayReplaceClient = (calls: readonly CallExpression[]): boolean =>
   calls.some((call) => {
-    const [project, tests, name] = [projectOf(call), testFilesOf(call), calleeName(call) ?? ''];
+    const [project, name] = [projectOf(call), calleeName(call) ?? ''];
+    if (!hasTests(project)) return false;
     const replaces = (path: string): boolean => {
       const programs = [openProgram(call, path) ?? []].flat();
       return (
-        nodesNamed({ programs }, name).some(isMember) ||
+        membersNamed({ programs }, name).length > 0 ||
         listSpies({ programs }, name).length + listStubUses({ programs }, name).length > 0 ||
-        !!findGeneratedDouble({ tests, programs, mocks: [] }, call) ||
+        !!findGeneratedDouble({ programs, mocks: [] }, call) ||
         programs.flatMap(listModuleMocks).some(({ module }) => providesReceiver(module, call))
       );
     };
-    const files =
-      tests.all.size > 0
-        ? [...project.filesContaining(name, namesMethod(name)), ...project.filesContaining('', MOCKS_CLIENT)]
-        : [];
-    return listManualMocksOf(call).length > 0 || files.some((path) => tests.all.has(path) && replaces(path));
+    if (listManualMocksOf(call).length > 0) return true;
+    return [
+      ...project.filesContaining(name, namesMethod(name)),
+      ...project.filesContaining('', MOCKS_CLIENT),
+    ].some((path) => isTestCode(project, path) && replaces(path));
   });
 
 const MOCKS_CLIENT = defineFact(
   'mocks a client',
   (text: string) => /mock|stub|Proxy/i.test(text) && CLIENT_WORD.test(text),
 );
-
-const listCryptoDoubts = (suite: Suite, makers: readonly Node[]): Caveat[] =>
-  suite.mocks
-    .filter(mocksCrypto)
-    .flatMap(({ call }) =>
-      makers.some((node) => mayRun(suite, node)) ? { change: 'testMocksCrypto', at: spanOf(call) } : [],
-    );

@@ -11,11 +11,11 @@ import { fileOf } from '../../../semantic/sources.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
 import { channelOf, type ArgumentForm } from '../command/channel.js';
+import { block } from '../text/edits.js';
 import { hasStore, isOwnerCheckReplayable } from './answering.js';
 import { methodOf, type ChangedUse } from './change.js';
 import { addMethod } from './new-members.js';
 import { callsOwnMethod, siblingOf, siblingsOf, type Member } from './stubs.js';
-import { block } from '../text/edits.js';
 
 interface Signature {
   readonly parameters: readonly string[];
@@ -62,7 +62,7 @@ export function hasOwnEval(member: Member, use: ChangedUse): boolean {
 }
 
 /**
- * Null if the double has to be updated by hand.
+ * Null if the double has to be updated by hand, as when one `eval` cannot make the calls of all the commands.
  * @param scripts all commands that the fix replaces. One `eval` answers them all, so each of them gets the same edits.
  */
 export function writeOwnEval(
@@ -71,28 +71,15 @@ export function writeOwnEval(
   scripts: readonly ChangedUse[],
 ): DraftEdit[] | null {
   const answered = scripts.filter((each) => siblingOf(member, methodOf(each)));
-  const method = describeOwnEval(use, answered, hasStore(member));
-  const last = siblingsOf(member).at(-1);
-  const fits = !siblingOf(member, 'eval') && method?.calls.every((name) => siblingOf(member, name));
-  return method && last && fits ? addMethod(last, method.code) : null;
-}
-
-/**
- * Null if one `eval` cannot make the calls of all the commands.
- * @param keepsValues true if the double's `get` returns what its `set` has stored
- */
-function describeOwnEval(
-  use: ChangedUse,
-  answered: readonly ChangedUse[],
-  keepsValues: boolean,
-): { code: string; calls: string[] } | null {
   const signature = signatureOf(use);
   const methodsFor = (role: ChangedUse['role']): string[] => [
     ...new Set(answered.filter((each) => each.role === role).map(methodOf)),
   ];
   const [[release, otherRelease], [renew, otherRenew]] = [methodsFor('release'), methodsFor('renew')];
-  const checksOwner = keepsValues || answered.some(({ guard }) => guard?.removable);
+  const checksOwner = hasStore(member) || answered.some(({ guard }) => guard?.removable);
   if (!signature || otherRelease || otherRenew || !answered.every(isReplayable)) return null;
+  const lacksRead = checksOwner && !siblingOf(member, 'get');
+  if (lacksRead || siblingOf(member, 'eval')) return null;
   const [key, token, ttlMs] = signature.operands;
   const ttl = `Number(${ttlMs})${renew === 'expire' ? ' / 1000' : ''}`;
   const body = [
@@ -106,8 +93,10 @@ function describeOwnEval(
   const parameters = signature.parameters
     .slice(0, count)
     .map((name) => (name === 'token' && !checksOwner ? '_token' : name));
-  const calls = [...(checksOwner ? ['get'] : []), ...[renew ?? [], release ?? []].flat()];
-  return { code: block(`async eval(${parameters.join(', ')})`, ...body), calls };
+  return addMethod(
+    siblingsOf(member).at(-1) ?? member,
+    block(`async eval(${parameters.join(', ')})`, ...body),
+  );
 }
 
 /** A renewal by SET, and a DEL of several keys, are not the calls that the new `eval` makes. */

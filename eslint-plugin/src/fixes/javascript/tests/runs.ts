@@ -8,7 +8,7 @@ import { callersOf, referencesTo } from '../../../semantic/references.js';
 import { fileOf, nodesIn, projectOf, SearchTooLarge, sourceOf } from '../../../semantic/sources.js';
 import type { ClassNode, FunctionNode, Node } from '../../../support/types.js';
 import { isCallOf, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.js';
-import { isMember, listSpies, nodesNamed } from './stubs.js';
+import { listSpies, membersNamed, nodesNamed } from './stubs.js';
 import type { Suite } from './suite.js';
 import { listLoadedByCall } from './test-files.js';
 
@@ -125,7 +125,7 @@ function mayBeCalledByFramework(suite: Suite, fn: FunctionNode, hasCallers: bool
 function isReplaced(suite: Suite, fn: FunctionNode): boolean {
   const name = functionName(fn);
   if (name === null) return false;
-  const members = nodesNamed(suite, name).filter(isMember);
+  const members = membersNamed(suite, name);
   const owner = fn.parent.parent?.type === 'ClassBody' ? classOf(fn) : null;
   if (owner && members.length > 0 && !mayInstantiate(suite, owner)) return true;
   const isInFactory = suite.mocks.some(

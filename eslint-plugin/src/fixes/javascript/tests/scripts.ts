@@ -19,15 +19,15 @@ import { isCompleted, listGeneratedVariables } from './generated-variable.js';
 import { hasOwnEval, sendsOwnScript, writeOwnEval } from './own-eval.js';
 import {
   constantReplyOf,
-  isMember,
   listSpies,
   listStubUses,
+  membersNamed,
   nodesNamed,
   siblingOf,
   type Member,
 } from './stubs.js';
 import type { Suite } from './suite.js';
-import { testFilesOf } from './test-files.js';
+import { isTestCode } from './test-files.js';
 import { listWrapperDoubts } from './wrapper-stubs.js';
 
 /** @param scripts all commands that the fix replaces */
@@ -56,10 +56,6 @@ const listExpectedErrors = (suite: Suite, use: ChangedUse): Caveat[] =>
     .filter(({ node }) => nodesNamed(suite, 'rejects').some((each) => functionOf(each) === functionOf(node)))
     .map(({ node }) => ({ change: 'testExpectsError', at: spanOf(node) }));
 
-/** The methods that the application no longer calls. */
-const listDropped = (use: ChangedUse): string[] =>
-  [use, ...(use.guard?.removable ? [use.guard.read] : [])].map(methodOf);
-
 const answers = (member: Member, use: ChangedUse): boolean =>
   !isBesidePipeline(member, use) && (isAnswering(member, use) || hasOwnEval(member, use));
 
@@ -73,18 +69,13 @@ function describeDouble(double: Node, use: ChangedUse, edits: readonly DraftEdit
   return { change, at: spanOf(double), ...(edits && { testUpdate: { change: 'doubleUpdated', edits } }) };
 }
 
-/** Where the helper cannot be imported, a double gets an `eval` of its own instead. */
-function withOwnEval(caveat: Caveat, write: () => DraftEdit[] | null): Caveat {
-  const edits = caveat.change === 'doubleLacksEval' && write();
+function describeStandIn(member: Member, use: ChangedUse, scripts: readonly ChangedUse[]): Caveat {
+  if (isBesidePipeline(member, use)) return { change: 'testExpectsCall', at: spanOf(member.parent) };
+  const caveat = describeDouble(member.parent, use, writeAnswering(member, use));
+  // Where the helper cannot be imported, a double gets an `eval` of its own instead.
+  const edits = caveat.change === 'doubleLacksEval' && writeOwnEval(member, use, scripts);
   return edits ? { ...caveat, testUpdate: { change: 'doubleHasEval', edits } } : caveat;
 }
-
-const describeStandIn = (member: Member, use: ChangedUse, scripts: readonly ChangedUse[]): Caveat =>
-  isBesidePipeline(member, use)
-    ? { change: 'testExpectsCall', at: spanOf(member.parent) }
-    : withOwnEval(describeDouble(member.parent, use, writeAnswering(member, use)), () =>
-        writeOwnEval(member, use, scripts),
-      );
 
 /** For a suite in which no object or class spells out the replaced method. */
 function listOtherDoubts(suite: Suite, use: ChangedUse): Caveat[] {
@@ -97,9 +88,10 @@ function listOtherDoubts(suite: Suite, use: ChangedUse): Caveat[] {
 
 function findOtherDouble(suite: Suite, use: ChangedUse): Caveat | undefined {
   const { call } = use.command;
+  // The application no longer sends the read of an owner check that the fix removes.
+  const droppedReads = use.guard?.removable ? [methodOf(use.guard.read)] : [];
   // A double needs no DEL if its GET never shows the owner, but the script is sent either way.
-  const reader = listDropped(use)
-    .slice(1)
+  const reader = droppedReads
     .flatMap((name) => listStandIns(suite, call, name))
     .find((member) => siblingOf(member, 'set'));
   const double = findGeneratedDouble(suite, call) ?? reader;
@@ -107,10 +99,10 @@ function findOtherDouble(suite: Suite, use: ChangedUse): Caveat | undefined {
   const [assigned, another] = listSpies(suite, methodOf(use));
   if (assigned && !another && !use.guard && methodOf(use) === 'del' && isAssignedAnswering(assigned))
     return undefined;
-  const [spy] = listDropped(use).flatMap((name) => [
+  const [spy] = [methodOf(use), ...droppedReads].flatMap((name) => [
     ...listSpies(suite, name),
     // Beside a stand-in for another object, a stub of this name is taken to be that object's.
-    ...(nodesNamed(suite, name).some(isMember) ? [] : listStubUses(suite, name).map(({ node }) => node)),
+    ...(membersNamed(suite, name).length > 0 ? [] : listStubUses(suite, name).map(({ node }) => node)),
     ...nodesNamed(suite, name).filter(
       (node) => node.type === 'Literal' && node.parent.type === 'ArrayExpression',
     ),
@@ -137,16 +129,15 @@ function repliesAlike(suite: Suite, member: Member, use: ChangedUse): boolean {
 /** A manual mock that no test asks for by name is applied by the runner's configuration, to tests that are not known. */
 export function listUnusedMockDoubts(use: ChangedUse, scripts: readonly ChangedUse[]): Caveat[] {
   const { call } = use.command;
-  const { all } = testFilesOf(call);
+  const project = projectOf(call);
   const isNamed = (path: string): boolean =>
-    projectOf(call)
+    project
       .filesContaining(moduleNameOf(path), MOCKS_MODULE)
-      .some((other) => other !== path && all.has(other));
+      .some((other) => other !== path && isTestCode(project, other));
   const programs = listManualMocksOf(call).flatMap((path) =>
     isNamed(path) ? [] : (openProgram(call, path) ?? []),
   );
-  return nodesNamed({ programs }, methodOf(use))
-    .filter(isMember)
+  return membersNamed({ programs }, methodOf(use))
     .filter((member) => !answers(member, use))
     .map((member) => describeStandIn(member, use, scripts));
 }

@@ -1,9 +1,9 @@
 /** A helper that all tests load may export factories of doubles. Each counts only for the tests that use it. */
 import { functionName } from 'lockproof-engine/syntax';
 import { functionsAround } from '../../../semantic/ast.js';
-import { fileOf, projectOf } from '../../../semantic/sources.js';
+import { fileOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
-import type { TestFiles } from './test-files.js';
+import { isImportedByTests, isTestCode, listManualMocks, listSetups } from './test-files.js';
 
 /** False for the name of a declaration, and for an import or export under the same name. */
 export function isUse(node: Node): boolean {
@@ -14,21 +14,14 @@ export function isUse(node: Node): boolean {
 }
 
 /** The name of the function around a node, if a test's helper exports it by that name. */
-export function sharedFactoryOf(tests: TestFiles, node: Node): string | null {
-  const { path } = fileOf(node);
+export function sharedFactoryOf(node: Node): string | null {
+  const { path, project } = fileOf(node);
   const fn = functionsAround(node).at(-1);
   const statement = fn?.parent.type === 'VariableDeclarator' ? fn.parent.parent : fn;
   // The application calls the exports of a file that stands in for a module.
-  const isHelper =
-    tests.importers.has(path) &&
-    !tests.manualMocks.includes(path) &&
-    !tests.setups.some((setup) => setup.path === path);
-  const name =
-    fn && isHelper && statement?.parent.type === 'ExportNamedDeclaration' ? functionName(fn) : null;
-  return name !== null &&
-    projectOf(node)
-      .codeContaining(name)
-      .every((other) => tests.all.has(other))
-    ? name
-    : null;
+  const isMock =
+    listManualMocks(project).includes(path) || listSetups(project).some((one) => one.path === path);
+  if (!fn || isMock || !isImportedByTests(project, path)) return null;
+  const name = statement?.parent.type === 'ExportNamedDeclaration' ? functionName(fn) : null;
+  return name && project.codeContaining(name).every((other) => isTestCode(project, other)) ? name : null;
 }

@@ -1,6 +1,14 @@
 /** Finds where test code stands in for a method, and what it asserts about the calls. Methods are matched by name. */
-import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, isWriteTarget, parentOf, rootOf, unwrap, wrapped } from '../../../semantic/ast.js';
+import { childrenOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import {
+  calledOn,
+  calleeName,
+  isWriteTarget,
+  parentOf,
+  rootOf,
+  unwrap,
+  wrapped,
+} from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { chainedCall, invocationOf, resultsOf } from '../../../semantic/functions.js';
 import { IMPORTS } from '../../../semantic/reach.js';
@@ -10,21 +18,21 @@ import { resolve, soleValueOf } from '../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import {
+  ARGUMENT_MATCHERS,
   callsIn,
   isCallOf,
-  SETS_REPLY,
   isStubMember,
   readsArguments,
+  SETS_REPLY,
   SPIES,
-  ARGUMENT_MATCHERS,
 } from './frameworks.js';
 import type { Suite } from './suite.js';
-import { listTestImporters, testFilesOf } from './test-files.js';
+import { isImportedByTests, listTestImporters } from './test-files.js';
 
 export type Member = TSESTree.MethodDefinition | TSESTree.Property | TSESTree.PropertyDefinition;
 
 /** The identifiers, strings, accesses and members with a name. */
-export const nodesNamed = ({ programs }: Pick<Suite, 'programs'>, name: string): Node[] =>
+export const nodesNamed = ({ programs }: Scope, name: string): Node[] =>
   programs.flatMap((program) => nodesByName(program).get(name) ?? []);
 
 /** The names under which a test may stub the callee. The caller's file may have imported it under another one. */
@@ -45,37 +53,28 @@ export const isMember = (node: Node): node is Member =>
     (node.type === 'Property' && node.parent.type === 'ObjectExpression')) &&
   node.value?.type !== 'Literal';
 
+export const membersNamed = (suite: Scope, name: string): Member[] =>
+  nodesNamed(suite, name).filter(isMember);
+
 /** All members of the same object or class. */
-export const siblingsOf = ({ parent }: Member): Member[] =>
-  (parent.type === 'ClassBody' ? [...parent.body] : [...parent.properties]).flatMap((node: Node) =>
-    isMember(node) ? node : [],
-  );
+export const siblingsOf = ({ parent }: Member): Member[] => childrenOf(parent).filter(isMember);
 
 export const siblingOf = (member: Member, name: string): Member | undefined =>
   siblingsOf(member).find((node) => propertyName(node) === name);
 
 /** True if a member's code calls another method of its own object. */
 export const callsOwnMethod = (member: Member, name: string): boolean =>
-  callsIn(member).some((call) => {
-    const callee = unwrap(call.callee);
-    return (
-      isCallOf(call, [name]) &&
-      callee.type === 'MemberExpression' &&
-      unwrap(callee.object).type === 'ThisExpression'
-    );
-  });
+  callsIn(member).some((call) => calleeName(call) === name && calledOn(call)?.type === 'ThisExpression');
 
 /** The calls such as `spyOn(client, 'del')`, and the targets of assignments such as `client.del = …`. */
 export const listSpies = (suite: Scope, name: string): Node[] =>
   nodesNamed(suite, name).flatMap((node): Node | Node[] => {
-    if (node.type === 'Literal') {
-      const names =
-        node.parent.type === 'VariableDeclarator'
-          ? [...new Set([...readsOfName(node.parent.id), ...importedUsesOf(suite, node)])]
-          : [node];
-      return names.flatMap(({ parent }) => (parent && isCallOf(parent, SPIES) ? parent : []));
-    }
-    return node.type === 'MemberExpression' && isWriteTarget(node) ? node : [];
+    if (node.type !== 'Literal') return node.type === 'MemberExpression' && isWriteTarget(node) ? node : [];
+    const constant = node.parent.type === 'VariableDeclarator' && node.parent.id;
+    const names = constant
+      ? [...new Set([...readsOfName(constant), ...importedUsesOf(suite, node)])]
+      : [node];
+    return names.flatMap(({ parent }) => (parent && isCallOf(parent, SPIES) ? parent : []));
   });
 
 /** One place that configures a stub, or asserts on it. */
@@ -112,7 +111,7 @@ export function listStubUses(suite: Scope, name: string): StubUse[] {
 }
 
 /** The expressions that yield the stub, given a node that has the method's name. */
-function stubsAt(suite: Pick<Suite, 'programs'>, node: Node): Node[] {
+function stubsAt(suite: Scope, node: Node): Node[] {
   if (node.type === 'MemberExpression') return [node];
   if (node.type === 'Identifier')
     return node.parent.type === 'ImportSpecifier' ? readsOfName(node.parent.local) : [];
@@ -140,7 +139,7 @@ interface Scope extends Pick<Suite, 'programs'> {
 function importedUsesOf({ programs, withImporters = false }: Scope, value: Node): Node[] {
   const isNamed = /^(?:VariableDeclarator|Property|Assignment|Export)/.test(parentOf(value)?.type ?? '');
   const { path, project } = fileOf(value);
-  if (!isNamed || !testFilesOf(value).importers.has(path)) return [];
+  if (!isNamed || !isImportedByTests(project, path)) return [];
   const paths = withImporters ? listTestImporters(project, path) : programs.map((each) => fileOf(each).path);
   return referencesIn(paths, value);
 }
@@ -158,11 +157,8 @@ function aliasesOf(node: Node, parent: Node): Node[] {
 function readChain(start: Node): Pick<StubUse, 'call' | 'members'> {
   const members = start.type === 'MemberExpression' ? [propertyName(start) ?? ''].filter(readsArguments) : [];
   let call: CallExpression | null = null;
-  for (
-    let node = wrapped(start), parent = parentOf(node);
-    parent;
-    node = wrapped(parent), parent = parentOf(node)
-  ) {
+  for (let node = wrapped(start); node.parent; node = wrapped(node.parent)) {
+    const { parent } = node;
     if (parent.type === 'MemberExpression' && parent.object === node)
       members.push(propertyName(parent) ?? '');
     else if (parent.type === 'CallExpression' && parent.callee === node) call = parent;

@@ -8,15 +8,15 @@ import { listModuleMocks, listOriginals, type ModuleMock } from './frameworks.js
 import {
   followImports,
   importsUnknownFile,
+  isTestCode,
   listLoadedByCall,
+  listManualMocks,
+  listSetups,
   moduleMockedBy,
   packageFolderOf,
-  setupsOf,
-  type TestFiles,
 } from './test-files.js';
 
 export interface Suite {
-  readonly tests: TestFiles;
   /** The test file, then the other test code. */
   readonly programs: readonly Node[];
   /** The mocks that are in force. */
@@ -27,12 +27,13 @@ export interface Suite {
   readonly loads: (path: string) => boolean;
 }
 
-export function openSuite(from: Node, tests: TestFiles, entry: string): Suite {
+export function openSuite(from: Node, entry: string): Suite {
   const project = projectOf(from);
   const withHelpers = (starts: readonly string[]): string[] => [
-    ...followImports(project, starts, (path) => tests.all.has(path)),
+    ...followImports(project, starts, (path) => isTestCode(project, path)),
   ];
-  const paths = withHelpers([entry, ...setupsOf(tests, entry).map(({ path }) => path)]);
+  const setups = listSetups(project).filter(({ folder }) => foldersAbove(entry).includes(folder));
+  const paths = withHelpers([entry, ...setups.map(({ path }) => path)]);
   const open = (files: readonly string[]): Node[] => files.flatMap((path) => openProgram(from, path) ?? []);
   const written = open(paths).flatMap(listModuleMocks);
   const isOwn = ({ call }: ModuleMock): boolean => fileOf(call).path === entry;
@@ -40,7 +41,7 @@ export function openSuite(from: Node, tests: TestFiles, entry: string): Suite {
     (mock) => !isOwn(mock) && written.some((other) => isOwn(other) && other.module === mock.module),
   );
   const mocks = written.filter((mock) => !overridden.includes(mock));
-  const manual = tests.manualMocks.filter((path) => {
+  const manual = listManualMocks(project).filter((path) => {
     const module = moduleMockedBy(project, path);
     const mock = mocks.find((each) => each.module === module);
     if (mock) return !mock.factory;
@@ -48,24 +49,22 @@ export function openSuite(from: Node, tests: TestFiles, entry: string): Suite {
     return !project.files.exists(module) && foldersAbove(entry).includes(packageFolderOf(project, path));
   });
   const named = paths.flatMap((path) => listLoadedByCall(project, path));
-  const own = withHelpers([...paths, ...manual, ...named.filter((path) => tests.all.has(path))]);
+  const own = withHelpers([...paths, ...manual, ...named.filter((path) => isTestCode(project, path))]);
   const programs = open(own);
   const originals = programs.flatMap(listOriginals);
-  const guessed = setupsOf(tests, entry).flatMap(({ path, isConfigured }) => (isConfigured ? [] : path));
+  const guessed = setups.flatMap(({ path, isConfigured }) => (isConfigured ? [] : path));
   const replaced = new Set(
     mocks.flatMap(({ module, isPartial, call }) =>
       isPartial || originals.includes(module) || guessed.includes(fileOf(call).path) ? [] : module,
     ),
   );
-  const isReplaced = (path: string): boolean => replaced.has(path);
-  const graph = JSON.stringify([[...own, ...named.filter((path) => !isReplaced(path))], [...replaced]]);
+  const graph = JSON.stringify([[...own, ...named.filter((path) => !replaced.has(path))], [...replaced]]);
   const hasUnknownImport = lazy(() => importsUnknownFile(project, entry));
   return {
-    tests,
     programs,
     mocks,
     overridden,
-    loads: (path) => !isReplaced(path) && (hasUnknownImport() || isLoaded(project, graph, path)),
+    loads: (path) => !replaced.has(path) && (hasUnknownImport() || isLoaded(project, graph, path)),
   };
 }
 

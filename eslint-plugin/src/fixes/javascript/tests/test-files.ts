@@ -1,7 +1,7 @@
 /** Lists a project's tests with the files that are loaded for each. Nothing is parsed, so every list may be too long. */
 import { moduleNameOf } from '../../../semantic/references.js';
 import { defineSearch } from '../../../semantic/searches.js';
-import { fileOf, projectOf, type Sources } from '../../../semantic/sources.js';
+import { fileOf, type Sources } from '../../../semantic/sources.js';
 import { addTo } from '../../../support/groups.js';
 import type { Node } from '../../../support/types.js';
 import { foldersAbove, join } from '../../../workspace/files.js';
@@ -13,24 +13,16 @@ import { defineFact, definePathFilter } from '../../../workspace/text-facts.js';
 import { RUNTIME } from '../../manifest.js';
 import { CLIENT_WORD } from './frameworks.js';
 
-/** A fix depends on each answer that it gets here, and not on the other tests of the project. */
-export interface TestFiles {
-  /** Tests, their helpers, setup files and the files in `__mocks__`. */
-  readonly all: Pick<ReadonlySet<string>, 'has' | 'size'>;
-  /** The files that a runner may start. */
-  readonly entries: Pick<ReadonlySet<string>, 'has'>;
-  /** Has the files that test code imports. */
-  readonly importers: Pick<ReadonlySet<string>, 'has'>;
-  readonly setups: readonly Setup[];
-  readonly manualMocks: readonly string[];
-}
-
 /** Nearly every commit changes this, so only a stored search may read it. */
-export interface TestIndex extends TestFiles {
+export interface TestIndex {
+  /** Tests, their helpers, setup files and the files in `__mocks__`. */
   readonly all: ReadonlySet<string>;
+  /** The files that a runner may start. */
   readonly entries: ReadonlySet<string>;
   /** For each file, the test code that imports it. */
   readonly importers: ReadonlyMap<string, readonly string[]>;
+  readonly setups: readonly Setup[];
+  readonly manualMocks: readonly string[];
   /** The files with a double that may notice a command without naming it. */
   readonly withUnnamedDoubles: readonly string[];
 }
@@ -52,6 +44,8 @@ const RUNNER_CONFIG =
 /** The parts of a manifest that name files for a runner to load first. Its other scripts and its exports do not. */
 const RUNNER_SETTINGS =
   /"(?:setupFiles\w*|require|file)":\s*\[[^\]]*|"moduleNameMapper":[^}]*|\s-(?:r|-require|-import|-preload|-file|-setupFiles\w*)[ =][^\s"]+/g;
+/** Jest's paths start at its `rootDir`, which is often `src`. */
+const ROOT_FOLDERS = ['.', './src'];
 const USES_FRAMEWORK = defineFact('test framework', (text: string) =>
   /\b(?:vi|jest|sinon)\s*\.(?:fn|mock|doMock|spyOn|stub|unstable_)/.test(text),
 );
@@ -79,27 +73,24 @@ const MAY_NOTICE_UNNAMED = defineFact(
     /[mM]ock\w*\(['"](?:node:)?crypto|\.(?:mock|doMock)\(\w+[,)]/.test(text),
 );
 
-export function testFilesOf(node: Node): TestFiles {
-  const project = projectOf(node);
-  const listed = (list: List) => (path: string) => isListed(project, list, path);
-  return {
-    all: {
-      has: listed('all'),
-      get size() {
-        return countTestFiles(project);
-      },
-    },
-    entries: { has: listed('entries') },
-    importers: { has: listed('importers') },
-    ...listSharedFiles(project),
-  };
-}
-
-type List = 'all' | 'entries' | 'importers';
-
-const isListed = defineSearch('is test file', (project, list: List, path: string) =>
-  indexTests(project)[list].has(path),
+/** A fix depends on each answer that it gets from these searches, and not on the other tests of the project. */
+export const isTestCode = defineSearch('is test code', (project, path: string) =>
+  indexTests(project).all.has(path),
 );
+
+export const isEntry = defineSearch('is test entry', (project, path: string) =>
+  indexTests(project).entries.has(path),
+);
+
+export const isImportedByTests = defineSearch('is imported by tests', (project, path: string) =>
+  indexTests(project).importers.has(path),
+);
+
+export const hasTests = defineSearch('has tests', (project) => indexTests(project).all.size > 0);
+
+export const listSetups = defineSearch('setups', (project) => indexTests(project).setups);
+
+export const listManualMocks = defineSearch('manual mocks', (project) => indexTests(project).manualMocks);
 
 /** A helper, and the test code that imports it, directly or not. */
 export const listTestImporters = defineSearch('test importers', (project, helper: string) =>
@@ -111,13 +102,6 @@ export function withImporters({ importers }: TestIndex, paths: readonly string[]
   for (const path of found) for (const importer of importers.get(path) ?? []) found.add(importer);
   return [...found];
 }
-
-const countTestFiles = defineSearch('number of test files', (project) => indexTests(project).all.size);
-
-const listSharedFiles = defineSearch('setups and manual mocks', (project) => {
-  const { setups, manualMocks } = indexTests(project);
-  return { setups, manualMocks };
-});
 
 export const indexTests = defineSearch('test files', (project): TestIndex => {
   const mocking = ['vi', 'jest', 'sinon'].flatMap((word) => project.codeContaining(word, USES_FRAMEWORK));
@@ -186,15 +170,10 @@ function findConfiguredFolder(project: Sources, path: string): string | undefine
     const whole = files.readText(config) ?? '';
     const text = config.endsWith('package.json') ? (whole.match(RUNNER_SETTINGS) ?? []).join(' ') : whole;
     const written = text.includes(name) ? (text.match(/[\w@./-]+/g) ?? []) : [];
-    return written.some(
-      (word) =>
-        word.includes(name) &&
-        /[./]/.test(word) &&
-        // Jest's paths start at its `rootDir`, which is often `src`.
-        ['.', './src'].some(
-          (root) => project.resolve(join(folder, 'package.json'), `${root}/${word}`) === path,
-        ),
-    );
+    return written
+      .filter((word) => word.includes(name) && /[./]/.test(word))
+      .flatMap((word) => ROOT_FOLDERS.map((root) => `${root}/${word}`))
+      .some((specifier) => project.resolve(join(folder, 'package.json'), specifier) === path);
   };
   return foldersAbove(path)
     .filter((folder) => folder.length >= home.length || files.exists(join(folder, 'package.json')))
@@ -215,9 +194,6 @@ export function followImports(
   return found;
 }
 
-export const setupsOf = ({ setups }: TestFiles, entry: string): Setup[] =>
-  setups.filter(({ folder }) => foldersAbove(entry).includes(folder));
-
 /** The module that a file in `__mocks__` stands in for: the file beside that folder, or else a package. */
 export function moduleMockedBy(project: Sources, path: string): string {
   const [folder = '', file = ''] = path.split(/[\\/]__mocks__[\\/]/);
@@ -237,15 +213,11 @@ export const listLoadedByCall = (project: Sources, path: string): string[] =>
 /** True for a computed specifier, build output, and an alias that only the runner's configuration resolves. */
 export function importsUnknownFile(project: Sources, path: string): boolean {
   const text = project.textOf(path) ?? '';
-  return (
-    /\b(?:import|require)\(\s*[\w`]/.test(text) ||
-    listSpecifiers(text).some(
-      (specifier) =>
-        /^(?:[#~$]|@\/|@?src\/|@app\/|\..*\/(?:dist|build)\/)/.test(specifier) &&
-        !specifier.endsWith('.json') &&
-        project.resolve(path, specifier) === null,
-    )
-  );
+  const isUnresolved = (specifier: string): boolean =>
+    /^(?:[#~$]|@\/|@?src\/|@app\/|\..*\/(?:dist|build)\/)/.test(specifier) &&
+    !specifier.endsWith('.json') &&
+    project.resolve(path, specifier) === null;
+  return /\b(?:import|require)\(\s*[\w`]/.test(text) || listSpecifiers(text).some(isUnresolved);
 }
 
 /** An import that cannot be resolved leads into another package only if the test names that package's folder or the file. */
@@ -260,8 +232,7 @@ export function mayNameFile(project: Sources, test: string, path: string): boole
 /** True if the application imports a file that is named like test code, such as a fake for development. */
 export function isUsedByApplication(node: Node): boolean {
   const { path, project } = fileOf(node);
-  const { all } = testFilesOf(node);
   return project
     .codeContaining(moduleNameOf(path))
-    .some((other) => !all.has(other) && project.importsOf(other).includes(path));
+    .some((other) => !isTestCode(project, other) && project.importsOf(other).includes(path));
 }

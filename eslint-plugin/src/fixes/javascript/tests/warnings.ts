@@ -5,15 +5,7 @@ import type { CallExpression } from '../../../support/types.js';
 import type { Caveat } from '../../plan/draft.js';
 import { examineSuites } from './candidates.js';
 import { mayRun } from './runs.js';
-import {
-  constantReplyOf,
-  isMember,
-  listSpies,
-  listStubUses,
-  nodesNamed,
-  siblingOf,
-  stubNamesOf,
-} from './stubs.js';
+import { constantReplyOf, listSpies, listStubUses, membersNamed, siblingOf, stubNamesOf } from './stubs.js';
 import type { Suite } from './suite.js';
 
 const OTHER_LEVELS = ['debug', 'error', 'info', 'log'];
@@ -21,7 +13,7 @@ const OTHER_LEVELS = ['debug', 'error', 'info', 'log'];
 export function findWarningDoubts(release: CallExpression): Caveat[] {
   const hasLogger = fileOf(release).facts().calls.some(isNamedAsLog);
   return examineSuites({ stubbed: [], asserted: [release], targets: [release] }, (suite) => {
-    const loggers = OTHER_LEVELS.flatMap((level) => nodesNamed(suite, level)).filter(isMember);
+    const loggers = OTHER_LEVELS.flatMap((level) => membersNamed(suite, level));
     const incomplete = loggers.find(
       (member) => constantReplyOf(member.value ?? member) === undefined && !siblingOf(member, 'warn'),
     );
@@ -41,5 +33,5 @@ const mayFail = (suite: Suite, release: CallExpression): boolean =>
     (name) =>
       listSpies(suite, name).length > 0 ||
       listStubUses(suite, name).some(({ isAssertion }) => !isAssertion) ||
-      nodesNamed(suite, name).some((node) => isMember(node) && !constantReplyOf(node.value ?? node)),
+      membersNamed(suite, name).some((node) => !constantReplyOf(node.value ?? node)),
   );
