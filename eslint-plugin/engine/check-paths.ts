@@ -1,6 +1,6 @@
 /** Classifies each key on the explored paths, and runs the checkers and then the monitor on those that are locks. */
 import { findOwnRuns } from './checkers/closed-functions.js';
-import { checkOrdering } from './checkers/every-path.js';
+import { checkOrdering, findOtherPaths } from './checkers/every-path.js';
 import { checkCallerOfClosed, runCheckers } from './checkers/index.js';
 import { decideLifetimes } from './checkers/lifetime/index.js';
 import { checkOwnReleases } from './checkers/releases/own-release.js';
@@ -8,6 +8,7 @@ import { FindingCollector } from './checkers/result/collector.js';
 import type { AnalysisResult } from './checkers/result/findings.js';
 import { describeLocks, describeOtherKeys, summarizeFile } from './checkers/result/summary.js';
 import { checkTwoRequests } from './checkers/spares-successor/two-requests/index.js';
+import { releaseOf } from './checkers/spares-successor/two-requests/verdict.js';
 import { classifyKeys, isLock, type ClassifiedKey } from './classify/index.js';
 import { withLockBudget } from './explore/budget.js';
 import type { Paths } from './explore/index.js';
@@ -38,7 +39,7 @@ export function checkPaths(
   const contextFor = (key: ClassifiedKey): KeyContext => collector.contextFor(key);
   const traces = paths.single.map(({ trace }) => trace);
   const allKeys = checkOwnReleases(traces, keys, contextFor);
-  const reported = [...checkTwoRequests(keys, contextFor), ...checkOrdering(keys, contextFor)];
+  const reported = checkEveryPath(keys, collector);
   const violated = monitorLocks(allKeys, collector);
   const locks = describeLocks([...allKeys.filter(isLock), ...reported, ...violated], lifeOf);
 
@@ -52,4 +53,15 @@ export function checkPaths(
     summary: summarizeFile(traces, keys, lifeOf),
     traces,
   };
+}
+
+/** Runs the checkers that see each path of a lock. @returns the paths that have a finding and are not among `keys` */
+function checkEveryPath(keys: readonly ClassifiedKey[], collector: FindingCollector): ClassifiedKey[] {
+  const others = findOtherPaths(keys);
+  const earlier = collector.sightings.length;
+  const contextFor = (key: ClassifiedKey): KeyContext => collector.contextFor(key);
+  checkTwoRequests([...keys.filter(isLock), ...others.filter(releaseOf)].map(contextFor));
+  checkOrdering([...keys.filter(isLock), ...others].map(contextFor));
+  const reported = new Set(collector.sightings.slice(earlier).map(({ keyState }) => keyState));
+  return others.filter(({ keyState }) => reported.has(keyState));
 }

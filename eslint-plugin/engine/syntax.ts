@@ -61,6 +61,20 @@ export function ancestorsOf(node: Node): Node[] {
   return ancestors;
 }
 
+export const functionAround = (node: Node): FunctionNode | undefined => ancestorsOf(node).find(isFunction);
+
+/** Innermost first, within the node's own function. */
+export const ancestorsInFunction = ({ parent }: Node): Node[] =>
+  parent && !isFunction(parent) ? [parent, ...ancestorsInFunction(parent)] : [];
+
+/** Tests a node and all below it. */
+export const someNode = (root: Node, test: (node: Node) => boolean): boolean =>
+  test(root) || childrenOf(root).some((child) => someNode(child, test));
+
+/** As `someNode`, but does not enter functions. */
+export const someOwnNode = (root: Node, test: (node: Node) => boolean): boolean =>
+  test(root) || (!isFunction(root) && childrenOf(root).some((child) => someOwnNode(child, test)));
+
 /** The node that receives the result of an expression, after any `await`. */
 export const consumerOf = (node: Node): Node | undefined =>
   ancestorsOf(node).find(({ type }) => type !== 'AwaitExpression');
@@ -329,6 +343,12 @@ export const isFinallyBlock = (node: Node): boolean =>
   node.parent?.type === 'TryStatement' && node.parent.finalizer === node;
 
 export const isInFinally = (site: Node): boolean => ancestorsOf(site).some(isFinallyBlock);
+
+/** The `try` statements whose `finally` holds a node. */
+export const listFinalizedTries = (site: Node): TSESTree.TryStatement[] =>
+  ancestorsOf(site)
+    .filter((node) => node.type === 'TryStatement')
+    .filter(({ finalizer }) => finalizer && contains(finalizer, site));
 
 const sortedCopies = new WeakMap<object, readonly Node[]>();
 

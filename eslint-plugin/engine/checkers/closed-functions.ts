@@ -2,10 +2,13 @@
  * A function that makes its own token, acquires and releases is closed: what it does to its lock is the same for every caller. Faults
  * are injected where it runs as an entry, and not again below each caller.
  */
-import type { KeyOnPath } from '../classify/key-on-path.js';
+import { commandsOn, type KeyOnPath } from '../classify/key-on-path.js';
+import { entryCallOf } from '../classify/trace-queries.js';
 import { findSectionCall } from '../explore/called-sections.js';
 import { callStack, initialValue } from '../explore/key-context.js';
+import type { Activation } from '../interpreter/scope.js';
 import { isMadeIn, leavesOf } from '../interpreter/values.js';
+import type { Command } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
 
 /** Maps each key that a caller takes through a closed function to the key of that function's own run with the same commands. */
@@ -21,11 +24,11 @@ export function findOwnRuns<Key extends KeyOnPath>(keys: readonly Key[]): Map<Ke
 }
 
 export const entryFunctionOf = ({ keyState }: KeyOnPath): Node | null | undefined =>
-  callStack(keyState.acquire).findLast(({ fn }) => fn)?.fn;
+  entryCallOf(keyState.acquire)?.fn;
 
 /** `id` names the commands by their calls inside the closed function. */
 function describeClosed<Key extends KeyOnPath>(key: Key): { key: Key; id: string; isEntry: boolean } | null {
-  const { baselineTrace, keyState, uses } = key;
+  const { baselineTrace, keyState } = key;
   const call = findSectionCall(baselineTrace, keyState);
   const makesToken =
     call?.module.tag === '' &&
@@ -33,13 +36,16 @@ function describeClosed<Key extends KeyOnPath>(key: Key): { key: Key; id: string
       (leaf) => leaf.kind === 'fresh' && leaf.source === 'unique' && isMadeIn(leaf, call.callPath),
     );
   if (!makesToken) return null;
-  const sites = [keyState.acquire, ...uses.map(({ command }) => command)].flatMap((command) => [
-    command.site,
-    ...callStack(command).flatMap(({ site, depth }) => (site && depth > call.depth ? site : [])),
-  ]);
+  const sites = commandsOn(key).flatMap((command) => sitesDeeperThan(call, command));
   return {
     key,
     id: [...new Set(sites)].map(({ range }) => range[0]).join(),
     isEntry: call.fn === entryFunctionOf(key),
   };
 }
+
+/** A command's site, and those of its calls that lie deeper in the stack than `call`. */
+export const sitesDeeperThan = (call: Activation, command: Command): Node[] => [
+  command.site,
+  ...callStack(command).flatMap(({ site, depth }) => (site && depth > call.depth ? site : [])),
+];

@@ -3,10 +3,9 @@
  * between the callers of a wrapper, so these checkers see every path, not one per lock.
  */
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
-import { isLock, type ClassifiedKey } from '../classify/index.js';
+import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../classify/index.js';
 import { keyOnPath } from '../classify/key-on-path.js';
 import { isWaiterNote } from '../classify/waiter-note.js';
-import { annotationOf, matchesSetting } from '../explore/candidates.js';
 import type { KeyContext } from '../explore/key-context.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { sharedPattern } from '../models/redis/keys.js';
@@ -42,22 +41,8 @@ const FOR_READABLE_LOCK = [
   checkTtlUnit,
 ];
 
-/** @returns the locks that have a finding and are not among `keys` */
-export function checkOrdering(
-  keys: readonly ClassifiedKey[],
-  contextFor: (key: ClassifiedKey) => KeyContext,
-): ClassifiedKey[] {
-  const locks = keys.filter((key) => isLock(key) && !isAcquiredElsewhere(key.keyState));
-  const others = findOtherPaths(locks, new Set(keys.map(({ keyState }) => keyState)));
-  const reported = new Set<ClassifiedKey>();
-  const sections = [...locks, ...others].map((key) => {
-    const context = contextFor(key);
-    const report: KeyContext['report'] = (finding) => {
-      reported.add(key);
-      context.report(finding);
-    };
-    return openSection({ ...context, report });
-  });
+export function checkOrdering(paths: readonly KeyContext[]): void {
+  const sections = paths.filter(({ keyState }) => !isAcquiredElsewhere(keyState)).map(openSection);
   const readable = sections.filter(({ keyState }) => keyState.acquire.library !== OPAQUE_WRAPPER);
   for (const check of FOR_ANY_LOCK) sections.forEach(check);
   for (const check of FOR_READABLE_LOCK) readable.forEach(check);
@@ -66,14 +51,12 @@ export function checkOrdering(
   checkNeverReleased(withFailures);
   checkProcessExits(withFailures);
   checkLockOrder(sections);
-  return others.filter((key) => reported.has(key));
 }
 
 /** The classifier skips a path that repeats a lock's call sites. Such a path shares that lock's verdict. */
-export function findOtherPaths(
-  locks: readonly ClassifiedKey[],
-  classified: ReadonlySet<KeyState>,
-): ClassifiedKey[] {
+export function findOtherPaths(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
+  const locks = keys.filter((key) => isLock(key) && !isAcquiredElsewhere(key.keyState));
+  const classified = new Set(keys.map(({ keyState }) => keyState));
   const idOf = ({ acquire, pattern }: KeyState): string =>
     `${acquire.site.range[0]} ${sharedPattern(pattern) ?? pattern}`;
   const byKey = new Map(locks.map((lock) => [idOf(lock.keyState), lock]));
@@ -81,16 +64,13 @@ export function findOtherPaths(
   const traces = locks[0]?.traces ?? [];
   return traces.flatMap((trace) =>
     trace.server.acquired.flatMap((keyState) => {
-      const { acquire, key } = keyState;
       // A key that stays set may be a marker that shares the lock's helper, unless the path never ends.
       const isLockLike =
         !trace.server.keyStates.includes(keyState) || (!!trace.stopped && !trace.run.isTruncated);
-      const lock = byKey.get(idOf(keyState)) ?? (isLockLike ? bySite.get(acquire.site) : undefined);
-      if (!lock || classified.has(keyState)) return [];
-      const isExcluded =
-        annotationOf(acquire, trace) === 'not-a-lock' || matchesSetting(key, 'ignoreKeys', trace);
+      const lock = byKey.get(idOf(keyState)) ?? (isLockLike ? bySite.get(keyState.acquire.site) : undefined);
+      if (!lock || classified.has(keyState) || isDeclaredNoLock(keyState, trace)) return [];
       const path = keyOnPath(trace, keyState, traces);
-      return isExcluded || isWaiterNote(path) ? [] : { ...lock, ...path };
+      return isWaiterNote(path) ? [] : { ...lock, ...path };
     }),
   );
 }

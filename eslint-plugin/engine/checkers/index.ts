@@ -59,13 +59,9 @@ const CHECKERS: readonly ((found: LockContext) => void)[] = [
 ];
 
 export function runCheckers(key: KeyContext, [reason]: readonly Evidence[]): void {
-  if (isAcquiredElsewhere(key.keyState)) {
-    checkReleaseOnly(key, reason);
-    return;
-  }
-  const lock = { ...key, contended: runContended(key) };
-  if (mutationsOf(key).length === 0) checkAcquireOnly(lock);
-  else checkWholeLock(lock);
+  if (isAcquiredElsewhere(key.keyState)) checkReleaseOnly(key, reason);
+  else if (mutationsOf(key).length === 0) checkAcquireOnly({ ...key, contended: runContended(key) });
+  else checkWholeLock({ ...key, contended: runContended(key) });
 }
 
 /** The caller of a closed function only chooses its TTL and its work, and receives its result. */

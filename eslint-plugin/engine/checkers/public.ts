@@ -14,7 +14,6 @@ export {
 } from './section/traced-work.js';
 export { runSecondRequest } from './spares-successor/two-requests/second-request.js';
 export { isStartedSideBySide } from './spares-successor/two-requests/references.js';
-export { isTokenAdvice } from './spares-successor/token-sources.js';
 export { replayWithEqualValue } from './spares-successor/unique-token.js';
 export {
   hasRandomToken,

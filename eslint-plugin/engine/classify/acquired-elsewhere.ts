@@ -3,20 +3,13 @@ import { isDeclaredLock } from '../explore/candidates.js';
 import { readsValue } from '../explore/control-dependence.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import { branchesToFlip } from '../explore/flips.js';
-import {
-  callStack,
-  comparesToken,
-  creationKind,
-  hasEffect,
-  usesOf,
-  type KeyUse,
-} from '../explore/key-context.js';
+import { callStack, comparesToken, creationKind, hasEffect, usesOf } from '../explore/key-context.js';
 import { callerNames, entryNames, wordsOf } from '../explore/names.js';
-import { lastSegment, unreachedBy } from '../explore/path.js';
+import { lastSegment } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import { execute, flipBranch, type Trace } from '../explore/trace.js';
-import { type Value } from '../interpreter/values.js';
+import type { Value } from '../interpreter/values.js';
 import {
   hasLockWord,
   isLockKeyName,
@@ -28,12 +21,13 @@ import {
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { nodesWithin } from '../syntax.js';
+import { nodesWithin, type Node } from '../syntax.js';
 import { enclosingHandler } from './behaviour.js';
 import { isHold, isOwnerCheck } from './holds.js';
 import { mutationsOf, type KeyOnPath } from './key-on-path.js';
 import { listLaterRequests } from './later-requests.js';
 import { isSetByLockFunction } from './names.js';
+import { commandsWith, listUnreached } from './trace-queries.js';
 
 const MAX_FLIPS = 4;
 
@@ -116,19 +110,16 @@ function findRenewalsAfterRefusal(trace: Trace, traces: readonly Trace[]): HeldK
   return server.acquired.flatMap((keyState) => {
     const { acquire, key } = keyState;
     if (creationKind(keyState) !== 'acquire' || !enclosingHandler(acquire)) return [];
-    const calls = callStack(acquire).flatMap(({ fn }) =>
-      fn ? nodesWithin(fn, scanOf(context).releaseCalls) : [],
-    );
-    const unreached = unreachedBy(
-      traces.map((each) => ({ trace: each })),
-      calls,
-    );
+    const unreached = listUnreached(traces, selectInCallers(acquire, scanOf(context).releaseCalls));
     const held = unreached.length > 0 ? replayAsHolder(trace, { command: acquire, key }) : null;
-    const isNewRenewal = (use: KeyUse): boolean =>
-      hasEffect(use, 'extend') && unreached.includes(localSite(use.command));
-    return held?.uses.some(isNewRenewal) ? held : [];
+    const renewals = commandsWith(held?.uses ?? [], 'extend');
+    return held && renewals.some((renewal) => unreached.includes(localSite(renewal))) ? held : [];
   });
 }
+
+/** The nodes that lie in a function on a command's call stack. */
+export const selectInCallers = (command: Command, nodes: readonly Node[]): Node[] =>
+  callStack(command).flatMap(({ fn }) => (fn ? nodesWithin(fn, nodes) : []));
 
 /** A leader's `tick` renews in place of acquiring if it believes that it leads, which a run cannot know. */
 function findRenewalOnOtherBranch(trace: Trace, isKnownLock: (pattern: string) => boolean): HeldKey[] {
@@ -144,10 +135,7 @@ export const isUnlockFunction = (trace: Trace, traces: readonly Trace[]): boolea
   trace.commands.every(({ name }) => name === 'del') &&
   traces.some(({ server }) =>
     server.acquired.some(
-      (keyState) =>
-        creationKind(keyState) === 'acquire' &&
-        isSetByLockFunction(keyState) &&
-        keyState.acquire.library === null,
+      (held) => creationKind(held) === 'acquire' && isSetByLockFunction(held) && !held.acquire.library,
     ),
   );
 

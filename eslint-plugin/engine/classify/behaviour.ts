@@ -20,9 +20,9 @@ import { derivesFrom, hasFresh } from '../interpreter/values.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { routeOf } from '../syntax.js';
 import type { Facts } from './facts.js';
-import { keyOnPath, type KeyOnPath } from './key-on-path.js';
+import { listAcquisitions, replayExpiry, type KeyOnPath } from './key-on-path.js';
 import { storesFlag } from './stored-value.js';
-import { tracesWithKey } from './trace-index.js';
+import { commandsWith } from './trace-queries.js';
 
 /** Two event handlers serve two requests, even if one function registered both. */
 export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boolean {
@@ -34,6 +34,10 @@ export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boo
   };
   return runsIn(a, b) || runsIn(b, a);
 }
+
+/** True if the request that has acquired the key also sends this command. */
+export const isOfHolder = (command: Command, { keyState, baselineTrace }: KeyOnPath): boolean =>
+  isSameRequest(command, keyState.acquire, baselineTrace);
 
 /** The timer, innermost event handler or route handler on the call stack; undefined for the request itself. */
 export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activation | undefined =>
@@ -51,26 +55,18 @@ export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activatio
 export const runsAtExit = (command: Command): boolean => registersExitHook(enclosingHandler(command)?.site);
 
 /** True if the command compares the owner, or is a GET whose reply keeps the request from changing a competitor's key. */
-export function comparesOwner(
-  { command }: KeyUse,
-  { uses, baselineTrace, keyState, replay }: KeyOnPath,
-): boolean {
-  const isHarmless = (): boolean =>
-    damageToCompetitor(
-      replay({ interleaving: { at: command.number, when: 'expiredAndTaken' } }),
-      command.number,
-      keyState,
-    ).every((harm) => comparesToken(command) && harm.command.site !== command.site);
-  if (comparesToken(command)) return command.name !== 'eval' || isHarmless();
+export function comparesOwner({ command }: KeyUse, key: KeyOnPath): boolean {
+  const { uses, baselineTrace, keyState } = key;
+  const listHarm = (): KeyUse[] =>
+    damageToCompetitor(replayExpiry(key, command.number), command.number, keyState);
+  if (comparesToken(command))
+    return command.name !== 'eval' || listHarm().every((harm) => harm.command.site !== command.site);
   if (!readsValue(command)) return false;
   const step = stepIndexOf(baselineTrace, command);
-  const isFollowedByChange = uses.some(
-    (use) =>
-      hasEffect(use, 'delete', 'extend', 'write') &&
-      use.command.number > command.number &&
-      stepIndexOf(baselineTrace, use.command) === step,
+  const isFollowedByChange = commandsWith(uses, 'delete', 'extend', 'write').some(
+    (change) => change.number > command.number && stepIndexOf(baselineTrace, change) === step,
   );
-  return isFollowedByChange && isHarmless();
+  return isFollowedByChange && listHarm().length === 0;
 }
 
 /** True if a refused request skips work or returns something else. */
@@ -99,7 +95,7 @@ export const noticesContention = (facts: Facts): boolean =>
 /** True if a generated value is stored and later removed by an atomic compare-and-delete. */
 export const releasesWithToken = (facts: Facts): boolean =>
   hasFresh(facts.keyState.value) &&
-  facts.mutations.some((use) => comparesToken(use.command) && hasEffect(use, 'delete')) &&
+  commandsWith(facts.mutations, 'delete').some(comparesToken) &&
   facts.comparesOwner;
 
 /** True if a delete or renewal depends on the stored value, whether or not that protects a competitor. */
@@ -122,15 +118,10 @@ export function isCheckedBeforeWork({ baselineTrace, keyState }: Facts): boolean
 export const hasCall = (events: readonly TraceEvent[]): boolean => events.some(({ kind }) => kind === 'call');
 
 /** True if this caller ignores a refusal, while another caller of the same acquire skips its work. */
-export const isRespectedElsewhere = ({ keyState: { acquire, pattern }, contended, traces }: Facts): boolean =>
-  !contended.changesBehaviour &&
-  tracesWithKey(traces, pattern).some((trace) =>
-    trace.server.acquired.some(
-      (other) =>
-        other.acquire.site === acquire.site &&
-        other.pattern === pattern &&
-        runContended(keyOnPath(trace, other, traces)).skipsWork,
-    ),
+export const isRespectedElsewhere = (facts: Facts): boolean =>
+  !facts.contended.changesBehaviour &&
+  listAcquisitions(facts).some(
+    (other) => other.keyState.acquire.site === facts.keyState.acquire.site && runContended(other).skipsWork,
   );
 
 /** True if a request that finds the key set backs off without writing it. */

@@ -5,12 +5,13 @@ import type { Activation } from '../interpreter/scope.js';
 import { leavesOf } from '../interpreter/values.js';
 import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.js';
 import { msOfTtl } from '../models/redis/commands.js';
-import { isSpecificPattern, isSuffixOf, sharedPattern, symbolicKeyOf } from '../models/redis/keys.js';
+import { isSpecificPattern, isSuffixOf, sharedPattern } from '../models/redis/keys.js';
 import type { KeyState } from '../models/redis/server.js';
 import { functionName, nodesWithin } from '../syntax.js';
 import { noticesContention } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { isKeyPassedOn } from './look-alikes.js';
+import { namesKey } from './trace-queries.js';
 
 /** True if the key is spelt by a caller of the function that sets it. That function's name says nothing about this key. */
 export const isSetThroughHelper = (keyState: KeyState): boolean =>
@@ -46,13 +47,10 @@ export function isCooldownThroughHelper(facts: Facts): boolean {
   );
 }
 
-const triesAgain = ({ keyState: { acquire, symbolicKey }, contended }: Facts): boolean =>
-  contended.trace.commands.some(
-    ({ number, site, effects }) =>
-      number > acquire.number &&
-      site === acquire.site &&
-      effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey),
-  );
+const triesAgain = ({ keyState, contended }: Facts): boolean =>
+  contended.trace.commands
+    .slice(keyState.acquire.number + 1)
+    .some((command) => command.site === keyState.acquire.site && namesKey(command, keyState));
 
 function isNamedForLocking({ fn }: Activation): boolean {
   const name = fn && functionName(fn);

@@ -3,7 +3,6 @@ import { guardsCommand } from '../explore/control-dependence.js';
 import {
   comparesToken,
   creationKind,
-  hasEffect,
   isAfterScan,
   isForcedOnRequest,
   scansKeys,
@@ -28,10 +27,10 @@ import type { Command } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
 import { hasCall } from './behaviour.js';
 import type { Facts } from './facts.js';
-import type { KeyOnPath } from './key-on-path.js';
+import { listAcquisitions, type KeyOnPath } from './key-on-path.js';
 import { releaserName } from './names.js';
 import { isOperatorScript } from './operator-script.js';
-import { tracesWithKey } from './trace-index.js';
+import { commandsWith } from './trace-queries.js';
 
 /** @param traces the file's other paths, which show how the lock is normally released */
 export function isDeliberateRelease(command: Command, trace: Trace, traces: readonly Trace[]): boolean {
@@ -65,7 +64,7 @@ const followsOwnerCheck = (command: Command, trace: Trace): boolean =>
 export const isDeliberateTakeover = ({ keyState, uses, baselineTrace }: KeyOnPath): boolean =>
   creationKind(keyState) === 'write' &&
   callerNames(keyState.acquire).some(isTakeoverName) &&
-  !uses.some((use) => hasEffect(use, 'delete') && isSentByHolder(use.command, baselineTrace));
+  !commandsWith(uses, 'delete').some((release) => isSentByHolder(release, baselineTrace));
 
 /** True if only forced releases and general-purpose functions such as `del(key)` change the key. */
 export const hasOnlyDeliberateDeletes = (facts: Facts): boolean =>
@@ -88,10 +87,9 @@ export const isUnrelatedToLibraryLock = ({ keyState, mutations, inOneRequest, na
   );
 
 /** For a key acquired elsewhere, also counts removing its entity, and a reset at start-up. */
-export function isClearedByNonHolder({ mutations, keyState, baselineTrace, traces, names }: Facts): boolean {
-  const isSetHere = tracesWithKey(traces, keyState.pattern).some(({ server }) =>
-    server.acquired.some(({ pattern }) => pattern === keyState.pattern),
-  );
+export function isClearedByNonHolder(facts: Facts): boolean {
+  const { mutations, keyState, baselineTrace, traces, names } = facts;
+  const isSetHere = listAcquisitions(facts).length > 0;
   const isReset = ({ number, eventIndex }: Command): boolean =>
     baselineTrace.commands.slice(0, number).some(scansKeys) ||
     (keyState.key.kind === 'constant' &&

@@ -9,9 +9,8 @@ import {
   isCompareAndDelete,
 } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
-import { unreachedBy } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
-import { derivesFrom, isParameter } from '../interpreter/values.js';
+import { isParameter } from '../interpreter/values.js';
 import {
   hasLockSegment,
   hasLockWord,
@@ -52,6 +51,7 @@ import {
   isReleasedAfterWork,
 } from './success-path.js';
 import { tracesWithKey } from './trace-index.js';
+import { listUnreached, passesToCall } from './trace-queries.js';
 
 /** One request stores a fresh token with NX and later compares it. */
 export const isOwnedByRequest = (facts: Facts): boolean =>
@@ -269,10 +269,7 @@ export const isExpiryOfData = ({ keyState: { pattern }, deletes, mutations }: Fa
 /** The key keeps a second request from the work, and a `finally` passes it to code that was not read. */
 export const mayBeReleasedExternally = ({ keyState, contended }: Facts): boolean =>
   contended.skipsWork &&
-  contended.eventsIfAcquired.some(
-    ({ kind, site, values }) =>
-      kind === 'call' && isInFinally(site) && values.some((value) => derivesFrom(value, keyState.key)),
-  );
+  contended.eventsIfAcquired.some((event) => isInFinally(event.site) && passesToCall(event, keyState.key));
 
 /** The holder reads its key in a `finally`, as before a release, but no path goes on to one. */
 export const isReadInCleanUp = ({ uses, contended }: Facts): boolean =>
@@ -280,10 +277,7 @@ export const isReadInCleanUp = ({ uses, contended }: Facts): boolean =>
 
 /** The file deletes a key that is spelt like this one, in code that no path has reached. */
 export const hasUnreachedRelease = ({ keyState, traces, baselineTrace }: Facts): boolean =>
-  unreachedBy(
-    traces.map((trace) => ({ trace })),
-    scanOf(baselineTrace.context).releaseCalls,
-  ).some((call) => {
+  listUnreached(traces, scanOf(baselineTrace.context).releaseCalls).some((call) => {
     const [key] = call.type === 'CallExpression' ? call.arguments : [];
     const parts = key?.type === 'TemplateLiteral' ? key.quasis.map(({ value }) => value.cooked) : [];
     return (key?.type === 'Literal' ? key.value : parts.join('*')) === sharedPattern(keyState.pattern);

@@ -1,8 +1,9 @@
 /** Finds the keys on the explored paths and classifies each with the evidence table. */
 import { withLockBudget } from '../explore/budget.js';
+import { annotationOf, matchesSetting } from '../explore/candidates.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import type { Paths } from '../explore/index.js';
-import { callStack, comparesToken, creationKind } from '../explore/key-context.js';
+import { comparesToken, creationKind } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite, localSite } from '../explore/sites.js';
@@ -12,13 +13,13 @@ import { isModelledCommand } from '../knowledge/commands.js';
 import { hasLockWord, isGenericName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState } from '../models/redis/server.js';
-import { nodesWithin, type Node } from '../syntax.js';
-import { fileWithPattern, findPreheldKeys } from './acquired-elsewhere.js';
+import type { Node } from '../syntax.js';
+import { fileWithPattern, findPreheldKeys, selectInCallers } from './acquired-elsewhere.js';
 import { isDeliberateRelease } from './deliberate-release.js';
 import type { Classification } from './evidence.js';
 import { collectFacts } from './facts.js';
 import { isHold } from './holds.js';
-import { keyOnPath, mutationsOf, type KeyOnPath } from './key-on-path.js';
+import { commandsOn, keyOnPath, mutationsOf, type KeyOnPath } from './key-on-path.js';
 import { classify } from './table.js';
 import { isWaiterNote } from './waiter-note.js';
 
@@ -28,16 +29,16 @@ export const isLock = ({ verdict }: Classification): boolean =>
   verdict === 'confirmed' || verdict === 'likely';
 
 /** True if the user has declared that the key is not a lock. */
+export const isDeclaredNoLock = ({ acquire, key }: KeyState, trace: Trace): boolean =>
+  annotationOf(acquire, trace) === 'not-a-lock' || matchesSetting(key, 'ignoreKeys', trace);
+
+/** True if such a declaration has decided a key's verdict. */
 export const isExcluded = ({ evidence }: Classification): boolean =>
   evidence.some(({ name }) => name === 'annotatedNotALock' || name === 'ignoredKey');
 
 /** The sites of all commands on these keys. */
 export const sitesOf = (keys: readonly KeyOnPath[], siteOf: (command: Command) => Node): ReadonlySet<Node> =>
-  new Set(
-    keys.flatMap(({ keyState, uses }) =>
-      [keyState.acquire, ...uses.map(({ command }) => command)].map(siteOf),
-    ),
-  );
+  new Set(keys.flatMap(commandsOn).map(siteOf));
 
 /** Maximum classification attempts per set of call sites. */
 const MAX_ATTEMPTS = 3;
@@ -77,23 +78,15 @@ function classifyKey(key: KeyOnPath, isKnownLock: boolean): ClassifiedKey {
 function failurePaths(key: KeyOnPath): Trace[] {
   const { baselineTrace, keyState, replay } = key;
   const { context, plan } = baselineTrace;
-  if (
-    creationKind(keyState) !== 'acquire' ||
-    mutationsOf(key).length > 0 ||
-    plan.branchOverrides ||
-    plan.failingCall
-  )
-    return [];
-  return catchesAround(keyState.acquire, context).flatMap((clause) => {
+  const isLeftSet = creationKind(keyState) === 'acquire' && mutationsOf(key).length === 0;
+  if (!isLeftSet || plan.branchOverrides || plan.failingCall) return [];
+  return selectInCallers(keyState.acquire, scanOf(context).catches).flatMap((clause) => {
     const failingCall = lastCallCaughtBy(clause, baselineTrace, [keyState.acquire]);
     return failingCall === null
       ? []
       : (withLockBudget(context, keyState, () => replay({ failingCall })) ?? []);
   });
 }
-
-const catchesAround = (command: Command, context: AnalysisContext): Node[] =>
-  callStack(command).flatMap(({ fn }) => (fn ? nodesWithin(fn, scanOf(context).catches) : []));
 
 function classifyPaired(keys: readonly KeyOnPath[], assumedLocks: ReadonlySet<string>): ClassifiedKey[] {
   const attempts = new Map<string, number>();
@@ -230,7 +223,7 @@ function keysSetBy({ effects }: Command): KeyState[] {
 
 /** Equal for two paths on which the checkers would find the same defects. */
 function callSiteSignature({ baselineTrace, keyState, uses }: KeyOnPath): string {
-  const sites = [keyState.acquire, ...uses.map(({ command }) => command)]
+  const sites = commandsOn({ keyState, uses })
     .flatMap((command) => [command.site, localSite(command), blameSite(command, keyState.key)])
     .map(({ range }) => range[0]);
   // Each caller of an acquire or a guarded release may ignore its result.

@@ -1,7 +1,8 @@
 /** The unit of classification: one key on one explored path. */
 import { hasEffect, isPartOfAcquire, usesOf, type KeyContext, type KeyUse } from '../explore/key-context.js';
 import { execute, type Trace } from '../explore/trace.js';
-import type { KeyState } from '../models/redis/server.js';
+import type { Command, KeyState } from '../models/redis/server.js';
+import { tracesWithKey } from './trace-index.js';
 
 export type KeyOnPath = Pick<KeyContext, 'baselineTrace' | 'keyState' | 'uses' | 'traces' | 'replay'>;
 
@@ -18,3 +19,21 @@ export const mutationsOf = ({ uses, keyState }: Pick<KeyOnPath, 'uses' | 'keySta
   uses.filter(
     (use) => hasEffect(use, 'delete', 'extend', 'miss', 'missingMethod') && !isPartOfAcquire(use, keyState),
   );
+
+/** The acquire, and the later commands on its key. */
+export function commandsOn({ keyState, uses }: Pick<KeyOnPath, 'keyState' | 'uses'>): Command[] {
+  return [keyState.acquire, ...uses.map(({ command }) => command)];
+}
+
+/** The acquisitions on the explored paths that may use a key's pattern. By default, those that have this pattern. */
+export const listAcquisitions = (
+  { traces, keyState: { pattern } }: KeyOnPath,
+  isWanted = (held: KeyState): boolean => held.pattern === pattern,
+): KeyOnPath[] =>
+  tracesWithKey(traces, pattern).flatMap((trace) =>
+    trace.server.acquired.filter(isWanted).map((held) => keyOnPath(trace, held, traces)),
+  );
+
+/** The run in which the key expires just before a command, and B acquires it. */
+export const replayExpiry = ({ replay }: KeyOnPath, at: number): Trace =>
+  replay({ interleaving: { at, when: 'expiredAndTaken' } });

@@ -17,6 +17,7 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import { nodesWithin } from '../syntax.js';
 import { enclosingHandler } from './behaviour.js';
 import { tracesWithKey } from './trace-index.js';
+import { entryCallOf, isSettled, readComparison } from './trace-queries.js';
 
 export interface LaterRequest {
   /** The run in which the key is still the owner's. */
@@ -67,7 +68,7 @@ export function listLaterRequests(traces: readonly Trace[], key: Key): LaterRequ
 
 /** True if the entry that sends a command is a mere helper in one of the traces. */
 export function isCalledByOther(command: Command, traces: readonly Trace[]): boolean {
-  const entry = callStack(command).findLast(({ fn }) => fn);
+  const entry = entryCallOf(command);
   return traces.some(({ commands }) =>
     commands.some((other) => {
       const calls = callStack(other).filter(({ fn }) => fn);
@@ -103,9 +104,7 @@ export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
   const naming = commands.filter(
     (command) => findKey(command, key) && stepIndexOf(trace, command) === plan.steps.length - 1,
   );
-  const acquires = server.acquired
-    .map(({ acquire }) => acquire)
-    .filter((acquire) => naming.includes(acquire));
+  const acquires = naming.filter((command) => server.acquired.some(({ acquire }) => acquire === command));
   return naming
     .filter((command, index) => naming.findIndex((other) => isInSameHandler(other, command)) === index)
     .filter((command) => !acquires.some((acquire) => isStartedWith(command, acquire)))
@@ -118,10 +117,7 @@ export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
           : passOwnerChecks(context, { ...plan, preheld: { at: command.number, key: named } });
       const first = own.commands[command.number];
       const keyState = own.server.acquired.findLast(
-        (held) =>
-          isSameKey(held.key, key) &&
-          held.acquire.number < command.number &&
-          (isHeld || held.acquire.number < 0),
+        (held) => isSameKey(held.key, key) && held.acquire.number < (isHeld ? command.number : 0),
       );
       if (!first || !keyState) return [];
       const sent = own.commands.slice(first.number).filter((other) => isInSameHandler(other, first));
@@ -134,16 +130,10 @@ export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
 function passOwnerChecks(context: AnalysisContext, plan: Plan): Trace {
   const trace = execute(context, plan);
   const token = trace.server.acquired.find(({ acquire }) => acquire.number < 0)?.value;
-  const isMismatch = (condition: Value, holds: boolean): boolean => {
-    const test = condition.kind === 'unknown' ? condition.predicate : undefined;
-    if (test?.kind === 'not') return isMismatch(test.of, !holds);
-    const sides = test && !holds ? [test.left, test.right] : [];
-    return (
-      sides.every(({ kind }) => kind !== 'constant') &&
-      sides.some((side) => !!token && derivesFrom(side, token))
-    );
-  };
-  const guess = trace.run.branches.find(({ condition, value }) => isMismatch(condition, value));
+  const guess = trace.run.branches.find((branch) => {
+    const test = readComparison(branch);
+    return token && test?.isEqual === false && test.operands.some((side) => derivesFrom(side, token));
+  });
   return guess ? execute(context, flipBranch(plan, guess)) : trace;
 }
 
@@ -163,14 +153,10 @@ const isStartedWith = (command: Command, acquire: Command): boolean =>
 export function findIdleScript({ trace, keyState, first, commands }: LaterRequest): Command | undefined {
   const script = commands.findLast((command) => findKey(command, keyState));
   if (script?.script === undefined || script.effects.some(({ kind }) => kind !== 'read')) return undefined;
-  const waits = (from: number, to?: number): boolean =>
-    trace.events.slice(from, to).some(({ result }) => trace.run.settledAt.has(result?.id ?? ''));
+  const waits = (from: number, to?: number): boolean => trace.events.slice(from, to).some(isSettled);
   const endsWork = waits(first.eventIndex, script.eventIndex) && !waits(script.eventIndex);
   const stopsTimer = callStack(script).some(({ fn }) => fn && identifiersIn(fn).has('clearInterval'));
   const [name] = callerNames(script);
-  return endsWork ||
-    (stopsTimer && script === first) ||
-    [isReleaseName, isCancellationName, isStopName].some((test) => test(name))
-    ? script
-    : undefined;
+  const isNamed = [isReleaseName, isCancellationName, isStopName].some((test) => test(name));
+  return endsWork || (stopsTimer && script === first) || isNamed ? script : undefined;
 }

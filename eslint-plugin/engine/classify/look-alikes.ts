@@ -5,7 +5,6 @@ import {
   callStack,
   comparesToken,
   creationKind,
-  hasEffect,
   initialValue,
   readBeforeAcquire,
   readsKey,
@@ -15,6 +14,7 @@ import {
   type KeyUse,
 } from '../explore/key-context.js';
 import { isCalledLockKey, wordsOf } from '../explore/names.js';
+import { lastSegment } from '../explore/path.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
@@ -25,9 +25,11 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import { isResultDiscarded, lastName, type Node } from '../syntax.js';
 import { hasCall, pollsKey, releasesWithToken } from './behaviour.js';
 import type { Facts } from './facts.js';
+import { replayExpiry } from './key-on-path.js';
 import { hasLockingCaller } from './names.js';
-import { containsFreshRandom, storesFlag, storesOwner } from './stored-value.js';
+import { containsFreshRandom, listVariableParts, storesFlag, storesOwner } from './stored-value.js';
 import { tracesWithKey } from './trace-index.js';
+import { commandsOfStep, commandsWith, listTestsOf, passesToCall, stepOf } from './trace-queries.js';
 
 /** True if the stored value is read back and passed to other code, like a price or a ticket. */
 export function isValueUsed({ baselineTrace, uses, keyState }: Facts): boolean {
@@ -52,8 +54,7 @@ export const isOneTimeCode = (facts: Facts): boolean =>
   (!releasesWithToken(facts) && facts.comparesOwner && facts.mutations.some((use) => isConsumed(use, facts)));
 
 const isPassedToCall = (value: Value, events: readonly TraceEvent[]): boolean =>
-  value.kind !== 'constant' &&
-  events.some(({ kind, values }) => kind === 'call' && values.some((given) => derivesFrom(given, value)));
+  value.kind !== 'constant' && events.some((event) => passesToCall(event, value));
 
 /** True if the value is the token of another lock. */
 function storesOtherToken({ baselineTrace, keyState }: Facts): boolean {
@@ -68,27 +69,18 @@ function storesOtherToken({ baselineTrace, keyState }: Facts): boolean {
 /** True if the deleting call also ran beside the SET: it releases the lock under which this key was written. */
 export const isForAnotherKey = ({ mutations, baselineTrace, keyState }: Facts): boolean =>
   mutations.every(({ command }) =>
-    baselineTrace.commands.some(
-      (other) =>
-        other.site === command.site &&
-        stepIndexOf(baselineTrace, other) === stepIndexOf(baselineTrace, keyState.acquire),
-    ),
+    commandsOfStep(baselineTrace, keyState.acquire).some(({ site }) => site === command.site),
   );
 
 /** True if the work follows the delete and depends on it. A lock is released after the work. */
-function isConsumed({ command }: KeyUse, { baselineTrace, replay }: Facts): boolean {
-  const [, end] = baselineTrace.stepResults[stepIndexOf(baselineTrace, command)]?.events ?? [];
-  const work = baselineTrace.events.slice(command.eventIndex + 1, end).filter(({ kind }) => kind === 'call');
-  if (work.length === 0) return false;
-  const { events } = replay({
-    interleaving: { at: firstCommandOfStep(command, baselineTrace), when: 'expiredAndTaken' },
-  });
+function isConsumed({ command }: KeyUse, facts: Facts): boolean {
+  const step = stepOf(facts.baselineTrace, command);
+  const rest = facts.baselineTrace.events.slice(command.eventIndex + 1, step?.events[1]);
+  if (!hasCall(rest)) return false;
+  const { events } = replayExpiry(facts, step?.commands[0] ?? command.number);
   const remaining = new Set(events.map(({ id }) => id));
-  return work.some(({ id }) => !remaining.has(id));
+  return rest.some(({ kind, id }) => kind === 'call' && !remaining.has(id));
 }
-
-const firstCommandOfStep = (command: Command, baselineTrace: Trace): number =>
-  baselineTrace.stepResults[stepIndexOf(baselineTrace, command)]?.commands[0] ?? command.number;
 
 /** True if the request itself overwrites the key with its result. */
 export const isReplacedByResult = (facts: Facts): boolean =>
@@ -118,11 +110,8 @@ const isOverwritten = ({ keyState, traces }: Facts, counts: (command: Command) =
       )?.keyState;
       if (!written || !value || patternOf(value) === patternOf(initialValue(keyState))) return false;
       // One token replaces another.
-      if (
-        (isToken(value) || (value.kind === 'unknown' && isTokenName(value.name))) &&
-        isToken(initialValue(keyState))
-      )
-        return false;
+      const storesToken = isToken(value) || (value.kind === 'unknown' && isTokenName(value.name));
+      if (storesToken && isToken(initialValue(keyState))) return false;
       if (isDeletedAfter(command, written, trace)) return false;
       return !trace.commands.some(
         (read) =>
@@ -146,26 +135,16 @@ export function isCounter(facts: Facts): boolean {
 }
 
 /** A lock compares the count with 1, which the run decides. Only a limit that is not known here leaves a branch. */
-const isComparedWithLimit = ({ keyState: { acquire }, baselineTrace: { run } }: Facts): boolean =>
-  run.branches.some(
-    ({ condition }) => acquire.reply?.kind === 'reply' && derivesFrom(condition, acquire.reply),
-  );
+const isComparedWithLimit = ({ keyState: { acquire }, baselineTrace }: Facts): boolean =>
+  acquire.reply?.kind === 'reply' && listTestsOf(acquire.reply, baselineTrace).length > 0;
 
 /** True if the key is both set and incremented, or is decremented. */
 function isUsedAsNumber({ pattern }: KeyState, traces: readonly Trace[]): boolean {
   if (!isSpecificPattern(pattern)) return false;
-  const kinds = new Set(
-    traces.flatMap(({ commands }) =>
-      commands.flatMap(({ effects }) =>
-        effects.flatMap(({ kind, keyState }) => (keyState?.pattern === pattern ? [kind] : [])),
-      ),
-    ),
-  );
+  const effects = traces.flatMap(({ commands }) => commands).flatMap((command) => command.effects);
+  const kinds = new Set(effects.flatMap(({ kind, keyState }) => (keyState?.pattern === pattern ? kind : [])));
   const isDecrement = ({ kind, name, values: [key] }: TraceEvent): boolean =>
-    kind === 'call' &&
-    /^(?:decr|incr_?by)/i.test(name.split('.').at(-1) ?? '') &&
-    key !== undefined &&
-    patternOf(key) === pattern;
+    kind === 'call' && /^(?:decr|incr_?by)/i.test(lastSegment(name)) && !!key && patternOf(key) === pattern;
   return (
     (kinds.has('increment') && (kinds.has('acquire') || kinds.has('write'))) ||
     traces.some(({ events }) => events.some(isDecrement))
@@ -174,23 +153,14 @@ function isUsedAsNumber({ pattern }: KeyState, traces: readonly Trace[]): boolea
 
 /** A value that the same request deletes again is progress information, not a result. */
 const isDeletedAfter = (command: Command, written: KeyState, trace: Trace): boolean =>
-  usesOf(trace, written).some(
-    (use) =>
-      hasEffect(use, 'delete') &&
-      use.command.number > command.number &&
-      !isInOtherHandler(use.command, command),
+  commandsWith(usesOf(trace, written), 'delete').some(
+    (deletion) => deletion.number > command.number && !isInOtherHandler(deletion, command),
   );
 
 /** True if the commands run in different callbacks, as in `pipe(tap(…), catchError(…))`. */
 function isInOtherHandler(command: Command, other: Command): boolean {
   const shared = new Set(callStack(other));
-  const own = callStack(command);
-  return own
-    .slice(
-      0,
-      own.findIndex((call) => shared.has(call)),
-    )
-    .some(({ fn }) => fn?.parent.type === 'CallExpression');
+  return callStack(command).some((call) => !shared.has(call) && call.fn?.parent.type === 'CallExpression');
 }
 
 /** A read followed by a write is a non-atomic acquire. */
@@ -235,7 +205,7 @@ export function isPlainOverwrite(facts: Facts): boolean {
 /** Read, work, then set: the key caches the result. */
 export function isWrittenAfterWork({ baselineTrace, keyState }: Facts): boolean {
   const read = readBeforeAcquire(baselineTrace, keyState);
-  const [, end] = baselineTrace.stepResults[stepIndexOf(baselineTrace, keyState.acquire)]?.events ?? [];
+  const [, end] = stepOf(baselineTrace, keyState.acquire)?.events ?? [];
   const works = (from: number, to?: number): boolean => hasCall(baselineTrace.events.slice(from, to));
   return (
     !!read && works(read.eventIndex, keyState.acquire.eventIndex) && !works(keyState.acquire.eventIndex, end)
@@ -275,7 +245,7 @@ export function isInitialValue(facts: Facts): boolean {
  */
 export function isFirstTimestamp(facts: Facts): boolean {
   const { baselineTrace, keyState, creation } = facts;
-  const parts = leavesOf(initialValue(keyState)).filter(({ kind }) => kind !== 'constant');
+  const parts = listVariableParts(initialValue(keyState));
   const isTime = parts.length > 0 && parts.every((part) => part.kind === 'fresh' && part.source === 'clock');
   if (creation !== 'acquire' || !isTime) return false;
   const { trace, skipsWork } = facts.contended;
@@ -304,11 +274,9 @@ function returns({ activation: { result } }: Command, value: Value): boolean {
 }
 
 /** The conditions and calls of a trace that depend on a value. */
-const listPlacesOfUse = (value: Value, { run, events }: Trace): Node[] => [
-  ...run.branches.flatMap(({ site, condition }) => (site && derivesFrom(condition, value) ? site : [])),
-  ...events.flatMap(({ kind, site, values }) =>
-    kind === 'call' && values.some((given) => derivesFrom(given, value)) ? site : [],
-  ),
+const listPlacesOfUse = (value: Value, trace: Trace): Node[] => [
+  ...listTestsOf(value, trace).flatMap(({ site }) => site ?? []),
+  ...trace.events.flatMap((event) => (passesToCall(event, value) ? event.site : [])),
 ];
 
 /** The script goes on with whatever the key holds, and replies the same whether or not it has set it. */

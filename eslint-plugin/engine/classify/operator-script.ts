@@ -1,9 +1,9 @@
 /** Recognises a program that an operator runs to clear stuck locks. It holds none, so it has no token to compare. */
-import { callStack } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import { identifiersIn } from '../interpreter/facts.js';
 import type { Command } from '../models/redis/server.js';
-import { childrenOf, functionName, isFunction, isInFinally, type Node, type Program } from '../syntax.js';
+import { functionName, isInFinally, someOwnNode, type Node, type Program } from '../syntax.js';
+import { entryCallOf } from './trace-queries.js';
 
 /** The file acquires nothing, and is in `scripts/`, reads its command line, or deletes the key as soon as it is run. */
 export function isOperatorScript(command: Command, { context }: Trace, traces: readonly Trace[]): boolean {
@@ -20,12 +20,12 @@ export function isOperatorScript(command: Command, { context }: Trace, traces: r
 }
 
 function runsAtStart(command: Command, program: Program): boolean {
-  const main = callStack(command).findLast(({ fn }) => fn)?.fn;
+  const main = entryCallOf(command)?.fn;
   if (!main) return true;
   const isMain = (callee: Node): boolean =>
     callee === main || (callee.type === 'Identifier' && callee.name === functionName(main));
-  const callsMain = (node: Node): boolean =>
-    (node.type === 'CallExpression' && isMain(node.callee)) ||
-    (!isFunction(node) && childrenOf(node).some(callsMain));
-  return program.body.some((statement) => statement.type.endsWith('Statement') && callsMain(statement));
+  const callsMain = (node: Node): boolean => node.type === 'CallExpression' && isMain(node.callee);
+  return program.body.some(
+    (statement) => statement.type.endsWith('Statement') && someOwnNode(statement, callsMain),
+  );
 }

@@ -2,21 +2,30 @@
 import { readsValue } from '../explore/control-dependence.js';
 import { wordsOf } from '../explore/names.js';
 import type { Trace } from '../explore/trace.js';
-import { derivesFrom, hasFresh, leavesOf, type Value } from '../interpreter/values.js';
+import { derivesFrom, hasFresh, leavesOf, type Fresh, type Value } from '../interpreter/values.js';
 import { isHeartbeatWord, isOwnerName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
-import type { KeyState } from '../models/redis/server.js';
+import type { Command, KeyState } from '../models/redis/server.js';
 import type { Facts } from './facts.js';
 import { tracesWithKey } from './trace-index.js';
 
-/** True if the value contains a random part that this request generated. */
-export const containsFreshRandom = (value: Value): boolean =>
-  leavesOf(value).some(
-    (leaf) =>
-      leaf.kind === 'fresh' &&
-      leaf.created === 'perRequest' &&
-      (leaf.source === 'unique' || leaf.source === 'random'),
-  );
+/** The random parts of a value that this request has generated. */
+export const listRandomParts = (value: Value): Fresh[] =>
+  leavesOf(value)
+    .filter((leaf) => leaf.kind === 'fresh')
+    .filter(
+      ({ created, source }) => created === 'perRequest' && (source === 'unique' || source === 'random'),
+    );
+
+export const containsFreshRandom = (value: Value): boolean => listRandomParts(value).length > 0;
+
+export const listVariableParts = (value: Value): Value[] =>
+  leavesOf(value).filter(({ kind }) => kind !== 'constant');
+
+/** Equal for two values that are made of the same inputs, whatever their literal parts are. */
+export const idOfVariables = (value: Value): string => String(listVariableParts(value).map(({ id }) => id));
+
+export const isClockReading = (value: Value): boolean => value.kind === 'fresh' && value.source === 'clock';
 
 /** True for the JSON text of an object. */
 export const isRecord = (value: Value): boolean =>
@@ -29,6 +38,14 @@ export const leavesRequest = (value: Value, { events }: Trace): boolean =>
       kind !== 'command' && kind !== 'log' && values.some((given) => derivesFrom(given, value)),
   );
 
+/** True if one of the parts reaches other code by any event but a log and the lock's own commands. */
+export const isGivenAway = (parts: readonly Value[], { events }: Trace, own: readonly Command[]): boolean =>
+  events
+    .filter(({ kind }, index) => kind !== 'log' && own.every(({ eventIndex }) => eventIndex !== index))
+    .some(({ values }) =>
+      parts.some((part) => values.flatMap(leavesOf).some((leaf) => derivesFrom(leaf, part))),
+    );
+
 /** A constant or generated value carries no data. `false` is the exception: it is a cached answer. */
 export const storesFlag = ({ value }: KeyState): boolean =>
   leavesOf(value).every((leaf) =>
@@ -37,8 +54,7 @@ export const storesFlag = ({ value }: KeyState): boolean =>
 
 /** A last-seen timestamp under a key such as `heartbeat:7`. */
 export const storesHeartbeat = ({ key, value }: KeyState): boolean =>
-  isHeartbeatWord(wordsOf({ key })) &&
-  leavesOf(value).every((leaf) => leaf.kind === 'fresh' && leaf.source === 'clock');
+  isHeartbeatWord(wordsOf({ key })) && leavesOf(value).every(isClockReading);
 
 /** A fresh UUID that is never read can only be meant as an owner token. */
 export const storesUnreadToken = ({ keyState: { value, pattern }, traces }: Facts): boolean =>

@@ -1,5 +1,5 @@
 /** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
-import { callStack, hasEffect } from '../explore/key-context.js';
+import { callStack } from '../explore/key-context.js';
 import { blameSite } from '../explore/sites.js';
 import { flipBranch, type Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
@@ -10,16 +10,17 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import {
   ancestorsOf,
   contains,
+  functionAround,
   functionName,
-  isFunction,
   isInFinally,
   protectedBlockOf,
   type Node,
   type TSESTree,
 } from '../syntax.js';
-import { isSameRequest } from './behaviour.js';
+import { isOfHolder } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { tracesWithKey } from './trace-index.js';
+import { actsOn, commandsWith } from './trace-queries.js';
 
 export const isInCatch = (site: Node): boolean =>
   ancestorsOf(site).some((node) => protectedBlockOf(node) !== null);
@@ -31,13 +32,12 @@ export function isReleasedAfterWork(facts: Facts): boolean {
   const { baselineTrace, keyState, mutations } = facts;
   if (baselineTrace.plan.failingCall) return false;
   const workIfKept = workOnKeepingPaths(facts);
-  return mutations.some((use) => {
-    const { command } = use;
-    if (!hasEffect(use, 'delete') || !isSameRequest(command, keyState.acquire, baselineTrace)) return false;
+  return commandsWith(mutations, 'delete').some((command) => {
+    if (!isOfHolder(command, facts)) return false;
     const work = workUnder(keyState, baselineTrace, command);
     // A test of the key itself is an owner check, however weak.
-    const testsKey = facts.uses.some(
-      (read) => hasEffect(read, 'read') && read.command.eventIndex === command.eventIndex - 1,
+    const testsKey = commandsWith(facts.uses, 'read').some(
+      (read) => read.eventIndex === command.eventIndex - 1,
     );
     const mayKeep = workIfKept.length > 0 && !testsKey;
     if (work.length === 0 || (mayKeep && dependsOnOutcome(command, work, baselineTrace))) return false;
@@ -92,9 +92,7 @@ export const hasOnlyFailingPaths = (facts: Facts): boolean =>
 
 /** The external calls and the commands on other keys between the acquire and the release. */
 function workUnder(keyState: KeyState, { events, commands }: Trace, release?: Command): TraceEvent[] {
-  const own = commands
-    .filter(({ effects }) => effects.some((effect) => effect.keyState === keyState))
-    .map(({ eventIndex }) => events[eventIndex]);
+  const own = commands.flatMap((command) => (actsOn(command, keyState) ? events[command.eventIndex] : []));
   return events
     .slice(keyState.acquire.eventIndex + 1, release?.eventIndex)
     .filter((event) => event.kind === 'call' || (event.kind === 'command' && !own.includes(event)));
@@ -160,7 +158,6 @@ function definesReleaseAhead(
   call: Node,
   workSites: readonly Node[],
 ): boolean {
-  const functionAround = (node: Node): Node | undefined => ancestorsOf(node).find(isFunction);
   const fn = functionAround(statement);
   return (
     fn !== functionAround(call) &&

@@ -1,6 +1,7 @@
 /** It ends if its holder dies: after every command, a key that is held has a TTL which Redis accepts. */
 import type { Section } from '../checkers/section/section.js';
 import { isSameRequest } from '../classify/behaviour.js';
+import { commandsOn } from '../classify/key-on-path.js';
 import { hasEffect } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import { TTL_OPTIONS } from '../knowledge/commands.js';
@@ -57,8 +58,8 @@ function findCommandThatLeavesNoTtl({ baselineTrace, keyState, uses }: Section):
 }
 
 /** Libraries give other values a meaning of their own. */
-const findRefusedTtl = ({ keyState, uses }: Section): Command | undefined =>
-  [keyState.acquire, ...uses.map(({ command }) => command)].find(
+const findRefusedTtl = (path: Section): Command | undefined =>
+  commandsOn(path).find(
     ({ library, effects }) => library === null && effects.some(({ ttl }) => ttl && isRefused(ttl)),
   );
 

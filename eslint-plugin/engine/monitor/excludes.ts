@@ -12,10 +12,10 @@ import { explainGuess, listRefusedPaths } from '../checkers/excludes/refused-pat
 import { promiseUseOf } from '../checkers/section/promise-use.js';
 import { replayHolder } from '../checkers/section/replays.js';
 import {
-  callsBelow,
   commonCall,
   describeOrder,
   openSection,
+  siteWithin,
   type Section,
 } from '../checkers/section/section.js';
 import {
@@ -27,18 +27,12 @@ import {
   type Work,
 } from '../checkers/section/work.js';
 import { enclosingHandler, rejectsCompetitor } from '../classify/behaviour.js';
+import { meetsCompetitor, stepOf } from '../classify/trace-queries.js';
 import { runContended } from '../explore/contended-run.js';
-import {
-  callStack,
-  comparesToken,
-  hasSameCalls,
-  stepIndexOf,
-  type LockContext,
-} from '../explore/key-context.js';
+import { callStack, comparesToken, hasSameCalls, type LockContext } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import { flipBranch } from '../explore/trace.js';
 import { truth } from '../interpreter/values.js';
-import type { AssumptionName } from '../knowledge/basis.js';
 import type { Command } from '../models/redis/server.js';
 import { alwaysExits, childrenOf, contains, type Node, type TSESTree } from '../syntax.js';
 import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
@@ -109,14 +103,9 @@ function findWorkOutside(path: Section): Violation | null {
     isUnderLock(late) ||
     (isOfOwner && (isGivenCallback(late, owner) || (isSectionEmpty && late.start > end)));
   // The file of a `withLock` sees by itself that it calls its callback too late.
-  const site =
-    isOfOwner && !isUnderLock(late) ? (callsBelow(owner, late).at(-1)?.site ?? late.site) : localSite(late);
-  return {
-    gap: 'workOutsideLock',
-    path,
-    site: localSite(late),
-    report: isCertain ? describeOrder(path, { defect: 'workOutsideLock', site }) : undefined,
-  };
+  const site = isOfOwner && !isUnderLock(late) ? siteWithin(owner, late) : localSite(late);
+  const report = isCertain ? describeOrder(path, { defect: 'workOutsideLock', site }) : undefined;
+  return { gap: 'workOutsideLock', path, site: localSite(late), report };
 }
 
 /** True if the release is sent from a callback of the work, as in `save(order, () => release())`. */
@@ -162,12 +151,10 @@ function findRepetition(done: readonly Work[], own: readonly Work[], path: Secti
   return again ? { gap: 'workOutsideLock', path, site: localSite(again) } : null;
 }
 
-const EXCUSES: readonly AssumptionName[] = [
-  'fallbackIntended',
-  'ownerReenters',
-  'refusalHandled',
-  'underOtherLock',
-];
+function describeRefusedWork(work: Work, path: Section): Violation {
+  const excuses = ['fallbackIntended', 'ownerReenters', 'refusalHandled', 'underOtherLock'] as const;
+  return { gap: 'refusedRequestWorks', path, site: localSite(work), excuses };
+}
 
 export const refusalStopsWork: Invariant = (request) => {
   // A candidate goes on whether or not it leads, so its whole process is run instead.
@@ -198,7 +185,7 @@ function judgeRefusal(main: Section): Outcome[] {
   if (isAnswer || (!isBounded(main) && !isAwaitedChange(shared)))
     return judgeWithoutWork(refusal, lock, main);
   if (fallsBackAfterCacheMiss(lock)) return [{ basis: 'fallbackIntended', path: main }];
-  return [{ gap: 'refusedRequestWorks', path: main, site: localSite(shared), excuses: EXCUSES }];
+  return [describeRefusedWork(shared, main)];
 }
 
 /** Without a release, the end of the protected work is not known, so the request may go on to other things either way. */
@@ -219,11 +206,7 @@ function judgeOtherPaths(lock: LockContext, path: Section): Outcome[] {
     if (!work) continue;
     if (fallsBackAfterCacheMiss(other)) return [{ basis: 'fallbackIntended', path }];
     const caveat = mayBeStoppedUnseen(other) ? 'refusalHandled' : explainGuess(guess, taken, other);
-    return [
-      caveat === 'refusedRequestWorks'
-        ? { gap: caveat, path, site: localSite(work), excuses: EXCUSES }
-        : { basis: caveat, path },
-    ];
+    return [caveat === 'refusedRequestWorks' ? describeRefusedWork(work, path) : { basis: caveat, path }];
   }
   return [{ basis: 'refusalStops', path }];
 }
@@ -239,8 +222,8 @@ function judgeWithoutWork({ attempt, instead }: Refusal, lock: LockContext, path
   const { baselineTrace, keyState, contended } = lock;
   const { release } = path;
   const { trace } = contended;
-  const held = baselineTrace.stepResults[stepIndexOf(baselineTrace, keyState.acquire)];
-  const refused = trace.stepResults[stepIndexOf(trace, attempt)];
+  const held = stepOf(baselineTrace, keyState.acquire);
+  const refused = stepOf(trace, attempt);
   const signalsSuccess =
     !!held &&
     !held.threw &&
@@ -248,19 +231,14 @@ function judgeWithoutWork({ attempt, instead }: Refusal, lock: LockContext, path
   const releasesAfter = ({ start }: Work): boolean =>
     trace.commands
       .slice(...(refused?.commands ?? []))
-      .some(
-        (command) =>
-          command.eventIndex > start &&
-          command.site !== attempt.site &&
-          comparesToken(command) &&
-          command.effects.some(({ holder }) => holder === 'B'),
-      );
+      .filter(({ eventIndex, site }) => eventIndex > start && site !== attempt.site)
+      .some((command) => comparesToken(command) && meetsCompetitor(command));
   const certain = instead.find((work) => work.kind === 'callback' || releasesAfter(work));
   const work = release ? undefined : signalsSuccess ? instead.find(releasesAfter) : (certain ?? instead[0]);
   if (work) {
     const site = blameSite(keyState.acquire, keyState.key);
     const report = certain && { defect: 'invertedCheck' as const, site, faultTrace: trace };
-    return [{ gap: 'refusedRequestWorks', path, site: localSite(work), excuses: EXCUSES, report }];
+    return [{ ...describeRefusedWork(work, path), report }];
   }
   const isTold = release ? contended.changesBehaviour : !refused || rejectsCompetitor(contended);
   return isTold ? [{ basis: 'callerStops', path }] : [];

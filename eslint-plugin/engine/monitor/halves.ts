@@ -1,5 +1,6 @@
 /** A release is checked without its acquire only if that lies outside the file. A request that makes the token holds the acquire too. */
 import { containsFreshRandom } from '../classify/stored-value.js';
+import { causes } from '../classify/trace-queries.js';
 import { comparesToken, valueArgument } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
 import { derivesFrom } from '../interpreter/values.js';
@@ -24,5 +25,5 @@ export const acquireIsElsewhere: Invariant = ({ main }) => {
 /** No other code can have stored a value that the request has just made, so a SET that needs the key to exist is a failed acquire. */
 function neverStores(command: Command): boolean {
   const value = commandSpec(command.name)?.kind === 'write' ? valueArgument(command) : undefined;
-  return !!value && containsFreshRandom(value) && command.effects.some(({ kind }) => kind === 'miss');
+  return !!value && containsFreshRandom(value) && causes(command, 'miss');
 }

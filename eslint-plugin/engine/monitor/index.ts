@@ -3,7 +3,9 @@
  * as shown. A violation that no checker has named is a finding if it is certain, and a gap otherwise.
  */
 import { findOtherPaths } from '../checkers/every-path.js';
+import { idOfCaller } from '../checkers/lifetime/index.js';
 import type { FindingCollector } from '../checkers/result/collector.js';
+import type { Sighting } from '../checkers/result/findings.js';
 import { openSection, siteIn, type Section } from '../checkers/section/section.js';
 import { isTokenAdvice } from '../checkers/spares-successor/token-sources.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
@@ -12,7 +14,7 @@ import { isSameKey } from '../classify/later-requests.js';
 import { withLockBudget } from '../explore/budget.js';
 import { creationKind } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
-import { BASES } from '../knowledge/basis.js';
+import { BASES, type Basis } from '../knowledge/basis.js';
 import { obligationRefutedBy } from '../knowledge/defects.js';
 import type { KeyState } from '../models/redis/server.js';
 import { heldKeyHasTtl } from './ends.js';
@@ -45,10 +47,8 @@ const OF_PREVIEWS: readonly Invariant[] = [everyExitReleases, overlappingTokensD
 
 /** @returns the locks that have a violation and are not among `keys` */
 export function monitorLocks(keys: readonly ClassifiedKey[], collector: FindingCollector): ClassifiedKey[] {
-  const locks = keys.filter(isLock);
-  const acquired = locks.filter(({ keyState }) => !isAcquiredElsewhere(keyState));
-  const others = findOtherPaths(acquired, new Set(keys.map(({ keyState }) => keyState)));
-  const requests = groupByRequest([...locks, ...others], collector);
+  const others = findOtherPaths(keys);
+  const requests = groupByRequest([...keys.filter(isLock), ...others], collector);
   const outcomes = [...requests.flatMap(checkInvariants), ...playScenarios(requests)].filter(
     (outcome) => 'basis' in outcome || !isExplained(outcome, collector),
   );
@@ -61,13 +61,8 @@ function checkInvariants(request: Request): Outcome[] {
   const { baselineTrace, keyState } = request.main;
   const { context } = baselineTrace;
   const isAlone = isAcquiredElsewhere(keyState);
-  const invariants = context.hasThreads
-    ? isAlone
-      ? []
-      : OF_PREVIEWS
-    : isAlone
-      ? OF_RELEASE_ALONE
-      : OF_WHOLE_LOCK;
+  if (isAlone && context.hasThreads) return [];
+  const invariants = isAlone ? OF_RELEASE_ALONE : context.hasThreads ? OF_PREVIEWS : OF_WHOLE_LOCK;
   const outcomes =
     withLockBudget(context, keyState, () => invariants.flatMap((check) => check(request))) ?? [];
   const countsInPreview = (outcome: Outcome): boolean =>
@@ -117,8 +112,7 @@ function groupByRequest(keys: readonly ClassifiedKey[], collector: FindingCollec
   const neighbours = keys.map((key) => openSection(collector.contextFor(key)));
   const groups = new Map<string, [Section, ...Section[]]>();
   for (const path of neighbours) {
-    const { acquire, pattern } = path.keyState;
-    const id = [acquire.number < 0, pattern, ...acquire.callStack.map(({ range }) => range.join())].join();
+    const id = [isAcquiredElsewhere(path.keyState), idOfCaller(path.keyState)].join();
     groups.set(id, [...(groups.get(id) ?? []), path] as [Section, ...Section[]]);
   }
   const overlapped = new Set([...collector.overlaps.keys()].map(({ acquire }) => localSite(acquire)));
@@ -152,20 +146,14 @@ function isExplained(
   const isOfLock = ({ keyState }: { readonly keyState: KeyState }): boolean =>
     localSite(keyState.acquire) === localSite(path.keyState.acquire) ||
     (path.lifetime !== 'section' && isSameKey(keyState.key, path.keyState));
-  return (
-    sightings.filter(isOfLock).some(
-      ({ defect, keyState }) =>
-        !isTokenAdvice(defect, keyState) &&
-        // Its option may be off, whereas work that is all outside the lock is always reported.
-        defect !== 'unawaitedWork' &&
-        obligations.some((name) => name === obligationRefutedBy(defect)),
-    ) ||
-    bases
-      .filter((basis) => isOfLock(basis) && basis.name !== 'workNotAwaited')
-      .some(
-        ({ name }) =>
-          excuses.some((excuse) => excuse === name) ||
-          (BASES[name].kind === 'gap' && BASES[name].obligations.some((each) => obligations.includes(each))),
-      )
-  );
+  // The option of `unawaitedWork` may be off, whereas work that is all outside the lock is always reported.
+  const refutes = ({ defect, keyState }: Sighting): boolean =>
+    !isTokenAdvice(defect, keyState) &&
+    defect !== 'unawaitedWork' &&
+    obligations.some((name) => name === obligationRefutedBy(defect));
+  const explains = ({ name }: Basis): boolean =>
+    excuses.some((excuse) => excuse === name) ||
+    (BASES[name].kind === 'gap' && BASES[name].obligations.some((each) => obligations.includes(each)));
+  const caveats = bases.filter((basis) => isOfLock(basis) && basis.name !== 'workNotAwaited');
+  return sightings.filter(isOfLock).some(refutes) || caveats.some(explains);
 }

@@ -2,9 +2,10 @@
 import { listGuardedReleases, offersStoredValue } from '../checkers/releases/other-value.js';
 import type { Section } from '../checkers/section/section.js';
 import { findRepeatedCall } from '../checkers/spares-successor/two-requests/repeated-call.js';
-import { isSameRequest, runsAtExit } from '../classify/behaviour.js';
+import { isOfHolder, isSameRequest, runsAtExit } from '../classify/behaviour.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
-import { hasEffect, initialValue, stepIndexOf } from '../explore/key-context.js';
+import { failsToDelete, stepOf } from '../classify/trace-queries.js';
+import { hasEffect, initialValue } from '../explore/key-context.js';
 import { keyOfRequest } from '../explore/overlap.js';
 import { localSite } from '../explore/sites.js';
 import { execute, flipBranch, type Trace } from '../explore/trace.js';
@@ -15,10 +16,8 @@ import { isRepeated, type Invariant, type Outcome } from './invariant.js';
 
 export const releaseRemovesKey: Invariant = ({ main, paths }) => {
   const failed = main.release && !runsAtExit(main.release) ? undefined : findFailedRelease(main);
-  return [
-    ...paths.flatMap(judgeRelease),
-    ...(failed ? [{ gap: 'releaseFailed' as const, path: main, site: localSite(failed) }] : []),
-  ];
+  const outcomes = paths.flatMap(judgeRelease);
+  return failed ? [...outcomes, { gap: 'releaseFailed', path: main, site: localSite(failed) }] : outcomes;
 };
 
 function judgeRelease(path: Section): Outcome[] {
@@ -28,11 +27,11 @@ function judgeRelease(path: Section): Outcome[] {
   const { command, effect } = release;
   const site = localSite(command);
   // The run lets a comparison with an unknown value succeed, so the values are compared as text.
-  const guarded = listGuardedReleases(baselineTrace, keyState).find((each) => each.command === command);
+  const guarded = listGuardedReleases(path).find((each) => each.command === command);
   const isSameValue = !guarded || offersStoredValue(guarded, baselineTrace);
   if (isSameValue && symbolicKeyOf(effect.key) === keyState.symbolicKey)
     return [{ basis: 'released', path, site }];
-  return isSameRequest(command, keyState.acquire, baselineTrace)
+  return isOfHolder(command, path)
     ? [{ gap: 'releaseNotFollowed', path, site }]
     : [{ basis: 'callerReleases', path, site }];
 }
@@ -46,7 +45,7 @@ export function findFailedRelease({ baselineTrace, keyState }: Section): Command
     (command) =>
       command.number > acquire.number &&
       isSameRequest(command, acquire, baselineTrace) &&
-      (command.script !== undefined || command.effects.some(({ attempted }) => attempted === 'delete')) &&
+      (command.script !== undefined || failsToDelete(command)) &&
       command.effects.every(({ kind }) => kind === 'read' || kind === 'miss') &&
       ((acquire.library !== null && command.library === acquire.library) ||
         command.args.some((arg) => derivesFrom(arg, token))),
@@ -61,7 +60,7 @@ export const releaseSurvivesNeighbour: Invariant = (request) => {
   const { main } = request;
   const { baselineTrace, keyState, release, end, replay } = main;
   const { acquire, key } = keyState;
-  const first = baselineTrace.stepResults[stepIndexOf(baselineTrace, acquire)]?.events[0];
+  const first = stepOf(baselineTrace, acquire)?.events[0];
   const writesState = baselineTrace.events
     .slice(first, end)
     .some(({ kind, name }) => kind === 'write' && name !== '');
@@ -79,16 +78,9 @@ export const releaseSurvivesNeighbour: Invariant = (request) => {
     const held = keyOfRequest(server, overlap, 'A');
     return !stopped && !!held && server.keyStates.includes(held);
   };
-  return staysHeld([]) || (inputs.length > 0 && staysHeld(inputs))
-    ? [
-        {
-          gap: 'releaseDisturbed',
-          path: main,
-          site: localSite(release),
-          excuses: ['objectPerRequest', 'overlapNotFollowed', 'singleHolder'],
-        },
-      ]
-    : [];
+  const isDisturbed = staysHeld([]) || (inputs.length > 0 && staysHeld(inputs));
+  const excuses = ['objectPerRequest', 'overlapNotFollowed', 'singleHolder'] as const;
+  return isDisturbed ? [{ gap: 'releaseDisturbed', path: main, site: localSite(release), excuses }] : [];
 };
 
 /** With another id, B's conditions are new guesses. One that goes the other way, such as a cache hit, would keep B from its lock. */

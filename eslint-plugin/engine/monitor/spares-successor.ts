@@ -4,6 +4,8 @@ import { comparesWithOwnRead } from '../checkers/spares-successor/expired-lease.
 import { findTokenSite } from '../checkers/spares-successor/token-site.js';
 import { makerOf } from '../checkers/spares-successor/token-sources.js';
 import { keepsTokenToItself } from '../checkers/spares-successor/two-requests/release-token.js';
+import { isSpeltFrom } from '../checkers/spares-successor/two-requests/repeated-call.js';
+import { replayExpiry } from '../classify/key-on-path.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
 import {
   comparesToken,
@@ -16,7 +18,7 @@ import {
 import { keyOfRequest } from '../explore/overlap.js';
 import { localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
-import { hasFresh, somePart, type Value } from '../interpreter/values.js';
+import { hasFresh, type Value } from '../interpreter/values.js';
 import type { AssumptionName } from '../knowledge/basis.js';
 import type { KeyState } from '../models/redis/server.js';
 import { isRepeated, type Invariant, type Outcome } from './invariant.js';
@@ -52,29 +54,21 @@ export const tokenStaysRandom: Invariant = ({ main }) => {
 };
 
 /** Unlike the leaves of a value, this includes what a property such as `length` is read from. */
-const hasRandomInput = (token: Value): boolean =>
-  somePart(token, containsFreshRandom, (part) =>
-    part.kind === 'template'
-      ? part.parts
-      : part.kind === 'unknown' && part.origin !== 'result'
-        ? part.from
-        : null,
-  );
+const hasRandomInput = (token: Value): boolean => isSpeltFrom(token, containsFreshRandom);
 
 const EXCUSES: readonly AssumptionName[] = ['forcedChange', 'otherKeys', 'releasedInTime'];
 
 /** The lock expires before A's next command on it, and again before each command that does not compare the token itself. */
 export const takeoverIsSpared: Invariant = (request) => {
   const { main, isOverlapped } = request;
-  const { keyState, uses, release, replay } = main;
+  const { keyState, uses, release } = main;
   const later = isRepeated(request) ? [] : uses.filter((use) => mayComeLate(use, main));
   const points = later.filter(
     (use, index) =>
       index === 0 || (hasEffect(use, 'delete', 'extend', 'write') && !comparesToken(use.command)),
   );
   for (const { command } of points) {
-    const trace = replay({ interleaving: { at: command.number, when: 'expiredAndTaken' } });
-    const harm = judgeSuccessor(trace, keyState, main, { from: command.number });
+    const harm = judgeSuccessor(replayExpiry(main, command.number), keyState, main, { from: command.number });
     if (harm.length > 0) return harm;
   }
   // Without a run of two requests, this one is enough for a token that no other request can get hold of.

@@ -6,12 +6,12 @@ import { combinatorAround } from '../checkers/section/async-calls.js';
 import { isDetached, promiseUseOf } from '../checkers/section/promise-use.js';
 import { replayHolder } from '../checkers/section/replays.js';
 import {
-  callsBelow,
   describeOrder,
   isUnderLock,
   locateEvent,
   openSection,
   siteIn,
+  sitesBelow,
   type Section,
 } from '../checkers/section/section.js';
 import { isInHelper, listWork, mayChangeData, selectChanges, type Work } from '../checkers/section/work.js';
@@ -38,11 +38,10 @@ export const releaseWaitsForSlowWork: Invariant = ({ paths }) => {
       // A task that is left running beside other work has lost no race.
       if (isDetached(race) && (changes.length > 1 || (work.end ?? 0) > path.end)) return [];
       const holder = replayHolder(path, { stalledCall });
-      const stalled =
-        holder &&
-        listWork(holder.baselineTrace, holder.keyState.acquire, keyState).find(
-          ({ start }) => holder.baselineTrace.events[start]?.result?.id === stalledCall,
-        );
+      if (!holder) return [];
+      const stalled = listWork(holder.baselineTrace, holder.keyState.acquire, keyState).find(
+        ({ start }) => holder.baselineTrace.events[start]?.result?.id === stalledCall,
+      );
       return stalled ? judgeStalled(stalled, race, openSection(holder), path) : [];
     });
   });
@@ -67,10 +66,9 @@ function findRace(work: Work, { baselineTrace, owner, release }: Section): Node 
     ({ site, eventIndex }) => eventIndex <= work.start && release?.callStack.includes(site),
   );
   if (timer) return timer.site;
-  const calls = [work.site, ...callsBelow(owner, work).map(({ here }) => here)];
   const isAwaited = (call: Node): boolean =>
     call.type !== 'NewExpression' && ['awaited', 'returned'].includes(promiseUseOf(call));
-  return calls
+  return sitesBelow(owner, work)
     .map((call) => (isAwaited(call) ? call : (combinatorAround(call) ?? call)))
     .findLast((call) => !isAwaited(call) || isRace(call));
 }
@@ -87,14 +85,9 @@ function judgeStalled(work: Work, race: Node, slow: Section, path: Section): Out
   if (timer ? outlastsTtl(timer, path) : race.type !== 'NewExpression' && !isRace(race)) return [];
   if (timer && isSleepBesideTask(timer, race, path)) return [];
   if (mayBeCancelled(work, slow)) return [{ basis: 'sideTask', path, site }];
-  const report =
-    timer &&
-    describeOrder(
-      slow,
-      { defect: 'releasedOnTimeout', site },
-      { counterpart: siteIn(owner, locateEvent(timer)) },
-    );
-  return [{ gap: 'workNotAwaited', path, site, report: mayChangeData(work) ? report : undefined }];
+  const counterpart = timer && mayChangeData(work) ? siteIn(owner, locateEvent(timer)) : undefined;
+  const report = counterpart && describeOrder(slow, { defect: 'releasedOnTimeout', site }, { counterpart });
+  return [{ gap: 'workNotAwaited', path, site, report }];
 }
 
 /** True if the holder sits the delay out however fast the task is, and has other work. A timeout matters only to slow work. */
@@ -119,11 +112,8 @@ const CANCELS = /^(?:abort|cancel|close|destroy|kill|rollback|stop|terminate)/;
 /** True if the request cancels something that the work has come from, as in `controller.abort()` and `browser.close()`. */
 function mayBeCancelled({ start }: Work, { baselineTrace: { events }, end }: Section): boolean {
   const result = events[start]?.result;
-  return events
-    .slice(start + 1, end)
-    .some(
-      ({ site, self }) => CANCELS.test(lastName(site)) && !!result && !!self && derivesFrom(result, self),
-    );
+  const cancels = events.slice(start + 1, end).filter(({ site }) => CANCELS.test(lastName(site)));
+  return !!result && cancels.some(({ self }) => self && derivesFrom(result, self));
 }
 
 /** For a section that has only read by the time of its release: a change that it has handed to a timer, or has left running. */
@@ -136,9 +126,7 @@ export function findDeferredWork(all: readonly Work[], path: Section): Violation
     reached.indexOf(siteIn(owner, release)),
   );
   const isScheduled = (work: Work): boolean =>
-    [work.site, ...callsBelow(owner, work).map(({ here }) => here)].some(
-      (call) => isTimingCall(call) && underLock.includes(call),
-    );
+    sitesBelow(owner, work).some((call) => isTimingCall(call) && underLock.includes(call));
   const own = all.filter(
     (work) => work.start > start && !isInHelper(work, owner, [keyState.acquire, release]),
   );
@@ -150,12 +138,8 @@ export function findDeferredWork(all: readonly Work[], path: Section): Violation
       (work) => work.kind !== 'sleep' && start < work.start && work.start < end && !isScheduled(work),
     );
     const isCertain = isOnlyWork && scheduled.end !== null;
-    return {
-      gap: 'workOutsideLock',
-      path,
-      site,
-      report: isCertain ? describeOrder(path, { defect: 'workOutsideLock', site }) : undefined,
-    };
+    const report = isCertain ? describeOrder(path, { defect: 'workOutsideLock', site }) : undefined;
+    return { gap: 'workOutsideLock', path, site, report };
   }
   const running = changes.find(
     ({ site, start: at }) =>

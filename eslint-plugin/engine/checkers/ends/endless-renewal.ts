@@ -1,24 +1,17 @@
 /** Reports a renewal timer that keeps running after the lock is released or lost. */
 import { runsAtExit } from '../../classify/behaviour.js';
-import {
-  callStack,
-  hasEffect,
-  isSharedTask,
-  stepIndexOf,
-  type LockContext,
-} from '../../explore/key-context.js';
-import type { Activation } from '../../interpreter/scope.js';
+import { commandsWith } from '../../classify/trace-queries.js';
+import { callStack, isSharedTask, type LockContext } from '../../explore/key-context.js';
 import type { Command } from '../../models/redis/server.js';
+import type { Node } from '../../syntax.js';
+import { findReleaseInStep } from '../section/section.js';
 
 export function checkEndlessRenewal({ baselineTrace, keyState, uses, replay, report }: LockContext): void {
-  const release = uses.find((use) => hasEffect(use, 'delete'))?.command;
-  if (!release || stepIndexOf(baselineTrace, release) !== stepIndexOf(baselineTrace, keyState.acquire))
-    return;
+  const release = findReleaseInStep(baselineTrace, keyState, uses);
   // The timer of a process ends with it.
-  if (runsAtExit(release)) return;
-  for (const use of uses) {
-    const { command } = use;
-    const timer = hasEffect(use, 'extend') && timerAround(command, keyState.acquire);
+  if (!release || runsAtExit(release)) return;
+  for (const command of commandsWith(uses, 'extend')) {
+    const timer = timerAround(command, keyState.acquire);
     if (!timer || isSharedTask(command, keyState.acquire)) continue;
     // A timer that stops on a loss also stops after the release.
     const lost = replay({ interleaving: { at: command.number, when: 'reportedLost' } });
@@ -28,11 +21,8 @@ export function checkEndlessRenewal({ baselineTrace, keyState, uses, replay, rep
 }
 
 /** The call that started the renewal's timer, unless that timer also acquires. */
-function timerAround(renewal: Command, acquire: Command): Activation['site'] {
+function timerAround(renewal: Command, acquire: Command): Node | null | undefined {
   const shared = new Set(callStack(acquire).map(({ site }) => site));
   const { activeIntervals } = renewal.activation.run;
-  return (
-    callStack(renewal).find(({ site }) => site && activeIntervals.has(site) && !shared.has(site))?.site ??
-    null
-  );
+  return callStack(renewal).find(({ site }) => site && activeIntervals.has(site) && !shared.has(site))?.site;
 }

@@ -20,17 +20,12 @@ export function checkExpiry(lock: KeyContext): void {
   // A key that is never released may be meant to stay.
   const isMissing = !mayCarryExpiry(keyState) && uses.some((use) => hasEffect(use, 'delete'));
   if (!(isLate || isMissing)) return;
-  if (recoversStaleLock(lock)) {
-    restOnInTable('recoveredByNext');
-    return;
-  }
-  if (isMissing && mayBeReapedByAge(lock)) {
-    // Without a sweep beside the listing, the monitor leaves the lock undecided.
-    if (lock.baselineTrace.context.program.body.some(sweepsHash)) restOn('reapedByAge');
-    return;
-  }
   const site = blameSite(acquire, keyState.key);
-  report(isLate ? { defect: 'nonAtomicExpiry', site, related: expiry } : { defect: 'missingExpiry', site });
+  if (recoversStaleLock(lock)) restOnInTable('recoveredByNext');
+  else if (!isMissing || !mayBeReapedByAge(lock))
+    report(isLate ? { defect: 'nonAtomicExpiry', site, related: expiry } : { defect: 'missingExpiry', site });
+  // Without a sweep beside the listing, the monitor leaves the lock undecided.
+  else if (lock.baselineTrace.context.program.body.some(sweepsHash)) restOn('reapedByAge');
 }
 
 /** Options that can't be read may hold a TTL. */

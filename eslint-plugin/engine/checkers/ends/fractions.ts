@@ -56,11 +56,8 @@ function termsOf(given: Value, run: Run, depth: number): Term[] {
     return [{ kind: 'one', value, factor: Number(value.value) }];
   if (isFetchedCount(value, run)) return [{ kind: 'integer', value, factor: 1 }];
   const isComputed = value.kind === 'unknown' && value.origin === 'computed' && depth > 0;
-  return (
-    (isComputed ? termsOfOperation(value, run, depth - 1) : null) ?? [
-      { kind: kindOf(value), value, factor: 1 },
-    ]
-  );
+  const terms = isComputed ? termsOfOperation(value, run, depth - 1) : null;
+  return terms ?? [{ kind: kindOf(value), value, factor: 1 }];
 }
 
 /** Null for an operation that is not followed, such as rounding. */
@@ -108,14 +105,12 @@ const isFetchedCount = ({ id }: Value, { settledAt, events }: Run): boolean =>
   settledAt.has(id) && events.some(({ result, site }) => result?.id === id && isCountName(lastName(site)));
 
 function kindOf(value: Value): Term['kind'] {
+  if (isNow(value)) return 'integer';
   if (value.kind === 'unknown')
-    return isNow(value) || (value.origin !== 'parameter' && /^(?:length|size)$/.test(value.name))
-      ? 'integer'
-      : 'round';
-  if (value.kind !== 'fresh' || value.site?.type !== 'CallExpression')
-    return isNow(value) ? 'integer' : 'round';
+    return value.origin !== 'parameter' && /^(?:length|size)$/.test(value.name) ? 'integer' : 'round';
+  if (value.kind !== 'fresh' || value.site?.type !== 'CallExpression') return 'round';
   if (receiverName(value.site) === 'Math') return 'real';
-  return isNow(value) || lastName(value.site) === 'randomInt' ? 'integer' : 'round';
+  return lastName(value.site) === 'randomInt' ? 'integer' : 'round';
 }
 
 /** `Date.now()`, `new Date().getTime()`, or the time that a key has left. */

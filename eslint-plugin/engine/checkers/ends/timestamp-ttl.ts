@@ -4,7 +4,7 @@ import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import type { Command } from '../../models/redis/server.js';
 import { lastName, receiverName } from '../../syntax.js';
 import { reportOrder, type Section } from '../section/section.js';
-import { findTtlArguments, listTtls } from './ttl-arguments.js';
+import { amountOf, findTtlArguments, listTtls } from './ttl-arguments.js';
 
 export function checkTimestampTtl(section: Section): void {
   if (section.baselineTrace.context.hasThreads) return;
@@ -40,9 +40,7 @@ function weightOfNow(given: Value, depth = 8): number {
   if (value.kind !== 'unknown' || value.origin !== 'computed') return 0;
   if (depth === 0) return NaN;
   const [left = 0, right = 0] = value.from.slice(0, 2).map((operand) => weightOfNow(operand, depth - 1));
-  const [a = NaN, b = NaN] = value.from.map((operand) =>
-    operand.kind === 'constant' ? Number(operand.value) : NaN,
-  );
+  const [a = NaN, b = NaN] = value.from.map(amountOf);
   switch (value.name) {
     case '+':
       return left + right;

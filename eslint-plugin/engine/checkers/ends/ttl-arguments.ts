@@ -83,7 +83,7 @@ const flatten = (value: Value): Value[] =>
     part.kind === 'list' ? part.items : part,
   );
 
-const amountOf = (value: Value): number => (value.kind === 'constant' ? Number(value.value) : NaN);
+export const amountOf = (value: Value): number => (value.kind === 'constant' ? Number(value.value) : NaN);
 
 /** Constants are folded, so a converted one is recognised by its amount, provided that no other argument fits too. */
 function findSource(duration: Duration, args: readonly Value[]): Duration | undefined {

@@ -1,49 +1,40 @@
 /** Recognises stampede protection: a refused request looks for the holder's result, and computes it only on a miss. */
+import { listTestsOf } from '../../classify/trace-queries.js';
 import { readsValue } from '../../explore/control-dependence.js';
 import { readsKey, type LockContext } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import { flipBranch, type Trace } from '../../explore/trace.js';
 import type { Branch } from '../../interpreter/run.js';
-import { derivesFrom, type Value } from '../../interpreter/values.js';
+import { derivesFrom } from '../../interpreter/values.js';
 import { isMarkerWord } from '../../knowledge/vocabulary.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
+import type { Command, EffectKind } from '../../models/redis/server.js';
 
 /** Working without the lock is then intended, unless the work must happen once. */
-export function fallsBackAfterCacheMiss({
-  baselineTrace,
-  keyState,
-  contended,
-  replay,
-}: LockContext): boolean {
+export function fallsBackAfterCacheMiss(lock: LockContext): boolean {
+  const { baselineTrace, keyState, contended, replay } = lock;
   const { acquire, pattern } = keyState;
   if ([pattern, ...callerNames(acquire)].some(isMarkerWord)) return false;
-  const isLater = ({ number }: Command): boolean => number > acquire.number;
   const usualCalls = new Set(baselineTrace.commands.map(callPathOf));
-  const wasRead = (key: Value): boolean =>
-    baselineTrace.commands.some(
-      (read) => !isLater(read) && readsKey(read, { symbolicKey: symbolicKeyOf(key) }),
+  const next = acquire.number + 1;
+  const listKeys = (commands: readonly Command[], wanted: EffectKind): string[] =>
+    commands.flatMap(({ effects }) =>
+      effects.flatMap(({ kind, key }) => (kind === wanted ? symbolicKeyOf(key) : [])),
     );
-  const isFilled = (key: Value): boolean =>
-    baselineTrace.commands
-      .filter(isLater)
-      .flatMap(({ effects }) => effects)
-      .some((effect) => effect.kind === 'write' && symbolicKeyOf(effect.key) === symbolicKeyOf(key));
+  const readBefore = listKeys(baselineTrace.commands.slice(0, next), 'read');
+  const filled = listKeys(baselineTrace.commands.slice(next), 'write');
   // The holder may fill the cache in code that the run has skipped.
   const isResult = ({ reply }: Command): boolean =>
-    contended.trace.run.branches
-      .filter(({ condition }) => reply && derivesFrom(condition, reply))
-      .some((test) => isCacheHit(test, replay(flipBranch(contended.trace.plan, test))));
-  return contended.trace.commands.filter(isLater).some((command) =>
-    command.effects.some(({ kind, key }) => {
-      if (kind !== 'read') return false;
+    listTestsOf(reply, contended.trace).some((test) =>
+      isCacheHit(test, replay(flipBranch(contended.trace.plan, test))),
+    );
+  return contended.trace.commands.slice(next).some((command) =>
+    listKeys([command], 'read').some((key) => {
+      const [wasRead, isFilled] = [readBefore.includes(key), filled.includes(key)];
       if (usualCalls.has(callPathOf(command)))
-        return (contended.changesBehaviour || acquire.library !== null) && wasRead(key) && isFilled(key);
+        return (contended.changesBehaviour || acquire.library !== null) && wasRead && isFilled;
       const isLookup = readsValue(command) && !readsKey(command, keyState);
-      return (
-        isFilled(key) ||
-        (isLookup && (!!baselineTrace.context.hasThreads || wasRead(key) || isResult(command)))
-      );
+      return isFilled || (isLookup && (!!baselineTrace.context.hasThreads || wasRead || isResult(command)));
     }),
   );
 }

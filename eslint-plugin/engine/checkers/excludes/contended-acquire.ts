@@ -1,5 +1,6 @@
 /** Replays the path with B already holding the lock. Reports work, a release or a renewal that A performs despite the refusal. */
 import { isSameRequest } from '../../classify/behaviour.js';
+import { commandsWith } from '../../classify/trace-queries.js';
 import { readsReply } from '../../explore/candidates.js';
 import { contentionPoint, runContended } from '../../explore/contended-run.js';
 import { guardsCommand } from '../../explore/control-dependence.js';
@@ -12,15 +13,15 @@ import {
   readsKey,
   type KeyUse,
   type LockContext,
+  type Report,
 } from '../../explore/key-context.js';
 import { replySites } from '../../explore/reply-flow.js';
 import { blameSite, localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
 import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import type { Caveat } from '../../knowledge/basis.js';
 import { errorAt } from '../../models/libraries/lease.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
+import type { Command } from '../../models/redis/server.js';
 import { contains, isInFinally } from '../../syntax.js';
 import { followCalls } from '../section/replays.js';
 import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
@@ -40,47 +41,41 @@ import {
   refusalOnlyCalls,
   testsWrappedOutcome,
 } from './opaque-guards.js';
-import { compareWithRefusal } from './refusal.js';
+import { compareWithRefusal, listSubstitutes } from './refusal.js';
 import { explainGuess, flipRefused, type Fork } from './refused-paths.js';
 import { findBrokenReplyTest } from './reply-tests.js';
 
 export function checkContendedAcquire(given: LockContext): void {
   const lock = withGuardsFollowed(given);
-  const { keyState, contended, report, restOn, restOnInTable } = lock;
-  if (isReentry(lock)) {
-    restOnInTable('ownerReenters');
-    return;
-  }
-  if (awaitsImpossibleRefusal(lock)) {
-    report({
-      defect: 'setWithoutNx',
-      site: blameSite(keyState.acquire, keyState.key),
-      faultTrace: contended.trace,
-    });
-    return;
-  }
+  const { report, restOn, restOnInTable } = lock;
   const unknown = findUnknownPart(lock);
-  if (unknown) {
-    restOn(unknown);
-    return;
+  if (isReentry(lock)) restOnInTable('ownerReenters');
+  else if (awaitsImpossibleRefusal(lock)) report(describeMissingNx(lock));
+  else if (unknown) restOn(unknown);
+  else {
+    const broken = findBrokenReplyTest(lock);
+    if (broken) report(isPlainSet(lock) ? describeMissingNx(lock) : broken);
+    else checkRefusedRequest(lock);
   }
+}
+
+const isPlainSet = ({ keyState }: LockContext): boolean =>
+  keyState.acquire.effects.some(({ kind, range }) => kind === 'write' && !range);
+
+function describeMissingNx({ keyState: { acquire, key }, contended }: LockContext): Report {
+  return { defect: 'setWithoutNx', site: blameSite(acquire, key), faultTrace: contended.trace };
+}
+
+function checkRefusedRequest(lock: LockContext): void {
+  const { keyState, contended, report, restOn } = lock;
   const { acquire } = keyState;
-  const isPlain = acquire.effects.some(({ kind, range }) => kind === 'write' && !range);
-  const broken = findBrokenReplyTest(lock);
-  if (broken) {
-    report(
-      isPlain
-        ? { defect: 'setWithoutNx', site: blameSite(acquire, keyState.key), faultTrace: contended.trace }
-        : broken,
-    );
-    return;
-  }
+  const acquiresLater = listSubstitutes(lock).length > 0;
   const changes = findDamage(lock);
   // A request that judges the holder, removes its lock and acquires again means to take over. `checkTakeover` looks for a race in that.
-  const takesOver = changes.length > 0 && acquiresLater(lock) && listTestsOfHolder(lock).length > 0;
+  const takesOver = changes.length > 0 && acquiresLater && listTestsOfHolder(lock).length > 0;
   if (takesOver) restOn('forcedChange');
   const damage = takesOver ? [] : changes;
-  const works = worksWithoutLock(lock) && !acquiresLater(lock);
+  const works = worksWithoutLock(lock) && !acquiresLater;
   // On another path, a candidate may step down at once although it has won, and so behave as one that is refused.
   if (lock.lifetime === 'leadership' && contended.skipsWork && !works)
     lock.clear({ defect: 'uncheckedAcquire', site: blameSite(acquire, keyState.key) });
@@ -102,10 +97,8 @@ export function checkContendedAcquire(given: LockContext): void {
     const refused = faultTrace.commands[acquire.number];
     // A helper may return the refusal to a caller that ignores it.
     const calls = refused ? replySites(acquire, refused).slice(1) : [];
-    const ignored = calls.findLast((site) => site.type === 'CallExpression');
-    if (isPlain) report({ defect: 'setWithoutNx', site: blameSite(acquire, keyState.key), faultTrace });
-    else
-      report({ defect: 'uncheckedAcquire', site: ignored ?? blameSite(acquire, keyState.key), faultTrace });
+    const site = calls.findLast(({ type }) => type === 'CallExpression') ?? blameSite(acquire, keyState.key);
+    report(isPlainSet(lock) ? describeMissingNx(lock) : { defect: 'uncheckedAcquire', site, faultTrace });
     return;
   }
   if (throwingRelease)
@@ -196,18 +189,6 @@ function findExcuseForWork(lock: LockContext): Caveat | null {
     : explainGuess(fork.guess, fork.other.contended.trace, lock);
 }
 
-/** True if A goes on to acquire the next item's lock, or takes this one over. */
-function acquiresLater({ baselineTrace, keyState, contended: { trace } }: LockContext): boolean {
-  const later = ({ server }: Trace): KeyState[] =>
-    server.acquired.filter(({ acquire }) => acquire.number > keyState.acquire.number);
-  const usual = new Set(later(baselineTrace).map(({ symbolicKey }) => symbolicKey));
-  return later(trace).some(
-    ({ symbolicKey, acquire }) =>
-      !usual.has(symbolicKey) &&
-      (symbolicKey === keyState.symbolicKey || acquire.site === keyState.acquire.site),
-  );
-}
-
 /** Finds a library release that throws because the request never held the lock. */
 function findThrowingRelease({ keyState, contended: { trace } }: LockContext): Command | undefined {
   const attempt = trace.commands[keyState.acquire.number] ?? keyState.acquire;
@@ -224,25 +205,20 @@ function findThrowingRelease({ keyState, contended: { trace } }: LockContext): C
 /** The conditions on the holder's value or TTL that could not be evaluated, and may decide whether A works. */
 function listTestsOfHolder({ baselineTrace, uses, keyState, contended: { trace } }: LockContext): Branch[] {
   // The owner check of a release comes after the work.
-  const releasing = new Set(
-    uses
-      .filter((use) => hasEffect(use, 'delete', 'extend'))
-      .flatMap(({ command }) => [
-        command,
-        ...baselineTrace.commands.filter((read) => guardsCommand(read, command, baselineTrace)),
-      ])
-      .map(({ site }) => site),
+  const changes = commandsWith(uses, 'delete', 'extend');
+  const releasing = baselineTrace.commands.filter((sent) =>
+    changes.some((change) => sent === change || guardsCommand(sent, change, baselineTrace)),
   );
   const isAfterWork = ({ site, callStack }: Command): boolean =>
-    releasing.has(site) ||
+    releasing.some((usual) => usual.site === site) ||
     callStack.some((call) => isInFinally(call) && !keyState.acquire.callStack.includes(call));
   // Earlier reads did not see B's value.
   const attempt = contentionPoint(baselineTrace, keyState);
-  const stored = trace.commands.flatMap((command) =>
-    command.reply && command.number >= attempt && readsKey(command, keyState) && !isAfterWork(command)
-      ? [command.reply]
-      : [],
-  );
+  const stored = trace.commands
+    .slice(attempt)
+    .flatMap((command) =>
+      readsKey(command, keyState) && !isAfterWork(command) ? (command.reply ?? []) : [],
+    );
   return trace.run.branches.filter(({ condition }) => stored.some((value) => derivesFrom(condition, value)));
 }
 

@@ -1,5 +1,5 @@
 /** Decides whether a refused request certainly goes on as if it held the lock. */
-import { enclosingHandler, isSameRequest } from '../../classify/behaviour.js';
+import { enclosingHandler, isOfHolder } from '../../classify/behaviour.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
 import { eventIds } from '../../explore/contended-run.js';
 import {
@@ -7,6 +7,7 @@ import {
   hasSameCalls,
   isPartOfAcquire,
   triesToRelease,
+  type KeyUse,
   type LockContext,
 } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
@@ -36,20 +37,16 @@ export function worksWithoutLock(lock: LockContext): boolean {
  * Threads and tasks run in place, so a heartbeat or a wait looks like the request's own work. A refusal that changes anything counts
  * as ignored only if the request itself releases, and the refused request makes no other attempt.
  */
-function worksInThread({ baselineTrace, keyState, uses, contended }: LockContext): boolean {
-  const { acquire } = keyState;
-  const later = contended.trace.commands.slice(acquire.number + 1);
-  const releases = uses.filter(
-    (use) =>
-      triesToRelease(use) &&
-      !isPartOfAcquire(use, keyState) &&
-      isSameRequest(use.command, acquire, baselineTrace),
-  );
-  return (
-    !contended.changesBehaviour ||
-    (releases.length > 0 && !later.some((command) => hasSameCalls(command, acquire)))
-  );
+function worksInThread(lock: LockContext): boolean {
+  const { acquire } = lock.keyState;
+  const { trace, changesBehaviour } = lock.contended;
+  const retries = trace.commands.slice(acquire.number + 1).some((command) => hasSameCalls(command, acquire));
+  return !changesBehaviour || (listOwnUses(lock).some(triesToRelease) && !retries);
 }
+
+/** What the request itself does with the key after its acquire. */
+const listOwnUses = (lock: LockContext): KeyUse[] =>
+  lock.uses.filter((use) => !isPartOfAcquire(use, lock.keyState) && isOfHolder(use.command, lock));
 
 /** True if a refused candidate tries again where the leader renews. It knows that it does not lead, and waits for none of the work. */
 function keepsCampaigning({ attempt, repeated }: Refusal, { lifetime, contended }: LockContext): boolean {
@@ -66,13 +63,8 @@ const sendsMoreCommands = ({ keyState, contended }: LockContext): boolean =>
   );
 
 /** A helper that only starts a heartbeat still leaves the work and the release to its caller. */
-const releasesInRequest = ({ baselineTrace, keyState, uses }: LockContext): boolean =>
-  uses.some(
-    (use) =>
-      !isPartOfAcquire(use, keyState) &&
-      (triesToRelease(use) || !use.command.activation.background) &&
-      isSameRequest(use.command, keyState.acquire, baselineTrace),
-  );
+const releasesInRequest = (lock: LockContext): boolean =>
+  listOwnUses(lock).some((use) => triesToRelease(use) || !use.command.activation.background);
 
 /** True if the two requests return or store something else, so that the caller can tell them apart. */
 function tellsCaller({ contended: { eventsIfAcquired, eventsIfRefused } }: LockContext): boolean {

@@ -5,19 +5,21 @@ import { callStack, type LockContext } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import { fingerprint } from '../../interpreter/values.js';
 import type { Command } from '../../models/redis/server.js';
-import { ancestorsOf, boundNames, childrenOf, endsWithThrow, isFunction, type Node } from '../../syntax.js';
+import {
+  ancestorsOf,
+  boundNames,
+  endsWithThrow,
+  functionAround,
+  isFunction,
+  someNode,
+  type Node,
+} from '../../syntax.js';
 import { settledResult } from '../releases/rejecting-release.js';
 import { isDetached } from '../section/promise-use.js';
 
 export function checkErrorAsAcquired(lock: LockContext): void {
-  const {
-    keyState: { acquire },
-    baselineTrace,
-    contended,
-    skips,
-    replay,
-    report,
-  } = lock;
+  const { keyState, baselineTrace, contended, skips, replay, report } = lock;
+  const { acquire } = keyState;
   const site = localSite(acquire);
   const handler = catchAround(site);
   if (!handler || skips.has('errorCountsAsAcquired') || baselineTrace.context.hasThreads) return;
@@ -28,7 +30,7 @@ export function checkErrorAsAcquired(lock: LockContext): void {
   if (!attempt || failed.stopped || isRetried) return;
   const outcomeOf = (command: Command | undefined): string | undefined => {
     const result = settledResult(
-      command && callStack(command).find(({ fn }) => fn === ancestorsOf(handler).find(isFunction)),
+      command && callStack(command).find(({ fn }) => fn === functionAround(handler)),
     );
     return result && fingerprint(result);
   };
@@ -55,13 +57,10 @@ function isLeftToCaller(handler: Node): boolean {
   const parameters = ancestorsOf(handler)
     .filter(isFunction)
     .flatMap(({ params }) => params.flatMap(boundNames));
-  const readsOption = (node: Node): boolean =>
-    node.type === 'ThisExpression' ||
-    (node.type === 'Identifier' && parameters.includes(node.name)) ||
-    childrenOf(node).some(readsOption);
+  const isOption = (node: Node): boolean =>
+    node.type === 'ThisExpression' || (node.type === 'Identifier' && parameters.includes(node.name));
   const asksOption = (node: Node): boolean =>
-    (node.type === 'IfStatement' && readsOption(node.test)) ||
-    (node.type === 'ReturnStatement' && readsOption(node)) ||
-    childrenOf(node).some(asksOption);
-  return asksOption(handler);
+    (node.type === 'IfStatement' && someNode(node.test, isOption)) ||
+    (node.type === 'ReturnStatement' && someNode(node, isOption));
+  return someNode(handler, asksOption);
 }

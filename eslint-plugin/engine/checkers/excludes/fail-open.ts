@@ -1,10 +1,10 @@
 /** Recognises a request that is written to go on without the lock, as opposed to one whose `return` is missing. */
 import { isInCatch } from '../../classify/success-path.js';
-import { callStack, comparesToken, hasEffect, type LockContext } from '../../explore/key-context.js';
+import { commandsWith, namesKey } from '../../classify/trace-queries.js';
+import { callStack, comparesToken, type LockContext } from '../../explore/key-context.js';
 import type { TraceEvent } from '../../interpreter/run.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
-import { ancestorsOf, contains } from '../../syntax.js';
+import { contains, listFinalizedTries } from '../../syntax.js';
 import { findReplyConsumer } from './refusal.js';
 
 /**
@@ -13,15 +13,13 @@ import { findReplyConsumer } from './refusal.js';
  */
 export function failsOpen(lock: LockContext): boolean {
   const { keyState, uses, contended } = lock;
-  const { acquire, symbolicKey } = keyState;
-  const releases = uses.flatMap((use) => (hasEffect(use, 'delete') ? use.command : []));
-  const touchesKey = ({ number, site, effects }: Command): boolean =>
-    number > acquire.number &&
-    site !== acquire.site &&
-    effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey);
+  const { acquire } = keyState;
+  const releases = commandsWith(uses, 'delete');
+  const touchesKey = (command: Command): boolean =>
+    command.number > acquire.number && command.site !== acquire.site && namesKey(command, keyState);
   // A holder that makes sure of its lock in the middle of the work shows that the work needs it.
-  const confirmsLock = uses.some(
-    (use) => hasEffect(use, 'extend') && comparesToken(use.command) && !use.command.activation.background,
+  const confirmsLock = commandsWith(uses, 'extend').some(
+    (renewal) => comparesToken(renewal) && !renewal.activation.background,
   );
   return (
     releases.length > 0 &&
@@ -34,15 +32,9 @@ export function failsOpen(lock: LockContext): boolean {
 
 /** A `finally` around the acquire needs its condition even if a refused request returns. */
 const alsoFollowsEarlyExit = (release: Command, acquire: Command): boolean =>
-  release.callStack.some((call) =>
-    ancestorsOf(call).some(
-      (node) =>
-        node.type === 'TryStatement' &&
-        !!node.finalizer &&
-        contains(node.finalizer, call) &&
-        acquire.callStack.some((each) => contains(node.block, each)),
-    ),
-  );
+  release.callStack
+    .flatMap(listFinalizedTries)
+    .some(({ block }) => acquire.callStack.some((call) => contains(block, call)));
 
 /** A log line of the acquiring helper does not count, nor does one in a `catch`: neither shows that the result was tested. */
 function logsRefusal({ baselineTrace, keyState: { acquire }, contended: { trace } }: LockContext): boolean {

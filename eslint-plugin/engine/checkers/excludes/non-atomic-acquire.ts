@@ -1,15 +1,17 @@
 /** Reports a read followed by a plain SET: two requests can both find the key free. */
 import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
+import { listTestsOf, readComparison } from '../../classify/trace-queries.js';
 import {
   callStack,
   creationKind,
   hasSameCalls,
   readsBeforeAcquire,
+  type KeyContext,
   type LockContext,
 } from '../../explore/key-context.js';
 import { blameSite } from '../../explore/sites.js';
 import { flipBranch, type Trace } from '../../explore/trace.js';
-import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import { derivesFrom, leavesOf } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { isWithLockName } from '../../knowledge/vocabulary.js';
 import type { Command } from '../../models/redis/server.js';
@@ -37,10 +39,9 @@ export function checkNonAtomicAcquire(lock: LockContext): void {
 
 /** The SET behind `if (stored && stored !== userId) return` serves the owner, but also each request that finds the key free. */
 function alsoWritesIfFree(read: Command, { baselineTrace, keyState, replay }: LockContext): boolean {
-  const { plan, run } = baselineTrace;
-  const test = run.branches.find(({ condition }) => read.reply && derivesFrom(condition, read.reply));
+  const [test] = listTestsOf(read.reply, baselineTrace);
   if (!test) return false;
-  const other = replay(flipBranch(plan, test));
+  const other = replay(flipBranch(baselineTrace.plan, test));
   const reply = other.commands[read.number]?.reply;
   return (
     !!reply &&
@@ -54,7 +55,10 @@ function alsoWritesIfFree(read: Command, { baselineTrace, keyState, replay }: Lo
   );
 }
 
-/** Inside `withLock(key, async () => { … })`, another lock makes the two commands atomic, unless that function asks nobody for one. */
+/**
+ * True inside `withLock(key, async () => { … })`, where that lock makes the read and the write atomic. A `withLock` that sends no
+ * command and makes no external call before it runs its callback has locked nothing, and does not count.
+ */
 function isUnderOtherLock(lock: LockContext): boolean {
   const callback = callStack(lock.keyState.acquire).find(
     ({ fn }) => fn?.parent.type === 'CallExpression' && isWithLockName(calledName(fn.parent)),
@@ -77,33 +81,20 @@ function isUnderOtherLock(lock: LockContext): boolean {
 }
 
 /** True on the path through `if (stored === userId) …`, where the current owner acquires again. */
-export function isReentry({
-  baselineTrace,
-  keyState,
-}: Pick<LockContext, 'baselineTrace' | 'keyState'>): boolean {
-  const replies = readsBeforeAcquire(baselineTrace, keyState).flatMap(({ reply }) => reply ?? []);
-  const holdsSame = (condition: Value, holds: boolean): boolean => {
-    const predicate = condition.kind === 'unknown' ? condition.predicate : undefined;
-    if (predicate?.kind === 'not') return holdsSame(predicate.of, !holds);
-    return !!predicate && holds && [predicate.left, predicate.right].every(({ kind }) => kind !== 'constant');
-  };
-  return baselineTrace.run.branches.some(
-    ({ condition, value }) =>
-      holdsSame(condition, value) && replies.some((reply) => derivesFrom(condition, reply)),
-  );
-}
+export const isReentry = ({ baselineTrace, keyState }: KeyContext): boolean =>
+  readsBeforeAcquire(baselineTrace, keyState)
+    .flatMap(({ reply }) => listTestsOf(reply, baselineTrace))
+    .some((test) => readComparison(test)?.isEqual);
 
 /** True for `if (stored) return` and `if (stored === 'running') return`, but not for a comparison with an owner. */
-function findsFree({ name, reply, effects }: Command, { run }: Trace, overwrites: boolean): boolean {
+function findsFree({ name, reply, effects }: Command, trace: Trace, overwrites: boolean): boolean {
   if (!reply) return false;
   // The TTL of a missing key is -2.
   if (commandSpec(name)?.kind === 'ttl') return effects.every(({ keyState }) => !keyState);
-  const exists = name === 'mget' ? null : run.truthOf(reply);
+  const exists = name === 'mget' ? null : trace.run.truthOf(reply);
   if (exists !== null) return !exists;
-  const comparesOwner = run.branches.some(
-    ({ condition }) =>
-      derivesFrom(condition, reply) &&
-      leavesOf(condition).some((part) => part.kind === 'unknown' && !derivesFrom(part, reply)),
+  const comparesOwner = listTestsOf(reply, trace).some(({ condition }) =>
+    leavesOf(condition).some((part) => part.kind === 'unknown' && !derivesFrom(part, reply)),
   );
   return !overwrites && !comparesOwner;
 }

@@ -1,10 +1,11 @@
 /** Heuristics for unreadable code that may be what stops a refused request. */
-import { tracesWithKey } from '../../classify/trace-index.js';
+import { listAcquisitions, type KeyOnPath } from '../../classify/key-on-path.js';
+import { isFlippedIn, listTestsOf } from '../../classify/trace-queries.js';
 import { runContended, type ContendedRun } from '../../explore/contended-run.js';
 import { callStack, hasSameCalls, type KeyContext, type LockContext } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Branch, TraceEvent } from '../../interpreter/run.js';
-import { derivesFrom, isParameter, somePart, type Value } from '../../interpreter/values.js';
+import { isParameter, somePart, type Value } from '../../interpreter/values.js';
 import { isAcquireName } from '../../knowledge/vocabulary.js';
 import type { Command } from '../../models/redis/server.js';
 import { ancestorsOf, contains, functionName, type Node } from '../../syntax.js';
@@ -70,10 +71,8 @@ function endsBranch(node: Node): boolean {
 }
 
 /** True if an external function tests the reply, as in `if (isTaken(reply)) return`. */
-export function isTestedExternally({
-  baselineTrace,
-  contended: { trace, eventsIfAcquired, eventsIfRefused },
-}: LockContext): boolean {
+export function isTestedExternally({ baselineTrace, contended }: LockContext): boolean {
+  const { trace, eventsIfAcquired, eventsIfRefused } = contended;
   const usual = new Set(eventsIfAcquired.map(({ id }) => id));
   const informed = eventsIfRefused.filter(({ kind, id }) => kind === 'call' && !usual.has(id));
   return trace.run.branches.some(
@@ -88,14 +87,12 @@ export function isTestedExternally({
  * True if external code gets the pending acquire, and a callback that it runs branches on its argument. That may be the reply, as in
  * `from(acquire()).pipe(switchMap((isHeld) => …))`.
  */
-export const isTestedInCallback = ({ keyState, traces }: LockContext): boolean =>
-  tracesWithKey(traces, keyState.pattern).some((trace) =>
-    trace.server.acquired.some(
-      ({ acquire }) => hasSameCalls(acquire, keyState.acquire) && branchesInCallback(trace, acquire),
-    ),
+export const isTestedInCallback = (lock: LockContext): boolean =>
+  listAcquisitions(lock, (held) => hasSameCalls(held.acquire, lock.keyState.acquire)).some(
+    branchesInCallback,
   );
 
-function branchesInCallback({ events, run }: Trace, acquire: Command): boolean {
+function branchesInCallback({ baselineTrace: { events, run }, keyState: { acquire } }: KeyOnPath): boolean {
   const given = events
     .slice(acquire.eventIndex)
     .flatMap(({ kind, self, values }) => (kind === 'call' ? [...values, ...(self ? [self] : [])] : []));
@@ -116,10 +113,8 @@ const sourcesOf = (value: Value): readonly Value[] | null =>
 export const hasOpaqueTest = (command: Command, trace: Trace): boolean =>
   listOpaqueTests(command, trace).length > 0;
 
-export const listOpaqueTests = ({ reply, eventIndex }: Command, { run }: Trace): Branch[] =>
-  reply?.kind === 'reply'
-    ? run.branches.filter((branch) => branch.eventIndex > eventIndex && derivesFrom(branch.condition, reply))
-    : [];
+export const listOpaqueTests = ({ reply, eventIndex }: Command, trace: Trace): Branch[] =>
+  reply?.kind === 'reply' ? listTestsOf(reply, trace).filter((test) => test.eventIndex > eventIndex) : [];
 
 /** The branches of a refused request on a value that external code made for it alone, as in `(reply ? ok() : err()).isErr()`. */
 function listTestsOfWrappedOutcome({ trace, eventsIfAcquired, eventsIfRefused }: ContendedRun): Branch[] {
@@ -130,11 +125,8 @@ function listTestsOfWrappedOutcome({ trace, eventsIfAcquired, eventsIfRefused }:
   const answers = calls.flatMap(({ self, result }) =>
     result && outcomes.some(({ id }) => id === self?.id) ? [result] : [],
   );
-  return trace.server.acquired.length > 0
-    ? []
-    : trace.run.branches.filter(({ condition }) =>
-        [...outcomes, ...answers].some((outcome) => derivesFrom(condition, outcome)),
-      );
+  if (trace.server.acquired.length > 0) return [];
+  return [...outcomes, ...answers].flatMap((outcome) => listTestsOf(outcome, trace));
 }
 
 /** True if the holder passes such a test too, so that it may be what parts the two. */
@@ -146,11 +138,9 @@ export const testsWrappedOutcome = ({ baselineTrace, contended }: LockContext): 
 /** True if a path takes the other side of such a test than the holder's path does. That is the side of a refused request. */
 export function takesRefusedSide(acquire: Command, path: Trace, context: KeyContext): boolean {
   const sites = listTestsOfWrappedOutcome(runContended(context)).flatMap(({ site }) => site ?? []);
-  return [
-    ...listOpaqueTests(acquire, path),
-    ...path.run.branches.filter(({ site }) => site && sites.includes(site)),
-  ].some(({ id, value }) =>
-    context.baselineTrace.run.branches.some((usual) => usual.id === id && usual.value !== value),
+  const wrapped = path.run.branches.filter(({ site }) => site && sites.includes(site));
+  return [...listOpaqueTests(acquire, path), ...wrapped].some((test) =>
+    isFlippedIn(context.baselineTrace, test),
   );
 }
 

@@ -4,7 +4,7 @@ import { localSite } from '../../explore/sites.js';
 import { isMadeIn, somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
 import { isWrite, queriesOf, someInput } from '../../models/databases/queries.js';
 import { patternOf, sharedPattern } from '../../models/redis/keys.js';
-import { ancestorsOf, contains, isFunction, lastName, type Node } from '../../syntax.js';
+import { ancestorsInFunction, ancestorsOf, contains, isFunction, lastName, type Node } from '../../syntax.js';
 import { acquireSite, reportOrder, type Section } from '../section/section.js';
 
 export function checkPrivateKey(section: Section): void {
@@ -12,12 +12,8 @@ export function checkPrivateKey(section: Section): void {
   const hasPart = (test: (fresh: Fresh, section: Section) => boolean): boolean =>
     somePart(keyState.key, (part) => part.kind === 'fresh' && test(part, section), distinctInputs);
   const isOfRequest = hasPart(identifiesRequest);
-  if (isOfRequest || hasPart(identifiesProcess))
-    reportOrder(
-      section,
-      { defect: 'privateKey', site: acquireSite(keyState) },
-      { isOfProcess: !isOfRequest },
-    );
+  if (!isOfRequest && !hasPart(identifiesProcess)) return;
+  reportOrder(section, { defect: 'privateKey', site: acquireSite(keyState) }, { isOfProcess: !isOfRequest });
 }
 
 const identifiesRequest = (fresh: Fresh, section: Section): boolean =>
@@ -94,20 +90,15 @@ const GENERATOR =
 function isGenerated({ id, site, source }: Fresh, { keyState, baselineTrace }: Section): boolean {
   if (!site || !('callee' in site) || !GENERATOR.test(lastName(site.callee))) return false;
   if (site.arguments.some(({ type }) => source === 'clock' || type !== 'Literal')) return false;
+  const reached = [...baselineTrace.run.reachedCalls];
   // `date.setMinutes(0, 0, 0)` rounds in place.
-  if (
-    site.type === 'NewExpression' &&
-    [...baselineTrace.run.reachedCalls].some((call) =>
-      /^set(?:UTC)?(?:Hours|Minutes|Seconds)$/.test(lastName(call)),
-    )
-  )
-    return false;
+  const rounds = (call: Node): boolean => /^set(?:UTC)?(?:Hours|Minutes|Seconds)$/.test(lastName(call));
+  if (site.type === 'NewExpression' && reached.some(rounds)) return false;
   // The id of a generated value names the calls that led to it, such as that of `randomName()` in `name || randomName()`.
   const offsets = new Set(id.match(/(?<=>)\d+/g)?.map(Number));
-  const calls = [...baselineTrace.run.reachedCalls].filter(({ range }) => offsets.has(range[0]));
-  return ![site, ...calls.filter((call) => !keyState.acquire.callStack.includes(call))].some((call) =>
-    isFallback(call, keyState.acquire.callStack),
-  );
+  const acquires = keyState.acquire.callStack;
+  const calls = reached.filter((call) => offsets.has(call.range[0]) && !acquires.includes(call));
+  return ![site, ...calls].some((call) => isFallback(call, acquires));
 }
 
 /** True if a method or a returned function closes over the value. All its callers then ask for the same key. */
@@ -121,16 +112,12 @@ const isCaptured = (fresh: Fresh, { keyState }: Section): boolean =>
   );
 
 /** In `requestId ?? randomUUID()`, requests without an id are meant not to contend. */
-function isFallback(site: Node, acquires: readonly Node[]): boolean {
-  const around = ancestorsOf(site);
-  return around
-    .slice(0, around.findIndex(isFunction))
-    .some(
-      (node) =>
-        /^(?:LogicalExpression|ConditionalExpression|IfStatement|AssignmentPattern)$/.test(node.type) &&
-        !acquires.some((call) => contains(node, call)),
-    );
-}
+const isFallback = (site: Node, acquires: readonly Node[]): boolean =>
+  ancestorsInFunction(site)
+    .filter(({ type }) =>
+      /^(?:LogicalExpression|ConditionalExpression|IfStatement|AssignmentPattern)$/.test(type),
+    )
+    .some((choice) => !acquires.some((call) => contains(choice, call)));
 
 /** True for the id of a new record, which later requests can look up and lock too. */
 function isPublished(fresh: Fresh, { baselineTrace, keyState, traces, start, release }: Section): boolean {
@@ -140,12 +127,10 @@ function isPublished(fresh: Fresh, { baselineTrace, keyState, traces, start, rel
     fresh.source === 'clock' ? part.kind === 'template' && someInput(part, isFresh) : isFresh(part);
   const contains = (value: Value): boolean => someInput(value, isId);
   const shared = sharedPattern(keyState.pattern);
-  return (
-    (!release && baselineTrace.stepResults.some(({ result }) => contains(result))) ||
-    queriesOf(baselineTrace.run).some(
-      (query) => query.index < start && isWrite(query) && query.args.some(contains),
-    ) ||
-    (queriesOf(baselineTrace.run).some((query) => isWrite(query) && query.args.some(contains)) &&
-      traces.some(({ server }) => server.acquired.some(({ pattern }) => pattern === shared)))
+  if (!release && baselineTrace.stepResults.some(({ result }) => contains(result))) return true;
+  const writes = queriesOf(baselineTrace.run).filter((query) => isWrite(query) && query.args.some(contains));
+  const isLockedByOthers = traces.some(({ server }) =>
+    server.acquired.some((held) => held.pattern === shared),
   );
+  return writes.some(({ index }) => index < start || isLockedByOthers);
 }

@@ -1,5 +1,7 @@
 /** Reports work that deletes every key of a pattern, such as `product:7:*`, which also matches its own lock. */
-import { damageToCompetitor, hasEffect, readsKey } from '../../explore/key-context.js';
+import { replayExpiry } from '../../classify/key-on-path.js';
+import { commandsWith } from '../../classify/trace-queries.js';
+import { damageToCompetitor, readsKey } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { derivesFrom } from '../../interpreter/values.js';
@@ -9,7 +11,7 @@ import type { Command, KeyState } from '../../models/redis/server.js';
 import { isUnderLock, reportOrder, type Section } from '../section/section.js';
 
 export function checkPurge(section: Section): void {
-  const { baselineTrace, keyState, replay } = section;
+  const { baselineTrace, keyState } = section;
   const scans = baselineTrace.commands.filter(
     (command) =>
       command.globs?.some((glob) => matchesGlob(glob, keyState.key)) &&
@@ -18,10 +20,9 @@ export function checkPurge(section: Section): void {
   );
   for (const scan of scans) {
     // The model's scans list a lock's key only if B has just taken it over.
-    const faultTrace = replay({ interleaving: { at: scan.number, when: 'expiredAndTaken' } });
-    const purge = damageToCompetitor(faultTrace, scan.number, keyState).find(
-      (use) => hasEffect(use, 'delete') && !isOwnRelease(use.command, section),
-    )?.command;
+    const faultTrace = replayExpiry(section, scan.number);
+    const damage = damageToCompetitor(faultTrace, scan.number, keyState);
+    const purge = commandsWith(damage, 'delete').find((command) => !isOwnRelease(command, section));
     if (purge && !mayBeFilteredOut(keyState, scan, purge, faultTrace))
       reportOrder(section, { defect: 'purgedLock', site: localSite(purge) });
   }

@@ -1,5 +1,6 @@
 /** Compares the work of a request that holds a lock with that of a request which is refused it. */
 import { enclosingHandler, runsAtExit } from '../../classify/behaviour.js';
+import { commandsOfStep, commandsWith, meetsCompetitor } from '../../classify/trace-queries.js';
 import { contentionPoint } from '../../explore/contended-run.js';
 import {
   callStack,
@@ -16,7 +17,7 @@ import type { Trace } from '../../explore/trace.js';
 import type { Activation } from '../../interpreter/scope.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { isDetached, promiseUseOf } from '../section/promise-use.js';
-import { commonCall } from '../section/section.js';
+import { commonCall, findReleaseInStep } from '../section/section.js';
 import { isExternal, isInHelper, listWork, mayChangeData, type Work } from '../section/work.js';
 
 export interface Refusal {
@@ -34,25 +35,23 @@ export interface Refusal {
   readonly instead: readonly Work[];
 }
 
-type Runs = Pick<LockContext, 'baselineTrace' | 'contended' | 'keyState' | 'traces' | 'uses'>;
-
 /** Null if the refused run does not reach the acquire. */
-export function compareWithRefusal(runs: Runs): Refusal | null {
-  const { baselineTrace, keyState } = runs;
-  const { trace } = runs.contended;
+export function compareWithRefusal(lock: LockContext): Refusal | null {
+  const { baselineTrace, keyState } = lock;
+  const { trace } = lock.contended;
   const point = contentionPoint(baselineTrace, keyState);
   const [acquire, attempt] = [baselineTrace.commands[point], trace.commands[point]];
   if (!acquire || !attempt) return null;
   const after = (command: Command, run: Trace): Work[] =>
     listWork(run, command, keyState).filter(({ start }) => start > command.eventIndex);
   const ofHolder = after(acquire, baselineTrace);
-  const substitutes = listSubstitutes(keyState, baselineTrace, trace);
+  const substitutes = listSubstitutes(lock);
   const ofRefused = after(attempt, trace).filter(
     (work) => !substitutes.some((other) => isWhileHeld(work, other, trace)),
   );
   const underLock = selectOwn(
     ofHolder.filter((work) => isWhileHeld(work, keyState, baselineTrace)),
-    runs,
+    lock,
   );
   // Both requests answer through one function, as in `return res.sendStatus(…)`. The release does not wait for such a call.
   const isAnswer = ({ end, id, site, target }: Work): boolean =>
@@ -67,10 +66,7 @@ export function compareWithRefusal(runs: Runs): Refusal | null {
   const isOmitted = (work: Work): boolean => !isDone(({ target }) => target === work.target);
   const isRepeated = (work: Work): boolean => !isOmitted(work) && isDone((other) => isSameCall(work, other));
   const visible = underLock.filter((work) => !work.isInBackground && isExternal(work));
-  const lastAttempt =
-    trace.commands.findLast(
-      (other) => other.site === attempt.site && stepIndexOf(trace, other) === stepIndexOf(trace, attempt),
-    ) ?? attempt;
+  const lastAttempt = commandsOfStep(trace, attempt).findLast(({ site }) => site === attempt.site) ?? attempt;
   const waiting = ofRefused.filter(({ start }) => start <= lastAttempt.eventIndex);
   return {
     attempt,
@@ -78,8 +74,8 @@ export function compareWithRefusal(runs: Runs): Refusal | null {
     omitted: guarded.filter(isOmitted),
     repeated: guarded.filter(isRepeated),
     isIgnored:
-      (showsIgnoring(visible, runs) && visible.every(isRepeated)) ||
-      isRepeatedUntilRenewal(visible, ofRefused, runs),
+      (showsIgnoring(visible, lock) && visible.every(isRepeated)) ||
+      isRepeatedUntilRenewal(visible, ofRefused, lock),
     instead: ofRefused.filter(
       (work) =>
         isAwaitedChange(work) && [...ofHolder, ...waiting].every(({ target }) => target !== work.target),
@@ -88,7 +84,7 @@ export function compareWithRefusal(runs: Runs): Refusal | null {
 }
 
 /** A request may look something up before it tests its reply. So a call that is named as a read counts only if no path does more. */
-function showsIgnoring(all: readonly Work[], { contended, keyState, traces }: Runs): boolean {
+function showsIgnoring(all: readonly Work[], { contended, keyState, traces }: LockContext): boolean {
   if (all.length === 0) return false;
   if (!contended.changesBehaviour || contended.trace.context.hasThreads) return true;
   // Beside a read, a synchronous call whose result is used builds its key or parses its reply.
@@ -106,31 +102,27 @@ const isSameCall = (work: Work, { id, site }: Work): boolean =>
   id === work.id && (work.kind === 'callback' || site === work.site);
 
 /** A renewal that compares the token stops a refused request too, but only after the work that comes before it. */
-function isRepeatedUntilRenewal(ofHolder: readonly Work[], ofRefused: readonly Work[], runs: Runs): boolean {
-  const { keyState, uses, contended } = runs;
-  const renewal = uses.find(
-    (use) =>
-      hasEffect(use, 'extend') &&
-      comparesToken(use.command) &&
-      enclosingHandler(use.command) === enclosingHandler(keyState.acquire),
-  )?.command;
-  const failed =
-    renewal &&
-    contended.trace.commands.find(
-      (other) => hasSameCalls(other, renewal) && other.effects.some(({ holder }) => holder === 'B'),
-    );
-  if (!renewal || !failed) return false;
-  const first = ofHolder.filter(({ start }) => start < renewal.eventIndex);
-  return (
-    showsIgnoring(first, runs) &&
-    first.every((work) =>
-      ofRefused.some((other) => other.start < failed.eventIndex && isSameCall(work, other)),
-    )
+function isRepeatedUntilRenewal(
+  ofHolder: readonly Work[],
+  ofRefused: readonly Work[],
+  lock: LockContext,
+): boolean {
+  const { keyState, uses, contended } = lock;
+  const renewal = commandsWith(uses, 'extend').find(
+    (command) => comparesToken(command) && enclosingHandler(command) === enclosingHandler(keyState.acquire),
   );
+  if (!renewal) return false;
+  const failed = contended.trace.commands.find(
+    (other) => hasSameCalls(other, renewal) && meetsCompetitor(other),
+  );
+  if (!failed) return false;
+  const first = ofHolder.filter(({ start }) => start < renewal.eventIndex);
+  const done = ofRefused.filter(({ start }) => start < failed.eventIndex);
+  return showsIgnoring(first, lock) && first.every((work) => done.some((other) => isSameCall(work, other)));
 }
 
 /** One step may run several jobs, of which only the one that receives the reply depends on this lock. Its helpers do no work. */
-function selectOwn(work: readonly Work[], { baselineTrace, keyState, uses, contended }: Runs): Work[] {
+function selectOwn(work: readonly Work[], { baselineTrace, keyState, uses, contended }: LockContext): Work[] {
   const { acquire } = keyState;
   const step = stepIndexOf(baselineTrace, acquire);
   const later = uses
@@ -154,11 +146,11 @@ export function findReplyConsumer(acquire: Command, refused: Trace): Activation 
 }
 
 /** The keys that only the refused request acquires: the same one after a takeover, or the next slot that it tries. */
-function listSubstitutes(lock: KeyState, holder: Trace, refused: Trace): KeyState[] {
+export function listSubstitutes({ keyState: lock, baselineTrace, contended }: LockContext): KeyState[] {
   const later = ({ server }: Trace): KeyState[] =>
     server.acquired.filter(({ acquire }) => acquire.number > lock.acquire.number);
-  const usual = new Set(later(holder).map(({ symbolicKey }) => symbolicKey));
-  return later(refused).filter(
+  const usual = new Set(later(baselineTrace).map(({ symbolicKey }) => symbolicKey));
+  return later(contended.trace).filter(
     ({ symbolicKey, acquire }) =>
       !usual.has(symbolicKey) && (symbolicKey === lock.symbolicKey || acquire.site === lock.acquire.site),
   );
@@ -166,11 +158,8 @@ function listSubstitutes(lock: KeyState, holder: Trace, refused: Trace): KeyStat
 
 /** True if the work starts between the acquire of a key and its release, or the end of the request. */
 export function isWhileHeld({ start }: Pick<Work, 'start'>, held: KeyState, trace: Trace): boolean {
-  const step = stepIndexOf(trace, held.acquire);
-  const release = usesOf(trace, held).find(
-    (use) => hasEffect(use, 'delete') && stepIndexOf(trace, use.command) === step,
-  );
-  return held.acquire.eventIndex < start && start <= (release?.command.eventIndex ?? Infinity);
+  const release = findReleaseInStep(trace, held, usesOf(trace, held));
+  return held.acquire.eventIndex < start && start <= (release?.eventIndex ?? Infinity);
 }
 
 /** True for work that the request waits for, and that may change something outside the process. */

@@ -1,4 +1,6 @@
 /** Replays a refusal on the other paths that a refused request may take, and says what a path that leads to the work rests on. */
+import { listVariableParts } from '../../classify/stored-value.js';
+import { passesToCall, readComparison } from '../../classify/trace-queries.js';
 import { contentionPoint, runContended } from '../../explore/contended-run.js';
 import { readsValue } from '../../explore/control-dependence.js';
 import { hasSameCalls, readsKey, type LockContext } from '../../explore/key-context.js';
@@ -100,9 +102,9 @@ function mayChoosePath({ site, loading }: Branch): boolean {
 
 /** True for `if (attempt === retries) throw …`. Without arithmetic, a run cannot keep that in step with the test of the loop. */
 function countsRounds({ condition }: Branch, { run }: Trace): boolean {
-  const bounds = run.branches
-    .flatMap((test) => (test.site && isInLoopTest(test.site) ? leavesOf(test.condition) : []))
-    .filter(({ kind }) => kind !== 'constant');
+  const bounds = run.branches.flatMap((test) =>
+    test.site && isInLoopTest(test.site) ? listVariableParts(test.condition) : [],
+  );
   return (
     isWidened(condition) || leavesOf(condition).some(({ id }) => bounds.some((bound) => bound.id === id))
   );
@@ -150,13 +152,10 @@ export function explainGuess(
   const condition = withoutNegation(guess.condition);
   const isTested = (value: Value | null | undefined): boolean => !!value && derivesFrom(condition, value);
   const reads = commands.filter((command) => readsKey(command, keyState) && isTested(command.reply));
-  if (reads.some(readsValue) && comparesVariables(condition)) return 'ownerReenters';
+  if (reads.some(readsValue) && readComparison(guess)) return 'ownerReenters';
   const ofLock = [keyState.key, ...reads.filter(readsValue).flatMap(({ reply }) => reply ?? [])];
   const asksUnreadCode = events.some(
-    ({ kind, result, values }) =>
-      kind === 'call' &&
-      isTested(result) &&
-      values.some((given) => ofLock.some((part) => derivesFrom(given, part))),
+    (event) => isTested(event.result) && ofLock.some((part) => passesToCall(event, part)),
   );
   if (reads.length === 0 && isCacheHit(guess, stopped)) return 'fallbackIntended';
   // In `status !== Status.Taken`, the holder has compared another status with the same unknown constant.
@@ -171,8 +170,3 @@ export function explainGuess(
     ? 'refusalHandled'
     : 'refusedRequestWorks';
 }
-
-const comparesVariables = (value: Value): boolean =>
-  value.kind === 'unknown' &&
-  value.predicate?.kind === 'same' &&
-  [value.predicate.left, value.predicate.right].every(({ kind }) => kind !== 'constant');

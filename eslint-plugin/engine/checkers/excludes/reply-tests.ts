@@ -1,30 +1,25 @@
 /** Finds tests of an acquire's reply that cannot distinguish success from refusal. */
-import { hasEffect, type KeyUse, type LockContext, type Report } from '../../explore/key-context.js';
+import { commandsWith } from '../../classify/trace-queries.js';
+import { eventIds } from '../../explore/contended-run.js';
+import type { KeyUse, LockContext, Report } from '../../explore/key-context.js';
 import { constantsIn, replyComparisonOf, type ReplyComparison } from '../../explore/reply-flow.js';
 import type { Trace } from '../../explore/trace.js';
+import type { TraceEvent } from '../../interpreter/run.js';
 import type { Command } from '../../models/redis/server.js';
 
 /** Returns null if the test works, or if there is none. */
 export function findBrokenReplyTest({
   baselineTrace,
-  keyState: { acquire },
+  keyState,
   uses,
-  contended: { trace, eventsIfAcquired, eventsIfRefused },
+  contended,
 }: LockContext): Report | null {
+  const { acquire } = keyState;
   const { site } = acquire;
-  const [before, after] = [eventsIfAcquired, eventsIfRefused].map(
-    (events) =>
-      new Set(
-        events.flatMap(({ kind, id, site }) =>
-          kind === 'call' ? [`${site.range[0]} ${id}`] : kind === 'return' ? [id] : [],
-        ),
-      ),
-  );
-  const isInverted =
-    acquire.args.some((arg) => arg.kind === 'constant' && arg.value === 'GET') &&
-    [...(before ?? [])].every((id) => after?.has(id)) &&
-    (after?.size ?? 0) > (before?.size ?? 0);
-  if (isInverted) return { defect: 'invertedReply', site, faultTrace: trace };
+  const { trace, eventsIfAcquired, eventsIfRefused } = contended;
+  const getsOldValue = acquire.args.some((arg) => arg.kind === 'constant' && arg.value === 'GET');
+  if (getsOldValue && doesMore(eventsIfRefused, eventsIfAcquired))
+    return { defect: 'invertedReply', site, faultTrace: trace };
   const compared = replyComparisonOf(baselineTrace, trace, acquire);
   const differs = untilReleased(baselineTrace, acquire, uses) !== untilReleased(trace, acquire, uses);
   // SET … GET returns the stored value to a refused request.
@@ -34,6 +29,14 @@ export function findBrokenReplyTest({
   return { defect: 'cannotFail', site, compared, faultTrace: trace };
 }
 
+/** True if one run has all the calls and results of another, and further ones. */
+function doesMore(events: readonly TraceEvent[], others: readonly TraceEvent[]): boolean {
+  const idOf = ({ kind, id, site }: TraceEvent): string | [] =>
+    kind === 'call' ? `${site.range[0]} ${id}` : kind === 'return' ? id : [];
+  const [more, fewer] = [new Set(events.flatMap(idOf)), new Set(others.flatMap(idOf))];
+  return more.size > fewer.size && [...fewer].every((id) => more.has(id));
+}
+
 /** True if the comparison matches some possible replies and not others. */
 function canFail({ replies, with: compared }: ReplyComparison): boolean {
   const matched = replies.filter((reply) => compared.includes(reply));
@@ -41,17 +44,10 @@ function canFail({ replies, with: compared }: ReplyComparison): boolean {
 }
 
 /** The observable events between the acquire and the release or its owner check. */
-function untilReleased(
-  { events, commands }: Trace,
-  { number, site: acquireSite }: Command,
-  uses: readonly KeyUse[],
-): string {
-  const releaseSites = uses.flatMap((use) =>
-    hasEffect(use, 'delete', 'read') && use.command.site !== acquireSite ? [use.command.site] : [],
-  );
-  const release = commands.find(({ number: other, site }) => other > number && releaseSites.includes(site));
-  return events
-    .slice((commands[number]?.eventIndex ?? 0) + 1, release?.eventIndex)
-    .flatMap(({ kind, id }) => (kind === 'command' ? [] : [`${kind} ${id}`]))
-    .join();
+function untilReleased({ events, commands }: Trace, acquire: Command, uses: readonly KeyUse[]): string {
+  const sites = commandsWith(uses, 'delete', 'read').map(({ site }) => site);
+  const [attempt, ...later] = commands.slice(acquire.number);
+  const release = later.find(({ site }) => site !== acquire.site && sites.includes(site));
+  const between = events.slice((attempt?.eventIndex ?? 0) + 1, release?.eventIndex);
+  return eventIds(between.filter(({ kind }) => kind !== 'command')).join();
 }

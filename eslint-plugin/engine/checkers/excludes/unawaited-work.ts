@@ -2,15 +2,17 @@
  * Reports work that starts under the lock and ends after the release. Side tasks are often left running on purpose, so the
  * work has to be the section's result, its callback, a database write, or all that it does.
  */
+import { isSettled, settledAt } from '../../classify/trace-queries.js';
 import { containsAwait } from '../../interpreter/facts.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { isBookkeepingName } from '../../knowledge/orms.js';
-import { isWrite, queriesOf, type Query } from '../../models/databases/queries.js';
+import { queriesOf, type Query } from '../../models/databases/queries.js';
 import { calledName, contains, isFunction, lastName, type Node } from '../../syntax.js';
 import { combinatorAround, isIteration, returnsPromise } from '../section/async-calls.js';
 import { isDetached, promiseUseOf } from '../section/promise-use.js';
 import {
   callsBelow,
+  changesRecord,
   isRunByHolder,
   isUnderLock,
   locateEvent,
@@ -25,17 +27,12 @@ const BACKGROUND_TASK = /^_?(?:start)?_?(?:subscribe|listen|watch|monitor|heartb
 export function checkUnawaitedWork(section: Section): void {
   const { baselineTrace, keyState, release, owner, start, end } = section;
   const { run, plan, stopped } = baselineTrace;
-  if (
-    !release ||
-    stopped ||
-    plan.failingCall ||
-    release.activation.background !== keyState.acquire.activation.background
-  )
-    return;
+  if (!release || stopped || plan.failingCall) return;
+  if (release.activation.background !== keyState.acquire.activation.background) return;
   const queries = queriesOf(run).filter(
     ({ index, event }) => index > start && isRunByHolder(section, locateEvent(event)),
   );
-  const finished = queries.filter((query) => (settledAt(query) ?? Infinity) <= end);
+  const finished = queries.filter(({ event }) => (settledAt(event) ?? Infinity) <= end);
   if (end === start + 1) checkTimers(section);
   const releasing = callsBelow(owner, release);
   for (const query of queries) {
@@ -46,7 +43,7 @@ export function checkUnawaitedWork(section: Section): void {
     const task = calls.findLast(({ fn, endedAt }) => fn?.async && (endedAt ?? Infinity) > end);
     const started = task?.caller ? { site: task.here, activation: task.caller } : locateEvent(query.event);
     const group = findGroup(started, calls);
-    if (task || group ? settledAt(query) === undefined : !returnsPromise(query, queries)) continue;
+    if (task || group ? !isSettled(query.event) : !returnsPromise(query, queries)) continue;
     const site = findDetachedCall(group ?? started, calls);
     if (release.callStack.some((call) => call !== keyState.acquire.site && contains(site, call))) continue;
     // `work().finally(release)`
@@ -63,9 +60,6 @@ export function checkUnawaitedWork(section: Section): void {
     if (promiseUseOf(site) === 'dropped') section.restOnInTable('workNotAwaited', site);
   }
 }
-
-const settledAt = ({ event: { scope, result } }: Query): number | undefined =>
-  scope.run.settledAt.get(result?.id ?? '');
 
 /** The `Promise.all(…)` under the lock that collects a call's promise. */
 function findGroup({ site, activation }: Located, calls: readonly Activation[]): Located | null {
@@ -92,13 +86,8 @@ function checkTimers(section: Section): void {
     const { site, eventIndex } = timer;
     const [callback] = 'arguments' in site ? site.arguments : [];
     const isPending = (timer.endedAt ?? Infinity) > section.end && isDetached(site);
-    if (
-      isPending &&
-      callback &&
-      isFunction(callback) &&
-      containsAwait(callback.body) &&
-      isUnderLock(section, locateEvent(timer), eventIndex)
-    )
+    const schedulesWork = callback && isFunction(callback) && containsAwait(callback.body);
+    if (isPending && schedulesWork && isUnderLock(section, locateEvent(timer), eventIndex))
       reportOrder(section, { defect: 'unawaitedWork', site });
   }
 }
@@ -108,9 +97,7 @@ function isProtectedWork(site: Node, work: readonly Query[], finished: readonly 
   if (use === 'returned') return true;
   const name = site.type === 'CallExpression' ? calledName(site) : '';
   if (use === 'voided' || (use === 'awaited' && !isIteration(site)) || isBookkeepingName(name)) return false;
-  const writes = work.some(
-    (query) => (isWrite(query) || query.operation === 'commit') && !query.nouns.some(isBookkeepingName),
-  );
+  const writes = work.some(changesRecord);
   if (use === 'caught' || name === '') return writes && finished.length === 0;
   return writes || isIteration(site) || finished.every(({ operation }) => operation === 'read');
 }

@@ -3,6 +3,8 @@
  *
  * B holds the key for the first attempt only. Each timer that is pending before the retry then gets a run in which it fires first.
  */
+import { isClockReading } from '../../classify/stored-value.js';
+import { namesKey } from '../../classify/trace-queries.js';
 import { withLockBudget } from '../../explore/budget.js';
 import { runContended } from '../../explore/contended-run.js';
 import { findRetry, stepIndexOf, usesOf } from '../../explore/key-context.js';
@@ -10,7 +12,6 @@ import type { AnalysisContext, Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { derivesFrom, leavesOf } from '../../interpreter/values.js';
 import { once } from '../../memoize.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import { commonCall, locateEvent, reportOrder, siteIn, type Section } from '../section/section.js';
@@ -70,10 +71,8 @@ function idOfWay({ keyState, baselineTrace, release }: Section): string {
 }
 
 /** True if a refused request sends any further command on the key. */
-const triesAgain = ({ commands }: Trace, { acquire, symbolicKey }: KeyState): boolean =>
-  commands
-    .slice(acquire.number + 1)
-    .some(({ effects }) => effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey));
+const triesAgain = ({ commands }: Trace, keyState: KeyState): boolean =>
+  commands.slice(keyState.acquire.number + 1).some((command) => namesKey(command, keyState));
 
 /** True if a command is sent, or another delay starts, while a delay is pending. Plain sleeps between attempts have only one order. */
 const hasRacingDelay = ({ run: { delays }, commands }: Trace): boolean =>
@@ -98,12 +97,8 @@ function isOrphaned(trace: Trace, step: number, section: Section): boolean {
     return false;
   const { eventIndex } = late.acquire;
   const isNotice = ({ kind }: TraceEvent): boolean => kind === 'call' || (kind === 'write' && !release);
-  const ofHolder = new Set(
-    baselineTrace.events
-      .slice(keyState.acquire.eventIndex)
-      .filter(isNotice)
-      .map(({ site }) => site),
-  );
+  const notices = baselineTrace.events.slice(keyState.acquire.eventIndex).filter(isNotice);
+  const ofHolder = new Set(notices.map(({ site }) => site));
   if (trace.events.slice(eventIndex).some(({ site }) => ofHolder.has(site))) return false;
   return !!release || (endOf(trace, step) < eventIndex && !isOwnershipPassedOn(trace, late));
 }
@@ -111,19 +106,14 @@ function isOrphaned(trace: Trace, step: number, section: Section): boolean {
 /** True if the retries also watch the clock, or the timeout calls code that was not read, as in `controller.abort()`. */
 function mayStopRetries({ run, events }: Trace, firedAt: number, late: KeyState, section: Section): boolean {
   const { eventIndex } = late.acquire;
-  const conditions = run.branches.flatMap((branch) =>
-    branch.eventIndex <= eventIndex ? branch.condition : [],
-  );
-  const watchesClock = run.branches.some(
-    (branch) =>
-      branch.eventIndex > section.start &&
-      branch.eventIndex <= eventIndex &&
-      leavesOf(branch.condition).some((leaf) => leaf.kind === 'fresh' && leaf.source === 'clock'),
+  const tests = run.branches.filter((test) => test.eventIndex <= eventIndex);
+  const watchesClock = tests.some(
+    (test) => test.eventIndex > section.start && leavesOf(test.condition).some(isClockReading),
   );
   const cancels = ({ kind, scope, self, name }: TraceEvent): boolean =>
     kind === 'call' &&
     (scope.activation.background ||
       name.endsWith('abort') ||
-      (!!self && conditions.some((value) => derivesFrom(value, self))));
+      (!!self && tests.some(({ condition }) => derivesFrom(condition, self))));
   return watchesClock || events.slice(firedAt, eventIndex).some(cancels);
 }

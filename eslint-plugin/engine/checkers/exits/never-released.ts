@@ -2,11 +2,13 @@
  * Reports a function that waits for a lock, works and never releases it, while other users of the key do. A key that is
  * meant to expire, such as a cooldown, is not waited for.
  */
+import { isSamePattern } from '../../classify/trace-index.js';
+import { isSettled } from '../../classify/trace-queries.js';
 import { withLockBudget } from '../../explore/budget.js';
 import { runContended } from '../../explore/contended-run.js';
 import { derivesFrom } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
-import { isSpecificPattern, patternOf, sharedPattern } from '../../models/redis/keys.js';
+import { isSpecificPattern, patternOf } from '../../models/redis/keys.js';
 import {
   commonCall,
   locateEvent,
@@ -24,12 +26,12 @@ export function checkNeverReleased(sections: readonly Section[]): void {
     const { plan, stopped, run, context, stepResults } = baselineTrace;
     if (uses.length > 0 || stopped || run.exit || plan.failingCall || plan.steps.length > 1) continue;
     if (!isSpecificPattern(keyState.pattern) || stepResults.some(({ threw }) => threw)) continue;
-    const work = queriesUnderLock(section).findLast(({ event }) => run.settledAt.has(event.result?.id ?? ''));
+    const work = queriesUnderLock(section).findLast(({ event }) => isSettled(event));
     const holder = work && commonCall(keyState.acquire, locateEvent(work.event));
     if (!holder?.fn) continue;
     const site = siteIn(holder, keyState.acquire);
     const released = sections.filter(
-      (other) => other.release && isSameKey(other.keyState.pattern, keyState.pattern),
+      (other) => other.release && isSamePattern(other.keyState.pattern, keyState.pattern),
     );
     const [neighbour] = released;
     if (
@@ -47,10 +49,6 @@ export function checkNeverReleased(sections: readonly Section[]): void {
   }
 }
 
-/** One function may get the id in a key from its caller, and another from a query. */
-const isSameKey = (a: string, b: string): boolean =>
-  a === b || (sharedPattern(a) !== null && sharedPattern(a) === sharedPattern(b));
-
 /** True if the key or the token is handed on, or a function only releases the key and no holder calls it. */
 function mayBeReleasedLater(section: Section, released: readonly Section[]): boolean {
   const { baselineTrace, keyState, traces } = section;
@@ -62,7 +60,7 @@ function mayBeReleasedLater(section: Section, released: readonly Section[]): boo
   const hasOtherRelease = traces.some(({ commands }) =>
     commands.some(
       ({ effects, callStack }) =>
-        effects.some(({ kind, key }) => kind === 'miss' && isSameKey(patternOf(key), keyState.pattern)) &&
+        effects.some(({ kind, key }) => kind === 'miss' && isSamePattern(patternOf(key), keyState.pattern)) &&
         !callStack.every((call) => usual.has(call)),
     ),
   );

@@ -1,11 +1,12 @@
 /** How the request that acquires a key ends: with the key kept, released, or only rolled back. */
 import { isSameRequest, runsAtExit } from '../../classify/behaviour.js';
 import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { containsFreshRandom } from '../../classify/stored-value.js';
-import { comparesToken, stepIndexOf, triesToRelease } from '../../explore/key-context.js';
+import { containsFreshRandom, listVariableParts } from '../../classify/stored-value.js';
+import { namesKey, stepOf } from '../../classify/trace-queries.js';
+import { comparesToken, triesToRelease } from '../../explore/key-context.js';
 import type { TraceEvent } from '../../interpreter/run.js';
-import { derivesFrom, leavesOf, somePart, type Value } from '../../interpreter/values.js';
-import { patternOf, sharedPattern, symbolicKeyOf } from '../../models/redis/keys.js';
+import { derivesFrom, somePart, type Value } from '../../interpreter/values.js';
+import { patternOf, sharedPattern } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
 import { inputsOf } from '../spares-successor/two-requests/repeated-call.js';
@@ -24,9 +25,9 @@ export interface Course {
 
 export function describeCourse(path: KeyOnPath): Course {
   const { baselineTrace, keyState, uses } = path;
-  const { acquire, symbolicKey } = keyState;
-  const { events, commands, stepResults, plan } = baselineTrace;
-  const step = stepResults[stepIndexOf(baselineTrace, acquire)];
+  const { acquire } = keyState;
+  const { events, commands, plan } = baselineTrace;
+  const step = stepOf(baselineTrace, acquire);
   // A release that is given the token counts even if it names another key, so that such a mistake makes no hold.
   const release = commands.find(
     (command) =>
@@ -38,9 +39,7 @@ export function describeCourse(path: KeyOnPath): Course {
       !runsAtExit(command),
   );
   const onKey = new Set(
-    commands
-      .filter(({ effects }) => effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey))
-      .map(({ eventIndex }) => events[eventIndex]),
+    commands.flatMap((each) => (namesKey(each, keyState) ? events[each.eventIndex] : [])),
   );
   const listWork = (from: number, to: number | undefined): TraceEvent[] =>
     events
@@ -60,7 +59,7 @@ const missesWithToken = (command: Command, { value }: KeyState): boolean =>
 
 /** True for a delete whose key has gone through code that was not run: `context = await stage(context); release(context.key)`. */
 export function deletesRelayedKey({ effects }: Command, { key, pattern }: KeyState): boolean {
-  const parts = leavesOf(key).filter(({ kind }) => kind !== 'constant');
+  const parts = listVariableParts(key);
   const carriesKey = (given: Value): boolean =>
     parts.every((part) => derivesFrom(given, part) || derivesFrom(part, given));
   const isRelay = (value: Value): boolean =>

@@ -5,10 +5,10 @@ import { hasIdleRelease } from '../../classify/holds.js';
 import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { isRead } from '../../classify/stored-value.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
+import { entryCallOf, isSettled, passesToCall } from '../../classify/trace-queries.js';
 import { callStack, comparesToken, hasEffect, triesToRelease } from '../../explore/key-context.js';
 import { routeHandlerOf } from '../../interpreter/external-calls.js';
-import type { TraceEvent } from '../../interpreter/run.js';
-import { derivesFrom, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
+import { derivesFrom, isParameter, leavesOf } from '../../interpreter/values.js';
 import { patternOf, sharedPattern } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
@@ -20,12 +20,10 @@ import type { Course } from './course.js';
  * route, awaits work of its own, or stores the id of an owner who can come back.
  */
 export function isKeptForLater({ path, work }: Course, onKey: readonly KeyOnPath[]): boolean {
-  const { baselineTrace, keyState } = path;
-  const isAwaited = ({ result, callee }: TraceEvent): boolean =>
-    !isParameter(callee) && baselineTrace.run.settledAt.has(result?.id ?? '');
+  const { keyState } = path;
   return (
     !!routeHandlerOf(keyState.acquire.activation) ||
-    work.some(isAwaited) ||
+    work.some((event) => !isParameter(event.callee) && isSettled(event)) ||
     storesOwnerId(keyState, [path, ...onKey])
   );
 }
@@ -39,7 +37,7 @@ export function isEndedLater(kept: Course, courses: readonly Course[], onKey: re
   // The helper of a rollback is an entry too, but is no request unless another file calls it.
   const isRequest = (release: Command): boolean => {
     if (isInClosureOf(keyState.acquire, release)) return false;
-    const entry = callStack(release).findLast(({ fn }) => fn)?.fn;
+    const entry = entryCallOf(release)?.fn;
     if (!entry || rollbacks.every(({ fn }) => fn !== entry)) return true;
     return !!referencesTo?.(entry)?.some((reference) => !contains(program, reference));
   };
@@ -47,7 +45,9 @@ export function isEndedLater(kept: Course, courses: readonly Course[], onKey: re
     onKey.flatMap(listLaterReleases).some(isRequest) ||
     isReleasedByOtherRoute(kept.path) ||
     hasIdleRelease(kept.path) ||
-    kept.work.some((event) => passesOn(event, keyState.key) && passesOn(event, keyState.value))
+    kept.work
+      .filter(({ callee }) => !isParameter(callee))
+      .some((event) => passesToCall(event, keyState.key) && passesToCall(event, keyState.value))
   );
 }
 
@@ -75,9 +75,6 @@ const listLaterReleases = ({ baselineTrace, keyState: { acquire }, uses }: KeyOn
 /** The closure or method that an acquire returns belongs to the same request, even if it was run by itself. */
 const isInClosureOf = ({ activation: { fn } }: Command, release: Command): boolean =>
   callStack(release).some((call) => !!fn && !!call.fn && call.fn !== fn && contains(fn, call.fn));
-
-const passesOn = ({ kind, callee, values }: TraceEvent, value: Value): boolean =>
-  kind === 'call' && !isParameter(callee) && values.some((given) => derivesFrom(given, value));
 
 /**
  * True if the value is an id such as a user's, by which a later request proves that it owns the key.

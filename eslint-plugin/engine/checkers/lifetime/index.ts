@@ -1,7 +1,7 @@
 /** Decides whether a lock is a section, a hold or a leadership, from all paths of the request that acquires it. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { keyOnPath, type KeyOnPath } from '../../classify/key-on-path.js';
-import { tracesWithKey } from '../../classify/trace-index.js';
+import { listAcquisitions, type KeyOnPath } from '../../classify/key-on-path.js';
+import { isSamePattern } from '../../classify/trace-index.js';
 import { joinLifetimes, type Lifetime } from '../../knowledge/lifetimes.js';
 import { sharedPattern } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
@@ -29,7 +29,10 @@ export function decideLifetimes(keys: readonly KeyOnPath[]): LifeOf {
   /** A release or a renewal by itself has the lifetime of its acquires, in this file or another. */
   const ofRelease: LifeOf = ({ baselineTrace, keyState }) => {
     const acquires = keys
-      .filter((other) => !isAcquiredElsewhere(other.keyState) && isSameKey(other.keyState, keyState))
+      .filter(
+        (other) =>
+          !isAcquiredElsewhere(other.keyState) && isSamePattern(other.keyState.pattern, keyState.pattern),
+      )
       .map((other) => ({ ...ofAcquire(other), depth: other.keyState.acquire.callStack.length }));
     const elsewhere = baselineTrace.context.crossFile?.lifetimes?.get(sharedPattern(keyState.pattern) ?? '');
     return { lifetime: elsewhere ?? joinLifetimes(acquires), isKept: false };
@@ -38,17 +41,13 @@ export function decideLifetimes(keys: readonly KeyOnPath[]): LifeOf {
 }
 
 /** Each caller of a helper has its own lifetime. */
-const idOfCaller = ({ acquire, pattern }: KeyState): string =>
+export const idOfCaller = ({ acquire, pattern }: KeyState): string =>
   `${acquire.callStack.map(({ range }) => range.join()).join()} ${pattern}`;
 
 function decide(key: KeyOnPath, keys: readonly KeyOnPath[]): Life {
-  const { keyState, traces } = key;
-  const onKey = keys.filter((other) => isSameKey(other.keyState, keyState));
-  const explored = tracesWithKey(traces, keyState.pattern).flatMap((trace) =>
-    trace.server.acquired.map((held) => keyOnPath(trace, held, traces)),
-  );
-  const id = idOfCaller(keyState);
-  const courses = [...explored, ...onKey]
+  const onKey = keys.filter(({ keyState }) => isSamePattern(keyState.pattern, key.keyState.pattern));
+  const id = idOfCaller(key.keyState);
+  const courses = [...listAcquisitions(key), ...onKey]
     .filter((path) => !isAcquiredElsewhere(path.keyState) && idOfCaller(path.keyState) === id)
     .map(describeCourse);
   const kept = findKeepingCourse(courses);
@@ -56,7 +55,3 @@ function decide(key: KeyOnPath, keys: readonly KeyOnPath[]): Life {
   const isKept = !!kept && isKeptForLater(kept, onKey);
   return { lifetime: isKept && isEndedLater(kept, courses, onKey) ? 'hold' : 'section', isKept };
 }
-
-/** One function may get the id in a key from its caller, and another from a query. */
-const isSameKey = (a: KeyState, b: KeyState): boolean =>
-  (sharedPattern(a.pattern) ?? a.pattern) === (sharedPattern(b.pattern) ?? b.pattern);

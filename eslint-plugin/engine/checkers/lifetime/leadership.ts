@@ -1,7 +1,8 @@
 /** Recognises a leadership: a process keeps its key beyond the call that acquires it, and renews it by itself. */
 import { isHeartbeat } from '../../classify/behaviour.js';
 import { mutationsOf, type KeyOnPath } from '../../classify/key-on-path.js';
-import { callStack, entryOf, hasEffect } from '../../explore/key-context.js';
+import { entryCallOf } from '../../classify/trace-queries.js';
+import { callStack, hasEffect } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import { somePart, type Value } from '../../interpreter/values.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
@@ -26,25 +27,21 @@ export function isLeadership({ keyState }: KeyOnPath, { courses, kept, onKey }: 
     .flatMap(mutationsOf)
     .filter((use) => hasEffect(use, 'extend'));
   const [hasProcessId, hasOneKey] = [makerOf(keyState) === 'process', !dependsOnInput(key)];
-  if (
-    hasProcessId &&
-    !dependsOnResult(key) &&
-    renewals.some(({ command }) => isRenewedInTerms(acquire, command))
-  )
-    return true;
+  const hasTerms = hasProcessId && renewals.some(({ command }) => isRenewedInTerms(acquire, command));
+  if (hasTerms && !dependsOnResult(key)) return true;
   const isKeptAlive = hasProcessId && hasOneKey && renewals.some(isHeartbeat);
   if (isKeptAlive && courses.every(leavesTimerRunning)) return true;
   // A call that never ends keeps its key too.
   if (!kept && courses.some(({ release, path }) => release ?? !path.baselineTrace.stopped)) return false;
   // `acquire`, `renew` and `release` without a caller may be a mutex as well. Only their names tell.
   if ([pattern, ...callerNames(acquire)].some(isElectionName)) return true;
-  const ownRenewals = renewals.filter(({ command }) => shareFunction(command, acquire));
-  // The owner of a hold may come back to extend it too, but not from a timer.
   // A process that keeps a timer running and resigns in another function leads, even if it has forgotten to renew.
   const resigns = onKey.some(({ uses, baselineTrace }) =>
     uses.some((use) => hasEffect(use, 'delete') && baselineTrace.plan.steps.length > 1),
   );
   if (hasProcessId && hasOneKey && resigns && kept?.path.baselineTrace.run.activeIntervals.size) return true;
+  const ownRenewals = renewals.filter(({ command }) => shareFunction(command, acquire));
+  // The owner of a hold may come back to extend it too, but not from a timer.
   return isKeptAlive || ownRenewals.some((use) => hasProcessId || hasOneKey || isSentByTimer(use.command));
 }
 
@@ -72,16 +69,12 @@ function leavesTimerRunning({ path: { baselineTrace, keyState, uses } }: Course)
 function shareFunction(renewal: Command, acquire: Command): boolean {
   const callers = callStack(acquire);
   return callStack(renewal).some(
-    (call) =>
-      call.fn &&
-      callers.some(
-        (other) => other.fn === call.fn && (other !== call || entryOf(renewal) !== entryOf(acquire)),
-      ),
+    (call) => call.fn && callers.some((other) => other.fn === call.fn && other !== call),
   );
 }
 
 /** True for `while (running) { if (await acquire()) await leadAndRenew(); }`, whose terms follow each other. */
 function isRenewedInTerms(acquire: Command, renewal: Command): boolean {
-  const entry = callStack(acquire).findLast(({ fn }) => fn);
+  const entry = entryCallOf(acquire);
   return !!entry && isMainLoop(acquire, renewal, entry) && !runsInPool(acquire);
 }

@@ -1,5 +1,7 @@
 /** Makes a guarded release or renewal return "lock lost", and reports it if the program behaves the same. */
 import { enclosingHandler, isHeartbeat } from '../../classify/behaviour.js';
+import { replayExpiry } from '../../classify/key-on-path.js';
+import { causes, namesKey } from '../../classify/trace-queries.js';
 import { isToken } from '../../explore/candidates.js';
 import { eventIds } from '../../explore/contended-run.js';
 import { readsValue } from '../../explore/control-dependence.js';
@@ -23,7 +25,6 @@ import { Activation } from '../../interpreter/scope.js';
 import { leavesOf, somePart, type Value } from '../../interpreter/values.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
-import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
 import { listOpaqueTests } from '../excludes/opaque-guards.js';
@@ -47,7 +48,7 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     if (!refused || !wasRefused(refused)) continue;
     const isIgnored = renews
       ? !reactsToLoss(lost, command, lock) && !isNoticedByOwnerCheck(command, lock)
-      : haveSameEvents(baselineTrace, lost);
+      : describeEvents(baselineTrace) === describeEvents(lost);
     const sites = replySites(command, refused);
     if (!isIgnored) {
       noticed.add(place);
@@ -62,15 +63,11 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     const followed = baselineTrace.plan.follows ? null : followCalls(lock, unread);
     if (followed?.uses.some((other) => other.command.site === command.site)) {
       // The file that drops the reply does not know what its callback does.
-      checkIgnoredLoss({
-        ...followed,
-        report: (finding) => {
-          report({
-            ...finding,
-            site: contains(baselineTrace.context.program, finding.site) ? finding.site : localSite(command),
-          });
-        },
-      });
+      const reportHere: KeyContext['report'] = (finding) => {
+        const isHere = contains(baselineTrace.context.program, finding.site);
+        report(isHere ? finding : { ...finding, site: localSite(command) });
+      };
+      checkIgnoredLoss({ ...followed, report: reportHere });
       return;
     }
     // A run records a condition once, so an earlier command with the same reply may hide the test in one of the two.
@@ -81,24 +78,15 @@ export function checkIgnoredLoss(lock: KeyContext): void {
           !!trace.context.hasThreads ||
           reactsToLoss(replay(flipBranch(trace.plan, test)), command, lock),
       );
-    if (unread.length > 0 || mayStopWork(command, baselineTrace) || mayStopWork(refused, lost)) {
+    if (unread.length > 0 || mayStopWork(command, baselineTrace) || mayStopWork(refused, lost))
       lock.restOn('lossHandled', localSite(command));
-      continue;
+    else if (renews) {
+      const defect = isLogged(baselineTrace, lost, command) ? 'swallowedLoss' : 'droppedRenewal';
+      report({ defect, site, faultTrace: lost });
+    } else if (!isNoticedByRenewal(lock)) {
+      if (site !== command.site && isBestEffort(site)) lock.restOn('lossAccepted', localSite(command));
+      else report({ defect: 'uncheckedRelease', site, faultTrace: lost });
     }
-    if (!renews && isNoticedByRenewal(lock)) continue;
-    if (!renews && site !== command.site && isBestEffort(site)) {
-      lock.restOn('lossAccepted', localSite(command));
-      continue;
-    }
-    report({
-      defect: !renews
-        ? 'uncheckedRelease'
-        : isLogged(baselineTrace, lost, command)
-          ? 'swallowedLoss'
-          : 'droppedRenewal',
-      site,
-      faultTrace: lost,
-    });
   }
 }
 
@@ -107,17 +95,14 @@ const reactsToLoss = (lost: Trace, renewal: Command, { baselineTrace, keyState }
 
 /** True for `if (await isOwner()) renew(); else stepDown();`. The read in front of the next renewal finds a loss that this one drops. */
 function isNoticedByOwnerCheck(renewal: Command, lock: KeyContext): boolean {
-  const { baselineTrace, keyState, replay } = lock;
+  const { baselineTrace, keyState } = lock;
   const check = baselineTrace.commands
     .slice(keyState.acquire.number + 1, renewal.number)
     .findLast(
       (read) =>
         readsValue(read) && readsKey(read, keyState) && enclosingHandler(read) === enclosingHandler(renewal),
     );
-  return (
-    !!check &&
-    reactsToLoss(replay({ interleaving: { at: check.number, when: 'expiredAndTaken' } }), renewal, lock)
-  );
+  return !!check && reactsToLoss(replayExpiry(lock, check.number), renewal, lock);
 }
 
 /** True for `renew` in `process({ renew: () => lock.extend() })`. Code that was not read gets the reply, and may act on it. */
@@ -152,9 +137,7 @@ const isCountedRelease = ({ name, site, written: [script] }: Command, traces: re
   name === 'eval' &&
   script?.kind === 'constant' &&
   !!outlineScript(String(script.value))?.strings.some((text) => text.toLowerCase() === 'hincrby') &&
-  traces.some(({ commands }) =>
-    commands.some((other) => other.site === site && other.effects.some(({ kind }) => kind === 'delete')),
-  );
+  traces.some(({ commands }) => commands.some((other) => other.site === site && causes(other, 'delete')));
 
 /** An acquiring function that normally returns its token releases only to abandon the attempt, before any work. */
 export const undoesAcquire = (release: Command, { acquire }: KeyState, traces: readonly Trace[]): boolean =>
@@ -172,15 +155,11 @@ export const undoesAcquire = (release: Command, { acquire }: KeyState, traces: r
 const fetchesClient = ({ kind, name }: TraceEvent): boolean =>
   kind === 'call' && /\bget\w*(?:redis|client)$/i.test(name);
 
-const isObservable = (event: TraceEvent): boolean => event.kind !== 'log' && !fetchesClient(event);
-
 /** True if a library throws on the loss and the error is only logged. */
 const isLogged = (baselineTrace: Trace, lost: Trace, { library }: Command): boolean => {
   if (!LIBRARIES.some(({ name, lost: how }) => name === library && how === 'throws')) return false;
-  const [before, after] = [baselineTrace, lost].map(
-    ({ events }) => new Set(events.flatMap(({ kind, id }) => (kind === 'log' ? [id] : []))),
-  );
-  return [...(after ?? [])].some((id) => !id.startsWith('lost') && !before?.has(id));
+  const usual = new Set(baselineTrace.events.flatMap(({ kind, id }) => (kind === 'log' ? id : [])));
+  return lost.events.some(({ kind, id }) => kind === 'log' && !id.startsWith('lost') && !usual.has(id));
 };
 
 /** An event's id covers only the top of its values, but a response may hold the result at any depth. */
@@ -202,17 +181,13 @@ function listContents(value: Value): Iterable<Value> | null {
 }
 
 /** Logs count: after a release, there is no work left to stop. */
-const haveSameEvents = (baselineTrace: Trace, lost: Trace): boolean => {
-  const [before, after] = [baselineTrace, lost].map(({ events }) =>
-    events.map((event) => `${event.kind} ${event.id} ${contentsOf(event)}`).join(),
-  );
-  return before === after;
-};
+const describeEvents = ({ events }: Trace): string =>
+  events.map((event) => `${event.kind} ${event.id} ${contentsOf(event)}`).join();
 
 /** Commands on other keys count as work. */
-function stopsCommands(baselineTrace: Trace, lost: Trace, { symbolicKey }: KeyState): boolean {
-  const isWork = ({ activation, effects }: Command): boolean =>
-    !activation.background && effects.every(({ key }) => symbolicKeyOf(key) !== symbolicKey);
+function stopsCommands(baselineTrace: Trace, lost: Trace, keyState: KeyState): boolean {
+  const isWork = (command: Command): boolean =>
+    !command.activation.background && !namesKey(command, keyState);
   return lost.commands.filter(isWork).length < baselineTrace.commands.filter(isWork).length;
 }
 
@@ -236,10 +211,13 @@ function ignoresLoss(baselineTrace: Trace, lost: Trace, renewal: Command, { acqu
   if (throwsOnLoss(lost, acquire) || exitsOnLoss(baselineTrace, lost, renewal)) return false;
   const step = stepIndexOf(baselineTrace, renewal);
   const lateEvents = eventsOfLateRenewal(baselineTrace, renewal, acquire);
-  const before = countEvents(
-    eventsOfStep(baselineTrace, step).filter((event) => !lateEvents.includes(event)),
-  );
-  const after = countEvents(eventsOfStep(lost, step));
+  const countEvents = ({ events, stepResults }: Trace): Map<string, number> => {
+    const observable = events
+      .slice(...(stepResults[step]?.events ?? []))
+      .filter((event) => event.kind !== 'log' && !fetchesClient(event) && !lateEvents.includes(event));
+    return countOccurrences(eventIds(observable));
+  };
+  const [before, after] = [countEvents(baselineTrace), countEvents(lost)];
   for (const [id, times] of after) if ((before.get(id) ?? 0) < times) return false;
   for (const [id, times] of before) if (id.startsWith('call') && (after.get(id) ?? 0) < times) return false;
   return true;
@@ -254,9 +232,3 @@ function eventsOfLateRenewal({ commands, events }: Trace, renewal: Command, acqu
   const isRequestRunning = after.some(({ kind }) => kind === 'return' || kind === 'throw');
   return isRequestRunning ? after.filter(({ scope }) => callStack(scope).includes(task)) : after;
 }
-
-const eventsOfStep = ({ events, stepResults }: Trace, step: number): TraceEvent[] =>
-  events.slice(...(stepResults[step]?.events ?? []));
-
-const countEvents = (events: readonly TraceEvent[]): Map<string, number> =>
-  countOccurrences(eventIds(events.filter(isObservable)));

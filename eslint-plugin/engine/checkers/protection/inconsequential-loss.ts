@@ -1,6 +1,8 @@
 /** Recognises releases and renewals whose result the program may ignore, because a lost lease would have harmed no work. */
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { hasCall } from '../../classify/behaviour.js';
 import { isInCatch } from '../../classify/success-path.js';
+import { causes } from '../../classify/trace-queries.js';
 import { catchAround } from '../../explore/failures.js';
 import {
   callStack,
@@ -10,24 +12,24 @@ import {
   type KeyUse,
 } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
-import type { Branch, TraceEvent } from '../../interpreter/run.js';
+import type { TraceEvent } from '../../interpreter/run.js';
 import { isWrite, queriesOf } from '../../models/databases/queries.js';
 import { msOfTtl } from '../../models/redis/commands.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import {
+  ancestorsInFunction,
   ancestorsOf,
   boundNames,
-  childrenOf,
   contains,
   exitsBlock,
   isFunction,
   protectedBlockOf,
+  someNode,
   type FunctionNode,
   type Node,
-  type TSESTree,
+  type Statement,
 } from '../../syntax.js';
-import { commonCall } from '../section/section.js';
-import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
+import { commonCall, siteWithin } from '../section/section.js';
 
 /** True if the entry that acquires also releases, and between the two at most repeats its acquire. */
 export function isReleasedWithoutWork(trace: Trace, { acquire }: KeyState, release: Command): boolean {
@@ -48,13 +50,11 @@ export function backsOut({ run, commands, events }: Trace, keyState: KeyState, r
   if (!request) return false;
   const isBetween = (index: number): boolean => acquire.eventIndex < index && index < release.eventIndex;
   const writesDatabase = queriesOf(run).some((query) => isBetween(query.index) && isWrite(query));
-  const writesRedis = commands.some(
-    ({ eventIndex, effects }) => isBetween(eventIndex) && effects.some(({ kind }) => kind === 'write'),
-  );
+  const writesRedis = commands.some((command) => isBetween(command.eventIndex) && causes(command, 'write'));
   if (writesDatabase || writesRedis) return false;
-  const call = callStack(release).find(({ caller }) => caller === request)?.site ?? release.site;
+  const call = siteWithin(request, release);
   const hasCalled = events.some(({ kind }, index) => kind === 'call' && isBetween(index));
-  const sides = listChosenSides(call, acquire.callStack, run.branches);
+  const sides = listChosenSides(call, acquire);
   // A call may be the work, unless the branch then exits.
   return sides.some((side) => !hasCalled || side.some(exitsBlock));
 }
@@ -63,16 +63,12 @@ export function backsOut({ run, commands, events }: Trace, keyState: KeyState, r
  * The branches and cases around a call that the run has chosen under the lock. That leaves out one which holds the acquire too, and
  * `if (acquired)`, where the acquire's reply has left no choice.
  */
-function listChosenSides(
-  call: Node,
-  acquireCalls: readonly Node[],
-  branches: readonly Branch[],
-): TSESTree.Statement[][] {
-  const around = ancestorsOf(call);
+function listChosenSides(call: Node, acquire: Command): Statement[][] {
+  const { branches } = acquire.activation.run;
   const isChosen = (choice: Node, test: Node | null): boolean =>
     branches.some(({ site }) => site && (site === choice || (!!test && contains(test, site)))) &&
-    !acquireCalls.some((acquire) => contains(choice, acquire));
-  return around.slice(0, around.findIndex(isFunction)).flatMap((node) => {
+    !acquire.callStack.some((each) => contains(choice, each));
+  return ancestorsInFunction(call).flatMap((node) => {
     if (node.type === 'SwitchCase') return isChosen(node, node.test) ? [node.consequent] : [];
     if (node.type !== 'IfStatement' || !isChosen(node, node.test)) return [];
     return [node.consequent, node.alternate].flatMap((side) =>
@@ -117,10 +113,6 @@ export function isBestEffort(call: Node): boolean {
 /** True for a function such as `withLock(key, work)`, which calls one of its own parameters. */
 function callsParameter({ params, body }: FunctionNode): boolean {
   const names = params.flatMap(boundNames);
-  const calls = (node: Node): boolean =>
-    (node.type === 'CallExpression' &&
-      node.callee.type === 'Identifier' &&
-      names.includes(node.callee.name)) ||
-    childrenOf(node).some(calls);
-  return calls(body);
+  const isParameterName = (node: Node): boolean => node.type === 'Identifier' && names.includes(node.name);
+  return someNode(body, (node) => node.type === 'CallExpression' && isParameterName(node.callee));
 }

@@ -7,11 +7,12 @@
 import { tracesWithKey } from '../../classify/trace-index.js';
 import { localSite } from '../../explore/sites.js';
 import { identifiersIn } from '../../interpreter/facts.js';
-import type { Run, TraceEvent } from '../../interpreter/run.js';
+import type { Delay, TraceEvent } from '../../interpreter/run.js';
 import type { Value } from '../../interpreter/values.js';
+import { REQUEST_SDKS } from '../../knowledge/durations.js';
 import { createsLastingThing } from '../../knowledge/vocabulary.js';
 import { propertyIn } from '../../models/databases/updates.js';
-import { ancestorsOf, boundNames, contains, isFunction, lastName, type Node } from '../../syntax.js';
+import { ancestorsOf, boundNames, contains, functionAround, lastName, type Node } from '../../syntax.js';
 import { timeToLive } from '../ends/time-to-live.js';
 import { SHORTEST_TTL_MS } from '../ends/ttl-unit.js';
 import { combinatorAround, isIteration } from '../section/async-calls.js';
@@ -23,13 +24,11 @@ import {
   locateEvent,
   reportOrder,
   siteIn,
+  sitesBelow,
   type Located,
   type Section,
 } from '../section/section.js';
 import { sourcesOf } from '../section/sources.js';
-import { REQUEST_SDKS } from '../../knowledge/durations.js';
-
-type Delay = Run['delays'][number];
 
 interface Wait extends Omit<Delay, 'endedAt'> {
   /** False for a timeout. */
@@ -98,7 +97,7 @@ const isAwaitedTimer = ({ site }: Delay): boolean =>
 /** True for a timer that calls `abort`, or rejects the promise around it. */
 function abortsWork({ site }: Delay): boolean {
   const [callback] = 'arguments' in site ? site.arguments : [];
-  const executor = ancestorsOf(site).find(isFunction);
+  const executor = functionAround(site);
   const rejects = executor?.parent.type === 'NewExpression' ? boundNames(executor.params[1] ?? null) : [];
   return !!callback && ['abort', 'reject', ...rejects].some((name) => identifiersIn(callback).has(name));
 }
@@ -124,11 +123,9 @@ function roundsAround(site: Node, { keyState }: Section): number | null {
 
 /** True for a wait that may run beside others, as in `Promise.all` or a callback of `map`. */
 const isConcurrent = ({ owner }: Section, wait: Located): boolean =>
-  [wait.site, ...callsBelow(owner, wait).map(({ here }) => here)].some(
+  sitesBelow(owner, wait).some(
     (call) =>
-      isIteration(call) ||
-      combinatorAround(call) !== undefined ||
-      (call !== wait.site && promiseUseOf(call) === 'kept'),
+      isIteration(call) || !!combinatorAround(call) || (call !== wait.site && promiseUseOf(call) === 'kept'),
   );
 
 const boundsEveryRequest = (callee: Value | undefined): boolean =>

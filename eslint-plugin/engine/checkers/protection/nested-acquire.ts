@@ -19,6 +19,7 @@ import {
   siteIn,
   type Section,
 } from '../section/section.js';
+import { classOf } from '../spares-successor/two-requests/lifetimes.js';
 
 export function checkNestedAcquire(section: Section): void {
   if (section.skips.has('nestedAcquire')) return;
@@ -43,14 +44,9 @@ export function checkNestedAcquire(section: Section): void {
 
 /** A `this.method()` under the lock in `(Base) => class extends Base { … }`. The base class may call back into the mixin. */
 const findCallOfMixinBase = ({ baselineTrace, start, end }: Section): TraceEvent | undefined =>
-  baselineTrace.events.slice(start, end).find(({ kind, self }) => {
-    const owner =
-      kind === 'call' &&
-      self?.kind === 'object' &&
-      self.proto?.kind === 'object' &&
-      self.proto.properties.get('constructor');
-    return !!owner && owner.kind === 'class' && isParameter(owner.parent ?? undefined);
-  });
+  baselineTrace.events
+    .slice(start, end)
+    .find(({ kind, self }) => kind === 'call' && self && isParameter(classOf(self)?.parent ?? undefined));
 
 /** A script refuses by only reading the key. */
 const isRefusal = (use: KeyUse, { keyState: { acquire, symbolicKey } }: Section): boolean =>

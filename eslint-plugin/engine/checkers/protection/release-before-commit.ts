@@ -25,12 +25,8 @@ export function checkReleaseBeforeCommit(section: Section): void {
     if (!transaction || transaction.end <= end || !changesData(query, transaction, all)) continue;
     // The holder has not awaited its own transaction, which is reported as unawaited work.
     const { start, begin, commit } = transaction;
-    if (
-      start > section.start &&
-      commit.site === begin?.event.site &&
-      !release.callStack.includes(commit.site)
-    )
-      continue;
+    const isOwnCallback = start > section.start && commit.site === begin?.event.site;
+    if (isOwnCallback && !release.callStack.includes(commit.site)) continue;
     // A row lock lasts until the commit, so the next holder waits for it.
     const locksRow = all.some(
       ({ operation, index }) => operation === 'lockRow' && index > start && index < end,
@@ -49,21 +45,14 @@ export function checkReleaseBeforeCommit(section: Section): void {
 function changesData(query: Query, { isHandle, begin }: Transaction, all: readonly Query[]): boolean {
   const { operation, event, receiver, nouns, isCertain, calls } = query;
   if (nouns.some(isBookkeepingName)) return false;
-  const isCommand = !operation && isDiscarded(event.site) && !VALIDATES.test(methodOf(event));
+  const mayChange = !VALIDATES.test(methodOf(event));
+  const isCommand = !operation && isDiscarded(event.site) && mayChange;
   // An unknown function that is given the transaction is assumed to write through it.
-  if (isHandle)
-    return (
-      isWrite(query) ||
-      isCommand ||
-      (!operation && query.args.some(isHandle) && !VALIDATES.test(methodOf(event)))
-    );
+  if (isHandle) return isWrite(query) || isCommand || (!operation && query.args.some(isHandle) && mayChange);
   if (isEntity(receiver, all) || (operation === 'read' && calls.length > 1)) {
     // JPA writes a changed entity at the commit, without any call to save it.
     const isTracked = !!propertyIn(begin?.args[0], 'implicit') && (isCertain || isEntity(receiver, all));
-    return (
-      PERSISTS.test(methodOf(event)) ||
-      (isTracked && isDiscarded(event.site) && !VALIDATES.test(methodOf(event)))
-    );
+    return PERSISTS.test(methodOf(event)) || (isTracked && isDiscarded(event.site) && mayChange);
   }
   const isService =
     receiver?.kind === 'unknown' &&

@@ -3,11 +3,13 @@
  * The previous holder may have changed it in between.
  */
 import { enclosingHandler } from '../../classify/behaviour.js';
+import { isSettled, listTestsOf } from '../../classify/trace-queries.js';
 import { creationKind, entryOf, hasEffect, readsKey, usesOf } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
-import { derivesFrom, type Value } from '../../interpreter/values.js';
+import type { Run } from '../../interpreter/run.js';
+import type { Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
-import { isBookkeepingName, isIdentityNoun, isStateNoun, nounOf } from '../../knowledge/orms.js';
+import { isIdentityNoun, isStateNoun, nounOf } from '../../knowledge/orms.js';
 import {
   isWrite,
   methodOf,
@@ -28,6 +30,7 @@ import {
 } from '../../models/databases/records.js';
 import { isDiscarded } from '../section/promise-use.js';
 import {
+  changesRecord,
   commonCall,
   isUnderLock,
   locateEvent,
@@ -53,9 +56,7 @@ export function checkStaleRead(section: Section): void {
 
 function* findStaleQueries(section: Section): Generator<[read: Located, write: Located]> {
   const locked = queriesUnderLock(section);
-  const writes = locked.filter(
-    (query) => (isWrite(query) || query.operation === 'commit') && !query.nouns.some(isBookkeepingName),
-  );
+  const writes = locked.filter(changesRecord);
   if (writes.length === 0) return;
   const { commands, run } = section.baselineTrace;
   const gets = readsAmong(commands, run);
@@ -68,14 +69,14 @@ function* findStaleQueries(section: Section): Generator<[read: Located, write: L
     for (const write of related) {
       const earlier = locked.filter((query) => query.index < write.index && !isWrite(query));
       if (isConditional(write, read) || earlier.some((query) => readsAgain(query, read))) break;
-      if (dependsOn(write, read, earlier, section)) yield [locateEvent(read.event), locateEvent(write.event)];
+      if (dependsOn(write, read, earlier, run)) yield [locateEvent(read.event), locateEvent(write.event)];
     }
   }
 }
 
 /** A getter that is not awaited, such as `request.getUser()`, reads memory. */
-const isFetched = ({ isCertain, event: { kind, scope, result } }: Query): boolean =>
-  isCertain || kind === 'command' || scope.run.settledAt.has(result?.id ?? '');
+const isFetched = ({ isCertain, event }: Query): boolean =>
+  isCertain || event.kind === 'command' || isSettled(event);
 
 /** `balanceOf` for `setBalance`, `isPaid` for `markPaid`. */
 const isGetterFor = (read: Query, write: Query): boolean =>
@@ -83,27 +84,19 @@ const isGetterFor = (read: Query, write: Query): boolean =>
 
 /** Finds stale reads of data in Redis: a SET of a value computed from an earlier GET, or a counter change after a limit test. */
 function* findStaleKeys(section: Section): Generator<[read: Located, write: Located]> {
-  const { commands, events, run } = section.baselineTrace;
+  const { commands, events } = section.baselineTrace;
   for (const read of commands.slice(0, section.keyState.acquire.number)) {
-    const {
-      name,
-      reply,
-      args: [key],
-    } = read;
+    const { name, reply, args } = read;
+    const [key] = args;
     if (name !== 'get' || !key || reply?.kind !== 'unknown' || readsKey(read, section.keyState)) continue;
     const index = events.findIndex(
       ({ kind, values: [first] }, at) => at > read.eventIndex && kind !== 'log' && first?.id === key.id,
     );
     const next = events[index];
-    if (
-      !next ||
-      !isUnderLock(section, locateEvent(next), index) ||
-      !isUnprotected(section, read, read.eventIndex)
-    )
-      continue;
-    const isLimitTested = run.branches.some(
-      ({ condition }) =>
-        condition.kind === 'unknown' && /^[<>]/.test(condition.name) && derivesFrom(condition, reply),
+    const isUsedUnderLock = next && isUnderLock(section, locateEvent(next), index);
+    if (!isUsedUnderLock || !isUnprotected(section, read, read.eventIndex)) continue;
+    const isLimitTested = listTestsOf(reply, section.baselineTrace).some(
+      ({ condition }) => condition.kind === 'unknown' && /^[<>]/.test(condition.name),
     );
     const isStale = /(?:in|de)cr(?:by)?$/i.test(next.name)
       ? isLimitTested && isDiscarded(next.site)
@@ -114,17 +107,10 @@ function* findStaleKeys(section: Section): Generator<[read: Located, write: Loca
 }
 
 /** True if this request reads before the acquire, and under no other lock that it keeps until then. */
-function isUnprotected(
-  { baselineTrace, keyState: { acquire }, start }: Section,
-  read: Located,
-  index: number,
-): boolean {
-  if (
-    index > start ||
-    entryOf(read) !== entryOf(acquire) ||
-    enclosingHandler(read) !== enclosingHandler(acquire)
-  )
-    return false;
+function isUnprotected({ baselineTrace, keyState, start }: Section, read: Located, index: number): boolean {
+  const { acquire } = keyState;
+  const isOwn = entryOf(read) === entryOf(acquire) && enclosingHandler(read) === enclosingHandler(acquire);
+  if (index > start || !isOwn) return false;
   return !baselineTrace.server.acquired.some(
     (other) =>
       other.acquire.eventIndex < index &&
@@ -149,12 +135,7 @@ function readsAgain(query: Query, read: Query): boolean {
 }
 
 /** @param earlier the other calls under the lock before the write */
-function dependsOn(
-  write: Query,
-  read: Query,
-  earlier: readonly Query[],
-  { baselineTrace: { run } }: Section,
-): boolean {
+function dependsOn(write: Query, read: Query, earlier: readonly Query[], run: Run): boolean {
   const usedIn = (values: readonly Value[]): string[] =>
     values.flatMap((value) => fieldsUsed(value, read)).filter((field) => !isIdentityNoun(field));
   const conditions = run.branches.flatMap(({ condition, eventIndex }) =>

@@ -26,11 +26,8 @@ export function needsRenewalToWrite(key: HeldKey, traces: readonly Trace[]): boo
 }
 
 function isUnrenewed(section: Section): boolean {
-  const {
-    owner,
-    baselineTrace,
-    keyState: { expiry, renews, lossChecked },
-  } = section;
+  const { owner, baselineTrace, keyState } = section;
+  const { expiry, renews, lossChecked } = keyState;
   if (!expiry || renews || lossChecked || baselineTrace.plan.failingCall) return false;
   // A wrapper in another file is reported there, not at each of its callers.
   return !!owner?.fn && owner.module.tag === '' && !isOptedOut(section) && !isRenewed(section);

@@ -1,13 +1,11 @@
 /** Reports a release whose signal or context is cancelled, or may be by then: it is never sent, and the lock stays held. */
-import { hasEffect, type LockContext } from '../../explore/key-context.js';
+import { commandsWith } from '../../classify/trace-queries.js';
+import type { LockContext } from '../../explore/key-context.js';
 import { undoesAcquire } from '../protection/ignored-loss.js';
 
 export function checkAbortedRelease({ keyState, traces, uses, report }: LockContext): void {
-  for (const { command } of uses.filter((use) => hasEffect(use, 'delete')))
-    if (command.isAborted || (command.isCancellable && !undoesAcquire(command, keyState, traces)))
-      report({
-        defect: command.isAborted ? 'neverSent' : 'cancellableRelease',
-        site: command.site,
-        related: command,
-      });
+  for (const release of commandsWith(uses, 'delete'))
+    if (release.isAborted) report({ defect: 'neverSent', site: release.site, related: release });
+    else if (release.isCancellable && !undoesAcquire(release, keyState, traces))
+      report({ defect: 'cancellableRelease', site: release.site, related: release });
 }

@@ -8,14 +8,8 @@ import { reportOrder, type Located, type Section } from '../section/section.js';
 
 export function checkFloatingRelease(section: Section): void {
   const { release, keyState, owner } = section;
-  if (
-    !release ||
-    release.site === keyState.acquire.site ||
-    !mayReject(release) ||
-    hasCallback(keyState.acquire)
-  )
-    return;
-  const site = findDroppingCall(release, owner);
+  if (!release || release.site === keyState.acquire.site || hasCallback(keyState.acquire)) return;
+  const site = mayReject(release) && findDroppingCall(release, owner);
   if (site) reportOrder(section, { defect: 'floatingRelease', site });
 }
 
@@ -41,14 +35,8 @@ function findDroppingCall({ site, activation }: Located, owner: Section['owner']
   const use = promiseUseOf(site);
   if (use === 'dropped' || use === 'voided') return site;
   const { fn, caller, site: call, background } = activation;
-  if (
-    (use !== 'awaited' && use !== 'returned') ||
-    activation === owner ||
-    !fn ||
-    !caller?.fn ||
-    call?.type !== 'CallExpression'
-  )
-    return null;
+  const isPassedUp = (use === 'awaited' || use === 'returned') && activation !== owner;
+  if (!isPassedUp || !fn || !caller?.fn || call?.type !== 'CallExpression') return null;
   const handler = catchAround(site);
   if (handler && contains(fn, handler)) return null;
   // The receiver of a callback decides what happens to its result.

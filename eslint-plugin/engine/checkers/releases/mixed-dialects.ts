@@ -4,12 +4,8 @@ import { localSite } from '../../explore/sites.js';
 import type { Command } from '../../models/redis/server.js';
 import { calledName } from '../../syntax.js';
 
-export function checkMixedDialects({
-  keyState: { acquire },
-  uses,
-  baselineTrace,
-  restOn,
-}: LockContext): void {
+export function checkMixedDialects({ keyState, uses, baselineTrace, restOn }: LockContext): void {
+  const { acquire } = keyState;
   if (acquire.client !== null || acquire.library !== null || baselineTrace.context.hasThreads) return;
   const dialect = dialectOf(acquire);
   const other = uses.find(({ command }) => ![null, dialect].includes(dialectOf(command)));

@@ -1,36 +1,33 @@
 /** Finds a release whose key is a misspelling of the acquired one, such as `id` for `order:${id}`. The lock then stays held. */
 import { isSameRequest } from '../../classify/behaviour.js';
-import { comparesToken, creationKind, usesOf, type KeyUse, type Report } from '../../explore/key-context.js';
+import type { KeyOnPath } from '../../classify/key-on-path.js';
+import { failsToDelete, passesToCall } from '../../classify/trace-queries.js';
+import { comparesToken, creationKind, type KeyUse, type Report } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import type { Trace } from '../../explore/trace.js';
 import { isSameText } from '../../interpreter/spelling.js';
-import { derivesFrom, type Value } from '../../interpreter/values.js';
+import type { Value } from '../../interpreter/values.js';
 import { hasLockWord, isReleaseName, namesLockKey } from '../../knowledge/vocabulary.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { dependsOnInput, isSuffixOf, patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { isInFinally, receiverName } from '../../syntax.js';
-import { callsBelow, commonCall, siteIn } from '../section/section.js';
+import { commonCall, siteIn, siteWithin } from '../section/section.js';
 
 /** @param acquired the patterns of all keys that the file acquires. A release of one of those serves another acquire. */
-export function findMisdirectedRelease(
-  held: KeyState,
-  trace: Trace,
-  acquired: ReadonlySet<string>,
-): Command | undefined {
+export function findMisdirectedRelease(path: KeyOnPath, acquired: ReadonlySet<string>): Command | undefined {
+  const { baselineTrace: trace, keyState: held, uses } = path;
   if (creationKind(held) !== 'acquire' || held.acquire.library === OPAQUE_WRAPPER) return undefined;
   return trace.server.keyStates.includes(held)
     ? trace.commands.find((command) => isMeantFor(held, command, trace))
-    : usesOf(trace, held).find(
-        (use) => isRespelt(use, held, trace) && !acquired.has(patternOf(use.effect.key)),
-      )?.command;
+    : uses.find((use) => isRespelt(use, held, trace) && !acquired.has(patternOf(use.effect.key)))?.command;
 }
 
 export function describeOtherKey(release: Command, { acquire }: KeyState): Report {
   const owner = commonCall(acquire, release);
   // A `withLock` of another file is reported there, so its callers' locks only record the defect.
   const isForeign = !!owner?.fn && owner.module.tag !== '';
-  const site = isForeign ? (callsBelow(owner, release).at(-1)?.site ?? release.site) : siteIn(owner, release);
+  const site = isForeign ? siteWithin(owner, release) : siteIn(owner, release);
   return { defect: 'otherKeyReleased', site, details: { acquire: siteIn(owner, acquire), release: site } };
 }
 
@@ -60,7 +57,7 @@ function isMeantFor(held: KeyState, command: Command, trace: Trace): boolean {
   const [effect] = command.effects;
   if (!effect || command.number < acquire.number || command.effects.some(({ keyState }) => keyState))
     return false;
-  if (!triesToDelete(command) || (acquire.library !== null && !comparesToken(command))) return false;
+  if (!failsToDelete(command) || (acquire.library !== null && !comparesToken(command))) return false;
   // Another receiver may be a wrapper that adds the missing prefix.
   const mayAddPrefix =
     receiverOf(command) !== receiverOf(acquire) &&
@@ -83,14 +80,9 @@ function isMeantFor(held: KeyState, command: Command, trace: Trace): boolean {
     hasLockWord([held.pattern, ...callerNames(acquire)].join(' ')) &&
     (callerNames(command).some(isReleaseName) || command.callStack.some(isInFinally)) &&
     trace.commands.at(-1)?.site === command.site &&
-    !trace.events
-      .slice(acquire.eventIndex)
-      .some(({ kind, values }) => kind === 'call' && values.some((given) => derivesFrom(given, key)))
+    !trace.events.slice(acquire.eventIndex).some((event) => passesToCall(event, key))
   );
 }
-
-const triesToDelete = ({ effects }: Command): boolean =>
-  effects.some(({ attempted }) => attempted === 'delete');
 
 /** True if two keys of one request never match, or match for one input only. */
 const isOtherKey = (a: Value, b: Value): boolean =>

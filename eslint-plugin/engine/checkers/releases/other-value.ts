@@ -1,22 +1,26 @@
 /** Finds a release that compares the stored value with one that it can never equal. The lock then stays held. */
 import { isSameRequest } from '../../classify/behaviour.js';
+import type { KeyOnPath } from '../../classify/key-on-path.js';
+import { listRandomParts } from '../../classify/stored-value.js';
 import { isMadeOfInputs } from '../../classify/success-path.js';
+import { entryCallOf, passesToCall } from '../../classify/trace-queries.js';
 import { argumentNode } from '../../explore/arguments.js';
 import { readsValue } from '../../explore/control-dependence.js';
-import { callStack, triesToRelease, usesOf, type Report } from '../../explore/key-context.js';
+import { callStack, triesToRelease, type Report } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import type { Trace } from '../../explore/trace.js';
 import { isSameText } from '../../interpreter/spelling.js';
 import { OMITTED } from '../../interpreter/steering.js';
-import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
+import { derivesFrom, type Fresh, type Value } from '../../interpreter/values.js';
 import { dialectOf, libraryOfPackage } from '../../knowledge/clients.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command, KeyState, OwnerCheck } from '../../models/redis/server.js';
 import {
+  ancestorsInFunction,
   ancestorsOf,
   exitsBlock,
-  isFunction,
+  functionAround,
   nodesBetween,
   nodesWithin,
   type Node,
@@ -31,14 +35,14 @@ export interface GuardedRelease {
   readonly checks: readonly (OwnerCheck & { readonly site?: Node })[];
 }
 
-export function listGuardedReleases(trace: Trace, held: KeyState): GuardedRelease[] {
-  return usesOf(trace, held).flatMap(({ command, effect }) => {
+export function listGuardedReleases({ baselineTrace, keyState: held, uses }: KeyOnPath): GuardedRelease[] {
+  return uses.flatMap(({ command, effect }) => {
     const isRelease = triesToRelease({ command, effect });
     // The model only guesses what an unread helper or script compares.
     const isGuessed =
       command.library === OPAQUE_WRAPPER || (command.name === 'eval' && !command.library && !effect.range);
     const checks = readsValue(command)
-      ? listClientChecks(command, held, trace)
+      ? listClientChecks(command, held, baselineTrace)
       : command.ownerChecks.filter(({ keyState }) => keyState === held && isRelease && !isGuessed);
     return checks.length > 0 ? { command, checks } : [];
   });
@@ -52,9 +56,9 @@ function listClientChecks(read: Command, held: KeyState, { run }: Trace): Guarde
   const { reply } = read;
   const parsed = reply?.kind === 'unknown' && reply.name === 'JSON.stringify' ? reply.from[0] : undefined;
   const guardsRelease = (test: Node): boolean => {
-    const guard = ancestorsOf(test).find((node) => node.type === 'IfStatement' || isFunction(node));
+    const guard = ancestorsInFunction(test).find((node) => node.type === 'IfStatement');
     const reader = guard && callStack(read).find(({ fn }) => fn === functionAround(guard));
-    if (guard?.type !== 'IfStatement' || !reader) return false;
+    if (!reader) return false;
     const { releaseCalls } = scanOf(reader.module);
     const rest = exitsBlock(guard.consequent) ? guard.parent : guard;
     return nodesBetween(nodesWithin(rest, releaseCalls), test.range[1], rest.range[1]).length > 0;
@@ -73,8 +77,6 @@ function listClientChecks(read: Command, held: KeyState, { run }: Trace): Guarde
 const mayParseReply = ({ client }: Command): boolean =>
   client === null || dialectOf(libraryOfPackage(client)).converts === 'json';
 
-const functionAround = (node: Node): Node | undefined => ancestorsOf(node).find(isFunction);
-
 /** Whether a release offers the stored value; null if that depends on values which the run does not know. */
 export function offersStoredValue({ command, checks }: GuardedRelease, trace: Trace): boolean | null {
   const answers = checks.map((check) => judgeCheck(check, command, trace));
@@ -91,25 +93,22 @@ function judgeCheck(check: OwnerCheck, release: Command, trace: Trace): boolean 
   // A constant could only match a lock whose value is fixed, which is as wrong.
   if (isSame === false || (offered.kind === 'constant' && stored.kind !== 'constant')) return false;
   const isUnrelated = (made: Value, other: Value): boolean =>
-    listRandomParts(made).some((part) => !derivesFrom(other, part) && !isHandedOut(part, trace));
-  return isUnrelated(offered, stored) ||
-    (isOneRequest && isMadeOfInputs(offered) && isUnrelated(stored, offered))
-    ? false
-    : null;
+    listCertainlyRandom(made).some((part) => !derivesFrom(other, part) && !isHandedOut(part, trace));
+  if (isUnrelated(offered, stored)) return false;
+  return isOneRequest && isMadeOfInputs(offered) && isUnrelated(stored, offered) ? false : null;
 }
 
 /** A release that runs as an entry gets the defaults of its parameters, and misses what a real caller would have stored. */
 function mayComeFromCaller(offered: Value, release: Command): boolean {
-  const entry = callStack(release).findLast(({ fn }) => fn)?.fn;
+  const entry = entryCallOf(release)?.fn;
   const hasDefault = !!entry?.params.some(({ type }) => type !== 'Identifier');
   return offered.kind !== 'template' && (hasDefault || (offered.kind === 'constant' && !offered.value));
 }
 
 /** A release inside the acquiring function may run as an entry of its own. The run then generates the captured token a second time. */
 function isCapturedAnew({ stored, offered, keyState }: OwnerCheck, release: Command): boolean {
-  const entry = callStack(release).findLast(({ fn }) => fn)?.fn;
-  const sitesOf = (value: Value): (Node | undefined)[] =>
-    listRandomParts(value).map((part) => (part.kind === 'fresh' ? part.site : undefined));
+  const entry = entryCallOf(release)?.fn;
+  const sitesOf = (value: Value): (Node | undefined)[] => listCertainlyRandom(value).map(({ site }) => site);
   return (
     !!entry &&
     callStack(keyState.acquire).some(({ fn }) => fn && ancestorsOf(entry).includes(fn)) &&
@@ -117,18 +116,12 @@ function isCapturedAnew({ stored, offered, keyState }: OwnerCheck, release: Comm
   );
 }
 
-const listRandomParts = (value: Value): Value[] =>
-  leavesOf(value).filter(
-    (leaf) =>
-      leaf.kind === 'fresh' &&
-      (leaf.source === 'unique' || leaf.source === 'random') &&
-      leaf.created === 'perRequest' &&
-      !leaf.approximation,
-  );
+const listCertainlyRandom = (value: Value): Fresh[] =>
+  listRandomParts(value).filter(({ approximation }) => !approximation);
 
 /** Code that was not read may copy a value which it is given into any object. */
 const isHandedOut = (part: Value, { events }: Trace): boolean =>
-  events.some(({ kind, values }) => kind === 'call' && values.some((given) => derivesFrom(given, part)));
+  events.some((event) => passesToCall(event, part));
 
 /** The finding stands where the wrong value enters: at the outermost call that passes it on unchanged. */
 export function describeOtherValue({ command, checks }: GuardedRelease, held: KeyState): Report {

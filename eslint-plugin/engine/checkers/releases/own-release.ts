@@ -1,16 +1,14 @@
 /** Reports a release that cannot succeed, because it names another key or compares another value than the acquire has stored. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { isSameRequest } from '../../classify/behaviour.js';
-import { isLock, type ClassifiedKey } from '../../classify/index.js';
-import { keyOnPath } from '../../classify/key-on-path.js';
+import { isOfHolder } from '../../classify/behaviour.js';
+import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../../classify/index.js';
+import { keyOnPath, type KeyOnPath } from '../../classify/key-on-path.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
-import { annotationOf, matchesSetting } from '../../explore/candidates.js';
 import { readsValue } from '../../explore/control-dependence.js';
 import {
   comparesToken,
   creationKind,
   hasEffect,
-  usesOf,
   type KeyContext,
   type KeyUse,
   type Report,
@@ -20,7 +18,7 @@ import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
 import { patternOf } from '../../models/redis/keys.js';
-import type { Command, KeyState } from '../../models/redis/server.js';
+import type { Command } from '../../models/redis/server.js';
 import { describeOtherKey, findMisdirectedRelease } from './other-key.js';
 import {
   describeOtherValue,
@@ -28,11 +26,6 @@ import {
   offersStoredValue,
   type GuardedRelease,
 } from './other-value.js';
-
-interface Hold {
-  readonly trace: Trace;
-  readonly held: KeyState;
-}
 
 /**
  * A release that misses its key pairs with no acquire, so the classifier may not have confirmed the lock. This therefore looks at
@@ -47,28 +40,32 @@ export function checkOwnReleases(
   const locks = new Map(keys.filter(isLock).map((key) => [key.keyState, key]));
   const holds = [...new Set([...traces, ...keys.map(({ baselineTrace }) => baselineTrace)])]
     .filter(({ context }) => !context.hasThreads)
-    .flatMap((trace) => trace.server.acquired.map((held) => ({ trace, held })))
-    .filter((hold) => locks.has(hold.held) || mayBeLock(hold))
-    .filter(({ held }) => !isAcquiredElsewhere(held));
+    .flatMap((trace) =>
+      trace.server.acquired
+        .filter(
+          (held) => locks.has(held) || (creationKind(held) === 'acquire' && !isDeclaredNoLock(held, trace)),
+        )
+        .flatMap((held) => (isAcquiredElsewhere(held) ? [] : keyOnPath(trace, held, traces))),
+    );
   const succeeding = new Set(
     holds.flatMap((hold) =>
       listSuccessfulCommands(hold).flatMap((command) => [idOfRelease(hold, command), idOfAcquire(hold)]),
     ),
   );
-  const patterns = new Set(holds.map(({ held }) => held.pattern));
+  const patterns = new Set(holds.map(({ keyState }) => keyState.pattern));
   const added = new Map<string, ClassifiedKey>();
   const misdirected: Command[] = [];
   for (const hold of holds) {
-    const { trace, held } = hold;
+    const held = hold.keyState;
     const otherValue = findOtherValue(hold, succeeding, locks.has(held));
-    const release = otherValue ? undefined : findMisdirectedRelease(held, trace, patterns);
+    const release = otherValue ? undefined : findMisdirectedRelease(hold, patterns);
     if (release) misdirected.push(release);
     const report = release ? describeOtherKey(release, held) : otherValue;
     const known = locks.get(held);
     if (!report) continue;
     const id = `${localSite(held.acquire).range[0]} ${held.pattern}`;
     if (!known && added.has(id)) continue;
-    const lock = known ?? confirm(hold, traces);
+    const lock = known ?? confirm(hold);
     if (!known) added.set(id, lock);
     contextFor(lock).report(report);
   }
@@ -84,32 +81,27 @@ const isNamedByMistake = ({ keyState, uses }: ClassifiedKey, releases: readonly 
       uses.some(({ command }) => command.site === site && comparesToken(command)),
   );
 
-const mayBeLock = ({ held, trace }: Hold): boolean =>
-  creationKind(held) === 'acquire' &&
-  annotationOf(held.acquire, trace) !== 'not-a-lock' &&
-  !matchesSetting(held.key, 'ignoreKeys', trace);
-
-const confirm = ({ trace, held }: Hold, traces: readonly Trace[]): ClassifiedKey => ({
-  ...keyOnPath(trace, held, traces),
+const confirm = (hold: KeyOnPath): ClassifiedKey => ({
+  ...hold,
   verdict: 'confirmed',
-  evidence: [{ name: 'conditionalAcquire', site: localSite(held.acquire) }],
+  evidence: [{ name: 'conditionalAcquire', site: localSite(hold.keyState.acquire) }],
 });
 
-const idOfAcquire = ({ held }: Hold): string => String(held.acquire.site.range[0]);
+const idOfAcquire = ({ keyState }: KeyOnPath): string => String(keyState.acquire.site.range[0]);
 
 /** Names the calls of an acquire and its release. For two entries, which no caller joins, it names the acquire alone. */
-const idOfRelease = (hold: Hold, release: Command): string =>
-  isSameRequest(release, hold.held.acquire, hold.trace)
-    ? [...hold.held.acquire.callStack, ...release.callStack].map(({ range }) => range[0]).join()
+const idOfRelease = (hold: KeyOnPath, release: Command): string =>
+  isOfHolder(release, hold)
+    ? [...hold.keyState.acquire.callStack, ...release.callStack].map(({ range }) => range[0]).join()
     : idOfAcquire(hold);
 
 /** The releases and owner checks that compare a value which can never match. */
-const listFailingReleases = ({ trace, held }: Hold): GuardedRelease[] =>
-  listGuardedReleases(trace, held).filter((release) => offersStoredValue(release, trace) === false);
+const listFailingReleases = (hold: KeyOnPath): GuardedRelease[] =>
+  listGuardedReleases(hold).filter((release) => offersStoredValue(release, hold.baselineTrace) === false);
 
 /** The commands on the key, if the path has removed it without a comparison that can never match. */
-function listSuccessfulCommands(hold: Hold): Command[] {
-  const uses = usesOf(hold.trace, hold.held);
+function listSuccessfulCommands(hold: KeyOnPath): Command[] {
+  const { uses } = hold;
   const failing = listFailingReleases(hold).map(({ command }) => command);
   // The run may have guessed its way past a comparison in the client.
   const isFailingCheck = (use: KeyUse | undefined): boolean =>
@@ -122,8 +114,8 @@ function listSuccessfulCommands(hold: Hold): Command[] {
 }
 
 /** A path may rest on a wrong guess, such as an empty token, so a release is reported only if it fails on every path. */
-function findOtherValue(hold: Hold, succeeding: ReadonlySet<string>, isKnownLock: boolean): Report | null {
-  const { held } = hold;
+function findOtherValue(hold: KeyOnPath, succeeding: Set<string>, isKnownLock: boolean): Report | null {
+  const held = hold.keyState;
   const isLockLike =
     isKnownLock ||
     containsFreshRandom(held.value) ||

@@ -1,6 +1,7 @@
 /** Reports a release whose error replaces the work's result. Libraries such as redlock reject if the lock is gone; any release may fail. */
+import { commandsOfStep } from '../../classify/trace-queries.js';
 import { catchAround } from '../../explore/failures.js';
-import { callStack, stepIndexOf, type LockContext } from '../../explore/key-context.js';
+import { callStack, type LockContext } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { fingerprint, type Value } from '../../interpreter/values.js';
@@ -11,12 +12,12 @@ import type { Command } from '../../models/redis/server.js';
 import { ancestorsOf, contains, isInFinally, protectedBlockOf, type Node } from '../../syntax.js';
 import { promiseUseOf } from '../section/promise-use.js';
 import {
-  callsBelow,
   locateEvent,
   openSection,
   queriesUnderLock,
   reportOrder,
   siteIn,
+  sitesBelow,
   type Section,
 } from '../section/section.js';
 
@@ -36,7 +37,7 @@ export function checkRejectingRelease(lock: LockContext): void {
 
 /** True if the holder awaits the release in a `finally`, and no call on the way catches its error. */
 function failsOutOfFinally(section: Section, release: Command): boolean {
-  const calls = [release.site, ...callsBelow(section.owner, release).map(({ here }) => here)];
+  const calls = sitesBelow(section.owner, release);
   return (
     calls.some(isInFinally) &&
     calls.every((call) => !catchAround(call) && ['awaited', 'returned'].includes(promiseUseOf(call))) &&
@@ -57,11 +58,10 @@ const ownSite = ({ owner }: Section, release: Command): Node =>
 /** The first release has removed the key, so the second one always fails. */
 function checkSecondRelease(section: Section, first: Command): void {
   const { baselineTrace, owner } = section;
-  const second = baselineTrace.commands.find(
+  const second = commandsOfStep(baselineTrace, first).find(
     (command) =>
       command.number > first.number &&
       rejectsWhenLost(command) &&
-      stepIndexOf(baselineTrace, command) === stepIndexOf(baselineTrace, first) &&
       command.effects.some(({ kind, key }) => kind === 'miss' && key.id === section.keyState.key.id),
   );
   if (second) reportOrder(section, { defect: 'releasedTwice', site: siteIn(owner, second) });

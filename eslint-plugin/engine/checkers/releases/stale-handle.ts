@@ -1,10 +1,9 @@
 /** Reports a renewal through an outdated handle, for libraries whose `extend` returns a new one. */
-import { hasEffect, type LockContext } from '../../explore/key-context.js';
+import { commandsWith } from '../../classify/trace-queries.js';
+import type { LockContext } from '../../explore/key-context.js';
 
 export function checkStaleHandle({ uses, report }: LockContext): void {
-  for (const use of uses) {
-    if (!hasEffect(use, 'staleHandle')) continue;
-    const { site, number } = use.command;
+  for (const { site, number } of commandsWith(uses, 'staleHandle')) {
     const before = uses.findLast(({ command }) => command.number < number);
     report({ defect: 'outdatedLock', site, related: before?.command ?? null });
   }

@@ -1,5 +1,7 @@
 /** Collects the findings of one file, without duplicates. */
+import type { Verdict } from '../../classify/evidence.js';
 import type { ClassifiedKey } from '../../classify/index.js';
+import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { callStack, type KeyContext, type Report } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
@@ -26,7 +28,12 @@ const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
   weakToken: ['lostRelease', 'sharedSlot', 'sharedToken'],
 };
 
-const NO_DETAILS = { part: null, range: null, related: null, compared: null, faultTrace: null };
+const NO_DETAILS = { part: null, range: null, related: null, faultTrace: null };
+
+function toFinding(report: Report, { keyState, baselineTrace }: KeyOnPath, verdict: Verdict): Finding {
+  const isCertain = verdict === 'confirmed' && !isTokenAdvice(report.defect, keyState) && !report.isLikely;
+  return { ...NO_DETAILS, ...report, confidence: isCertain ? verdict : 'likely', keyState, baselineTrace };
+}
 
 export class FindingCollector {
   readonly bases: AnalysisResult['bases'][number][] = [];
@@ -54,7 +61,7 @@ export class FindingCollector {
       lifetime,
       skips: lifetime === 'section' ? this.skips : new Set([...this.skips, ...ONLY_OF_SECTIONS]),
       report: (report) => {
-        this.add(report, key);
+        this.add(toFinding(report, key, key.verdict));
       },
       clear: (report) => this.cleared.add(idOf(report)),
       restOn,
@@ -72,7 +79,10 @@ export class FindingCollector {
     const { reported, cleared } = this;
     const isSubsumed = ({ defect, site, confidence }: Finding): boolean =>
       SUBSUMED_BY[defect]?.some((other) => this.has({ defect: other, site }, confidence)) ?? false;
-    return [...reported.values(), ...findHandWrittenLocks(locks, reported.values())]
+    const handWritten = findHandWrittenLocks(locks, [...reported.values()]).map((lock) =>
+      toFinding({ defect: 'handWritten', site: lock.keyState.acquire.site }, lock, lock.confidence),
+    );
+    return [...reported.values(), ...handWritten]
       .filter(
         (finding) => !isSubsumed(finding) && !this.repeatsCallee(finding) && !cleared.has(idOf(finding)),
       )
@@ -89,14 +99,11 @@ export class FindingCollector {
     });
   }
 
-  private add(report: Report, { verdict, keyState, baselineTrace }: ClassifiedKey): void {
-    const isAdvice = isTokenAdvice(report.defect, keyState);
-    const confidence = verdict === 'confirmed' && !isAdvice && !report.isLikely ? 'confirmed' : 'likely';
-    const finding: Finding = { ...NO_DETAILS, ...report, confidence, keyState, baselineTrace };
+  private add(finding: Finding): void {
     this.sightings.push(finding);
     // A defect in another file is reported when that file is analysed.
-    if (!this.has(report, confidence) && contains(this.program, report.site))
-      this.reported.set(idOf(report), finding);
+    if (!this.has(finding, finding.confidence) && contains(this.program, finding.site))
+      this.reported.set(idOf(finding), finding);
   }
 
   /** True if the defect is already reported with at least this confidence. */

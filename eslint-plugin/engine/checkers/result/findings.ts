@@ -1,38 +1,28 @@
 /** The result of analysing one file. */
 import type { Confidence, Evidence } from '../../classify/evidence.js';
+import type { KeyOnPath } from '../../classify/key-on-path.js';
 import type { Gap } from '../../explore/gaps.js';
-import type { KeyUse } from '../../explore/key-context.js';
-import type { ReplyComparison } from '../../explore/reply-flow.js';
+import type { Report } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Basis } from '../../knowledge/basis.js';
-import type { ComparedValues, Defect, DefectDetails } from '../../knowledge/defects.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import type { Life } from '../lifetime/index.js';
 
-export interface Finding {
-  readonly defect: Defect;
+export interface Finding extends Report {
   /** `recommended` reports only confirmed findings. */
   readonly confidence: Exclude<Confidence, 'undecided'>;
-  /** Usually the call of the harmful command. */
-  readonly site: Node;
   /** The faulty expression inside the site, if narrower. */
   readonly part: Node | null;
-  /** Where a shared token is made or kept, in any file. */
-  readonly origin?: Node | undefined;
   /** The offsets inside a Lua script. */
   readonly range: readonly [number, number] | null;
   /** The lock in the baseline trace. */
   readonly keyState: KeyState;
   /** The related command: the GET before a DEL, the release that returned 0, or the late EXPIRE. */
   readonly related: Command | null;
-  /** Set for a reply test that cannot fail. */
-  readonly compared: ReplyComparison | null;
   /** The path without and with the injected fault. */
   readonly baselineTrace: Trace;
   readonly faultTrace: Trace | null;
-  readonly details?: DefectDetails;
-  readonly values?: ComparedValues;
 }
 
 /** A defect as one path shows it, in any file. Findings merge these, and leave those of other files to their own analysis. */
@@ -49,14 +39,10 @@ export interface TimeToLive {
 }
 
 /** A lock on one explored path. */
-export interface LockOnPath extends Life {
+export interface LockOnPath extends KeyOnPath, Life {
   readonly confidence: Confidence;
   /** The deciding reason comes first. */
   readonly evidence: readonly Evidence[];
-  readonly keyState: KeyState;
-  /** The later commands on the key, in order. */
-  readonly uses: readonly KeyUse[];
-  readonly baselineTrace: Trace;
   readonly ttl: TimeToLive | null;
   /** True if any path renews it. */
   readonly renewed: boolean;

@@ -1,33 +1,19 @@
 /** Finds correct hand-written locks, for which the runtime can be suggested. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { comparesToken, hasEffect, isPartOfAcquire } from '../../explore/key-context.js';
+import { commandsWith } from '../../classify/trace-queries.js';
+import { comparesToken } from '../../explore/key-context.js';
 import { hasTrait } from '../../knowledge/defects.js';
 import { isUnique, tokenSourcesOf } from '../spares-successor/token-sources.js';
 import type { Finding, LockOnPath } from './findings.js';
 
-export function findHandWrittenLocks(locks: readonly LockOnPath[], findings: Iterable<Finding>): Finding[] {
-  const wrong = new Set(
-    [...findings].flatMap(({ defect, keyState }) =>
-      hasTrait(defect, 'keepsExclusion') ? [] : [keyState.acquire.site],
-    ),
-  );
-  const correct = new Map(
-    locks
-      .filter((lock) => !wrong.has(lock.keyState.acquire.site) && isCorrect(lock))
-      .map((lock) => [lock.keyState.acquire.site, lock]),
-  );
-  return [...correct].map(([site, { keyState, baselineTrace, confidence }]) => ({
-    confidence: confidence === 'confirmed' ? confidence : 'likely',
-    defect: 'handWritten',
-    site,
-    part: null,
-    range: null,
-    keyState,
-    related: null,
-    compared: null,
-    baselineTrace,
-    faultTrace: null,
-  }));
+export function findHandWrittenLocks(
+  locks: readonly LockOnPath[],
+  findings: readonly Finding[],
+): LockOnPath[] {
+  const races = findings.filter(({ defect }) => !hasTrait(defect, 'keepsExclusion'));
+  const wrong = new Set(races.map(({ keyState }) => keyState.acquire.site));
+  const correct = locks.filter((lock) => !wrong.has(lock.keyState.acquire.site) && isCorrect(lock));
+  return [...new Map(correct.map((lock) => [lock.keyState.acquire.site, lock])).values()];
 }
 
 /** Acquired with a TTL and a unique token, and released by compare-and-delete. */
@@ -36,10 +22,4 @@ const isCorrect = ({ keyState, uses }: LockOnPath): boolean =>
   !isAcquiredElsewhere(keyState) &&
   keyState.expiry === keyState.acquire &&
   isUnique(tokenSourcesOf(keyState)) &&
-  uses.some(
-    (use) =>
-      hasEffect(use, 'delete') &&
-      !isPartOfAcquire(use, keyState) &&
-      comparesToken(use.command) &&
-      use.command.library === null,
-  );
+  commandsWith(uses, 'delete').some((release) => comparesToken(release) && release.library === null);

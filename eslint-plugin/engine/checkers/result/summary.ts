@@ -12,13 +12,10 @@ import type { AnalysisResult, FileSummary, LockOnPath } from './findings.js';
 
 export function describeLocks(keys: readonly ClassifiedKey[], lifeOf: LifeOf): LockOnPath[] {
   const renewed = new Set(keys.filter(isRenewed).map(({ keyState }) => keyState.acquire.site));
-  return keys.map(({ verdict, evidence, ...key }) => ({
+  return keys.map(({ verdict, ...key }) => ({
+    ...key,
     ...lifeOf(key),
-    keyState: key.keyState,
-    uses: key.uses,
-    baselineTrace: key.baselineTrace,
     confidence: verdict === 'notALock' ? 'undecided' : verdict,
-    evidence,
     ttl: timeToLive(key.baselineTrace, key.keyState),
     renewed: renewed.has(key.keyState.acquire.site),
   }));
@@ -39,15 +36,11 @@ export function describeOtherKeys(
     ...unlisted.filter(({ evidence }) => evidence[0]?.name !== 'deliberateRelease'),
     ...unlisted,
   ]);
-  return {
-    undecided: describeLocks(
-      others.filter(({ verdict }) => verdict === 'undecided'),
-      lifeOf,
-    ),
-    rejected: others
-      .filter(({ verdict }) => verdict === 'notALock')
-      .map(({ keyState, evidence }) => ({ keyState, evidence })),
-  };
+  const undecided = others.filter(({ verdict }) => verdict === 'undecided');
+  const rejected = others
+    .filter(({ verdict }) => verdict === 'notALock')
+    .map(({ keyState, evidence }) => ({ keyState, evidence }));
+  return { undecided: describeLocks(undecided, lifeOf), rejected };
 }
 
 /** Collects the keys that this file only acquires or only deletes. Together with another file they may form a lock. */
@@ -56,10 +49,8 @@ export function summarizeFile(
   keys: readonly ClassifiedKey[],
   lifeOf: LifeOf,
 ): FileSummary {
-  const settled = sitesOf(
-    keys.filter((key) => isLock(key) || isExcluded(key)),
-    ({ site }) => site,
-  );
+  const decided = keys.filter((key) => isLock(key) || isExcluded(key));
+  const settled = sitesOf(decided, ({ site }) => site);
   const acquired = keys.filter(
     ({ keyState, verdict }) =>
       !settled.has(keyState.acquire.site) &&

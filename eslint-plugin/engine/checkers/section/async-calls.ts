@@ -1,7 +1,7 @@
 /** Decides whether an external call returns a promise. Its code is unknown, so its declaration or its use has to show that. */
 import { identifiersIn } from '../../interpreter/facts.js';
-import { defineScan } from '../../scans.js';
 import { isWrite, methodOf, type Query } from '../../models/databases/queries.js';
+import { defineScan } from '../../scans.js';
 import { ancestorsOf, childrenOf, lastName, propertyName, receiverName, type Node } from '../../syntax.js';
 import { promiseUseOf } from './promise-use.js';
 
@@ -9,11 +9,8 @@ import { promiseUseOf } from './promise-use.js';
 export function returnsPromise(query: Query, others: readonly Query[]): boolean {
   const { site, name, callee, scope } = query.event;
   if (site.type !== 'CallExpression') return false;
-  if (
-    name === 'fetch' ||
-    (site.parent.type === 'MemberExpression' && /^(?:then|catch)$/.test(lastName(site.parent)))
-  )
-    return true;
+  const isChained = site.parent.type === 'MemberExpression' && /^(?:then|catch)$/.test(lastName(site.parent));
+  if (name === 'fetch' || isChained) return true;
   const called = isIteration(site) ? (site.arguments[0] ?? site.callee) : site.callee;
   const results = findResultTypes(called, scope.activation.module.program);
   if (results.length > 0) return results.every((type) => identifiersIn(type).has('Promise'));
@@ -30,7 +27,6 @@ export const isIteration = (node: Node): boolean =>
 export const combinatorAround = (site: Node): Node | undefined =>
   ancestorsOf(site).find(
     (node) =>
-      node !== site &&
       node.type === 'CallExpression' &&
       receiverName(node) === 'Promise' &&
       /^(?:all|allSettled|any|race)$/.test(lastName(node)),
@@ -59,23 +55,19 @@ function findResultTypes(callee: Node, program: Node): Node[] {
     type.type === 'TSTypeReference'
       ? (declarations.get(lastName(type.typeName)) ?? []).flatMap(typeOf)
       : [type];
-  const typesOf = (expression: Node): Node[] => {
+  const declarationsOf = (expression: Node): Node[] => {
     const name = lastName(expression);
     if (expression.type === 'MemberExpression' && expression.object.type !== 'ThisExpression')
       return typesOf(expression.object)
         .flatMap(childrenOf)
-        .filter((member) => declaredName(member) === name)
-        .flatMap(typeOf)
-        .flatMap(resolveAlias);
+        .filter((member) => declaredName(member) === name);
     const visible = expression.type === 'Identifier' ? ancestorsOf(expression) : null;
-    return (declarations.get(name) ?? [])
-      .filter(
-        ({ parent }) =>
-          !visible || visible.some((node) => node === parent) || parent?.type === 'VariableDeclarator',
-      )
-      .flatMap(typeOf)
-      .flatMap(resolveAlias);
+    return (declarations.get(name) ?? []).filter(
+      ({ parent }) =>
+        !visible || (parent && visible.includes(parent)) || parent?.type === 'VariableDeclarator',
+    );
   };
+  const typesOf = (node: Node): Node[] => declarationsOf(node).flatMap(typeOf).flatMap(resolveAlias);
   return typesOf(callee).flatMap((type) =>
     'returnType' in type ? (type.returnType?.typeAnnotation ?? []) : [],
   );

@@ -1,14 +1,30 @@
 /** Replays a critical section with one of its calls failing. */
 import { withLockBudget } from '../../explore/budget.js';
 import { catchAround } from '../../explore/failures.js';
-import { usesOf } from '../../explore/key-context.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { methodOf } from '../../models/databases/queries.js';
-import { ancestorsOf, functionName, isFinallyBlock, isFunction, lastName, type Node } from '../../syntax.js';
+import {
+  ancestorsInFunction,
+  ancestorsOf,
+  functionName,
+  isFinallyBlock,
+  isFunction,
+  lastName,
+  type Node,
+} from '../../syntax.js';
 import { isMethodOfReply } from '../excludes/opaque-guards.js';
 import { promiseUseOf } from './promise-use.js';
-import { acquireSite, callsBelow, isUnderLock, locateEvent, openSection, type Section } from './section.js';
+import { replayWithFault } from './replays.js';
+import {
+  acquireSite,
+  callsBelow,
+  isUnderLock,
+  locateEvent,
+  openSection,
+  sitesBelow,
+  type Section,
+} from './section.js';
 
 /** The calls under the lock that can fail, except for those of the lock's own helpers. */
 export function listFallibleCalls(section: Section): TraceEvent[] {
@@ -32,7 +48,7 @@ export function listFallibleCalls(section: Section): TraceEvent[] {
 
 /** True for a call that a `catch` or `finally` makes, itself or through other functions. */
 export const isInCleanUp = (event: TraceEvent, { owner }: Section): boolean =>
-  [event.site, ...callsBelow(owner, locateEvent(event)).map(({ here }) => here)].some(isInErrorHandler);
+  sitesBelow(owner, locateEvent(event)).some(isInErrorHandler);
 
 /** Heuristic: awaited calls do I/O. Java and Python calls are all lowered as awaited, so accessors and timers are left out. */
 function mayFail(event: TraceEvent): boolean {
@@ -50,13 +66,8 @@ function mayFail(event: TraceEvent): boolean {
 
 export function replayWithFailure(section: Section, call: TraceEvent): Section | null {
   const calls = section.baselineTrace.events.filter(({ kind }) => kind === 'call');
-  const trace = section.replay({ failingCall: calls.indexOf(call) + 1 });
-  const keyState = trace.server.acquired.find(
-    ({ acquire }) => acquire.number === section.keyState.acquire.number,
-  );
-  return keyState
-    ? openSection({ ...section, baselineTrace: trace, keyState, uses: usesOf(trace, keyState) })
-    : null;
+  const failed = replayWithFault(section, { failingCall: calls.indexOf(call) + 1 });
+  return failed && openSection(failed);
 }
 
 /** The paths through those error handlers under a lock that name `exit` or a function that acquires a lock. */
@@ -69,29 +80,21 @@ export function exploreErrorHandlers(sections: readonly Section[]): Section[] {
       if (!handler || visited.has(handler) || isInCleanUp(call, section)) return [];
       visited.add(handler);
       if (![...identifiersIn(handler)].some((name) => names.has(name))) return [];
-      return (
-        withLockBudget(section.baselineTrace.context, section.keyState, () =>
-          replayWithFailure(section, call),
-        ) ?? []
-      );
+      const { baselineTrace, keyState } = section;
+      return withLockBudget(baselineTrace.context, keyState, () => replayWithFailure(section, call)) ?? [];
     }),
   );
 }
 
 function namesOfAcquire({ keyState }: Section): string[] {
   const site = acquireSite(keyState);
-  return [
-    lastName(site),
-    ...ancestorsOf(site)
-      .filter(isFunction)
-      .flatMap((fn) => functionName(fn) ?? []),
-  ];
+  const functions = ancestorsOf(site).filter(isFunction);
+  return [lastName(site), ...functions.flatMap((fn) => functionName(fn) ?? [])];
 }
 
 /** True inside a `catch` or `finally`. */
-export function isInErrorHandler(site: Node): boolean {
-  for (let node: Node | undefined = site; node && !isFunction(node); node = node.parent) {
-    if (node.parent?.type === 'CatchClause' || isFinallyBlock(node)) return true;
-  }
-  return false;
-}
+export const isInErrorHandler = (site: Node): boolean =>
+  !isFunction(site) &&
+  [site, ...ancestorsInFunction(site)].some(
+    (node) => node.parent?.type === 'CatchClause' || isFinallyBlock(node),
+  );

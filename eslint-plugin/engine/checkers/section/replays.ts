@@ -12,6 +12,13 @@ export function replayHolder(lock: KeyContext, change: Partial<Plan>): KeyContex
   return held ? { ...lock, ...keyOnPath(trace, held, lock.traces) } : null;
 }
 
+/** The same lock with a fault after its acquire. Of several acquires in a loop, this finds the very one. */
+export function replayWithFault(lock: KeyContext, fault: Partial<Plan>): KeyContext | null {
+  const trace = lock.replay(fault);
+  const held = trace.server.acquired.find(({ acquire }) => acquire.number === lock.keyState.acquire.number);
+  return held ? { ...lock, ...keyOnPath(trace, held, lock.traces) } : null;
+}
+
 /**
  * A run skips the functions of other files that do not lead to Redis. This one enters those that the calls name, so that nothing is
  * assumed about them.

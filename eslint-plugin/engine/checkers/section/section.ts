@@ -1,18 +1,20 @@
 /** A critical section: the part of one trace between an acquire and its release. */
 import { enclosingHandler } from '../../classify/behaviour.js';
+import { commandsWith, stepOf } from '../../classify/trace-queries.js';
 import {
   callStack,
-  hasEffect,
   stepIndexOf,
   type KeyContext,
+  type KeyUse,
   type Report,
 } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
+import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import type { DefectDetails } from '../../knowledge/defects.js';
-import { AFTER_COMMIT } from '../../knowledge/orms.js';
-import { queriesOf, type Query } from '../../models/databases/queries.js';
+import { AFTER_COMMIT, isBookkeepingName } from '../../knowledge/orms.js';
+import { isWrite, queriesOf, type Query } from '../../models/databases/queries.js';
 import { isSuffixOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains, lastName, type Node } from '../../syntax.js';
@@ -31,19 +33,20 @@ export interface Section extends KeyContext {
 export type Located = Pick<Command, 'site' | 'activation'>;
 
 export function openSection(key: KeyContext): Section {
-  const { baselineTrace, keyState, uses } = key;
-  const { acquire } = keyState;
-  const step = stepIndexOf(baselineTrace, acquire);
-  const release =
-    uses.find(
-      (use) =>
-        hasEffect(use, 'delete') &&
-        stepIndexOf(baselineTrace, use.command) === step &&
-        !runsAfterCommit(use.command),
-    )?.command ?? null;
-  const end = release?.eventIndex ?? baselineTrace.stepResults[step]?.events[1] ?? Infinity;
+  const { acquire } = key.keyState;
+  const sent = findReleaseInStep(key.baselineTrace, key.keyState, key.uses);
+  const release = sent && !runsAfterCommit(sent) ? sent : null;
+  const end = release?.eventIndex ?? stepOf(key.baselineTrace, acquire)?.events[1] ?? Infinity;
   return { ...key, release, owner: release && commonCall(acquire, release), start: acquire.eventIndex, end };
 }
+
+/** The delete of a key by the step that has acquired it. */
+export const findReleaseInStep = (
+  trace: Trace,
+  held: KeyState,
+  uses: readonly KeyUse[],
+): Command | undefined =>
+  commandsWith(uses, 'delete').find((each) => stepIndexOf(trace, each) === stepIndexOf(trace, held.acquire));
 
 /** The interpreter runs such a callback at once, so its place in the trace is not its real one. */
 const runsAfterCommit = (command: Command): boolean =>
@@ -64,6 +67,14 @@ export function callsBelow(caller: Activation | null, inner: Located): Activatio
   const calls = callStack(inner);
   return calls.slice(0, Math.max(0, caller ? calls.indexOf(caller) : 0));
 }
+
+/** A site, and the calls through which a caller reaches it, each in its own file. */
+export const sitesBelow = (caller: Activation | null, inner: Located): Node[] =>
+  [inner.site].concat(callsBelow(caller, inner).map(({ here }) => here));
+
+/** The call through which a caller reaches a site, in the caller's own file. */
+export const siteWithin = (caller: Activation | null, inner: Located): Node =>
+  callsBelow(caller, inner).at(-1)?.site ?? inner.site;
 
 /** The call through which a caller reaches a site, mapped into the analysed file. */
 export function siteIn(caller: Activation | null, inner: Located): Node {
@@ -126,6 +137,10 @@ export const queriesUnderLock = (section: Section): Query[] =>
   queriesOf(section.baselineTrace.run).filter(({ event, index }) =>
     isUnderLock(section, locateEvent(event), index),
   );
+
+/** True for a write or a commit, unless it only keeps a log or a cache. */
+export const changesRecord = (query: Query): boolean =>
+  (isWrite(query) || query.operation === 'commit') && !query.nouns.some(isBookkeepingName);
 
 /** Completes a finding with the calls through which its request acquires and releases. */
 export const describeOrder = (

@@ -1,7 +1,7 @@
 /** What the explored paths show of the work under a lock: its writes, the functions that it calls, and its releases. */
 import { keyOnPath } from '../../classify/key-on-path.js';
+import { commandsWith, isSettled } from '../../classify/trace-queries.js';
 import { runContended } from '../../explore/contended-run.js';
-import { hasEffect } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import { truth, UNDEFINED } from '../../interpreter/values.js';
 import { isBookkeepingName } from '../../knowledge/orms.js';
@@ -18,6 +18,7 @@ import {
   openSection,
   queriesUnderLock,
   siteIn,
+  siteWithin,
   type Located,
   type Section,
 } from './section.js';
@@ -70,8 +71,8 @@ export function traceWork(key: HeldKey, { traces, locks }: AnalysisResult): Trac
     .flatMap((baselineTrace) =>
       baselineTrace.server.acquired
         .filter(
-          ({ acquire: command }) =>
-            command.site === key.keyState.acquire.site && command.callStack.includes(acquire),
+          (held) =>
+            held.acquire.site === key.keyState.acquire.site && held.acquire.callStack.includes(acquire),
         )
         .map((keyState) => sectionOf({ baselineTrace, keyState })),
     )
@@ -122,20 +123,16 @@ export const expressionAt = (site: Node): Node => {
 function listReleaseCalls(section: Section): Node[] {
   const { uses, owner } = section;
   const working = queriesUnderLock(section)
-    .filter((query) => isWrite(query) && isWritingQuery(query) && isAwaited(query))
+    .filter((query) => isWrite(query) && isWritingQuery(query) && isSettled(query.event))
     .flatMap(({ event }) => callsBelow(owner, locateEvent(event)));
-  return uses
-    .filter((use) => hasEffect(use, 'delete', 'miss'))
-    .map(({ command }) => {
-      const worker = callsBelow(owner, command).find((call) => working.includes(call));
-      // `siteIn` would map another file's release back to the worker's call.
-      return worker && worker.module.tag !== ''
-        ? (callsBelow(worker, command).at(-1)?.site ?? command.site)
-        : siteIn(worker ?? owner, command);
-    });
+  return commandsWith(uses, 'delete', 'miss').map((command) => {
+    const worker = callsBelow(owner, command).find((call) => working.includes(call));
+    // `siteIn` would map another file's release back to the worker's call.
+    return worker && worker.module.tag !== ''
+      ? siteWithin(worker, command)
+      : siteIn(worker ?? owner, command);
+  });
 }
-
-const isAwaited = ({ event }: Query): boolean => event.scope.run.settledAt.has(event.result?.id ?? '');
 
 /** Includes the database writes that the work does not await, such as those with a callback. */
 const listAllWrites = (section: Section): Located[] => [
@@ -151,7 +148,7 @@ type Write = Located & { readonly eventIndex: number };
 export function listWrites(section: Section): Write[] {
   const { baselineTrace, keyState } = section;
   const { run, events, commands } = baselineTrace;
-  const awaited = queriesUnderLock(section).filter(isAwaited);
+  const awaited = queriesUnderLock(section).filter(({ event }) => isSettled(event));
   const waits = [...awaited.map(({ index }) => index), ...run.delays.map(({ eventIndex }) => eventIndex)];
   const writes: Write[] = [
     ...awaited

@@ -1,24 +1,15 @@
 /** Tells a lock that requests wait for from one that turns them away. Only in the second can the TTL be meant as a pause. */
-import { keyOnPath, type KeyOnPath } from '../../classify/key-on-path.js';
-import { tracesWithKey } from '../../classify/trace-index.js';
+import { listAcquisitions, type KeyOnPath } from '../../classify/key-on-path.js';
 import { runContended } from '../../explore/contended-run.js';
 import { flipBranch, type Trace } from '../../explore/trace.js';
 import { isSpecificPattern, symbolicKeyOf } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
-import { calledName, contains, isLoop } from '../../syntax.js';
+import { contains, isLoop, lastName } from '../../syntax.js';
 
 /** True if this request or another one in the file waits for the lock. */
 export function isWaitedFor(lock: KeyOnPath): boolean {
-  const { traces, keyState } = lock;
   if (waitsForLock(lock)) return true;
-  if (!isSpecificPattern(keyState.pattern)) return false;
-  return tracesWithKey(traces, keyState.pattern)
-    .filter(({ plan }) => !plan.branchOverrides)
-    .some((trace) =>
-      trace.server.acquired.some(
-        (other) => other.pattern === keyState.pattern && waitsForLock(keyOnPath(trace, other, traces)),
-      ),
-    );
+  const others = isSpecificPattern(lock.keyState.pattern) ? listAcquisitions(lock) : [];
+  return others.some((other) => !other.baselineTrace.plan.branchOverrides && waitsForLock(other));
 }
 
 /**
@@ -63,13 +54,8 @@ const RETRIES = /retry|backoff|waitFor|waitUntil/i;
 
 /** True for `await pRetry(() => acquire(key))`. A retry around the whole section repeats failed work instead. */
 function isRetriedExternally({ keyState: { acquire }, uses, baselineTrace }: KeyOnPath): boolean {
-  const isAround = ({ callStack }: Command, call: Command['site']): boolean => callStack.includes(call);
-  return baselineTrace.events.some(
-    ({ kind, site }) =>
-      kind === 'call' &&
-      site.type === 'CallExpression' &&
-      isAround(acquire, site) &&
-      RETRIES.test(calledName(site)) &&
-      !uses.some(({ command }) => isAround(command, site)),
-  );
+  return acquire.callStack
+    .filter((call) => RETRIES.test(lastName(call)))
+    .filter((call) => uses.every(({ command }) => !command.callStack.includes(call)))
+    .some((call) => baselineTrace.events.some(({ kind, site }) => kind === 'call' && site === call));
 }

@@ -3,7 +3,9 @@
  * identified by what is called, so a callback that is called from two places is the same work.
  */
 import { enclosingHandler } from '../../classify/behaviour.js';
-import { callStack, hasSameCalls, stepIndexOf } from '../../explore/key-context.js';
+import { settledAt, stepOf } from '../../classify/trace-queries.js';
+import { callStack, hasSameCalls } from '../../explore/key-context.js';
+import { lastSegment } from '../../explore/path.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
@@ -62,8 +64,8 @@ export function listWork(
   lock: KeyState,
   range?: readonly [number, number],
 ): Work[] {
-  const { events, commands, stepResults, run } = trace;
-  const [first, next] = range ?? stepResults[stepIndexOf(trace, attempt)]?.events ?? [0, events.length];
+  const { events, commands, run } = trace;
+  const [first, next] = range ?? stepOf(trace, attempt)?.events ?? [0, events.length];
   const onKey = commands.filter((command) => isOnKey(command, lock));
   // The same calls lock the next item of a loop.
   const locking = commands.filter(
@@ -146,15 +148,10 @@ function describeDataCommand(
 ): Description | null {
   const [{ receiver }, [key]] = [lock.acquire, values];
   if (kind !== 'call' || !receiver || !self || !key) return null;
-  const command = canonicalName(name.slice(name.lastIndexOf('.') + 1));
+  const command = canonicalName(lastSegment(name));
   const spec = commandSpec(command);
-  if (
-    !spec ||
-    spec.keys === 'none' ||
-    !derivesFrom(self, receiver) ||
-    symbolicKeyOf(key) === lock.symbolicKey
-  )
-    return null;
+  const isOnOtherKey = spec && spec.keys !== 'none' && symbolicKeyOf(key) !== lock.symbolicKey;
+  if (!isOnOtherKey || !derivesFrom(self, receiver)) return null;
   return {
     kind: 'command',
     ...withArguments(`${command} ${symbolicKeyOf(key)}`, values),
@@ -179,13 +176,13 @@ const preparesCommand = ({ result, self }: TraceEvent, locking: readonly Command
   );
 
 function describeCall(event: TraceEvent, start: number, { run }: Trace): Description {
-  const { callee, name, values, result } = event;
+  const { callee, name, values } = event;
   // A method or an arrow function that the run has skipped has no name, and would equal every other one of its file.
   const isNameless = callee?.kind === 'unknown' && callee.origin === 'import' && !callee.name;
   return {
     kind: isParameter(callee) ? 'callback' : 'call',
     ...withArguments(isNameless ? callee.id : callee ? calleePath(callee, name) : name, values),
-    end: run.settledAt.get(result?.id ?? '') ?? (endsByCallback(event) ? start : null),
+    end: settledAt(event) ?? (endsByCallback(event) ? start : null),
     isRead: queriesOf(run).some(
       (query) => query.event === event && query.isCertain && query.operation === 'read',
     ),

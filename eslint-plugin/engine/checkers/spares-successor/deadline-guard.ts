@@ -3,17 +3,13 @@ import type { KeyUse } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Value } from '../../interpreter/values.js';
 import type { KeyState } from '../../models/redis/server.js';
-import { contains, isFunction, type Node } from '../../syntax.js';
+import { ancestorsInFunction, contains } from '../../syntax.js';
 
 /**
  * True for `if (Date.now() < end) await redis.del(key)`, where `end` leaves a margin before the TTL. Without a margin, the
  * lock can expire before the DEL arrives.
  */
-export function isGuardedByDeadline(
-  { command: { site } }: KeyUse,
-  { ttl }: KeyState,
-  { run }: Trace,
-): boolean {
+export function isGuardedByDeadline({ command }: KeyUse, { ttl }: KeyState, { run }: Trace): boolean {
   if (!ttl) return false;
   const lease: ClockOffset =
     ttl.value.kind === 'constant'
@@ -24,9 +20,8 @@ export function isGuardedByDeadline(
     const [from, to] = [now && sinceClock(now), end && sinceClock(end)];
     if (!from || !to || from.amount !== 0 || from.length) return false;
     if (to.length !== lease.length || to.amount >= lease.amount) return false;
-    let around: Node | null | undefined = test;
-    while (around && around.type !== 'IfStatement' && !isFunction(around)) around = around.parent;
-    return around?.type === 'IfStatement' && contains(around.consequent, site);
+    const guard = test && [test, ...ancestorsInFunction(test)].find((node) => node.type === 'IfStatement');
+    return !!guard && contains(guard.consequent, command.site);
   });
 }
 

@@ -4,8 +4,10 @@
  */
 import { hasCall } from '../../classify/behaviour.js';
 import { isDeliberateRelease } from '../../classify/deliberate-release.js';
+import { replayExpiry } from '../../classify/key-on-path.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
+import { commandsOfStep, commandsWith, namesKey } from '../../classify/trace-queries.js';
 import { guardsCommand, readsValue } from '../../explore/control-dependence.js';
 import {
   callStack,
@@ -30,12 +32,12 @@ import type { Caveat } from '../../knowledge/basis.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isGenericName, isTakeoverName } from '../../knowledge/vocabulary.js';
 import { analyzeScript } from '../../lua/standalone/analyze.js';
-import { patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
+import { patternOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
 import { commonCall, siteIn } from '../section/section.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
-import { checkNonHolder } from './non-holder.js';
+import { describeNonHolder } from './non-holder.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report, restOn } = lock;
@@ -50,7 +52,7 @@ export function checkExpiredLease(lock: KeyContext): void {
   const [next] = later;
   if (!next) return;
   const from = next.command.number;
-  const early = replay({ interleaving: { at: from, when: 'expiredAndTaken' } });
+  const early = replayExpiry(lock, from);
   const harmful = damageToCompetitor(early, from, keyState);
   for (const use of harmful) {
     const exemption = findExemption(use, early, lock);
@@ -59,12 +61,11 @@ export function checkExpiredLease(lock: KeyContext): void {
       reportDamage(use, early, from, lock);
   }
   // A second DEL after the release deletes the next holder's lock.
-  for (const use of later) {
-    const { name, number } = use.command;
-    if (use.effect.kind !== 'miss' || comparesToken(use.command) || commandSpec(name)?.kind !== 'delete')
-      continue;
-    if (isDeliberateRelease(use.command, lock.baselineTrace, traces)) {
-      restOn('forcedChange', localSite(use.command));
+  for (const command of commandsWith(later, 'miss')) {
+    const { name, number } = command;
+    if (comparesToken(command) || commandSpec(name)?.kind !== 'delete') continue;
+    if (isDeliberateRelease(command, lock.baselineTrace, traces)) {
+      restOn('forcedChange', localSite(command));
       continue;
     }
     const next = replay({ interleaving: { at: number, when: 'takenAfterRelease' } });
@@ -77,36 +78,23 @@ export function checkExpiredLease(lock: KeyContext): void {
   for (const use of later) {
     if (isRepeatedAcquire(use, keyState) || isTakeover(use, keyState) || addsMissingTtl(use, later)) continue;
     const { command, effect } = use;
-    if (
-      command === next.command ||
-      reportedSites.has(command.site) ||
-      (effect.range && command.ownerChecks.length > 0) ||
-      !hasEffect(use, 'delete', 'extend', 'write')
-    )
-      continue;
-    const at = findLateWatch(command, later, lock)?.number ?? command.number;
-    const late = replay({ interleaving: { at, when: 'expiredAndTaken' } });
+    const isAtomic = effect.range && command.ownerChecks.length > 0;
+    const isJudged = command === next.command || reportedSites.has(command.site);
+    if (isAtomic || isJudged || !hasEffect(use, 'delete', 'extend', 'write')) continue;
+    const earlier = later.filter((other) => other.command.number < command.number);
+    const reads = commandsWith(earlier, 'read');
+    // A WATCH that follows the owner check does not notice that B has acquired in between.
+    const sinceRead = lock.baselineTrace.commands.slice((reads.at(-1) ?? command).number, command.number);
+    const late = replayExpiry(lock, (sinceRead.find(({ name }) => name === 'watch') ?? command).number);
     const [harm] = damageToCompetitor(late, command.number, keyState);
     if (harm?.command.site !== command.site) continue;
-    const step = stepIndexOf(late, command);
     // A read before the last write tested whether the key was free.
-    const written = later.findLast(
-      (other) => hasEffect(other, 'write') && other.command.number < command.number,
-    );
-    const ownerRead = later.find(
-      (other) =>
-        other.command.number > (written?.command.number ?? -1) &&
-        other.command.number < command.number &&
-        stepIndexOf(late, other.command) === step &&
-        hasEffect(other, 'read') &&
-        readsValue(other.command) &&
-        !isAcquireCheck(other.command, command, lock),
-    );
-    if (!ownerRead || effect.range) {
-      reportDamage(harm, late, command.number, lock);
-      continue;
-    }
-    report(describeClientCheck(harm, ownerRead.command, late, blameSite(command, effect.key)));
+    const written = commandsWith(earlier, 'write').at(-1)?.number ?? -1;
+    const ownerRead = reads
+      .filter((read) => read.number > written && stepIndexOf(late, read) === stepIndexOf(late, command))
+      .find((read) => readsValue(read) && !isAcquireCheck(read, command, lock));
+    if (!ownerRead || effect.range) reportDamage(harm, late, command.number, lock);
+    else report(describeClientCheck(harm, ownerRead, late, blameSite(command, effect.key)));
   }
 }
 
@@ -118,18 +106,6 @@ const listResultWrites = ({ baselineTrace, keyState, traces }: KeyContext): Node
       .flatMap((held) => usesOf(trace, held).filter((use) => recordsResult(use, held, trace)))
       .map(({ command }) => localSite(command)),
   );
-
-/** A WATCH that follows the owner check does not notice that B has acquired in between. */
-function findLateWatch(
-  command: Command,
-  uses: readonly KeyUse[],
-  { baselineTrace }: KeyContext,
-): Command | undefined {
-  const read = uses.findLast((use) => hasEffect(use, 'read') && use.command.number < command.number)?.command;
-  return (
-    read && baselineTrace.commands.slice(read.number, command.number).find(({ name }) => name === 'watch')
-  );
-}
 
 /** The finding for a change of B's lock that follows an owner check in the client. */
 export const describeClientCheck = (
@@ -145,10 +121,11 @@ export const describeClientCheck = (
 });
 
 /** The assumption under which a command that changes B's lock is no defect. */
-function findExemption(use: KeyUse, faultTrace: Trace, { keyState, traces }: KeyContext): Caveat | null {
+function findExemption(use: KeyUse, faultTrace: Trace, lock: KeyContext): Caveat | null {
+  const { keyState, traces } = lock;
   if (isTakeover(use, keyState) || isDeliberateRelease(use.command, faultTrace, traces))
     return 'forcedChange';
-  if (isGenericDelete(use, keyState, traces)) return 'otherKeys';
+  if (isGenericDelete(use, lock)) return 'otherKeys';
   return isGuardedByDeadline(use, keyState, faultTrace) ? 'releasedInTime' : null;
 }
 
@@ -181,20 +158,12 @@ const isTakeover = (use: KeyUse, { acquire }: KeyState): boolean =>
   (hasEffect(use, 'write') || acquire.number < 0 || entryOf(use.command) !== entryOf(acquire));
 
 /** Beside a guarded release, a general-purpose `del(key)` serves other keys. */
-const isGenericDelete = (
-  { command, effect }: KeyUse,
-  { acquire, symbolicKey }: KeyState,
-  traces: readonly Trace[],
-): boolean =>
-  entryOf(command) !== entryOf(acquire) &&
+const isGenericDelete = ({ command, effect }: KeyUse, { keyState, traces }: KeyContext): boolean =>
+  entryOf(command) !== entryOf(keyState.acquire) &&
   callerNames(command).length > 0 &&
   callerNames(command).every(isGenericName) &&
   !hasLockWord(patternOf(effect.key)) &&
-  traces.some(({ commands }) =>
-    commands.some(
-      (other) => comparesToken(other) && other.effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey),
-    ),
-  );
+  traces.some(({ commands }) => commands.some((other) => comparesToken(other) && namesKey(other, keyState)));
 
 export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyContext): void {
   const { uses, report } = lock;
@@ -208,11 +177,8 @@ export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock:
     if (looksGuarded(use)) lock.restOn('guardNotFollowed', localSite(command));
     return;
   }
-  const read = faultTrace.commands.find(
-    (other) =>
-      stepIndexOf(faultTrace, other) === stepIndexOf(faultTrace, command) &&
-      guardsCommand(other, command, faultTrace) &&
-      !isAcquireCheck(other, command, lock),
+  const read = commandsOfStep(faultTrace, command).find(
+    (other) => guardsCommand(other, command, faultTrace) && !isAcquireCheck(other, command, lock),
   );
   if (read) {
     // The client checked the owner, and the command checks that the value is unchanged.
@@ -228,13 +194,8 @@ export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock:
     isAcquireName(callerNames(command)[0]);
   if (storesNewToken) report({ defect: 'setWithoutNx', site, faultTrace });
   else if (!hasEffect(use, 'delete')) report({ defect: 'blindRenew', site, faultTrace });
-  else if (refusedRelease || !checkNonHolder(use, lock))
-    report({
-      defect: refusedRelease ? 'deleteAfterLost' : 'blindDelete',
-      site,
-      related: refusedRelease,
-      faultTrace,
-    });
+  else if (refusedRelease) report({ defect: 'deleteAfterLost', site, related: refusedRelease, faultTrace });
+  else report(describeNonHolder(use, lock) ?? { defect: 'blindDelete', site, faultTrace });
 }
 
 /** No rule reports a command behind a comparison or an unknown condition, since that may never hold. */

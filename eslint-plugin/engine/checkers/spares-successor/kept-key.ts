@@ -2,17 +2,11 @@
  * Checks code that takes a lock's key from state which the holder has written, as a shutdown hook or a shared heartbeat does. That
  * state is empty between requests, so the code is run while A works.
  */
+import { commandsWith, listUnreached } from '../../classify/trace-queries.js';
 import { readsValue } from '../../explore/control-dependence.js';
-import {
-  damageToCompetitor,
-  entryOf,
-  hasEffect,
-  usesOf,
-  type LockContext,
-} from '../../explore/key-context.js';
+import { damageToCompetitor, entryOf, usesOf, type LockContext } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import { keyOfRequest } from '../../explore/overlap.js';
-import { unreachedBy } from '../../explore/path.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Step, Trace } from '../../explore/trace.js';
@@ -50,7 +44,7 @@ function mayTakeKeyFromState(trace: Trace): boolean {
     return false;
   const releases = nodesWithin(first.entry.node, scanOf(context).releaseCalls);
   return (
-    unreachedBy([{ trace }], releases).length > 0 ||
+    listUnreached([trace], releases).length > 0 ||
     commands.some(({ effects }) => effects.some(({ key }) => key.kind === 'unknown' && !dependsOnInput(key)))
   );
 }
@@ -73,7 +67,7 @@ function runMeanwhile(step: Step, alone: Trace, lock: LockContext): Trace {
   const uses = (held ? usesOf(trace, held) : []).filter(
     ({ command }) => entryOf(command) !== entryOf(keyState.acquire),
   );
-  const change = uses.find((use) => hasEffect(use, 'delete', 'extend'))?.command;
+  const [change] = commandsWith(uses, 'delete', 'extend');
   if (!change || alone.commands.some(({ effects }) => effects.some(({ key }) => key.id === keyState.key.id)))
     return trace;
   if (callerNames(change).some(isTakeoverName)) {
@@ -99,8 +93,7 @@ function noteUnreachedReleases(
       : [],
   );
   if (lists.length === 0) return;
-  const paths = traces.map((trace) => ({ trace }));
-  for (const call of unreachedBy(paths, scanOf(baselineTrace.context).releaseCalls)) {
+  for (const call of listUnreached(traces, scanOf(baselineTrace.context).releaseCalls)) {
     const sources = ancestorsOf(call).flatMap((node) =>
       node.type === 'ForOfStatement' ? node.right : node.type === 'CallExpression' ? node.callee : [],
     );

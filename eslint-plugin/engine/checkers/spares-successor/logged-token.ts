@@ -1,17 +1,12 @@
 /** Reports a lock token in a log, whose readers could release the lock with it. */
+import { listRandomParts } from '../../classify/stored-value.js';
 import { expressionOf } from '../../explore/expressions.js';
 import type { KeyContext } from '../../explore/key-context.js';
-import { leavesOf, type Value } from '../../interpreter/values.js';
+import type { Value } from '../../interpreter/values.js';
 
-export function checkLoggedToken({
-  skips,
-  baselineTrace,
-  keyState: { value: token },
-  traces,
-  report,
-}: KeyContext): void {
-  if (skips.has('loggedToken')) return;
-  if (!isSecret(token)) return;
+export function checkLoggedToken({ skips, baselineTrace, keyState, traces, report }: KeyContext): void {
+  const token = keyState.value;
+  if (skips.has('loggedToken') || !isSecret(token)) return;
   for (const trace of [baselineTrace, ...traces])
     for (const log of trace.events)
       if (log.kind === 'log' && log.values.some((value) => reveals(value, token)))
@@ -19,10 +14,7 @@ export function checkLoggedToken({
 }
 
 /** A per-process id is meant to be logged. */
-const isSecret = (token: Value): boolean =>
-  leavesOf(token).some(
-    (leaf) => leaf.kind === 'fresh' && leaf.source === 'unique' && leaf.created === 'perRequest',
-  );
+const isSecret = (token: Value): boolean => listRandomParts(token).some(({ source }) => source === 'unique');
 
 /** Functions whose result contains their whole input. */
 const FORMATTERS = /(?:^|\.)(?:stringify|inspect|format|String|toString|trim|valueOf)$/;

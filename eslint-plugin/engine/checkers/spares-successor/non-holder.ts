@@ -1,7 +1,8 @@
 /** Recognises a delete by a request that cannot be the holder, because every holder releases the lock itself. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { tracesWithKey } from '../../classify/trace-index.js';
-import { callStack, hasEffect, usesOf, type KeyContext, type KeyUse } from '../../explore/key-context.js';
+import { listAcquisitions } from '../../classify/key-on-path.js';
+import { entryCallOf } from '../../classify/trace-queries.js';
+import { hasEffect, type KeyContext, type KeyUse, type Report } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { identifiersIn } from '../../interpreter/facts.js';
@@ -17,7 +18,7 @@ const mayActForHolder = (name = ''): boolean =>
 
 /** True if the request that acquires the key may call the function that deletes it, on a path that no run took. */
 function mayBeCalledByHolder(deletion: Command, acquire: Command): boolean {
-  const [deleter, holder] = [deletion, acquire].map((each) => callStack(each).findLast(({ fn }) => fn));
+  const [deleter, holder] = [deletion, acquire].map(entryCallOf);
   if (!deleter?.fn || !holder?.fn) return false;
   // A closure of the acquiring function belongs to that request, whoever calls it later.
   const { fn: acquirer } = acquire.activation;
@@ -29,37 +30,23 @@ function mayBeCalledByHolder(deletion: Command, acquire: Command): boolean {
   return deleter.fn !== holder.fn && reached.has(deleter.fn);
 }
 
-/** @returns true if it reported the delete */
-export function checkNonHolder(
-  { command, effect }: KeyUse,
-  { baselineTrace, keyState, traces, report }: KeyContext,
-): boolean {
+/** Null if the request may be the holder. */
+export function describeNonHolder({ command, effect }: KeyUse, lock: KeyContext): Report | null {
+  const { baselineTrace, keyState } = lock;
   const { pattern } = keyState;
-  if (
-    !isAcquiredElsewhere(keyState) ||
-    !isSpecificPattern(pattern) ||
-    mayActForHolder(callerNames(command).at(-1))
-  )
-    return false;
-  const holds = tracesWithKey(traces, pattern).flatMap((trace) =>
-    trace.server.acquired.flatMap((held) =>
-      held.pattern === pattern ? { held, uses: usesOf(trace, held) } : [],
-    ),
-  );
+  if (!isAcquiredElsewhere(keyState) || !isSpecificPattern(pattern)) return null;
+  if (mayActForHolder(callerNames(command).at(-1))) return null;
+  const holders = listAcquisitions(lock);
   const site = acquireSite({ acquire: command, key: effect.key });
-  const isSelfContained = holds.every(
-    ({ held, uses }) =>
+  const isSelfContained = holders.every(
+    ({ keyState: held, uses }) =>
       uses.some((use) => hasEffect(use, 'delete')) &&
       !mayBeCalledByHolder(command, held.acquire) &&
       !uses.some((use) => use.command.callStack.includes(site)),
   );
-  const [first] = holds;
+  const [first] = holders;
   const isHeldElsewhere = baselineTrace.context.crossFile?.selfReleased?.has(sharedPattern(pattern) ?? '');
-  if (!isSelfContained || !(first ?? isHeldElsewhere)) return false;
-  report({
-    defect: 'releaseByNonHolder',
-    site,
-    details: { acquire: first ? acquireSite(first.held) : site, release: site },
-  });
-  return true;
+  if (!isSelfContained || !(first ?? isHeldElsewhere)) return null;
+  const acquire = first ? acquireSite(first.keyState) : site;
+  return { defect: 'releaseByNonHolder', site, details: { acquire, release: site } };
 }

@@ -1,6 +1,7 @@
 /** Recognises locks whose owner is a process and not a request, so that an id of the process is the right value. */
+import { commandsWith, entryCallOf } from '../../classify/trace-queries.js';
 import { eventIds, runContended } from '../../explore/contended-run.js';
-import { callStack, hasEffect, type KeyContext } from '../../explore/key-context.js';
+import type { KeyContext } from '../../explore/key-context.js';
 import { routeHandlerOf } from '../../interpreter/external-calls.js';
 import { tokenSourcesOf } from './token-sources.js';
 import { isMainLoop, runsInPool } from './two-requests/concurrency.js';
@@ -11,8 +12,8 @@ export function isOwnedByProcess(lock: KeyContext): boolean {
   const { acquire } = keyState;
   const sources = tokenSourcesOf(keyState);
   if (!sources.has('host') || !(sources.has('pid') || sources.has('clock'))) return false;
-  const release = uses.find((use) => hasEffect(use, 'delete'))?.command;
-  const entry = callStack(acquire).findLast(({ fn }) => fn);
+  const [release] = commandsWith(uses, 'delete');
+  const entry = entryCallOf(acquire);
   const isStartedOnce = !runsInPool(acquire) && !routeHandlerOf(acquire.activation);
   return (
     lifetime === 'leadership' ||

@@ -1,9 +1,11 @@
 /** Makes the work or the release fail, and checks the releases in the `catch` that then runs. */
+import { commandsWith } from '../../classify/trace-queries.js';
 import { catchAround, lastCallCaughtBy } from '../../explore/failures.js';
-import { comparesToken, hasEffect, usesOf, type KeyContext } from '../../explore/key-context.js';
+import { comparesToken, type KeyContext } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import type { Plan } from '../../explore/trace.js';
 import type { Node } from '../../syntax.js';
+import { replayWithFault } from '../section/replays.js';
 import { checkExpiredLease } from './expired-lease.js';
 
 export function checkReleaseAfterFailure(lock: KeyContext): void {
@@ -12,39 +14,26 @@ export function checkReleaseAfterFailure(lock: KeyContext): void {
 
 /** The lock on each path through a `catch`. */
 export function listFailurePaths(lock: KeyContext): KeyContext[] {
-  const { baselineTrace, keyState, replay } = lock;
-  const clauses = new Set([...scanOf(baselineTrace.context).catches, ...listReleaseHandlers(lock)]);
+  const clauses = new Set([...scanOf(lock.baselineTrace.context).catches, ...listReleaseHandlers(lock)]);
   return [...clauses].flatMap((clause) => {
     const fault = faultBefore(clause, lock);
-    const failed = fault && replay(fault);
-    const held = failed?.server.acquired.find(({ acquire }) => acquire.number === keyState.acquire.number);
-    if (!failed || !held) return [];
-    return {
-      ...lock,
-      baselineTrace: failed,
-      keyState: held,
-      uses: usesOf(failed, held),
-      replay: (change) => replay({ ...fault, ...change }),
-    };
+    return (fault && replayWithFault(lock, fault)) ?? [];
   });
 }
 
 /** The handlers of a failed release that have lock code of their own. An imported helper may fall back to a plain DEL there. */
 const listReleaseHandlers = ({ uses }: KeyContext): Node[] =>
-  uses
-    .filter((use) => hasEffect(use, 'delete') && comparesToken(use.command))
-    .flatMap(({ command: { activation, site } }) =>
+  commandsWith(uses, 'delete')
+    .filter(comparesToken)
+    .flatMap(({ activation, site }) =>
       scanOf(activation.module).catches.filter((clause) => clause === catchAround(site)),
     );
 
 /** The fault that makes a `catch` run while A holds the lock: a failing release, or else failing work. */
 function faultBefore(clause: Node, { baselineTrace, keyState, uses }: KeyContext): Partial<Plan> | null {
   const release = uses.find(({ command }) => comparesToken(command) && catchAround(command.site) === clause);
-  if (release) {
-    const { number } = release.command;
-    return { outage: [number, number + 1] };
-  }
-  const end = uses.find((use) => hasEffect(use, 'delete'))?.command;
+  if (release) return { outage: [release.command.number, release.command.number + 1] };
+  const [end] = commandsWith(uses, 'delete');
   const failingCall =
     lastCallCaughtBy(clause, baselineTrace, [keyState.acquire, end]) ??
     lastCallCaughtBy(clause, baselineTrace, [keyState.acquire]);

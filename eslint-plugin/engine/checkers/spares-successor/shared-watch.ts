@@ -1,26 +1,16 @@
 /** Reports WATCH on a shared connection: another request's EXEC cancels it, so the DEL can remove B's lock. */
-import { hasEffect, stepIndexOf, type LockContext } from '../../explore/key-context.js';
+import { commandsOfStep, commandsWith } from '../../classify/trace-queries.js';
+import type { KeyContext } from '../../explore/key-context.js';
 import { readVariable } from '../../interpreter/patterns.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
 import { unwrapExpression } from '../../syntax.js';
 
-export function checkSharedWatch({
-  baselineTrace,
-  keyState,
-  uses,
-  report,
-}: Pick<LockContext, 'baselineTrace' | 'keyState' | 'uses' | 'report'>): void {
-  for (const use of uses) {
-    const { command } = use;
-    if (!hasEffect(use, 'delete') || command.name !== 'del') continue;
-    const watch = baselineTrace.commands.find(
-      (other) =>
-        other.name === 'watch' &&
-        other.number < command.number &&
-        stepIndexOf(baselineTrace, other) === stepIndexOf(baselineTrace, command) &&
-        other.args.some((key) => symbolicKeyOf(key) === keyState.symbolicKey),
-    );
+export function checkSharedWatch({ baselineTrace, keyState, uses, report }: KeyContext): void {
+  for (const command of commandsWith(uses, 'delete').filter(({ name }) => name === 'del')) {
+    const watch = commandsOfStep(baselineTrace, command)
+      .filter(({ name, number }) => name === 'watch' && number < command.number)
+      .find(({ args }) => args.some((key) => symbolicKeyOf(key) === keyState.symbolicKey));
     // Devvit's `watch` returns a transaction, which no other request has.
     if (watch?.reply && watch.reply === command.receiver) continue;
     const sent = watch && baselineTrace.events[watch.eventIndex];

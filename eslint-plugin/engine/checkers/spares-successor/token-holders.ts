@@ -22,11 +22,8 @@ export const listTokenHolders = (key: HeldKey): TokenHolder[] => listHolders(key
 export const listKeyHolders = (key: HeldKey): TokenHolder[] => listHolders(key, key.keyState.key);
 
 function listHolders(key: HeldKey, wanted: Value): TokenHolder[] {
-  const {
-    owner,
-    release,
-    keyState: { acquire },
-  } = sectionOf(key);
+  const { owner, release } = sectionOf(key);
+  const { acquire } = key.keyState;
   const find = (node: Node, value: Value | undefined): TokenHolder[] => {
     if (value?.kind === 'promise') return find(node, value.value);
     if (value?.id === wanted.id) return [{ node, property: null }];
@@ -39,17 +36,13 @@ function listHolders(key: HeldKey, wanted: Value): TokenHolder[] {
     });
   };
   const listAt = (command: Command): TokenHolder[] => {
-    const { site, args, result, self } = callsBelow(owner, command).at(-1) ?? {
-      site: command.site,
-      args: command.written,
-      result: undefined,
-      self: undefined,
-    };
+    const helper = callsBelow(owner, command).at(-1);
+    const { site, args } = helper ?? { site: command.site, args: command.written };
     if (site?.type !== 'CallExpression') return [];
     return [
       ...site.arguments.flatMap((argument, index) => find(argument, args[index])),
-      ...(command === acquire ? find(site, result) : []),
-      ...(site.callee.type === 'MemberExpression' ? find(site.callee.object, self) : []),
+      ...(command === acquire ? find(site, helper?.result) : []),
+      ...(site.callee.type === 'MemberExpression' ? find(site.callee.object, helper?.self) : []),
     ];
   };
   return [...listAt(acquire), ...(release ? listAt(release) : [])];

@@ -1,8 +1,9 @@
 /** Finds the call in the analysed file that is responsible for a lock's value. */
+import { listVariableParts } from '../../classify/stored-value.js';
 import { argumentsOf } from '../../explore/arguments.js';
 import { callStack, type Report } from '../../explore/key-context.js';
 import { blameSite, localSite } from '../../explore/sites.js';
-import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { derivesFrom } from '../../interpreter/values.js';
 import { isRawMethod } from '../../knowledge/command-aliases.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { defineScan } from '../../scans.js';
@@ -44,26 +45,16 @@ function findValueOrigin(keyState: KeyState): Pick<Report, 'site' | 'part'> {
     found = { site: at.site, part: given };
     name = nameAt(given);
   }
-  return activation.module.tag === '' || found.part
-    ? found
-    : (findHelperCall(keyState) ?? findConstructorArgument(keyState) ?? found);
-}
-
-/** Finds a call such as `acquire({ key, owner: row.id })`, which passes the value to another file's helper. */
-function findHelperCall(keyState: KeyState): Pick<Report, 'site'> | null {
-  const site = localSite(keyState.acquire);
-  return storesArgumentOf(keyState, site) ? { site } : null;
+  if (activation.module.tag === '' || found.part) return found;
+  // A call such as `acquire({ key, owner: row.id })` passes the value to another file's helper.
+  const call = localSite(acquire);
+  return storesArgumentOf(keyState, call) ? { site: call } : (findConstructorArgument(keyState) ?? found);
 }
 
 /** True if the value is built from what a call on the acquire's stack passes, other than constants and parts of the key. */
 export function storesArgumentOf({ key, value, acquire }: KeyState, site: Node): boolean {
-  const given =
-    callStack(acquire)
-      .find((call) => call.site === site)
-      ?.args.flatMap(leavesOf) ?? [];
-  return given.some(
-    (part) => part.kind !== 'constant' && derivesFrom(value, part) && !derivesFrom(key, part),
-  );
+  const args = callStack(acquire).find((call) => call.site === site)?.args ?? [];
+  return args.flatMap(listVariableParts).some((part) => derivesFrom(value, part) && !derivesFrom(key, part));
 }
 
 /** Finds the `'refunds'` of `new Guard(key, 'refunds')`, where another file's class stores that field as its token. */

@@ -1,7 +1,9 @@
 /** What a lock's value is made of, and whether that can be equal for two requests. */
+import { containsFreshRandom, isClockReading, listVariableParts } from '../../classify/stored-value.js';
 import { initialValue } from '../../explore/key-context.js';
 import {
   derivesFrom,
+  hasFresh,
   hasUnknownSpread,
   leavesOf,
   somePart,
@@ -68,18 +70,14 @@ const isCounted = (token: Value): boolean =>
       token.origin === 'computed' &&
       token.from.some((part) => part.kind === 'constant' && typeof part.value === 'number');
 
+const WEAK_SOURCES = ['clock', 'random', 'pid', 'host', 'counter'] as const;
 const CHANGING = ['clock', 'counter', 'random'] as const;
 
 /** True if two concurrent requests would store different values. */
 export function isUnique(sources: TokenSources): boolean {
   if (sources.has('unique') || sources.has('external')) return true;
-  const changes = CHANGING.some((source) => sources.has(source));
-  return (
-    (sources.has('shared') && changes) ||
-    (sources.has('random') &&
-      sources.size > 1 &&
-      ['clock', 'pid', 'counter', 'host'].some((source) => sources.has(source as FreshSource)))
-  );
+  if (sources.has('shared') && CHANGING.some((source) => sources.has(source))) return true;
+  return sources.has('random') && WEAK_SOURCES.some((source) => source !== 'random' && sources.has(source));
 }
 
 /** `Math.random()` is predictable, but practically never collides, so only `strict` reports it. */
@@ -96,16 +94,9 @@ const passesPlainObject = ({ value, acquire }: KeyState): boolean =>
 function isStoredAsObjectTag(keyState: KeyState): boolean {
   const { value, acquire } = keyState;
   if (passesPlainObject(keyState)) return acquire.client === 'ioredis';
-  return (
-    acquire.written[1] === value &&
-    value.kind === 'promise' &&
-    acquire.library === null &&
-    isOwnPromise(value)
-  );
+  // The promise of a command may be the result of a `get` that only looks like one, so it needs a generated part.
+  return acquire.written[1] === value && value.kind === 'promise' && !acquire.library && hasFresh(value);
 }
-
-/** The promise of a command may be the result of a `get` that only looks like one. */
-const isOwnPromise = (promise: Value): boolean => leavesOf(promise).some(({ kind }) => kind === 'fresh');
 
 /** The defect that the value shows by itself. A value of unknown origin has none. */
 export function valueDefectOf(keyState: KeyState): Defect | null {
@@ -115,7 +106,7 @@ export function valueDefectOf(keyState: KeyState): Defect | null {
   if (sources.has('shared')) return 'sharedToken';
   const made = [...sources].filter((source) => source !== 'same' && source !== 'id');
   if (made.length > 0) return 'weakToken';
-  const parts = leavesOf(keyState.value).filter(({ kind }) => kind !== 'constant');
+  const parts = listVariableParts(keyState.value);
   if (parts.length === 0) return 'fixedValue';
   // A part that was not followed is an id only if it comes from the request's input, or is named as one.
   const isId = (part: Value): boolean =>
@@ -162,17 +153,13 @@ export function makerOf(keyState: KeyState): TokenMaker {
 
 /** True if a reading of the clock reaches the value to the second or finer. The day is the same for a late holder and the next one. */
 const hasExactTime = (value: Value): boolean =>
-  somePart(
-    value,
-    (part) => part.kind === 'fresh' && part.source === 'clock',
-    (part) => {
-      if (part.kind === 'object') return part.properties.values();
-      if (part.kind !== 'unknown') return part.kind === 'template' ? part.parts : null;
-      const [, divisor] = part.from;
-      const isToSeconds = part.name === '/' && divisor?.kind === 'constant' && Number(divisor.value) <= 1000;
-      return isToSeconds || keepsPrecision(part.name) ? part.from : null;
-    },
-  );
+  somePart(value, isClockReading, (part) => {
+    if (part.kind === 'object') return part.properties.values();
+    if (part.kind !== 'unknown') return part.kind === 'template' ? part.parts : null;
+    const [, divisor] = part.from;
+    const isToSeconds = part.name === '/' && divisor?.kind === 'constant' && Number(divisor.value) <= 1000;
+    return isToSeconds || keepsPrecision(part.name) ? part.from : null;
+  });
 
 /** True for `${host}-${uuid}`.slice(0, 12), which may lose its generated part. */
 export const isCutFromParts = (value: Value): boolean =>
@@ -218,10 +205,7 @@ const isElement = ({ origin, name }: Unknown): boolean => origin === 'member' &&
 const isRandomPerRequest = (value: Value): boolean =>
   value.kind === 'unknown'
     ? isElement(value) && value.from.some(isRandomPerRequest)
-    : value.kind === 'fresh' &&
-      value.created === 'perRequest' &&
-      !value.approximation &&
-      RANDOM_SOURCES.has(value.source);
+    : value.kind === 'fresh' && !value.approximation && containsFreshRandom(value);
 
 export interface Token {
   /** It has a globally unique part. */
@@ -237,10 +221,8 @@ export interface Token {
 /** Describes the stored value, for messages and fixes. */
 export function tokenOf(keyState: KeyState): Token {
   const sources = tokenSourcesOf(keyState);
-  const weak = (['clock', 'random', 'pid', 'host', 'counter'] as const).find((source) => sources.has(source));
+  const weak = WEAK_SOURCES.find((source) => sources.has(source));
   const inKey = new Set(leavesOf(keyState.key).map(({ id }) => id));
-  const followsFromKey = leavesOf(keyState.value).every(
-    ({ kind, id }) => kind === 'constant' || inKey.has(id),
-  );
+  const followsFromKey = listVariableParts(keyState.value).every(({ id }) => inKey.has(id));
   return { isUnique: sources.has('unique'), isOwn: isUnique(sources), followsFromKey, weak: weak ?? null };
 }

@@ -1,7 +1,8 @@
 /** Reports a value that is fixed, weak or a business id. A token that is shared is found by running two requests. */
-import { isSameRequest } from '../../classify/behaviour.js';
+import { isOfHolder } from '../../classify/behaviour.js';
 import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
 import { keyOnPath } from '../../classify/key-on-path.js';
+import { isGivenAway } from '../../classify/stored-value.js';
 import {
   comparesToken,
   creationKind,
@@ -14,7 +15,7 @@ import {
 } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import type { Trace } from '../../explore/trace.js';
-import { derivesFrom, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
+import { isParameter, leavesOf, type Value } from '../../interpreter/values.js';
 import type { Caveat } from '../../knowledge/basis.js';
 import { isOwnerName } from '../../knowledge/vocabulary.js';
 import { dependsOnInput, patternOf } from '../../models/redis/keys.js';
@@ -75,16 +76,14 @@ export function findTokenExemption(lock: KeyContext): Caveat | null {
  * True for the `driver` of `assign(ride, driver)`, which the request stores and also hands to its work. A caller's callback does not
  * count, because it may need the token itself.
  */
-export function isInputOfWork(
-  { baselineTrace, keyState: { acquire, value } }: KeyContext,
-  release: Command,
-): boolean {
+export function isInputOfWork(lock: KeyContext, release: Command): boolean {
+  const { value } = lock.keyState;
   return (
     value.kind === 'unknown' &&
     isParameter(value) &&
     !isOwnerName(value.name) &&
-    isSameRequest(release, acquire, baselineTrace) &&
-    baselineTrace.events.some(
+    isOfHolder(release, lock) &&
+    lock.baselineTrace.events.some(
       ({ kind, callee, values }) =>
         kind === 'call' && !isParameter(callee) && values.flatMap(leavesOf).some(({ id }) => id === value.id),
     )
@@ -92,21 +91,11 @@ export function isInputOfWork(
 }
 
 /** True if another function compares its caller's token, and the acquire lets no caller learn the value that it generated. */
-function cannotGetToken({ command }: KeyUse, { keyState, baselineTrace }: KeyContext): boolean {
-  const { acquire, value } = keyState;
+function cannotGetToken({ command }: KeyUse, lock: KeyContext): boolean {
+  const { acquire, value } = lock.keyState;
   const generated = leavesOf(value).filter((part) => part.kind === 'fresh' && part.created === 'perRequest');
-  const isPassedOn = baselineTrace.events.some(
-    ({ kind, values }, index) =>
-      index !== acquire.eventIndex &&
-      kind !== 'log' &&
-      values.flatMap(leavesOf).some((each) => generated.some((part) => derivesFrom(each, part))),
-  );
-  return (
-    generated.length > 0 &&
-    !isPassedOn &&
-    comparesToken(command) &&
-    !isSameRequest(command, acquire, baselineTrace)
-  );
+  const isKept = generated.length > 0 && !isGivenAway(generated, lock.baselineTrace, [acquire]);
+  return isKept && comparesToken(command) && !isOfHolder(command, lock);
 }
 
 /** `JSON.stringify({ ...lock, expiresAt })` keeps the token that was there. */

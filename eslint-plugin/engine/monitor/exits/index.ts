@@ -7,23 +7,16 @@ import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checker
 import { locateEvent, siteIn, type Section } from '../../checkers/section/section.js';
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
 import { isHeartbeat, runsAtExit } from '../../classify/behaviour.js';
-import { containsFreshRandom } from '../../classify/stored-value.js';
+import { isGivenAway, listRandomParts } from '../../classify/stored-value.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
+import { actsOn, commandsWith, isSettled } from '../../classify/trace-queries.js';
 import { runContended } from '../../explore/contended-run.js';
 import { catchAround } from '../../explore/failures.js';
-import {
-  hasEffect,
-  hasSameCalls,
-  initialValue,
-  recordsResult,
-  usesOf,
-  type KeyUse,
-} from '../../explore/key-context.js';
+import { hasEffect, hasSameCalls, initialValue, recordsResult, usesOf } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
-import { derivesFrom, leavesOf } from '../../interpreter/values.js';
 import { isReleaseName } from '../../knowledge/vocabulary.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import type { KeyState } from '../../models/redis/server.js';
@@ -42,11 +35,7 @@ export const everyExitReleases: Invariant = (request) => {
     return [{ gap: 'endsHeld', path: main }];
   if (main.lifetime !== 'section') return [];
   if (main.release && runsAtExit(main.release) && !runsAtExit(main.keyState.acquire))
-    return [
-      isLeftToCaller(request)
-        ? { basis: 'callerReleases', path: main }
-        : { gap: 'releasedAtExit', path: main },
-    ];
+    return [judgeExitHook(main)];
   if (!main.owner?.fn || main.baselineTrace.plan.failingCall) return judgeOpenSection(request);
   return distinctSections.flatMap((path) => {
     const early = runExits(path, listKnownRuns(path, neighbours)).flatMap((run) => judgeExit(run, path));
@@ -56,9 +45,11 @@ export const everyExitReleases: Invariant = (request) => {
   });
 };
 
-/** True for a helper that registers an exit hook as a precaution, and returns before any work. */
-const isLeftToCaller = ({ main }: Request): boolean =>
-  !describeCourse(main).work.some(({ result }) => main.baselineTrace.run.settledAt.has(result?.id ?? ''));
+/** A helper that returns before any work registers its exit hook only as a precaution, and leaves the release to its caller. */
+const judgeExitHook = (path: Section): Outcome =>
+  describeCourse(path).work.some(isSettled)
+    ? { gap: 'releasedAtExit', path }
+    : { basis: 'callerReleases', path };
 
 /** The explored paths, and those on which a second lock inside this one is refused. */
 const listKnownRuns = (path: Section, neighbours: readonly Section[]): Trace[] => [
@@ -90,12 +81,10 @@ function judgeExit({ trace, exit, skipsRelease }: ExitRun, path: Section): Outco
 }
 
 /** A hook that frees all locks when the process ends does not stand in for the release of a request. */
-const isOwnRelease = (use: KeyUse): boolean => hasEffect(use, 'delete') && !runsAtExit(use.command);
-
 function findKeyStillHeld(trace: Trace, path: Section): KeyState | undefined {
   const { keyStates, acquired } = trace.server;
   const isFreedTooLate = (held: KeyState): boolean =>
-    usesOf(trace, held).some((use) => hasEffect(use, 'delete') && !isOwnRelease(use));
+    commandsWith(usesOf(trace, held), 'delete').some(runsAtExit);
   return [...keyStates, ...acquired.filter(isFreedTooLate)].find(
     ({ holder, symbolicKey, acquire }) =>
       holder === 'A' &&
@@ -133,7 +122,7 @@ function judgeFailure(call: TraceEvent, path: Section, isOfOtherFile: boolean): 
   const failed = replayWithFailure(path, call);
   if (!failed || failed.baselineTrace.stopped) return [];
   const { baselineTrace: trace, uses } = failed;
-  if (!trace.run.exit && uses.some(isOwnRelease)) return [];
+  if (!trace.run.exit && !commandsWith(uses, 'delete').every(runsAtExit)) return [];
   const basis = trace.run.exit ? null : explainKeptKeyAfterFailure(failed, path);
   if (basis) return [{ basis, path }];
   const release = findFailedRelease(failed);
@@ -184,16 +173,9 @@ function expectsRelease({ baselineTrace: { commands }, keyState, uses }: Section
 }
 
 /** False if the request makes a token and gives it to no other code. */
-function canBeReleasedByOthers({ baselineTrace: { events, commands, plan }, keyState }: Section): boolean {
-  const generated = leavesOf(initialValue(keyState)).filter(containsFreshRandom);
-  const onKey = commands.filter(
-    ({ name, effects }) => name === 'eval' || effects.some((effect) => effect.keyState === keyState),
-  );
-  const isGivenAway = events.some(
-    ({ kind, values }, index) =>
-      kind !== 'log' &&
-      onKey.every(({ eventIndex }) => eventIndex !== index) &&
-      values.flatMap(leavesOf).some((value) => generated.some((part) => derivesFrom(value, part))),
-  );
-  return generated.length === 0 || isGivenAway || plan.steps.some((step) => 'returned' in step);
+function canBeReleasedByOthers({ baselineTrace: trace, keyState }: Section): boolean {
+  const generated = listRandomParts(initialValue(keyState));
+  const onKey = trace.commands.filter((command) => command.name === 'eval' || actsOn(command, keyState));
+  const returnsClosure = trace.plan.steps.some((step) => 'returned' in step);
+  return generated.length === 0 || returnsClosure || isGivenAway(generated, trace, onKey);
 }

@@ -2,12 +2,12 @@
 import { takesRefusedSide } from '../../checkers/excludes/opaque-guards.js';
 import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
 import { callsBelow, type Section } from '../../checkers/section/section.js';
+import { commandsWith, isFlippedIn, listTestsOf } from '../../classify/trace-queries.js';
 import { runContended } from '../../explore/contended-run.js';
-import { hasEffect } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { withoutConversions } from '../../interpreter/operators.js';
-import { concat, derivesFrom, isUndefined, truth } from '../../interpreter/values.js';
+import { concat, isUndefined, truth } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
 import type { Effect, KeyState } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
@@ -27,16 +27,13 @@ function assumesEmptyToken({ run }: Trace, { value }: KeyState): boolean {
 }
 
 /** True if a path flips a test of the acquiring helper's status against an unknown value, as in `status !== Status.Acquired`. */
-function guessesRefusal({ run }: Trace, { baselineTrace, keyState, owner }: Section): boolean {
+function guessesRefusal(trace: Trace, { baselineTrace, keyState, owner }: Section): boolean {
   const statuses = callsBelow(owner, keyState.acquire)
     .map(({ result }) => (result?.kind === 'promise' ? result.value : result))
     .flatMap((result) => (result?.kind === 'constant' && result.value ? result : []));
-  return run.branches.some(
-    ({ id, value, condition, eventIndex }) =>
-      eventIndex > keyState.acquire.eventIndex &&
-      statuses.some((status) => derivesFrom(condition, status)) &&
-      baselineTrace.run.branches.some((usual) => usual.id === id && usual.value !== value),
-  );
+  return statuses
+    .flatMap((status) => listTestsOf(status, trace))
+    .some((test) => test.eventIndex > keyState.acquire.eventIndex && isFlippedIn(baselineTrace, test));
 }
 
 /** The assumption under which a path may end with the key held. */
@@ -84,12 +81,9 @@ const onlyReads = (effects: readonly Effect[]): boolean =>
 
 /** True if the error path gives the key a TTL of its own, as a pause before the next attempt. */
 const setsCooldown = ({ uses }: Section, { uses: usual }: Section): boolean =>
-  uses.some(
-    (use) =>
-      hasEffect(use, 'extend') &&
-      !use.command.activation.background &&
-      usual.every(({ command }) => localSite(command) !== localSite(use.command)),
-  );
+  commandsWith(uses, 'extend')
+    .filter(({ activation }) => !activation.background)
+    .some((renewal) => usual.every(({ command }) => localSite(command) !== localSite(renewal)));
 
 /** True if the caller learns that it holds the lock, or gets the means to release it. */
 function isLeftToCaller(trace: Trace, left: KeyState, section: Section): boolean {

@@ -1,6 +1,5 @@
 /** Reads from the syntax by which statements a request can leave a critical section before its release. */
-import { callsBelow, type Located, type Section } from '../../checkers/section/section.js';
-import type { Activation } from '../../interpreter/scope.js';
+import { callsBelow, siteWithin, type Section } from '../../checkers/section/section.js';
 import { once } from '../../memoize.js';
 import {
   alwaysExits,
@@ -10,6 +9,7 @@ import {
   isFunction,
   isJump,
   isLoop,
+  listFinalizedTries,
   type FunctionNode,
   type Node,
   type TSESTree,
@@ -22,10 +22,6 @@ export interface Stretch {
   readonly start: number;
   readonly release: Node;
 }
-
-/** The call of a function through which it reaches a command, in the function's own file. */
-const siteWithin = (call: Activation, inner: Located): Node =>
-  callsBelow(call, inner).at(-1)?.site ?? inner.site;
 
 /** The lock's owner, and the inline callbacks through which it releases, as in `work().then(() => release())`. */
 export function listStretches({ owner, release, keyState: { acquire } }: Section): Stretch[] {
@@ -74,24 +70,11 @@ function followsRelease(jump: Node, release: Node): boolean {
     const { parent } = at;
     if (parent.type !== 'BlockStatement' && parent.type !== 'SwitchCase') continue;
     if (contains(parent, jump)) return jump.range[0] >= at.range[1];
-    if (
-      parent.type === 'BlockStatement'
-        ? alwaysExits(parent)
-        : parent.consequent.some((one) => alwaysExits(one))
-    )
-      return false;
+    const statements = parent.type === 'BlockStatement' ? parent.body : parent.consequent;
+    if (statements.some((statement) => alwaysExits(statement))) return false;
   }
   return false;
 }
 
-type TryStatement = TSESTree.TryStatement;
-
-/** The `try` statements whose `finally` holds the release. */
-export const listFinalizedTries = (release: Node): TryStatement[] =>
-  ancestorsOf(release).filter(
-    (node): node is TryStatement =>
-      node.type === 'TryStatement' && !!node.finalizer && contains(node.finalizer, release),
-  );
-
-export const isProtectedBy = ({ block, handler }: TryStatement, node: Node): boolean =>
+export const isProtectedBy = ({ block, handler }: TSESTree.TryStatement, node: Node): boolean =>
   contains(block, node) || (!!handler && contains(handler, node));

@@ -1,11 +1,12 @@
 /** Collects a run for each way in which a request can leave a critical section without passing its release. */
 import type { Section } from '../../checkers/section/section.js';
+import { listVariableParts } from '../../classify/stored-value.js';
 import { localSite } from '../../explore/sites.js';
 import { execute, flipBranch, type Trace } from '../../explore/trace.js';
-import { derivesFrom, leavesOf } from '../../interpreter/values.js';
-import { contains, type Node } from '../../syntax.js';
+import { derivesFrom } from '../../interpreter/values.js';
+import { ancestorsInFunction, contains, type Node } from '../../syntax.js';
 import { listOpenExits, listStretches, type Stretch } from './open-exits.js';
-import { enclosingStatements, steerToExit } from './steer-to-exit.js';
+import { steerToExit } from './steer-to-exit.js';
 
 export interface ExitRun {
   /** Null if no run could be steered to the exit. */
@@ -50,11 +51,11 @@ function takesExit({ run, server, stopped }: Trace, exit: Node, { keyState }: Se
 function skipRelease({ release, start }: Stretch, section: Section): ExitRun[] {
   const { baselineTrace, keyState } = section;
   const { context, plan, run } = baselineTrace;
-  const guards = enclosingStatements(release).flatMap((node) =>
+  const guards = ancestorsInFunction(release).flatMap((node) =>
     node.type === 'IfStatement' && node.range[0] >= start && !contains(node.test, release) ? node : [],
   );
   const clients = [keyState.acquire, section.release].flatMap((command) => command?.receiver ?? []);
-  const needed = [...leavesOf(keyState.value).filter(({ kind }) => kind !== 'constant'), ...clients];
+  const needed = [...listVariableParts(keyState.value), ...clients];
   return run.branches.flatMap((branch) => {
     const { site, condition, eventIndex } = branch;
     const guard = guards.find((node) => node === site || (site && contains(node.test, site)));

@@ -5,8 +5,16 @@ import { lastCallCaughtBy } from '../../explore/failures.js';
 import { execute, flipBranch, type Plan, type Trace } from '../../explore/trace.js';
 import { identifiersIn } from '../../interpreter/facts.js';
 import type { Branch } from '../../interpreter/run.js';
-import { ancestorsOf, contains, isFunction, type Node } from '../../syntax.js';
-import { isProtectedBy, listFinalizedTries, type Stretch } from './open-exits.js';
+import type { Command } from '../../models/redis/server.js';
+import {
+  ancestorsInFunction,
+  ancestorsOf,
+  contains,
+  functionAround,
+  listFinalizedTries,
+  type Node,
+} from '../../syntax.js';
+import { isProtectedBy, type Stretch } from './open-exits.js';
 
 const MAX_RUNS = 6;
 
@@ -42,25 +50,21 @@ const isForRefusal = (exit: Node, section: Section): boolean =>
 function planFor(exit: Node, stretch: Stretch, section: Section): Plan | null {
   const { baselineTrace, keyState, release } = section;
   const { acquire } = keyState;
-  const before = baselineTrace.run.branches.filter(({ eventIndex }) => eventIndex <= acquire.eventIndex);
   const branchOverrides = new Map([
     ...(baselineTrace.plan.branchOverrides ?? []),
-    ...before.map(({ id, value }) => [id, value] as const),
+    ...pinBranchesUpTo(acquire, baselineTrace),
   ]);
   const plan = { ...baselineTrace.plan, branchOverrides, exit };
-  const handler = enclosingStatements(exit).find(({ type }) => type === 'CatchClause');
+  const handler = ancestorsInFunction(exit).find(({ type }) => type === 'CatchClause');
   if (!handler)
     return listGuessesBefore(exit, stretch, baselineTrace, acquire.eventIndex).length > 0 ? plan : null;
   const failingCall = lastCallCaughtBy(handler, baselineTrace, [acquire, release ?? undefined]);
   return failingCall === null ? null : { ...plan, failingCall };
 }
 
-/** Innermost first, within the node's own function. */
-export function enclosingStatements(node: Node): Node[] {
-  const ancestors = ancestorsOf(node);
-  const end = ancestors.findIndex(isFunction);
-  return end < 0 ? ancestors : ancestors.slice(0, end);
-}
+/** The choices that make another run take the same path to a command. */
+export const pinBranchesUpTo = ({ eventIndex }: Command, { run }: Trace): Map<string, boolean> =>
+  new Map(run.branches.filter((each) => each.eventIndex <= eventIndex).map(({ id, value }) => [id, value]));
 
 /** The conditions of a statement that chooses among its parts. */
 function testsOf(node: Node): Node[] {
@@ -72,7 +76,7 @@ function testsOf(node: Node): Node[] {
 /** The unknown conditions that may have kept a run from the exit, the latest first. */
 function listGuessesBefore(exit: Node, { release }: Stretch, { run }: Trace, acquiredAt: number): Branch[] {
   const { reachedStatements, branches } = run;
-  const guard = enclosingStatements(exit).find(
+  const guard = ancestorsInFunction(exit).find(
     (node) => testsOf(node).length > 0 && reachedStatements.has(node),
   );
   const tests = guard ? testsOf(guard) : [];
@@ -82,7 +86,7 @@ function listGuessesBefore(exit: Node, { release }: Stretch, { run }: Trace, acq
     ...[guard ?? exit, ...tries].map((node) => reachedStatements.get(node) ?? Infinity),
   );
   const names = tests.flatMap((test) => [...identifiersIn(test)]);
-  const fn = ancestorsOf(exit).find(isFunction);
+  const fn = functionAround(exit);
   return branches
     .filter(({ site, eventIndex, loading }, index) => {
       if (loading || !site) return false;

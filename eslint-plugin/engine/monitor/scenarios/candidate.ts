@@ -20,6 +20,8 @@ export interface Candidate {
   readonly leader: Trace;
   readonly follower: Trace;
   readonly keyState: KeyState;
+  readonly ofLeader: readonly Work[];
+  readonly ofFollower: readonly Work[];
   /** What only the leader does. */
   readonly exclusive: readonly Work[];
 }
@@ -63,11 +65,8 @@ function addCallers(candidate: Candidate, stops: readonly Part[], path: Section,
   if (depth === 0 || listRecurring(exclusive, leader).length > 0) return candidate;
   const state = listState(candidate);
   const entered = new Set([...leader.run.entered, ...follower.run.entered]);
-  const wider = widenParts(
-    parts,
-    { state, gates: depth === MAX_CALLER_DEPTH ? listGates(path) : [], entered, stops },
-    context,
-  );
+  const gates = depth === MAX_CALLER_DEPTH ? listGates(path) : [];
+  const wider = widenParts(parts, { state, gates, entered, stops }, context);
   const followed = [...state, ...parts.filter(({ role }) => role === 'reader')];
   const run = (all: readonly Part[]): Candidate | null | undefined =>
     context.budget.spend(stops, STEPS_FOR_CALLERS, () =>
@@ -87,10 +86,8 @@ function runCandidate(
   path: Section,
   state: readonly Subject[] = [],
 ): Candidate | null {
-  const {
-    context,
-    plan: { isolated = false, branchOverrides = new Map<string, boolean>() },
-  } = path.baselineTrace;
+  const { context } = path.baselineTrace;
+  const { isolated = false, branchOverrides = new Map<string, boolean>() } = path.baselineTrace.plan;
   const { acquire } = path.keyState;
   const distinct = all
     .filter((part) => part === all.find(({ node }) => node === part.node))
@@ -115,9 +112,9 @@ function runCandidate(
     interleaving: { at, when: 'alreadyHeld', stores: initialValue(keyState) },
   });
   if (follower.stopped) return null;
-  const ofFollower = listAllWork(follower, keyState);
-  const exclusive = listAllWork(leader, keyState).filter((work) => !isAmong(work, ofFollower));
-  return { parts, plan, leader, follower, keyState, exclusive };
+  const [ofLeader, ofFollower] = [listAllWork(leader, keyState), listAllWork(follower, keyState)];
+  const exclusive = ofLeader.filter((work) => !isAmong(work, ofFollower));
+  return { parts, plan, leader, follower, keyState, ofLeader, ofFollower, exclusive };
 }
 
 /** The flags in which the lock's own files record that a process leads, and their accessors. What its work stores is no such flag. */

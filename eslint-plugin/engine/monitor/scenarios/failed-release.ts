@@ -56,16 +56,9 @@ export function describeFailedRelease(
 ): Violation {
   const isOfScript = release.effects.every(({ keyState }) => keyState) && !offersNoToken(release);
   const local = localSite(release);
-  const details = {
-    acquire: localSite(path.keyState.acquire),
-    release: local,
-    counterpart: counterpart ?? local,
-  };
+  const acquire = localSite(path.keyState.acquire);
+  const details = { acquire, release: local, counterpart: counterpart ?? local };
   const site = isOfScript && !counterpart ? release.site : local;
-  return {
-    gap: 'releaseFailed',
-    path,
-    site: local,
-    report: { defect: 'failedRelease', site, details, faultTrace: trace },
-  };
+  const report = { defect: 'failedRelease', site, details, faultTrace: trace } as const;
+  return { gap: 'releaseFailed', path, site: local, report };
 }

@@ -6,6 +6,8 @@ import { isInHelper, listWork, type Work } from '../../checkers/section/work.js'
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { enclosingHandler } from '../../classify/behaviour.js';
 import type { LaterRequest } from '../../classify/later-requests.js';
+import { idOfVariables } from '../../classify/stored-value.js';
+import { entryCallOf } from '../../classify/trace-queries.js';
 import { dependsOnReply } from '../../explore/control-dependence.js';
 import { callStack, creationKind, readsKey, triesToRelease, usesOf } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
@@ -54,14 +56,8 @@ export function judgeWork(ending: Ending, late: Trace, path: Section): Outcome[]
   if (underHold.some((each) => !isAmong(each, repeated)))
     return [{ basis: 'lateOwnerStops', path, site: localSite(first) }];
   if (reliesOnRecord(ending, late)) return assume('recordDecides');
-  if (
-    mayBeStoppedUnseen(
-      ending,
-      late,
-      repeated.find((each) => isAmong(each, [work])),
-    )
-  )
-    return assume('refusalHandled');
+  const lateStart = repeated.find((each) => isAmong(each, [work]))?.start ?? Infinity;
+  if (mayBeStoppedUnseen(ending, late, lateStart)) return assume('refusalHandled');
   // A job that is handed the key and frees it in a `finally` is the second half of a section. There, too, the TTL has to cover the work.
   const isJob = purpose === null && first === release && release.callStack.some(isInFinally);
   if (isJob && !waitsPastTtl(work, trace, path)) return assume('startsInTime');
@@ -91,7 +87,7 @@ function listChanges(request: LaterRequest, trace: Trace): Work[] {
     request.uses.some(({ command }) => command.site === site),
   );
   const isBookkeeping = (work: Work): boolean =>
-    work.kind === 'command' && isInHelper(work, callStack(work).findLast(({ fn }) => fn) ?? null, onKey);
+    work.kind === 'command' && isInHelper(work, entryCallOf(work) ?? null, onKey);
   const isLookUp = (query: Query | undefined): boolean =>
     !!query &&
     !query.operation &&
@@ -131,16 +127,12 @@ function reliesOnRecord(request: LaterRequest, trace: Trace): boolean {
 
 /** A SET NX of `sold:7` under the hold `seat:7` is a conditional write too, if the request keeps that key. */
 function claimsSameItem({ trace, keyState }: LaterRequest): boolean {
-  const listIds = (value: Value): string =>
-    leavesOf(value)
-      .flatMap(({ kind, id }) => (kind === 'constant' ? [] : id))
-      .join();
   return trace.server.acquired.some(
     (claim) =>
       claim.symbolicKey !== keyState.symbolicKey &&
       claim.acquire.number >= 0 &&
       creationKind(claim) === 'acquire' &&
-      listIds(claim.key) === listIds(keyState.key) &&
+      idOfVariables(claim.key) === idOfVariables(keyState.key) &&
       !usesOf(trace, claim).some(triesToRelease),
   );
 }
@@ -153,12 +145,8 @@ function readsInTransaction({ run }: Trace): boolean {
 }
 
 /** True if the run has only guessed at a test of B's value before the work, or has called a handler although its middleware has checked the key. */
-function mayBeStoppedUnseen(
-  { first, keyState }: LaterRequest,
-  { commands, run }: Trace,
-  work: Work | undefined,
-): boolean {
-  const guesses = run.branches.filter(({ eventIndex }) => !work || eventIndex <= work.start);
+function mayBeStoppedUnseen({ first, keyState }: Ending, { commands, run }: Trace, start: number): boolean {
+  const guesses = run.branches.filter(({ eventIndex }) => eventIndex <= start);
   const route = enclosingHandler(first)?.site;
   const isOfMiddleware = (read: Command): boolean =>
     read.number < first.number && callStack(read).some(({ site }) => site === route);

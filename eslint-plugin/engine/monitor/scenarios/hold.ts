@@ -120,11 +120,7 @@ const followsAll = (): boolean => true;
 function judgeWholeRequest({ trace, keyState, release }: Ending, path: Section): Outcome[] | null {
   const { context, plan } = trace;
   const judge = (): Outcome[] | undefined => {
-    const start = execute(context, {
-      steps: plan.steps,
-      ...(plan.exit && { exit: plan.exit }),
-      follows: followsAll,
-    });
+    const start = execute(context, { steps: plan.steps, exit: plan.exit, follows: followsAll });
     const ending = runAsOwner(start, keyState)
       .flatMap(asEnding)
       .find(

@@ -7,7 +7,6 @@ import { callStack } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
-import type { Branch } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { fingerprint, leavesOf, type Value } from '../../interpreter/values.js';
 import { isElectionName } from '../../knowledge/concurrency.js';
@@ -29,8 +28,7 @@ import { isAmong, isChange, queryOf } from './changes.js';
 
 /** A process is refused, and its timers fire. It does none of the leader's work. */
 export function followerStaysOut({ path, whole }: Leadership): Outcome[] {
-  const { leader, follower, keyState, exclusive } = whole;
-  const [ofLeader, ofFollower] = [listAllWork(leader, keyState), listAllWork(follower, keyState)];
+  const { leader, follower, keyState, ofLeader, ofFollower, exclusive } = whole;
   const recurring = [...listRecurring(ofLeader, leader), ...listRecurring(ofFollower, follower)];
   const isToldRole = (work: Work): boolean =>
     ofLeader.some((same) => same.site === work.site && listFlags(same, leader) !== listFlags(work, follower));
@@ -50,10 +48,7 @@ export function followerStaysOut({ path, whole }: Leadership): Outcome[] {
       !answersAlike(whole, 0) || eventIds(leader.events).join() !== eventIds(follower.events).join();
     return isTold ? [{ basis: 'callerStops', path }] : [];
   }
-  if (
-    follower.run.branches.some((branch) => mayTestLock(branch, work)) ||
-    judgeSuccessor(follower, keyState, path).length > 0
-  )
+  if (mayTestLock(follower, work) || judgeSuccessor(follower, keyState, path).length > 0)
     return [{ basis: 'refusalHandled', path }];
   // A call that only the follower makes, such as `job.stop()`, may end the work in a way that the run cannot see.
   const isCertain =
@@ -114,8 +109,8 @@ function onlyLogsRefusal(work: Work, candidate: Candidate): boolean {
     );
 }
 
-/** True for a guess before the work that may stand for "do I lead?": one about the clock, a reply, unknown state or a lock's name. */
-function mayTestLock({ condition, eventIndex, loading, site }: Branch, work: Work): boolean {
+/** True if a guess before the work may stand for "do I lead?": one about the clock, a reply, unknown state or a lock's name. */
+function mayTestLock({ run }: Trace, work: Work): boolean {
   const isResult = (value: Value): boolean => value.kind === 'unknown' && value.origin === 'result';
   const isOfLock = (value: Value): boolean =>
     value.kind === 'unknown'
@@ -125,7 +120,10 @@ function mayTestLock({ condition, eventIndex, loading, site }: Branch, work: Wor
         isElectionName(value.name)
       : value.kind === 'fresh' || value.kind === 'reply';
   // A wrong guess in a script would show as a change of B's key.
-  return !loading && site !== null && eventIndex <= work.start && someInput(condition, isOfLock, isResult);
+  const guesses = run.branches.filter(
+    ({ loading, site, eventIndex }) => !loading && site && eventIndex <= work.start,
+  );
+  return guesses.some(({ condition }) => someInput(condition, isOfLock, isResult));
 }
 
 /** The ticks that a deposed leader gets to renew, and to end the work that is under way. */
@@ -146,8 +144,8 @@ export function deposedLeaderStops({ path, whole }: Leadership): Outcome[] {
   const renewal = listOnKey(trace, keyState).find(({ eventIndex }) => tickOf(trace, eventIndex) >= MIDTERM);
   // A call that only a deposed leader makes, such as `job.stop()`, may end the work in a way that the run cannot see.
   const isUnsure =
-    after.some((each) => !isAmong(each, listAllWork(leader, keyState))) ||
-    trace.run.branches.some((branch) => mayTestLock(branch, work)) ||
+    after.some((each) => !isAmong(each, whole.ofLeader)) ||
+    mayTestLock(trace, work) ||
     (!renewal && mayRenewUnseen(whole, trace, work));
   if (isUnsure) return [{ basis: 'lossHandled', path }];
   const site = localSite(renewal ?? keyState.acquire);

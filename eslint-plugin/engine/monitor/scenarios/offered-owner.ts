@@ -6,6 +6,7 @@ import type { Section } from '../../checkers/section/section.js';
 import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { isCalledByOther, isSameKey } from '../../classify/later-requests.js';
 import { isRecord, leavesRequest } from '../../classify/stored-value.js';
+import { failsToDelete } from '../../classify/trace-queries.js';
 import { comparesToken, initialValue } from '../../explore/key-context.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import { isSameText } from '../../interpreter/spelling.js';
@@ -75,7 +76,7 @@ export function listStrayReleases(path: Section): Command[] {
     .filter(
       (command) =>
         comparesToken(command) &&
-        command.effects.some(({ attempted }) => attempted === 'delete') &&
+        failsToDelete(command) &&
         command.effects.every(({ key }) => isStray(key)) &&
         !isCalledByOther(command, traces),
     );

@@ -7,6 +7,7 @@ import {
   listLaterRequests,
   type LaterRequest,
 } from '../../classify/later-requests.js';
+import { entryCallOf, isSettled } from '../../classify/trace-queries.js';
 import {
   findCallers,
   findFunctions,
@@ -53,12 +54,8 @@ const isNamedAsStop = (name: string | null): boolean => isStopName(name) || isRe
 
 /** The parts in the analysed file: the outermost entries that acquire or renew the key, and apart from them those that stop. */
 export function listOwnParts(path: Section): { parts: Part[]; stops: Part[] } {
-  const {
-    traces,
-    keyState,
-    baselineTrace: { context },
-  } = path;
-  const later = listLaterRequests(traces, keyState);
+  const { context } = path.baselineTrace;
+  const later = listLaterRequests(path.traces, path.keyState);
   const renews = ({ uses }: LaterRequest): boolean => uses.some((use) => hasEffect(use, 'extend', 'write'));
   const named = findFunctions(context, (fn) => isNamedAsStop(functionName(fn))).map((entry) =>
     asPart({ ...subjectOf(entry, context), entry }, 'stop'),
@@ -86,29 +83,20 @@ export function listOwnParts(path: Section): { parts: Part[]; stops: Part[] } {
 
 /** The outermost entries around those that acquire. Their own path may have guessed that the process leads already, and have renewed. */
 function listCampaigns({ keyState, traces }: Section): Part[] {
-  const acquirers = new Set<Node>(
-    traces.flatMap((trace) =>
-      trace.server.acquired
-        .filter(
-          (held) =>
-            held.acquire.site === keyState.acquire.site &&
-            isSameKey(held.key, keyState) &&
-            !isProbe(held, trace),
-        )
-        .map(({ acquire }) => callStack(acquire).findLast(({ fn }) => fn)?.fn ?? acquire.site),
+  const { site } = keyState.acquire;
+  const acquisitions = traces.flatMap((trace) =>
+    trace.server.acquired.filter(
+      (held) => held.acquire.site === site && isSameKey(held.key, keyState) && !isProbe(held, trace),
     ),
   );
+  const acquirers = new Set<Node>(acquisitions.map(({ acquire }) => entryCallOf(acquire)?.fn ?? site));
   return traces.flatMap((trace) => {
     const { commands, plan } = trace;
     const command = commands.find((each) =>
       callStack(each).some((call) => acquirers.has(call.fn ?? each.site)),
     );
-    if (
-      !command ||
-      isCalledByOther(command, traces) ||
-      trace.server.acquired.some((held) => isProbe(held, trace))
-    )
-      return [];
+    if (!command || isCalledByOther(command, traces)) return [];
+    if (trace.server.acquired.some((held) => isProbe(held, trace))) return [];
     const step = stepIndexOf(trace, command);
     return partOf(trace, 'campaign', step < 0 ? plan.steps : plan.steps.slice(0, step + 1));
   });
@@ -117,15 +105,9 @@ function listCampaigns({ keyState, traces }: Section): Part[] {
 /** A `stop` may acquire too, only to find out whether it leads, and then releases at once. */
 function isProbe(held: KeyState, trace: Trace): boolean {
   const [next] = usesOf(trace, held);
-  if (
-    !next ||
-    !hasEffect(next, 'delete') ||
-    !isSameRequest(next.command, held.acquire, trace) ||
-    next.command.activation.background
-  )
-    return false;
+  if (!next || !hasEffect(next, 'delete') || next.command.activation.background) return false;
   const between = trace.events.slice(held.acquire.eventIndex, next.command.eventIndex);
-  return !between.some(({ result }) => trace.run.settledAt.has(result?.id ?? ''));
+  return isSameRequest(next.command, held.acquire, trace) && !between.some(isSettled);
 }
 
 /** A function that only passes another one to a timer sends no command as far as the prescan can tell, so it is no entry yet. */

@@ -1,9 +1,10 @@
 /** The last scenario of a leadership: the leader resigns. The key is gone, unless it has become B's. */
 import type { Section } from '../../checkers/section/section.js';
 import { runsAtExit } from '../../classify/behaviour.js';
+import { causes } from '../../classify/trace-queries.js';
 import { comparesToken, hasSameCalls } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
-import { derivesFrom, leavesOf } from '../../interpreter/values.js';
+import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { analyzeScript } from '../../lua/standalone/analyze.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
@@ -38,9 +39,7 @@ function judgeResignation(stop: Part | null, own: Candidate, path: Section): Out
   const trace = replay(own, ending);
   const isLate = ({ eventIndex }: Pick<Command, 'eventIndex'>): boolean =>
     tickOf(trace, eventIndex) >= MIDTERM;
-  const release = listOnKey(trace, keyState).find(
-    (command) => isLate(command) && command.effects.some(({ kind }) => kind === 'delete'),
-  );
+  const release = listOnKey(trace, keyState).find((command) => isLate(command) && causes(command, 'delete'));
   if (release) {
     // A function that also ends the campaign is no administrator's forced release, whatever it is called.
     const endsCampaign = trace.run.scheduler.taskCount < leader.run.scheduler.taskCount;
@@ -52,15 +51,10 @@ function judgeResignation(stop: Part | null, own: Candidate, path: Section): Out
     isLate(command) &&
     leader.commands.every((usual) => !hasSameCalls(usual, command)) &&
     (!command.activation.background || runsAtExit(command));
-  const isOfLock = ({ args }: Command): boolean =>
-    args
-      .flatMap(leavesOf)
-      .some(
-        (part) =>
-          part.id === keyState.key.id || (part.kind !== 'constant' && derivesFrom(keyState.value, part)),
-      );
+  const isOfLock = (part: Value): boolean =>
+    part.id === keyState.key.id || (part.kind !== 'constant' && derivesFrom(keyState.value, part));
   const attempt = trace.commands.findLast(
-    (command) => isOfStop(command) && comparesToken(command) && isOfLock(command),
+    (command) => isOfStop(command) && comparesToken(command) && command.args.flatMap(leavesOf).some(isOfLock),
   );
   const isHeld = trace.server.keyStates.some(({ symbolicKey }) => symbolicKey === keyState.symbolicKey);
   const isGuessed = trace.run.branches.some(

@@ -2,7 +2,8 @@
 import { callStack } from '../../../explore/key-context.js';
 import type { Activation } from '../../../interpreter/scope.js';
 import type { Command } from '../../../models/redis/server.js';
-import { ancestorsOf, childrenOf, contains, isFunction, type Node } from '../../../syntax.js';
+import { ancestorsOf, contains, someOwnNode, type Node } from '../../../syntax.js';
+import { sitesDeeperThan } from '../../closed-functions.js';
 import { isStartedSideBySide } from './references.js';
 import { isOpenLoop } from './schedulers.js';
 
@@ -12,20 +13,13 @@ export const runsInPool = (acquire: Command): boolean =>
 
 /** `while (running) { acquire; work; release }` is started once in a process. A loop that ends after the work only retries the acquire. */
 export function isMainLoop(acquire: Command, release: Command, call: Activation): boolean {
-  const sitesOf = (command: Command): Node[] => [
-    command.site,
-    ...callStack(command).flatMap(({ site, depth }) => (site && depth > call.depth ? site : [])),
-  ];
-  const loops = sitesOf(acquire).flatMap(ancestorsOf).filter(isOpenLoop);
-  return loops.some(
-    (loop) =>
-      !returnsFrom(loop) && sitesOf(release).some((site) => contains(loop, site) && !breaksAfter(site, loop)),
-  );
+  const loops = sitesDeeperThan(call, acquire).flatMap(ancestorsOf).filter(isOpenLoop);
+  return loops
+    .filter((loop) => !someOwnNode(loop, (node) => node.type === 'ReturnStatement' && !!node.argument))
+    .some((loop) =>
+      sitesDeeperThan(call, release).some((site) => contains(loop, site) && !breaksAfter(site, loop)),
+    );
 }
-
-const returnsFrom = (node: Node): boolean =>
-  (node.type === 'ReturnStatement' && node.argument !== null) ||
-  (!isFunction(node) && childrenOf(node).some(returnsFrom));
 
 const breaksAfter = (site: Node, loop: Node): boolean =>
   ancestorsOf(site).some(

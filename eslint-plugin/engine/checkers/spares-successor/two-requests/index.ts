@@ -3,30 +3,20 @@
  * one place. Every other lock leaves with a basis: the run, or the assumption that stands in for it.
  */
 import { isAcquiredElsewhere } from '../../../classify/acquired-elsewhere.js';
-import { isLock, type ClassifiedKey } from '../../../classify/index.js';
 import type { KeyOnPath } from '../../../classify/key-on-path.js';
 import { callStack, type KeyContext } from '../../../explore/key-context.js';
 import { localSite } from '../../../explore/sites.js';
 import type { Trace } from '../../../explore/trace.js';
 import type { Node } from '../../../syntax.js';
 import { entryFunctionOf, findOwnRuns } from '../../closed-functions.js';
-import { findOtherPaths } from '../../every-path.js';
 import { runTwoRequests, type OverlapResult } from './outcome.js';
 import { findRepeatedCall } from './repeated-call.js';
 import { judge, judgeHalf, releaseOf } from './verdict.js';
 
-/** @returns the locks that have a finding and are not among `keys` */
-export function checkTwoRequests(
-  keys: readonly ClassifiedKey[],
-  contextFor: (key: ClassifiedKey) => KeyContext,
-): ClassifiedKey[] {
-  const locks = keys.filter((key) => isLock(key) && !isAcquiredElsewhere(key.keyState));
-  for (const key of keys.filter(isLock)) if (isAcquiredElsewhere(key.keyState)) judgeHalf(contextFor(key));
-  const others = findOtherPaths(locks, new Set(keys.map(({ keyState }) => keyState))).filter(releaseOf);
-  const reported = selectCallers(withoutCallersOfClosed([...locks, ...others])).filter((key) =>
-    judge(contextFor(key)),
-  );
-  return others.filter((key) => reported.includes(key));
+export function checkTwoRequests(paths: readonly KeyContext[]): void {
+  paths.filter(({ keyState }) => isAcquiredElsewhere(keyState)).forEach(judgeHalf);
+  const whole = paths.filter(({ keyState }) => !isAcquiredElsewhere(keyState));
+  selectCallers(withoutCallersOfClosed(whole)).forEach(judge);
 }
 
 /** The run of two requests on a lock's path, whatever it shows; null if they cannot be made to overlap. */
@@ -41,23 +31,23 @@ function overlapOn(key: KeyOnPath): OverlapResult | null {
 }
 
 /** A handler that a singleton's constructor registers runs while the file loads, and request B cannot repeat that. */
-const startsInConstructor = ({ keyState }: ClassifiedKey): boolean =>
+const startsInConstructor = ({ keyState }: KeyContext): boolean =>
   callStack(keyState.acquire).some(
     ({ repeat, caller }) =>
       repeat && caller?.fn?.parent.type === 'MethodDefinition' && caller.fn.parent.kind === 'constructor',
   );
 
 /** A closed function that keeps two requests apart by itself does so for every caller. */
-function withoutCallersOfClosed(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
+function withoutCallersOfClosed(keys: readonly KeyContext[]): KeyContext[] {
   const ownRuns = findOwnRuns(keys);
-  const separate = new Set<ClassifiedKey | undefined>(
+  const separate = new Set<KeyContext | undefined>(
     [...new Set(ownRuns.values())].filter((key) => overlapOn(key)?.kind === 'separate'),
   );
   return keys.filter((key) => !separate.has(ownRuns.get(key)));
 }
 
 /** One path for each caller. A helper that this file calls is judged through its callers, which decide how long its token lives. */
-function selectCallers(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
+function selectCallers(keys: readonly KeyContext[]): KeyContext[] {
   const released = keys.filter(releaseOf);
   const releasedSites = new Set(released.map(({ keyState }) => localSite(keyState.acquire)));
   const helpers = new Set(
@@ -69,16 +59,13 @@ function selectCallers(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
         ),
       ),
   );
-  const callers = new Map<string, ClassifiedKey>();
+  const callers = new Map<string, KeyContext>();
   for (const key of keys) {
     const { acquire, value, pattern } = key.keyState;
-    if (
-      releaseOf(key)
-        ? helpers.has(idOfHelper(entryFunctionOf(key), key))
-        : releasedSites.has(localSite(acquire))
-    )
+    const release = releaseOf(key);
+    if (release ? helpers.has(idOfHelper(entryFunctionOf(key), key)) : releasedSites.has(localSite(acquire)))
       continue;
-    const id = [...acquire.callStack, ...(releaseOf(key)?.callStack ?? [])].map(({ range }) => range[0]);
+    const id = [...acquire.callStack, ...(release?.callStack ?? [])].map(({ range }) => range[0]);
     const signature = [...id, pattern, value.id].join();
     if (!callers.has(signature)) callers.set(signature, key);
   }
@@ -86,5 +73,5 @@ function selectCallers(keys: readonly ClassifiedKey[]): ClassifiedKey[] {
 }
 
 /** A function that is a helper of one acquire may be the outermost request of another. */
-const idOfHelper = (fn: Node | null | undefined, { keyState }: ClassifiedKey): string =>
+const idOfHelper = (fn: Node | null | undefined, { keyState }: KeyContext): string =>
   `${fn?.range.join() ?? ''} ${keyState.acquire.site.range.join()}`;

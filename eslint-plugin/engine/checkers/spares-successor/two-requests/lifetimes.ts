@@ -30,16 +30,16 @@ export const hasModuleInstance = ({ node, scope }: Class): boolean =>
 /** JavaScript-only parsers omit `decorators`. */
 const decoratorsOf = (node: Partial<Pick<ClassNode, 'decorators'>>): readonly Node[] => node.decorators ?? [];
 
-const isSingleton = (decorator: Node): boolean => [...identifiersIn(decorator)].some(isSingletonDecorator);
+const mentions = (decorators: readonly Node[], test: (name: string) => boolean): boolean =>
+  decorators.some((decorator) => [...identifiersIn(decorator)].some(test));
 
-export const hasSingletonDecorator = ({ node }: Class): boolean => decoratorsOf(node).some(isSingleton);
+export const hasSingletonDecorator = ({ node }: Class): boolean =>
+  mentions(decoratorsOf(node), isSingletonDecorator);
 
 export function isSingletonService(service: Value): boolean {
   const owner = classOf(service);
   if (!owner || !hasSingletonDecorator(owner) || findRequestScope(owner)) return false;
-  return !decoratorsOf(owner.node).some((decorator) =>
-    [...identifiersIn(decorator)].some(isTransientScopeName),
-  );
+  return !mentions(decoratorsOf(owner.node), isTransientScopeName);
 }
 
 /** Whether a framework creates an instance for each request. */
@@ -50,9 +50,8 @@ export function findRequestScope({ node, parent }: Class): Caveat | null {
       : [],
   );
   const decorators = [...decoratorsOf(node), ...injections];
-  if (decorators.some((decorator) => [...identifiersIn(decorator)].some(isRequestScopeName)))
-    return 'objectPerRequest';
-  if (decorators.some(isSingleton)) return null;
+  if (mentions(decorators, isRequestScopeName)) return 'objectPerRequest';
+  if (mentions(decorators, isSingletonDecorator)) return null;
   // Midway's `@Provide()` defaults to one instance per request.
   if (decorators.some((decorator) => identifiersIn(decorator).has('Provide'))) return 'objectPerRequest';
   if (parent?.kind !== 'unknown') return null;

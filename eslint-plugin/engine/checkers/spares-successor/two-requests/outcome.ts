@@ -1,5 +1,7 @@
 /** Runs two overlapping requests for a lock, and reads from the trace whether their tokens stay apart. */
-import { hasEffect, initialValue, type KeyContext } from '../../../explore/key-context.js';
+import type { KeyOnPath } from '../../../classify/key-on-path.js';
+import { causes } from '../../../classify/trace-queries.js';
+import { hasEffect, initialValue } from '../../../explore/key-context.js';
 import { keyOfRequest, type Overlap } from '../../../explore/overlap.js';
 import type { Trace } from '../../../explore/trace.js';
 import { derivesFrom, leavesOf, somePart, type Fresh, type Value } from '../../../interpreter/values.js';
@@ -7,6 +9,7 @@ import type { Command, KeyState } from '../../../models/redis/server.js';
 import type { Node } from '../../../syntax.js';
 import { commandsOf, presentsToken } from './late-commands.js';
 import { comparesSharedPart, findDoubtfulCheck, scriptIgnoresOwnPart } from './partial-checks.js';
+import { inputsOf } from './repeated-call.js';
 
 export type OverlapResult =
   | { readonly kind: 'noOverlap'; readonly trace: Trace }
@@ -25,10 +28,8 @@ export type OverlapResult =
 export type Overlapping = Exclude<OverlapResult, { kind: 'noOverlap' }>;
 
 /** Null if the two requests could not be made to overlap, or did not finish. */
-export function runTwoRequests(
-  { keyState, uses, replay }: Pick<KeyContext, 'keyState' | 'uses' | 'replay'>,
-  repeats: Overlap['repeats'],
-): OverlapResult | null {
+export function runTwoRequests(key: KeyOnPath, repeats: Overlap['repeats']): OverlapResult | null {
+  const { keyState, uses, replay } = key;
   const distinct = new Set(
     leavesOf(initialValue(keyState))
       .filter((leaf) => leaf.kind === 'unknown' && !derivesFrom(keyState.key, leaf))
@@ -60,16 +61,13 @@ export function runTwoRequests(
     return isSameEntry(write?.entry, keyOfB)
       ? { kind: 'sharedSlot', ...result, slot, isInTable: !!write?.entry }
       : null;
-  if (scriptIgnoresOwnPart(keyOfB, trace, { keyState, uses, replay }))
-    return { kind: 'sharedToken', ...result };
+  if (scriptIgnoresOwnPart(keyOfB, trace, key)) return { kind: 'sharedToken', ...result };
   // Only one request meets an injected failure, and the other may be meant to keep its key.
   const isLeftHeld =
     !trace.plan.failingCall &&
     uses.some((use) => hasEffect(use, 'delete')) &&
     server.keyStates.includes(keyOfB) &&
-    ofB.every(
-      ({ eventIndex, effects }) => eventIndex < parkedAt || effects.some(({ kind }) => kind === 'extend'),
-    );
+    ofB.every((command) => command.eventIndex < parkedAt || causes(command, 'extend'));
   if (!isLeftHeld)
     return { kind: 'separate', ...result, doubtfulCheck: findDoubtfulCheck(keyOfA, keyOfB, trace) };
   const [flag] = writes;
@@ -83,11 +81,7 @@ const isSameValue = (a: Value, b: Value): boolean =>
 /** The run gives both requests the same inputs. An entry of a Map is really the same only if its key follows from the lock's key. */
 function isSameEntry(entry: Value | undefined, { key }: KeyState): boolean {
   const partsOf = (part: Value): readonly Value[] | null =>
-    part.kind === 'template'
-      ? part.parts
-      : part.kind === 'unknown' && part.origin !== 'member'
-        ? part.from
-        : null;
+    part.kind === 'unknown' && part.origin === 'member' ? null : inputsOf(part);
   return (entry ? leavesOf(entry) : []).every(
     (leaf) => leaf.kind !== 'unknown' || somePart(key, ({ id }) => id === leaf.id, partsOf),
   );

@@ -3,7 +3,8 @@
  * gap from one of them withholds the report, so each names the code that it is meant for.
  */
 import { enclosingHandler } from '../../../classify/behaviour.js';
-import { callStack, entryOf, isAfterScan, type KeyContext } from '../../../explore/key-context.js';
+import { entryCallOf } from '../../../classify/trace-queries.js';
+import { entryOf, isAfterScan, type KeyContext } from '../../../explore/key-context.js';
 import { isListItem, isParameter, somePart, type Value } from '../../../interpreter/values.js';
 import type { Caveat } from '../../../knowledge/basis.js';
 import { isIterationName, isStartupHook, isStartupName } from '../../../knowledge/concurrency.js';
@@ -77,7 +78,7 @@ function releaseAfterScan({ lock, acquire, release }: ForcedOverlap): Caveat | n
 /** Nor is `releaseAll() { for (const [key, token] of this.held) … }`, which takes no key. */
 function releaseOfWholeTable({ acquire, release, outcome }: ForcedOverlap): Caveat | null {
   if (!release || !outcome.isInTable || entryOf(release) === entryOf(acquire)) return null;
-  const entry = callStack(release).findLast(({ fn }) => fn)?.fn;
+  const entry = entryCallOf(release)?.fn;
   const takesNoKey = entry?.params.flatMap(boundNames).every((name) => name === 'signal');
   const isInLoop = release.callStack.some(
     (call) => isIterationName(lastName(call)) || ancestorsOf(call).some(isLoop),

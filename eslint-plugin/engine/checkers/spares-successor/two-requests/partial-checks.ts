@@ -1,6 +1,7 @@
 /** Finds an owner check that looks at only a part of the value, so that B's key passes although the two values differ. */
+import { replayExpiry, type KeyOnPath } from '../../../classify/key-on-path.js';
 import { readsValue } from '../../../explore/control-dependence.js';
-import { damageToCompetitor, initialValue, type KeyContext } from '../../../explore/key-context.js';
+import { damageToCompetitor, initialValue } from '../../../explore/key-context.js';
 import type { Trace } from '../../../explore/trace.js';
 import { derivesFrom, leavesOf, type Value } from '../../../interpreter/values.js';
 import { dependsOnInput } from '../../../models/redis/keys.js';
@@ -18,17 +19,11 @@ export function comparesSharedPart(keyOfA: KeyState, keyOfB: KeyState, trace: Tr
 }
 
 /** True if A's script deletes B's key, but would spare a key whose value differs in every part. */
-export function scriptIgnoresOwnPart(
-  keyOfB: KeyState,
-  trace: Trace,
-  { keyState, uses, replay }: Pick<KeyContext, 'keyState' | 'uses' | 'replay'>,
-): boolean {
+export function scriptIgnoresOwnPart(keyOfB: KeyState, trace: Trace, key: KeyOnPath): boolean {
   const deletion = findWrongDelete(keyOfB, trace);
-  const at = uses.find(({ command }) => command.site === deletion?.site)?.command.number;
+  const at = key.uses.find(({ command }) => command.site === deletion?.site)?.command.number;
   if (!deletion?.script || at === undefined || restsOnGuess(deletion, trace)) return false;
-  return (
-    damageToCompetitor(replay({ interleaving: { at, when: 'expiredAndTaken' } }), at, keyState).length === 0
-  );
+  return damageToCompetitor(replayExpiry(key, at), at, key.keyState).length === 0;
 }
 
 /** True if this script or an earlier one took a branch whose condition was unknown. The run keeps to what it has assumed. */

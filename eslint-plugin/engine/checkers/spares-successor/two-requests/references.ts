@@ -2,10 +2,12 @@
 import { isIterationName } from '../../../knowledge/concurrency.js';
 import { defineScan } from '../../../scans.js';
 import {
+  ancestorsInFunction,
   ancestorsOf,
   calledName,
   childrenOf,
   contains,
+  functionAround,
   functionName,
   isFunction,
   type FunctionNode,
@@ -57,11 +59,9 @@ export function isStartedSideBySide(fn: FunctionNode, program: Program): boolean
     return call ? (promiseUseOf(call) === 'awaited' ? [] : call) : isGivenToIteration(use) ? use : [];
   });
   return starts.some((start) => {
-    const around = ancestorsOf(start);
-    const owner = around.find(isFunction);
-    const loops = around.slice(0, owner && around.indexOf(owner)).filter(({ type }) => FOR_LOOPS.has(type));
+    const owner = functionAround(start);
     return (
-      loops.length > 0 ||
+      ancestorsInFunction(start).some(({ type }) => FOR_LOOPS.has(type)) ||
       isGivenToIteration(start) ||
       (!!owner && isGivenToIteration(owner)) ||
       starts.some((other) => other !== start && isBeside(other, start))

@@ -1,6 +1,6 @@
 /** Checks that a release offers the token of its own acquire. The run assumes that a comparison with an unknown value holds for A only. */
-import { isSameRequest } from '../../../classify/behaviour.js';
-import { containsFreshRandom } from '../../../classify/stored-value.js';
+import { isOfHolder } from '../../../classify/behaviour.js';
+import { containsFreshRandom, listRandomParts, listVariableParts } from '../../../classify/stored-value.js';
 import { comparesToken, entryOf, initialValue, type KeyContext } from '../../../explore/key-context.js';
 import { derivesFrom, isMadeIn, leavesOf, type Value } from '../../../interpreter/values.js';
 import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
@@ -9,24 +9,19 @@ import type { Command } from '../../../models/redis/server.js';
 import { isCutFromParts } from '../token-sources.js';
 
 /** True if the release gets neither the part of the value that identifies this acquisition, nor a token from its own caller. */
-export function comparesUntracedValue(
-  { keyState, baselineTrace, lifetime }: KeyContext,
-  release: Command,
-): boolean {
+export function comparesUntracedValue(lock: KeyContext, release: Command): boolean {
   if (!comparesToken(release) || release.library === OPAQUE_WRAPPER) return false;
-  const { key, acquire } = keyState;
-  const varying = leavesOf(initialValue(keyState)).filter(
-    (part) => part.kind !== 'constant' && !derivesFrom(key, part),
-  );
+  const { key } = lock.keyState;
+  const whole = initialValue(lock.keyState);
+  const varying = listVariableParts(whole).filter((part) => !derivesFrom(key, part));
   const own = varying.some(containsFreshRandom) ? varying.filter(containsFreshRandom) : varying;
   // A piece that the release cuts from the token may lack that part.
-  const whole = initialValue(keyState);
   const isPiece = (arg: Value): boolean =>
     arg.id !== whole.id && isCutFromParts(arg) && !isCutFromParts(whole);
   const offered = release.args.filter((arg) => !isPiece(arg)).flatMap(leavesOf);
   if (own.length === 0 || offered.some((arg) => own.some((part) => derivesFrom(arg, part)))) return false;
-  if (isSameRequest(release, acquire, baselineTrace)) return true;
-  if (lifetime !== 'hold') return !offered.some((arg) => dependsOnInput(arg) && !derivesFrom(key, arg));
+  if (isOfHolder(release, lock)) return true;
+  if (lock.lifetime !== 'hold') return !offered.some((arg) => dependsOnInput(arg) && !derivesFrom(key, arg));
   const named = release.effects.map((effect) => effect.key.id);
   return !release.args
     .filter(({ id }) => !named.includes(id))
@@ -55,33 +50,18 @@ export const comparesKeptValue = (
     );
 
 /** True if a request stores its token in a variable or field that outlives it. Only a second request shows whether the release reads it there. */
-export const isKeptInSharedSlot = (
-  { keyState, baselineTrace, lifetime }: KeyContext,
-  release: Command,
-): boolean =>
-  lifetime !== 'leadership' &&
-  comparesToken(release) &&
-  isSameRequest(release, keyState.acquire, baselineTrace) &&
-  baselineTrace.events.some(
-    ({ kind, name, values: [value] }) =>
-      kind === 'write' &&
-      name !== '' &&
-      value?.id === initialValue(keyState).id &&
-      containsFreshRandom(value),
-  );
+export function isKeptInSharedSlot(lock: KeyContext, release: Command): boolean {
+  if (lock.lifetime === 'leadership' || !comparesToken(release) || !isOfHolder(release, lock)) return false;
+  const token = initialValue(lock.keyState);
+  const writes = lock.baselineTrace.events.filter(({ kind, name }) => kind === 'write' && name !== '');
+  return containsFreshRandom(token) && writes.some(({ values: [value] }) => value?.id === token.id);
+}
 
 /** True if one request generates the token, presents it at its release, and stores it nowhere for another request to find. */
-export function keepsTokenToItself({ keyState, baselineTrace }: KeyContext, release: Command): boolean {
-  const { acquire } = keyState;
-  const generated = leavesOf(initialValue(keyState)).filter(
-    (part) => containsFreshRandom(part) && isMadeIn(part, entryOf(acquire)),
-  );
-  return (
-    generated.length > 0 &&
-    isSameRequest(release, acquire, baselineTrace) &&
-    !baselineTrace.events.some(
-      ({ kind, values }) =>
-        kind === 'write' && values.some((value) => generated.some((part) => derivesFrom(value, part))),
-    )
-  );
+export function keepsTokenToItself(lock: KeyContext, release: Command): boolean {
+  const entry = entryOf(lock.keyState.acquire);
+  const generated = listRandomParts(initialValue(lock.keyState)).filter((part) => isMadeIn(part, entry));
+  const written = lock.baselineTrace.events.flatMap(({ kind, values }) => (kind === 'write' ? values : []));
+  const isStored = generated.some((part) => written.some((value) => derivesFrom(value, part)));
+  return generated.length > 0 && isOfHolder(release, lock) && !isStored;
 }

@@ -65,18 +65,13 @@ function isHandler({ site, fn }: Activation, key: Value): boolean {
   const hasOtherInput = site.arguments.some(
     ({ type }) => type === 'Identifier' || type === 'MemberExpression',
   );
-  return (
-    !isIterationName(name) &&
-    !hasOtherInput &&
-    isSpeltFrom(
-      key,
-      (part) => part.kind === 'unknown' && part.origin === 'parameter' && parameters.includes(part.name),
-    )
-  );
+  const isOwnParameter = (part: Value): boolean =>
+    part.kind === 'unknown' && part.origin === 'parameter' && parameters.includes(part.name);
+  return !isIterationName(name) && !hasOtherInput && isSpeltFrom(key, isOwnParameter);
 }
 
 /** Follows templates, operators and properties, but not calls. */
-const isSpeltFrom = (key: Value, test: (part: Value) => boolean): boolean =>
+export const isSpeltFrom = (key: Value, test: (part: Value) => boolean): boolean =>
   somePart(key, test, (part) =>
     part.kind === 'unknown' && part.origin === 'result' ? null : inputsOf(part),
   );

@@ -7,10 +7,12 @@ import type { Host } from '../../../explore/trace.js';
 import { hasDecorators } from '../../../interpreter/class-layout.js';
 import { isIterationName, isRegistrationName } from '../../../knowledge/concurrency.js';
 import {
+  ancestorsInFunction,
   ancestorsOf,
-  childrenOf,
+  functionAround,
   isFunction,
   lastName,
+  someOwnNode,
   type FunctionNode,
   type Node,
 } from '../../../syntax.js';
@@ -46,8 +48,6 @@ export function isCalledInTurn(fn: FunctionNode, referencesTo: ReferencesTo): bo
   );
 }
 
-const functionAround = (node: Node): FunctionNode | undefined => ancestorsOf(node).find(isFunction);
-
 /** The call that has this node as an argument. */
 const receivingCall = (node: Node) =>
   (node.parent?.type === 'CallExpression' || node.parent?.type === 'NewExpression') &&
@@ -74,8 +74,8 @@ const isWaitedFor = (call: Node): boolean => !isDetached(call) && promiseUseOf(c
 
 /** A loop that can be left from within may only retry the call for one request. */
 function isInEndlessLoop(call: Node): boolean {
-  const loop = ancestorsOf(call).find((node) => isFunction(node) || isOpenLoop(node));
-  return !!loop && !isFunction(loop) && !functionAround(loop)?.params.length && !canLeave(loop);
+  const loop = ancestorsInFunction(call).find(isOpenLoop);
+  return !!loop && !functionAround(loop)?.params.length && !canLeave(loop);
 }
 
 export const isOpenLoop = (node: Node): boolean =>
@@ -83,10 +83,8 @@ export const isOpenLoop = (node: Node): boolean =>
   node.type === 'DoWhileStatement' ||
   (node.type === 'ForStatement' && !node.test);
 
-const canLeave = (node: Node): boolean =>
-  node.type === 'ReturnStatement' ||
-  node.type === 'BreakStatement' ||
-  (!isFunction(node) && childrenOf(node).some(canLeave));
+const canLeave = (loop: Node): boolean =>
+  someOwnNode(loop, ({ type }) => type === 'ReturnStatement' || type === 'BreakStatement');
 
 /** The `setTimeout` that receives this callback. */
 function timerOf(callback: Node | undefined): Node | null {
@@ -112,14 +110,7 @@ function reschedulesAfter(call: Node, fn: FunctionNode, referencesTo: References
 
 function isStartedOnce(scheduler: FunctionNode, referencesTo: ReferencesTo): boolean {
   const uses = [scheduler, ...(referencesTo(scheduler) ?? [])];
-  return (
-    !hasDecorators(scheduler.parent) &&
-    uses.every((use) => {
-      const around = [use, ...ancestorsOf(use)];
-      return !around.some(
-        (node) =>
-          isCalledRepeatedly(node) || (node.type === 'Program' && isStartedSideBySide(scheduler, node)),
-      );
-    })
-  );
+  const repeats = (node: Node): boolean =>
+    isCalledRepeatedly(node) || (node.type === 'Program' && isStartedSideBySide(scheduler, node));
+  return !hasDecorators(scheduler.parent) && !uses.flatMap((use) => [use, ...ancestorsOf(use)]).some(repeats);
 }

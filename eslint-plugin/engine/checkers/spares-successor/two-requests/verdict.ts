@@ -1,12 +1,14 @@
 /** Judges the token of one lock on one path: a finding, or the run, assumption or gap that its verdict rests on. */
 import { fileWithPattern } from '../../../classify/acquired-elsewhere.js';
-import { isSameRequest } from '../../../classify/behaviour.js';
+import { isOfHolder } from '../../../classify/behaviour.js';
+import type { KeyOnPath } from '../../../classify/key-on-path.js';
+import { commandsWith } from '../../../classify/trace-queries.js';
 import { withLockBudget } from '../../../explore/budget.js';
 import {
   callStack,
   comparesToken,
-  hasEffect,
   initialValue,
+  triesToRelease,
   type KeyContext,
 } from '../../../explore/key-context.js';
 import { localSite } from '../../../explore/sites.js';
@@ -20,7 +22,7 @@ import type { Command, KeyState } from '../../../models/redis/server.js';
 import type { FunctionNode, Node } from '../../../syntax.js';
 import { listFailurePaths } from '../release-after-failure.js';
 import { isTokenAdvice, makerOf, valueDefectOf, type TokenMaker } from '../token-sources.js';
-import { checkUniqueToken, findTokenExemption, isInputOfWork, reportToken } from '../unique-token.js';
+import { findTokenExemption, isInputOfWork, reportToken } from '../unique-token.js';
 import { runTwoRequests, type OverlapResult } from './outcome.js';
 import { findReasonNotToOverlap } from './overlap-rules.js';
 import {
@@ -34,9 +36,8 @@ import { isCalledInTurn } from './schedulers.js';
 
 const STEPS_PER_LOCK = 30_000;
 
-export const releaseOf = ({ uses }: Pick<KeyContext, 'uses'>): Command | undefined =>
-  (uses.find((use) => hasEffect(use, 'delete')) ?? uses.find(({ effect }) => effect.attempted === 'delete'))
-    ?.command;
+export const releaseOf = ({ uses }: KeyOnPath): Command | undefined =>
+  commandsWith(uses, 'delete')[0] ?? uses.find(triesToRelease)?.command;
 
 /** No run joins a release to an acquire in another file, so a token that it reads from shared state may be any request's. */
 export function judgeHalf(lock: KeyContext): void {
@@ -47,50 +48,50 @@ export function judgeHalf(lock: KeyContext): void {
   else restOn('releaseOnly');
 }
 
-/** @returns true if it reported a defect */
-export function judge(lock: KeyContext): boolean {
+export function judge(lock: KeyContext): void {
   const { keyState, baselineTrace, restOn } = lock;
   const { acquire, pattern } = keyState;
   const { crossFile, hasThreads } = baselineTrace.context;
   const defect = valueDefectOf(keyState);
   const release = releaseOf(lock);
+  const canRun = release && !hasThreads;
   if (acquire.library !== null && !(acquire.library === OPAQUE_WRAPPER && defect)) {
     restOn('lockLibrary');
     // The library makes the token, but the program may keep the handle where the next request overwrites it.
-    const run =
-      release && !hasThreads && leavesTokenToProgram(acquire.library, acquire.name) && overlap(lock);
-    return !!run && judgeRun(lock, run);
+    const run = canRun && leavesTokenToProgram(acquire.library, acquire.name) && overlap(lock);
+    if (run) judgeRun(lock, run);
+    return;
   }
   // No single path need show how a hold or a leadership ends.
   const mayBeReleased =
     !!release || lock.lifetime !== 'section' || fileWithPattern(crossFile?.released, pattern) !== null;
   const exemption = mayBeReleased ? findTokenExemption(lock) : 'notReleased';
-  if (exemption) {
-    restOn(exemption);
-    return false;
-  }
-  if (defect && defect !== 'sharedToken') {
+  if (exemption) restOn(exemption);
+  else if (defect && defect !== 'sharedToken') {
     // `Math.random()` alone is only advice, so the run has to show whether its value is shared.
-    const run = release && !hasThreads && isTokenAdvice(defect, keyState) && overlap(lock);
-    if (run && judgeRun(lock, run)) return true;
+    const run = canRun && isTokenAdvice(defect, keyState) && overlap(lock);
+    if (run && judgeRun(lock, run)) return;
     // The other checkers saw only one of the paths that share these call sites, and each may store another value.
-    if (release) checkUniqueToken(lock);
-    return !!release;
-  }
-  if (release && !hasThreads && comparesUntracedValue(lock, release))
-    restOn('releaseNotFollowed', localSite(release));
-  if (release && !hasThreads && isInputOfWork(lock, release)) restOn('tokenIsData');
+    if (release) reportToken(lock, { defect });
+  } else judgeSharing(lock, release, defect);
+}
+
+/** Judges a token that is wrong only if two requests share it. */
+function judgeSharing(lock: KeyContext, release: Command | undefined, defect: 'sharedToken' | null): void {
+  const { keyState, baselineTrace, restOn } = lock;
+  const canRun = release && !baselineTrace.context.hasThreads;
+  if (canRun && comparesUntracedValue(lock, release)) restOn('releaseNotFollowed', localSite(release));
+  if (canRun && isInputOfWork(lock, release)) restOn('tokenIsData');
   const run = overlap(lock);
-  if (run) return judgeRun(lock, run) || (!!release && judgeErrorHandlers(lock, release));
-  // A token generated once but stored under keys from callers is shared by all requests, even without a run.
-  const isShared = defect && release && isSameRequest(release, acquire, baselineTrace);
-  if (isShared) {
+  if (run) {
+    if (!judgeRun(lock, run) && release) judgeErrorHandlers(lock, release);
+  } else if (defect && release && isOfHolder(release, lock)) {
+    // A token generated once but stored under keys from callers is shared by all requests, even without a run.
     reportToken(lock, { defect, origin: findOrigin(lock) });
-    return true;
+  } else {
+    const caveat = canRun ? caveatWithoutRun(lock, release) : WITHOUT_RUN[makerOf(keyState)];
+    if (caveat) restOn(caveat);
   }
-  const caveat = hasThreads || !release ? WITHOUT_RUN[makerOf(keyState)] : caveatWithoutRun(lock, release);
-  if (caveat) restOn(caveat);
-  return false;
 }
 
 /** An assumption stands in for the run, unless the code gives a reason to doubt it. Null if the monitor can do without that run. */
@@ -115,16 +116,16 @@ function isMadeOutside({ callPath }: Activation, keyState: KeyState): boolean {
 }
 
 /** A release in a `catch` may take its token from another place than the usual one. */
-function judgeErrorHandlers(lock: KeyContext, usual: Command): boolean {
+function judgeErrorHandlers(lock: KeyContext, usual: Command): void {
   const { baselineTrace, keyState } = lock;
   const paths = withLockBudget(baselineTrace.context, keyState, () => listFailurePaths(lock)) ?? [];
-  return paths.some((path) => {
+  for (const path of paths) {
     const release = releaseOf(path);
     const isOther =
       release && comparesToken(release) && release.callStack.some((call) => !usual.callStack.includes(call));
     const run = isOther && path.baselineTrace.plan.failingCall && overlap(path);
-    return !!run && run.outcome.kind === 'sharedSlot' && judgeRun(path, run);
-  });
+    if (run && run.outcome.kind === 'sharedSlot' && judgeRun(path, run)) return;
+  }
 }
 
 interface TwoRequests {
@@ -157,8 +158,9 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
       .some((leaf) => leaf.kind === 'fresh' && leaf.source === 'unique');
     if (lock.lifetime === 'leadership' && hasRandomId) restOn('singleHolder');
     else if (check) restOn('releaseNotFollowed', localSite(check));
-    const callback = outcome.kind === 'separate' ? findCallbackAfterToken(lock, repeated) : null;
-    if (callback?.site)
+    // The token may be made outside of the callback that holds the lock.
+    const [callback] = outcome.kind === 'separate' && maker === 'request' ? repeated.callbacks : [];
+    if (callback?.site && callback.module.tag === '' && isMadeOutside(callback, keyState))
       restOn(mayBeRegistered(callback) ? 'overlapNotFollowed' : 'calledOnce', callback.site);
     return false;
   }
@@ -223,15 +225,6 @@ function caveatOfRun({ kind }: OverlapResult, keyState: KeyState): Caveat | null
   if (maker === 'process' && kind === 'separate')
     return hasFresh(initialValue(keyState)) ? null : 'tokenNotFollowed';
   return WITHOUT_RUN[maker];
-}
-
-/** The callback that holds the lock, if the token is made outside it. */
-function findCallbackAfterToken(
-  { keyState }: KeyContext,
-  { callbacks: [inner] }: RepeatedCall,
-): Activation | null {
-  if (!inner?.site || inner.module.tag !== '') return null;
-  return isMadeOutside(inner, keyState) && makerOf(keyState) === 'request' ? inner : null;
 }
 
 /** The result of a call is one value for all requests if they do not repeat the call. A global may be a getter. */
