@@ -11,7 +11,8 @@ import { lastCallCaughtBy } from '../explore/failures.js';
 import { stepIndexOf } from '../explore/key-context.js';
 import { execute, flipBranch, type Plan, type Trace } from '../explore/trace.js';
 import type { Command } from '../models/redis/server.js';
-import { ancestorsOf, contains, isFunction, type Node } from '../syntax.js';
+import { pinBranchesUpTo } from '../monitor/exits/steer-to-exit.js';
+import { ancestorsOf, contains, functionAround, type Node } from '../syntax.js';
 
 /** The calls of one request, in the function that makes the token. */
 export interface TokenRoute {
@@ -49,10 +50,9 @@ const findAcquire = ({ server }: Trace, { acquires }: TokenRoute): Command | und
 
 function listSentAfterAcquire(trace: Trace, route: TokenRoute): Command[] {
   const acquire = findAcquire(trace, route);
-  return trace.commands.filter(
+  if (!acquire) return [];
+  return trace.commands.slice(acquire.number + 1).filter(
     (command) =>
-      !!acquire &&
-      command.number > acquire.number &&
       command.callStack.includes(route.call) &&
       // A function that the request has returned belongs to it too.
       trace.plan.steps
@@ -70,20 +70,17 @@ function steerToCall(route: TokenRoute, known: readonly Trace[]): Exclude<Arriva
   const start = known.find((trace) => findAcquire(trace, route));
   const acquire = start && findAcquire(start, route);
   if (!acquire) return 'notFollowed';
-  const around = ancestorsOf(route.call);
-  const request = ancestorsOf(
+  const request = functionAround(
     acquire.callStack.find((call) => route.acquires.includes(call)) ?? route.call,
-  ).find(isFunction);
+  );
   const scope = request ?? start.context.program;
-  const earlier = start.run.branches.filter(({ eventIndex }) => eventIndex <= acquire.eventIndex);
-  const branchOverrides = new Map(earlier.map(({ id, value }) => [id, value]));
-  const steered: Plan = { ...start.plan, branchOverrides, exit: route.call };
-  const handler = around.find(({ type }) => type === 'CatchClause');
+  const steered: Plan = { ...start.plan, branchOverrides: pinBranchesUpTo(acquire, start), exit: route.call };
+  const handler = ancestorsOf(route.call).find(({ type }) => type === 'CatchClause');
   const failingCall = handler ? lastCallCaughtBy(handler, start, [acquire]) : null;
   const faults = [failingCall === null ? {} : { failingCall }, ...listFaults(start, acquire)];
   const plans = faults.map((fault): Plan => ({ ...steered, ...fault }));
   // A handler or a callback may wait for a failure or an event that no run causes.
-  let isInDoubt = !!handler || around.find(isFunction) !== request;
+  let isInDoubt = !!handler || functionAround(route.call) !== request;
   const flipped = new Set<string>();
   for (const [index, plan] of plans.entries()) {
     if (index === MAX_RUNS) return 'notFollowed';

@@ -1,11 +1,13 @@
 /** Compares a path before and after a fix: alone, contended, with Redis down, and as three requests of one process. */
 import { commonCall } from '../checkers/section/section.js';
+import { idOfVariables } from '../classify/stored-value.js';
+import { causes } from '../classify/trace-queries.js';
 import { callStack, isPartOfAcquire, readBeforeAcquire, stepIndexOf } from '../explore/key-context.js';
 import { execute, type Plan, type Trace } from '../explore/trace.js';
 import type { Activation } from '../interpreter/scope.js';
-import { hasFresh, leavesOf } from '../interpreter/values.js';
+import { hasFresh } from '../interpreter/values.js';
 import { patternOf, symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command, Ttl } from '../models/redis/server.js';
+import type { Command, Effect, Ttl } from '../models/redis/server.js';
 import { childrenOf, type Node } from '../syntax.js';
 import { isInHandler, listOutcome, type Handler } from './handlers.js';
 
@@ -72,7 +74,7 @@ export class PathComparison {
       const isSpared =
         index >= FIRST_FAULT_AFTER_WORK
           ? isSparedRequest(was, is, alone)
-          : this.failsInNeedlessRelease(fault) && this.endsAsHandled(was, is, fault);
+          : this.skipsNeedlessRelease(was, is, fault);
       if (!isSpared) return { kind: 'effects', site: findOtherEffect(was, is) };
     }
     const [first, second] = [before, after].map(runThreeRequests);
@@ -86,13 +88,8 @@ export class PathComparison {
     const [wasServed, isServed] = [this.before, this.after].map((trace) => {
       const [keyState] = trace.server.acquired;
       if (!keyState) return false;
-      const first = readBeforeAcquire(trace, keyState) ?? keyState.acquire;
-      const interleaving = {
-        at: first.number,
-        when: 'alreadyHeld',
-        stores: keyState.value,
-        isAlike: true,
-      } as const;
+      const at = (readBeforeAcquire(trace, keyState) ?? keyState.acquire).number;
+      const interleaving = { at, when: 'alreadyHeld', stores: keyState.value, isAlike: true } as const;
       return haveSameEffects(this.observe(trace, { interleaving }), this.observe(trace, null));
     });
     return !!wasServed && !isServed;
@@ -107,18 +104,16 @@ export class PathComparison {
     return (
       doesUsualWork(refused, alone) ||
       this.retriesAcquire(fault) ||
-      this.listCommands(this.after).some(
-        (command) => this.isChanged(command.site) && command.effects.some(({ kind }) => kind === 'miss'),
-      )
+      this.listCommands(this.after).some((command) => this.isChanged(command.site) && causes(command, 'miss'))
     );
   }
 
   /** True if the old code, once refused, renewed B's key and went on as its holder. The fix is meant to stop that request. */
   private tookRenewalForOwnership(fault: Fault, refused: readonly Step[]): boolean {
     if (!fault?.interleaving) return false;
-    const [didRenew, renews] = [this.before, this.after].map(({ context, plan }) => {
-      const steps = plan.steps.slice(0, fault.steps?.length);
-      return this.listCommands(execute(context, { ...plan, ...fault, steps })).some(({ effects }) =>
+    const [didRenew, renews] = [this.before, this.after].map((trace) => {
+      const steps = trace.plan.steps.slice(0, fault.steps?.length);
+      return this.listCommands(withFault(trace, { ...fault, steps })).some(({ effects }) =>
         effects.some(({ kind, holder }) => kind === 'extend' && holder === 'B'),
       );
     });
@@ -127,38 +122,26 @@ export class PathComparison {
   }
 
   private retriesAcquire(fault: Fault): boolean {
-    const { context, plan } = this.after;
-    const refusals = this.listCommands(execute(context, { ...plan, ...fault })).filter(({ effects }) =>
-      effects.some(({ kind }) => kind === 'refused'),
-    );
+    const refusals = this.listCommands(withFault(this.after, fault)).filter((one) => causes(one, 'refused'));
     return new Set(refusals.map(({ site }) => site)).size < refusals.length;
   }
 
-  /** True if the acquire fails, and the old code then fails again in a release of the lock that it never had. */
-  private failsInNeedlessRelease(fault: Fault): boolean {
-    const { context, plan } = this.before;
-    if (!fault?.outage) return false;
-    const last = this.listCommands(execute(context, { ...plan, ...fault })).at(-1);
-    return !!last && last.number > fault.outage[0] && last.callStack.some(this.isChanged);
-  }
-
-  /** True if the request now ends as its error handler intended: as the old code does when only the acquire fails. */
-  private endsAsHandled(was: readonly Step[], is: readonly Step[], fault: Fault): boolean {
-    const [first] = fault?.outage ?? [];
-    return (
-      first !== undefined &&
-      was.at(-1)?.effect === OUTAGE_ERROR &&
-      haveSameEffects(this.observe(this.before, { ...fault, outage: [first, first + 1] }), is)
-    );
+  /**
+   * True if the acquire fails, and the old code then fails again in a release of the lock that it never had. The request now has to end
+   * as its error handler intended: as the old code does when only the acquire fails.
+   */
+  private skipsNeedlessRelease(was: readonly Step[], is: readonly Step[], fault: Fault): boolean {
+    if (!fault?.outage || was.at(-1)?.effect !== OUTAGE_ERROR) return false;
+    const [first] = fault.outage;
+    const last = this.listCommands(withFault(this.before, fault)).at(-1);
+    if (!last || last.number <= first || !last.callStack.some(this.isChanged)) return false;
+    return haveSameEffects(this.observe(this.before, { ...fault, outage: [first, first + 1] }), is);
   }
 
   /** True inside a helper or wrapper whose call the fix adds or replaces. */
   private isCalledByFix({ site, caller }: Activation): boolean {
-    return (
-      !!site &&
-      !!caller &&
-      ((site.type === 'CallExpression' && this.isChanged(site)) || this.isCalledByFix(caller))
-    );
+    if (!site || !caller) return false;
+    return (site.type === 'CallExpression' && this.isChanged(site)) || this.isCalledByFix(caller);
   }
 
   private listCommands({ commands }: Trace): Command[] {
@@ -210,7 +193,7 @@ export class PathComparison {
   }
 
   private observe(baseline: Trace, fault: Fault): Step[] {
-    const trace = fault ? execute(baseline.context, { ...baseline.plan, ...fault }) : baseline;
+    const trace = withFault(baseline, fault);
     const events = [...trace.events, ...listOutcome(trace, this.handler)];
     const own = this.listCommands(trace).filter((command) => this.isOnLock(command));
     const tokens = [...this.before.commands, ...this.after.commands].flatMap(({ effects }) =>
@@ -252,6 +235,9 @@ export class PathComparison {
 }
 
 const FIRST_FAULT_AFTER_WORK = 2;
+
+const withFault = (trace: Trace, fault: Fault): Trace =>
+  fault ? execute(trace.context, { ...trace.plan, ...fault }) : trace;
 
 const listCalls = (steps: readonly Step[]): Step[] =>
   steps.filter(({ effect }) => effect.startsWith('call '));
@@ -302,13 +288,9 @@ const listSections = (commands: readonly Command[]): Section[] =>
     acquire.effects.flatMap(({ kind, key: acquired }) => {
       if (kind !== 'acquire') return [];
       const key = symbolicKeyOf(acquired);
-      const shared = commands
-        .filter(({ effects }) =>
-          effects.some(
-            (one) => (one.kind === 'delete' || one.kind === 'miss') && symbolicKeyOf(one.key) === key,
-          ),
-        )
-        .map((release) => commonCall(acquire, release));
+      const releases = (one: Effect): boolean =>
+        (one.kind === 'delete' || one.kind === 'miss') && symbolicKeyOf(one.key) === key;
+      const shared = commands.flatMap((one) => (one.effects.some(releases) ? commonCall(acquire, one) : []));
       const call = callStack(acquire).find((one) => shared.includes(one));
       return call ? { key, acquire, call } : [];
     }),
@@ -347,12 +329,7 @@ function heldAfter(commands: readonly Command[]): Map<string, string | null> {
 /** Milliseconds where they are known, otherwise the inputs that they are computed from. */
 function describeTtl(ttl: Ttl | null): string | null {
   if (ttl?.value.kind === 'constant') return String(Number(ttl.value.value) * (ttl.unit === 'EX' ? 1000 : 1));
-  return (
-    ttl &&
-    leavesOf(ttl.value)
-      .flatMap(({ kind, id }) => (kind === 'constant' ? [] : id))
-      .join()
-  );
+  return ttl && idOfVariables(ttl.value);
 }
 
 function compareSteps(before: readonly Step[], after: readonly Step[]): Difference | null {
@@ -391,11 +368,9 @@ const isSparedRequest = (before: readonly Step[], after: readonly Step[], alone:
 
 /** State that one request leaves in the process must not keep the next ones from releasing. */
 function runThreeRequests({ context, plan }: Trace): Trace | null {
-  const trace =
-    plan.steps.length === 1 && !plan.preheld
-      ? execute(context, { ...plan, steps: [...plan.steps, ...plan.steps, ...plan.steps] })
-      : null;
-  return trace?.stopped === null ? trace : null;
+  if (plan.steps.length !== 1 || plan.preheld) return null;
+  const trace = execute(context, { ...plan, steps: [...plan.steps, ...plan.steps, ...plan.steps] });
+  return trace.stopped === null ? trace : null;
 }
 
 export const countHeld = ({ server }: Trace): number =>

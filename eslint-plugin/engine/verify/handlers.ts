@@ -8,7 +8,7 @@ import type { TraceEvent } from '../interpreter/run.js';
 import { Scope, type Activation } from '../interpreter/scope.js';
 import { fingerprint, UNDEFINED } from '../interpreter/values.js';
 import type { Command } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
+import type { FixedProgram } from './fixed-runs.js';
 
 /** The call path of a function that was given to external code and is called by it. It is the same before and after a fix. */
 export type Handler = string;
@@ -22,8 +22,7 @@ const findCall = (activation: Activation, handler: Handler): Activation | undefi
 /** The innermost handler around each lock that a fix edits. Empty if some edited command is in none, so that only the whole run shows it. */
 export function listEditedHandlers(
   { commands, server }: Trace,
-  isBesideEdit: (node: Node) => boolean,
-  isChanged: (node: Node) => boolean,
+  { isBesideEdit, isChanged }: FixedProgram,
 ): Handler[] {
   const handlers = server.acquired.flatMap((lock) => {
     const own = commands.filter(({ effects }) => effects.some(({ keyState }) => keyState === lock));
@@ -51,15 +50,7 @@ export function listOutcome({ events }: Trace, handler: Handler | null): TraceEv
   const { result, error = UNDEFINED } = call;
   const threw = !result || (result.kind === 'promise' && result.state === 'rejected');
   const value = result?.kind === 'promise' ? result.value : (result ?? error);
-  return [
-    {
-      kind: threw ? 'throw' : 'return',
-      site: last.site,
-      name: '',
-      id: `${threw ? 'throws' : 'returns'} ${fingerprint(value)}`,
-      scope: new Scope(null, call),
-      values: [value],
-      self: null,
-    },
-  ];
+  const kind = threw ? 'throw' : 'return';
+  const id = `${kind}s ${fingerprint(value)}`;
+  return [{ kind, site: last.site, name: '', id, scope: new Scope(null, call), values: [value], self: null }];
 }

@@ -1,31 +1,20 @@
-/** Verifies a fix by running the fixed program: is the race gone, and is everything else as it was? */
-import { checkPaths } from '../check-paths.js';
+/** Answers the planner's questions about a fix from the runs of the fixed program: is the race gone, and is all else as it was? */
 import { listFaultyCommands } from '../checkers/result/faulty-commands.js';
-import type { AnalysisResult, Finding, LockOnPath } from '../checkers/result/findings.js';
+import type { Finding, LockOnPath } from '../checkers/result/findings.js';
 import { isTokenAdvice } from '../checkers/spares-successor/token-sources.js';
 import { replayTwoRequests } from '../checkers/spares-successor/two-requests/index.js';
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
-import { keyOnPath } from '../classify/key-on-path.js';
-import type { Entry } from '../explore/entries.js';
-import { replayPlans } from '../explore/index.js';
-import { comparesToken, hasEffect } from '../explore/key-context.js';
-import { unreachedBy } from '../explore/path.js';
-import {
-  createContext,
-  execute,
-  withoutFaults,
-  type AnalysisContext,
-  type Host,
-  type Plan,
-  type Trace,
-} from '../explore/trace.js';
+import { commandsOn, replayExpiry } from '../classify/key-on-path.js';
+import { commandsWith } from '../classify/trace-queries.js';
+import { hasEffect } from '../explore/key-context.js';
+import type { Trace } from '../explore/trace.js';
 import { defectsWith, hasTrait, isTokenDefect, type Defect } from '../knowledge/defects.js';
-import { patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { ancestorsOf, functionName, isFunction, type Node, type Program } from '../syntax.js';
+import type { Node } from '../syntax.js';
 import { followToken, type Arrival, type TokenRoute } from './arrival.js';
 import { countHeld, PathComparison, type Difference } from './compare.js';
-import { listEditedHandlers } from './handlers.js';
+import { findDifferences, findSharedDelete } from './differences.js';
+import { FixedRuns } from './fixed-runs.js';
 import {
   findGap,
   findLostObligation,
@@ -37,20 +26,7 @@ import {
   type IsOwn,
   type Objection,
 } from './obligations.js';
-import { listEntries, pinBranches, translatePlan } from './replay.js';
-
-interface FixedProgram {
-  /** Its nodes have their offsets from before the fix; new nodes have fractional ones. */
-  readonly program: Program;
-  /** Accepts nodes of either version, in any file. */
-  readonly isChanged: (node: Node) => boolean;
-  /** True if the function around the node has an edit. */
-  readonly isInEditedFunction: (node: Node) => boolean;
-  /** As `isInEditedFunction`, but for the fix of one request it accepts only that request's calls. */
-  readonly isBesideEdit: (node: Node) => boolean;
-  /** Such a function is compared through its callers. */
-  readonly hasNewSignature: (fn: Node) => boolean;
-}
+import { pinBranches } from './replay.js';
 
 /** What the runs of a fixed program say about the fixed lock. */
 export interface FixJudgement {
@@ -64,23 +40,8 @@ export interface FixJudgement {
   readonly gap: Node | null;
 }
 
-const MAX_COMPARED_PATHS = 6;
-
-export class FixVerifier {
-  private readonly analysis: AnalysisResult;
-  private readonly fixed: FixedProgram;
-  private readonly context: AnalysisContext;
-  private readonly rechecks = new Map<string, AnalysisResult>();
-  private entries: readonly Entry[] | undefined;
+export class FixVerifier extends FixedRuns {
   private differences: Difference[] | undefined;
-
-  constructor(analysis: AnalysisResult, fixed: FixedProgram, host: Host) {
-    this.analysis = analysis;
-    this.fixed = fixed;
-    this.context = createContext(fixed.program, host);
-    const [original] = [...analysis.traces, ...analysis.findings.map(({ baselineTrace }) => baselineTrace)];
-    if (original) this.context.files.compareWith(original.context.files);
-  }
 
   /**
    * Holds the lock of a finding to the obligations, after the fix of that finding.
@@ -90,10 +51,9 @@ export class FixVerifier {
     const after = this.recheck(finding);
     const isOwn: IsOwn = ({ keyState }) => keyState.pattern === finding.keyState.pattern;
     const release = this.judgeRelease(finding);
+    const leak = release?.defect ? { ...release, defect: release.defect } : null;
     return {
-      refuted:
-        this.findRemainingDefect(finding, mayRevealToken) ??
-        (release?.defect ? { ...release, defect: release.defect } : null),
+      refuted: this.findRemainingDefect(finding, mayRevealToken) ?? leak,
       notShown: release?.site ?? findLostObligation(this.analysis, after, isOwn),
       isReported: after.findings.some((one) => isOwn(one) && one.confidence === 'confirmed'),
       gap: findGap(after, isOwn),
@@ -114,7 +74,7 @@ export class FixVerifier {
           (!hasTrait(one.defect, 'followUp') && this.touchesKey(one))),
     );
     if (!added && !this.analysis.findings.some(isLike(finding))) {
-      const after = this.checkAgain([finding.baselineTrace], new Set(defectsWith('followUp')));
+      const after = this.checkAgain([finding.baselineTrace]);
       return findRemainingSighting(finding, this.analysis, after, { mayRevealToken });
     }
     const isLeft =
@@ -143,10 +103,7 @@ export class FixVerifier {
     const isMoved = ({ callStack }: Command): boolean => callStack.some(this.fixed.isBesideEdit);
     const isOwn: IsOwn = ({ keyState }) => isMoved(keyState.acquire);
     const findRelease = (locks: readonly LockOnPath[]): Command | undefined =>
-      locks
-        .filter(isOwn)
-        .flatMap(({ uses }) => uses)
-        .find((use) => hasEffect(use, 'delete'))?.command;
+      locks.filter(isOwn).flatMap(({ uses }) => commandsWith(uses, 'delete'))[0];
     const after = this.recheck(null);
     const sightings = after.sightings.filter(
       (one) => isOwn(one) && !hasTrait(one.defect, 'followUp') && !isTokenAdvice(one.defect, one.keyState),
@@ -172,18 +129,23 @@ export class FixVerifier {
   /** The defect or gap that the fix gives a lock which had neither, and whose commands go through an edited function. */
   findWorsenedLock(): Objection | null {
     const objected = listObjections(this.analysis, this.analysis);
+    const isEdited = ({ callStack }: Command): boolean => callStack.some(this.fixed.isInEditedFunction);
     const sound = this.analysis.locks.filter(
-      ({ keyState, uses }) =>
-        !objected.has(idOfLock(keyState)) &&
-        [keyState.acquire, ...uses.map(({ command }) => command)].some(({ callStack }) =>
-          callStack.some(this.fixed.isInEditedFunction),
-        ),
+      (lock) => !objected.has(idOfLock(lock.keyState)) && commandsOn(lock).some(isEdited),
     );
     if (sound.length === 0) return null;
     const paths = [...new Set(sound.map(({ baselineTrace }) => baselineTrace))];
-    const checked = this.checkAgain(paths, new Set(defectsWith('followUp')));
+    const checked = this.checkAgain(paths);
     const after = listObjections(withoutKnownDefects(checked, this.analysis), this.analysis);
     return sound.map(({ keyState }) => after.get(idOfLock(keyState))).find(Boolean) ?? null;
+  }
+
+  findDifferences(): Difference[] {
+    return (this.differences ??= findDifferences(this));
+  }
+
+  findSharedDelete(): Node | null {
+    return findSharedDelete(this);
   }
 
   followToken(route: TokenRoute): Arrival {
@@ -213,7 +175,7 @@ export class FixVerifier {
     const [first] = paths;
     if (!first || added.length === 0) return [];
     // A few paths by themselves may show a defect that the whole analysis rules out. They show it before the fix too.
-    const { sightings } = this.checkPlans(first.context, listPlans(paths), skips);
+    const { sightings } = this.checkAgain(paths, skips, first.context);
     return added.filter((one) => !sightings.some(isLike(one)));
   }
 
@@ -239,202 +201,19 @@ export class FixVerifier {
     return { before: count(this.analysis.findings), after: count(this.recheck(null).findings) };
   }
 
-  /** A changed call that releases the lock and also deletes a key that is no lock, if the fixed code would keep that key. */
-  findSharedDelete(): Node | null {
-    const { findings, locks, traces } = this.analysis;
-    const shared: { call: Node; pattern: string }[] = [];
-    // A run that starts at the release misses a DEL that the fix puts above it, so any run may show that one.
-    const stillDeleted: string[] = [];
-    for (const trace of new Set([
-      ...[...findings, ...locks].map(({ baselineTrace }) => baselineTrace),
-      ...traces,
-    ])) {
-      const acquired = new Set(trace.server.acquired.map(({ pattern }) => pattern));
-      const deletes = trace.commands.flatMap((command) => {
-        const call = command.callStack.find(this.fixed.isChanged);
-        return call ? listDeletedKeys(command).map((pattern) => ({ call, pattern })) : [];
-      });
-      const others = deletes.filter(
-        ({ call, pattern }) =>
-          !acquired.has(pattern) &&
-          deletes.some((other) => other.call === call && acquired.has(other.pattern)),
-      );
-      const after = (others.length > 0 ? this.replay(trace)?.commands : null) ?? [];
-      // A call that the fix leaves alone may still get its DEL from the fallback of a changed helper.
-      const isEdited = (call: Node): boolean => this.fixed.isBesideEdit(call) || this.fixed.isChanged(call);
-      const blind = after.filter((one) => !comparesToken(one) && one.callStack.some(isEdited));
-      stillDeleted.push(...blind.flatMap(listDeletedKeys));
-      shared.push(...others);
-    }
-    return shared.find(({ pattern }) => !stillDeleted.includes(pattern))?.call ?? null;
-  }
-
-  findDifferences(): Difference[] {
-    const { findings, locks, traces } = this.analysis;
-    const paths = [
-      ...new Set([...[...findings, ...locks].map(({ baselineTrace }) => baselineTrace), ...traces]),
-    ];
-    return (this.differences ??= paths
-      .filter(
-        (trace) =>
-          trace.stopped === null &&
-          this.isTouched(trace) &&
-          !this.entersChangedHelper(trace) &&
-          !this.assumesLostLease(trace),
-      )
-      .slice(0, MAX_COMPARED_PATHS)
-      .map(pinBranches)
-      .flatMap((before) => {
-        const after = this.replay(before);
-        if (!after) return [];
-        const { isBesideEdit, isChanged } = this.fixed;
-        const handlers = listEditedHandlers(before, isBesideEdit, isChanged).slice(0, MAX_COMPARED_PATHS);
-        return (handlers.length > 0 ? handlers : [null]).flatMap(
-          (handler) => new PathComparison(before, after, handler, isChanged).findDifference() ?? [],
-        );
-      }));
-  }
-
   /** The fixed program, when the lease expires and another request acquires the lock: B runs it too if it can, and is modelled otherwise. */
   replayRace(finding: Finding): { readonly trace: Trace; readonly keyState: KeyState } | null {
-    const { locks, traces } = this.recheck(finding);
+    const { locks } = this.recheck(finding);
     // Another request for the same key may keep its defect.
     const rank = ({ baselineTrace }: LockOnPath): number => (this.isTouched(baselineTrace) ? 0 : 1);
-    for (const { keyState, uses, baselineTrace } of locks.toSorted((a, b) => rank(a) - rank(b))) {
-      const late = uses.find((use) => hasEffect(use, 'delete', 'extend'));
+    for (const lock of locks.toSorted((a, b) => rank(a) - rank(b))) {
+      const { keyState, uses } = lock;
+      const [late] = commandsWith(uses, 'delete', 'extend');
       if (!late || keyState.pattern !== finding.keyState.pattern) continue;
-      const key = keyOnPath(baselineTrace, keyState, traces);
       const isRunnable = keyState.acquire.library === null && !isAcquiredElsewhere(keyState);
-      const trace =
-        (isRunnable ? replayTwoRequests(key) : null) ??
-        key.replay({ interleaving: { at: late.command.number, when: 'expiredAndTaken' } });
+      const trace = (isRunnable ? replayTwoRequests(lock) : null) ?? replayExpiry(lock, late.number);
       return { trace, keyState };
     }
     return null;
   }
-
-  /** The same path in the fixed program; null if its entry is gone. */
-  replay({ plan }: Trace): Trace | null {
-    const translated = this.translate(plan);
-    return translated && execute(this.context, translated);
-  }
-
-  /** The entries are listed on first use, because most callers of an edited helper need no run. */
-  private translate(plan: Plan): Plan | null {
-    this.entries ??= listEntries(this.context, this.listTouchedEntries());
-    return translatePlan(plan, this.entries, this.fixed.program);
-  }
-
-  private listTouchedEntries(): Set<Node> {
-    const steps = [...this.analysis.locks, ...this.analysis.findings]
-      .filter(({ baselineTrace }) => this.isTouched(baselineTrace))
-      .flatMap(({ baselineTrace }) => baselineTrace.plan.steps);
-    return new Set(steps.flatMap((step) => ('entry' in step ? step.entry.node : [])));
-  }
-
-  private isTouched({ commands }: Trace): boolean {
-    return commands.some(({ callStack }) => callStack.some(this.fixed.isBesideEdit));
-  }
-
-  /** True if a function with an edit sends a command on the finding's key, or leads to one. */
-  private touchesKey({ baselineTrace, keyState }: Finding): boolean {
-    return baselineTrace.commands.some(
-      ({ callStack, effects }) =>
-        effects.some((effect) => effect.keyState?.pattern === keyState.pattern) &&
-        callStack.some(this.fixed.isBesideEdit),
-    );
-  }
-
-  /** True if the path releases or renews a key that it does not hold, or guesses that its own check fails. The fix is meant to differ there. */
-  private assumesLostLease({ commands }: Trace): boolean {
-    const { isChanged, isBesideEdit } = this.fixed;
-    const near = commands.filter(({ callStack }) => callStack.some(isBesideEdit));
-    const effects = near.flatMap((command) => command.effects);
-    const hasOwn = (...kinds: string[]): boolean =>
-      effects.some(({ kind, keyState }) => keyState && kinds.includes(kind));
-    if (hasOwn('delete', 'extend')) return false;
-    return (
-      !hasOwn('acquire', 'write', 'increment') ||
-      near.some(({ site, effects: [first] }) => isChanged(site) && first?.kind === 'read' && first.keyState)
-    );
-  }
-
-  private entersChangedHelper({ plan, commands }: Trace): boolean {
-    const { hasNewSignature } = this.fixed;
-    const helpers = commands.flatMap(({ callStack }) => callStack.flatMap(ancestorsOf)).filter(isFunction);
-    return plan.steps.some((step) =>
-      'entry' in step
-        ? hasNewSignature(step.entry.node)
-        : helpers.some((fn) => hasNewSignature(fn) && functionName(fn) === step.returned),
-    );
-  }
-
-  /** Checks the fixed program on the paths through the changed code, and on those of the finding's lock. */
-  private recheck(finding: Finding | null): AnalysisResult {
-    const pattern = finding?.keyState.pattern ?? null;
-    const skips = new Set<Defect>(defectsWith('followUp').filter((other) => other !== finding?.defect));
-    const id = [pattern, ...skips].join();
-    let result = this.rechecks.get(id);
-    if (!result) {
-      const checked = this.checkAgain(this.selectPaths(pattern), skips);
-      result = { ...checked, findings: checked.findings.filter((one) => !skips.has(one.defect)) };
-      this.rechecks.set(id, result);
-    }
-    return result;
-  }
-
-  private checkAgain(paths: readonly Trace[], skips: ReadonlySet<Defect>): AnalysisResult {
-    const plans = listPlans(paths).flatMap((plan) => this.translate(plan) ?? []);
-    return this.checkPlans(this.context, plans, skips);
-  }
-
-  private checkPlans(
-    context: AnalysisContext,
-    plans: readonly Plan[],
-    skips: ReadonlySet<Defect>,
-  ): AnalysisResult {
-    const known = new Set(this.analysis.locks.map(({ keyState }) => keyState.pattern));
-    return checkPaths(context, replayPlans(context, plans), { known, skips });
-  }
-
-  /** The paths with a finding on the lock or on changed code, and the shortest others that reach each of its remaining commands. */
-  private selectPaths(pattern: string | null): Trace[] {
-    const { locks, findings, traces } = this.analysis;
-    const isRelevant = ({ keyState, baselineTrace }: LockOnPath | Finding): boolean =>
-      keyState.pattern === pattern || this.isTouched(baselineTrace);
-    const paths = new Set(findings.filter(isRelevant).map(({ baselineTrace }) => baselineTrace));
-    const others = findings.filter(isRelevant).map(({ faultTrace }) => faultTrace?.plan.meanwhile?.from);
-    for (const trace of traces) if (others.includes(trace.plan)) paths.add(trace);
-    for (const { keyState, faultTrace } of findings)
-      if (
-        faultTrace &&
-        keyState.pattern === pattern &&
-        !faultTrace.plan.interleaving &&
-        !faultTrace.plan.overlap &&
-        !faultTrace.plan.follows &&
-        faultTrace.plan.failingCall === undefined
-      )
-        paths.add(faultTrace);
-    for (const { baselineTrace, keyState, uses } of locks
-      .filter(isRelevant)
-      .sort((a, b) => a.baselineTrace.run.steps - b.baselineTrace.run.steps)) {
-      const writes = uses.flatMap((use) => (hasEffect(use, 'read') ? [] : use.command));
-      const calls = [...(isAcquiredElsewhere(keyState) ? [] : [keyState.acquire]), ...writes].flatMap(
-        ({ callStack }) => callStack,
-      );
-      // A release on its own does not show whether it gets the stored token.
-      const covered = [...paths]
-        .filter(({ plan }) => !plan.preheld || baselineTrace.plan.preheld)
-        .map((trace) => ({ trace }));
-      if (unreachedBy(covered, calls).length > 0) paths.add(baselineTrace);
-    }
-    return [...paths];
-  }
 }
-
-/** A lock that another file acquires is searched for anew. */
-const listPlans = (paths: readonly Trace[]): Plan[] =>
-  paths.map(({ plan }) => (plan.preheld ? withoutFaults(plan) : plan));
-
-const listDeletedKeys = ({ effects }: Command): string[] =>
-  effects.flatMap(({ kind, key }) => (kind === 'delete' || kind === 'miss' ? patternOf(key) : []));

@@ -1,6 +1,7 @@
 /** Verifies a renewal fix on one path of the fixed program: with the lease held, with the acquire refused, and with the lease lost. */
 import type { Section } from '../checkers/section/section.js';
 import { expressionAt, sectionOf } from '../checkers/section/traced-work.js';
+import { isSettled } from '../classify/trace-queries.js';
 import { runContended } from '../explore/contended-run.js';
 import { callStack } from '../explore/key-context.js';
 import { runSteps } from '../explore/steps.js';
@@ -60,11 +61,10 @@ function mayEndBeforeKept({ baselineTrace: { run, events, commands }, keyState, 
   const { acquire } = keyState;
   const kept = keptLeasesOf(run).started.find((one) => one.keyState === keyState);
   if (!kept || !acquire.library) return false;
-  return (
-    [...commands, ...run.delays].some(
-      ({ eventIndex }) => start < eventIndex && eventIndex < kept.eventIndex,
-    ) || events.slice(start + 1, kept.eventIndex).some(({ result }) => run.settledAt.has(result?.id ?? ''))
+  const waits = [...commands, ...run.delays].some(
+    ({ eventIndex }) => start < eventIndex && eventIndex < kept.eventIndex,
   );
+  return waits || events.slice(start + 1, kept.eventIndex).some(isSettled);
 }
 
 const listSites = ({ site, scope }: TraceEvent): Node[] => [

@@ -1,9 +1,8 @@
 /** Holds a fixed lock to the table of obligations: it has to show all that it showed before, and to spare its successor. */
 import type { AnalysisResult, Sighting } from '../checkers/result/findings.js';
 import { localSite } from '../explore/sites.js';
-import { BASES, type BasisName } from '../knowledge/basis.js';
-import type { Defect } from '../knowledge/defects.js';
-import { isTokenDefect, obligationRefutedBy } from '../knowledge/defects.js';
+import { BASES, type Basis, type BasisName } from '../knowledge/basis.js';
+import { isTokenDefect, obligationRefutedBy, type Defect } from '../knowledge/defects.js';
 import { OBLIGATION_NAMES, type Obligation } from '../knowledge/obligations.js';
 import type { KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -11,33 +10,26 @@ import type { Node } from '../syntax.js';
 /** Selects the paths of one lock, in the analysis before the fix and in the one after it. */
 export type IsOwn = (one: { readonly keyState: KeyState }) => boolean;
 
-const listBases = (
-  { bases }: AnalysisResult,
-  isOwn: IsOwn,
-  obligation: Obligation,
-): AnalysisResult['bases'] =>
+const listBases = ({ bases }: AnalysisResult, isOwn: IsOwn, obligation: Obligation): Basis[] =>
   bases.filter((one) => isOwn(one) && BASES[one.name].obligations.includes(obligation));
 
 const isRefuted = ({ sightings }: AnalysisResult, isOwn: IsOwn, obligation: Obligation): boolean =>
   sightings.some((one) => isOwn(one) && obligationRefutedBy(one.defect) === obligation);
 
-const hasKind = (bases: AnalysisResult['bases'], kind: 'gap' | 'run'): boolean =>
+const hasKind = (bases: readonly Basis[], kind: 'gap' | 'run'): boolean =>
   bases.some(({ name }) => BASES[name].kind === kind);
 
 /** These say where the work runs. They were there before the fix, unless `findLostObligation` finds them. */
 const ABOUT_WORK: ReadonlySet<BasisName> = new Set(['workNotAwaited', 'workOutsideLock']);
 
-/** A gap that may hide a race. An exit that was not followed can only keep the lock for too long. */
+/** An exit that was not followed can only keep the lock for too long. */
+const mayHideRace = ({ name }: Basis): boolean =>
+  BASES[name].kind === 'gap' &&
+  !ABOUT_WORK.has(name) &&
+  BASES[name].obligations.some((one) => one !== 'exits');
+
 export const findGap = ({ bases }: AnalysisResult, isOwn: IsOwn): Node | null =>
-  bases.find((one) => {
-    const { kind, obligations } = BASES[one.name];
-    return (
-      isOwn(one) &&
-      kind === 'gap' &&
-      !ABOUT_WORK.has(one.name) &&
-      obligations.some((name) => name !== 'exits')
-    );
-  })?.site ?? null;
+  bases.filter(isOwn).find(mayHideRace)?.site ?? null;
 
 /** The place of an obligation that runs showed before the fix, and no longer show. A refuted one is the caller's to judge. */
 export function findLostObligation(before: AnalysisResult, after: AnalysisResult, isOwn: IsOwn): Node | null {
