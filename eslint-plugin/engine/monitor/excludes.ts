@@ -1,14 +1,14 @@
 /** It excludes other requests: the work ends while the key is held, and a refused request does none of it. */
 import { isStoppedByAccident } from '../checkers/excludes/accidental-stop.js';
 import { fallsBackAfterCacheMiss } from '../checkers/excludes/cache-fallback.js';
-import { mayBeStoppedUnseen, withGuardsFollowed } from '../checkers/excludes/contended-acquire.js';
+import { explainWay, withGuardsFollowed } from '../checkers/excludes/contended-acquire.js';
 import {
   compareWithRefusal,
   isAwaitedChange,
   isWhileHeld,
   type Refusal,
 } from '../checkers/excludes/refusal.js';
-import { explainGuess, listRefusedPaths } from '../checkers/excludes/refused-paths.js';
+import { listWaysToWork } from '../checkers/excludes/refused-paths.js';
 import { promiseUseOf } from '../checkers/section/promise-use.js';
 import { replayHolder } from '../checkers/section/replays.js';
 import {
@@ -33,6 +33,7 @@ import { callStack, comparesToken, hasSameCalls, type LockContext } from '../exp
 import { blameSite, localSite } from '../explore/sites.js';
 import { flipBranch } from '../explore/trace.js';
 import { truth } from '../interpreter/values.js';
+import type { AssumptionName } from '../knowledge/basis.js';
 import type { Command } from '../models/redis/server.js';
 import { alwaysExits, childrenOf, contains, type Node, type TSESTree } from '../syntax.js';
 import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
@@ -193,22 +194,26 @@ const isBounded = ({ lifetime, release }: Section): boolean => lifetime === 'sec
 
 /** The run's guesses have stopped the refused request. It has to stop on their other sides too. */
 function judgeOtherPaths(lock: LockContext, path: Section): Outcome[] {
-  for (const { guess, taken, other } of listRefusedPaths(lock)) {
-    const refusal = compareWithRefusal(other);
-    if (!refusal || (refusal.omitted.length > 0 && !isBounded(path))) continue;
-    // A request that gives up may call a function for its clean-up which the holder calls from another place.
-    const isCleanUp = ({ activation }: Work): boolean =>
-      refusal.omitted.length > 0 &&
-      other.contended.eventsIfRefused.every(({ scope }) => scope.activation.callPath !== activation.callPath);
-    const work = selectChanges(refusal.guarded).find(
-      (each) => isAwaitedChange(each) && refusal.repeated.includes(each) && !isCleanUp(each),
-    );
-    if (!work) continue;
-    if (fallsBackAfterCacheMiss(other)) return [{ basis: 'fallbackIntended', path }];
-    const caveat = mayBeStoppedUnseen(other) ? 'refusalHandled' : explainGuess(guess, taken, other);
-    return [caveat === 'refusedRequestWorks' ? describeRefusedWork(work, path) : { basis: caveat, path }];
+  let assumption: AssumptionName | undefined;
+  for (const way of listWaysToWork(lock, (other) => !!findRepeatedChange(other, path))) {
+    const [caveat, work] = [explainWay(way), findRepeatedChange(way.other, path)];
+    if (caveat !== 'refusedRequestWorks') assumption ??= caveat;
+    else if (work) return [describeRefusedWork(work, path)];
   }
-  return [{ basis: 'refusalStops', path }];
+  return [{ basis: assumption ?? 'refusalStops', path }];
+}
+
+/** A change under the lock that the refused request makes too. */
+function findRepeatedChange(lock: LockContext, path: Section): Work | undefined {
+  const refusal = compareWithRefusal(lock);
+  if (!refusal || (refusal.omitted.length > 0 && !isBounded(path))) return undefined;
+  // A request that gives up may call a function for its clean-up which the holder calls from another place.
+  const isCleanUp = ({ activation }: Work): boolean =>
+    refusal.omitted.length > 0 &&
+    lock.contended.eventsIfRefused.every(({ scope }) => scope.activation.callPath !== activation.callPath);
+  return selectChanges(refusal.guarded).find(
+    (each) => isAwaitedChange(each) && refusal.repeated.includes(each) && !isCleanUp(each),
+  );
 }
 
 const hasWork = ({ baselineTrace: trace, keyState }: Section): boolean =>

@@ -54,6 +54,15 @@ describe('refusalHandled', () => {
       'pass',
     ],
     'a nested condition': [ifRefused('if (order.isSmall) return;'), REFUSED_WORKS],
+    'a question about the lock to unread code': [ifRefused('if (!(await isStale(key))) return;'), /^pass/],
+    'a second condition before that question': [
+      ifRefused('if (!order.isUrgent && !(await isStale(key))) return;'),
+      REFUSED_WORKS,
+    ],
+    'a condition around that question': [
+      ifRefused('if (order.isSmall) { if (await isAlive(key)) return; }'),
+      REFUSED_WORKS,
+    ],
     'two conditions that both have to fail': [
       ifRefused('if (order.isSmall) { return; } else if (order.isLate) { return; }'),
       REFUSED_WORKS,

@@ -19,7 +19,7 @@ import { replySites } from '../../explore/reply-flow.js';
 import { blameSite, localSite } from '../../explore/sites.js';
 import type { Branch } from '../../interpreter/run.js';
 import { derivesFrom } from '../../interpreter/values.js';
-import type { Caveat } from '../../knowledge/basis.js';
+import type { AssumptionName, Caveat } from '../../knowledge/basis.js';
 import { errorAt } from '../../models/libraries/lease.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains, isInFinally } from '../../syntax.js';
@@ -42,7 +42,7 @@ import {
   testsWrappedOutcome,
 } from './opaque-guards.js';
 import { compareWithRefusal, listSubstitutes } from './refusal.js';
-import { explainGuess, flipRefused, type Fork } from './refused-paths.js';
+import { explainGuess, flipRefused, listWaysToWork, type Fork } from './refused-paths.js';
 import { findBrokenReplyTest } from './reply-tests.js';
 
 export function checkContendedAcquire(given: LockContext): void {
@@ -139,7 +139,7 @@ const isTestedUnseen = (lock: LockContext): boolean =>
   isTestedExternally(lock) || isTestedInCallback(lock) || testsWrappedOutcome(lock);
 
 /** True if a call that the run has not entered may keep the refused request from the work. */
-export const mayBeStoppedUnseen = (lock: LockContext): boolean =>
+const mayBeStoppedUnseen = (lock: LockContext): boolean =>
   mayBeStopped(lock.contended) ||
   passesReplyOn(lock.contended) ||
   isTestedUnseen(lock) ||
@@ -184,9 +184,18 @@ function findExcuseForWork(lock: LockContext): Caveat | null {
   if (failsOpen(lock)) return 'refusalOnlyLogged';
   const fork = findDecidingGuess(lock, worksWithoutLock);
   if (!fork) return ofHolder[0] ?? null;
-  return mayBeStoppedUnseen(lock)
-    ? 'refusalHandled'
-    : explainGuess(fork.guess, fork.other.contended.trace, lock);
+  if (mayBeStoppedUnseen(lock)) return 'refusalHandled';
+  const caveat = explainGuess(fork.guess, fork.other.contended.trace, lock);
+  if (caveat === 'refusedRequestWorks') return caveat;
+  // An assumption about one condition does not excuse another way to the work.
+  const others = [...listWaysToWork(fork.other, worksWithoutLock)].map(explainWay);
+  return others.includes('refusedRequestWorks') ? 'refusedRequestWorks' : caveat;
+}
+
+/** The assumption under which a refused request may take a way to the work, or else the gap. */
+export function explainWay({ guess, taken, other }: Fork): AssumptionName | 'refusedRequestWorks' {
+  if (fallsBackAfterCacheMiss(other)) return 'fallbackIntended';
+  return mayBeStoppedUnseen(other) ? 'refusalHandled' : explainGuess(guess, taken, other);
 }
 
 /** Finds a library release that throws because the request never held the lock. */

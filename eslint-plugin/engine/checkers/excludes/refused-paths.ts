@@ -25,8 +25,11 @@ export interface Fork {
 
 const MAX_FLIPS = 6;
 
-/** Flips each condition once, breadth first, including those that only another flip uncovers. */
-export function* listRefusedPaths(lock: LockContext): Generator<Fork> {
+/**
+ * The conditions whose other side leads a stopped request to the work. Each is flipped once, breadth first, including those that only
+ * another flip uncovers.
+ */
+export function* listWaysToWork(lock: LockContext, works: (other: LockContext) => boolean): Generator<Fork> {
   const paths = [lock];
   const flipped = new Set<Branch['site']>();
   for (const path of paths)
@@ -37,8 +40,8 @@ export function* listRefusedPaths(lock: LockContext): Generator<Fork> {
       const other = flipRefused(path, guess);
       // A request that goes on waiting gets past its loop only because the run is bounded.
       if (!other || other.contended.trace.run.cutLoops > taken.run.cutLoops) continue;
-      paths.push(other);
-      yield { guess, taken, other };
+      if (works(other)) yield { guess, taken, other };
+      else paths.push(other);
     }
 }
 
