@@ -2,7 +2,7 @@
 import { callStack, stepIndexOf, usesOf, type KeyUse } from '../explore/key-context.js';
 import { callerNames } from '../explore/names.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
-import { execute, flipBranch, type AnalysisContext, type Plan, type Trace } from '../explore/trace.js';
+import { execute, flipBranch, type Trace } from '../explore/trace.js';
 import { identifiersIn } from '../interpreter/facts.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { isCancellationName, isReleaseName, isStopName } from '../knowledge/vocabulary.js';
@@ -13,7 +13,7 @@ import {
   sharedPattern,
   symbolicKeyOf,
 } from '../models/redis/keys.js';
-import type { Command, KeyState } from '../models/redis/server.js';
+import type { Command, KeyState, PreheldKey } from '../models/redis/server.js';
 import { nodesWithin } from '../syntax.js';
 import { enclosingHandler } from './behaviour.js';
 import { tracesWithKey } from './trace-index.js';
@@ -100,7 +100,7 @@ function listBranches(trace: Trace, key: Key): LaterRequest[] {
 
 /** The requests of a run that name the key without acquiring it. There are several if one function registers all routes. */
 export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
-  const { commands, context, plan, server } = trace;
+  const { commands, plan, server } = trace;
   const naming = commands.filter(
     (command) => findKey(command, key) && stepIndexOf(trace, command) === plan.steps.length - 1,
   );
@@ -111,10 +111,7 @@ export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
     .flatMap((command) => {
       const named = findKey(command, key);
       const isHeld = command.effects.some(({ keyState }) => keyState && isSameKey(keyState.key, key));
-      const own =
-        !named || isHeld
-          ? trace
-          : passOwnerChecks(context, { ...plan, preheld: { at: command.number, key: named } });
+      const own = !named || isHeld ? trace : passOwnerChecks(trace, { at: command.number, key: named });
       const first = own.commands[command.number];
       const keyState = own.server.acquired.findLast(
         (held) => isSameKey(held.key, key) && held.acquire.number < (isHeld ? command.number : 0),
@@ -127,14 +124,14 @@ export function runAsOwner(trace: Trace, key: Key): LaterRequest[] {
 }
 
 /** The token of a key that was acquired elsewhere is unknown, so a run may guess that it is not the owner's. */
-function passOwnerChecks(context: AnalysisContext, plan: Plan): Trace {
-  const trace = execute(context, plan);
+function passOwnerChecks({ context, plan }: Trace, preheld: PreheldKey): Trace {
+  const trace = execute(context, { ...plan, preheld });
   const token = trace.server.acquired.find(({ acquire }) => acquire.number < 0)?.value;
   const guess = trace.run.branches.find((branch) => {
     const test = readComparison(branch);
     return token && test?.isEqual === false && test.operands.some((side) => derivesFrom(side, token));
   });
-  return guess ? execute(context, flipBranch(plan, guess)) : trace;
+  return guess ? execute(context, flipBranch(trace.plan, guess)) : trace;
 }
 
 const isInSameHandler = (a: Command, b: Command): boolean => enclosingHandler(a) === enclosingHandler(b);

@@ -27,7 +27,13 @@ import { hasCall, pollsKey, releasesWithToken } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { replayExpiry } from './key-on-path.js';
 import { hasLockingCaller } from './names.js';
-import { containsFreshRandom, listVariableParts, storesFlag, storesOwner } from './stored-value.js';
+import {
+  containsFreshRandom,
+  isClockReading,
+  listVariableParts,
+  storesFlag,
+  storesOwner,
+} from './stored-value.js';
 import { tracesWithKey } from './trace-index.js';
 import { commandsOfStep, commandsWith, listTestsOf, passesToCall, stepOf } from './trace-queries.js';
 
@@ -246,7 +252,7 @@ export function isInitialValue(facts: Facts): boolean {
 export function isFirstTimestamp(facts: Facts): boolean {
   const { baselineTrace, keyState, creation } = facts;
   const parts = listVariableParts(initialValue(keyState));
-  const isTime = parts.length > 0 && parts.every((part) => part.kind === 'fresh' && part.source === 'clock');
+  const isTime = parts.length > 0 && parts.every(isClockReading);
   if (creation !== 'acquire' || !isTime) return false;
   const { trace, skipsWork } = facts.contended;
   const step = stepIndexOf(baselineTrace, keyState.acquire);

@@ -2,7 +2,7 @@
 import { readsValue } from '../explore/control-dependence.js';
 import { wordsOf } from '../explore/names.js';
 import type { Trace } from '../explore/trace.js';
-import { derivesFrom, hasFresh, leavesOf, type Fresh, type Value } from '../interpreter/values.js';
+import { derivesFrom, hasFresh, leavesOf, somePart, type Fresh, type Value } from '../interpreter/values.js';
 import { isHeartbeatWord, isOwnerName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
@@ -26,6 +26,15 @@ export const listVariableParts = (value: Value): Value[] =>
 export const idOfVariables = (value: Value): string => String(listVariableParts(value).map(({ id }) => id));
 
 export const isClockReading = (value: Value): boolean => value.kind === 'fresh' && value.source === 'clock';
+
+export const inputsOf = (value: Value): readonly Value[] | null =>
+  value.kind === 'template' ? value.parts : value.kind === 'unknown' ? value.from : null;
+
+/** Tests a value and all that it is spelt from. It follows templates, operators and properties, but not calls. */
+export const isSpeltFrom = (value: Value, test: (part: Value) => boolean): boolean =>
+  somePart(value, test, (part) => (isCallResult(part) ? null : inputsOf(part)));
+
+export const isCallResult = (value: Value): boolean => value.kind === 'unknown' && value.origin === 'result';
 
 /** True for the JSON text of an object. */
 export const isRecord = (value: Value): boolean =>

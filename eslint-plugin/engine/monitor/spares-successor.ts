@@ -4,9 +4,8 @@ import { comparesWithOwnRead } from '../checkers/spares-successor/expired-lease.
 import { findTokenSite } from '../checkers/spares-successor/token-site.js';
 import { makerOf } from '../checkers/spares-successor/token-sources.js';
 import { keepsTokenToItself } from '../checkers/spares-successor/two-requests/release-token.js';
-import { isSpeltFrom } from '../checkers/spares-successor/two-requests/repeated-call.js';
 import { replayExpiry } from '../classify/key-on-path.js';
-import { containsFreshRandom } from '../classify/stored-value.js';
+import { containsFreshRandom, isSpeltFrom } from '../classify/stored-value.js';
 import {
   comparesToken,
   damageToCompetitor,

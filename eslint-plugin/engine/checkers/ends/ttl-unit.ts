@@ -22,7 +22,7 @@ export function checkTtlUnit(section: Section): void {
   for (const use of uses) {
     if (!hasEffect(use, 'extend') || use.command === keyState.expiry) continue;
     const renewal = findTtlArguments({ expiry: use.command, ttl: ttlOfRenewal(use) });
-    if (renewal[0]?.amount !== 1) checkArguments(section, renewal, renewal[0]);
+    if (renewal[0]?.amount !== 1) checkArguments(section, renewal);
   }
 }
 
@@ -32,11 +32,7 @@ function ttlOfRenewal({ command, effect }: KeyUse): KeyUse['effect']['ttl'] {
   return value ? { value, unit: 'PX' } : effect.ttl;
 }
 
-function checkArguments(
-  section: Section,
-  found: readonly TtlArgument[],
-  outermost: TtlArgument | undefined,
-): void {
+function checkArguments(section: Section, found: readonly TtlArgument[], outermost = found[0]): void {
   const { keyState, clear } = section;
   const misnamed = found.filter(({ site, msPerUnit }) => (namedUnitOf(site) ?? msPerUnit) !== msPerUnit);
   // A caller that passes 30000 as `ttlSeconds` to PX shows that only the name is wrong.

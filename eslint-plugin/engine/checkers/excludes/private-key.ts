@@ -1,4 +1,5 @@
 /** Reports a key that contains a value which this request or its process has generated. No other server ever asks for that key. */
+import { isClockReading } from '../../classify/stored-value.js';
 import { callStack } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import { isMadeIn, somePart, unknown, type Fresh, type Value } from '../../interpreter/values.js';
@@ -76,9 +77,7 @@ function distinctInputs(value: Value): readonly Value[] | null {
   const isScaled =
     value.name === '*' &&
     value.from.some((factor) => factor.kind === 'constant' && Number(factor.value) >= MIN_RANDOM_RANGE);
-  const isCutRandom =
-    (isScaled || TRUNCATION.test(value.name)) &&
-    !someInput(value, (part) => part.kind === 'fresh' && part.source === 'clock');
+  const isCutRandom = (isScaled || TRUNCATION.test(value.name)) && !someInput(value, isClockReading);
   const isUnaryPlus = value.id === unknown(`+${value.from[0]?.id ?? ''}`, 'computed').id;
   return CONVERSION.test(value.name) || isUnaryPlus || isCutRandom ? value.from : null;
 }

@@ -1,7 +1,7 @@
 /** How the request that acquires a key ends: with the key kept, released, or only rolled back. */
 import { isSameRequest, runsAtExit } from '../../classify/behaviour.js';
 import type { KeyOnPath } from '../../classify/key-on-path.js';
-import { containsFreshRandom, listVariableParts } from '../../classify/stored-value.js';
+import { containsFreshRandom, inputsOf, listVariableParts } from '../../classify/stored-value.js';
 import { namesKey, stepOf } from '../../classify/trace-queries.js';
 import { comparesToken, triesToRelease } from '../../explore/key-context.js';
 import type { TraceEvent } from '../../interpreter/run.js';
@@ -9,7 +9,6 @@ import { derivesFrom, somePart, type Value } from '../../interpreter/values.js';
 import { patternOf, sharedPattern } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains } from '../../syntax.js';
-import { inputsOf } from '../spares-successor/two-requests/repeated-call.js';
 
 /** One path of the acquiring request. */
 export interface Course {

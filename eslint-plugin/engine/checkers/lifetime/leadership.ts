@@ -1,6 +1,7 @@
 /** Recognises a leadership: a process keeps its key beyond the call that acquires it, and renews it by itself. */
 import { isHeartbeat } from '../../classify/behaviour.js';
 import { mutationsOf, type KeyOnPath } from '../../classify/key-on-path.js';
+import { inputsOf, isCallResult } from '../../classify/stored-value.js';
 import { entryCallOf } from '../../classify/trace-queries.js';
 import { callStack, hasEffect } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
@@ -11,7 +12,6 @@ import type { Command } from '../../models/redis/server.js';
 import { lastName } from '../../syntax.js';
 import { makerOf } from '../spares-successor/token-sources.js';
 import { isMainLoop, runsInPool } from '../spares-successor/two-requests/concurrency.js';
-import { inputsOf } from '../spares-successor/two-requests/repeated-call.js';
 import type { Course } from './course.js';
 
 interface Paths {
@@ -50,11 +50,7 @@ const isSentByTimer = (command: Command): boolean =>
 
 /** A worker's loop takes the key of each job from a call. A leader's loop keeps to one key. */
 const dependsOnResult = (key: Value): boolean =>
-  somePart(
-    key,
-    (part) => part.kind === 'reply' || (part.kind === 'unknown' && part.origin === 'result'),
-    inputsOf,
-  );
+  somePart(key, (part) => part.kind === 'reply' || isCallResult(part), inputsOf);
 
 /** A section stops its renewals when its work is over. */
 function leavesTimerRunning({ path: { baselineTrace, keyState, uses } }: Course): boolean {

@@ -64,7 +64,7 @@ function findResultTypes(callee: Node, program: Node): Node[] {
     const visible = expression.type === 'Identifier' ? ancestorsOf(expression) : null;
     return (declarations.get(name) ?? []).filter(
       ({ parent }) =>
-        !visible || (parent && visible.includes(parent)) || parent?.type === 'VariableDeclarator',
+        !visible || (!!parent && visible.includes(parent)) || parent?.type === 'VariableDeclarator',
     );
   };
   const typesOf = (node: Node): Node[] => declarationsOf(node).flatMap(typeOf).flatMap(resolveAlias);

@@ -77,11 +77,12 @@ export function traceWork(key: HeldKey, { traces, locks }: AnalysisResult): Trac
         .map((keyState) => sectionOf({ baselineTrace, keyState })),
     )
     .filter((section) => section.owner?.fn === owner);
-  const writes = sections.flatMap(listAllWrites);
+  const writes = sections.flatMap((section) =>
+    listAllWrites(section).map((write) => ({ site: write.site, calls: callsBelow(section.owner, write) })),
+  );
   const callees = new Map<Node, Set<FunctionNode>>();
-  for (const section of sections)
-    for (const { site, fn } of listAllWrites(section).flatMap((write) => callsBelow(section.owner, write)))
-      if (site && fn) callees.set(site, new Set(callees.get(site)).add(fn));
+  for (const { site, fn } of writes.flatMap(({ calls }) => calls))
+    if (site && fn) callees.set(site, new Set(callees.get(site)).add(fn));
   const reads = sections.flatMap(queriesUnderLock).filter((query) => !isWritingQuery(query));
   const isReached = (call: Node): boolean =>
     sections.some(({ baselineTrace }) => baselineTrace.run.reachedCalls.has(call));

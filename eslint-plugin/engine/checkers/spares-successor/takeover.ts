@@ -42,11 +42,9 @@ export function checkTakeover(lock: LockContext): void {
 
 /** @param trace a run in which B holds the lock */
 function checkHeldLock(trace: Trace, { keyState, replay, report, restOn }: LockContext): void {
-  const read = trace.commands.flatMap((command) =>
-    readsKey(command, keyState) ? (command.reply ?? []) : [],
-  );
+  const reads = trace.commands.filter((command) => readsKey(command, keyState));
   const flipped = trace.run.branches
-    .filter(({ condition }) => read.some((value) => dependsOnReply(condition, value)))
+    .filter(({ condition }) => reads.some(({ reply }) => reply && dependsOnReply(condition, reply)))
     .slice(0, MAX_FLIPS)
     .map((branch) => replay(flipBranch(trace.plan, branch)));
   for (const faultTrace of [trace, ...flipped]) {

@@ -2,6 +2,7 @@
 import { promiseUseOf } from '../../checkers/section/promise-use.js';
 import { commonCall } from '../../checkers/section/section.js';
 import type { Work } from '../../checkers/section/work.js';
+import { isCallResult } from '../../classify/stored-value.js';
 import { eventIds } from '../../explore/contended-run.js';
 import { callStack } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
@@ -111,7 +112,6 @@ function onlyLogsRefusal(work: Work, candidate: Candidate): boolean {
 
 /** True if a guess before the work may stand for "do I lead?": one about the clock, a reply, unknown state or a lock's name. */
 function mayTestLock({ run }: Trace, work: Work): boolean {
-  const isResult = (value: Value): boolean => value.kind === 'unknown' && value.origin === 'result';
   const isOfLock = (value: Value): boolean =>
     value.kind === 'unknown'
       ? value.origin === 'state' ||
@@ -123,7 +123,7 @@ function mayTestLock({ run }: Trace, work: Work): boolean {
   const guesses = run.branches.filter(
     ({ loading, site, eventIndex }) => !loading && site && eventIndex <= work.start,
   );
-  return guesses.some(({ condition }) => someInput(condition, isOfLock, isResult));
+  return guesses.some(({ condition }) => someInput(condition, isOfLock, isCallResult));
 }
 
 /** The ticks that a deposed leader gets to renew, and to end the work that is under way. */

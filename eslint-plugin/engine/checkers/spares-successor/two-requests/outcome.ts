@@ -1,5 +1,6 @@
 /** Runs two overlapping requests for a lock, and reads from the trace whether their tokens stay apart. */
 import type { KeyOnPath } from '../../../classify/key-on-path.js';
+import { inputsOf } from '../../../classify/stored-value.js';
 import { causes } from '../../../classify/trace-queries.js';
 import { hasEffect, initialValue } from '../../../explore/key-context.js';
 import { keyOfRequest, type Overlap } from '../../../explore/overlap.js';
@@ -9,7 +10,6 @@ import type { Command, KeyState } from '../../../models/redis/server.js';
 import type { Node } from '../../../syntax.js';
 import { commandsOf, presentsToken } from './late-commands.js';
 import { comparesSharedPart, findDoubtfulCheck, scriptIgnoresOwnPart } from './partial-checks.js';
-import { inputsOf } from './repeated-call.js';
 
 export type OverlapResult =
   | { readonly kind: 'noOverlap'; readonly trace: Trace }

@@ -3,6 +3,7 @@
  * gap from one of them withholds the report, so each names the code that it is meant for.
  */
 import { enclosingHandler } from '../../../classify/behaviour.js';
+import { inputsOf } from '../../../classify/stored-value.js';
 import { entryCallOf } from '../../../classify/trace-queries.js';
 import { entryOf, isAfterScan, type KeyContext } from '../../../explore/key-context.js';
 import { isListItem, isParameter, somePart, type Value } from '../../../interpreter/values.js';
@@ -23,7 +24,7 @@ import { classOf, findRequestScope, hasModuleInstance, hasSingletonDecorator } f
 import { findLimiter } from './limiters.js';
 import type { Overlapping } from './outcome.js';
 import { isOnlyCalledDirectly } from './references.js';
-import { inputsOf, mayBeRegistered, type RepeatedCall } from './repeated-call.js';
+import { mayBeRegistered, type RepeatedCall } from './repeated-call.js';
 import { findSharedPlace, type SharedPlace } from './shared-place.js';
 
 /** A run in which B has repeated A's call, and the two have met in a token or its slot. */
@@ -55,13 +56,7 @@ const RULES: readonly Rule[] = [
 ];
 
 /** The assumption or gap under which two calls do not share an object at the same time; null if they can. */
-export function findReasonNotToOverlap(
-  lock: KeyContext,
-  repeated: RepeatedCall,
-  release: Command | undefined,
-  outcome: Overlapping,
-): Caveat | null {
-  const run = { ...repeated, lock, acquire: lock.keyState.acquire, release, outcome };
+export function findReasonNotToOverlap(run: ForcedOverlap): Caveat | null {
   for (const rule of RULES) {
     const answer = rule(run);
     if (answer) return answer === 'overlaps' ? null : answer;

@@ -1,9 +1,10 @@
 /** Chooses the call that request B repeats. */
+import { isSpeltFrom } from '../../../classify/stored-value.js';
 import { callStack, stepIndexOf, type KeyContext } from '../../../explore/key-context.js';
 import type { Overlap } from '../../../explore/overlap.js';
 import { ERROR_NAME } from '../../../interpreter/external-calls.js';
 import type { Activation } from '../../../interpreter/scope.js';
-import { somePart, type Value } from '../../../interpreter/values.js';
+import type { Value } from '../../../interpreter/values.js';
 import {
   isAmbiguousRegistration,
   isIterationName,
@@ -69,15 +70,6 @@ function isHandler({ site, fn }: Activation, key: Value): boolean {
     part.kind === 'unknown' && part.origin === 'parameter' && parameters.includes(part.name);
   return !isIterationName(name) && !hasOtherInput && isSpeltFrom(key, isOwnParameter);
 }
-
-/** Follows templates, operators and properties, but not calls. */
-export const isSpeltFrom = (key: Value, test: (part: Value) => boolean): boolean =>
-  somePart(key, test, (part) =>
-    part.kind === 'unknown' && part.origin === 'result' ? null : inputsOf(part),
-  );
-
-export const inputsOf = (value: Value): readonly Value[] | null =>
-  value.kind === 'template' ? value.parts : value.kind === 'unknown' ? value.from : null;
 
 /** True if external code gets a callback and the program does not wait for it, so that it may be called any number of times. */
 export function mayBeRegistered({ site, fn }: Activation): boolean {

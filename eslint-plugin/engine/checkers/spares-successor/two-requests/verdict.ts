@@ -2,6 +2,7 @@
 import { fileWithPattern } from '../../../classify/acquired-elsewhere.js';
 import { isOfHolder } from '../../../classify/behaviour.js';
 import type { KeyOnPath } from '../../../classify/key-on-path.js';
+import { isCallResult } from '../../../classify/stored-value.js';
 import { commandsWith } from '../../../classify/trace-queries.js';
 import { withLockBudget } from '../../../explore/budget.js';
 import {
@@ -165,12 +166,13 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
     return false;
   }
   const isProven = outcome.kind !== 'sharedToken' || maker !== 'unknown' || isMadeBeforeRequest(lock);
+  const forced = { ...repeated, lock, acquire: keyState.acquire, release: releaseOf(lock), outcome };
   const reason =
     !isProven || (baselineTrace.context.hasThreads && !valueDefectOf(keyState))
       ? WITHOUT_RUN[maker]
       : maker === 'key' && 'step' in repeated.repeats
         ? 'stableOwner'
-        : deferToCallers(lock, repeated, findReasonNotToOverlap(lock, repeated, releaseOf(lock), outcome));
+        : deferToCallers(lock, repeated, findReasonNotToOverlap(forced));
   if (reason) restOn(reason);
   else
     reportToken(lock, {
@@ -230,7 +232,7 @@ function caveatOfRun({ kind }: OverlapResult, keyState: KeyState): Caveat | null
 /** The result of a call is one value for all requests if they do not repeat the call. A global may be a getter. */
 const isMadeBeforeRequest = ({ keyState }: KeyContext): boolean =>
   leavesOf(initialValue(keyState)).some((leaf) =>
-    leaf.kind === 'fresh' ? leaf.approximation : leaf.kind === 'unknown' && leaf.origin === 'result',
+    leaf.kind === 'fresh' ? leaf.approximation : isCallResult(leaf),
   );
 
 /** The call that generates the token, or the assignment of the state that holds it. */
