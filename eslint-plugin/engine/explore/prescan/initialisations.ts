@@ -3,7 +3,9 @@
  *
  *     await redis.hsetnx(account, 'state', 'new');
  *     if (!(await redis.setnx('secret', secret))) secret = await redis.get('secret');  return secret;
+ *     const id = newId();  await redis.set(key, id, 'EX', ttl, 'NX');  return redis.get(key);
  */
+import { usesParameter } from '../../interpreter/facts.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName } from '../../knowledge/vocabulary.js';
@@ -11,9 +13,11 @@ import {
   boundNames,
   calledName,
   consumerOf,
+  inferredName,
   isFunction,
   isResultDiscarded,
   listResults,
+  propertyName,
 } from '../../syntax.js';
 import type { ScannedCall } from './call-graph.js';
 import { receivesLockKey } from './named-keys.js';
@@ -22,13 +26,16 @@ import { firstWord } from './roles.js';
 export function isInitialisation(call: ScannedCall): boolean {
   const { node, name, enclosing } = call;
   const isField = canonicalName(name) === 'hsetnx';
-  const mayBeLock =
+  const isNamedAsLock =
     enclosing.some((region) => isAcquireName(region.name) || hasLockWord(region.name)) ||
     hasLockWord(name) ||
-    receivesLockKey(node, new Set()) ||
+    receivesLockKey(node, new Set());
+  if (isNamedAsLock) return false;
+  if (hidesWinner(call)) return true;
+  const expires =
     node.arguments.length > (isField ? 3 : 2) ||
     enclosing.at(-1)?.calls.some((other) => kindOf(other) === 'expire');
-  return !mayBeLock && (isField ? fillsRecord(node) : returnsStoredValue(call));
+  return !expires && (isField ? fillsRecord(node) : returnsStoredValue(call));
 }
 
 const kindOf = ({ name }: ScannedCall): string | undefined => commandSpec(canonicalName(name))?.kind;
@@ -58,4 +65,21 @@ function returnsStoredValue({ node, enclosing }: ScannedCall): boolean {
     calls.some(readsIntoValue) &&
     listResults(fn).every((result) => result.type === 'Identifier' && result.name === value.name)
   );
+}
+
+/** True if the function makes a value, ignores the write's reply, and returns what the key then holds. No caller can tell who has won. */
+function hidesWinner({ node, enclosing }: ScannedCall): boolean {
+  const { node: fn, calls = [] } = enclosing.at(-1) ?? {};
+  const [key, value] = node.arguments.map(propertyName);
+  const last = fn && isFunction(fn) && isResultDiscarded(node) && listResults(fn).at(-1);
+  if (!last || !key || !value) return false;
+  const makesValue = ({ node: call }: ScannedCall): boolean =>
+    inferredName(call.parent, call) === value &&
+    call.parent.type === 'VariableDeclarator' &&
+    !usesParameter(call);
+  const returnsKey = (read: ScannedCall): boolean =>
+    kindOf(read) === 'read' &&
+    read.node.arguments.map(propertyName).includes(key) &&
+    consumerOf(read.node) === (last.type === 'LogicalExpression' ? last : last.parent);
+  return calls.some(makesValue) && calls.some(returnsKey);
 }
