@@ -76,7 +76,9 @@ function steerToCall(route: TokenRoute, known: readonly Trace[]): Exclude<Arriva
   const scope = request ?? start.context.program;
   const steered: Plan = { ...start.plan, branchOverrides: pinBranchesUpTo(acquire, start), exit: route.call };
   const handler = ancestorsOf(route.call).find(({ type }) => type === 'CatchClause');
-  const failingCall = handler ? lastCallCaughtBy(handler, start, [acquire]) : null;
+  // After another release, the handler would find no key.
+  const release = start.commands.slice(acquire.number).find((one) => listSuccesses(one).includes('delete'));
+  const failingCall = handler ? lastCallCaughtBy(handler, start, [acquire, release]) : null;
   const faults = [failingCall === null ? {} : { failingCall }, ...listFaults(start, acquire)];
   const plans = faults.map((fault): Plan => ({ ...steered, ...fault }));
   // A handler or a callback may wait for a failure or an event that no run causes.
