@@ -75,9 +75,9 @@ export const someNode = (root: Node, test: (node: Node) => boolean): boolean =>
 export const someOwnNode = (root: Node, test: (node: Node) => boolean): boolean =>
   test(root) || (!isFunction(root) && childrenOf(root).some((child) => someOwnNode(child, test)));
 
-/** The node that receives the result of an expression, after any `await`. */
+/** The node that receives the result of an expression, after any `await` or type assertion. */
 export const consumerOf = (node: Node): Node | undefined =>
-  ancestorsOf(node).find(({ type }) => type !== 'AwaitExpression');
+  ancestorsOf(node).find((outer) => outer.type !== 'AwaitExpression' && !isTransparent(outer));
 
 export const isResultDiscarded = (call: Node): boolean => consumerOf(call)?.type === 'ExpressionStatement';
 

@@ -10,7 +10,7 @@ import type { Command, KeyState } from '../models/redis/server.js';
 import { rejectsCompetitor } from './behaviour.js';
 import type { Facts } from './facts.js';
 import type { KeyOnPath } from './key-on-path.js';
-import { findIdleScript, listLaterRequests } from './later-requests.js';
+import { findIdleScript, findKey, listLaterRequests } from './later-requests.js';
 import { isRecord } from './stored-value.js';
 
 /** The input of the request that is stored, or those in the fields of a JSON record. One of them may name the owner. */
@@ -45,7 +45,9 @@ export function isOwnedHold(facts: Facts): boolean {
 
 /** True if a later request means to release the key with a script that changes nothing. No pair of entries shows such a release. */
 export const hasIdleRelease = ({ traces, keyState }: KeyOnPath): boolean =>
-  !keyState.acquire.library && listLaterRequests(traces, keyState).some(findIdleScript);
+  !keyState.acquire.library &&
+  traces.some(({ commands }) => commands.some((command) => command.script && findKey(command, keyState))) &&
+  listLaterRequests(traces, keyState).some(findIdleScript);
 
 /** True for a GET of the key whose reply is compared with another value. */
 export const isOwnerCheck = (command: Command, key: Value): boolean =>

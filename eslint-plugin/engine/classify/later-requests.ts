@@ -46,7 +46,7 @@ export const isBlankKey = (key: Value): boolean =>
   [key, ...leavesOf(key)].some(({ kind }) => kind === 'object' || kind === 'function');
 
 /** A script or a library may be given the key in a place where it has no effect. */
-const findKey = ({ args, effects, library, name }: Command, key: Key): Value | undefined =>
+export const findKey = ({ args, effects, library, name }: Command, key: Key): Value | undefined =>
   [...effects.map((effect) => effect.key), ...(name === 'eval' || library ? args : [])]
     .flatMap((value) => (value.kind === 'list' ? value.items : value))
     .find((value) => isSameKey(value, key)) ??

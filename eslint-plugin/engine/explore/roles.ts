@@ -2,7 +2,7 @@
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import { commandSpec, roleOfKind, type Role } from '../knowledge/commands.js';
 import type { Command, Effect, EffectKind } from '../models/redis/server.js';
-import { ancestorsOf, unwrapExpression } from '../syntax.js';
+import { consumerOf } from '../syntax.js';
 import { entryOf } from './key-context.js';
 
 /** @param effect one of the command's effects; a script's other effects on the same key count too */
@@ -31,9 +31,7 @@ function roleOfRead({ reply, activation, eventIndex, site }: Command): Role {
       reply && test.eventIndex > eventIndex && test.operands.some((operand) => isPartOfReply(operand, reply)),
   );
   if (isCompared) return 'compareOwner';
-  const user = ancestorsOf(site).find(
-    (node) => node.type !== 'AwaitExpression' && unwrapExpression(node) === node,
-  );
+  const user = consumerOf(site);
   const isTested =
     user?.type === 'IfStatement' || (user?.type === 'UnaryExpression' && user.operator === '!');
   return isTested ? 'testExists' : 'readValue';

@@ -33,7 +33,7 @@ export const releaseWaitsForSlowWork: Invariant = ({ paths }) => {
     return changes.flatMap((work) => {
       const race = findRace(work, path);
       const stalledCall = trace.events[work.start]?.result?.id;
-      if (!race || !stalledCall || tried.has(race)) return [];
+      if (!race || !stalledCall || tried.has(race) || !mayLose(work, race, path)) return [];
       tried.add(race);
       // A task that is left running beside other work has lost no race.
       if (isDetached(race) && (changes.length > 1 || (work.end ?? 0) > path.end)) return [];
@@ -59,6 +59,14 @@ function listChanges(path: Section): Work[] {
 }
 
 const isRace = (call: Node): boolean => ['any', 'race'].includes(lastName(call));
+
+/** True if the work competes with another promise, or with a timer that runs beside it. */
+const mayLose = (work: Work, race: Node, { baselineTrace, end }: Section): boolean =>
+  race.type === 'NewExpression' ||
+  isRace(race) ||
+  baselineTrace.run.delays.some(
+    (delay) => delay.eventIndex <= end && (delay.endedAt ?? Infinity) > work.start,
+  );
 
 /** The place at which the release may stop waiting for the work: a timer that sends it, or a promise that is not simply awaited. */
 function findRace(work: Work, { baselineTrace, owner, release }: Section): Node | undefined {

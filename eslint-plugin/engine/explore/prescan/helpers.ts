@@ -8,6 +8,7 @@ import {
   boundNames,
   calledName,
   childrenOf,
+  consumerOf,
   contains,
   isFunction,
   isInFinally,
@@ -171,9 +172,7 @@ const callsHandle = ({ node, name }: ScannedCall, calls: readonly ScannedCall[])
 
 /** The variables that are declared with a call's result. */
 function namesGivenTo(call: Node): string[] {
-  const user = ancestorsOf(call).find(
-    (node) => node.type !== 'AwaitExpression' && unwrapExpression(node) === node,
-  );
+  const user = consumerOf(call);
   return user?.type === 'VariableDeclarator' ? boundNames(user.id) : [];
 }
 
