@@ -4,7 +4,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import parser from '@typescript-eslint/parser';
 import { ESLint } from 'eslint';
 import lockproof from 'eslint-plugin-lockproof';
-import { ScanRequest, type ScannedFile } from '../../extension/src/protocol/messages.js';
+import { ScanProgress, ScanRequest, type ScannedFile } from '../../extension/src/protocol/messages.js';
 import { LanguageServer } from '../extension/support/language-server.js';
 import type { CheckJson } from '../runtime/cli/lockproof.js';
 import { checkCommand, root, timeNode } from './check-timing.js';
@@ -34,11 +34,11 @@ async function listEditorFindings(cwd: string, files: readonly string[]): Promis
   const server = await LanguageServer.start(cwd);
   const scanned: ScannedFile[] = [];
   try {
-    server.connection.onProgress(ScanRequest.partialResult, 'scan', ({ results }) => {
+    server.connection.onProgress(ScanProgress, 'scan', ({ results }) => {
       scanned.push(...results);
     });
     const uris = files.map((path) => pathToFileURL(path).href);
-    await server.connection.sendRequest(ScanRequest.type, { uris, partialResultToken: 'scan' });
+    await server.connection.sendRequest(ScanRequest, { uris, partialResultToken: 'scan' });
   } finally {
     await server.stop();
   }

@@ -1,7 +1,7 @@
 /** `tsx test/bench/editor-agreement.ts PROJECT…`: compares the editor's scan with `lockproof check` on the same files. */
 import { basename, relative, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { ScanRequest } from '../../extension/src/protocol/messages.js';
+import { ScanProgress, ScanRequest } from '../../extension/src/protocol/messages.js';
 import { LanguageServer } from '../extension/support/language-server.js';
 import type { CheckJson } from '../runtime/cli/lockproof.js';
 import { checkCommand, root, timeNode } from './check-timing.js';
@@ -9,7 +9,7 @@ import { checkCommand, root, timeNode } from './check-timing.js';
 async function listScanFindings(project: string, files: readonly string[]): Promise<string[]> {
   const server = await LanguageServer.start(project);
   const findings: string[] = [];
-  server.connection.onProgress(ScanRequest.partialResult, 'scan', ({ results }) => {
+  server.connection.onProgress(ScanProgress, 'scan', ({ results }) => {
     for (const { uri, diagnostics } of results)
       for (const { range, code } of diagnostics)
         findings.push(
@@ -19,7 +19,7 @@ async function listScanFindings(project: string, files: readonly string[]): Prom
         );
   });
   const uris = files.map((file) => pathToFileURL(resolve(project, file)).href);
-  await server.connection.sendRequest(ScanRequest.type, { uris, partialResultToken: 'scan' });
+  await server.connection.sendRequest(ScanRequest, { uris, partialResultToken: 'scan' });
   await server.stop();
   return findings;
 }

@@ -34,7 +34,7 @@ const uris = readdirSync(folder, { recursive: true, encoding: 'utf8' })
 
 const server = await LanguageServer.start(folder, { isExtension: true });
 const pid = server.process.pid ?? 0;
-server.connection.onNotification(ScanUpdateNotification.type, () => undefined);
+server.connection.onNotification(ScanUpdateNotification, () => undefined);
 
 async function measureCpuMs(act: () => Promise<unknown>): Promise<number> {
   const before = cpuMsOf(pid);
@@ -73,7 +73,7 @@ async function typeIn(name: string) {
   };
 }
 
-const scan = await measureCpuMs(() => server.connection.sendRequest(ScanRequest.type, { uris }));
+const scan = await measureCpuMs(() => server.connection.sendRequest(ScanRequest, { uris }));
 console.log(
   `Node ${process.version}: ${uris.length} files scanned in ${scan.toFixed(0)} ms, ${peakMemoryMbOf(pid).toFixed(0)} MB`,
 );

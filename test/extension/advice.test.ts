@@ -41,7 +41,7 @@ it.each(["lock('cron", "unlock('cron"])("shows the caller's own key, TTL and lin
   });
   const caller = await open('backup.js');
   const params = { textDocument: { uri: caller.uri }, position: caller.rangeOf(call).start };
-  const race = await server.connection.sendRequest(RaceRequest.type, params);
+  const race = await server.connection.sendRequest(RaceRequest, params);
   expect(race?.key).toBe('cron:backup');
   expect(race?.steps.map(({ uri, range }) => uri === caller.uri && range && caller.textAt(range))).toEqual([
     "lock('cron:backup', 7)",
@@ -63,7 +63,7 @@ it('shows the same race from both halves of a lock', async () => {
   const stepsAt = async (name: string, call: string) => {
     const document = await open(name);
     const params = { textDocument: { uri: document.uri }, position: document.rangeOf(call).start };
-    return (await server.connection.sendRequest(RaceRequest.type, params))?.steps;
+    return (await server.connection.sendRequest(RaceRequest, params))?.steps;
   };
   const steps = await stepsAt('start.js', 'redis.set');
   expect(steps?.at(-1)?.text).toBe("A deletes B's lock");

@@ -122,7 +122,7 @@ export async function run(lockKey: string, token: string, work: () => Promise<vo
 it('returns debug information without source text or file names', async () => {
   const document = await server.open(project.folder, 'secret.ts', 'typescript', wrongLock);
   await document.diagnostics();
-  const { markdown } = await server.connection.sendRequest(DebugInfoRequest.type);
+  const { markdown } = await server.connection.sendRequest(DebugInfoRequest);
   expect(markdown).toContain(process.version);
   expect(markdown).toMatch(/\| findings \| 2 \| [\d.]+ \|/);
   expect(markdown).not.toMatch(/secret|locked|lockproof-project/);

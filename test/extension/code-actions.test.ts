@@ -45,7 +45,7 @@ const applyEdits = (text: string, edits: readonly Edit[]): string =>
 describe('quick fixes', () => {
   const client = { language: 'en', isExtension: true } as const;
   const edit = { textDocument: { uri, version: 7 }, edits: [{ range: finding.range, newText: '' }] };
-  const safe = { title: 'Safe', isSafe: true, caveats: [], edits: [edit], raceTest: null };
+  const safe = { title: 'Safe', isSafe: true, caveats: [], edits: [edit] };
   const unsafe = { ...safe, title: 'Unsafe', isSafe: false, caveats: ['The TTL changes'] };
 
   it('move caveats that would not fit the title into a preview', () => {

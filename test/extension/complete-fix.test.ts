@@ -97,9 +97,9 @@ it('requires the token after Fix in the hover and Fix All, and replays the race 
     textDocument: { uri: document.uri },
     position: document.rangeOf('this.store.delete').start,
   };
-  const action = await server.connection.sendRequest(FixRequest.type, params);
+  const action = await server.connection.sendRequest(FixRequest, params);
   expect(textsAfter(workspace, LOCK_SERVICE, await editOf(action))).toEqual(expected);
-  const race = await server.connection.sendRequest(RaceRequest.type, params);
+  const race = await server.connection.sendRequest(RaceRequest, params);
   expect(race?.fixed?.texts[document.uri]).toBe(expected['redis-locker.ts']);
   expect(textsAfter(workspace, LOCK_SERVICE, (await document.fixAll())[0]?.edit)).toEqual(expected);
 });

@@ -45,14 +45,14 @@ it('fixes the workspace as one edit, and keeps its findings until that is applie
   const workspace = createWorkspace(trusted, JOBS);
   const names = [...Object.keys(JOBS), 'stock.ts'].sort();
   const scan = async (): Promise<number> =>
-    (await trusted.connection.sendRequest(ScanRequest.type, { uris: names.map(workspace.uriOf) })).findings;
+    (await trusted.connection.sendRequest(ScanRequest, { uris: names.map(workspace.uriOf) })).findings;
   expect(await scan()).toBe(4);
-  const edit = await trusted.connection.sendRequest(FixWorkspaceRequest.type);
+  const edit = await trusted.connection.sendRequest(FixWorkspaceRequest);
   expect(await scan()).toBe(4);
   expect(workspace.apply(edit)).toEqual(names);
   expect(workspace.read('stock.ts')).toBe(repairedLock);
   expect(await scan()).toBe(0);
-  expect(await trusted.connection.sendRequest(FixWorkspaceRequest.type)).toBeNull();
+  expect(await trusted.connection.sendRequest(FixWorkspaceRequest)).toBeNull();
 });
 
 it.each([
@@ -109,9 +109,9 @@ it("fixes a helper's locks one after another, beside one that has no fix", async
 it("lists a helper's defect once for all of its locks", async () => {
   const { uriOf } = createWorkspace(restricted, JOBS);
   const update = new Promise<ScanUpdate>((resolve) => {
-    restricted.connection.onNotification(ScanUpdateNotification.type, resolve);
+    restricted.connection.onNotification(ScanUpdateNotification, resolve);
   });
-  await restricted.connection.sendRequest(ScanRequest.type, { uris: Object.keys(JOBS).map(uriOf) });
+  await restricted.connection.sendRequest(ScanRequest, { uris: Object.keys(JOBS).map(uriOf) });
   const [backup, sweep] = (await update).locks;
   expect(backup).toMatchObject({
     helperDefect: { label: 'unlock', uri: uriOf('mutex.js') },
@@ -132,7 +132,7 @@ it('plans no fix for the menu of a large repository, but on a click', async () =
   expect(others.map(({ title }) => title)).toEqual(['Show the race']);
 
   const chosen = await trusted.connection.sendRequest(
-    FixesRequest.type,
+    FixesRequest,
     deferred?.command?.arguments?.[0] as FindingParams,
   );
   expect(chosen.map(({ title }) => title)).toEqual(['Fix all 2 locks (3 files)', 'Fix this lock (2 files)']);

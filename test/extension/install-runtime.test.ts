@@ -58,7 +58,7 @@ async function openProject(files: Record<string, string> = {}, server = trusted)
     finding,
     isOffered: async () =>
       (await document.codeActions(range)).some(({ command }) => command?.command === ADD_RUNTIME),
-    install: () => server.connection.sendRequest(AddRuntimeRequest.type, finding, source.token),
+    install: () => server.connection.sendRequest(AddRuntimeRequest, finding, source.token),
     cancel: () => {
       source.cancel();
     },
@@ -84,7 +84,7 @@ it("adds the runtime to the file's own package, after which the fix uses it", as
     expect.stringMatching(/is installed\. Commit \S+\.tgz, \S+api\/package\.json, \S+package-lock\.json\.$/),
     expect.stringMatching(/Dockerfile:3 .* “COPY vendor\/lockproof-\*\.tgz vendor\/”/),
   ]);
-  project.apply((await trusted.connection.sendRequest(FixRequest.type, project.finding))?.edit);
+  project.apply((await trusted.connection.sendRequest(FixRequest, project.finding))?.edit);
   expect(project.read('api/stock.ts')).toBe(repairedLock);
 });
 

@@ -16,7 +16,7 @@ import { createWorkspace, shareServer } from './support/workspace.js';
 const server = await shareServer();
 const { connection } = server;
 const updates: ScanUpdate[] = [];
-connection.onNotification(ScanUpdateNotification.type, (update) => {
+connection.onNotification(ScanUpdateNotification, (update) => {
   updates.push(update);
 });
 
@@ -32,10 +32,10 @@ async function scan(files: Record<string, string>) {
   const uris = Object.keys(files).map(workspace.uriOf);
   return {
     ...workspace,
-    ...(await updateAfter(() => connection.sendRequest(ScanRequest.type, { uris }))),
+    ...(await updateAfter(() => connection.sendRequest(ScanRequest, { uris }))),
     setFiles: (...names: string[]) =>
       updateAfter(() =>
-        connection.sendNotification(ScanFilesNotification.type, { uris: names.map(workspace.uriOf) }),
+        connection.sendNotification(ScanFilesNotification, { uris: names.map(workspace.uriOf) }),
       ),
   };
 }
@@ -120,7 +120,7 @@ it('settles an undecided lock with a comment, and replaces that comment later', 
   const { locks, apply, read, changeOnDisk } = await scan({ 'start.js': START });
   expect(locks).toMatchObject([{ confidence: 'undecided' }]);
   const mark = async (annotation: 'lock' | 'not-a-lock') => {
-    apply(await connection.sendRequest(AnnotateRequest.type, { lockId: locks[0]?.id ?? '', annotation }));
+    apply(await connection.sendRequest(AnnotateRequest, { lockId: locks[0]?.id ?? '', annotation }));
     expect(read('start.js')).toBe(START.replace('export', `// lockproof: ${annotation}\nexport`));
     return (await updateAfter(() => changeOnDisk('start.js', read('start.js')))).locks;
   };

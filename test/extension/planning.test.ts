@@ -23,7 +23,7 @@ import { createWorkspace, shareServer } from './support/workspace.js';
 const server = await shareServer({ isExtension: true, trusted: true });
 const { connection } = server;
 const progress: string[] = [];
-connection.onNotification(ProgressNotification.type, ({ message }) => {
+connection.onNotification(ProgressNotification, ({ message }) => {
   progress.push(message);
 });
 beforeEach(() => {
@@ -48,16 +48,15 @@ function createGatedWorkspace(files: Record<string, string>) {
 it('answers hovers, races, menus, scans and other documents while a plan runs', async () => {
   const workspace = createGatedWorkspace(JOBS);
   const caller = await workspace.open('backup.js');
-  const scan = () =>
-    connection.sendRequest(ScanRequest.type, { uris: Object.keys(JOBS).map(workspace.uriOf) });
+  const scan = () => connection.sendRequest(ScanRequest, { uris: Object.keys(JOBS).map(workspace.uriOf) });
   const { findings } = await scan();
   const hover = await caller.hover(CALL);
   const gate = holdPlans(workspace);
-  const plan = connection.sendRequest(FixRequest.type, at(caller, CALL));
+  const plan = connection.sendRequest(FixRequest, at(caller, CALL));
   await gate.reached();
 
   expect(await caller.hover(CALL)).toEqual(hover);
-  expect(await connection.sendRequest(RaceRequest.type, at(caller, CALL))).toMatchObject({
+  expect(await connection.sendRequest(RaceRequest, at(caller, CALL))).toMatchObject({
     key: 'cron:backup',
     isPlanned: false,
   });
@@ -88,14 +87,14 @@ it.each<[string, (workspace: Workspace) => Promise<unknown>, number, boolean]>([
   ['saving a reader of the key', (workspace) => workspace.changeOnDisk('notes.js', READER), 2, false],
 ])('restarts Fix All only for a change that it depends on: %s', async (_name, disturb, starts, isFixed) => {
   const workspace = createGatedWorkspace({ 'notes.js': '' });
-  await connection.sendRequest(ScanRequest.type, { uris: ['stock.ts', 'notes.js'].map(workspace.uriOf) });
+  await connection.sendRequest(ScanRequest, { uris: ['stock.ts', 'notes.js'].map(workspace.uriOf) });
   const gate = holdPlans(workspace);
-  const plan = connection.sendRequest(FixWorkspaceRequest.type);
+  const plan = connection.sendRequest(FixWorkspaceRequest);
   await gate.reached();
   const steps = progress.length;
   await disturb(workspace);
   // The server has handled the change once it answers a later request.
-  await connection.sendRequest(RaceRequest.type, {
+  await connection.sendRequest(RaceRequest, {
     textDocument: { uri: 'untitled:0' },
     position: { line: 0, character: 0 },
   });
@@ -109,7 +108,7 @@ it('plans again after lines have moved in a caller that the fix of a helper edit
   const workspace = createGatedWorkspace(JOBS);
   const [helper, caller] = [await workspace.open('mutex.js'), await workspace.open('sweep.js')];
   const gate = holdPlans(workspace);
-  const plan = connection.sendRequest(FixRequest.type, at(helper, 'redis.del'));
+  const plan = connection.sendRequest(FixRequest, at(helper, 'redis.del'));
   await gate.reached();
   await caller.change(caller.text.replace('export', 'function unrelated() {}\n\nexport'));
   await helper.hover('redis.del');
@@ -125,7 +124,7 @@ it('gives up a cancelled plan at once', async () => {
   const document = await workspace.open('stock.ts');
   const gate = holdPlans(workspace);
   const source = new CancellationTokenSource();
-  const plan = connection.sendRequest(FixRequest.type, at(document, 'redis.del'), source.token);
+  const plan = connection.sendRequest(FixRequest, at(document, 'redis.del'), source.token);
   await gate.reached();
   source.cancel();
   await expect(plan).rejects.toMatchObject({ code: LSPErrorCodes.RequestCancelled });
@@ -143,20 +142,20 @@ it('leaves a plan that parses much code to a click, also in a small repository',
     helper.codeActions(helper.rangeOf('redis.del'), only, CodeActionTriggerKind.Invoked);
   expect((await list())[0]?.command?.command).toBe('lockproof.chooseFix');
   expect((await list(['source']))[0]?.command?.command).toBe('lockproof.fixAll');
-  expect((await connection.sendRequest(FixRequest.type, at(helper, 'redis.del')))?.edit).toBeDefined();
+  expect((await connection.sendRequest(FixRequest, at(helper, 'redis.del')))?.edit).toBeDefined();
 });
 
 it("replays the race of a caller's own lock on its fixed lines", async () => {
   const workspace = createWorkspace(server, JOBS);
   const caller = await workspace.open('sweep.js');
-  await connection.sendRequest(FixRequest.type, at(caller, CALL));
-  const race = await connection.sendRequest(RaceRequest.type, at(caller, CALL));
+  await connection.sendRequest(FixRequest, at(caller, CALL));
+  const race = await connection.sendRequest(RaceRequest, at(caller, CALL));
   expect(race).toMatchObject({ isPlanned: true, advice: 'Fix all 2 locks' });
   expect(race?.fixed?.race?.steps.filter(({ code }) => code)).toMatchObject([
     { who: 'A', uri: caller.uri, code: "unlock('cron:sweep', token)", holder: 'B' },
   ]);
   await caller.change(`\n${caller.text}`);
-  expect(await connection.sendRequest(RaceRequest.type, at(caller, CALL))).toMatchObject({
+  expect(await connection.sendRequest(RaceRequest, at(caller, CALL))).toMatchObject({
     isPlanned: false,
   });
 });
@@ -169,7 +168,7 @@ it.each(['backup.js', 'mutex.js'] as const)('names %s while it does not parse', 
   await documents[name].change(`${JOBS[name]}export function extend(`);
   expect(await caller.diagnostics()).toHaveLength(2);
   const named = expect.stringContaining(`syntax error in ${name}:${JOBS[name].split('\n').length}`) as string;
-  expect(await connection.sendRequest(FixRequest.type, at(caller, CALL))).toMatchObject({ title: named });
+  expect(await connection.sendRequest(FixRequest, at(caller, CALL))).toMatchObject({ title: named });
   expect(await caller.codeActions(caller.rangeOf(CALL))).toContainEqual(
     expect.objectContaining({ title: named }),
   );
@@ -181,12 +180,12 @@ it("says how many locks Fix All has left and why, with the helper's name beside 
   const workspace = createWorkspace(server, { ...JOBS, 'mutex.js': READ_MUTEX });
   const reason = /(?:because|;) other code .* \(mutex\.js:12\)/;
   const caller = await workspace.open('backup.js');
-  expect((await connection.sendRequest(FixRequest.type, at(caller, CALL)))?.title).toMatch(reason);
+  expect((await connection.sendRequest(FixRequest, at(caller, CALL)))?.title).toMatch(reason);
   expect(await caller.fixAll()).toEqual([]);
-  await connection.sendRequest(ScanRequest.type, {
+  await connection.sendRequest(ScanRequest, {
     uris: [...Object.keys(JOBS), 'stock.ts'].map(workspace.uriOf),
   });
-  expect(workspace.apply(await connection.sendRequest(FixWorkspaceRequest.type))).toEqual(['stock.ts']);
+  expect(workspace.apply(await connection.sendRequest(FixWorkspaceRequest))).toEqual(['stock.ts']);
   expect(server.messages.map((message) => message.split('.')[0])).toEqual([
     '1 lock has no safe fix',
     '2 locks have no safe fix',

@@ -24,7 +24,7 @@ afterAll(async () => {
 });
 
 const raceAt = (document: OpenDocument, part: string, findingId?: string) =>
-  server.connection.sendRequest(RaceRequest.type, {
+  server.connection.sendRequest(RaceRequest, {
     textDocument: { uri: document.uri },
     position: document.rangeOf(part).start,
     findingId,
@@ -114,7 +114,7 @@ it('follows its finding through edits, and ends well on the lines of the fixed c
   const findingId = (await raceAt(document, 'redis.del(key)'))?.findingId;
   await document.change(`\n\n${wrongLock}`);
   const params = { textDocument: { uri: document.uri }, position: document.rangeOf('').start, findingId };
-  const fix = await server.connection.sendRequest(FixRequest.type, params);
+  const fix = await server.connection.sendRequest(FixRequest, params);
   const fixed = (await raceAt(document, '', findingId))?.fixed;
   if (fix) await document.apply(fix);
   expect(fixed?.texts).toEqual({ [document.uri]: document.text });

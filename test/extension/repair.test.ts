@@ -24,7 +24,7 @@ export async function finish(job, db) {
 async function openPanel(document: OpenDocument, code: string) {
   const [action] = await document.codeActions(document.rangeOf(code));
   const { repair } = action?.command?.arguments?.[0] as { repair: RepairByHand };
-  return { repair, race: await server.connection.sendRequest(RaceRequest.type, repair.finding) };
+  return { repair, race: await server.connection.sendRequest(RaceRequest, repair.finding) };
 }
 
 it('sends all steps with the race, and counts them in the hover', async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
-import { ScanRequest, type ScanPart } from '../../extension/src/protocol/messages.js';
+import { ScanProgress, ScanRequest, type ScanPart } from '../../extension/src/protocol/messages.js';
 import { until } from '../support/until.js';
 import { LanguageServer } from './support/language-server.js';
 import { createProject, wrongLock, type Project } from './support/project.js';
@@ -40,12 +40,12 @@ async function scan(
   onPart?: (part: ScanPart) => void,
 ) {
   const parts: ScanPart[] = [];
-  const listener = server.connection.onProgress(ScanRequest.partialResult, 'scan', (part) => {
+  const listener = server.connection.onProgress(ScanProgress, 'scan', (part) => {
     parts.push(part);
     onPart?.(part);
   });
   const result = await server.connection.sendRequest(
-    ScanRequest.type,
+    ScanRequest,
     { uris: files, partialResultToken: 'scan' },
     token,
   );
@@ -95,6 +95,6 @@ it('stops when it is cancelled, and says what it has found until then', async ()
 
 it('skips missing and unsupported files', async () => {
   const strange = ['file:///nowhere/a.ts', 'file:///nowhere/a.bin', 'untitled:Untitled-1'];
-  const result = await server.connection.sendRequest(ScanRequest.type, { uris: strange });
+  const result = await server.connection.sendRequest(ScanRequest, { uris: strange });
   expect(result).toMatchObject({ looked: 3, files: 0, cancelled: false });
 });

@@ -355,7 +355,7 @@ it('finds and fixes locks in an untrusted workspace, without running its code', 
   expect(codes(await document.diagnostics())).toEqual([TOKEN, RELEASE]);
   expect((await document.codeActions(document.rangeOf('redis.del(key)')))[0]?.isPreferred).toBe(true);
   expect(existsSync(evidence)).toBe(false);
-  await server.refreshedBy(() => server.connection.sendNotification(TrustedNotification.type));
+  await server.refreshedBy(() => server.connection.sendNotification(TrustedNotification));
   await document.diagnostics();
   await until('its configuration is asked', () => existsSync(evidence));
 });

@@ -28,7 +28,7 @@ it('keeps the results of the scan and of a caller while a line of the helper is 
   expect(before).toHaveLength(2);
   await helper.change(`${MUTEX}export const isHeld = (key) => redis.exists(`);
   expect(await caller.diagnostics()).toEqual(before);
-  const scan = await server.connection.sendRequest(ScanRequest.type, { uris: [helper.uri, caller.uri] });
+  const scan = await server.connection.sendRequest(ScanRequest, { uris: [helper.uri, caller.uri] });
   expect(scan).toMatchObject({ findings: 2, unchecked: 0 });
   await helper.change('export const lock = () => true, unlock = () => {};');
   expect(await caller.diagnostics()).toEqual([]);

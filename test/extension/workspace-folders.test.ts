@@ -51,9 +51,9 @@ it('joins the halves of a lock in two folders with different settings', async ()
   const files = { 'jobs/start.js': START, 'web/finish.js': FINISH };
   const { server, uriOf, open } = await openWindow(['jobs', 'web'], files);
   const update = new Promise<ScanUpdate>((resolve) =>
-    server.connection.onNotification(ScanUpdateNotification.type, resolve),
+    server.connection.onNotification(ScanUpdateNotification, resolve),
   );
-  await server.connection.sendRequest(ScanRequest.type, { uris: Object.keys(files).map(uriOf) });
+  await server.connection.sendRequest(ScanRequest, { uris: Object.keys(files).map(uriOf) });
   expect((await update).locks).toMatchObject([
     { label: 'job:lock:*', verdict: 'wrong', uses: [{ role: 'acquire' }, { role: 'release' }] },
   ]);

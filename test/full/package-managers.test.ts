@@ -93,7 +93,7 @@ test.each([
   });
   const document = await server.open(api, 'ship.js', 'javascript', LOCK);
   const finding = { textDocument: { uri: document.uri }, position: document.rangeOf('redis.del').start };
-  expect(await server.connection.sendRequest(AddRuntimeRequest.type, finding)).toBeNull();
+  expect(await server.connection.sendRequest(AddRuntimeRequest, finding)).toBeNull();
 
   await expect(shell(`${exec} eslint .`)).rejects.toMatchObject({ code: 1 });
   await shell(`${exec} eslint --fix ship.js`);
@@ -129,9 +129,9 @@ test.each([
     const offer = actions.find(({ command }) => command?.command === ADD_RUNTIME);
     expect(offer?.title).toContain(`${manager} install`);
     const finding = offer?.command?.arguments?.[0] as FindingParams;
-    expect(await server.connection.sendRequest(AddRuntimeRequest.type, finding)).toBeNull();
+    expect(await server.connection.sendRequest(AddRuntimeRequest, finding)).toBeNull();
     expect(server.messages).toEqual([expect.stringContaining('The lockproof runtime is installed.')]);
-    const fix = await server.connection.sendRequest(FixRequest.type, finding);
+    const fix = await server.connection.sendRequest(FixRequest, finding);
     if (fix) await document.apply(fix);
     expect(document.text).toContain("from 'lockproof'");
     writeFileSync(join(root, 'ship.js'), document.text);

@@ -79,7 +79,7 @@ async function explain({ client }: Server, explanation: { repair?: RepairByHand 
 async function collectDebugInfo({ extension }: ExtensionContext, { client }: Server): Promise<string> {
   const { version: own } = extension.packageJSON as { version: string };
   const head = `Lockproof ${own}, ${env.appName} ${version}, ${env.language}`;
-  const rest = await client.sendRequest(DebugInfoRequest.type).then(
+  const rest = await client.sendRequest(DebugInfoRequest).then(
     ({ markdown }) => markdown,
     (error: unknown) => `The server does not answer: ${String(error)}`,
   );

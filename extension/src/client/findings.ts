@@ -3,13 +3,10 @@ import { languages, Uri, workspace, type Diagnostic, type Disposable } from 'vsc
 import { LOCKPROOF, withoutPrefix } from '../protocol/names.js';
 import { ruleOf, withoutDuplicates } from './duplicates.js';
 import { pageOf } from './rule-pages.js';
-import { readSetting } from './settings.js';
 
 export class Findings implements Disposable {
   readonly #shown = languages.createDiagnosticCollection(LOCKPROOF);
-  readonly #show = (uri: Uri) => {
-    this.#update(uri);
-  };
+  readonly #show = this.#update.bind(this);
 
   /** The findings of open documents. */
   readonly open: Layer;
@@ -64,7 +61,7 @@ export class Findings implements Disposable {
     const found = this.#of(uri);
     const shown = this.#shown.get(uri) ?? [];
     if (found.length === 0 && shown.length === 0) return;
-    const next = readSetting('hideDuplicates', uri)
+    const next = workspace.getConfiguration(LOCKPROOF, uri).get('hideDuplicates')
       ? withoutDuplicates(found, languages.getDiagnostics(uri))
       : found;
     if (next.length === shown.length && next.every((finding, index) => finding === shown[index])) return;

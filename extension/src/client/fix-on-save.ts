@@ -10,14 +10,8 @@ import {
   type TextDocument,
   type TextEdit,
 } from 'vscode';
-import {
-  CodeAction,
-  CodeActionRequest,
-  CodeActionTriggerKind,
-  Range,
-  type LanguageClient,
-} from 'vscode-languageclient/node';
-import { FIX_ALL } from '../protocol/names.js';
+import { CodeActionTriggerKind, type LanguageClient } from 'vscode-languageclient/node';
+import { requestFixAll } from './fixes.js';
 import { DOCUMENTS } from './language-client.js';
 import { isDroppedOnSave } from './save-actions.js';
 import type { Server } from './server.js';
@@ -34,11 +28,6 @@ export const fixOnSave = (server: Server): Disposable =>
   });
 
 async function requestEdits(client: LanguageClient, document: TextDocument): Promise<TextEdit[]> {
-  const actions = await client.sendRequest(CodeActionRequest.type, {
-    textDocument: client.code2ProtocolConverter.asTextDocumentIdentifier(document),
-    range: Range.create(0, 0, 0, 0),
-    context: { diagnostics: [], only: [FIX_ALL], triggerKind: CodeActionTriggerKind.Automatic },
-  });
-  const edit = actions?.find((action) => CodeAction.is(action))?.edit;
+  const edit = await requestFixAll(client, document, CodeActionTriggerKind.Automatic);
   return edit ? (await client.protocol2CodeConverter.asWorkspaceEdit(edit)).get(document.uri) : [];
 }

@@ -7,6 +7,8 @@ import {
   ViewColumn,
   window,
   workspace,
+  type CancellationToken,
+  type TextDocument,
   type WorkspaceEditMetadata,
 } from 'vscode';
 import {
@@ -35,28 +37,36 @@ import type { Server } from './server.js';
 const LIKE_QUICK_FIX = { isRefactoring: true };
 
 /** Asks the server itself, because `vscode.executeCodeActionProvider` drops an edit's request for a preview. */
-export async function fixAll(server: Server): Promise<void> {
-  const { client } = server;
-  const document = window.activeTextEditor?.document;
-  if (!document) return;
+export async function requestFixAll(
+  client: LanguageClient,
+  document: TextDocument,
+  triggerKind: CodeActionTriggerKind,
+  token?: CancellationToken,
+): Promise<WorkspaceEdit | undefined> {
   const converter = client.code2ProtocolConverter;
   const params = {
     textDocument: converter.asTextDocumentIdentifier(document),
     range: converter.asRange(new Range(0, 0, document.lineCount, 0)),
-    context: { diagnostics: [], only: [FIX_ALL], triggerKind: CodeActionTriggerKind.Invoked },
+    context: { diagnostics: [], only: [FIX_ALL], triggerKind },
   };
-  const actions = await showPlanning(server, (token) =>
-    client.sendRequest(CodeActionRequest.type, params, token),
+  const actions = await client.sendRequest(CodeActionRequest.type, params, token);
+  return actions?.find((action) => CodeAction.is(action))?.edit;
+}
+
+export async function fixAll(server: Server): Promise<void> {
+  const document = window.activeTextEditor?.document;
+  if (!document) return;
+  const edit = await showPlanning(server, (token) =>
+    requestFixAll(server.client, document, CodeActionTriggerKind.Invoked, token),
   );
-  const edit = actions !== 'cancelled' && actions?.find((action) => CodeAction.is(action))?.edit;
   // The server says what it has not fixed.
-  if (edit) await applyFix(client, edit);
+  if (edit && edit !== 'cancelled') await applyFix(server.client, edit);
 }
 
 /** Needs a complete scan. Leaves the files unsaved, so that each gets a tab and one undo reaches all of them. */
 export async function fixWorkspace(server: Server): Promise<void> {
   const { client } = server;
-  const edit = await showPlanning(server, (token) => client.sendRequest(FixWorkspaceRequest.type, token));
+  const edit = await showPlanning(server, (token) => client.sendRequest(FixWorkspaceRequest, token));
   if (edit && edit !== 'cancelled') await applyFix(client, edit);
 }
 
@@ -87,16 +97,14 @@ export async function fixFinding(
   await hideHover();
   const { client } = server;
   const params = { textDocument: { uri }, position, findingId };
-  const action = await showPlanning(server, (token) => client.sendRequest(FixRequest.type, params, token));
+  const action = await showPlanning(server, (token) => client.sendRequest(FixRequest, params, token));
   if (action !== 'cancelled') await runAction(client, action);
 }
 
 /** Stands in for the menu's fixes where planning them is costly. */
 export async function chooseFix(server: Server, finding: FindingParams): Promise<void> {
   const { client } = server;
-  const actions = await showPlanning(server, (token) =>
-    client.sendRequest(FixesRequest.type, finding, token),
-  );
+  const actions = await showPlanning(server, (token) => client.sendRequest(FixesRequest, finding, token));
   if (actions === 'cancelled') return;
   const items = actions.map((action) => ({ label: action.title, action }));
   const chosen = items.length > 1 ? await window.showQuickPick(items) : { action: actions[0] ?? null };
@@ -130,7 +138,7 @@ export async function annotateLock(
   await showSource(first.uri, converter.asRange(first.range));
   const params = { lockId: row.lock.id, annotation };
   const edit = await showProgress(server, { title: l10n.t('Analysing the lock') }, (token) =>
-    client.sendRequest(AnnotateRequest.type, params, token),
+    client.sendRequest(AnnotateRequest, params, token),
   );
   if (edit === 'cancelled') return;
   if (edit && client.validateWorkspaceEdit(edit))

@@ -17,16 +17,13 @@ import {
   LanguageClient,
   TransportKind,
   vsdiag,
-  type ErrorHandler,
   type LanguageClientOptions,
 } from 'vscode-languageclient/node';
 import { EDITOR_LANGUAGES } from '../protocol/languages.js';
 import type { InitializationOptions } from '../protocol/messages.js';
 import { FIX_FINDING, LOCKPROOF, SHOW_RACE, SHOW_REPAIR } from '../protocol/names.js';
 import type { Findings } from './findings.js';
-import { Restarts } from './restarts.js';
 import { openRulePage, ruleOfPage } from './rule-pages.js';
-import { readSetting } from './settings.js';
 
 /** Editable documents: not the old side of a diff, nor a chat input. */
 const SCHEMES = ['file', 'untitled', 'vscode-notebook-cell'];
@@ -51,7 +48,15 @@ export function createClient(
       trusted: workspace.isTrusted,
       drawsRace: true,
     }),
-    errorHandler: createErrorHandler(onGiveUp),
+    // The library decides whether to restart. Its own messages are not translated, so they are marked as handled.
+    errorHandler: {
+      error: () => ({ action: ErrorAction.Continue, handled: true }),
+      async closed() {
+        const { action } = await restartPolicy.closed();
+        if (action === CloseAction.DoNotRestart) onGiveUp();
+        return { action, handled: true };
+      },
+    },
     diagnosticCollectionProvider: {
       // The client calls only `set` and `delete` on a collection.
       create: () => findings.open as unknown as DiagnosticCollection,
@@ -62,7 +67,9 @@ export function createClient(
     diagnosticPullOptions: {
       onChange: true,
       onSave: true,
-      filter: ({ uri }, mode) => mode === DiagnosticPullMode.onType && readSetting('run', uri) === 'onSave',
+      filter: ({ uri }, mode) =>
+        mode === DiagnosticPullMode.onType &&
+        workspace.getConfiguration(LOCKPROOF, uri).get('run') === 'onSave',
     },
     middleware: {
       window: {
@@ -92,20 +99,11 @@ export function createClient(
       },
     },
   };
-  return new LanguageClient(LOCKPROOF, 'Lockproof', { module, transport: TransportKind.ipc }, options);
+  const server = { module, transport: TransportKind.ipc };
+  const client = new LanguageClient(LOCKPROOF, 'Lockproof', server, options);
+  const restartPolicy = client.createDefaultErrorHandler();
+  return client;
 }
 
 const isOpen = (uri: Uri): boolean =>
   workspace.textDocuments.some((document) => document.uri.toString() === uri.toString());
-
-function createErrorHandler(onGiveUp: () => void): ErrorHandler {
-  const restarts = new Restarts();
-  return {
-    error: () => ({ action: ErrorAction.Continue, handled: true }),
-    closed: () => {
-      if (restarts.allow(Date.now())) return { action: CloseAction.Restart, handled: true };
-      onGiveUp();
-      return { action: CloseAction.DoNotRestart, handled: true };
-    },
-  };
-}

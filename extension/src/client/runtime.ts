@@ -10,7 +10,7 @@ export async function addRuntime(server: Server, finding: FindingParams): Promis
   const source = new CancellationTokenSource();
   const options = { title: l10n.t('Installing the lockproof runtime'), work: 'install', source } as const;
   const failure = await showProgress(server, options, (token) =>
-    server.client.sendRequest(AddRuntimeRequest.type, finding, token),
+    server.client.sendRequest(AddRuntimeRequest, finding, token),
   );
   if (failure === 'cancelled') return;
   if (failure === null)

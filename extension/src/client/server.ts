@@ -6,10 +6,11 @@ import {
   Uri,
   window,
   workspace,
+  type Event,
   type ExtensionContext,
   type LogOutputChannel,
 } from 'vscode';
-import { State, type LanguageClient } from 'vscode-languageclient/node';
+import { State, type LanguageClient, type NotificationType } from 'vscode-languageclient/node';
 import {
   PlannedRaceNotification,
   ProgressNotification,
@@ -17,8 +18,6 @@ import {
   ScanUpdateNotification,
   StatusNotification,
   TrustedNotification,
-  type PlannedRace,
-  type ScanUpdate,
   type StatusParams,
   type WorkProgress,
 } from '../protocol/messages.js';
@@ -33,18 +32,16 @@ export class Server {
   #client: LanguageClient;
   #restarting: Promise<void> = Promise.resolve();
   readonly #changed = new EventEmitter<State>();
-  readonly #checked = new EventEmitter<void>();
-  readonly #scanUpdated = new EventEmitter<ScanUpdate>();
-  readonly #planned = new EventEmitter<PlannedRace>();
-  readonly #progressed = new EventEmitter<WorkProgress>();
+  /** The emitters of the server's notifications, by method. Their listeners outlive the client, which a restart replaces. */
+  readonly #relays = new Map<string, EventEmitter<unknown>>();
   readonly #statuses = new Map<string, StatusParams>();
 
   readonly onDidChangeState = this.#changed.event;
   /** The server has checked an open document. */
-  readonly onDidCheck = this.#checked.event;
-  readonly onDidUpdateScan = this.#scanUpdated.event;
-  readonly onDidPlan = this.#planned.event;
-  readonly onDidProgress = this.#progressed.event;
+  readonly onDidCheck = this.#relay(StatusNotification);
+  readonly onDidUpdateScan = this.#relay(ScanUpdateNotification);
+  readonly onDidPlan = this.#relay(PlannedRaceNotification);
+  readonly onDidProgress: Event<WorkProgress> = this.#relay(ProgressNotification);
 
   constructor(context: ExtensionContext, log: LogOutputChannel, findings: Findings) {
     this.#context = context;
@@ -52,15 +49,12 @@ export class Server {
     this.#findings = findings;
     this.#client = this.#create();
     context.subscriptions.push(
+      this.onDidCheck((status) => this.#statuses.set(status.uri, status)),
       workspace.onDidCloseTextDocument(({ uri }) => this.#statuses.delete(uri.toString())),
       workspace.onDidGrantWorkspaceTrust(() => {
-        if (this.#client.isRunning()) void this.#client.sendNotification(TrustedNotification.type);
+        if (this.#client.isRunning()) void this.#client.sendNotification(TrustedNotification);
       }),
     );
-  }
-
-  get state(): State {
-    return this.#client.state;
   }
 
   /** Requests wait for a starting server, and fail for a stopped one. */
@@ -94,25 +88,19 @@ export class Server {
     if (client.state === State.Running) await client.stop().catch(() => undefined);
   }
 
+  #relay<Params>({ method }: NotificationType<Params>): Event<Params> {
+    const emitter = new EventEmitter<Params>();
+    this.#relays.set(method, emitter);
+    return emitter.event;
+  }
+
   #create(): LanguageClient {
     const client = createClient(this.#context, this.#log, this.#findings, () => void askToRestart());
     client.onDidChangeState(({ newState }) => {
       this.#changed.fire(newState);
     });
-    client.onNotification(StatusNotification.type, (status) => {
-      this.#statuses.set(status.uri, status);
-      this.#checked.fire();
-    });
-    client.onNotification(ScanUpdateNotification.type, (update) => {
-      this.#scanUpdated.fire(update);
-    });
-    client.onNotification(PlannedRaceNotification.type, (planned) => {
-      this.#planned.fire(planned);
-    });
-    client.onNotification(ProgressNotification.type, (progress) => {
-      this.#progressed.fire(progress);
-    });
-    client.onRequest(SaveRequest.type, ({ uris }) => saveEdits(uris));
+    for (const [method, emitter] of this.#relays) client.onNotification(method, emitter.fire.bind(emitter));
+    client.onRequest(SaveRequest, ({ uris }) => saveEdits(uris));
     return client;
   }
 }

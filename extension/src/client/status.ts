@@ -7,19 +7,16 @@ import type { Findings } from './findings.js';
 import { DOCUMENTS } from './language-client.js';
 import type { Server } from './server.js';
 
-interface Label {
-  readonly text: string;
-  readonly detail?: string | undefined;
-  readonly severity?: LanguageStatusSeverity;
-  readonly isBusy?: boolean;
-}
+const DEFAULTS = { detail: '', severity: LanguageStatusSeverity.Information, busy: false };
+
+type Label = Partial<typeof DEFAULTS> & { readonly text: string };
 
 export function showStatus(server: Server, findings: Findings): { dispose(): unknown }[] {
   const item = languages.createLanguageStatusItem(`${LOCKPROOF}.status`, DOCUMENTS);
   item.name = 'Lockproof';
   const labelOf = (uri: Uri | undefined): Label => {
-    if (server.state === State.Starting) return { text: l10n.t('Starting'), isBusy: true };
-    if (server.state !== State.Running)
+    if (server.client.state === State.Starting) return { text: l10n.t('Starting'), busy: true };
+    if (server.client.state !== State.Running)
       return {
         text: l10n.t('Not running'),
         detail: l10n.t('See the output for the reason.'),
@@ -30,16 +27,12 @@ export function showStatus(server: Server, findings: Findings): { dispose(): unk
     // The first analysis in a large project takes seconds.
     return status
       ? labelOfDocument(status, findings.hiddenIn(uri))
-      : { text: l10n.t('Checking'), isBusy: true };
+      : { text: l10n.t('Checking'), busy: true };
   };
 
   const update = () => {
-    const { text, detail, severity, isBusy = false } = labelOf(window.activeTextEditor?.document.uri);
-    item.text = text;
-    item.detail = detail ?? '';
-    item.severity = severity ?? LanguageStatusSeverity.Information;
-    item.busy = isBusy;
-    item.command = commandOf(server.state);
+    Object.assign(item, DEFAULTS, labelOf(window.activeTextEditor?.document.uri));
+    item.command = commandOf(server.client.state);
   };
   update();
   return [
@@ -57,17 +50,14 @@ function commandOf(state: State): Command {
     : { command: `${LOCKPROOF}.restartServer`, title: l10n.t('Restart') };
 }
 
-function labelOfDocument({ state, findings, ms, reason }: StatusParams, hidden: number): Label {
+function labelOfDocument({ state, findings, ms, reason = '' }: StatusParams, hidden: number): Label {
   const time = `${Math.round(ms)} ms`;
-  const detail = hidden > 0 ? l10n.t('{0} shown by another extension, {1}', hidden, time) : time;
+  const detail = reason || (hidden > 0 ? l10n.t('{0} shown by another extension, {1}', hidden, time) : time);
   switch (state) {
     case 'clean':
-      return { text: l10n.t('No wrong lock'), detail: reason ?? detail };
+      return { text: l10n.t('No wrong lock'), detail };
     case 'findings':
-      return {
-        text: findings === 1 ? l10n.t('1 finding') : l10n.t('{0} findings', findings),
-        detail: reason ?? detail,
-      };
+      return { text: findings === 1 ? l10n.t('1 finding') : l10n.t('{0} findings', findings), detail };
     case 'inconclusive':
       return { text: l10n.t('A lock needs review'), detail: reason };
     case 'skipped':

@@ -8,11 +8,11 @@ import type {
   Role,
 } from 'eslint-plugin-lockproof/project';
 import {
+  NotificationType,
+  NotificationType0,
   ProgressType,
-  ProtocolNotificationType,
-  ProtocolNotificationType0,
-  ProtocolRequestType,
-  ProtocolRequestType0,
+  RequestType,
+  RequestType0,
   type CodeAction,
   type Diagnostic,
   type Location,
@@ -40,24 +40,22 @@ type DocumentState =
   /** This text crashed the analysis twice, and is not tried again. */
   | 'quarantined';
 
+export const ANALYSED: ReadonlySet<DocumentState> = new Set(['clean', 'findings', 'inconclusive']);
+
 export interface StatusParams {
   readonly uri: string;
   readonly state: DocumentState;
   readonly findings: number;
   readonly ms: number;
   /** Localized. */
-  readonly reason?: string;
+  readonly reason?: string | undefined;
 }
 
 /** Server to client, after an open document or its result has changed. */
-export const StatusNotification = {
-  type: new ProtocolNotificationType<StatusParams, void>('lockproof/status'),
-} as const;
+export const StatusNotification = new NotificationType<StatusParams>('lockproof/status');
 
 /** Client to server: the user now trusts the workspace. */
-export const TrustedNotification = {
-  type: new ProtocolNotificationType0<void>('lockproof/trusted'),
-} as const;
+export const TrustedNotification = new NotificationType0('lockproof/trusted');
 
 export interface ScanParams extends PartialResultParams {
   readonly uris: readonly string[];
@@ -87,15 +85,11 @@ export interface ScanResult {
 }
 
 /** Client to server: analyse these files and keep their results current. A cancelled scan returns what it has found. */
-export const ScanRequest = {
-  type: new ProtocolRequestType<ScanParams, ScanResult, ScanPart, void, void>('lockproof/scan'),
-  partialResult: new ProgressType<ScanPart>(),
-} as const;
+export const ScanRequest = new RequestType<ScanParams, ScanResult, void>('lockproof/scan');
+export const ScanProgress = new ProgressType<ScanPart>();
 
 /** Client to server: the scan's complete file list, after files were created or deleted. */
-export const ScanFilesNotification = {
-  type: new ProtocolNotificationType<ScanParams, void>('lockproof/scanFiles'),
-} as const;
+export const ScanFilesNotification = new NotificationType<ScanParams>('lockproof/scanFiles');
 
 export interface Note extends Location {
   readonly message: string;
@@ -156,9 +150,7 @@ export interface ScanUpdate {
 }
 
 /** Server to client, at the end of a scan and whenever its results change. */
-export const ScanUpdateNotification = {
-  type: new ProtocolNotificationType<ScanUpdate, void>('lockproof/scanUpdate'),
-} as const;
+export const ScanUpdateNotification = new NotificationType<ScanUpdate>('lockproof/scanUpdate');
 
 export interface AnnotateParams {
   readonly lockId: string;
@@ -166,11 +158,9 @@ export interface AnnotateParams {
 }
 
 /** Client to server: the edit that marks a scanned lock as a lock or as none; null if no comment can be placed. */
-export const AnnotateRequest = {
-  type: new ProtocolRequestType<AnnotateParams, WorkspaceEdit | null, never, void, void>(
-    'lockproof/annotate',
-  ),
-} as const;
+export const AnnotateRequest = new RequestType<AnnotateParams, WorkspaceEdit | null, void>(
+  'lockproof/annotate',
+);
 
 export interface Race {
   /** The key's pattern, or its expression if it has no literal part. */
@@ -251,9 +241,7 @@ export interface FindingParams extends TextDocumentPositionParams {
  * Client to server: the race of a finding in an open document. It starts no plan; `FixRequest` does.
  * A finding that is named by its id and has no race gets one without steps, which carries its repair.
  */
-export const RaceRequest = {
-  type: new ProtocolRequestType<FindingParams, FixableRace | null, never, void, void>('lockproof/race'),
-} as const;
+export const RaceRequest = new RequestType<FindingParams, FixableRace | null, void>('lockproof/race');
 
 export interface PlannedRace {
   readonly uri: string;
@@ -261,9 +249,7 @@ export interface PlannedRace {
 }
 
 /** Server to client: the fix of a finding with a race or a repair has been planned. It precedes the answer that holds the fix. */
-export const PlannedRaceNotification = {
-  type: new ProtocolNotificationType<PlannedRace, void>('lockproof/plannedRace'),
-} as const;
+export const PlannedRaceNotification = new NotificationType<PlannedRace>('lockproof/plannedRace');
 
 export type Work = 'install' | 'plan';
 
@@ -274,42 +260,28 @@ export interface WorkProgress {
 }
 
 /** Server to the extension: what a long request is doing now. */
-export const ProgressNotification = {
-  type: new ProtocolNotificationType<WorkProgress, void>('lockproof/progress'),
-} as const;
+export const ProgressNotification = new NotificationType<WorkProgress>('lockproof/progress');
 
 /** Server to the extension: save these files if they have unsaved edits, because the server is about to write them. False if that fails. */
-export const SaveRequest = {
-  type: new ProtocolRequestType<{ readonly uris: readonly string[] }, boolean | null, never, void, void>(
-    'lockproof/save',
-  ),
-} as const;
+export const SaveRequest = new RequestType<{ readonly uris: readonly string[] }, boolean | null, void>(
+  'lockproof/save',
+);
 
 /** Client to server: the best action for a finding. An unsafe edit asks for a preview, since the user has not seen its title. */
-export const FixRequest = {
-  type: new ProtocolRequestType<FindingParams, CodeAction | null, never, void, void>('lockproof/fix'),
-} as const;
+export const FixRequest = new RequestType<FindingParams, CodeAction | null, void>('lockproof/fix');
 
 /** Client to server: all fixes of a finding, the best one first. */
-export const FixesRequest = {
-  type: new ProtocolRequestType<FindingParams, CodeAction[], never, void, void>('lockproof/fixes'),
-} as const;
+export const FixesRequest = new RequestType<FindingParams, CodeAction[], void>('lockproof/fixes');
 
 /** Client to server: installs the runtime wherever the finding's fix imports it. Returns null, or why it has not. */
-export const AddRuntimeRequest = {
-  type: new ProtocolRequestType<FindingParams, string | null, never, void, void>('lockproof/addRuntime'),
-} as const;
+export const AddRuntimeRequest = new RequestType<FindingParams, string | null, void>('lockproof/addRuntime');
 
 /** Client to server: all safe fixes of the scanned files, as one edit; null if there is none. */
-export const FixWorkspaceRequest = {
-  type: new ProtocolRequestType0<WorkspaceEdit | null, never, void, void>('lockproof/fixWorkspace'),
-} as const;
+export const FixWorkspaceRequest = new RequestType0<WorkspaceEdit | null, void>('lockproof/fixWorkspace');
 
 export interface DebugInfo {
   /** Versions, settings, memory and recent timings, without source text. */
   readonly markdown: string;
 }
 
-export const DebugInfoRequest = {
-  type: new ProtocolRequestType0<DebugInfo, never, void, void>('lockproof/debugInfo'),
-} as const;
+export const DebugInfoRequest = new RequestType0<DebugInfo, void>('lockproof/debugInfo');

@@ -7,33 +7,15 @@ import type { Text } from 'eslint-plugin-lockproof/text';
 export type Level = 'off' | 'hint' | 'info' | 'warning' | 'error';
 
 /** The configuration section `lockproof`. */
-export interface Settings {
-  enable: boolean;
-  run: 'onType' | 'onSave';
-  config: 'recommended' | 'strict' | 'all';
-  /** Levels by full rule name, on top of `config`. */
-  rules: Readonly<Record<string, Level>>;
-  /** Read the levels of Lockproof's rules from the workspace's own ESLint configuration, where that uses the plugin. */
-  useEslintConfig: boolean;
-  // The rest has the names and the meaning of `settings.lockproof` in an ESLint configuration.
-  clients: readonly string[];
-  wrappers: Readonly<Partial<Record<'acquire' | 'release' | 'renew', readonly (string | object)[]>>>;
-  ignoreKeys: readonly string[];
-  lockKeys: readonly string[];
-  tests: boolean;
-  go: boolean;
-  java: boolean;
-  python: boolean;
-  fixes: 'safe' | 'suggest-only';
-  hideDuplicates: boolean;
-  maxFileSizeKb: number;
-}
+export type Settings = { readonly [Name in keyof typeof SETTINGS]: ValueOf<(typeof SETTINGS)[Name]> };
 
-interface Setting<Value> {
-  readonly default: Value;
+type ValueOf<Row extends Setting> = Row extends { choices: object } ? keyof Row['choices'] : Row['default'];
+
+export interface Setting {
+  readonly default: unknown;
   readonly description: Text;
   /** The allowed values, with their descriptions. */
-  readonly choices?: Readonly<Record<Value & string, Text>>;
+  readonly choices?: Readonly<Record<string, Text>>;
   /** Additions to the JSON schema that the default implies. */
   readonly schema?: Readonly<Record<string, unknown>>;
   /** The workspace's own value counts only once the user trusts the workspace. */
@@ -43,11 +25,12 @@ interface Setting<Value> {
 }
 
 const LEVELS: readonly Level[] = ['off', 'hint', 'info', 'warning', 'error'];
+const NO_RULES: Readonly<Record<string, Level>> = {};
 
 /** Names, or `{ name, key, token }` with the positions of two arguments. */
 const FUNCTIONS = { type: 'array', items: { type: ['string', 'object'] } };
 
-export const SETTINGS: { readonly [Name in keyof Settings]: Setting<Settings[Name]> } = {
+export const SETTINGS = {
   enable: {
     default: true,
     description: { en: 'Look for wrong Redis locks.', zh: '检查错误的 Redis 锁。' },
@@ -73,7 +56,7 @@ export const SETTINGS: { readonly [Name in keyof Settings]: Setting<Settings[Nam
     },
   },
   rules: {
-    default: {},
+    default: NO_RULES,
     description: {
       en: 'The level of single rules, such as `"lockproof/no-guessed-ttl": "warning"`.',
       zh: '单独设置某条规则的级别，例如 `"lockproof/no-guessed-ttl": "warning"`。',
@@ -89,7 +72,7 @@ export const SETTINGS: { readonly [Name in keyof Settings]: Setting<Settings[Nam
     },
   },
   clients: {
-    default: [],
+    default: [] as readonly string[],
     description: {
       en: 'More names that stand for a Redis client in your code, such as `db`.',
       zh: '代码中代表 Redis 客户端的其他名称，例如 `db`。',
@@ -108,7 +91,7 @@ export const SETTINGS: { readonly [Name in keyof Settings]: Setting<Settings[Nam
     },
   },
   ignoreKeys: {
-    default: [],
+    default: [] as readonly string[],
     description: {
       en: 'Skip Redis keys that contain one of these strings.',
       zh: '跳过包含其中任一字符串的 Redis 键。',
@@ -116,7 +99,7 @@ export const SETTINGS: { readonly [Name in keyof Settings]: Setting<Settings[Nam
     schema: { items: { type: 'string' } },
   },
   lockKeys: {
-    default: [],
+    default: [] as readonly string[],
     description: {
       en: 'Treat Redis keys that contain one of these strings as locks.',
       zh: '把包含其中任一字符串的 Redis 键视为锁。',
@@ -174,9 +157,9 @@ export const SETTINGS: { readonly [Name in keyof Settings]: Setting<Settings[Nam
       zh: '已弃用：默认值足以覆盖手写的源文件。',
     },
   },
-};
+} satisfies Record<string, Setting>;
 
 /** The settings of an editor that configures nothing. */
 export const DEFAULT_SETTINGS = Object.fromEntries(
   Object.entries(SETTINGS).map(([name, setting]) => [name, setting.default]),
-) as unknown as Settings;
+) as Settings;

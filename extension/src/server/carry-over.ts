@@ -3,7 +3,7 @@ import { mayContainLock } from 'eslint-plugin-lockproof/gate';
 import type { Range } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { EditorFinding } from './analysis/types.js';
-import { findChange } from './text-change.js';
+import { findChange, linesAround } from './text-change.js';
 
 /** All findings at their new positions; null if the edits touch one of them, or lines that look like lock code. */
 export function carryOverAll(
@@ -20,11 +20,6 @@ export function carryOverAll(
   if (edited.some((lines) => mayContainLock(lines))) return null;
   const moved = carryOver(findings, before, document);
   return countPlaces(moved) === countPlaces(findings) ? moved : null;
-}
-
-function linesAround(text: string, start: number, end: number): string {
-  const lineEnd = text.indexOf('\n', end);
-  return text.slice(text.lastIndexOf('\n', start - 1) + 1, lineEnd < 0 ? undefined : lineEnd);
 }
 
 const countPlaces = (findings: readonly EditorFinding[]): number =>

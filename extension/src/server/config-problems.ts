@@ -5,7 +5,7 @@ import { TextDocument } from 'vscode-languageserver-textdocument';
 import { LOCKPROOF } from '../protocol/names.js';
 import type { ConfigMistake } from './analysis/types.js';
 import { readOrEmpty } from './cli.js';
-import { textsIn, type Language } from './texts.js';
+import type { Texts } from './texts.js';
 
 export class ConfigProblems {
   readonly #connection: Connection;
@@ -16,11 +16,11 @@ export class ConfigProblems {
     this.#connection = connection;
   }
 
-  update(source: string, mistake: ConfigMistake | undefined, language: Language): void {
+  update(source: string, mistake: ConfigMistake | undefined, texts: Texts): void {
     for (const [path, { sources }] of this.#shown)
       if (path !== mistake?.path && sources.has(source)) this.#hide(path);
     if (!mistake) return;
-    if (this.#shown.get(mistake.path)?.message !== mistake.message) this.#show(mistake, language);
+    if (this.#shown.get(mistake.path)?.message !== mistake.message) this.#show(mistake, texts);
     this.#shown.get(mistake.path)?.sources.add(source);
   }
 
@@ -29,12 +29,12 @@ export class ConfigProblems {
     for (const path of this.#shown.keys()) this.#hide(path);
   }
 
-  #show({ path, message }: ConfigMistake, language: Language): void {
+  #show({ path, message }: ConfigMistake, texts: Texts): void {
     this.#shown.set(path, { message, sources: new Set() });
     const diagnostic = {
       source: LOCKPROOF,
       severity: DiagnosticSeverity.Error,
-      message: textsIn(language).invalidConfig(message),
+      message: texts.invalidConfig(message),
       range: locateMistake(readOrEmpty(path), message),
     };
     void this.#connection.sendDiagnostics({ uri: pathToFileURL(path).href, diagnostics: [diagnostic] });

@@ -9,7 +9,7 @@ export interface Debounced {
 /** Returns a function that cancels the previous run of `work`, and starts a new one after a pause. */
 export function debounced(
   defaultPauseMs: number,
-  work: (token: CancellationToken) => Promise<void>,
+  work: (token: CancellationToken) => Promise<void> | void,
 ): Debounced {
   let timer: NodeJS.Timeout | undefined;
   let running: CancellationTokenSource | undefined;
@@ -21,7 +21,7 @@ export function debounced(
     cancel();
     timer = setTimeout(() => {
       running = new CancellationTokenSource();
-      work(running.token).catch((error: unknown) => {
+      work(running.token)?.catch((error: unknown) => {
         if (!isCancellation(error)) throw error;
       });
     }, pauseMs);

@@ -10,9 +10,9 @@ import {
   type Location,
   type TextDocumentEdit,
 } from 'vscode-languageserver/node';
-import { RaceRequest } from '../protocol/messages.js';
+import { RaceRequest, type RepairByHand } from '../protocol/messages.js';
 import { FIX_ALL, FIX_FILE } from '../protocol/names.js';
-import type { EditorFinding, Explanation, Offers } from './analysis/types.js';
+import type { EditorFinding, Offers } from './analysis/types.js';
 import {
   asksForFixAll,
   asksForQuickFixes,
@@ -24,9 +24,8 @@ import { findingAt, findingsIn, selectFinding } from './answers/diagnostics.js';
 import { explainUnparsed, offerPlanning } from './answers/explanations.js';
 import { createHover } from './answers/hover.js';
 import { fixFile } from './fix-commands.js';
-import type { Report } from './reports.js';
+import { targetToFix, type Report } from './reports.js';
 import { reportOf, type Session } from './session.js';
-import { textsIn } from './texts.js';
 
 const FIX_ON_SAVE_MS = 1_000;
 /** Selecting a whole file also asks for code actions, and must not plan every fix in it. */
@@ -41,7 +40,7 @@ export function handleFindingRequests(session: Session): void {
     return finding ? createHover(uri, finding, window, await findRepair(session, uri, finding, token)) : null;
   });
 
-  connection.onRequest(RaceRequest.type, async (params, token) => {
+  connection.onRequest(RaceRequest, async (params, token) => {
     const { uri } = params.textDocument;
     const { findings } = await reportOf(session, uri, token);
     const finding = selectFinding(
@@ -74,7 +73,7 @@ async function findRepair(
   uri: string,
   { id }: EditorFinding,
   token: CancellationToken,
-): Promise<Explanation | undefined> {
+): Promise<RepairByHand | undefined> {
   if (session.threads.isOccupied) return undefined;
   const { target, unparsed } = await reportOf(session, uri, token);
   if (!target || unparsed) return undefined;
@@ -90,7 +89,7 @@ async function findRepair(
   const offers = await Promise.race([planning, delay(HOVER_PLAN_MS, null, { ref: false })]);
   source.cancel();
   const [best] = offers?.fixes ?? [];
-  return best && 'repair' in best ? best : undefined;
+  return best && 'repair' in best ? best.repair : undefined;
 }
 
 async function listMenu(
@@ -115,11 +114,10 @@ async function planMenuOffers(
   finding: EditorFinding,
   token: CancellationToken,
 ): Promise<Offers | null> {
-  if (unparsed) return { fixes: [explainUnparsed([unparsed], window.language)] };
+  if (unparsed) return { fixes: [explainUnparsed([unparsed], window.texts)] };
   if (!target) return null;
   // Other editors do not have the command that plans later.
-  if (window.isExtension && threads.isOccupied)
-    return { fixes: [offerPlanning(uri, finding, window.language)] };
+  if (window.isExtension && threads.isOccupied) return { fixes: [offerPlanning(uri, finding, window.texts)] };
   const task = window.isExtension ? 'listMenuOffers' : 'listOffers';
   return threads.run(task, { ...target, findingId: finding.id }, { token });
 }
@@ -130,45 +128,32 @@ async function fixAll(
   { only = [], triggerKind }: CodeActionContext,
   token: CancellationToken,
 ): Promise<CodeAction[]> {
-  const { window } = session;
-  const title = textsIn(window.language).fixAll;
+  const { window, threads } = session;
+  const title = window.texts.fixAll;
   let edits: readonly TextDocumentEdit[] | 'costly';
-  if (triggerKind !== CodeActionTriggerKind.Invoked) edits = await fixOnSave(session, uri);
   // A save must not edit other files, and in a notebook or another editor it cannot be told from a command.
-  else if (!window.isExtension || isNotebookCell(uri)) edits = await fixWithinFile(session, uri, token);
-  else if (only.includes(FIX_ALL)) edits = await fixFile(session, uri, token);
-  else edits = await fixFileForMenu(session, uri, token);
+  const staysInFile = !window.isExtension || isNotebookCell(uri);
+  if (triggerKind !== CodeActionTriggerKind.Invoked) edits = await fixOnSave(session, uri);
+  else if (!staysInFile && only.includes(FIX_ALL)) edits = await fixFile(session, uri, token);
+  else {
+    const target = targetToFix(await reportOf(session, uri, token));
+    if (!target) return [];
+    if (staysInFile) edits = await threads.run('fixWithinFile', { ...target, isSave: false }, { token });
+    else edits = threads.isOccupied ? 'costly' : await threads.run('fixFileForMenu', target, { token });
+  }
   if (edits === 'costly') return [{ title, kind: FIX_ALL, command: { title, command: FIX_FILE } }];
-  const fix = { title, isSafe: true, caveats: [], edits, raceTest: null };
+  const fix = { title, isSafe: true, caveats: [], edits };
   return edits.length > 0 ? [{ ...toAction(uri, fix, window), kind: FIX_ALL }] : [];
-}
-
-async function fixFileForMenu(
-  session: Session,
-  uri: string,
-  token: CancellationToken,
-): Promise<readonly TextDocumentEdit[] | 'costly'> {
-  const { findings, target } = await reportOf(session, uri, token);
-  if (!target || findings.length === 0) return [];
-  return session.threads.isOccupied ? 'costly' : session.threads.run('fixFileForMenu', target, { token });
-}
-
-async function fixWithinFile(
-  session: Session,
-  uri: string,
-  token: CancellationToken,
-  { isSave } = { isSave: false },
-): Promise<TextDocumentEdit[]> {
-  const { findings, target } = await reportOf(session, uri, token);
-  if (!target || findings.length === 0) return [];
-  return session.threads.run('fixWithinFile', { ...target, isSave }, { token });
 }
 
 /** After the time limit, the planning goes on until the next edit, so that later saves can skip the fixes that it declines. */
 async function fixOnSave(session: Session, uri: string): Promise<TextDocumentEdit[]> {
-  const { window, documents, reports } = session;
+  const { window, documents, reports, threads } = session;
   const source = new CancellationTokenSource();
-  const planning = fixWithinFile(session, uri, source.token, { isSave: true });
+  const { token } = source;
+  const planning = reportOf(session, uri, token)
+    .then(targetToFix)
+    .then((target) => (target ? threads.run('fixWithinFile', { ...target, isSave: true }, { token }) : []));
   const edits = await Promise.race([planning, delay(FIX_ON_SAVE_MS, null)]);
   if (edits) return edits;
   const listener = documents.onDidChangeContent(() => {
@@ -177,6 +162,6 @@ async function fixOnSave(session: Session, uri: string): Promise<TextDocumentEdi
   });
   const document = documents.get(uri);
   if (document && reports.statusOf(document)?.findings !== 0)
-    window.warnOnce(textsIn(window.language).fixOnSaveTimedOut(decodeURIComponent(posix.basename(uri))));
+    window.warnOnce(window.texts.fixOnSaveTimedOut(decodeURIComponent(posix.basename(uri))));
   return [];
 }

@@ -1,10 +1,6 @@
 /** Handles what runs once the user has chosen an action: one fix, many fixes, the install, an explanation. */
-import type {
-  CancellationToken,
-  CodeAction,
-  TextDocumentEdit,
-  WorkspaceEdit,
-} from 'vscode-languageserver/node';
+import { basename } from 'node:path';
+import type { CancellationToken, CodeAction, TextDocumentEdit } from 'vscode-languageserver/node';
 import {
   AddRuntimeRequest,
   FixesRequest,
@@ -14,26 +10,28 @@ import {
 } from '../protocol/messages.js';
 import { ADD_RUNTIME, EXPLAIN, FIX_LOCKS } from '../protocol/names.js';
 import type { RunOptions } from './analysis/thread.js';
-import type { EditOffer, Explanation, FixAllResult } from './analysis/types.js';
+import type { Explanation, FixAllResult } from './analysis/types.js';
 import { toAction, withPreview } from './answers/code-actions.js';
 import { selectFinding } from './answers/diagnostics.js';
 import { explainRest, explainUnparsed } from './answers/explanations.js';
 import { addRuntime } from './install/request.js';
-import { showMessage, withPlanProgress } from './notices.js';
-import type { Report } from './reports.js';
+import { showMessage, withProgress } from './notices.js';
+import { targetToFix, type Report } from './reports.js';
 import { reportOf, type Session } from './session.js';
-import { textsIn } from './texts.js';
 
 export function handleFixCommands(session: Session): void {
-  const { connection, threads, scan } = session;
-  connection.onRequest(FixRequest.type, (params, token) => planBestAction(session, params, token));
-  connection.onRequest(FixesRequest.type, (params, token) => planActions(session, params, token));
-  connection.onRequest(AddRuntimeRequest.type, (params, token) => addRuntime(session, params, token));
-  connection.onRequest(FixWorkspaceRequest.type, async (token) => {
+  const { connection, threads, scan, window } = session;
+  connection.onRequest(FixRequest, async (params, token) => {
+    const [best = null] = await planActions(session, params, token, { isBestOnly: true });
+    return best;
+  });
+  connection.onRequest(FixesRequest, (params, token) => planActions(session, params, token));
+  connection.onRequest(AddRuntimeRequest, (params, token) => addRuntime(session, params, token));
+  connection.onRequest(FixWorkspaceRequest, async (token) => {
     const { edits } = await fixMany(session, token, (options) =>
       threads.run('fixWorkspace', { targets: scan.listTargets() }, options),
     );
-    return toPreview(session, { title: textsIn(session.window.language).fixAll, caveats: [], edits });
+    return edits.length > 0 ? withPreview({ title: window.texts.fixAll, caveats: [], edits }, window) : null;
   });
   connection.onExecuteCommand(async ({ command, arguments: args }, token) => {
     const argument: unknown = args?.[0];
@@ -54,7 +52,7 @@ async function planActions(
   const { threads, window, replays } = session;
   const { uri } = params.textDocument;
   const { findings, target, unparsed } = await reportOf(session, uri, token);
-  if (unparsed) return [toAction(uri, explainUnparsed([unparsed], window.language), window)];
+  if (unparsed) return [toAction(uri, explainUnparsed([unparsed], window.texts), window)];
   const finding = selectFinding(findings, params);
   if (!target || !finding) return [];
   const offers = await threads.run(
@@ -66,12 +64,6 @@ async function planActions(
   return offers?.fixes.map((fix) => toAction(uri, fix, window, true)) ?? [];
 }
 
-const planBestAction = async (
-  session: Session,
-  params: FindingParams,
-  token: CancellationToken,
-): Promise<CodeAction | null> => (await planActions(session, params, token, { isBestOnly: true }))[0] ?? null;
-
 /** For other editors. The extension applies the fix itself. */
 async function addRuntimeAndFix(
   session: Session,
@@ -80,21 +72,29 @@ async function addRuntimeAndFix(
 ): Promise<void> {
   const { window, workspace } = session.connection;
   const failure = await addRuntime(session, params, token);
-  const action = failure === null ? await planBestAction(session, params, token) : null;
+  const [action] = failure === null ? await planActions(session, params, token, { isBestOnly: true }) : [];
   if (action?.edit) await workspace.applyEdit({ label: action.title, edit: action.edit });
   else if (action?.command?.command === FIX_LOCKS) await fixLocksOfHelper(session, params, token);
-  else window.showErrorMessage(failure ?? action?.title ?? textsIn(session.window.language).findingGone);
+  else window.showErrorMessage(failure ?? action?.title ?? session.window.texts.findingGone);
 }
 
 /** Plans with progress, and says what is left. */
 async function fixMany<Result extends FixAllResult>(
-  session: Session,
+  { connection, window }: Session,
   token: CancellationToken,
   plan: (options: RunOptions) => Promise<Result>,
 ): Promise<Result> {
-  const result = await withPlanProgress(session, token, plan);
-  const rest = explainRest(result, session.window.language);
-  if (rest) showMessage(session.connection, rest);
+  const result = await withProgress(window, 'plan', token, (running) =>
+    plan({
+      token: running.token,
+      isWatched: true,
+      onStep: ({ fixes, path }) => {
+        running.report(window.texts.planStep(fixes, basename(path)));
+      },
+    }),
+  );
+  const rest = explainRest(result, window.texts);
+  if (rest) showMessage(connection, rest);
   return result;
 }
 
@@ -104,11 +104,6 @@ const withoutPlan = ({ unparsed }: Report): FixAllResult => ({
   unparsed: unparsed ? [unparsed] : [],
 });
 
-const toPreview = (
-  { window }: Session,
-  fix: Pick<EditOffer, 'caveats' | 'edits' | 'title'>,
-): WorkspaceEdit | null => (fix.edits.length > 0 ? withPreview({ ...fix, raceTest: null }, window) : null);
-
 export async function fixFile(
   session: Session,
   uri: string,
@@ -116,10 +111,8 @@ export async function fixFile(
 ): Promise<readonly TextDocumentEdit[]> {
   const { edits } = await fixMany(session, token, async (options) => {
     const report = await reportOf(session, uri, token);
-    const { target, findings } = report;
-    return target && findings.length > 0
-      ? session.threads.run('fixFile', target, options)
-      : withoutPlan(report);
+    const target = targetToFix(report);
+    return target ? session.threads.run('fixFile', target, options) : withoutPlan(report);
   });
   return edits;
 }
@@ -139,7 +132,6 @@ async function fixLocksOfHelper(
     if (fixed) session.replays.add(uri, finding, { advice: result.title, fixed });
     return result;
   });
-  const edit = toPreview(session, fix);
   // The answer comes only when the user closes the preview.
-  if (edit) void session.connection.workspace.applyEdit(edit);
+  if (fix.edits.length > 0) void session.connection.workspace.applyEdit(withPreview(fix, session.window));
 }

@@ -2,6 +2,7 @@
 import { isAbsolute, join, parse, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { EDITOR_LANGUAGES, languageOfFile } from '../protocol/languages.js';
+import { tryOrNull } from './cli.js';
 
 export interface Folder {
   readonly uri: string;
@@ -14,11 +15,8 @@ export interface Folder {
  */
 export function pathOf(uri: string, windows = process.platform === 'win32'): string | undefined {
   if (!uri.startsWith('file:')) return undefined;
-  try {
-    return fileURLToPath(uri, { windows }).replace(/^[a-z]:/, (drive) => drive.toUpperCase());
-  } catch {
-    return undefined; // A host on a system without UNC paths, or `%2F` in a name.
-  }
+  // The conversion fails for a host on a system without UNC paths, and for `%2F` in a name.
+  return tryOrNull(() => fileURLToPath(uri, { windows }))?.replace(/^[a-z]:/, (drive) => drive.toUpperCase());
 }
 
 function contains(folder: string, path: string): boolean {

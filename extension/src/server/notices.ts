@@ -1,5 +1,4 @@
 /** Tells the user what is going on: messages with links, and the progress of long work. */
-import { basename } from 'node:path';
 import {
   CancellationTokenSource,
   MessageType,
@@ -10,15 +9,8 @@ import {
 } from 'vscode-languageserver/node';
 import { ProgressNotification, type Work } from '../protocol/messages.js';
 import { withoutLinks } from '../protocol/names.js';
-import type { RunOptions } from './analysis/thread.js';
 import type { Explanation } from './analysis/types.js';
-import { textsIn } from './texts.js';
 import type { Window } from './window.js';
-
-interface Editor {
-  readonly connection: Connection;
-  readonly window: Window;
-}
 
 export interface Running {
   readonly token: CancellationToken;
@@ -49,15 +41,15 @@ export function showMessage(
 
 /** The extension shows the progress of its own requests and cancels them. Other editors get the protocol's progress. */
 export async function withProgress<Result>(
-  { connection, window }: Editor,
+  { connection, isExtension, texts }: Window,
   work: Work,
   token: CancellationToken,
   run: (running: Running) => Promise<Result>,
 ): Promise<Result> {
-  if (window.isExtension)
+  if (isExtension)
     return run({
       token,
-      report: (message) => void connection.sendNotification(ProgressNotification.type, { work, message }),
+      report: (message) => void connection.sendNotification(ProgressNotification, { work, message }),
     });
   const progress = await connection.window.createWorkDoneProgress();
   const source = new CancellationTokenSource();
@@ -65,26 +57,10 @@ export async function withProgress<Result>(
     each.onCancellationRequested(() => {
       source.cancel();
     });
-  progress.begin(textsIn(window.language).work[work], undefined, undefined, true);
+  progress.begin(texts.work[work], undefined, undefined, true);
   try {
     return await run({ token: source.token, report: progress.report.bind(progress) });
   } finally {
     progress.done();
   }
 }
-
-/** Runs a plan of many fixes, and reports each of its steps. */
-export const withPlanProgress = <Result>(
-  editor: Editor,
-  token: CancellationToken,
-  plan: (options: RunOptions) => Promise<Result>,
-): Promise<Result> =>
-  withProgress(editor, 'plan', token, (running) =>
-    plan({
-      token: running.token,
-      isWatched: true,
-      onStep: ({ fixes, path }) => {
-        running.report(textsIn(editor.window.language).planStep(fixes, basename(path)));
-      },
-    }),
-  );

@@ -22,7 +22,7 @@ export class Replays {
     this.#replays.set(`${uri} ${finding.id}`, replay);
     if (!finding.race && !replay.repair) return;
     const race = this.raceOf(uri, finding);
-    void this.#connection.sendNotification(PlannedRaceNotification.type, { uri, race });
+    void this.#connection.sendNotification(PlannedRaceNotification, { uri, race });
   }
 
   /** Any edit may change a fix. */

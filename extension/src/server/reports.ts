@@ -3,14 +3,13 @@ import { basename } from 'node:path';
 import { mayContainLock } from 'eslint-plugin-lockproof/gate';
 import type { CancellationToken } from 'vscode-languageserver/node';
 import type { TextDocument } from 'vscode-languageserver-textdocument';
-import type { StatusParams } from '../protocol/messages.js';
+import { ANALYSED, type StatusParams } from '../protocol/messages.js';
 import { isCancellation, QuarantinedError, type RunOptions } from './analysis/thread.js';
 import type { AnalysisThreads } from './analysis/threads.js';
 import type { Analysis, EditorFinding, Place, Target } from './analysis/types.js';
 import { carryOver, carryOverAll } from './carry-over.js';
 import { modelPathOf } from './folders.js';
 import { resolveTarget } from './target.js';
-import { textsIn } from './texts.js';
 import type { Window } from './window.js';
 
 export interface Report extends Pick<StatusParams, 'reason' | 'state'> {
@@ -21,9 +20,12 @@ export interface Report extends Pick<StatusParams, 'reason' | 'state'> {
   readonly unparsed?: Place;
 }
 
+/** Undefined if the document has nothing to fix. */
+export const targetToFix = ({ target, findings }: Report): Target | undefined =>
+  findings.length > 0 ? target : undefined;
+
 /** In characters, about 500 lines. A shorter text is analysed after every key. */
 const LONG_TEXT = 16_000;
-const ANALYSED: ReadonlySet<StatusParams['state']> = new Set(['clean', 'findings', 'inconclusive']);
 
 interface Entry {
   readonly path: string;
@@ -58,25 +60,14 @@ export class Reports {
     );
     entry.report = report;
     const { state, reason } = report;
-    const findings = report.findings.filter(({ isInHelper }) => !isInHelper);
+    const findings = report.findings.filter(({ isInHelper }) => !isInHelper).length;
     const { uri, version } = document;
     const last = entry.status;
-    if (
-      last?.version !== version ||
-      last.state !== state ||
-      last.reason !== reason ||
-      last.findings !== findings.length
-    ) {
-      const status = {
-        uri,
-        state,
-        findings: findings.length,
-        ms: performance.now() - started,
-        ...(reason && { reason }),
-      };
-      entry.status = { ...status, version };
-      this.#onStatus(status, document);
-    }
+    const isSameResult = last?.state === state && last.reason === reason && last.findings === findings;
+    if (isSameResult && last.version === version) return report;
+    const status = { uri, state, findings, ms: performance.now() - started, reason };
+    entry.status = { ...status, version };
+    this.#onStatus(status, document);
     return report;
   }
 
@@ -118,11 +109,7 @@ export class Reports {
     const path = this.pathOf(document);
     const { maxFileSizeKb } = await this.#window.settingsOf(path);
     if (document.getText().length > maxFileSizeKb * 1024)
-      return {
-        state: 'skipped',
-        reason: textsIn(this.#window.language).tooLarge(maxFileSizeKb),
-        findings: [],
-      };
+      return { state: 'skipped', reason: this.#window.texts.tooLarge(maxFileSizeKb), findings: [] };
     const isExact = needsExactLevels || mayContainLock(document.getText());
     const target = await resolveTarget(this.#window, path, isExact);
     if ('skipped' in target) return { state: 'skipped', reason: target.skipped, findings: [] };
@@ -141,16 +128,11 @@ export class Reports {
     entry.lastParsed = { text: document.getText(), findings };
     if (outcome.status === 'failed' || outcome.status === 'skipped')
       return { state: outcome.status, reason: outcome.message, findings };
+    const gap = outcome.status === 'partial' ? outcome.message : undefined;
     if (findings.some(({ isInHelper }) => !isInHelper))
-      return {
-        state: 'findings',
-        findings,
-        target,
-        ...(outcome.status === 'partial' && { reason: outcome.message }),
-      };
-    return doubt
-      ? { state: 'inconclusive', reason: doubt, findings, target }
-      : { state: 'clean', findings, target, ...(basis && { reason: basis }) };
+      return { state: 'findings', reason: gap, findings, target };
+    if (doubt) return { state: 'inconclusive', reason: doubt, findings, target };
+    return { state: 'clean', reason: basis || undefined, findings, target };
   }
 
   #carryOver(document: TextDocument): EditorFinding[] {
@@ -161,7 +143,7 @@ export class Reports {
   #describeError(error: unknown): Report {
     if (isCancellation(error)) throw error;
     return error instanceof QuarantinedError
-      ? { state: 'quarantined', reason: textsIn(this.#window.language).quarantined, findings: [] }
+      ? { state: 'quarantined', reason: this.#window.texts.quarantined, findings: [] }
       : { state: 'failed', reason: (error as Error).message, findings: [] };
   }
 }

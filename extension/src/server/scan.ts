@@ -2,13 +2,14 @@
 import { statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { Range, type CancellationToken, type TextDocumentEdit } from 'vscode-languageserver/node';
-import type {
-  AnnotateParams,
-  Note,
-  ScannedFile,
-  ScanPart,
-  ScanResult,
-  ScanUpdate,
+import {
+  ScanUpdateNotification,
+  type AnnotateParams,
+  type Note,
+  type ScannedFile,
+  type ScanPart,
+  type ScanResult,
+  type ScanUpdate,
 } from '../protocol/messages.js';
 import { isCancellation } from './analysis/thread.js';
 import type { AnalysisThreads } from './analysis/threads.js';
@@ -37,7 +38,6 @@ const EMPTY: Result = { diagnostics: [] };
 export class Scan {
   readonly #threads: AnalysisThreads;
   readonly #window: Window;
-  readonly #send: (update: ScanUpdate) => void;
   /** The client's URI for each path. */
   #files = new Map<string, string>();
   readonly #results = new Map<string, Result>();
@@ -49,10 +49,9 @@ export class Scan {
   #isComplete = false;
   readonly #schedule = debounced(PAUSE_MS, (token) => this.#update(token));
 
-  constructor(threads: AnalysisThreads, window: Window, send: (update: ScanUpdate) => void) {
+  constructor(threads: AnalysisThreads, window: Window) {
     this.#threads = threads;
     this.#window = window;
-    this.#send = send;
   }
 
   get isActive(): boolean {
@@ -103,7 +102,7 @@ export class Scan {
       return diagnostics.length > 0 ? { uri, diagnostics } : [];
     });
     report({ looked: this.#files.size, results });
-    if (this.#lastSent) this.#send(this.#lastSent);
+    if (this.#lastSent) void this.#window.connection.sendNotification(ScanUpdateNotification, this.#lastSent);
   }
 
   #summarize(looked: number, started: number, token: CancellationToken): ScanResult {
@@ -134,16 +133,14 @@ export class Scan {
   }
 
   /** @param paths by default, every file that was analysed */
-  markChanged(paths: Iterable<string> = this.#results.keys()): void {
+  markChanged(paths: Iterable<string> = this.#results.keys(), pauseMs?: number): void {
     if (!this.isActive) return;
     for (const path of paths) this.#changed.add(path);
-    this.#schedule();
+    this.#schedule(pauseMs);
   }
 
   markEdited(path: string): void {
-    if (!this.isActive) return;
-    this.#changed.add(path);
-    this.#schedule(TYPING_PAUSE_MS);
+    this.markChanged([path], TYPING_PAUSE_MS);
   }
 
   annotate(params: AnnotateParams, token: CancellationToken): Promise<TextDocumentEdit[]> {
@@ -228,7 +225,8 @@ export class Scan {
 
   #publish(locks: ScanUpdate['locks']): void {
     const update = { results: this.#takeUnsent(), locks, unchecked: this.#listUnchecked() };
-    if (!isDeepStrictEqual(update, this.#lastSent)) this.#send(update);
+    if (!isDeepStrictEqual(update, this.#lastSent))
+      void this.#window.connection.sendNotification(ScanUpdateNotification, update);
     this.#lastSent = { ...update, results: [] };
   }
 }

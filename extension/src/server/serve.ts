@@ -11,8 +11,8 @@ import {
   AnnotateRequest,
   DebugInfoRequest,
   ScanFilesNotification,
+  ScanProgress,
   ScanRequest,
-  ScanUpdateNotification,
   StatusNotification,
 } from '../protocol/messages.js';
 import { ADD_RUNTIME, EXPLAIN, FIX_ALL, FIX_LOCKS, LOCKPROOF } from '../protocol/names.js';
@@ -59,7 +59,7 @@ export function serve(connection: Connection): void {
     window.subscribe();
   });
   connection.languages.diagnostics.on((params, token) => publisher.pull(params, token));
-  connection.onRequest(DebugInfoRequest.type, () =>
+  connection.onRequest(DebugInfoRequest, () =>
     collectDebugInfo(
       window,
       documents.all().flatMap((document) => reports.statusOf(document) ?? []),
@@ -67,7 +67,7 @@ export function serve(connection: Connection): void {
   );
   handleFindingRequests(session);
   handleFixCommands(session);
-  handleScanRequests(connection, session);
+  handleScanRequests(session);
   followDocuments(session);
   documents.listen(connection);
 }
@@ -81,7 +81,7 @@ function createSession(connection: Connection): Session {
       connection.console.error(line);
     },
     onConfigRead: (path, mistake) => {
-      configProblems.update(path, mistake, window.language);
+      configProblems.update(path, mistake, window.texts);
     },
   });
   const window = new Window(connection, {
@@ -101,37 +101,30 @@ function createSession(connection: Connection): Session {
     const { uri, state, reason = '' } = status;
     // An analysis can finish after its document was closed, and then describes the disk.
     if (documents.get(uri) !== document) return;
-    void connection.sendNotification(StatusNotification.type, status);
+    void connection.sendNotification(StatusNotification, status);
     if (state === 'failed' || state === 'quarantined')
       connection.console.error(`Checking ${uri} failed: ${reason}`);
   });
   const publisher = new Publisher(connection, documents, reports, window);
-  const scan = new Scan(
-    threads,
-    window,
-    (update) => void connection.sendNotification(ScanUpdateNotification.type, update),
-  );
+  const scan = new Scan(threads, window);
   const session = { connection, documents, threads, window, reports, replays, publisher, scan };
   return session;
 }
 
-function handleScanRequests(connection: Connection, { scan, publisher, window }: Session): void {
-  connection.onRequest(ScanRequest.type, ({ uris, partialResultToken }, token) => {
+function handleScanRequests({ connection, scan, publisher, window }: Session): void {
+  connection.onRequest(ScanRequest, ({ uris, partialResultToken }, token) => {
     publisher.schedule();
     return scan.run(uris, token, (part) => {
       if (partialResultToken !== undefined)
-        void connection.sendProgress(ScanRequest.partialResult, partialResultToken, part);
+        void connection.sendProgress(ScanProgress, partialResultToken, part);
     });
   });
-  connection.onNotification(ScanFilesNotification.type, ({ uris }) => {
+  connection.onNotification(ScanFilesNotification, ({ uris }) => {
     scan.setFiles(uris);
   });
-  connection.onRequest(AnnotateRequest.type, async (params, token) => {
+  connection.onRequest(AnnotateRequest, async (params, token) => {
     const edits = await scan.annotate(params, token);
     if (edits.length <= 1) return edits[0] ? { documentChanges: edits } : null;
-    return withPreview(
-      { title: `lockproof: ${params.annotation}`, caveats: [], edits, raceTest: null },
-      window,
-    );
+    return withPreview({ title: `lockproof: ${params.annotation}`, caveats: [], edits }, window);
   });
 }

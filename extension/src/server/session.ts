@@ -6,7 +6,6 @@ import type { Publisher } from './publisher.js';
 import type { Replays } from './replays.js';
 import type { Report, Reports } from './reports.js';
 import type { Scan } from './scan.js';
-import { textsIn } from './texts.js';
 import { findPluginVersion, VERSION } from './version.js';
 import type { Window } from './window.js';
 
@@ -55,7 +54,7 @@ export function followDocuments(session: Session): void {
     void warmUp(session, document);
     const installed = findPluginVersion(reports.pathOf(document));
     if (installed !== null && installed !== VERSION)
-      window.warnOnce(textsIn(window.language).otherVersion(installed, VERSION));
+      window.warnOnce(window.texts.otherVersion(installed, VERSION));
   });
 
   documents.onDidChangeContent(({ document }) => {

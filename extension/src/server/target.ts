@@ -7,7 +7,6 @@ import type { Settings } from '../protocol/settings.js';
 import type { Scope, Target } from './analysis/types.js';
 import { folderOf } from './folders.js';
 import { changedSettings } from './settings.js';
-import { textsIn } from './texts.js';
 import type { Window } from './window.js';
 
 /** The settings that have the same name and meaning in `lockproof.config.json`. */
@@ -26,8 +25,7 @@ export async function resolveTarget(
   path: string,
   isExact = true,
 ): Promise<Target | { skipped: string }> {
-  const { folders, language, isTrusted } = window;
-  const texts = textsIn(language);
+  const { folders, language, isTrusted, texts } = window;
   const root = folderOf(path, folders)?.path ?? parse(path).root;
   const settings = await window.settingsOf(path);
   const fileLanguage = languageOfFile(path);

@@ -1,9 +1,13 @@
 /** The server's own messages. Those of findings and fixes come from the plugin. */
 import { localize, message, type Localized, type Text } from 'eslint-plugin-lockproof/text';
+import { catalog as race } from './answers/race-texts.js';
+import { catalog as install } from './install/texts.js';
 
 export type Language = keyof Text;
 
 const catalog = {
+  race,
+  install,
   related: {
     acquire: { en: 'The lock is acquired here.', zh: '在这里加锁。' },
     check: { en: 'The owner is read here.', zh: '在这里读取持有者。' },
@@ -203,6 +207,8 @@ Finds wrong Redis locks. An editor starts it and speaks the Language Server Prot
   }),
 };
 
+export type Texts = Localized<typeof catalog>;
+
 const TEXTS = { en: localize(catalog, 'en'), zh: localize(catalog, 'zh') };
 
-export const textsIn = (language: Language): Localized<typeof catalog> => TEXTS[language];
+export const textsIn = (language: Language): Texts => TEXTS[language];

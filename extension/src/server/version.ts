@@ -1,6 +1,6 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ancestorsOf } from './cli.js';
+import { ancestorsOf, readOrEmpty, tryOrNull } from './cli.js';
 
 /** Set by the bundler. */
 export const VERSION = process.env.LOCKPROOF_VERSION ?? 'unknown';
@@ -18,10 +18,6 @@ export const findPluginManifest = (path: string): string | undefined =>
 export function findPluginVersion(path: string): string | null {
   const manifest = findPluginManifest(path);
   if (manifest === undefined) return null;
-  try {
-    const { version = '' } = JSON.parse(readFileSync(manifest, 'utf8')) as { version?: string };
-    return /^[\w.+-]+$/.test(version) ? version : null;
-  } catch {
-    return null;
-  }
+  const { version = '' } = tryOrNull(() => JSON.parse(readOrEmpty(manifest)) as { version?: string }) ?? {};
+  return /^[\w.+-]+$/.test(version) ? version : null;
 }

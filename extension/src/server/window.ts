@@ -16,10 +16,11 @@ import { isInstalled, SOURCE_FILES } from '../protocol/languages.js';
 import { TrustedNotification, type InitializationOptions } from '../protocol/messages.js';
 import { LOCKPROOF } from '../protocol/names.js';
 import { DEFAULT_SETTINGS, type Settings } from '../protocol/settings.js';
+import { debounced } from './debounced.js';
 import { EslintLevelReader, type EslintAnswer } from './eslint/levels.js';
 import { folderOf, pathOf, type Folder } from './folders.js';
 import { readSettings } from './settings.js';
-import type { Language } from './texts.js';
+import { textsIn, type Language, type Texts } from './texts.js';
 
 /** A change of branch touches many files at once. */
 const SETTLE_MS = 300;
@@ -42,9 +43,10 @@ interface Hooks {
 export class Window {
   folders: readonly Folder[] = [];
   language: Language = 'en';
+  texts: Texts = textsIn('en');
   /** The client is our VS Code extension. */
   isExtension = false;
-  readonly #connection: Connection;
+  readonly connection: Connection;
   readonly #hooks: Hooks;
   /** By the URI of a folder, or undefined for the files outside all folders. */
   readonly #settings = new Map<string | undefined, Promise<Settings>>();
@@ -52,10 +54,14 @@ export class Window {
   readonly #warnings = new Set<string>();
   #capabilities: ClientCapabilities = {};
   isTrusted = false;
-  #settling: NodeJS.Timeout | undefined;
+  readonly #reloadSoon = debounced(SETTLE_MS, () => {
+    this.#settings.clear();
+    this.#eslint.clear();
+    this.#hooks.onSettingsChanged();
+  });
 
   constructor(connection: Connection, hooks: Hooks) {
-    this.#connection = connection;
+    this.connection = connection;
     this.#hooks = hooks;
     this.#eslint = new EslintLevelReader((line) => {
       connection.console.warn(line);
@@ -73,6 +79,7 @@ export class Window {
     const { trusted, drawsRace } = (params.initializationOptions ?? {}) as InitializationOptions;
     this.folders = toFolders(workspaceFolders?.length ? workspaceFolders : [{ uri: rootUri ?? '' }]);
     this.language = languageOf(locale);
+    this.texts = textsIn(this.language);
     this.isExtension = drawsRace === true;
     this.#capabilities = capabilities;
     this.isTrusted = trusted === true;
@@ -81,9 +88,9 @@ export class Window {
   /** Subscribes to the changes that the editor can report. */
   subscribe(): void {
     const { workspace } = this.#capabilities;
-    const { client } = this.#connection;
+    const { client } = this.connection;
     if (workspace?.workspaceFolders) {
-      this.#connection.workspace.onDidChangeWorkspaceFolders(({ added, removed }) => {
+      this.connection.workspace.onDidChangeWorkspaceFolders(({ added, removed }) => {
         const gone = new Set(removed.map(({ uri }) => uri));
         this.folders = [...this.folders.filter(({ uri }) => !gone.has(uri)), ...toFolders(added)];
         this.#reloadSoon();
@@ -93,13 +100,13 @@ export class Window {
       void client.register(DidChangeConfigurationNotification.type, { section: LOCKPROOF });
     if (workspace?.didChangeWatchedFiles?.dynamicRegistration)
       void client.register(DidChangeWatchedFilesNotification.type, { watchers: WATCHERS });
-    this.#connection.onDidChangeConfiguration(() => {
+    this.connection.onDidChangeConfiguration(() => {
       this.#reloadSoon();
     });
-    this.#connection.onDidChangeWatchedFiles(({ changes }) => {
+    this.connection.onDidChangeWatchedFiles(({ changes }) => {
       this.#handleFileEvents(changes);
     });
-    this.#connection.onNotification(TrustedNotification.type, () => {
+    this.connection.onNotification(TrustedNotification, () => {
       this.isTrusted = true;
       this.#reloadSoon();
     });
@@ -111,7 +118,7 @@ export class Window {
     const item = { section: LOCKPROOF, ...(scopeUri && { scopeUri }) };
     const settings =
       this.#settings.get(scopeUri) ??
-      this.#connection.workspace.getConfiguration(item).then(readSettings, () => DEFAULT_SETTINGS);
+      this.connection.workspace.getConfiguration(item).then(readSettings, () => DEFAULT_SETTINGS);
     this.#settings.set(scopeUri, settings);
     return settings;
   }
@@ -123,7 +130,7 @@ export class Window {
   warnOnce(message: string): void {
     if (this.#warnings.has(message)) return;
     this.#warnings.add(message);
-    void this.#connection.sendNotification(ShowMessageNotification.type, {
+    void this.connection.sendNotification(ShowMessageNotification.type, {
       type: MessageType.Warning,
       message,
     });
@@ -134,15 +141,6 @@ export class Window {
     if (paths.some((path) => CONFIGURATION.test(basename(path)))) this.#reloadSoon();
     const own = paths.filter((path) => !isInstalled(path));
     if (own.length > 0) this.#hooks.onFilesChanged(own);
-  }
-
-  #reloadSoon(): void {
-    clearTimeout(this.#settling);
-    this.#settling = setTimeout(() => {
-      this.#settings.clear();
-      this.#eslint.clear();
-      this.#hooks.onSettingsChanged();
-    }, SETTLE_MS);
   }
 }
 

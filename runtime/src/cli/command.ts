@@ -44,6 +44,8 @@ export interface Call<O extends Options = Options> extends Life {
   readonly texts: Texts;
 }
 
+export type Output = Pick<Call, 'terminal' | 'texts'>;
+
 export interface Command {
   readonly options: Options;
   run(call: Call): Promise<Exit>;
@@ -76,10 +78,7 @@ export function limitArguments({ paths, texts }: Pick<Call, 'paths' | 'texts'>, 
   if (extra !== undefined) throw new Problem(texts.extraArgument(extra));
 }
 
-export interface Arguments {
-  paths: string[];
-  values: Values<Options>;
-}
+type Arguments = Pick<Call, 'paths' | 'values'>;
 
 /** @throws Problem for an option that is not known or has no value */
 export function readArguments(args: readonly string[], options: Options, texts: Texts): Arguments {

@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type * as EslintModule from 'eslint';
+import { messageOf } from './errors.js';
 import { readOrEmpty } from './paths.js';
 import { findPackage } from './project.js';
 
@@ -44,5 +45,4 @@ export async function createEslint(
 }
 
 /** The cause of a configuration error, without ESLint's advice on the following lines. */
-export const describeConfigError = (error: unknown): string =>
-  String(error instanceof Error ? error.message : error).split('\n', 1)[0] ?? '';
+export const describeConfigError = (error: unknown): string => messageOf(error).split('\n', 1)[0] ?? '';

@@ -2,30 +2,7 @@
 import { formatCommand } from './invocation.js';
 import type { Options } from './command.js';
 import { rowsOf, type Terminal } from './terminal.js';
-import type { Texts } from './texts/index.js';
-
-/** In the order in which the help lists them. */
-const COMMAND_NAMES = [
-  'init',
-  'check',
-  'explain',
-  'report',
-  'prove',
-  'init-test',
-  'ttl',
-  'doctor',
-  'watch',
-] as const;
-
-export type CommandName = (typeof COMMAND_NAMES)[number];
-
-interface HelpTexts {
-  summary: string;
-  usage: string;
-  about: string;
-  options: Readonly<Record<string, string>>;
-  examples: readonly string[];
-}
+import { COMMAND_NAMES, type CommandName, type Texts } from './texts/index.js';
 
 export function generalHelp(texts: Texts, terminal: Terminal): string {
   return [
@@ -40,8 +17,8 @@ export function generalHelp(texts: Texts, terminal: Terminal): string {
 }
 
 export function commandHelp(name: CommandName, options: Options, texts: Texts, terminal: Terminal): string {
-  const { summary, usage, about, options: own, examples }: HelpTexts = texts[name];
-  const described: HelpTexts['options'] = { ...texts.common, ...own };
+  const { summary, usage, about, options: own, examples } = texts[name];
+  const described: Readonly<Record<string, string>> = { ...texts.common, ...own };
   const rows = Object.entries(options).map(
     ([option, { value }]) => [`--${option}${value ? ` ${value}` : ''}`, described[option] ?? ''] as const,
   );

@@ -8,10 +8,18 @@ export {
   type ConfigFile,
   type EslintLevels,
 } from './eslint-levels.js';
+export { messageOf, tryOrNull } from './errors.js';
 export { createEslint } from './eslint.js';
 export { planTest } from './init-test/plan.js';
-export { linesOf, runsBetween } from './lines.js';
-export { addRuntime, findRuntimeSpec, manifestFor, parseManifest, removeRuntime } from './manifest.js';
+export { hunksBetween } from './lines.js';
+export {
+  addRuntime,
+  findRuntimeSpec,
+  listManifests,
+  manifestFor,
+  parseManifest,
+  removeRuntime,
+} from './manifest.js';
 export { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
 export { findInstallRoot, installingAll, listLockFiles } from './project.js';
-export { LANGUAGES } from './texts/index.js';
+export { TEXTS as CLI_TEXTS } from './texts/index.js';

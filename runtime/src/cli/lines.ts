@@ -1,30 +1,29 @@
 /** Line-based differences between two texts. */
 import { createTwoFilesPatch, diffArrays, FILE_HEADERS_ONLY } from 'diff';
 
-/** A range of old lines and the range of new lines that replaces it. */
-export interface Run {
-  readonly before: readonly [start: number, end: number];
-  readonly after: readonly [start: number, end: number];
+/** Adjacent old lines, and the new lines that replace them. All keep their line endings. */
+interface Hunk {
+  /** Where it starts in the old text. Lines count from 1. */
+  readonly line: number;
+  readonly offset: number;
+  readonly removed: readonly string[];
+  readonly added: readonly string[];
 }
 
-/** Splits a text into lines that keep their line endings. */
-export const linesOf = (text: string): string[] => text.match(/[^\n]*\n|[^\n]+$/g) ?? [];
+const linesOf = (text: string): string[] => text.match(/[^\n]*\n|[^\n]+$/g) ?? [];
 
-export function runsBetween(before: readonly string[], after: readonly string[]): Run[] {
-  const runs: Run[] = [];
-  let [oldLine, newLine] = [0, 0];
-  for (const { added, removed, count } of diffArrays([...before], [...after])) {
-    const [oldEnd, newEnd] = [oldLine + (added ? 0 : count), newLine + (removed ? 0 : count)];
-    if (added || removed) {
-      const adjacent = runs.at(-1)?.before[1] === oldLine ? runs.pop() : undefined;
-      runs.push({
-        before: [adjacent?.before[0] ?? oldLine, oldEnd],
-        after: [adjacent?.after[0] ?? newLine, newEnd],
-      });
-    }
-    [oldLine, newLine] = [oldEnd, newEnd];
+export function hunksBetween(before: string, after: string): Hunk[] {
+  const hunks: Hunk[] = [];
+  let [line, offset] = [1, 0];
+  const parts = diffArrays(linesOf(before), linesOf(after));
+  for (const [index, { added, removed, value }] of parts.entries()) {
+    // The library lists removed lines directly before those that replace them.
+    const replaced = added && parts[index - 1]?.removed ? hunks.pop() : undefined;
+    if (removed) hunks.push({ line, offset, removed: value, added: [] });
+    if (added) hunks.push({ line, offset, removed: [], ...replaced, added: value });
+    else [line, offset] = [line + value.length, offset + value.join('').length];
   }
-  return runs;
+  return hunks;
 }
 
 /** Git's notation for a path with control characters: in double quotes, with octal escapes. */

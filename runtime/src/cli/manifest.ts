@@ -1,5 +1,6 @@
 /** Makes the runtime a production dependency in `package.json`, and leaves the rest of the file as it is. */
 import { dirname, isAbsolute, join, resolve } from 'node:path';
+import { tryOrNull } from './errors.js';
 import { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
 
 const RUNTIME = 'lockproof';
@@ -7,7 +8,7 @@ const PRODUCTION = ['dependencies', 'optionalDependencies', 'peerDependencies'] 
 const SECTIONS = ['devDependencies', ...PRODUCTION] as const;
 
 type Packages = Readonly<Record<string, string>>;
-type Manifest = Readonly<Partial<Record<(typeof SECTIONS)[number], Packages>>>;
+export type Manifest = Partial<Record<(typeof SECTIONS)[number] | 'scripts', Packages>> & { type?: string };
 
 /** @throws SyntaxError */
 export const parseManifest = (text: string): Manifest =>
@@ -18,6 +19,10 @@ export const manifestFor = (file: string): string | null =>
   ancestorsOf(dirname(file))
     .map((folder) => join(folder, 'package.json'))
     .find((path) => /"(?:name|\w*[dD]ependencies)"\s*:/.test(readOrEmpty(path))) ?? null;
+
+export function listManifests(files: readonly string[]): string[] {
+  return [...new Set(files.flatMap((file) => manifestFor(file) ?? []))];
+}
 
 /**
  * Finds an installable source of the runtime: the one that this package or its workspace already declares. A version range of our
@@ -37,12 +42,8 @@ export function findRuntimeSpec(manifest: string): string | null {
 }
 
 function readSpec(path: string, name: string): string | undefined {
-  try {
-    const manifest = parseManifest(readOrEmpty(path) || '{}');
-    return SECTIONS.map((section) => manifest[section]?.[name]).find(Boolean);
-  } catch {
-    return undefined;
-  }
+  const manifest = tryOrNull(() => parseManifest(readOrEmpty(path) || '{}'));
+  return SECTIONS.map((section) => manifest?.[section]?.[name]).find(Boolean);
 }
 
 /** The local tarballs from which a package installs the runtime and the ESLint plugin. */

@@ -1,6 +1,7 @@
 /** File system paths. */
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
+import { tryOrNull } from './errors.js';
 
 /** A folder and its ancestors, nearest first, ending at `last` or at the root of the file system. */
 export const ancestorsOf = (folder: string, last?: string): string[] =>
@@ -16,9 +17,5 @@ export const relativePath = (path: string, from: string = process.cwd()): string
 
 /** Reads a file that is only a hint, so that a missing or unreadable one cannot end a run. */
 export function readOrEmpty(path: string): string {
-  try {
-    return existsSync(path) ? readFileSync(path, 'utf8') : '';
-  } catch {
-    return '';
-  }
+  return (existsSync(path) ? tryOrNull(() => readFileSync(path, 'utf8')) : null) ?? '';
 }

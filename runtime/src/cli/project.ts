@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { tryOrNull } from './errors.js';
 import { ancestorsOf, findRepository, readOrEmpty } from './paths.js';
 
 /**
@@ -12,11 +13,7 @@ import { ancestorsOf, findRepository, readOrEmpty } from './paths.js';
  * @returns the URL to import; null if it is not installed
  */
 export function findPackage(name: string, from: string = process.cwd()): string | null {
-  try {
-    return pathToFileURL(createRequire(join(resolve(from), 'here.js')).resolve(name)).href;
-  } catch {
-    return null;
-  }
+  return tryOrNull(() => pathToFileURL(createRequire(join(resolve(from), 'here.js')).resolve(name)).href);
 }
 
 /** Writes a file and creates its missing parent folders. */

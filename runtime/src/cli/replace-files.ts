@@ -18,15 +18,8 @@ export interface Replacement {
   readonly after: Uint8Array;
 }
 
-/** Another program wrote the file after it was read. */
-export class FileChangedError extends Error {
-  readonly path: string;
-
-  constructor(path: string) {
-    super(path);
-    this.path = path;
-  }
-}
+/** Another program wrote a file after it was read. The message is the file's path. */
+export class FileChangedError extends Error {}
 
 /**
  * Stages every new file beside its original, then renames them. It is synchronous, so no signal handler can end it halfway.

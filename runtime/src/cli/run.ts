@@ -1,21 +1,12 @@
 /** Dispatches to a command, and prints its errors. */
 import type { ConfigError } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
-import {
-  COMMON,
-  EXIT,
-  Interrupted,
-  Problem,
-  readArguments,
-  type Command,
-  type Life,
-  type Options,
-} from './command.js';
+import { COMMON, EXIT, Interrupted, Problem, readArguments, type Command, type Life } from './command.js';
 import { version } from './installation.js';
-import { commandHelp, generalHelp, type CommandName } from './help.js';
+import { commandHelp, generalHelp } from './help.js';
 import { formatCommand } from './invocation.js';
 import type { Terminal } from './terminal.js';
-import { LANGUAGES, textsFor, type Texts } from './texts/index.js';
+import { LANGUAGES, textsFor, type CommandName, type Texts } from './texts/index.js';
 
 const COMMANDS: Readonly<Record<CommandName, () => Promise<{ command: Command }>>> = {
   init: () => import('./init/command.js'),
@@ -53,7 +44,7 @@ export async function run(args: readonly string[], terminal: Terminal, life: Lif
     }
     if (!isCommand(name)) throw new Problem(texts.unknownCommand(name, formatCommand('--help')));
     const { command } = await COMMANDS[name]();
-    const options: Options = { ...command.options, ...COMMON };
+    const options = { ...command.options, ...COMMON };
     const { paths, values } = readArguments(rest, options, texts);
     if (values.help === true) {
       terminal.say(commandHelp(name, options, texts, terminal));

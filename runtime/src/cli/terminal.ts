@@ -65,6 +65,11 @@ export class Terminal {
     if (!this.json) this.#print(this.#stdout, text);
   }
 
+  /** Prints a line of the result with a warning sign. */
+  warn(text: string): void {
+    this.say(`${this.styled('yellow', '!')} ${text}`);
+  }
+
   /** Prints the header that lists what a command is going to read and write. */
   sayFirst(rows: readonly Row[]): void {
     for (const row of rowsOf(rows)) this.say(row);

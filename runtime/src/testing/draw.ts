@@ -27,35 +27,19 @@ class Lanes {
   #owner = '–';
 
   after({ step, observed }: ObservedStep): string {
-    switch (step.what) {
-      case 'acquire':
-        if (observed === 'taken') {
-          this.#holders.add(step.who);
-          this.#owner = step.who;
-        }
-        break;
-      case 'pause':
-        if (observed === 'expired') this.#owner = '–';
-        break;
-      case 'release':
-        this.#holders.delete(step.who);
-        this.#owner = ' ';
-        break;
-      case 'race':
-        this.#owner = ' ';
-        break;
-      case 'overtaken':
-        this.#holders.delete(step.who);
-        this.#holders.add(step.who === 'A' ? 'B' : 'A');
-        this.#owner = ' ';
-        break;
-      case 'check':
-        this.#owner = observed === 'nobody' ? '–' : observed;
-        break;
+    const { who, what } = step;
+    if (what === 'acquire' && observed === 'taken') {
+      this.#holders.add(who);
+      this.#owner = who;
     }
-    const lane = (who: Actor): string => {
-      if (step.who === who || step.what === 'race') return step.what === 'pause' ? '░' : '●';
-      return this.#holders.has(who) ? '┃' : '·';
+    if (what === 'release' || what === 'overtaken') this.#holders.delete(who);
+    if (what === 'overtaken') this.#holders.add(who === 'A' ? 'B' : 'A');
+    if (what === 'release' || what === 'overtaken' || what === 'race') this.#owner = ' ';
+    if (what === 'pause' && observed === 'expired') this.#owner = '–';
+    if (what === 'check') this.#owner = observed === 'nobody' ? '–' : observed;
+    const lane = (actor: Actor): string => {
+      if (who === actor || what === 'race') return what === 'pause' ? '░' : '●';
+      return this.#holders.has(actor) ? '┃' : '·';
     };
     return `${lane('A')} ${lane('B')}   ${this.#owner}  `;
   }

@@ -1,15 +1,13 @@
 /** Runs every applicable timeline against the user's lock functions. */
 import { randomUUID } from 'node:crypto';
 import { checkTtl, show, wrongType } from '../arguments.js';
-import type { FaultProxy, ReplyControl } from './fault-proxy.js';
-import type { Observer } from './observer.js';
-import type { VirtualClock } from './memory/virtual-clock.js';
 import {
   runTimeline,
   UNSEEN,
   wasStalled,
   type LockUnderTest,
   type ObservedStep,
+  type RunOptions,
   type TimelineReport,
 } from './run.js';
 import { timelines, type Timeline } from './timelines.js';
@@ -37,23 +35,13 @@ export interface LockFunctions<Handle = unknown> {
   renew?(key: string, handle: Handle): Promise<unknown>;
 }
 
-export interface ProofOptions {
-  /** A client that inspects the keys: ioredis, node-redis or the `InMemoryRedis` under test. */
-  observer: Observer;
+export interface ProofOptions extends Omit<RunOptions<unknown>, 'key' | 'lock'> {
   /** The TTL that the functions set, in milliseconds. Each timeline with a pause lasts that long; 500 is a good one. */
   ttlMs: number;
   /** What the names of the keys begin with; `lockproof:` by default. */
   prefix?: string;
   /** Maps a name to its Redis key, for functions that add a prefix. */
   redisKey?: (key: string) => string;
-  /** The clock of an `InMemoryRedis`: nothing waits. */
-  clock?: VirtualClock;
-  /** The proxy that only the functions' client connects through. */
-  proxy?: FaultProxy;
-  /** Withholds the client's replies where a proxy cannot, and takes its place. */
-  gate?: ReplyControl;
-  /** Expire keys early instead of waiting for a long TTL. Requires an observer with `pexpire`. */
-  early?: boolean;
   /** Which timelines to run; all by default. */
   timelines?: readonly Timeline[];
 }
@@ -158,22 +146,14 @@ async function proveWithRetries<Handle>(
 async function prove<Handle>(
   timeline: Timeline,
   lock: LockFunctions<Handle>,
-  {
-    observer,
-    ttlMs,
-    prefix = 'lockproof:',
-    redisKey,
-    clock,
-    proxy,
-    gate = proxy,
-    early = false,
-  }: ProofOptions,
+  options: ProofOptions,
 ): Promise<TimelineProof> {
+  const { prefix = 'lockproof:', redisKey } = options;
   const name = `${prefix}${randomUUID().slice(0, 8)}`;
   const key = redisKey?.(name) ?? name;
   const errors: unknown[] = [];
   const { underTest, end } = bindToKey(lock, name, errors);
-  const report = await runTimeline(timeline, { observer, key, ttlMs, lock: underTest, clock, gate, early });
+  const report = await runTimeline(timeline, { ...options, key, lock: underTest });
   await end();
   if (report.steps.some(({ observed }) => observed === UNSEEN)) return notApplicable(timeline, 'no-proxy');
   const brokenBy = report.steps.filter(({ ok }) => !ok);

@@ -50,25 +50,14 @@ export class NoRedisServerError extends Error {
 export async function startRedisServer(options: RedisServerOptions = {}): Promise<RedisServer> {
   const programs = options.binary ? [options.binary] : ['redis-server', 'valkey-server'];
   for (const program of programs) {
-    const server = await startOnFreePort(program, options.args ?? []);
+    const server = await start(program, options.args ?? []);
     if (server) return server;
   }
   throw new NoRedisServerError(programs);
 }
 
-/** Retries if another process takes the free port first. */
-async function startOnFreePort(program: string, args: readonly string[]): Promise<RedisServer | null> {
-  for (let starts = 1; ; starts += 1) {
-    try {
-      return await start(program, args);
-    } catch (error) {
-      if (starts === MAX_ATTEMPTS || !String(error).includes('already in use')) throw error;
-    }
-  }
-}
-
 /** Null when the program does not exist. */
-async function start(program: string, args: readonly string[]): Promise<RedisServer | null> {
+async function start(program: string, args: readonly string[], attempt = 1): Promise<RedisServer | null> {
   const folder = await mkdtemp(join(tmpdir(), 'lockproof-redis-'));
   const port = await freePort();
   const ours = ['--port', String(port), '--bind', HOST, '--dir', folder, '--save', '', '--appendonly', 'no'];
@@ -96,9 +85,10 @@ async function start(program: string, args: readonly string[]): Promise<RedisSer
     return { url: `redis://${HOST}:${String(port)}`, host: HOST, port, pid: child.pid ?? -1, stop };
   await stop();
   if (ended instanceof Error && ended.code === 'ENOENT') return null;
-  throw new Error(
-    `${program} did not start: ${ended instanceof Error ? ended.message : output.join('').trim()}`,
-  );
+  const cause = ended instanceof Error ? ended.message : output.join('').trim();
+  // Another process has taken the free port first.
+  if (attempt < MAX_ATTEMPTS && cause.includes('already in use')) return start(program, args, attempt + 1);
+  throw new Error(`${program} did not start: ${cause}`);
 }
 
 const running = new Set<ChildProcess>();

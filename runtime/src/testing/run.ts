@@ -16,6 +16,7 @@ export interface LockUnderTest<Handle = unknown> {
 }
 
 export interface RunOptions<Handle> {
+  /** A client that inspects the keys: ioredis, node-redis or the `InMemoryRedis` under test. */
   observer: Observer;
   /** The key as the observer reads it. */
   key: string;

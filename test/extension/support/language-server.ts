@@ -119,7 +119,7 @@ export class LanguageServer {
     connection.onNotification(LogMessageNotification.type, ({ message }) => {
       this.log.push(message);
     });
-    connection.onNotification(StatusNotification.type, (status) => {
+    connection.onNotification(StatusNotification, (status) => {
       this.statuses.push(status);
     });
     connection.onNotification(PublishDiagnosticsNotification.type, ({ uri, diagnostics }) => {

@@ -18,11 +18,7 @@ async function check(
     ...files,
   });
   const tarball = join(folder, root, 'vendor/lockproof-1.0.0.tgz');
-  const faults = await findDockerFaults(
-    join(folder, root),
-    [tarball],
-    readers.map((name) => join(folder, name)),
-  );
+  const faults = await findDockerFaults(join(folder, root), [tarball], [join(folder, manifest)]);
   return faults.map(({ kind, path, line, remedy }) => `${kind} ${relative(folder, path)}:${line} ${remedy}`);
 }
 

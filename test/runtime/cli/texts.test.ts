@@ -13,7 +13,7 @@ function sentences(value: unknown, place = ''): Map<string, string> {
 
 /** Commands to type, names and punctuation. */
 const WITHOUT_WORDS =
-  /^\/language$|\/(?:usage|server|examples\/\d+)$|^\/prove\/(?:title|step|notApplicable)$|^\/check\/(?:comma|colon|semicolon|sentence|stepAt|withRule|withSentence)$/;
+  /^\/language$|\/(?:usage|server|examples\/\d+)$|^\/prove\/(?:title|step|notApplicable)$|^\/check\/(?:comma|colon|semicolon|sentence|withNote|withSentence)$/;
 
 test('every text has its translation', () => {
   const { en, 'zh-CN': zh } = LANGUAGES;

@@ -4,9 +4,8 @@ import type { RedisServer } from 'lockproof/testing';
 import { onTestFinished } from 'vitest';
 import { readAddress } from '../../../runtime/src/cli/redis/address.js';
 import { RedisConnection } from '../../../runtime/src/cli/redis/connection.js';
-import { Clients } from '../../../runtime/src/cli/watch/clients.js';
 import type { Finding } from '../../../runtime/src/cli/watch/finding.js';
-import { Measures } from '../../../runtime/src/cli/watch/measures.js';
+import type { Measures } from '../../../runtime/src/cli/watch/measures.js';
 import { MonitorParser } from '../../../runtime/src/cli/watch/monitor-parser.js';
 import { Reporter } from '../../../runtime/src/cli/watch/reporter.js';
 import { Tracker, type TrackerOptions } from '../../../runtime/src/cli/watch/tracker.js';
@@ -25,13 +24,12 @@ export interface Watched {
 
 export function createTracker(options: TrackerOptions = {}): { tracker: Tracker; finish: () => Watched } {
   const findings: Finding[] = [];
-  const [clients, measures] = [new Clients(), new Measures()];
-  const reporter = new Reporter(clients, measures, false, (finding) => findings.push(finding));
-  const tracker = new Tracker({ clients, measures, reporter }, options);
+  const reporter = new Reporter(false, (finding) => findings.push(finding));
+  const tracker = new Tracker(reporter, options);
   const finish = (): Watched => {
     tracker.finish();
     reporter.flush();
-    return { findings, measures };
+    return { findings, measures: reporter.measures };
   };
   return { tracker, finish };
 }

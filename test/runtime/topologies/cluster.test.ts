@@ -4,7 +4,8 @@ import type { Redis } from 'ioredis';
 import { createLocks, tryAcquireLease, type LockLease } from 'lockproof';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { readAddress } from '../../../runtime/src/cli/redis/address.js';
-import { watch } from '../../../runtime/src/cli/watch/stream.js';
+import { Deployment } from '../../../runtime/src/cli/redis/deployment.js';
+import { Watch } from '../../../runtime/src/cli/watch/stream.js';
 import { connectEvery, type EveryClient } from '../../support/every-client.js';
 import { replicate, stopReplication } from '../../support/fail-over.js';
 import { hear } from '../../support/hear.js';
@@ -52,8 +53,10 @@ test('several keys that may be in different slots are refused before anything is
 test('lockproof watch follows all primaries', async () => {
   const address = readAddress(cluster.url);
   if (!address) throw new Error(cluster.url);
-  const { close, measures } = await watch(address, () => undefined);
-  onTestFinished(close);
+  const watch = new Watch(await Deployment.open(address), () => undefined, []);
+  onTestFinished(watch.close);
+  await watch.start();
+  const { measures } = watch.reporter;
   const tags = await Promise.all([0, 1, 2].map((shard) => tagOn(shard)));
   const leases = (await Promise.all(tags.map(({ tag }) => clients.acquire(tag, 30_000)))).flat();
   await Promise.all(leases.map((lease) => lease.release()));

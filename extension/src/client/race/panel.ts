@@ -17,6 +17,7 @@ import {
 } from 'vscode';
 import { Range, type Position } from 'vscode-languageclient/node';
 import {
+  ANALYSED,
   FixRequest,
   RaceRequest,
   type FindingParams,
@@ -100,7 +101,7 @@ export class RacePanel implements Disposable {
     const race =
       params &&
       (await showProgress(server, { title: l10n.t('Analysing the lock') }, (token) =>
-        server.client.sendRequest(RaceRequest.type, { ...params, findingId }, token),
+        server.client.sendRequest(RaceRequest, { ...params, findingId }, token),
       ));
     if (race === 'cancelled') return;
     if (!params || !race) {
@@ -128,8 +129,7 @@ export class RacePanel implements Disposable {
     this.#planning?.cancel();
     if (race.isPlanned) return;
     // The server sends the planned race by itself, as it does for any other plan.
-    const plan = (token: CancellationToken) =>
-      server.client.sendRequest(FixRequest.type, shown.params, token);
+    const plan = (token: CancellationToken) => server.client.sendRequest(FixRequest, shown.params, token);
     await showPlanning(server, plan, (this.#planning = new CancellationTokenSource()));
   }
 
@@ -179,16 +179,12 @@ export class RacePanel implements Disposable {
   }
 
   async #describeCurrent(shown: Shown, token: CancellationToken): Promise<PageContent> {
-    const race = await this.#server.client.sendRequest(RaceRequest.type, shown.params, token);
+    const race = await this.#server.client.sendRequest(RaceRequest, shown.params, token);
     if (race) return describeRace(Object.assign(shown, { race }));
     const { state, reason = '' } = this.#server.statusOf(shown.params.textDocument.uri) ?? {};
-    return state === 'clean' || state === 'findings' || state === 'inconclusive'
-      ? { heading: l10n.t('This finding is no longer reported'), summary: reason, steps: [] }
-      : {
-          heading: l10n.t('Not checked'),
-          summary: state ? reason : l10n.t('The file is closed.'),
-          steps: [],
-        };
+    const isChecked = state && ANALYSED.has(state);
+    const heading = isChecked ? l10n.t('This finding is no longer reported') : l10n.t('Not checked');
+    return { heading, summary: state ? reason : l10n.t('The file is closed.'), steps: [] };
   }
 
   #render({ panel, race, params, repair, isRepairFirst }: Shown, content: PageContent): void {

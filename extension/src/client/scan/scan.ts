@@ -14,6 +14,7 @@ import { State } from 'vscode-languageclient/node';
 import { isInstalled } from '../../protocol/languages.js';
 import {
   ScanFilesNotification,
+  ScanProgress,
   ScanRequest,
   type ScannedFile,
   type ScanResult,
@@ -122,18 +123,14 @@ export class WorkspaceScan implements Disposable {
     this.#isActive = true;
     let reported = 0;
     const partialResultToken = crypto.randomUUID();
-    const listener = client.onProgress(
-      ScanRequest.partialResult,
-      partialResultToken,
-      ({ looked, results }) => {
-        const increment = ((looked - reported) / uris.length) * 100;
-        progress.report({ increment, message: l10n.t('{0} of {1} files', looked, uris.length) });
-        reported = looked;
-        this.#showFindings(results);
-      },
-    );
+    const listener = client.onProgress(ScanProgress, partialResultToken, ({ looked, results }) => {
+      const increment = ((looked - reported) / uris.length) * 100;
+      progress.report({ increment, message: l10n.t('{0} of {1} files', looked, uris.length) });
+      reported = looked;
+      this.#showFindings(results);
+    });
     try {
-      return await client.sendRequest(ScanRequest.type, { uris, partialResultToken }, token);
+      return await client.sendRequest(ScanRequest, { uris, partialResultToken }, token);
     } finally {
       listener.dispose();
     }
@@ -142,7 +139,7 @@ export class WorkspaceScan implements Disposable {
   async #sendFiles(): Promise<void> {
     const uris = this.#isActive ? await findSourceFiles() : [];
     const { client } = this.#server;
-    if (client.isRunning()) await client.sendNotification(ScanFilesNotification.type, { uris });
+    if (client.isRunning()) await client.sendNotification(ScanFilesNotification, { uris });
   }
 
   #showFindings(results: readonly ScannedFile[]): void {

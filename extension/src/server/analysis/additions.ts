@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
 import { languageOfFile } from '../../protocol/languages.js';
-import { addRuntime, findRuntimeSpec, LANGUAGES, manifestFor, planTest } from '../cli.js';
+import { addRuntime, CLI_TEXTS, findRuntimeSpec, listManifests, manifestFor, planTest } from '../cli.js';
 import type { Language } from '../texts.js';
 import { editsBetween } from './edits.js';
 import type { Sources } from './sources.js';
@@ -28,7 +28,7 @@ export function runtimeStateOf(path: string): 'declared' | 'missing' | 'producti
 /** Edits the manifests of the given files; none unless every one of them can get the runtime. */
 export function addRuntimeTo(paths: readonly string[], sources: Sources): TextDocumentEdit[] {
   if (paths.some((path) => runtimeStateOf(path) !== 'declared')) return [];
-  return [...new Set(paths.flatMap((path) => manifestFor(path) ?? []))].map((manifest) => {
+  return listManifests(paths).map((manifest) => {
     const before = sources.textOf(manifest);
     return sources.toEdit(
       manifest,
@@ -37,10 +37,9 @@ export function addRuntimeTo(paths: readonly string[], sources: Sources): TextDo
   });
 }
 
-/** Null if the test exists, or could not import `lockproof/testing`. */
+/** Undefined if the test exists, or could not import `lockproof/testing`. */
 export function planRaceTest(module: string, language: Language): EditOffer['raceTest'] {
-  const texts = LANGUAGES[language === 'zh' ? 'zh-CN' : 'en'];
-  if (!texts || (runtimeStateOf(module) ?? 'missing') === 'missing') return null;
-  const { path, text } = planTest(module, texts);
-  return existsSync(path) ? null : { uri: pathToFileURL(path).href, text };
+  if ((runtimeStateOf(module) ?? 'missing') === 'missing') return undefined;
+  const { path, text } = planTest(module, CLI_TEXTS[language]);
+  return existsSync(path) ? undefined : { uri: pathToFileURL(path).href, text };
 }

@@ -1,7 +1,7 @@
 /** Follows a fix to its end, within the files that the editor may change. */
 import { join, sep } from 'node:path';
 import type { CompletionOptions, Finding, Rewrite } from 'eslint-plugin-lockproof/project';
-import { editsBetween } from './edits.js';
+import { withLineEdits } from './edits.js';
 import { hasLegacyEncoding } from './file-changes.js';
 import { reportProgress } from './progress.js';
 import type { Context } from './projects.js';
@@ -20,12 +20,7 @@ export async function completeFix(
       options.onPlan?.(finding, planned);
     },
   });
-  return (
-    fix && {
-      ...fix,
-      files: fix.files.map((file) => ({ ...file, edits: editsBetween(file.before, file.after) })),
-    }
-  );
+  return fix && { ...fix, files: fix.files.map(withLineEdits) };
 }
 
 /** A fix that reaches outside the window's folders is left to the menu, where the user chooses it by itself. */

@@ -11,7 +11,6 @@ import {
 import type { FixableRace } from '../../protocol/messages.js';
 import { toParams } from '../answers/diagnostics.js';
 import { linkTo } from '../answers/explanations.js';
-import { textsIn } from '../texts.js';
 import { planRaceTest } from './additions.js';
 import { formatResult, hasLegacyEncoding, toFormattedEdit } from './file-changes.js';
 import type { Described } from './findings.js';
@@ -36,7 +35,7 @@ export async function describeFix(
   }
   const legacy = fix.files.find(({ path }) => hasLegacyEncoding(context, path));
   if (legacy) {
-    const reason = textsIn(language).otherEncoding(basename(legacy.path));
+    const reason = context.texts.otherEncoding(basename(legacy.path));
     return explainRepair(context, described, {
       repair: await findRepair(context, record),
       reason,
@@ -52,7 +51,7 @@ export async function describeFix(
     raceTest:
       fix.files.length > 1 && !movesOneLock(fix) && !described.lock
         ? planRaceTest(record.path, language)
-        : null,
+        : undefined,
   };
 }
 
@@ -72,11 +71,10 @@ interface Refusal extends Pick<Declined, 'blockedAt'> {
 }
 
 function explainRepair(
-  { scope, sources }: Context,
+  { texts, sources }: Context,
   { record, finding, call }: Described,
   { repair, reason, blockedAt }: Refusal,
 ): Explanation {
-  const texts = textsIn(scope.language);
   const summary = texts.withReason(toPlainText(repair?.summary ?? ''), reason);
   const title = texts.byHand(summary);
   const steps = [...(repair?.steps ?? []), ...(repair?.unless ? [repair.unless] : [])].map((step) => ({
@@ -89,7 +87,7 @@ function explainRepair(
   return {
     title,
     message: title,
-    links: [...(place ? [linkTo(place, scope.language)] : []), { title: texts.showHow, uri: finding.page }],
+    links: [...(place ? [linkTo(place, texts)] : []), { title: texts.showHow, uri: finding.page }],
     repair: {
       finding: toParams(sources.uriOf((call ?? record).path), finding),
       rule: record.rule,

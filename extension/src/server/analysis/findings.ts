@@ -11,7 +11,6 @@ import {
   type Use,
 } from 'eslint-plugin-lockproof/project';
 import { withoutPrefix } from '../../protocol/names.js';
-import { textsIn } from '../texts.js';
 import { findingsOn, findMostSevere } from './lock-findings.js';
 import { formatMessage, toPlainText } from './messages.js';
 import type { Context, Projects } from './projects.js';
@@ -105,10 +104,10 @@ function isAccepted({ accepted, newCalls }: Acceptance, record: Finding, call?: 
 }
 
 /** A hint is not listed among the problems, but still has its fixes and its race. */
-const asAccepted = ({ scope }: Context, finding: EditorFinding): EditorFinding => ({
+const asAccepted = ({ texts }: Context, finding: EditorFinding): EditorFinding => ({
   ...finding,
   severity: 'hint',
-  message: textsIn(scope.language).inBaseline(finding.message),
+  message: texts.inBaseline(finding.message),
 });
 
 const callsHelper = ({ path, locks }: FileSummary): boolean =>
@@ -128,7 +127,7 @@ function findHelperCalls(summary: FileSummary, locks: readonly Lock[]): { record
 }
 
 function moveToCall(
-  { scope, sources }: Context,
+  { texts, sources }: Context,
   finding: EditorFinding,
   record: Finding,
   call: HelperCall,
@@ -136,11 +135,7 @@ function moveToCall(
   return {
     ...finding,
     ...locateRanges(sources, call),
-    message: textsIn(scope.language).inHelper(
-      finding.message,
-      placeOf(record),
-      call.own?.outline?.pattern ?? null,
-    ),
+    message: texts.inHelper(finding.message, placeOf(record), call.own?.outline?.pattern ?? null),
     related: [{ role: 'helper', ...sources.locate(record) }],
     isInHelper: true,
   };
@@ -172,7 +167,7 @@ function describeFinding(
     id,
     rule,
     severity: level === 'hint' || level === 'info' ? level : record.severity,
-    message: formatMessage({ ...record, race }, scope.language),
+    message: formatMessage({ ...record, race }, context.texts),
     ...locateRanges(sources, record),
     page: pageOf(withoutPrefix(rule), scope.language),
     related: listRelated(context, record, lock),
@@ -214,8 +209,7 @@ function listRelated(
   return [...local, ...remote, ...helper].map((step) => ({ role: step.role, ...sources.locate(step) }));
 }
 
-function findDoubt({ scope }: Context, { outcome }: FileSummary, locks: readonly Lock[]): string | null {
-  const texts = textsIn(scope.language);
+function findDoubt({ texts }: Context, { outcome }: FileSummary, locks: readonly Lock[]): string | null {
   if (outcome.status === 'partial') return toPlainText(outcome.message);
   const [elsewhere] = locks.flatMap(({ findings }) => findings);
   if (elsewhere) return texts.wrongElsewhere(placeOf(elsewhere));

@@ -10,11 +10,10 @@ import {
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
-import { textsIn } from '../texts.js';
 import { completeFix, isEditable } from './complete-fix.js';
 import { fingerprintOf } from './declined-fixes.js';
 import { listCaveats, replayFix } from './describe-fix.js';
-import { editsBetween } from './edits.js';
+import { withLineEdits } from './edits.js';
 import { toFormattedEdit } from './file-changes.js';
 import { describeFile, type Described } from './findings.js';
 import { Refusals } from './left-locks.js';
@@ -22,7 +21,7 @@ import { reportProgress } from './progress.js';
 import type { Context, Projects } from './projects.js';
 import { movesOneLock, planFinding } from './plan-finding.js';
 import type { Span } from './sources.js';
-import type { FindingTarget, FixAllResult, HelperFixResult, LeftLocks, Target } from './types.js';
+import type { FindingTarget, FixAllResult, HelperFixResult, LeftLocks, Target, Targets } from './types.js';
 
 /** A safe fix, the reason why there is none, or null for a finding that is not the run's concern. */
 type Choice = Rewrite | { readonly reason: string; readonly locks?: number } | null;
@@ -45,8 +44,8 @@ export async function fixWithinFile(
   const context = projects.openFresh(scope);
   const { project, sources, options } = context;
   if (!sources.isOpen(path)) return [];
-  const declined = projects.declined.of(path);
-  if (!isSave) declined.clear();
+  const declined = new Set(isSave ? projects.declined.get(path) : []);
+  projects.declined.set(path, declined);
   const before = sources.textOf(path);
   const { changes } = await collectChanges(context, [path], async (finding, summary) => {
     const text = sources.textOf(path);
@@ -65,7 +64,7 @@ export async function fixWithinFile(
 /** Fixes what a file shows: its own findings, those of the helpers that it calls, and those that it causes as a helper. */
 export async function fixFile(projects: Projects, { scope, path }: Target): Promise<FixAllResult> {
   const context = projects.openFresh(scope);
-  projects.declined.of(path).clear();
+  projects.declined.delete(path);
   // A context keeps the lines of the texts that it has seen, so each look at the fixed texts gets its own.
   const listShown = async (): Promise<Described[]> =>
     (await describeFile(projects.open(scope), path)).described;
@@ -82,7 +81,7 @@ export async function fixFile(projects: Projects, { scope, path }: Target): Prom
     const shown = (await listShown()).filter(({ record }) => overlaps(record, finding));
     return planAtCalls(context, finding, shown);
   });
-  return toResult(projects, context, collected);
+  return toResult(context, collected);
 }
 
 /** Plans a helper's finding for the calls that show it: the fix of all its locks, or else the first safe move of one of these. */
@@ -144,7 +143,7 @@ export async function fixLocksOfHelper(projects: Projects, target: FindingTarget
       },
     }));
   return {
-    ...(await toResult(projects, context, { changes: fix?.files ?? [], left })),
+    ...(await toResult(context, { changes: fix?.files ?? [], left })),
     title: fix?.title[target.scope.language] ?? '',
     caveats: fix ? listCaveats(context, plan.described, fix) : [],
     fixed: fix && planned ? await replayFix(context, plan.described, planned, fix) : null,
@@ -152,10 +151,7 @@ export async function fixLocksOfHelper(projects: Projects, target: FindingTarget
 }
 
 /** Each file is fixed under its own settings, on the result of the fixes before it. */
-export async function fixWorkspace(
-  projects: Projects,
-  { targets }: { readonly targets: readonly Target[] },
-): Promise<FixAllResult> {
+export async function fixWorkspace(projects: Projects, { targets }: Targets): Promise<FixAllResult> {
   if (!targets[0]) return { edits: [], left: [], unparsed: [] };
   let collected = NOTHING;
   for (const [id, scope] of new Map(targets.map(({ scope }) => [JSON.stringify(scope), scope]))) {
@@ -163,22 +159,16 @@ export async function fixWorkspace(
     const paths = targets.filter((target) => JSON.stringify(target.scope) === id).map(({ path }) => path);
     collected = await collectChanges(context, paths, (finding) => planSafeFix(context, finding), collected);
   }
-  return toResult(projects, projects.open(targets[0].scope), collected);
+  return toResult(projects.open(targets[0].scope), collected);
 }
 
-const planSafeFix = async (context: Context, finding: Finding, caller?: Span): Promise<NonNullable<Choice>> =>
-  acceptIfSafe(
-    context,
-    await context.project.planFix(finding, {
-      ...context.options,
-      caller,
-      mayEdit: (path) => isEditable(context, path),
-    }),
-  );
+async function planSafeFix(context: Context, finding: Finding, caller?: Span): Promise<NonNullable<Choice>> {
+  const options = { ...context.options, caller, mayEdit: (path: string) => isEditable(context, path) };
+  return acceptIfSafe(context, await context.project.planFix(finding, options));
+}
 
 function acceptIfSafe(context: Context, fix: Fix): NonNullable<Choice> {
-  const { scope } = context;
-  const texts = textsIn(scope.language);
+  const { scope, texts } = context;
   if (fix.kind === 'declined')
     return { reason: leavesDecision(fix.reason) ? fix.message[scope.language] : texts.needsRepair };
   if (fix.kind === 'unsafe') return { reason: texts.needsReview };
@@ -219,9 +209,7 @@ async function collectChanges(
       }
     }
     return {
-      changes: [...changes.values()]
-        .filter(({ before, after }) => before !== after)
-        .map((change) => ({ ...change, edits: editsBetween(change.before, change.after) })),
+      changes: [...changes.values()].filter(({ before, after }) => before !== after).map(withLineEdits),
       left: [...earlier.left, ...(await refusals.describe(context))],
     };
   } finally {
@@ -230,14 +218,10 @@ async function collectChanges(
   }
 }
 
-const toResult = async (
-  projects: Projects,
-  context: Context,
-  { changes, left }: Collected,
-): Promise<FixAllResult> => ({
+const toResult = async (context: Context, { changes, left }: Collected): Promise<FixAllResult> => ({
   edits: await toEdits(context, changes),
   left,
-  unparsed: projects.listUnparsed(context.scope),
+  unparsed: context.listUnparsed(),
 });
 
 const toEdits = (context: Context, changes: readonly FileChange[]): Promise<TextDocumentEdit[]> =>

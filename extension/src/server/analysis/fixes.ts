@@ -2,7 +2,6 @@
 import { FIX_LOCKS } from '../../protocol/names.js';
 import { toParams } from '../answers/diagnostics.js';
 import { explainUnparsed, offerPlanning } from '../answers/explanations.js';
-import { textsIn } from '../texts.js';
 import { disableFile, disableLine, findCommentStyle } from './comments.js';
 import { describeFix, replayFix } from './describe-fix.js';
 import { describeFile, type Described } from './findings.js';
@@ -21,10 +20,10 @@ export async function listOffers(
 ): Promise<Offers | null> {
   const context = projects.openFresh(target.scope);
   const planned = await planFinding(context, target);
-  if (!planned) return offerUnparsed(projects, target);
+  if (!planned) return offerUnparsed(context);
   const { described, step, alternatives } = planned;
   const { fixes, locksToMove, move } = await listChoices(context, planned);
-  const title = locksToMove && textsIn(target.scope.language).fixAllLocks(locksToMove);
+  const title = locksToMove && context.texts.fixAllLocks(locksToMove);
   const finding = toParams(context.sources.uriOf(target.path), described.finding);
   const offers = await Promise.all(fixes.map((fix) => describeFix(context, described, fix)));
   const own = title ? [{ title, command: FIX_LOCKS, finding }, ...offers] : offers;
@@ -51,17 +50,17 @@ export async function listMenuOffers(projects: Projects, target: FindingTarget):
   const described = (await describeFile(context, target.path)).described.find(
     ({ finding }) => finding.id === target.findingId,
   );
-  if (!described) return offerUnparsed(projects, target);
+  if (!described) return offerUnparsed(context);
   return {
-    fixes: [offerPlanning(context.sources.uriOf(target.path), described.finding, target.scope.language)],
+    fixes: [offerPlanning(context.sources.uriOf(target.path), described.finding, context.texts)],
     ...offerDisabling(context, described),
   };
 }
 
 /** A finding stays underlined while its helper does not parse, but a plan has to work on the current texts. */
-function offerUnparsed(projects: Projects, { scope }: FindingTarget): Offers | null {
-  const places = projects.listUnparsed(scope);
-  return places.length > 0 ? { fixes: [explainUnparsed(places, scope.language)] } : null;
+function offerUnparsed({ listUnparsed, texts }: Context): Offers | null {
+  const places = listUnparsed();
+  return places.length > 0 ? { fixes: [explainUnparsed(places, texts)] } : null;
 }
 
 function offerDisabling(

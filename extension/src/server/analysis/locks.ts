@@ -9,6 +9,7 @@ import {
   type Finding,
   type Gap,
   type Lock,
+  type ObligationRow,
 } from 'eslint-plugin-lockproof/project';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
 import type { AnnotateParams, LockEntry, MainFinding, Note, Problem } from '../../protocol/messages.js';
@@ -16,13 +17,9 @@ import { annotate } from './comments.js';
 import { findingsOn, findMostSevere } from './lock-findings.js';
 import { formatMessage, toPlainText } from './messages.js';
 import type { Context, Projects } from './projects.js';
-import type { Target } from './types.js';
+import type { Targets } from './types.js';
 
 const VERDICT_ORDER = { wrong: 0, warning: 1, undecided: 2, suppressed: 3, pass: 4 };
-
-interface Targets {
-  readonly targets: readonly Target[];
-}
 
 interface Joined {
   readonly lock: Lock;
@@ -59,17 +56,24 @@ const isPartOf = (defect: Defect | undefined, finding: Finding): boolean =>
   !!defect?.findings.some((each) => idOf(each) === idOf(finding));
 
 /** @param shared the defects of helpers that several locks go through */
-function describeLock({ lock, context: { sources, scope } }: Joined, shared: readonly Defect[]): LockEntry {
+function describeLock({ lock, context: { sources, texts } }: Joined, shared: readonly Defect[]): LockEntry {
   const { id, confidence, lifetime, ttlMs, findings } = lock;
   const toProblem = (finding: Finding): Problem => ({
     ...sources.locate(finding),
     severity: finding.severity,
-    message: formatMessage(finding, scope.language),
+    message: formatMessage(finding, texts),
   });
   const toNote = (entry: Gap): Note => ({ ...sources.locate(entry), message: toPlainText(entry.message) });
-  const toBasis = (entry: Basis): LockEntry['basis'][number] => ({
-    ...toNote(entry),
-    isAssumption: entry.isAssumption,
+  const toBasis = (entry: Basis) => ({ ...toNote(entry), isAssumption: entry.isAssumption });
+  const toObligation = ({ name, title, status, remedy, basis, gaps }: ObligationRow) => ({
+    name,
+    title,
+    status,
+    remedy: remedy && gaps.length > 0 ? toPlainText(remedy) : null,
+    notes:
+      status === 'notShown'
+        ? gaps.map((gap) => ({ ...toNote(gap), isAssumption: false }))
+        : basis.map(toBasis),
   });
   const main = findMostSevere(findings);
   const toMainFinding = (finding: Finding): MainFinding => ({
@@ -101,17 +105,7 @@ function describeLock({ lock, context: { sources, scope } }: Joined, shared: rea
     helperDefect: cause
       ? { ...toMainFinding(cause), id: idOf(cause), label: cause.within ?? basename(cause.path) }
       : null,
-    obligations: (main || confidence === 'undecided' ? [] : lock.obligations).map(
-      ({ name, title, status, remedy, basis, gaps }) => ({
-        name,
-        title,
-        status,
-        remedy: remedy && gaps.length > 0 ? toPlainText(remedy) : null,
-        notes: (status === 'notShown' ? gaps.map((gap) => ({ ...gap, isAssumption: false })) : basis).map(
-          toBasis,
-        ),
-      }),
-    ),
+    obligations: main || confidence === 'undecided' ? [] : lock.obligations.map(toObligation),
     basis: (verdict === 'pass' ? lock.basis : []).map(toBasis),
     gaps: lock.gaps.map(toNote),
   };

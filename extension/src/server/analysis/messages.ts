@@ -2,14 +2,12 @@
 import { basename } from 'node:path';
 import type { Finding } from 'eslint-plugin-lockproof/project';
 import { withoutPrefix } from '../../protocol/names.js';
-import { raceTextsIn } from '../answers/race-texts.js';
-import type { Language } from '../texts.js';
+import type { Texts } from '../texts.js';
 
 /** Puts the harm first, because the end of a long message is cut off. The hover and the panel tell a race, so its message need not. */
-export function formatMessage({ headline, message, race, rule }: Finding, language: Language): string {
+export function formatMessage({ headline, message, race, rule }: Finding, texts: Texts): string {
   const harm = race?.steps.find(({ isHarm }) => isHarm);
-  const texts = raceTextsIn(language);
-  const { harms, ruleHarms }: Record<'harms' | 'ruleHarms', Partial<Record<string, string>>> = texts;
+  const { harms, ruleHarms }: Record<'harms' | 'ruleHarms', Partial<Record<string, string>>> = texts.race;
   // A step with its own wording only approximates its `deed`.
   const opening = harm && !harm.text && harms[harm.deed];
   return toPlainText(

@@ -7,7 +7,7 @@ import {
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
 import { withoutPrefix } from '../../protocol/names.js';
-import { textsIn } from '../texts.js';
+import { textsIn, type Texts } from '../texts.js';
 import { completeFix } from './complete-fix.js';
 import { describeFile, type Described } from './findings.js';
 import { reportProgress } from './progress.js';
@@ -36,7 +36,7 @@ interface Choices {
 /** True for a fix that gives one lock its token, and leaves the helper's other locks as they are. */
 export const movesOneLock = (fix: Fix): boolean => fix.kind !== 'declined' && fix.id === 'passToken';
 
-const retitle = (fix: Fix, choose: (texts: ReturnType<typeof textsIn>) => string): Fix =>
+const retitle = (fix: Fix, choose: (texts: Texts) => string): Fix =>
   fix.kind === 'declined' ? fix : { ...fix, title: { en: choose(textsIn('en')), zh: choose(textsIn('zh')) } };
 
 const asThisLock = (fix: Fix): Fix => retitle(fix, (texts) => texts.fixThisLock);

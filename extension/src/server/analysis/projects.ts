@@ -8,8 +8,9 @@ import {
   type RequestOptions,
 } from 'eslint-plugin-lockproof/project';
 import { LOCKPROOF } from '../../protocol/names.js';
+import { textsIn, type Texts } from '../texts.js';
 import { editsOnlyProse, type ParsedText } from './comment-edit.js';
-import { DeclinedFixes } from './declined-fixes.js';
+import { forgetAfterChange, type DeclinedFixes } from './declined-fixes.js';
 import type { HalfTypedBuffers } from './half-typed.js';
 import type { parseScript } from './parser.js';
 import { PlanBudget } from './plan-budget.js';
@@ -33,10 +34,13 @@ export interface Context {
   readonly project: Project;
   readonly sources: Sources;
   readonly options: RequestOptions;
+  readonly texts: Texts;
+  /** The syntax errors of the open files that a lock depends on. */
+  readonly listUnparsed: () => Place[];
 }
 
 export class Projects {
-  readonly declined = new DeclinedFixes();
+  readonly declined: DeclinedFixes = new Map();
   /** The most recently used one comes last. */
   readonly #projects = new Map<string, Project>();
   readonly #buffers = new Map<string, OpenBuffer>();
@@ -84,12 +88,6 @@ export class Projects {
     return this.#budget.run(`${purpose} ${path}`, this.open(scope).project.countSources(path), plan);
   }
 
-  /** The syntax errors of the open files that a lock depends on. */
-  listUnparsed(scope: Scope): Place[] {
-    const { sources } = this.open(scope);
-    return this.#halfTyped.listErrors().map((error) => sources.placeOf(error));
-  }
-
   /**
    * An edit to the prose of a comment is held back until the next save, which keeps all analyses cached.
    * @param needsExactText for tasks that compute edits
@@ -97,7 +95,7 @@ export class Projects {
   update({ buffers, saved, disk, settings }: Changes, needsExactText: boolean): void {
     // Other settings make another scope, and each model notices the configuration files that it has read.
     if (settings) this.declined.clear();
-    for (const path of [...buffers.keys(), ...saved]) this.declined.forgetAfterChange(path);
+    for (const path of [...buffers.keys(), ...saved]) forgetAfterChange(this.declined, path);
     if (disk || settings) for (const project of this.#projects.values()) project.invalidate();
     for (const [path, buffer] of buffers) {
       if (buffer) this.#buffers.set(path, buffer);
@@ -123,7 +121,9 @@ export class Projects {
     if (this.#projects.size > MAX_PROJECTS) this.#projects.delete(oldest);
     if (!this.#reads?.has(project)) this.#reads?.set(project, new Set());
     const options = { isCancelled: this.#isCancelled, reads: this.#reads?.get(project) };
-    return { scope, project, sources: new Sources(project, this.#buffers), options };
+    const sources = new Sources((path) => project.read(path)?.text ?? '', this.#buffers);
+    const listUnparsed = () => this.#halfTyped.listErrors().map((error) => sources.placeOf(error));
+    return { scope, project, sources, options, texts: textsIn(scope.language), listUnparsed };
   }
 
   /** Compares the caches with the disk first: an edit to a closed file has no version that would protect it. */

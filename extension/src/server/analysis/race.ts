@@ -3,7 +3,6 @@ import type { LockRace } from 'eslint-plugin-lockproof';
 import { mapRange, type FileChange, type Finding, type Lock } from 'eslint-plugin-lockproof/project';
 import { durationIn } from '../../protocol/duration.js';
 import type { RaceStep } from '../../protocol/messages.js';
-import { raceTextsIn } from '../answers/race-texts.js';
 import { editsBetween } from './edits.js';
 import type { Context } from './projects.js';
 import type { Span } from './sources.js';
@@ -26,9 +25,9 @@ export function describeRace(
 ): NonNullable<EditorFinding['race']> {
   const { language } = context.scope;
   const sources = fixed
-    ? context.sources.withChanges(fixed.map(({ path, formatted }) => ({ path, after: formatted })))
+    ? context.sources.withTexts(new Map(fixed.map(({ path, formatted }) => [path, formatted])))
     : context.sources;
-  const { deeds, costs, expiresAfterCheck, endsWell } = raceTextsIn(language);
+  const { deeds, costs, expiresAfterCheck, endsWell } = context.texts.race;
   const ttlMs = race.ttlMs ?? lock?.ttlMs ?? null;
   const ttl = ttlMs === null ? null : durationIn(language, ttlMs);
   const steps = race.steps.map((step, index): RaceStep => {

@@ -3,9 +3,8 @@ import { dirname } from 'node:path';
 import type { Fix } from 'eslint-plugin-lockproof/project';
 import { ADD_RUNTIME } from '../../protocol/names.js';
 import { toParams } from '../answers/diagnostics.js';
-import { installingAll, manifestFor } from '../cli.js';
+import { installingAll, listManifests, manifestFor } from '../cli.js';
 import { findInstallObstacle } from '../install/manager.js';
-import { textsIn } from '../texts.js';
 import { addRuntimeTo, runtimeStateOf } from './additions.js';
 import { completeFix } from './complete-fix.js';
 import { describeFix } from './describe-fix.js';
@@ -39,21 +38,20 @@ async function offerInstall(
   target: FindingTarget,
   { record: { path }, finding }: Described,
 ): Promise<Offers['fixes']> {
-  const { project, sources, options } = projects.open(target.scope);
+  const { project, sources, options, texts } = projects.open(target.scope);
   const own = manifestFor(path);
   if (own === null || findInstallObstacle(own) || !(await project.supportsRuntime(path, options))) return [];
   // Only a second plan, in a model of its own, shows that the fix can use the runtime. Where that is costly, the click finds out.
   const users = await projects.planIfCheap('runtime', target, () => listRuntimeUsers(projects, target));
   if (users !== 'costly' && (users.manifests.length === 0 || users.manifests.some(findInstallObstacle)))
     return [];
-  const title = textsIn(target.scope.language).addRuntime(installingAll(dirname(path)));
+  const title = texts.addRuntime(installingAll(dirname(path)));
   return [{ title, command: ADD_RUNTIME, finding: toParams(sources.uriOf(target.path), finding) }];
 }
 
 async function offerDependency(projects: Projects, target: FindingTarget): Promise<Offers['fixes']> {
-  const { scope } = target;
-  const texts = textsIn(scope.language);
-  const context = openWithRuntime(projects, scope);
+  const context = openWithRuntime(projects, target.scope);
+  const { texts } = context;
   const plan = await planFinding(context, target);
   if (!plan || plan.step.kind === 'declined') return [];
   const fix = (await completeFix(context, plan.record, { planned: plan.step })) ?? plan.step;
@@ -69,10 +67,8 @@ export async function listRuntimeUsers(
   projects: Projects,
   target: FindingTarget,
 ): Promise<{ manifests: string[]; unparsed: Place[] }> {
-  const fix = (await planFinding(openWithRuntime(projects, target.scope), target))?.step;
+  const context = openWithRuntime(projects, target.scope);
+  const fix = (await planFinding(context, target))?.step;
   const paths = !fix || fix.kind === 'declined' ? [] : fix.needsRuntime;
-  return {
-    manifests: [...new Set(paths.flatMap((path) => manifestFor(path) ?? []))],
-    unparsed: projects.listUnparsed(target.scope),
-  };
+  return { manifests: listManifests(paths), unparsed: context.listUnparsed() };
 }

@@ -1,7 +1,7 @@
 /** Converts the project model's paths and offsets to the protocol's URIs and positions. */
 import { basename } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Edit, Finding, Project } from 'eslint-plugin-lockproof/project';
+import type { Edit, Finding } from 'eslint-plugin-lockproof/project';
 import type { Location, TextDocumentEdit } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import type { OpenBuffer, Place } from './types.js';
@@ -9,22 +9,18 @@ import type { OpenBuffer, Place } from './types.js';
 export type Span = Pick<Finding, 'path' | 'range'>;
 
 export class Sources {
-  readonly #project: Pick<Project, 'read'>;
+  readonly textOf: (path: string) => string;
   readonly #buffers: ReadonlyMap<string, OpenBuffer>;
   readonly #documents = new Map<string, TextDocument>();
 
-  constructor(project: Pick<Project, 'read'>, buffers: ReadonlyMap<string, OpenBuffer>) {
-    this.#project = project;
+  constructor(textOf: (path: string) => string, buffers: ReadonlyMap<string, OpenBuffer>) {
+    this.textOf = textOf;
     this.#buffers = buffers;
   }
 
   /** The same files as they would be after a fix. */
-  withChanges(files: readonly { path: string; after: string }[]): Sources {
-    const read: Project['read'] = (path) => {
-      const content = this.#project.read(path);
-      return content && { ...content, text: files.find((file) => file.path === path)?.after ?? content.text };
-    };
-    return new Sources({ read }, this.#buffers);
+  withTexts(texts: ReadonlyMap<string, string>): Sources {
+    return new Sources((path) => texts.get(path) ?? this.textOf(path), this.#buffers);
   }
 
   isOpen(path: string): boolean {
@@ -37,10 +33,6 @@ export class Sources {
 
   placeOf({ path, line }: { readonly path: string; readonly line: number }): Place {
     return { uri: this.uriOf(path), name: basename(path), line };
-  }
-
-  textOf(path: string): string {
-    return this.#project.read(path)?.text ?? '';
   }
 
   locate({ path, range: [start, end] }: Span): Location {

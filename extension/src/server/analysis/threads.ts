@@ -2,9 +2,8 @@
  * Keeps reading apart from planning. All tasks share one thread and its caches. While that thread works on a plan, which can take
  * minutes, a second one analyses the documents that the user opens or edits. It ends with the plan.
  */
-import { AnalysisThread, type Hooks, type RunOptions } from './thread.js';
+import { AnalysisThread, type Hooks } from './thread.js';
 import type { OpenBuffer } from './types.js';
-import type { Tasks } from './worker.js';
 
 export class AnalysisThreads {
   readonly #main: AnalysisThread;
@@ -33,19 +32,13 @@ export class AnalysisThreads {
     for (const thread of [this.#main, this.#spare]) thread.invalidate(input, paths);
   }
 
-  /** @throws QuarantinedError, the task's own error, or the protocol's error for a cancelled request */
-  async run<Task extends keyof Tasks>(
-    task: Task,
-    params: Parameters<Tasks[Task]>[1],
-    options: RunOptions = {},
-  ): Promise<Awaited<ReturnType<Tasks[Task]>>> {
-    const isUrgent = task === 'analyze' && !options.isBackground;
-    try {
-      return await (isUrgent && this.isOccupied ? this.#spare : this.#main).run(task, params, options);
-    } finally {
+  readonly run: AnalysisThread['run'] = (task, params, options) => {
+    const isUrgent = task === 'analyze' && !options?.isBackground;
+    const thread = isUrgent && this.isOccupied ? this.#spare : this.#main;
+    return thread.run(task, params, options).finally(() => {
       if (!this.isOccupied) this.#spare.stopIfIdle();
-    }
-  }
+    });
+  };
 
   /** Frees the memory; the next task starts a new thread. */
   stopIfIdle(): void {

@@ -27,6 +27,10 @@ export interface Target {
   readonly path: string;
 }
 
+export interface Targets {
+  readonly targets: readonly Target[];
+}
+
 export interface FindingTarget extends Target {
   readonly findingId: string;
 }
@@ -81,7 +85,7 @@ export interface EditOffer {
   readonly caveats: readonly string[];
   readonly edits: readonly TextDocumentEdit[];
   /** A new file that the user may accept with the fix. */
-  readonly raceTest: { readonly uri: string; readonly text: string } | null;
+  readonly raceTest?: { readonly uri: string; readonly text: string } | undefined;
 }
 
 /** An action that edits nothing: the argument of the `EXPLAIN` command. */

@@ -1,7 +1,7 @@
 /** The answers that edit nothing: why there is no fix, what a run of fixes has left, and a plan that waits for a click. */
 import { CHOOSE_FIX, withoutPrefix } from '../../protocol/names.js';
 import type { CommandOffer, EditorFinding, Explanation, FixAllResult, Place } from '../analysis/types.js';
-import { textsIn, type Language } from '../texts.js';
+import type { Texts } from '../texts.js';
 import { toParams } from './diagnostics.js';
 
 /** A notification has room for a few sentences and buttons. */
@@ -9,23 +9,22 @@ export const MAX_PLACES = 3;
 
 const labelOf = ({ name, line }: Place): string => `${name}:${line}`;
 
-export const linkTo = (place: Place, language: Language): Explanation['links'][number] => ({
-  title: textsIn(language).open(labelOf(place)),
+export const linkTo = (place: Place, texts: Texts): Explanation['links'][number] => ({
+  title: texts.open(labelOf(place)),
   uri: place.uri,
   line: place.line - 1,
 });
 
-export function explainUnparsed(places: readonly Place[], language: Language): Explanation {
+export function explainUnparsed(places: readonly Place[], texts: Texts): Explanation {
   const shown = places.slice(0, MAX_PLACES);
-  const title = textsIn(language).unparsed(shown.map(labelOf));
-  return { title, message: title, links: shown.map((place) => linkTo(place, language)) };
+  const title = texts.unparsed(shown.map(labelOf));
+  return { title, message: title, links: shown.map((place) => linkTo(place, texts)) };
 }
 
 /** Null if the run has fixed all that it found. */
-export function explainRest({ edits, left, unparsed }: FixAllResult, language: Language): Explanation | null {
-  const texts = textsIn(language);
+export function explainRest({ edits, left, unparsed }: FixAllResult, texts: Texts): Explanation | null {
   const count = left.reduce((sum, locks) => sum + locks.count, 0);
-  const broken = unparsed.length > 0 ? [explainUnparsed(unparsed, language)] : [];
+  const broken = unparsed.length > 0 ? [explainUnparsed(unparsed, texts)] : [];
   const shown = left.slice(0, MAX_PLACES - broken.length);
   const sentences = [
     ...broken.map(({ message }) => texts.sentence(message)),
@@ -36,11 +35,11 @@ export function explainRest({ edits, left, unparsed }: FixAllResult, language: L
   if (sentences.length === 0 && edits.length > 0) return null;
   const message = texts.paragraph(sentences) || texts.nothingToFix;
   const links = [...unparsed, ...shown.map(({ place }) => place)].slice(0, MAX_PLACES);
-  return { title: message, message, links: links.map((place) => linkTo(place, language)) };
+  return { title: message, message, links: links.map((place) => linkTo(place, texts)) };
 }
 
-export const offerPlanning = (uri: string, finding: EditorFinding, language: Language): CommandOffer => ({
-  title: textsIn(language).chooseFix(withoutPrefix(finding.rule)),
+export const offerPlanning = (uri: string, finding: EditorFinding, texts: Texts): CommandOffer => ({
+  title: texts.chooseFix(withoutPrefix(finding.rule)),
   command: CHOOSE_FIX,
   finding: toParams(uri, finding),
 });

@@ -1,7 +1,7 @@
 /** The hover of a finding: one sentence on the harmful moment, links, and the repair by hand if there is no fix. The extension shows its steps in the panel. */
 import { posix } from 'node:path';
 import { MarkupKind, type Hover } from 'vscode-languageserver/node';
-import type { EditorStep, RaceStep } from '../../protocol/messages.js';
+import type { EditorStep, RaceStep, RepairByHand } from '../../protocol/messages.js';
 import {
   commandLink,
   encodeLink,
@@ -10,10 +10,8 @@ import {
   SHOW_REPAIR,
   splitAtCode,
 } from '../../protocol/names.js';
-import type { EditorFinding, Explanation } from '../analysis/types.js';
-import { textsIn } from '../texts.js';
+import type { EditorFinding } from '../analysis/types.js';
 import type { Window } from '../window.js';
-import { raceTextsIn } from './race-texts.js';
 
 const escapeMarkdown = (text: string): string => text.replaceAll(/[\\`*_[\]()<>$~&!]/g, '\\$&');
 
@@ -29,11 +27,8 @@ function formatCode(code: string, language: string): string {
   return `${fence}${language}\n${code}\n${fence}`;
 }
 
-function formatStep(
-  { text, places, header, code, isAlternative }: EditorStep,
-  index: number,
-  { language, atTop }: { language: string; atTop: string },
-): string {
+function formatStep(step: EditorStep, index: number, language: string, atTop: string): string {
+  const { text, places, header, code, isAlternative } = step;
   const links = new Set(
     places.map(({ uri, name, line }) => `[${escapeMarkdown(name)}:${line}](${encodeLink(uri)}#L${line})`),
   );
@@ -47,16 +42,15 @@ function formatStep(
     .join('\n\n');
 }
 
-/** @param byHand the explanation of a finding that is known to have no fix */
+/** @param repair given if the finding is known to have no fix */
 export function createHover(
   uri: string,
   finding: EditorFinding,
-  { language, isExtension }: Window,
-  byHand?: Explanation,
+  { texts, isExtension }: Window,
+  repair?: RepairByHand,
 ): Hover {
   const { race, range, page, id } = finding;
-  const texts = textsIn(language);
-  const { line, moment } = raceTextsIn(language);
+  const { line, moment } = texts.race;
   const placeOf = (step: RaceStep): string | null => {
     if (!step.range) return null;
     const number = step.range.start.line + 1;
@@ -80,7 +74,6 @@ export function createHover(
     .map(
       ({ uri: file, range: { start } }) => `[${texts.openHelper}](${encodeLink(file)}#L${start.line + 1})`,
     );
-  const repair = byHand?.repair;
   const repairLabel = texts.showRepair(
     repair?.steps.filter(({ isAlternative }) => !isAlternative).length ?? 0,
   );
@@ -89,22 +82,13 @@ export function createHover(
     race ? link(texts.showRace, SHOW_RACE) : readMore,
     ...helpers,
   ];
-  const rest = isExtension ? [links.join(' · ')] : [steps?.join('\n'), readMore];
-  const advice = repair
-    ? [
-        `**${escapeMarkdown(byHand.title)}**`,
-        ...(isExtension
-          ? []
-          : repair.steps.map((step, index) =>
-              formatStep(step, index, { language: repair.language, atTop: texts.atTop }),
-            )),
-      ]
-    : [];
-  return {
-    range,
-    contents: {
-      kind: MarkupKind.Markdown,
-      value: [sentence, ...rest, ...advice].filter(Boolean).join('\n\n'),
-    },
-  };
+  const advice = repair && `**${escapeMarkdown(repair.title)}**`;
+  const repairSteps = repair?.steps.map((step, index) =>
+    formatStep(step, index, repair.language, texts.atTop),
+  );
+  const rest = isExtension
+    ? [links.join(' · '), advice]
+    : [steps?.join('\n'), readMore, advice, repairSteps?.join('\n\n')];
+  const value = [sentence, ...rest].filter(Boolean).join('\n\n');
+  return { range, contents: { kind: MarkupKind.Markdown, value } };
 }

@@ -1,6 +1,6 @@
 /** The wording of a race's steps and consequences. */
 import type { RaceCost, RaceDeed } from 'eslint-plugin-lockproof';
-import { languageOf, localize, message, type Localized, type Text } from 'eslint-plugin-lockproof/text';
+import { message, type Text } from 'eslint-plugin-lockproof/text';
 
 type Describe = (who: string, other: string, ttl: string | null) => string;
 
@@ -80,7 +80,7 @@ const DELETE = { en: "Can delete another request's lock. ", zh: '可能误删其
 const OVERWRITE = { en: "Can overwrite another request's data. ", zh: '可能覆盖其他请求的数据。' };
 const LEAK = { en: 'Can leave the lock held. ', zh: '锁可能得不到释放。' };
 
-const catalog = {
+export const catalog = {
   deeds,
   costs,
   /** The start of a diagnostic's message, by its harmful step. */
@@ -106,7 +106,6 @@ const catalog = {
     },
     'require-write-guard': OVERWRITE,
   },
-  sentence: message({ en: (clause: string) => `${clause}.`, zh: (clause) => `${clause}。` }),
   expiresAfterCheck: { en: 'The lock expires right after the check', zh: '刚确认完，锁就过期了' },
   endsWell: {
     en: 'Lockproof replayed the same race on the fixed code.',
@@ -120,7 +119,3 @@ const catalog = {
       `${ttl ? `请求 A 的执行超过 ${ttl}的 TTL 后，` : ''}**${harm}**${place ? `（${place}）` : ''}。`,
   }),
 };
-
-const TEXTS = { en: localize(catalog, 'en'), zh: localize(catalog, 'zh') };
-
-export const raceTextsIn = (locale: string): Localized<typeof catalog> => TEXTS[languageOf(locale)];

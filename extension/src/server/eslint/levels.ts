@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { createConfigFinder, usesLockproof, type ConfigFile, type EslintLevels } from '../cli.js';
+import { debounced } from '../debounced.js';
 import { findPluginManifest } from '../version.js';
 
 /** Includes the start of the process: a busy machine takes long to load many plugins. */
@@ -95,7 +96,7 @@ class Reader {
   readonly #child: ChildProcess;
   readonly #exited = new AbortController();
   #last: Promise<unknown> = Promise.resolve();
-  #idle: NodeJS.Timeout | undefined;
+  readonly #endWhenIdle = debounced(IDLE_MS, this.end.bind(this));
   isAlive = true;
   hasFailed = false;
 
@@ -113,16 +114,9 @@ class Reader {
   }
 
   ask(filename: string): Promise<EslintAnswer> {
-    clearTimeout(this.#idle);
+    this.#endWhenIdle.cancel();
     const answer = this.#last.then(() => this.#exchange(filename));
-    this.#last = answer
-      .catch(() => undefined)
-      .finally(() => {
-        clearTimeout(this.#idle);
-        this.#idle = setTimeout(() => {
-          this.end();
-        }, IDLE_MS).unref();
-      });
+    this.#last = answer.catch(() => undefined).finally(this.#endWhenIdle);
     return answer;
   }
 

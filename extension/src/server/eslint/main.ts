@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import type { ESLint } from 'eslint';
-import { createEslint, readLevels, type ConfigFile } from '../cli.js';
+import { createEslint, messageOf, readLevels, type ConfigFile } from '../cli.js';
 import type { EslintAnswer, Question } from './levels.js';
 
 /** `isPathIgnored` is also true for a file that no entry matches. With this entry, only real `ignores` remain. */
@@ -33,6 +33,6 @@ new Worker(PARENT_WATCHDOG, { eval: true }).unref();
 process.on('message', (question: Question) => {
   levelsFor(question).then(
     (levels) => process.send?.({ levels }),
-    (error: unknown) => process.send?.({ error: error instanceof Error ? error.message : String(error) }),
+    (error: unknown) => process.send?.({ error: messageOf(error) }),
   );
 });

@@ -28,13 +28,10 @@ export class Changes {
     this.#createFolder(dirname(path));
     const before = readOrNull(path);
     writeFileSync(path, content);
-    this.#changes.push({
-      path,
-      undo: () => {
-        const now = readOrNull(path);
-        if (now?.equals(Buffer.from(content))) restore(path, before);
-        else if (now && takeBack) writeFileSync(path, takeBack(now.toString()));
-      },
+    this.#record(path, () => {
+      const now = readOrNull(path);
+      if (now?.equals(Buffer.from(content))) restore(path, before);
+      else if (now && takeBack) writeFileSync(path, takeBack(now.toString()));
     });
   }
 
@@ -54,12 +51,9 @@ export class Changes {
   /** The package manager writes this file. A version without the runtime is someone else's, as after a `git pull`. */
   expectLockFile(path: string): void {
     const before = readOrNull(path);
-    this.#changes.push({
-      path,
-      undo: () => {
-        const now = readOrNull(path);
-        if (now && !before?.equals(now) && listsRuntime(now.toString())) restore(path, before);
-      },
+    this.#record(path, () => {
+      const now = readOrNull(path);
+      if (now && !before?.equals(now) && listsRuntime(now.toString())) restore(path, before);
     });
   }
 
@@ -89,14 +83,15 @@ export class Changes {
     );
   }
 
+  #record(path: string, undo: () => void): void {
+    this.#changes.push({ path, undo });
+  }
+
   #createFolder(path: string): void {
     if (existsSync(path)) return;
     mkdirSync(path);
-    this.#changes.push({
-      path,
-      undo: () => {
-        if (existsSync(path) && readdirSync(path).length === 0) rmdirSync(path);
-      },
+    this.#record(path, () => {
+      if (existsSync(path) && readdirSync(path).length === 0) rmdirSync(path);
     });
   }
 }

@@ -1,12 +1,12 @@
 /** Installs the runtime, which is in no registry, from the tarball that ships with the server. */
 import { dirname } from 'node:path';
 import { findInstallRoot, findRuntimeSpec, installingAll, listLockFiles, relativePath } from '../cli.js';
+import type { Texts } from '../texts.js';
 import { VERSION } from '../version.js';
 import type { Changes } from './changes.js';
 import { runCommand } from './command.js';
 import { isRuntimeInstalled } from './manager.js';
 import { placeTarball, type Tarball } from './tarball.js';
-import type { InstallTexts } from './texts.js';
 
 const TIMEOUT_MINUTES = 10;
 const MAX_CAUSE_LINES = 3;
@@ -14,7 +14,7 @@ const MAX_CAUSE_LINES = 3;
 interface InstallOptions {
   /** Receives what is written, for the caller to take back after a failure. */
   readonly changes: Changes;
-  readonly texts: InstallTexts;
+  readonly texts: Texts['install'];
   readonly signal: AbortSignal;
   readonly onLine: (line: string) => void;
 }

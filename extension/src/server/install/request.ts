@@ -9,12 +9,10 @@ import { relativePath } from '../cli.js';
 import { folderOf } from '../folders.js';
 import { showMessage, withProgress, type Running } from '../notices.js';
 import { reportOf, type Session } from '../session.js';
-import { textsIn } from '../texts.js';
 import { Changes } from './changes.js';
 import { linkToFile, listFollowUps } from './follow-ups.js';
 import { installRuntime, type Vendored } from './install.js';
 import { findInstallObstacle } from './manager.js';
-import { installTextsIn } from './texts.js';
 
 /** The failure of one install would take back the dependency that another has added. */
 let isInstalling = false;
@@ -26,13 +24,13 @@ export async function addRuntime(
   token: CancellationToken,
 ): Promise<string | null> {
   const { window } = session;
-  const texts = installTextsIn(window.language);
+  const texts = window.texts.install;
   // Other editors have no restricted mode. There the user's choice of the action, which names the command, is the consent.
   if (window.isExtension && !window.isTrusted) return texts.failed(texts.needsTrust);
   if (isInstalling) return texts.failed(texts.isRunning);
   isInstalling = true;
   try {
-    await withProgress(session, 'install', token, async (running) => {
+    await withProgress(window, 'install', token, async (running) => {
       running.report(texts.checking);
       await installInto(session, await findManifests(session, params, running.token), running);
     });
@@ -50,12 +48,11 @@ async function findManifests(
   params: FindingParams,
   token: CancellationToken,
 ): Promise<string[]> {
-  const { language } = session.window;
-  const texts = installTextsIn(language);
+  const { texts } = session.window;
   const { findings, target, unparsed } = await reportOf(session, params.textDocument.uri, token);
-  if (unparsed) throw new Error(explainUnparsed([unparsed], language).message);
+  if (unparsed) throw new Error(explainUnparsed([unparsed], texts).message);
   const finding = selectFinding(findings, params);
-  if (!target || !finding) throw new Error(textsIn(language).findingGone);
+  if (!target || !finding) throw new Error(texts.findingGone);
   const users = await session.threads.run(
     'listRuntimeUsers',
     { ...target, findingId: finding.id },
@@ -63,12 +60,12 @@ async function findManifests(
   );
   if (users.manifests.length === 0)
     throw new Error(
-      users.unparsed.length > 0 ? explainUnparsed(users.unparsed, language).message : texts.unusable,
+      users.unparsed.length > 0 ? explainUnparsed(users.unparsed, texts).message : texts.install.unusable,
     );
-  if (!(await save(session, users.manifests))) throw new Error(texts.unsaved);
+  if (!(await save(session, users.manifests))) throw new Error(texts.install.unsaved);
   for (const manifest of users.manifests) {
     const obstacle = findInstallObstacle(manifest);
-    if (obstacle) throw new Error(texts.obstacles[obstacle](nameOf(session, manifest)));
+    if (obstacle) throw new Error(texts.install.obstacles[obstacle](nameOf(session, manifest)));
   }
   return users.manifests;
 }
@@ -76,7 +73,7 @@ async function findManifests(
 /** @throws the cause of a failure, after our changes have been taken back */
 async function installInto(session: Session, manifests: readonly string[], running: Running): Promise<void> {
   const { connection, threads, window } = session;
-  const texts = installTextsIn(window.language);
+  const texts = window.texts.install;
   const changes = new Changes();
   const undo = (): string[] => changes.undo();
   const cancellation = new AbortController();
@@ -116,10 +113,10 @@ async function announce(
   const name = (path: string): string => nameOf(session, path);
   const links = files
     .filter((path) => path.endsWith('package.json'))
-    .map((path) => linkToFile(path, window.language));
-  showMessage(connection, { message: installTextsIn(window.language).installed(files.map(name)), links });
+    .map((path) => linkToFile(path, window.texts));
+  showMessage(connection, { message: window.texts.install.installed(files.map(name)), links });
   for (const tarball of vendored)
-    for (const followUp of await listFollowUps(tarball, window.language, name)) {
+    for (const followUp of await listFollowUps(tarball, window.texts, name)) {
       connection.console.warn(followUp.message);
       showMessage(connection, followUp, MessageType.Warning);
     }
@@ -129,7 +126,7 @@ async function announce(
 async function save({ connection, window }: Session, paths: readonly string[]): Promise<boolean> {
   if (!window.isExtension) return true;
   const uris = paths.map((path) => pathToFileURL(path).href);
-  return (await connection.sendRequest(SaveRequest.type, { uris }).catch(() => null)) !== false;
+  return (await connection.sendRequest(SaveRequest, { uris }).catch(() => null)) !== false;
 }
 
 function nameOf({ window }: Session, path: string): string {

@@ -1,9 +1,8 @@
 /** The messages of the runtime's install. */
-import { localize, message, type Localized } from 'eslint-plugin-lockproof/text';
+import { message } from 'eslint-plugin-lockproof/text';
 import { DOCKER_TEXTS } from '../cli.js';
-import type { Language } from '../texts.js';
 
-const catalog = {
+export const catalog = {
   failed: message({
     en: (cause: string) => `The runtime was not installed. ${cause}`,
     zh: (cause) => `运行时没有安装。${cause}`,
@@ -71,9 +70,3 @@ const catalog = {
   }),
   docker: DOCKER_TEXTS,
 };
-
-const TEXTS = { en: localize(catalog, 'en'), zh: localize(catalog, 'zh') };
-
-export type InstallTexts = Localized<typeof catalog>;
-
-export const installTextsIn = (language: Language): InstallTexts => TEXTS[language];

@@ -45,16 +45,12 @@ export class Analyzer {
 
   /** @param progress absent in a worker */
   constructor(model: Model, setup: AnalyzerSetup, progress?: Progress) {
-    const { root, language, preset, rules, cacheFolder } = setup;
     this.setup = setup;
     this.#model = model;
     this.#progress = progress;
     this.project = model.createProject({
-      root,
-      language,
-      preset,
-      onlyRules: rules,
-      cacheFolder,
+      ...setup,
+      onlyRules: setup.rules,
       keepsCacheApart: setup.isNarrowed && setup.configs.size > 0,
       configFor: (path) => this.#configFor(path),
     });
@@ -102,12 +98,8 @@ export class Analyzer {
 
   #configFor(path: string): HostConfig {
     const { configs } = this.setup;
-    const config =
-      configs.size > 0
-        ? ancestorsOf(path)
-            .map((each) => configs.get(each))
-            .find(Boolean)
-        : undefined;
+    const candidates = configs.size > 0 ? ancestorsOf(path) : [];
+    const config = candidates.map((each) => configs.get(each)).find(Boolean);
     return { ...config, settings: { ...config?.settings, addsRuntime: this.#isRuntimeInstallable(path) } };
   }
 

@@ -1,11 +1,11 @@
 /** Applies and records baselines. The plugin reads and matches them, for ESLint and the editor too. */
-import type { BaselineEntry, Project } from 'eslint-plugin-lockproof/project';
+import type { BaselineEntry } from 'eslint-plugin-lockproof/project';
 import { groupBy } from '../groups.js';
 import { relativePath } from '../paths.js';
 import type { Model } from '../plugin.js';
 import { writeInto } from '../project.js';
 import type { BaselineSummary, CheckResult } from './result.js';
-import type { Run } from './run.js';
+import type { RunContext } from './run.js';
 
 export interface Baseline {
   /** As the output names it. */
@@ -16,8 +16,7 @@ export interface Baseline {
 /** Each source file has the baseline of its nearest configuration, as under ESLint. Null if none names one. */
 export function findConfiguredBaseline(
   { analysed, findings }: CheckResult,
-  project: Project,
-  model: Model,
+  { model, analyzer: { project } }: RunContext,
 ): Baseline | null {
   const paths = [...analysed, ...findings.map(({ path }) => path)];
   const named = paths.flatMap((path) => project.baselineOf(path) ?? []);
@@ -36,7 +35,7 @@ export function findConfiguredBaseline(
 export function applyBaseline(
   result: CheckResult,
   { file, entries }: Baseline,
-  { model, options, texts }: Pick<Run, 'model' | 'options' | 'texts'>,
+  { model, options, texts }: RunContext,
 ): CheckResult {
   const { fresh, repaired } = model.subtractBaseline(result, entries, options.rules);
   return {

@@ -2,18 +2,17 @@
 import { existsSync, statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { defineCommand, Problem } from '../command.js';
-import { loadModel, type Model } from '../plugin.js';
+import { loadModel } from '../plugin.js';
 import { writeInto } from '../project.js';
-import { LANGUAGES, type Texts } from '../texts/index.js';
+import { TEXTS } from '../texts/index.js';
 import { readEslintConfigs } from './eslint-config.js';
 import { printForAgent } from './formats/agent.js';
 import { printForGithub } from './formats/github.js';
 import { toJson } from './formats/json.js';
 import { printText } from './formats/text.js';
-import { FLAGS, readOptions, type CheckOptions } from './options.js';
-import type { Session } from './progress.js';
+import { FLAGS, readOptions } from './options.js';
 import { exitCodeOf } from './result.js';
-import { runCheck } from './run.js';
+import { runCheck, type CheckContext } from './run.js';
 import { shrinkLargeHeap, tuneV8, watchHeap } from './v8.js';
 
 const PRINTERS = { text: printText, agent: printForAgent, github: printForGithub };
@@ -21,39 +20,34 @@ const PRINTERS = { text: printText, agent: printForAgent, github: printForGithub
 export const command = defineCommand(FLAGS, async (given) => {
   const { paths, values, terminal } = given;
   const options = readOptions(paths, values, given.texts);
-  const model = await loadModel(given.texts, options);
-  const texts = ('lang' in values ? null : await findConfiguredTexts(model, options, given)) ?? given.texts;
-  const call = { ...given, texts };
-  assertWritable(model, options, texts);
+  const context = { ...given, options, model: await loadModel(given.texts, options) };
+  if (!('lang' in values) && (await asksForChinese(context))) context.texts = TEXTS.zh;
+  assertWritable(context);
   tuneV8();
   const stopWatching = watchHeap();
-  const run = await runCheck(model, options, call).finally(stopWatching);
+  const run = await runCheck(context).finally(stopWatching);
   if (terminal.json) terminal.result(toJson(run));
   else await PRINTERS[options.format](run);
   if (options.sarif !== undefined)
     writeJson(options.sarif, (await import('./formats/sarif.js')).toSarif(run));
   if (options.gitlab !== undefined)
     writeJson(options.gitlab, (await import('./formats/gitlab.js')).toGitlab(run));
-  for (const path of run.result.unmatched) terminal.aside(`lockproof: ${texts.check.noMatch(path)}`);
+  for (const path of run.result.unmatched) terminal.aside(`lockproof: ${run.texts.check.noMatch(path)}`);
   shrinkLargeHeap();
   run.analyzer.project.cache.save();
   return exitCodeOf(run.result, run.options);
 });
 
-/** Null unless the `language` setting of the working folder asks for Chinese. */
-async function findConfiguredTexts(
-  model: Model,
-  { trustsProject }: CheckOptions,
-  { texts }: Session,
-): Promise<Texts | null> {
+/** Reads the `language` setting of the working folder. */
+async function asksForChinese({ model, options, texts }: CheckContext): Promise<boolean> {
   const path = resolve('index.js');
-  const { configs } = await readEslintConfigs(trustsProject ? [path] : [], texts);
+  const { configs } = await readEslintConfigs(options.trustsProject ? [path] : [], texts);
   const project = model.createProject({ root: process.cwd(), configFor: () => configs.get(path) });
-  return project.languageFor(path) === 'zh' ? (LANGUAGES['zh-CN'] ?? null) : null;
+  return project.languageFor(path) === 'zh';
 }
 
 /** `--sarif src/*.js` would replace the first source file with the report. */
-function assertWritable({ languageOfFile }: Model, options: CheckOptions, texts: Texts): void {
+function assertWritable({ model: { languageOfFile }, options, texts }: CheckContext): void {
   for (const format of ['sarif', 'gitlab'] as const) {
     const path = options[format];
     if (path !== undefined && existsSync(path) && (languageOfFile(path) || statSync(path).isDirectory()))

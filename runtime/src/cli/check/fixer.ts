@@ -1,63 +1,49 @@
 /** Collects the fixes of a run. They are applied in memory only. */
-import type { FileChange, Finding, Rewrite } from 'eslint-plugin-lockproof/project';
-import type { Analyzer } from './analyzer.js';
-import type { SourceFile } from './discover.js';
-import type { Progress } from './progress.js';
-import type { AppliedFix } from './result.js';
+import type { Finding, Rewrite } from 'eslint-plugin-lockproof/project';
+import { planManifests, toReplacement, type TextPair } from './fix-plan.js';
+import type { AppliedFix, FixPlan } from './result.js';
+import type { RunContext } from './run.js';
+import type { Selection } from './select.js';
 
-export class Fixer {
-  readonly applied: AppliedFix[] = [];
-  readonly changes = new Map<string, { readonly before: string; readonly after: string }>();
-  readonly needsRuntime = new Set<string>();
-  readonly #analyzer: Analyzer;
-  readonly #isExcluded: (path: string) => boolean;
-
-  constructor(analyzer: Analyzer, isExcluded: (path: string) => boolean) {
-    this.#analyzer = analyzer;
-    this.#isExcluded = isExcluded;
-  }
-
-  async fixFiles(
-    files: readonly SourceFile[],
-    kinds: readonly Rewrite['kind'][],
-    progress: Progress,
-  ): Promise<void> {
-    const { project } = this.#analyzer;
-    const mayEdit = (path: string): boolean => !this.#isExcluded(path);
-    const skipsUnsafe = !kinds.includes('unsafe');
+/** The project keeps the fixed texts, except after a dry run. */
+export async function fixInMemory({ files, isExcluded }: Selection, context: RunContext): Promise<FixPlan> {
+  const { analyzer, progress, options, texts } = context;
+  const { project } = analyzer;
+  const fixes: AppliedFix[] = [];
+  const changes = new Map<string, TextPair>();
+  const needsRuntime = new Set<string>();
+  const mayEdit = (path: string): boolean => !isExcluded(path);
+  // All safe fixes are applied before the first unsafe one.
+  for (const skipsUnsafe of options.unsafeFixes ? [true, false] : [true]) {
     const choose = async (finding: Finding): Promise<Rewrite | null> => {
       await progress.throwIfStopped();
       const fix = await progress.interruptibly((request) =>
         project.planFix(finding, { ...request, mayEdit, skipsUnsafe }),
       );
-      if (fix.kind === 'declined' || !kinds.includes(fix.kind)) return null;
+      if (fix.kind === 'declined' || (fix.kind === 'unsafe' && skipsUnsafe)) return null;
       return fix.files.every(({ path }) => mayEdit(path)) ? fix : null;
     };
-    for await (const { fix, finding } of project.applyFixes(files, { ...progress.request, choose }))
-      this.#record(fix, finding);
-  }
-
-  /** Runs the project's Prettier on each fixed file that it had formatted. */
-  async format(formatChange: (change: FileChange) => Promise<FileChange>): Promise<void> {
-    for (const [path, { before, after: unformatted }] of this.changes) {
-      const edits = [{ range: [0, before.length] as const, text: unformatted }];
-      const { after } = await formatChange({ path, before, after: unformatted, edits });
-      if (after === unformatted) continue;
-      this.changes.set(path, { before, after });
-      this.#analyzer.project.setText(path, after);
+    for await (const { fix, finding } of project.applyFixes(files, { ...progress.request, choose })) {
+      for (const { path, before, after } of fix.files)
+        changes.set(path, { before: changes.get(path)?.before ?? before, after });
+      for (const path of fix.needsRuntime) needsRuntime.add(path);
+      const { path, line, rule, keyPattern } = finding;
+      fixes.push({ path, line, rule, keyPattern, ...analyzer.describeFix(fix) });
     }
   }
+  if (options.trustsProject) await formatChanges(changes, context);
+  if (options.fix === 'preview') for (const path of changes.keys()) project.setText(path, null);
+  const sources = [...changes].map(([path, change]) => toReplacement(path, change, context));
+  return { fixes, sources, manifests: planManifests([...needsRuntime], texts) };
+}
 
-  /** Returns the project to the texts on disk. */
-  revert(): void {
-    for (const path of this.changes.keys()) this.#analyzer.project.setText(path, null);
-  }
-
-  #record(fix: Rewrite, finding: Finding): void {
-    for (const { path, before, after } of fix.files)
-      this.changes.set(path, { before: this.changes.get(path)?.before ?? before, after });
-    for (const path of fix.needsRuntime) this.needsRuntime.add(path);
-    const { path, line, rule, keyPattern } = finding;
-    this.applied.push({ path, line, rule, keyPattern, ...this.#analyzer.describeFix(fix) });
+/** Runs the project's Prettier on each fixed file that it had formatted. */
+async function formatChanges(changes: Map<string, TextPair>, { model, analyzer }: RunContext): Promise<void> {
+  for (const [path, { before, after: unformatted }] of changes) {
+    const edits = [{ range: [0, before.length] as const, text: unformatted }];
+    const { after } = await model.formatChange({ path, before, after: unformatted, edits });
+    if (after === unformatted) continue;
+    changes.set(path, { before, after });
+    analyzer.project.setText(path, after);
   }
 }

@@ -3,9 +3,10 @@ import { availableParallelism } from 'node:os';
 import { Problem, type Call, type Options } from '../command.js';
 import type { Trust } from '../plugin.js';
 import type { Texts } from '../texts/index.js';
-import { ruleName, THRESHOLDS, type Threshold } from './result.js';
+import { ruleName } from './result.js';
 
 const PRESETS = ['recommended', 'strict', 'all'] as const;
+const THRESHOLDS = ['error', 'warning', 'undecided'] as const;
 const FORMATS = ['text', 'agent', 'github'] as const;
 
 /** Each thread compiles and warms up its own analyser, so more of them mostly add memory. */
@@ -45,7 +46,7 @@ export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'gitlab' |
   /** The only rules to run, without their prefix. Undefined leaves the choice to the preset. */
   readonly rules: readonly string[] | undefined;
   readonly format: (typeof FORMATS)[number];
-  readonly failOn: Threshold;
+  readonly failOn: (typeof THRESHOLDS)[number];
   /** True if no flag has chosen `failOn`, so that the configuration may. */
   readonly isDefaultFailOn: boolean;
   readonly fix: 'write' | 'preview' | null;
@@ -65,7 +66,7 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     if (choice === flags[flag]) return choice;
     throw new Problem(texts.invalidChoice(`--${flag}`, String(flags[flag]), choices.join(', ')));
   };
-  const { baseline, gitlab, sarif, since } = flags;
+  const { baseline } = flags;
   const fix = flags['fix-dry-run'] ? 'preview' : flags.fix ? 'write' : null;
   if (flags['unsafe-fixes'] && !fix) throw new Problem(texts.check.needsFlag('--unsafe-fixes', '--fix'));
   if (flags['require-baseline'] && !baseline) {
@@ -73,11 +74,8 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
   }
   const rules = flags.rule?.map((rule) => ruleName({ rule }));
   return {
+    ...flags,
     paths,
-    baseline,
-    gitlab,
-    sarif,
-    since,
     fix,
     exclude: (flags.exclude ?? []).map((pattern) => pattern.replace(/^\.\//, '/')),
     languages: flags.languages?.toLowerCase().split(/\s*,\s*/),

@@ -2,10 +2,10 @@
 import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import { packageFolder } from '../installation.js';
-import type { Analyzer, AnalyzerSetup, FileReport } from './analyzer.js';
+import { findModel } from '../plugin.js';
+import type { AnalyzerSetup, FileReport } from './analyzer.js';
 import type { SourceFile } from './discover.js';
-import type { CheckOptions } from './options.js';
-import type { Progress } from './progress.js';
+import type { RunContext } from './run.js';
 
 /** A worker needs about this long to load the analyser, index the project and reach full speed. */
 const WARM_UP_MS = 2_000;
@@ -31,14 +31,12 @@ export function* claimFiles({ files, cursor }: Job): Generator<SourceFile> {
   }
 }
 
-export interface Pool extends Pick<CheckOptions, 'threads'>, Pick<Job, 'modelUrl'> {
-  readonly analyzer: Analyzer;
-  readonly progress: Progress;
-}
-
 /** @returns the reports in the order of `files` */
-export async function analyzeFiles(files: readonly SourceFile[], pool: Pool): Promise<FileReport[]> {
-  const { analyzer, progress, threads, modelUrl } = pool;
+export async function analyzeFiles(files: readonly SourceFile[], context: RunContext): Promise<FileReport[]> {
+  const { analyzer, progress, options, texts } = context;
+  // Workers would not see the fixed texts.
+  const threads = options.fix ? { count: 1, isForced: false } : options.threads;
+  const modelUrl = await findModel(texts, options);
   const job = { modelUrl, setup: analyzer.setup, files, cursor: new Int32Array(new SharedArrayBuffer(4)) };
   const reports = new Map<string, FileReport>();
   const byPath = new Map(files.map((file) => [file.path, file]));
@@ -46,7 +44,10 @@ export async function analyzeFiles(files: readonly SourceFile[], pool: Pool): Pr
   const exits: Promise<unknown>[] = [];
   const results: Uint8Array[] = [];
   const addWorker = (): void => {
-    const worker = startWorker(job).on('message', (message: WorkerMessage) => {
+    const { Worker } = process.getBuiltinModule('node:worker_threads');
+    const worker = new Worker(join(packageFolder, 'dist/cli/worker.js'), { workerData: job });
+    worker.on('error', () => undefined);
+    worker.on('message', (message: WorkerMessage) => {
       if (message instanceof Uint8Array) results.push(message);
       else reports.set(message.path, message);
     });
@@ -83,12 +84,4 @@ export async function analyzeFiles(files: readonly SourceFile[], pool: Pool): Pr
   } finally {
     await Promise.all(workers.map((worker) => worker.terminate()));
   }
-}
-
-function startWorker(job: Job): Worker {
-  const { Worker } = process.getBuiltinModule('node:worker_threads');
-  return new Worker(join(packageFolder, 'dist/cli/worker.js'), { workerData: job }).on(
-    'error',
-    () => undefined,
-  );
 }

@@ -2,9 +2,10 @@
 import type { Finding, Lock, Project } from 'eslint-plugin-lockproof/project';
 import type { SourceFile } from './discover.js';
 import type { FileReport } from './analyzer.js';
-import { analyzeFiles, type Pool } from './pool.js';
+import { analyzeFiles } from './pool.js';
 import type { Progress } from './progress.js';
 import { findingId, type ReportedFinding } from './result.js';
+import type { RunContext } from './run.js';
 import type { Selection } from './select.js';
 
 const toSourceFile = (path: string): SourceFile => ({ path, language: null, explicit: false });
@@ -44,11 +45,11 @@ export function suppressLeftOut(lock: Lock, selection: Selection): Lock {
 export async function findOutsideFindings(
   locks: readonly Lock[],
   reports: readonly FileReport[],
-  pool: Pool,
+  context: RunContext,
 ): Promise<ReportedFinding[]> {
   const analysed = new Set(reports.map(({ path }) => path));
   const outside = locks.flatMap(({ findings }) => findings).filter(({ path }) => !analysed.has(path));
   const ids = new Set(outside.map(findingId));
-  const others = await analyzeFiles([...new Set(outside.map(({ path }) => path))].map(toSourceFile), pool);
+  const others = await analyzeFiles([...new Set(outside.map(({ path }) => path))].map(toSourceFile), context);
   return others.flatMap(({ findings }) => findings.filter((finding) => ids.has(findingId(finding))));
 }

@@ -1,7 +1,7 @@
 /** A safe fix stops a late request from deleting another's lock, but its work may still outlast the lease. */
 import type { Lock } from 'eslint-plugin-lockproof/project';
-import type { Model } from '../plugin.js';
-import { Analyzer, type AnalyzerSetup } from './analyzer.js';
+import { Analyzer } from './analyzer.js';
+import type { RunContext } from './run.js';
 
 export const RENEWAL_RULE = 'require-renewal';
 
@@ -14,10 +14,9 @@ const MAX_PLANS = 3;
  */
 export async function countUnrenewed(
   locks: readonly Lock[],
-  model: Model,
-  setup: AnalyzerSetup,
+  { model, analyzer }: RunContext,
 ): Promise<number> {
-  const { project } = new Analyzer(model, { ...setup, rules: [RENEWAL_RULE] });
+  const { project } = new Analyzer(model, { ...analyzer.setup, rules: [RENEWAL_RULE] });
   const wrong = new Set(locks.flatMap(({ id, verdict }) => (verdict === 'wrong' ? id : [])));
   const uses = locks.flatMap((lock) => (wrong.has(lock.id) ? [] : lock.uses));
   const paths = new Set(uses.flatMap(({ role, path }) => (role === 'acquire' ? path : [])));

@@ -2,6 +2,7 @@
 import type { Finding, Gap, Lock, LockFragment, Outcome, quoteCode } from 'eslint-plugin-lockproof/project';
 import { EXIT, type Exit } from '../command.js';
 import type { Replacement } from '../replace-files.js';
+import type { CheckOptions } from './options.js';
 
 /** A file that was not fully analysed. Discovery and configuration add reasons of their own to the model's. */
 export interface FileOutcome {
@@ -40,9 +41,7 @@ export interface ReportedFinding extends Finding, ReturnType<typeof quoteCode> {
     | null;
 }
 
-export interface AppliedFix extends FixDescription, Pick<Finding, 'path' | 'line' | 'rule'> {
-  readonly keyPattern?: string | null;
-}
+export type AppliedFix = FixDescription & Pick<Finding, 'path' | 'line' | 'rule' | 'keyPattern'>;
 
 export interface FixPlan {
   readonly fixes: readonly AppliedFix[];
@@ -82,6 +81,9 @@ export const ruleName = ({ rule }: Pick<Finding, 'rule'>): string => rule.replac
 export const findingId = ({ path, range, rule, messageId }: Finding): string =>
   [path, range, rule, messageId].join();
 
+/** The commands of a lock, and the calls that lead to them. */
+export const listCalls = ({ uses }: LockFragment) => [...uses, ...uses.flatMap(({ callStack }) => callStack)];
+
 /** The files that may hold a lock which was not checked. */
 export const listIncomplete = ({ outcomes }: CheckResult): FileOutcome[] =>
   outcomes.filter(({ status }) => status !== 'skipped');
@@ -98,12 +100,8 @@ export const countChecked = ({ analysed, outcomes }: CheckResult): number =>
 
 export type Verdict = Lock['verdict'] | 'suppressed' | 'unchecked';
 
-interface RuleSelection {
-  readonly rules?: readonly string[] | undefined;
-}
-
 /** A lock has not passed if comments or exclusions hide its findings, or if `--rule` left out the rules that may have some. */
-export function verdictOf({ verdict, suppressed }: Lock, { rules }: RuleSelection): Verdict {
+export function verdictOf({ verdict, suppressed }: Lock, { rules }: CheckOptions): Verdict {
   if (verdict !== 'pass') return verdict;
   if (suppressed.length > 0) return 'suppressed';
   return rules ? 'unchecked' : 'pass';
@@ -111,9 +109,9 @@ export function verdictOf({ verdict, suppressed }: Lock, { rules }: RuleSelectio
 
 type LockCounts = Record<Exclude<Verdict, 'unchecked'>, number> & { unchecked?: number };
 
-export function countLocks({ locks }: CheckResult, selection: RuleSelection): LockCounts {
+export function countLocks({ locks }: CheckResult, options: CheckOptions): LockCounts {
   const counts: LockCounts = { pass: 0, wrong: 0, undecided: 0, suppressed: 0 };
-  for (const verdict of locks.map((lock) => verdictOf(lock, selection)))
+  for (const verdict of locks.map((lock) => verdictOf(lock, options)))
     counts[verdict] = (counts[verdict] ?? 0) + 1;
   return counts;
 }
@@ -125,12 +123,7 @@ export const hasFailed = ({ outcomes, unmatched }: CheckResult): boolean =>
 export const findSearchLimit = ({ locks }: CheckResult): Gap | undefined =>
   locks.flatMap(({ gaps }) => gaps).find(({ kind }) => kind === 'indexIncomplete');
 
-/** The values of `--fail-on`. */
-export const THRESHOLDS = ['error', 'warning', 'undecided'] as const;
-
-export type Threshold = (typeof THRESHOLDS)[number];
-
-export function exitCodeOf(result: CheckResult, { failOn }: { readonly failOn: Threshold }): Exit {
+export function exitCodeOf(result: CheckResult, { failOn }: CheckOptions): Exit {
   if (hasFailed(result)) return EXIT.failed;
   if (result.findings.some(({ severity }) => severity === 'error' || failOn !== 'error')) return EXIT.found;
   const isUndecided =

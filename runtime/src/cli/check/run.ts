@@ -4,94 +4,89 @@ import { mayContainLock } from 'eslint-plugin-lockproof/gate';
 import type { FileSummary } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
 import { Problem } from '../command.js';
-import { ancestorsOf, findRepository, relativePath } from '../paths.js';
-import { findModel, type Model } from '../plugin.js';
-import type { Texts } from '../texts/index.js';
+import { ancestorsOf, relativePath } from '../paths.js';
+import type { Model } from '../plugin.js';
 import { Analyzer, type AnalyzerSetup, type FileReport } from './analyzer.js';
 import { applyBaseline, findConfiguredBaseline, writeBaseline } from './baseline.js';
 import type { SourceFile } from './discover.js';
 import { listSettingMistakes, readEslintConfigs } from './eslint-config.js';
-import { createFixPlan, writeReplacements } from './fix-plan.js';
-import { Fixer } from './fixer.js';
+import { writeReplacements } from './fix-plan.js';
+import { fixInMemory } from './fixer.js';
 import type { CheckOptions } from './options.js';
-import { analyzeFiles, type Pool } from './pool.js';
+import { analyzeFiles } from './pool.js';
 import { Progress, type Session } from './progress.js';
 import { findDependents, findOutsideFindings, isHidden, suppressLeftOut } from './related.js';
 import { countUnrenewed } from './renewal.js';
-import { findingId, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
+import { findingId, listCalls, type CheckResult, type FileOutcome, type ReportedFinding } from './result.js';
 import { byPath, selectFiles, type Selection } from './select.js';
 import { planShownFixes } from './shown-fixes.js';
 
-/** A finished run, with everything that the output formats need. */
-export interface Run extends Session {
+export interface CheckContext extends Session {
   readonly model: Model;
   readonly options: CheckOptions;
+}
+
+/** What the stages share once the configuration has been read. */
+export interface RunContext extends CheckContext {
   readonly analyzer: Analyzer;
+  readonly progress: Progress;
+}
+
+/** A finished run, with everything that the output formats need. */
+export interface Run extends RunContext {
   readonly result: CheckResult;
   /** After `--fix`, the number of locks that do not renew their lease; otherwise 0. */
   readonly unrenewed: number;
 }
 
-export async function runCheck(model: Model, options: CheckOptions, session: Session): Promise<Run> {
-  const { terminal, texts } = session;
+export async function runCheck(check: CheckContext): Promise<Run> {
+  const { model, options, terminal, texts } = check;
   const { baseline, fix } = options;
-  assertKnownRules(model, options, texts);
+  assertKnownRules(check);
   const entries = baseline === undefined ? null : model.readBaseline(baseline);
   if (baseline !== undefined && !entries) {
-    if (options.requiresBaseline) throw new Problem(texts.check.missingBaseline(baseline));
     const partial = options.since === undefined ? options.rules && '--rule' : '--since';
-    if (partial) throw new Problem(texts.check.partialBaseline(baseline, partial));
+    const obstacle = options.requiresBaseline ? '--require-baseline' : partial;
+    if (obstacle) throw new Problem(texts.check.missingBaseline(baseline, obstacle));
   }
 
-  const progress = new Progress(session);
-  const root = findRepository(process.cwd()) ?? process.cwd();
-  const selection = selectFiles(model, root, options, texts);
+  const progress = new Progress(check);
+  const selection = selectFiles(check);
   for (const folder of selection.emptyFolders) terminal.aside(`lockproof: ${texts.check.noMatch(folder)}`);
-  const { analyzer, files, failures } = await prepareAnalyzer(model, root, selection, options, {
-    ...session,
-    progress,
-  });
+  const { analyzer, files, failures } = await prepareAnalyzer(selection, check, progress);
   for (const mistake of listSettingMistakes(analyzer.setup.configs, model, texts))
     terminal.aside(`lockproof: ${mistake}`);
   // The unread settings may forbid a fix.
   if (fix && failures[0]) throw new Problem(`${relativePath(failures[0].path)}: ${failures[0].message}`);
 
-  // Workers would not see the fixed texts.
-  const threads = fix ? { count: 1, isForced: false } : options.threads;
-  const pool = { analyzer, progress, threads, modelUrl: await findModel(texts, options) };
-  const plan = fix && createFixPlan(await fixInMemory(model, selection, options, pool), model, texts);
-  const result = {
-    ...(await analyzeSelection({ ...selection, files }, failures, pool)),
-    plan,
-    baseline: null,
-  };
+  const context = { ...check, analyzer, progress };
+  const plan = fix && (await fixInMemory(selection, context));
+  const result = { ...(await analyzeSelection({ ...selection, files }, failures, context)), plan };
 
   const accepted = options.usesConfiguredBaseline
-    ? findConfiguredBaseline(result, analyzer.project, model)
+    ? findConfiguredBaseline(result, context)
     : baseline && entries && { file: baseline, entries };
-  const fresh = accepted ? applyBaseline(result, accepted, { model, options, texts }) : result;
+  const fresh = accepted ? applyBaseline(result, accepted, context) : result;
   // A mistyped path would leave an incomplete baseline that later runs never replace.
   const writesBaseline = baseline && !entries && result.unmatched.length === 0;
-  const shown = writesBaseline ? fresh : await planShownFixes(fresh, model, pool);
+  const shown = writesBaseline ? fresh : await planShownFixes(fresh, context);
   await progress.throwIfStopped();
   if (plan && fix === 'write') writeReplacements([...plan.sources, ...plan.manifests], texts);
   const advisesRenewal = fix === 'write' && !options.rules && !terminal.json;
   const failsOnUndecided =
     options.isDefaultFailOn && analyzer.project.isRuleChosen('no-undecided-lock', process.cwd());
   return {
-    ...session,
-    model,
+    ...context,
     options: failsOnUndecided ? { ...options, failOn: 'undecided' } : options,
-    analyzer,
-    unrenewed: advisesRenewal ? await countUnrenewed(result.locks, model, analyzer.setup) : 0,
+    unrenewed: advisesRenewal ? await countUnrenewed(result.locks, context) : 0,
     result: writesBaseline
       ? { ...shown, findings: [], baseline: writeBaseline(baseline, shown, model) }
       : shown,
   };
 }
 
-function assertKnownRules({ RULES }: Model, { rules }: CheckOptions, texts: Texts): void {
-  const unknown = rules?.find((rule) => !Object.hasOwn(RULES, rule));
+function assertKnownRules({ model: { RULES }, options, texts }: CheckContext): void {
+  const unknown = options.rules?.find((rule) => !Object.hasOwn(RULES, rule));
   if (unknown !== undefined)
     throw new Problem(texts.invalidChoice('--rule', unknown, Object.keys(RULES).sort().join(', ')));
 }
@@ -104,12 +99,11 @@ interface Prepared {
 }
 
 async function prepareAnalyzer(
-  model: Model,
-  root: string,
   selection: Selection,
-  options: CheckOptions,
-  { terminal, texts, progress }: Session & Pick<Pool, 'progress'>,
+  { model, options, terminal, texts }: CheckContext,
+  progress: Progress,
 ): Promise<Prepared> {
+  const { root } = selection;
   // A GitLab report says nothing of fixes, so it needs no more plans than the text does.
   const showsEveryFix = options.format !== 'text' || terminal.json || !!options.sarif;
   const { preset, rules, trustsProject } = options;
@@ -143,39 +137,22 @@ async function prepareAnalyzer(
     await progress.step(summaries.length, files.length, path);
     summaries.push(await project.summarize(path, { explicit }));
   }
-  const uses = (await project.locks(summaries)).flatMap((lock) => [
-    ...lock.uses,
-    ...lock.uses.flatMap(({ callStack }) => callStack),
-  ]);
+  const uses = (await project.locks(summaries)).flatMap(listCalls);
   const paths = [...new Set([...files, ...uses].map(({ path }) => path))];
   return { ...(paths.length > selection.files.length ? await configure(paths) : first), files };
-}
-
-async function fixInMemory(
-  model: Model,
-  { files, isExcluded }: Selection,
-  options: CheckOptions,
-  { analyzer, progress }: Pool,
-): Promise<Fixer> {
-  const fixer = new Fixer(analyzer, isExcluded);
-  await fixer.fixFiles(files, ['safe'], progress);
-  if (options.unsafeFixes) await fixer.fixFiles(files, ['safe', 'unsafe'], progress);
-  if (options.trustsProject) await fixer.format(model.formatChange);
-  if (options.fix === 'preview') fixer.revert();
-  return fixer;
 }
 
 async function analyzeSelection(
   selection: Selection,
   failures: readonly FileOutcome[],
-  pool: Pool,
-): Promise<Omit<CheckResult, 'baseline' | 'plan'>> {
-  const reports = await analyzeFiles(selection.files, pool);
-  const locks = (await pool.analyzer.project.locks(reports, pool.progress.request)).map((lock) =>
+  context: RunContext,
+): Promise<Omit<CheckResult, 'plan'>> {
+  const reports = await analyzeFiles(selection.files, context);
+  const locks = (await context.analyzer.project.locks(reports, context.progress.request)).map((lock) =>
     suppressLeftOut(lock, selection),
   );
   const own = reports.flatMap(({ findings }) => findings).filter((finding) => !isHidden(finding, selection));
-  const outside = await findOutsideFindings(locks, reports, pool);
+  const outside = await findOutsideFindings(locks, reports, context);
   return {
     locks,
     fragments: reports.flatMap((report) => report.locks),
@@ -185,10 +162,11 @@ async function analyzeSelection(
     outcomes: [
       ...selection.outcomes,
       ...failures,
-      ...reports.flatMap((report) => toOutcome(report, pool) ?? []),
+      ...reports.flatMap((report) => toOutcome(report, context) ?? []),
     ].sort(byPath),
     unmatched: selection.unmatched,
     isNarrowed: selection.narrowedTo !== null,
+    baseline: null,
   };
 }
 
@@ -204,7 +182,7 @@ function assignLocks(findings: readonly ReportedFinding[], locks: CheckResult['l
 }
 
 /** A named file in an unsupported language fails if it looks like it holds a lock: exit code 0 would vouch for it. */
-function toOutcome({ path, outcome }: FileReport, { analyzer }: Pool): FileOutcome | null {
+function toOutcome({ path, outcome }: FileReport, { analyzer }: RunContext): FileOutcome | null {
   if (outcome.status === 'analysed') return null;
   const isCode = outcome.reason === 'unsupported' && !/\.(?:mdx?|txt|json|ya?ml|lock)$/.test(path);
   const fails = isCode && mayContainLock(analyzer.project.read(path)?.text ?? '');

@@ -2,15 +2,16 @@
 import { join, sep } from 'node:path';
 import type { LanguageId } from 'eslint-plugin-lockproof/project';
 import { Problem } from '../command.js';
-import { ancestorsOf } from '../paths.js';
+import { ancestorsOf, findRepository } from '../paths.js';
 import type { Model } from '../plugin.js';
-import type { Texts } from '../texts/index.js';
 import { Discovery, type SourceFile } from './discover.js';
-import type { CheckOptions } from './options.js';
 import { outcomeOf, type FileOutcome } from './result.js';
+import type { CheckContext } from './run.js';
 import { listChangedPaths } from './since.js';
 
 export interface Selection {
+  /** The repository, or else the working folder. */
+  readonly root: string;
   readonly files: readonly SourceFile[];
   /** The named files, or with `--since` the changed paths, deleted ones included. Null for a run over whole folders. */
   readonly narrowedTo: readonly string[] | null;
@@ -29,11 +30,8 @@ export const byPath = (a: { path: string }, b: { path: string }): number =>
   Number(a.path > b.path) - Number(a.path < b.path);
 
 /** `--languages` chooses among Go, Java and Python; the others are always read. */
-function selectLanguages(
-  { LANGUAGES, needsFrontend }: Model,
-  { languages }: CheckOptions,
-  texts: Texts,
-): LanguageId[] {
+function selectLanguages({ model, options: { languages }, texts }: CheckContext): LanguageId[] {
+  const { LANGUAGES, needsFrontend } = model;
   const all = Object.keys(LANGUAGES) as LanguageId[];
   const unknown = languages?.find((name) => !Object.hasOwn(LANGUAGES, name));
   if (unknown !== undefined)
@@ -41,10 +39,12 @@ function selectLanguages(
   return all.filter((id) => !needsFrontend(id) || (languages?.includes(id) ?? true));
 }
 
-export function selectFiles(model: Model, root: string, options: CheckOptions, texts: Texts): Selection {
-  const languages = selectLanguages(model, options, texts);
+export function selectFiles(context: CheckContext): Selection {
+  const { model, options, texts } = context;
+  const root = findRepository(process.cwd()) ?? process.cwd();
+  const languages = selectLanguages(context);
   const isExcluded = compileExcludes(model, root, options.exclude);
-  const changed = options.since === undefined ? null : listChangedPaths(options.since, root, options, texts);
+  const changed = options.since === undefined ? null : listChangedPaths(options.since, root, context);
   const isChanged = ({ path }: { path: string }): boolean =>
     !changed ||
     ancestorsOf(path, root).some((each) => changed.has(each) || changed.has(join(each, model.CONFIG_FILE)));
@@ -67,6 +67,7 @@ export function selectFiles(model: Model, root: string, options: CheckOptions, t
   }
   const named = [...discovery.files.values()].filter(({ explicit }) => explicit).map(({ path }) => path);
   return {
+    root,
     files,
     narrowedTo: changed
       ? [...new Set([...changed, ...files.map(({ path }) => path)])]

@@ -1,7 +1,6 @@
 /** Planning a fix costs more than finding its defect, so only the fixes that the output shows are planned. */
-import type { Model } from '../plugin.js';
-import type { Pool } from './pool.js';
 import { countChecked, type CheckResult, type ReportedFinding } from './result.js';
+import type { RunContext } from './run.js';
 
 /** In a project of up to this many files, a plan is cheap, so a plain check makes them all. */
 const MAX_FILES_WITH_ALL_PLANS = 100;
@@ -11,11 +10,8 @@ const MAX_PLANNED_ENTRIES = 3;
 const MAX_FILES_WITH_PLANS = 1_000;
 
 /** Completes the findings that a baseline has left. Where the output shows one fix per defect, its findings share that. */
-export async function planShownFixes(
-  result: CheckResult,
-  model: Model,
-  { analyzer, progress }: Pool,
-): Promise<CheckResult> {
+export async function planShownFixes(result: CheckResult, context: RunContext): Promise<CheckResult> {
+  const { model, analyzer, progress } = context;
   const { findings, locks } = result;
   const { showsFixPer } = analyzer.setup;
   const files = countChecked(result);

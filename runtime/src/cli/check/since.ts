@@ -3,8 +3,7 @@ import { devNull } from 'node:os';
 import { delimiter, dirname, isAbsolute, join } from 'node:path';
 import { Problem } from '../command.js';
 import { ancestorsOf } from '../paths.js';
-import type { Trust } from '../plugin.js';
-import type { Texts } from '../texts/index.js';
+import type { CheckContext } from './run.js';
 
 type Git = (...args: string[]) => string;
 
@@ -12,12 +11,8 @@ type Git = (...args: string[]) => string;
 const STARTS_PROGRAM = /^(?:filter\..*\.(?:clean|process|required)|hook\..*\.event|core\.fsmonitor)$/s;
 
 /** Includes staged, unstaged and untracked files. A changed submodule appears as its folder. */
-export function listChangedPaths(
-  ref: string,
-  root: string,
-  { trustsProject }: Trust,
-  { check }: Texts,
-): Set<string> {
+export function listChangedPaths(ref: string, root: string, { options, texts }: CheckContext): Set<string> {
+  const { trustsProject } = options;
   // Loaded here, because most runs have no `--since`.
   const { spawnSync } = process.getBuiltinModule('node:child_process');
   const env = trustsProject ? process.env : isolateEnvironment(root);
@@ -30,7 +25,8 @@ export function listChangedPaths(
       maxBuffer: Infinity,
     });
     if (status === 0) return stdout;
-    throw new Problem(check.gitFailed(ref, error?.message ?? (stderr.trim() || check.noMergeBase)));
+    const cause = error?.message ?? (stderr.trim() || texts.check.noMergeBase);
+    throw new Problem(texts.check.gitFailed(ref, cause));
   };
   const git = trustsProject ? run : withoutPrograms(run);
   const base = git('merge-base', '--end-of-options', ref, 'HEAD').trim();

@@ -46,9 +46,9 @@ export const catalog = {
   comma: { en: ', ', zh: '，' },
   semicolon: { en: '; ', zh: '；' },
   colon: { en: ': ', zh: '：' },
-  withRule: message({
-    en: (text: string, rule: string) => `${text} (${rule})`,
-    zh: (text, rule) => `${text}（${rule}）`,
+  withNote: message({
+    en: (text: string, note: string) => `${text} (${note})`,
+    zh: (text, note) => `${text}（${note}）`,
   }),
   alsoAt: message({
     en: (places: readonly string[]) => `Also at ${places.join(', ')}`,
@@ -179,10 +179,6 @@ export const catalog = {
   }),
   atTopOfClass: { en: 'At the top of the class:', zh: '在类的开头：' },
   atTop: { en: 'At the top of the file:', zh: '在文件顶部：' },
-  stepAt: message({
-    en: (step: string, places: string) => `${step} (${places})`,
-    zh: (step, places) => `${step}（${places}）`,
-  }),
   sentence: message({ en: (clause: string) => `${clause}.`, zh: (clause) => `${clause}。` }),
   withSentence: message({
     en: (text: string, clause: string) => `${text} ${clause}.`,
@@ -218,11 +214,6 @@ export const catalog = {
   }),
 
   missingBaseline: message({
-    en: (file: string) =>
-      `the baseline ${file} does not exist. Run once without --require-baseline to create it`,
-    zh: (file) => `基线文件 ${file} 不存在。去掉 --require-baseline 运行一次即可创建`,
-  }),
-  partialBaseline: message({
     en: (file: string, flag: string) =>
       `the baseline ${file} does not exist. Run once without ${flag} to create it`,
     zh: (file, flag) => `基线文件 ${file} 不存在。去掉 ${flag} 运行一次即可创建`,

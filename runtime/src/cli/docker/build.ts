@@ -12,7 +12,7 @@ interface Stage {
   readonly workdir: string;
 }
 
-export interface Install extends Omit<Stage, 'name'> {
+export interface Install extends Stage {
   readonly line: number;
 }
 
@@ -49,12 +49,7 @@ export function listInstalls(instructions: readonly Instruction[], context: File
     } else if (instruction.kind === 'workdir')
       stage = { ...stage, workdir: resolve(stage.workdir, instruction.path) };
     else if (instruction.kind === 'copy') stage = { ...stage, files: apply(stage, [instruction]) };
-    else
-      installs.push({
-        line: instruction.line,
-        workdir: stage.workdir,
-        files: apply(stage, instruction.mounts),
-      });
+    else installs.push({ ...stage, line: instruction.line, files: apply(stage, instruction.mounts) });
   }
   return installs;
 }

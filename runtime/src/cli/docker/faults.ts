@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, isAbsolute, join, posix } from 'node:path';
 import { ancestorsOf, findRepository, readOrEmpty, relativePath } from '../paths.js';
+import { listLockFiles } from '../project.js';
 import { listInstalls, matches, type Install } from './build.js';
 import { isDockerfile, readInstructions, type Instruction } from './dockerfile.js';
 
@@ -22,18 +23,22 @@ interface Vendored {
   readonly tarball: string;
   /** Matches its name in a remedy. */
   readonly glob: string;
+  /** The manifests and lock files from which an install needs it. */
   readonly readers: readonly string[];
 }
 
 /**
  * @param root the folder in which the dependencies are installed
- * @param readers the manifests and lock files from which an install needs the tarballs
+ * @param manifests those that depend on the tarballs
  */
 export async function findDockerFaults(
   root: string,
   tarballs: readonly string[],
-  readers: readonly string[],
+  manifests: readonly string[],
 ): Promise<DockerFault[]> {
+  const lockFiles = manifests.flatMap(listLockFiles).filter(existsSync);
+  // An install at the root of a workspace covers all of its packages.
+  const readers = [...manifests, join(root, 'package.json'), ...lockFiles];
   const top = findRepository(root) ?? root;
   // The pattern leaves the version open, so that the line survives an upgrade.
   const glob = tarballs.every((path) => basename(path).startsWith('lockproof-'))
@@ -115,14 +120,13 @@ function checkIgnoreFile(
     join(context, '.containerignore'),
     join(context, '.dockerignore'),
   ].find((each) => existsSync(each));
-  const lines = path
-    ? readOrEmpty(path)
-        .split('\n')
-        .map((line) => line.trim())
-    : [];
+  if (!path) return [];
+  const lines = readOrEmpty(path)
+    .split('\n')
+    .map((line) => line.trim());
   const index = lines.findLastIndex(
     (line) => !/^(?:#|$)/.test(line) && matches(line.replace(/^!/, ''), `/${source}`),
   );
-  if (!path || index < 0 || lines[index]?.startsWith('!')) return [];
+  if (index < 0 || lines[index]?.startsWith('!')) return [];
   return [{ kind: 'ignored', path, line: index + 1, remedy: `!${pattern}` }];
 }

@@ -1,6 +1,6 @@
 /** `lockproof doctor`: checks whether a Redis deployment is safe for locks. */
 import { randomBytes } from 'node:crypto';
-import { defineCommand, EXIT, Problem, type Call } from '../command.js';
+import { defineCommand, EXIT, Problem, type Output } from '../command.js';
 import { getDefaultUrl, readAddress } from '../redis/address.js';
 import { NoConnectionError } from '../redis/connection.js';
 import { Deployment, type Primary } from '../redis/deployment.js';
@@ -28,12 +28,10 @@ export const command = defineCommand(
     const key = `${values.prefix ?? 'lockproof:'}doctor:${randomBytes(6).toString('hex')}`;
     terminal.sayFirst([
       [texts.server, address.shown],
-      [texts.keys, texts.doctor.keys(key)],
+      [texts.keys, texts.keysRemoved(key)],
     ]);
     const deployment = await Deployment.open(address);
-    call.atEnd(() => {
-      deployment.close();
-    });
+    call.atEnd(deployment.close);
     const facts: NodeFact[] = [];
     for (const primary of await deployment.findPrimaries()) {
       const checked = checkPrimary(deployment, primary, key);
@@ -89,11 +87,7 @@ function toJson(fact: NodeFact, texts: Texts): object {
 const MARKS = { fine: ['green', '✓'], note: ['yellow', '!'], problem: ['red', '✗'] } as const;
 
 /** Nodes with the same result share one explanation. */
-function printFacts(
-  { terminal, texts }: Pick<Call, 'terminal' | 'texts'>,
-  facts: readonly NodeFact[],
-  showsNodes: boolean,
-): void {
+function printFacts({ terminal, texts }: Output, facts: readonly NodeFact[], showsNodes: boolean): void {
   for (const [name, label] of Object.entries(texts.doctor.names)) {
     const named = facts.filter((fact) => fact.name === name);
     for (const explanation of new Set(named.map((fact) => explain(fact, texts)))) {

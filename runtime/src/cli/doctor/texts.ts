@@ -24,10 +24,6 @@ export const catalog = {
   },
   examples: ['lockproof doctor redis://127.0.0.1:6379'],
 
-  keys: message({
-    en: (prefix: string) => `only ${prefix}…, removed at the end`,
-    zh: (prefix) => `只写入 ${prefix}…，结束时删除`,
-  }),
   names: {
     connection: { en: 'connection', zh: '连接' },
     version: { en: 'version', zh: '版本' },

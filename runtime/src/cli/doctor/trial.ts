@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ADAPTER, byCommand, type ClientAdapter } from '../../clients/adapter.js';
 import { systemClock } from '../../clock.js';
 import { createLocks } from '../../index.js';
+import { messageOf } from '../errors.js';
 import type { RedisConnection } from '../redis/connection.js';
 import { ReplyError } from '../redis/resp.js';
 
@@ -53,7 +54,7 @@ async function tryLock(
     await lease.release();
     await locks.inspect(key);
   } catch (error) {
-    if (errors.length === 0) errors.push(error instanceof Error ? error.message : String(error));
+    if (errors.length === 0) errors.push(messageOf(error));
   }
   // Throws if the connection was lost, which makes the server unchecked rather than faulty.
   for (const used of usedKeys) await connection.trySend('DEL', used);

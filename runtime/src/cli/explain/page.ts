@@ -15,21 +15,16 @@ interface Explanation {
   readonly right: string;
 }
 
-const PARTS = {
-  rule: /^# `([^`]+)`$/m,
-  description: /<!-- rule:start -->\n\n(.+)/,
-  why: /^## .+\n\n(.+)/m,
-  right: /^```\w+ right.*\n([^]*?)^```$/m,
-  fixed: /^```\w+ (?:fixed|suggested).*\n([^]*?)^```$/m,
-};
+const RIGHT_CODE = /^```\w+ right.*\n([^]*?)^```$/m;
+const FIXED_CODE = /^```\w+ (?:fixed|suggested).*\n([^]*?)^```$/m;
 
 export function parseExplanation(page: string): Explanation {
   const text = (part: RegExp): string => part.exec(page.replaceAll('\r\n', '\n'))?.[1] ?? '';
   return {
-    rule: text(PARTS.rule),
-    description: text(PARTS.description),
+    rule: text(/^# `([^`]+)`$/m),
+    description: text(/<!-- rule:start -->\n\n(.+)/),
     // Links lead to files beside the page.
-    why: text(PARTS.why).replace(/\[([^\]]+)\]\([^)]+\)/g, '$1'),
-    right: text(PARTS.right) || text(PARTS.fixed),
+    why: text(/^## .+\n\n(.+)/m).replace(/\[([^\]]+)\]\([^)]+\)/g, '$1'),
+    right: text(RIGHT_CODE) || text(FIXED_CODE),
   };
 }

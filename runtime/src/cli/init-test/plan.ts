@@ -1,6 +1,7 @@
 /** Plans the text and location of the race test. */
 import { existsSync } from 'node:fs';
-import { basename, dirname, extname, join, relative, resolve, sep } from 'node:path';
+import { basename, dirname, extname, join, resolve } from 'node:path';
+import { relativePath } from '../paths.js';
 import type { Texts } from '../texts/index.js';
 import { readProject, type Project } from './runner.js';
 import { renderTest } from './template.js';
@@ -25,16 +26,11 @@ export function planTest(
 ): PlannedTest {
   const project = readProject(dirname(module), texts);
   const path = out === undefined ? chooseTestPath(module, project) : resolve(out);
-  const from = relative(dirname(path), module).split(sep).join('/');
-  const text = renderTest({
-    runner: project.runner,
-    esm: /\.m[jt]s$/.test(path) || (project.esm && !/\.c[jt]s$/.test(path)),
-    module: from.startsWith('../') ? from : `./${from}`,
-    args,
-    title: texts['init-test'].title,
-    comment: texts['init-test'].comment,
-  });
-  return { path, text, runner: project.runner };
+  const { runner } = project;
+  const from = relativePath(module, dirname(path));
+  const specifier = from.startsWith('../') ? from : `./${from}`;
+  const esm = /\.m[jt]s$/.test(path) || (project.esm && !/\.c[jt]s$/.test(path));
+  return { path, runner, text: renderTest({ runner, esm, module: specifier, args }, texts) };
 }
 
 function chooseTestPath(module: string, { folder, runner }: Project): string {

@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Problem } from '../command.js';
+import { parseManifest, type Manifest } from '../manifest.js';
 import type { Texts } from '../texts/index.js';
 
 type Runner = 'vitest' | 'jest' | 'node:test';
@@ -12,13 +13,6 @@ export interface Project {
   readonly runner: Runner;
   /** True if its `.js` files are ES modules. */
   readonly esm: boolean;
-}
-
-interface Manifest {
-  type?: string;
-  scripts?: Readonly<Record<string, string>>;
-  dependencies?: object;
-  devDependencies?: object;
 }
 
 /** Reads the nearest package.json; a runner may also be installed further up, in a workspace's root. */
@@ -42,8 +36,7 @@ function manifestsAbove(folder: string, texts: Texts): { folder: string; manifes
   const file = join(folder, 'package.json');
   if (!existsSync(file)) return above;
   try {
-    const manifest = JSON.parse(readFileSync(file, 'utf8').trimStart()) as Manifest | null;
-    return [{ folder, manifest: manifest ?? {} }, ...above];
+    return [{ folder, manifest: parseManifest(readFileSync(file, 'utf8')) }, ...above];
   } catch (error) {
     throw new Problem(texts['init-test'].invalidManifest(file, String(error)));
   }

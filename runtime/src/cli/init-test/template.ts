@@ -1,4 +1,5 @@
 /** The text of the test. */
+import type { Texts } from '../texts/index.js';
 import type { Project } from './runner.js';
 
 export interface TestOptions extends Pick<Project, 'runner' | 'esm'> {
@@ -6,9 +7,6 @@ export interface TestOptions extends Pick<Project, 'runner' | 'esm'> {
   readonly module: string;
   /** Values for parameters of the lock functions, by name. */
   readonly args: Readonly<Record<string, unknown>>;
-  readonly title: string;
-  /** The lines of the comment above the test. */
-  readonly comment: readonly string[];
 }
 
 /** How to run one file of tests. */
@@ -22,7 +20,8 @@ const quote = (text: string): string => (/['\\\p{Cc}]/u.test(text) ? JSON.string
 /** Escapes only what a URL would misread, so that other file names stay legible. */
 const escapeUrlPath = (path: string): string => path.replace(/[%#?\\\p{Cc}]/gu, encodeURIComponent);
 
-export function renderTest({ runner, esm, module, args, title, comment }: TestOptions): string {
+export function renderTest({ runner, esm, module, args }: TestOptions, texts: Texts): string {
+  const { title, comment } = texts['init-test'];
   // Vitest reads ES modules in every project.
   const isEsm = esm || runner === 'vitest';
   const file = isEsm

@@ -1,8 +1,8 @@
 /** `lockproof init`: configures the rules, makes the runtime a production dependency, and runs the first check. */
-import { existsSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
+import { rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Discovery } from '../check/discover.js';
-import { planManifest, writeReplacements } from '../check/fix-plan.js';
+import { planManifests, writeReplacements } from '../check/fix-plan.js';
 import { toJson } from '../check/formats/json.js';
 import { printText } from '../check/formats/text.js';
 import { readOptions } from '../check/options.js';
@@ -16,7 +16,7 @@ import { formatCommand, quote } from '../invocation.js';
 import { listTarballs, manifestFor } from '../manifest.js';
 import { relativePath } from '../paths.js';
 import { loadModel } from '../plugin.js';
-import { findInstallRoot, installingAll, listLockFiles } from '../project.js';
+import { findInstallRoot, installingAll } from '../project.js';
 import type { Replacement } from '../replace-files.js';
 import type { Texts } from '../texts/index.js';
 import { NO_CI_SETUP, setUpCi } from './ci.js';
@@ -30,7 +30,7 @@ export const command = defineCommand(FLAGS, async (call) => {
   const { texts, terminal, values } = call;
   limitArguments(call, 0);
   const model = await loadModel(texts);
-  const dependency = planDependency(texts);
+  const manifests = planManifests([resolve('package.json')], texts);
   const discovery = new Discovery(model, () => false, texts);
   discovery.add('.');
   const plan = await planConfig(model, process.cwd(), values.ci ? 'ci' : 'recommended', [
@@ -38,7 +38,7 @@ export const command = defineCommand(FLAGS, async (call) => {
   ]);
   let problem = await findObstacle(plan, texts);
   const editsConfig = problem === null && plan.after !== plan.before;
-  if (!(await confirm([...(editsConfig ? [plan] : []), ...(dependency ? [dependency] : [])], values, call))) {
+  if (!(await confirm([...(editsConfig ? [plan] : []), ...manifests], values, call))) {
     terminal.say(texts.init.cancelled);
     return EXIT.fine;
   }
@@ -52,7 +52,8 @@ export const command = defineCommand(FLAGS, async (call) => {
   if (changed && plan.eslint?.preset === 'recommended')
     terminal.say(texts.init.offerCi(formatCommand('init', '--ci')));
   terminal.say(`${problem === null ? (changed ? written : configured)(config) : unconfigured}\n`);
-  const run = await runCheck(model, readOptions([], { 'no-eslint-config': problem !== null }, texts), call);
+  const options = readOptions([], { 'no-eslint-config': problem !== null }, texts);
+  const run = await runCheck({ ...call, model, options });
   // The findings of the first check are no failure of the set-up.
   const isSetUp = problem === null && exitCodeOf(run.result, run.options) !== EXIT.failed;
   if (!terminal.json) await printText(run);
@@ -78,16 +79,12 @@ async function checkTarballs(): Promise<{ docker: DockerFault[]; ignored: string
   if (manifest === null) return none;
   const { root } = findInstallRoot(dirname(manifest));
   // An install at the root of a workspace covers all of its packages.
-  const manifests = [...new Set([manifest, join(root, 'package.json')])];
-  const tarballs = manifests.flatMap(listTarballs);
+  const tarballs = [...new Set([manifest, join(root, 'package.json')].flatMap(listTarballs))];
   if (tarballs.length === 0) return none;
-  const faults = await findDockerFaults(root, tarballs, [
-    ...manifests,
-    ...listLockFiles(manifest).filter(existsSync),
-  ]);
+  const faults = await findDockerFaults(root, tarballs, [manifest]);
   return {
     docker: faults.map((fault) => ({ ...fault, path: relativePath(fault.path) })),
-    ignored: listIgnoredByGit([...new Set(tarballs)]),
+    ignored: listIgnoredByGit(tarballs),
   };
 }
 
@@ -105,14 +102,9 @@ async function confirm(
   return answer;
 }
 
-function planDependency(texts: Texts): Replacement | null {
-  const manifest = manifestFor(resolve('package.json'));
-  return manifest === null ? null : planManifest(manifest, texts);
-}
-
 /** Plans again, because `package.json` may also hold the ESLint configuration. Returns the command that updates the lock file. */
 function writeDependency({ terminal, texts }: Session): string | null {
-  const manifest = planDependency(texts);
+  const [manifest] = planManifests([resolve('package.json')], texts);
   if (!manifest) return null;
   writeReplacements([manifest], texts);
   const install = installingAll(dirname(manifest.path));
@@ -126,11 +118,10 @@ async function findObstacle(
   texts: Texts,
 ): Promise<string | null> {
   if (!eslint || before === null) return null;
+  const file = relativePath(path);
   const error = await findLoadError(eslint.kind, texts);
-  if (error !== null) return texts.init.broken(relativePath(path), error);
-  return after === null
-    ? texts.init.byHand[eslint.kind](relativePath(path), eslint.plugin, eslint.preset)
-    : null;
+  if (error !== null) return texts.init.broken(file, error);
+  return after === null ? texts.init.byHand[eslint.kind](file, eslint.plugin, eslint.preset) : null;
 }
 
 /** If ESLint rejects the new configuration, restores the old one and returns the reason. */

@@ -1,6 +1,6 @@
 /** Text edits, and their preview. */
 import type { Edit } from 'eslint-plugin-lockproof/project';
-import { linesOf, runsBetween } from '../lines.js';
+import { hunksBetween } from '../lines.js';
 import { relativePath } from '../paths.js';
 import type { Terminal } from '../terminal.js';
 
@@ -21,10 +21,9 @@ export const apply = (text: string, edits: readonly Edit[]): string =>
 
 /** The removed lines with `-`, and the added ones with `+`. */
 export function listChangedLines(before: string, after: string): string[] {
-  const [oldLines, newLines] = [linesOf(before), linesOf(after)];
-  return runsBetween(oldLines, newLines).flatMap((run) => [
-    ...oldLines.slice(...run.before).map((line) => `- ${line}`.trimEnd()),
-    ...newLines.slice(...run.after).map((line) => `+ ${line}`.trimEnd()),
+  return hunksBetween(before, after).flatMap((hunk) => [
+    ...hunk.removed.map((line) => `- ${line}`.trimEnd()),
+    ...hunk.added.map((line) => `+ ${line}`.trimEnd()),
   ]);
 }
 

@@ -27,7 +27,8 @@ export function planJobs(folder: string): TextChange[] {
   if (!existsSync(join(findInstallRoot(folder).root, 'package.json'))) return [];
   // The remote decides only for a repository that has no CI yet.
   const remotes = existing.length > 0 || existsSync(gitlab) ? '' : readOrEmpty(join(root, '.git/config'));
-  const job = describeJob(folder, root);
+  const { install, run } = COMMANDS[managerOf(folder)] ?? NPM;
+  const job = { install, check: `${run} lockproof check`, folder: relativePath(folder, root) };
   return [
     ...(existing.length > 0 || /url = .*github/.test(remotes)
       ? planWorkflow(join(workflows, 'lockproof.yml'), job)
@@ -41,11 +42,6 @@ interface Job {
   readonly check: string;
   /** From the root of the repository; empty for the root itself. */
   readonly folder: string;
-}
-
-function describeJob(folder: string, root: string): Job {
-  const { install, run } = COMMANDS[managerOf(folder)] ?? NPM;
-  return { install, check: `${run} lockproof check`, folder: relativePath(folder, root) };
 }
 
 function planWorkflow(path: string, { install, check, folder }: Job): TextChange[] {

@@ -1,6 +1,7 @@
 /** Chooses the configuration file that `init` writes, and computes its new text. */
 import { existsSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { tryOrNull } from '../errors.js';
 import { createEslint, findEslintConfig, readsEslintrc, type ConfigKind } from '../eslint.js';
 import { ancestorsOf, findRepository, readOrEmpty } from '../paths.js';
 import { PLUGIN, type Model } from '../plugin.js';
@@ -50,10 +51,11 @@ export async function planConfig(
   if (plugin === undefined || !usesEslint) return planOwnConfig(join(folder, model.CONFIG_FILE));
   const parse = (path: string, text: string): Node[] => model.parse(path, text).body as unknown as Node[];
 
+  const eslint = { kind: 'flat', plugin, preset } as const;
   const flat = find('flat');
   if (flat) {
     const missing = (await skipsTypeScript(folder, sources)) ? ['typescript'] : [];
-    return planEdit(flat, { kind: 'flat', plugin, preset }, (text) => {
+    return planEdit(flat, eslint, (text) => {
       const add = (names: string[]): Edit[] | null => addToFlat(text, parse(flat, text), plugin, ...names);
       if (!text.includes(plugin)) return add([...missing, preset]);
       const switched = switchPreset(text, preset);
@@ -69,13 +71,7 @@ export async function planConfig(
         : editEslintrc(eslintrc, text, preset, (code) => parse('eslintrc.cjs', code)),
     );
   }
-  const after = newConfig(plugin, preset);
-  return {
-    path: join(folder, 'eslint.config.mjs'),
-    eslint: { kind: 'flat', plugin, preset },
-    before: null,
-    after,
-  };
+  return { path: join(folder, 'eslint.config.mjs'), eslint, before: null, after: newConfig(plugin, preset) };
 }
 
 /** True if the project has TypeScript, and ESLint lints none of it although it would with `configs.typescript`. */
@@ -116,13 +112,10 @@ function planEdit(
 ): ConfigPlan {
   const before = readFileSync(path, 'utf8');
   const newline = before.includes('\r\n') ? '\r\n' : '\n';
-  try {
-    const edits = edit(before)?.map(({ range, text }) => ({ range, text: text.replace(/\r?\n/g, newline) }));
-    return { path, eslint, before, after: edits ? apply(before, edits) : null };
-  } catch {
-    // The file does not parse as JavaScript, as with YAML.
-    return { path, eslint, before, after: null };
-  }
+  // The edit throws if the file does not parse as JavaScript, as with YAML.
+  const edits = tryOrNull(() => edit(before));
+  const converted = edits?.map(({ range, text }) => ({ range, text: text.replace(/\r?\n/g, newline) }));
+  return { path, eslint, before, after: converted ? apply(before, converted) : null };
 }
 
 function editEslintrc(

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LockFunctions } from '../../testing/prove.js';
 import { Problem } from '../command.js';
+import { messageOf } from '../errors.js';
 import type { Texts } from '../texts/index.js';
 import { bindAcquire, bindFunctions, isRefusal, bindSection, type SharedArguments } from './calls.js';
 import { listDoubtfulParameters, formatSignatures, type Found } from './functions.js';
@@ -39,7 +40,7 @@ export async function calibrate(
   const isTaken = async (): Promise<boolean> => (await keys.find(name)).length > 0;
   const asked = acquireWhenReady(() => acquireOnce(found, given, name), isTaken);
   const { first, calledAt } = await withTimeout(TIMEOUT_MS, asked).catch((error: unknown) => {
-    throw new Problem(prove.refused(error instanceof Error ? error.message : String(error)));
+    throw new Problem(prove.refused(messageOf(error)));
   });
   const seen = await probe(keys, name, calledAt, given.ttlMs);
   if (!seen) {
@@ -68,8 +69,7 @@ export async function calibrate(
 
 /** True if an argument of the release was guessed or passed by the user. */
 const isGuessed = (found: Found, { args }: SharedArguments): boolean =>
-  found.kind === 'functions' &&
-  (found.release?.parameters.some(({ name, guessed }) => guessed || Object.hasOwn(args, name)) ?? false);
+  found.release?.parameters.some(({ name, guessed }) => guessed || Object.hasOwn(args, name)) ?? false;
 
 interface FirstAcquire {
   /** Returns null if there is no way to release. */
@@ -98,30 +98,18 @@ async function acquireWhenReady(
 }
 
 async function acquireOnce(found: Found, given: SharedArguments, name: string): Promise<FirstAcquire> {
-  if (found.kind === 'section') {
+  if (found.isSection) {
     const lock = bindSection(found, given);
     const handle = await lock.acquire(name);
     return { lockWith: () => lock, handle, refused: !handle };
   }
   const handle = await bindAcquire(found, given)(name);
-  const { result } = handle;
-  return {
-    lockWith: (ttlMs) => bindFunctions(found, given, result, ttlMs),
-    handle,
-    refused: isRefusal(result),
-  };
+  const lockWith = (ttlMs: number) => bindFunctions(found, given, handle.result, ttlMs);
+  return { lockWith, handle, refused: isRefusal(handle.result) };
 }
 
-async function withTimeout<T>(ms: number, result: Promise<T>): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_resolve, reject) => {
-    timer = setTimeout(() => {
-      reject(new Error(`no result within ${ms / 1_000} s`));
-    }, ms);
-  });
-  try {
-    return await Promise.race([result, late]);
-  } finally {
-    clearTimeout(timer);
-  }
+/** The timer need not be cleared, because the process exits when the command ends. */
+function withTimeout<T>(ms: number, result: Promise<T>): Promise<T> {
+  const timeout = sleep(ms).then(() => Promise.reject(new Error(`no result within ${ms / 1_000} s`)));
+  return Promise.race([result, timeout]);
 }

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import type { LockFunctions } from '../../testing/prove.js';
 import { functionsOfSection, type Entered } from '../../testing/sections.js';
-import type { Call, FoundFunctions, FoundSection, Owner } from './functions.js';
+import type { AnyFunction, Call, Found, Owner } from './functions.js';
 import { flatten, type Parameter, type Role } from './parameters.js';
 
 /** The arguments that all calls share. */
@@ -21,7 +21,7 @@ export interface Acquisition {
 }
 
 type Values = Partial<Record<Role, unknown>>;
-type AnyFunction = (...args: unknown[]) => unknown;
+type Operation = (key: string, held: Acquisition) => unknown;
 
 function argumentsFor(parameters: readonly Parameter[], given: SharedArguments, values: Values): unknown[] {
   const { client, ttlMs, args } = given;
@@ -62,26 +62,20 @@ function ownerOf({ object, constructed }: Owner, given: SharedArguments): (key: 
 }
 
 /** Calls the acquire once, without interpreting its result. */
-export function bindAcquire(
-  { owner: where, acquire }: FoundFunctions,
-  given: SharedArguments,
-): (key: string) => Promise<Acquisition> {
-  const ownerFor = ownerOf(where, given);
+export function bindAcquire(found: Found, given: SharedArguments): (key: string) => Promise<Acquisition> {
+  const ownerFor = ownerOf(found.owner, given);
   return async (key) => {
     const token = randomUUID();
     const owner = ownerFor(key);
-    return { owner, token, result: await call(owner, acquire, given, { key, token }) };
+    return { owner, token, result: await call(owner, found.acquire, given, { key, token }) };
   };
 }
 
 /** The section of a module as `proveLock` takes it. */
-export function bindSection(
-  { owner, section }: FoundSection,
-  given: SharedArguments,
-): LockFunctions<Entered> {
+export function bindSection({ owner, acquire }: Found, given: SharedArguments): LockFunctions<Entered> {
   const ownerFor = ownerOf(owner, given);
   return functionsOfSection(async (key, work) => {
-    await call(ownerFor(key), section, given, { key, work, token: randomUUID() });
+    await call(ownerFor(key), acquire, given, { key, work, token: randomUUID() });
   });
 }
 
@@ -93,17 +87,14 @@ export function bindSection(
  * @returns null if there is no way to release
  */
 export function bindFunctions(
-  found: FoundFunctions,
+  found: Found,
   given: SharedArguments,
   taken: unknown,
   ttlMs: number,
 ): LockFunctions<Acquisition> | null {
   const acquire = bindAcquire(found, given);
   const ownToken = flatten(found.acquire.parameters).some(({ role }) => role === 'token');
-  const act = (
-    named: Call | null,
-    own: readonly string[],
-  ): ((key: string, held: Acquisition) => unknown) | null => {
+  const act = (named: Call | null, own: readonly string[]): Operation | null => {
     if (named)
       return (key, held) =>
         call(held.owner, named, { ...given, ttlMs }, { key, ...identityOf(held, key, ownToken) });
@@ -122,16 +113,13 @@ export function bindFunctions(
       const held = await acquire(key);
       return isRefusal(held.result) && held.result !== taken ? null : held;
     },
-    release: (key, held) => callAsync(() => release(key, held)),
-    ...(renew && { renew: (key: string, held: Acquisition) => callAsync(() => renew(key, held)) }),
+    release: async (key, held) => await release(key, held),
+    ...(renew && { renew: async (key: string, held: Acquisition) => await renew(key, held) }),
   };
 }
 
-/** Turns a synchronous result or exception into a promise. */
-const callAsync = (act: () => unknown): Promise<unknown> => Promise.resolve().then(act);
-
 /** An acquire may return its release function. */
-const bindReturnedRelease = (taken: unknown): ((key: string, held: Acquisition) => unknown) | null =>
+const bindReturnedRelease = (taken: unknown): Operation | null =>
   typeof taken === 'function' ? (_key, { result }) => (result as AnyFunction)() : null;
 
 /** Identifies the lease to a release: by the token passed to the acquire, or by the acquire's result. */

@@ -1,4 +1,5 @@
 /** A client of the user's own library, for functions that take one. */
+import type { EventEmitter } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { Problem } from '../command.js';
 import { findPackage, installing } from '../project.js';
@@ -10,14 +11,11 @@ interface Ioredis {
   Cluster: new (nodes: object[], options: object) => object;
 }
 
+type Connectable = EventEmitter & { connect(): Promise<unknown> };
+
 interface NodeRedis {
   createClient: (options: object) => Connectable;
   createCluster: (options: object) => Connectable;
-}
-
-interface Connectable {
-  on(event: 'error', listener: () => void): unknown;
-  connect(): Promise<unknown>;
 }
 
 type Connect = (library: object, server: Server) => Promise<object>;

@@ -1,5 +1,4 @@
 /** `lockproof prove`: the timelines against the user's own lock functions. */
-import { randomBytes } from 'node:crypto';
 import { subscribe } from 'node:diagnostics_channel';
 import { resolve } from 'node:path';
 import { checkTtl } from '../../arguments.js';
@@ -8,6 +7,7 @@ import { proveLock, type TimelineProof } from '../../testing/prove.js';
 import { lateReleaseTimeline, timelines, type Timeline } from '../../testing/timelines.js';
 import { ARG, readArgs } from '../args.js';
 import { defineCommand, EXIT, Problem } from '../command.js';
+import { tryOrNull } from '../errors.js';
 import type { Texts } from '../texts/index.js';
 import { connectClient } from './client.js';
 import { findLock, takesClient } from './functions.js';
@@ -32,22 +32,23 @@ export const command = defineCommand(
     const [module] = paths;
     if (module === undefined || paths.length > 1) throw new Problem(texts.notOneFile('MODULE'));
     const chosen = selectTimelines(values.only, texts);
-    const ttlMs = readTtl(values.ttl, texts);
+    const ttlMs = tryOrNull(() => checkTtl(Number(values.ttl ?? 500)));
+    if (ttlMs === null) throw new Problem(texts.prove.wrongTtl);
     const args = readArgs(values.arg, texts);
-    const prefix = `lockproof:prove:${randomBytes(3).toString('hex')}:`;
-    const target = await openTarget(call, { redis: values.redis, memory: values.memory ?? false, prefix });
+    const target = await openTarget(call, values);
+    const { keys: observer, memory, server, gate, prefix } = target;
 
     exportAddress(target);
     const uncaught = collectUncaught();
     const found = findLock(await loadModule(module, texts), new Set(Object.keys(args)), texts);
-    if (target.memory && !takesClient(found)) throw new Problem(texts.prove.memoryNeedsClient);
-    printHeader(call, { module, found, target, prefix });
-    const client = takesClient(found) ? await createClient(target, module, texts) : null;
+    if (memory && !takesClient(found)) throw new Problem(texts.prove.memoryNeedsClient);
+    printHeader(call, module, found, target);
+    const client =
+      server && takesClient(found) ? await connectClient(resolve(module), server, texts) : memory?.client;
     const subject = await calibrate(found, { client, ttlMs, args }, target, `${prefix}first`, texts);
     const early = subject.ttlMs !== null && subject.ttlMs > MAX_PAUSE_MS;
     if (early) terminal.say(`${texts.prove.early(subject.ttlMs)}\n`);
 
-    const { keys: observer, memory, gate } = target;
     const options = {
       observer,
       gate,
@@ -55,7 +56,7 @@ export const command = defineCommand(
       early,
       ttlMs: subject.ttlMs ?? ttlMs,
       redisKey: subject.redisKey,
-      ...(memory && { clock: memory.clock }),
+      clock: memory?.clock,
     };
     const proofs: TimelineProof[] = [];
     for (const [index, timeline] of chosen.entries()) {
@@ -81,16 +82,6 @@ function selectTimelines(name: string | undefined, { prove }: Texts): readonly T
   throw new Problem(prove.noTimeline(name, timelines.map((timeline) => timeline.name).join(', ')));
 }
 
-function readTtl(text: string | undefined, { prove }: Texts): number {
-  const ttlMs = Number(text ?? 500);
-  try {
-    checkTtl(ttlMs);
-    return ttlMs;
-  } catch {
-    throw new Problem(prove.wrongTtl);
-  }
-}
-
 /** For modules that open their own connection. */
 function exportAddress({ server }: Target): void {
   if (!server) return;
@@ -107,9 +98,4 @@ function collectUncaught(): unknown[] {
   // The timelines lose locks on purpose; a subscriber suppresses the runtime's warning.
   subscribe(LOST_CHANNEL, () => undefined);
   return uncaught;
-}
-
-async function createClient({ server, memory }: Target, module: string, texts: Texts): Promise<unknown> {
-  if (memory) return memory.client;
-  return server && connectClient(resolve(module), server, texts);
 }

@@ -1,10 +1,12 @@
 /** Finds the exports that acquire, release and renew a lock, by their names. */
 import { LOCK_API_NAMES } from 'lockproof-engine/vocabulary';
 import { Problem } from '../command.js';
+import { tryOrNull } from '../errors.js';
 import type { Texts } from '../texts/index.js';
 import { flatten, readParameters, type FunctionRole, type Parameter } from './parameters.js';
 
-type AnyFunction = (...args: unknown[]) => unknown;
+export type AnyFunction = (...args: unknown[]) => unknown;
+type Act = Exclude<FunctionRole, 'constructor'>;
 
 /** A function of the module, with the roles of its parameters. */
 export interface Call {
@@ -21,24 +23,15 @@ export interface Owner {
   readonly constructed: readonly Parameter[] | null;
 }
 
-/** Separate acquire and release functions. */
-export interface FoundFunctions {
-  readonly kind: 'functions';
+export interface Found {
   readonly owner: Owner;
   readonly acquire: Call;
-  /** Null if the acquire returns a handle that releases. */
+  /** True if `acquire` also runs a callback and releases. */
+  readonly isSection: boolean;
+  /** Null for a section, and if the acquire returns a handle that releases. */
   readonly release: Call | null;
   readonly renew: Call | null;
 }
-
-/** A function that acquires, runs a callback and releases. */
-export interface FoundSection {
-  readonly kind: 'section';
-  readonly owner: Owner;
-  readonly section: Call;
-}
-
-export type Found = FoundFunctions | FoundSection;
 
 /**
  * @param given names of parameters that the user has values for
@@ -57,7 +50,7 @@ export function findLock(module: object, given: ReadonlySet<string>, texts: Text
 
 function pickLock(module: object, given: ReadonlySet<string>, texts: Texts): Found {
   for (const owner of ownersIn(module, given)) {
-    const pick = (act: Exclude<FunctionRole, 'constructor'>, before?: readonly Parameter[]): Call | null => {
+    const pick = (act: Act, before?: readonly Parameter[]): Call | null => {
       const picked = pickCall(owner.object, act, texts);
       return picked && { name: picked.name, parameters: readParameters(picked.fn, act, given, before) };
     };
@@ -65,18 +58,16 @@ function pickLock(module: object, given: ReadonlySet<string>, texts: Texts): Fou
     if (acquire) {
       const { parameters } = acquire;
       const [release, renew] = [pick('release', parameters), pick('renew', parameters)];
-      return { kind: 'functions', owner, acquire, release, renew };
+      return { owner, acquire, isSection: false, release, renew };
     }
     const section = pick('section');
-    if (section) return { kind: 'section', owner, section };
+    if (section) return { owner, acquire: section, isSection: true, release: null, renew: null };
   }
   throw new Problem(texts.prove.noFunctions(namesIn(module).join(', ')));
 }
 
-const callsOf = (found: Found): Call[] =>
-  (found.kind === 'section' ? [found.section] : [found.acquire, found.release, found.renew]).filter(
-    (call) => call !== null,
-  );
+const callsOf = ({ acquire, release, renew }: Found): Call[] =>
+  [acquire, release, renew].filter((call) => call !== null);
 
 /** The parameters of all functions and of the constructor. */
 const parametersOf = (found: Found): Parameter[] =>
@@ -125,11 +116,7 @@ const isClass = (value: unknown): value is AnyFunction =>
 
 const isClient = (object: object): boolean => 'get' in object && 'set' in object && 'del' in object;
 
-function pickCall(
-  object: object,
-  act: Exclude<FunctionRole, 'constructor'>,
-  texts: Texts,
-): { name: string; fn: AnyFunction } | null {
+function pickCall(object: object, act: Act, texts: Texts): { name: string; fn: AnyFunction } | null {
   const { exact, like } = LOCK_API_NAMES[act];
   const names = namesIn(object);
   const fitting = names.filter((name) => like.test(nameOf(object, name)));
@@ -157,11 +144,7 @@ function nameOf(object: object, name: string): string {
 }
 
 function functionOf(object: object, name: string): AnyFunction | undefined {
-  try {
-    const value = (object as Record<string, unknown>)[name];
-    return typeof value === 'function' && !isClass(value) ? (value as AnyFunction) : undefined;
-  } catch {
-    // A getter of a class that needs an instance.
-    return undefined;
-  }
+  // A getter of a class throws if it needs an instance.
+  const value = tryOrNull(() => (object as Record<string, unknown>)[name]);
+  return typeof value === 'function' && !isClass(value) ? (value as AnyFunction) : undefined;
 }

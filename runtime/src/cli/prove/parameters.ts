@@ -1,5 +1,5 @@
 /** Infers the role of each parameter of a lock function from its name. This is a heuristic. */
-import { readSignature } from './signature.js';
+import { readSignature, type Declared, type Fn } from './signature.js';
 
 /** What a lock function may be given. */
 export type Role =
@@ -53,8 +53,6 @@ const POSITIONAL_ROLES = {
 
 export type FunctionRole = keyof typeof POSITIONAL_ROLES;
 
-type Fn = (...args: never) => unknown;
-
 /**
  * Infers the role of each parameter.
  *
@@ -78,22 +76,17 @@ export function readParameters(
   const known = flatten(signature).map(({ name }) => (given.has(name) ? undefined : roleOf(name)));
   const left: Role[] = POSITIONAL_ROLES[act].filter((role) => !known.includes(role));
 
-  const read = (part: (typeof signature)[number], isProperty: boolean): Parameter => {
-    const { name, optional } = part;
-    const properties = part.properties?.map((each) => read(each, true)) ?? null;
-    const parameter = (role: Parameter['role'], guessed = false): Parameter => ({
-      name,
-      role,
-      guessed,
-      properties,
-    });
-    if (properties || given.has(name)) return parameter('left out');
+  const read = ({ name, optional, properties }: Declared, isProperty: boolean): Parameter => {
+    const inner = properties?.map((each) => read(each, true)) ?? null;
+    const leftOut = { name, role: 'left out', guessed: false, properties: inner } as const;
+    if (properties || given.has(name)) return leftOut;
     const role = roleOf(name);
-    if (role) return parameter(role);
-    if (optional || LEFT_OUT.test(name)) return parameter('left out');
+    if (role) return { ...leftOut, role };
+    if (optional || LEFT_OUT.test(name)) return leftOut;
     const guess = left.shift();
+    if (guess) return { ...leftOut, role: guess, guessed: true };
     // Properties are usually optional.
-    return guess ? parameter(guess, true) : parameter(isProperty ? 'left out' : 'unknown');
+    return isProperty ? leftOut : { ...leftOut, role: 'unknown' };
   };
   return signature.map((part) => read(part, false));
 }

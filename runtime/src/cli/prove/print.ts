@@ -1,30 +1,22 @@
 /** A proof as text, and as one JSON object. */
 import { drawTimeline } from '../../testing/draw.js';
 import type { TimelineProof } from '../../testing/prove.js';
-import type { Call } from '../command.js';
+import type { Output } from '../command.js';
+import { messageOf } from '../errors.js';
 import { formatCommand } from '../invocation.js';
 import type { Texts } from '../texts/index.js';
 import { findCause } from './cause.js';
 import { formatSignatures, type Found } from './functions.js';
 import type { Target } from './target.js';
 
-type Output = Pick<Call, 'terminal' | 'texts'>;
-
-interface Start {
-  module: string;
-  found: Found;
-  target: Target;
-  prefix: string;
-}
-
 /** Prints the functions, the server and the keys that the run uses. */
-export function printHeader({ terminal, texts }: Output, { module, found, target, prefix }: Start): void {
-  const { where, started } = target;
+export function printHeader({ terminal, texts }: Output, module: string, found: Found, target: Target): void {
+  const { where, started, prefix } = target;
   const server = where !== null && started ? texts.prove.started(where) : where;
   terminal.sayFirst([
     [texts.prove.functions, `${formatSignatures(found)}  ${terminal.styled('dim', module)}`],
     [texts.server, server ?? texts.prove.inMemory],
-    [texts.keys, texts.prove.keysRemoved(prefix)],
+    [texts.keys, texts.keysRemoved(prefix)],
   ]);
 }
 
@@ -63,8 +55,6 @@ function brokenBy({ report }: Broken, { faults }: Texts['prove']): { number: num
 /** The distinct messages of the errors that the functions threw. */
 const messagesOf = ({ errors }: Broken): string[] => [...new Set(errors.map(messageOf))];
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
 export interface Result {
   module: string;
   /** The address of the server, without a password; null in memory. */
@@ -84,12 +74,9 @@ export function findUnproven(proofs: readonly TimelineProof[]): string[] {
     .map(({ timeline }) => timeline.name);
 }
 
-export function printSummary(
-  { terminal, texts: { prove } }: Output,
-  { proofs, uncaught }: Pick<Result, 'proofs' | 'uncaught'>,
-): void {
+export function printSummary({ terminal, texts: { prove } }: Output, { proofs, uncaught }: Result): void {
   for (const error of new Set(uncaught.map(messageOf))) {
-    terminal.say(`${terminal.styled('yellow', '!')} ${prove.uncaught(error)}`);
+    terminal.warn(prove.uncaught(error));
   }
   const broken = proofs.filter(({ verdict }) => verdict === 'broken').length;
   const held = proofs.filter(({ verdict }) => verdict === 'held').length;

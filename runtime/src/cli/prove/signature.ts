@@ -1,9 +1,10 @@
 /** Reads the parameters of a user's function from its source. */
 import { parseExpressionAt, type AssignmentProperty, type Expression, type Pattern } from 'acorn';
+import { tryOrNull } from '../errors.js';
 
-type Fn = (...args: never) => unknown;
+export type Fn = (...args: never) => unknown;
 
-interface Declared {
+export interface Declared {
   /** Without leading underscores. A parameter without a name gets its position, starting at 1. */
   readonly name: string;
   readonly optional: boolean;
@@ -28,18 +29,14 @@ export function readSignature(fn: Fn): Declared[] {
 }
 
 /** The function is parsed outside its module and class, so `import.meta`, `super` and private names must be tolerated. */
-function tryParse(source: string): Expression | null {
-  try {
-    return parseExpressionAt(source, 0, {
-      ecmaVersion: 'latest',
-      allowImportExportEverywhere: true,
-      allowSuperOutsideMethod: true,
-      checkPrivateFields: false,
-    });
-  } catch {
-    return null;
-  }
-}
+const LENIENT = {
+  ecmaVersion: 'latest',
+  allowImportExportEverywhere: true,
+  allowSuperOutsideMethod: true,
+  checkPrivateFields: false,
+} as const;
+
+const tryParse = (code: string): Expression | null => tryOrNull(() => parseExpressionAt(code, 0, LENIENT));
 
 function findParameters(node: Expression): Pattern[] | undefined {
   if (node.type === 'ObjectExpression') {

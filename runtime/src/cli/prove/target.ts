@@ -1,4 +1,5 @@
 /** The Redis that a lock is proven on: the user's, one that is started for it, or one in memory. */
+import { randomBytes } from 'node:crypto';
 import { startFaultProxy } from '../../testing/fault-proxy.js';
 import { InMemoryRedis } from '../../testing/memory/index.js';
 import type { VirtualClock } from '../../testing/memory/virtual-clock.js';
@@ -10,14 +11,7 @@ import { Keyspace } from '../redis/keyspace.js';
 import { gateMethods, gateSockets, ReplyGate } from './reply-gate.js';
 
 /** Inspects keys independently of the functions under test. */
-export interface Keys {
-  get(key: string): Promise<unknown>;
-  pttl(key: string): Promise<number>;
-  pexpire(key: string, ms: number): Promise<unknown>;
-  /** All keys whose name contains a text. */
-  find(text: string): Promise<string[]>;
-  remove(keys: readonly string[]): Promise<void>;
-}
+export type Keys = Pick<Keyspace, 'find' | 'get' | 'pexpire' | 'pttl'>;
 
 /** What the functions under test connect to. */
 export interface Server extends Address {
@@ -29,6 +23,8 @@ export interface Target {
   readonly where: string | null;
   /** True if the server was started for this run and has no other users. */
   readonly started: boolean;
+  /** All keys with it in their names are removed at the end. */
+  readonly prefix: string;
   readonly keys: Keys;
   readonly gate: ReplyGate;
   /** Null: in memory. */
@@ -36,31 +32,23 @@ export interface Target {
   readonly memory: { readonly client: object; readonly clock: VirtualClock } | null;
 }
 
-interface TargetOptions {
-  redis: string | undefined;
-  memory: boolean;
-  /** All keys with it in their names are removed at the end. */
-  prefix: string;
-}
-
 /** @throws Problem if there is no server; NoConnectionError or ReplyError if it cannot be used */
 export async function openTarget(
   { texts, atEnd }: Pick<Call, 'texts' | 'atEnd'>,
-  { redis, memory, prefix }: TargetOptions,
+  { redis, memory }: { readonly redis?: string | undefined; readonly memory?: boolean | undefined },
 ): Promise<Target> {
-  if (memory) return openInMemory();
+  const prefix = `lockproof:prove:${randomBytes(3).toString('hex')}:`;
+  const gate = new ReplyGate();
+  if (memory) return { ...openInMemory(gate), where: null, started: true, prefix, gate, server: null };
   const started = redis === undefined;
   const address = readAddress(redis ?? (await startServer({ texts, atEnd })));
   if (!address) throw new Problem(texts.noAddress('--redis'));
   const deployment = await Deployment.open(address);
-  atEnd(() => {
-    deployment.close();
-  });
+  atEnd(deployment.close);
   const primaries = (await deployment.findPrimaries()).map((primary) => primary.address);
   if (deployment.mode === 'sentinel')
     throw new Problem(texts.prove.sentinel(primaries.map(({ shown }) => shown)));
   const keys = new Keyspace(deployment);
-  const gate = new ReplyGate();
   const ports = primaries.map(({ socket, port }) => (socket === null ? port : undefined));
   atEnd(gateSockets(gate, ports));
   atEnd(async () => {
@@ -71,7 +59,8 @@ export async function openTarget(
   const cluster = deployment.mode === 'cluster';
   const reachedAt =
     cluster || address.tls || address.socket !== null ? address : await startRelay(address, atEnd);
-  return { where: address.shown, started, keys, gate, server: { ...reachedAt, cluster }, memory: null };
+  const server = { ...reachedAt, cluster };
+  return { where: address.shown, started, prefix, keys, gate, server, memory: null };
 }
 
 /** @returns its URL */
@@ -90,22 +79,13 @@ async function startRelay(address: Address, atEnd: Call['atEnd']): Promise<Addre
   return withEndpoint(address, proxy.host, proxy.port);
 }
 
-function openInMemory(): Target {
+function openInMemory(gate: ReplyGate): Pick<Target, 'keys' | 'memory'> {
   const client = new InMemoryRedis();
   const keys: Keys = {
     get: (key) => client.get(key),
     pttl: (key) => client.pttl(key),
     pexpire: (key, ms) => client.pexpire(key, ms),
     find: async (text) => (await client.keys()).filter((key) => key.includes(text)),
-    remove: () => Promise.resolve(),
   };
-  const gate = new ReplyGate();
-  return {
-    where: null,
-    started: true,
-    keys,
-    gate,
-    server: null,
-    memory: { client: gateMethods(gate, client), clock: client.clock },
-  };
+  return { keys, memory: { client: gateMethods(gate, client), clock: client.clock } };
 }

@@ -148,10 +148,6 @@ export const catalog = {
     zh: (server) => `${server}（临时启动）`,
   }),
   inMemory: { en: 'in memory, with a virtual clock', zh: '内存存储，使用虚拟时钟' },
-  keysRemoved: message({
-    en: (prefix: string) => `only ${prefix}…, removed at the end`,
-    zh: (prefix) => `只写入 ${prefix}…，结束时删除`,
-  }),
   early: message({
     en: (ttlMs: number) => `The TTL of ${ttlMs} ms is too long to wait for: keys are expired early.`,
     zh: (ttlMs) => `TTL 较长（${ttlMs} ms），将让键提前过期以免等待。`,

@@ -46,26 +46,22 @@ const OUTCOMES: Readonly<Record<string, string>> = {
 
 const translate = (observed: string): string => OUTCOMES[observed] ?? observed;
 
-export function translateStep({ step, observed, ok }: ObservedStep): string {
-  const broken = ok ? '' : `（应为：${translate(step.expected)}）`;
-  switch (step.what) {
-    case 'acquire':
-      return `${step.who} 加锁：${translate(observed)}${broken}`;
-    case 'pause':
-      return `${step.who} 停顿超过 TTL：键${translate(observed)}${broken}`;
-    case 'release':
-      return `${step.who} 释放锁${step.expected === 'ended' ? '' : `：${translate(observed)}${broken}`}`;
-    case 'overtaken':
-      return `${step.who} 释放锁；两条命令之间锁过期，被 ${step.who === 'A' ? 'B' : 'A'} 抢到`;
-    case 'renew':
-      return `${step.who} 续期：${translate(observed)}${broken}`;
-    case 'race':
-      return `A 和 B 同时加锁：${translate(observed)}${broken}`;
-    case 'ttl':
-      return `键的 TTL：${translate(observed)}${broken}`;
-    case 'values':
-      return `A 和 B 的值：${translate(observed)}${broken}`;
-    case 'check':
-      return `键的值：${translate(observed)}${broken}`;
-  }
+/** What precedes the outcome of each kind of step. */
+const ACTIONS: Readonly<Record<Exclude<ObservedStep['step']['what'], 'overtaken'>, string>> = {
+  acquire: '加锁：',
+  pause: '停顿超过 TTL：键',
+  release: '释放锁：',
+  renew: '续期：',
+  race: 'A 和 B 同时加锁：',
+  ttl: '键的 TTL：',
+  values: 'A 和 B 的值：',
+  check: '键的值：',
+};
+
+export function translateStep({ step: { who, what, expected }, observed, ok }: ObservedStep): string {
+  if (what === 'overtaken') return `${who} 释放锁；两条命令之间锁过期，被 ${who === 'A' ? 'B' : 'A'} 抢到`;
+  if (expected === 'ended') return `${who} 释放锁`;
+  const actor = who === 'redis' ? '' : `${who} `;
+  const broken = ok ? '' : `（应为：${translate(expected)}）`;
+  return actor + ACTIONS[what] + translate(observed) + broken;
 }

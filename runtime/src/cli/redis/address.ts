@@ -1,4 +1,5 @@
 /** Parses the address of a Redis server. */
+import { tryOrNull } from '../errors.js';
 
 export interface Address {
   /** Normalised for client libraries. */
@@ -55,13 +56,7 @@ export function readAddress(text: string): Address | null {
 
 /** A `%` that starts no valid escape stands for itself. */
 const decodeLeniently = (text: string): string =>
-  text.replace(/(?:%[\da-f]{2})+/gi, (escapes) => {
-    try {
-      return decodeURIComponent(escapes);
-    } catch {
-      return escapes;
-    }
-  });
+  text.replace(/(?:%[\da-f]{2})+/gi, (escapes) => tryOrNull(() => decodeURIComponent(escapes)) ?? escapes);
 
 /** The address of another node, with the same credentials, database and TLS setting. */
 export function withEndpoint(address: Address, host: string, port: number): Address {

@@ -2,6 +2,7 @@
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { Problem } from '../command.js';
+import { messageOf } from '../errors.js';
 import type { Address } from './address.js';
 import { encode, ReplyError, ReplyReader, type Reply, type ReplyParser } from './resp.js';
 
@@ -9,12 +10,7 @@ import { encode, ReplyError, ReplyReader, type Reply, type ReplyParser } from '.
 const TIMEOUT_MS = 5_000;
 
 /** The server can't be reached, or does not answer. The message names it, without its password. */
-export class NoConnectionError extends Problem {
-  constructor(server: string, reason: string) {
-    super(`${server}: ${reason}`);
-    this.name = 'NoConnectionError';
-  }
-}
+export class NoConnectionError extends Problem {}
 
 /** The CLI's own sockets, as opposed to those of the code that `prove` tests. */
 export const cliSockets = new WeakSet<Socket>();
@@ -28,7 +24,7 @@ export class RedisConnection {
   readonly address: Address;
   #socket: Socket;
   #reader: ReplyParser = new ReplyReader();
-  #pending: PendingCommand[] = [];
+  readonly #pending: PendingCommand[] = [];
   #ended: Error | null = null;
   #onEnd: ((error: Error) => void) | null = null;
 
@@ -151,11 +147,9 @@ export class RedisConnection {
   }
 
   #end(reason: string): void {
-    this.#ended ??= new NoConnectionError(this.address.shown, reason);
+    this.#ended ??= new NoConnectionError(`${this.address.shown}: ${reason}`);
     this.#socket.destroy();
-    const pending = this.#pending;
-    this.#pending = [];
-    for (const { reject } of pending) reject(this.#ended);
+    for (const { reject } of this.#pending.splice(0)) reject(this.#ended);
     this.#onEnd?.(this.#ended);
   }
 }
@@ -163,5 +157,5 @@ export class RedisConnection {
 /** If every address of a host refuses, Node throws an AggregateError without a message. */
 function describeError(error: unknown): string {
   if (error instanceof AggregateError) return error.errors.map(describeError).join('; ');
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }

@@ -74,9 +74,9 @@ export class Deployment {
     return connection;
   }
 
-  close(): void {
+  readonly close = (): void => {
     for (const connection of this.#connections.values()) connection.close();
-  }
+  };
 
   async #findShards(): Promise<Primary[]> {
     const ranges = (await this.seed.send('CLUSTER', 'SLOTS')) as [number, number, [string | null, number]][];
@@ -93,7 +93,7 @@ export class Deployment {
   async #findMonitoredPrimaries(): Promise<Primary[]> {
     const groups = (await this.seed.send('SENTINEL', 'MASTERS')) as Reply[];
     if (groups.length === 0)
-      throw new NoConnectionError(this.seed.address.shown, 'this Sentinel monitors no primary');
+      throw new NoConnectionError(`${this.seed.address.shown}: this Sentinel monitors no primary`);
     return Promise.all(
       groups.map(async (group) => {
         // During a failover this names the promoted replica earlier than MASTERS does.

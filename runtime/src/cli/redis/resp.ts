@@ -4,13 +4,8 @@ import { Problem } from '../command.js';
 /** Redis refused a command. */
 export class ReplyError extends Problem {
   /** The first word, such as `NOPERM` or `MOVED`. */
-  readonly kind: string;
-
-  constructor(message: string) {
-    super(message);
-    this.name = 'ReplyError';
-    this.kind = message.split(' ', 1)[0] ?? '';
-  }
+  readonly kind = this.message.split(' ', 1)[0];
+  override name = 'ReplyError';
 }
 
 export type Reply = string | number | null | ReplyError | Reply[];

@@ -4,6 +4,7 @@ import { extname, resolve } from 'node:path';
 import type { FileSummary, LanguageId } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
 import { readEslintConfigs } from '../check/eslint-config.js';
+import { listCalls } from '../check/result.js';
 import { defineCommand, EXIT, limitArguments, Problem } from '../command.js';
 import { readGuide } from '../explain/page.js';
 import { loadModel, type Model } from '../plugin.js';
@@ -62,12 +63,9 @@ export const command = defineCommand(FLAGS, async ({ paths, values, terminal, te
 
 /** The offsets of all calls in the file that belong to a lock on this line. */
 function listLockOffsets({ path, locks, findings }: FileSummary, line: number): number[] {
-  return locks.flatMap(({ id, uses }) => {
-    const places = [
-      ...uses,
-      ...uses.flatMap(({ callStack }) => callStack),
-      ...findings.filter(({ lockId }) => lockId === id),
-    ].filter((place) => place.path === path);
+  return locks.flatMap((lock) => {
+    const own = findings.filter(({ lockId }) => lockId === lock.id);
+    const places = [...listCalls(lock), ...own].filter((place) => place.path === path);
     return places.some((place) => place.line === line) ? places.map(({ range }) => range[0]) : [];
   });
 }

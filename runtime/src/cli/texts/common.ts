@@ -30,6 +30,10 @@ export const catalog = {
   nothing: { en: 'nothing', zh: '不写任何文件' },
   server: 'Redis',
   keys: { en: 'keys', zh: '键' },
+  keysRemoved: message({
+    en: (prefix: string) => `only ${prefix}…, removed at the end`,
+    zh: (prefix) => `只写入 ${prefix}…，结束时删除`,
+  }),
 
   unknownCommand: message({
     en: (name: string, command: string) => `unknown command ${name}; ${command} lists them`,

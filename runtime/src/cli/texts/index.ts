@@ -11,22 +11,17 @@ import { catalog as ttl } from '../ttl/texts.js';
 import { catalog as watch } from '../watch/texts.js';
 import { catalog as common } from './common.js';
 
-const catalog = {
-  ...common,
-  init,
-  check,
-  explain,
-  report,
-  prove,
-  'init-test': initTest,
-  ttl,
-  doctor,
-  watch,
-};
+/** In the order in which the help lists the commands. */
+const commands = { init, check, explain, report, prove, 'init-test': initTest, ttl, doctor, watch };
+const catalog = { ...common, ...commands };
+
+export type CommandName = keyof typeof commands;
+
+export const COMMAND_NAMES = Object.keys(commands) as CommandName[];
 
 export type Texts = Localized<typeof catalog>;
 
-const TEXTS = { en: localize(catalog, 'en'), zh: localize(catalog, 'zh') };
+export const TEXTS = { en: localize(catalog, 'en'), zh: localize(catalog, 'zh') };
 
 /** By the values of `--lang`. */
 export const LANGUAGES: Readonly<Record<string, Texts>> = { en: TEXTS.en, 'zh-CN': TEXTS.zh };

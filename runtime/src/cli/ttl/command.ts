@@ -7,29 +7,26 @@ import { defineCommand, EXIT, Problem, type Call } from '../command.js';
 import { writeInto } from '../project.js';
 import { singleLine } from '../terminal.js';
 import type { Texts } from '../texts/index.js';
-import { extendBars, type Bar } from './bars.js';
+import { extendBars } from './bars.js';
 import { drawBars, type Mark } from './draw.js';
 import { LogReader } from './read-log.js';
 import type { LockRecord } from './record.js';
-import { toSvg } from './svg.js';
+import { toSvg, type Panel } from './svg.js';
 
 /** The JSON output has all patterns. */
 const MAX_SHOWN = 8;
 const MAX_COMMIT_MS = 2 ** 31 - 1;
 
-interface Advised {
+/** An entry of `locks` in the JSON output. */
+interface Advised extends TtlAdvice {
   readonly kind: string;
-  readonly bars: readonly Bar[];
-  readonly marks: readonly Mark[];
   /** The TTL in use, if it was recorded. */
   readonly usedMs: number | null;
   /** Without renewals, the TTL in use ends before the work does. */
   readonly tooShort: boolean;
-  readonly advice: TtlAdvice;
   /** How many recorded holds outlast a lease with the advised TTL, and the TTL that covers them all. */
-  readonly coverage: { readonly holdsOverAdvice: number; readonly coveringTtlMs: number | null };
-  /** Only the bucket of some holds is known. */
-  readonly isBucketed: boolean;
+  readonly holdsOverAdvice: number;
+  readonly coveringTtlMs: number | null;
 }
 
 export const command = defineCommand(
@@ -46,31 +43,18 @@ export const command = defineCommand(
       [texts.writes, values.svg ?? texts.nothing],
     ]);
     const { records, skippedLines } = await readLog(file, texts);
-    const all = records.sorted.map(({ pattern, record }) =>
-      adviseFor(pattern || texts.ttl.anyLock, record, commitMs, texts),
-    );
+    const all = records.sorted.map(({ pattern, record }) => {
+      const advice = adviseFor(pattern || texts.ttl.anyLock, record, commitMs);
+      return { advice, record, panel: toPanel(advice, record, texts) };
+    });
     if (all.length === 0) throw new Problem(texts.ttl.noHolds(file, skippedLines));
-    if (values.svg !== undefined) {
-      writeInto(
-        values.svg,
-        toSvg(all.slice(0, MAX_SHOWN).map(({ kind, ...panel }) => ({ title: kind, ...panel }))),
-      );
-    }
-    if (terminal.json)
-      terminal.result({
-        locks: all.map(({ kind, usedMs, tooShort, advice, coverage }) => ({
-          kind,
-          usedMs,
-          tooShort,
-          ...advice,
-          ...coverage,
-        })),
-        skippedLines,
-      });
-    for (const each of all.slice(0, MAX_SHOWN)) printAdvice(call, each);
-    if (all.length > MAX_SHOWN) terminal.say(texts.ttl.more(all.length - MAX_SHOWN));
+    const shown = all.slice(0, MAX_SHOWN);
+    if (values.svg !== undefined) writeInto(values.svg, toSvg(shown.map(({ panel }) => panel)));
+    if (terminal.json) terminal.result({ locks: all.map(({ advice }) => advice), skippedLines });
+    for (const { advice, record, panel } of shown) printAdvice(call, advice, record, panel);
+    if (all.length > MAX_SHOWN) terminal.say(texts.watch.morePatterns(all.length - MAX_SHOWN));
     if (skippedLines > 0) terminal.say(texts.ttl.skipped(skippedLines));
-    if (all.some(({ tooShort }) => tooShort)) return EXIT.found;
+    if (all.some(({ advice }) => advice.tooShort)) return EXIT.found;
     return all.some(({ advice }) => advice.ttlMs !== null) ? EXIT.fine : EXIT.failed;
   },
 );
@@ -89,53 +73,46 @@ function adviseFinite(stats: AdviceStats, commitMs: number | undefined): TtlAdvi
   return advice.ttlMs === Infinity ? { ...advice, ttlMs: null, basis: null } : advice;
 }
 
-function adviseFor(kind: string, record: LockRecord, commitMs: number | undefined, { ttl }: Texts): Advised {
-  const { bars, stats } = record;
+function adviseFor(kind: string, record: LockRecord, commitMs: number | undefined): Advised {
+  const { stats } = record;
   const advice = adviseFinite(stats, commitMs);
   const worstCase = { ...stats, holdMs: stats.holdMs && { ...stats.holdMs, p99: stats.holdMs.max } };
-  const coverage = {
-    holdsOverAdvice: advice.ttlMs === null ? 0 : record.holds.countAbove(deadlineOf(0, advice.ttlMs)),
-    coveringTtlMs: adviseFinite(worstCase, commitMs).ttlMs,
-  };
+  const holdsOverAdvice = advice.ttlMs === null ? 0 : record.holds.countAbove(deadlineOf(0, advice.ttlMs));
+  const coveringTtlMs = adviseFinite(worstCase, commitMs).ttlMs;
   const usedMs = record.ttlMs || null;
+  const tooShort = usedMs !== null && usedMs < (advice.ttlMs ?? 0) && record.renewals === 0;
+  return { kind, usedMs, tooShort, ...advice, holdsOverAdvice, coveringTtlMs };
+}
+
+function toPanel({ kind, usedMs, ttlMs }: Advised, { bars, stats }: LockRecord, { ttl }: Texts): Panel {
   const marks = [
     { name: 'P50', ms: stats.holdMs?.p50 },
     { name: 'P99', ms: stats.holdMs?.p99 },
     { name: ttl.used, ms: usedMs },
-    { name: ttl.advised, ms: advice.ttlMs },
+    { name: ttl.advised, ms: ttlMs },
   ].filter((mark): mark is Mark => Number.isFinite(mark.ms));
-  const tooShort = usedMs !== null && usedMs < (advice.ttlMs ?? 0) && record.renewals === 0;
   const furthest = Math.max(...marks.map(({ ms }) => ms));
-  return {
-    kind,
-    bars: extendBars(bars, furthest),
-    marks,
-    usedMs,
-    tooShort,
-    advice,
-    coverage,
-    isBucketed: record.holdBuckets.total > 0,
-  };
+  return { title: kind, bars: extendBars(bars, furthest), marks };
 }
 
 function printAdvice(
   { terminal, texts: { ttl } }: Call,
-  { kind, bars, marks, usedMs, tooShort, advice, coverage, isBucketed }: Advised,
+  advice: Advised,
+  record: LockRecord,
+  { bars, marks }: Panel,
 ): void {
+  const { kind, usedMs, tooShort, holdsOverAdvice, coveringTtlMs } = advice;
   terminal.say(`${terminal.styled('bold', singleLine(kind))}  ${ttl.holds(advice.holds)}`);
   for (const line of drawBars(bars, marks, Math.min(40, terminal.width - 60))) terminal.say(line);
-  for (const warning of advice.warnings)
-    terminal.say(`${terminal.styled('yellow', '!')} ${ttl.warning(warning)}`);
+  for (const warning of advice.warnings) terminal.warn(ttl.warning(warning));
   if (tooShort) terminal.say(`${terminal.styled('red', '✗')} ${ttl.tooShort(usedMs ?? 0)}`);
   if (advice.basis) {
     terminal.say(`${terminal.styled('green', `→ ttlMs: ${advice.ttlMs ?? ''}`)}  ${ttl.basis(advice.basis)}`);
-  } else if (advice.warnings.length === 0)
-    terminal.say(`${terminal.styled('yellow', '!')} ${ttl.beyondBuckets}`);
-  const { holdsOverAdvice, coveringTtlMs } = coverage;
+  } else if (advice.warnings.length === 0) terminal.warn(ttl.beyondBuckets);
   if (holdsOverAdvice > 0) {
-    terminal.say(
-      `${terminal.styled('yellow', '!')} ${ttl.uncovered(holdsOverAdvice, advice.holds, isBucketed)}`,
-    );
+    // Of a hold that comes from metrics, only its bucket is known.
+    const isBucketed = record.holdBuckets.total > 0;
+    terminal.warn(ttl.uncovered(holdsOverAdvice, advice.holds, isBucketed));
     terminal.say(`  ${coveringTtlMs === null ? ttl.beyondBuckets : ttl.covering(coveringTtlMs)}`);
   }
   terminal.say();

@@ -1,4 +1,5 @@
 /** Splits a recording into lines and pretty-printed JSON documents, and counts the lines that hold no measurement. */
+import { tryOrNull } from '../errors.js';
 import { isAmount, readEvent } from './read-event.js';
 import { readMetric } from './read-metric.js';
 import { readWatched } from './read-watched.js';
@@ -9,7 +10,7 @@ export class LogReader {
   /** Blank lines and `#` comments are not counted. */
   skippedLines = 0;
   /** The lines of what may be a pretty-printed document. */
-  #block: string[] = [];
+  readonly #block: string[] = [];
 
   async read(lines: AsyncIterable<string>): Promise<void> {
     for await (const line of lines) this.#add(line.replace(/^\uFEFF/, '').trimEnd());
@@ -30,8 +31,7 @@ export class LogReader {
   }
 
   #endBlock(): void {
-    const lines = this.#block;
-    this.#block = [];
+    const lines = this.#block.splice(0);
     if (lines.length === 0 || this.#readJson(lines.join('\n'))) return;
     for (const line of lines) this.#readLine(line);
   }
@@ -43,15 +43,7 @@ export class LogReader {
   /** Ignores a prefix, such as a timestamp and a log level. */
   #readJson(text: string): boolean {
     const start = text.search(/\[\s*\{|\{/);
-    const value = start < 0 ? null : parseJson(text.slice(start));
+    const value = start < 0 ? null : tryOrNull((): unknown => JSON.parse(text.slice(start)));
     return readWatched(value, this.records) || readEvent(value, this.records);
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
   }
 }

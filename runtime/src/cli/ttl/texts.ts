@@ -85,8 +85,4 @@ export const catalog = {
     zh: ({ holdP99Ms, roundTripMs, commitMarginMs, pauseMarginMs }) =>
       `持锁时长 P99 ${Math.round(holdP99Ms)} ms + 往返 ${Math.round(roundTripMs)} ms + 提交 ${Math.round(commitMarginMs)} ms + 停顿 ${Math.round(pauseMarginMs)} ms，向上取整`,
   }),
-  more: message({
-    en: (count: number) => `${count} more key patterns: see --json.`,
-    zh: (count) => `另有 ${count} 种键模式，详见 --json。`,
-  }),
 };

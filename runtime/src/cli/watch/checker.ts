@@ -6,32 +6,19 @@
  * otherwise released by their holders.
  */
 import type { StaleClaim } from '../../testing/ownership.js';
-import type { Clients } from './clients.js';
 import type { Hold } from './finding.js';
 import type { SuspectDelete, WatchedKey } from './key.js';
-import type { Measures } from './measures.js';
 import type { Reporter } from './reporter.js';
 import type { Origin, Step } from './steps.js';
 
 /** An EXPIRE that has not followed its SETNX by then is missing. */
 const EXPIRE_DEADLINE_MS = 5_000;
 
-/** The state that the primaries of a deployment share. */
-export interface Analysis {
-  readonly clients: Clients;
-  readonly measures: Measures;
-  readonly reporter: Reporter;
-}
-
 export class Checker {
-  readonly #clients: Clients;
-  readonly #measures: Measures;
   readonly #reporter: Reporter;
   readonly #reportedWithoutExpiry = new WeakSet<Hold>();
 
-  constructor({ clients, measures, reporter }: Analysis) {
-    this.#clients = clients;
-    this.#measures = measures;
+  constructor(reporter: Reporter) {
     this.#reporter = reporter;
   }
 
@@ -41,7 +28,7 @@ export class Checker {
 
   checkDelete(key: WatchedKey, hold: Hold, step: Step): void {
     const stale = this.#checkForeignChange('deleted', key, hold, step);
-    const stats = this.#measures.get(key.pattern);
+    const stats = this.#reporter.statsOf(key);
     if (stale) {
       this.#settleStale(key, stale, step);
       stats.counts.lost += 1;
@@ -68,7 +55,7 @@ export class Checker {
     const hasToken = tokens.length > 0;
     const isOwn = (hold: Hold): boolean => (hasToken ? tokens.includes(hold.value) : hold.by === origin.by);
     const isFromPool = (hold: Hold): boolean =>
-      !hasToken && !this.#clients.areDifferentPrograms(hold.by, origin.by);
+      !hasToken && !this.#reporter.clients.areDifferentPrograms(hold.by, origin.by);
     const own = key.lost.findLast(isOwn);
     const suspect = own ? undefined : key.takeSuspect(isOwn);
     if (suspect) {
@@ -80,7 +67,7 @@ export class Checker {
     this.#settleStale(key, { claim: hold, reason: 'lost' }, origin);
     if (hold.state === 'stolen') return;
     const isConclusive =
-      hasToken || (hold === own && this.#measures.get(key.pattern).counts.releasedInPool === 0);
+      hasToken || (hold === own && this.#reporter.statsOf(key).counts.releasedInPool === 0);
     const incident = { fault: 'late', key, origin, hold, isConclusive } as const;
     if (hasToken) this.#reporter.report(incident);
     else this.#reporter.reportUnlessMarker(incident);
@@ -90,7 +77,7 @@ export class Checker {
     const { holder: hold } = key;
     if (hold?.ttlMs !== null || hold.state !== 'normal' || nowMs - hold.takenAtMs <= EXPIRE_DEADLINE_MS)
       return;
-    const { counts, normallySetsExpiryLater: isConclusive } = this.#measures.get(key.pattern);
+    const { counts, normallySetsExpiryLater: isConclusive } = this.#reporter.statsOf(key);
     if (counts.expirySetLater <= counts.releasedWithoutTtl || this.#reportedWithoutExpiry.has(hold)) return;
     this.#reportedWithoutExpiry.add(hold);
     const origin = { by: hold.by, command: 'SETNX', atMs: nowMs };
@@ -100,8 +87,7 @@ export class Checker {
   /** For the end of the watch, when no release can follow any more. */
   checkUnreleased(key: WatchedKey): void {
     const hold = key.lost.find(({ state }) => state === 'normal');
-    if (!hold || !(this.#reporter.hasDeclaredKeys || this.#measures.get(key.pattern).isNormallyReleased))
-      return;
+    if (!hold || !(this.#reporter.hasDeclaredKeys || this.#reporter.statsOf(key).isNormallyReleased)) return;
     const origin = { by: hold.by, command: 'SET', atMs: hold.untilMs };
     this.#reporter.reportUnlessMarker({ fault: 'unreleased', key, origin, hold, isConclusive: false });
   }
@@ -120,8 +106,8 @@ export class Checker {
     // A comparison protects the holder, unless the former holder stored the same value.
     if (step.guard === 'value' && (stale.reason === 'refused' || stale.claim.value !== hold.value))
       return null;
-    const stats = this.#measures.get(key.pattern);
-    const isOtherProgram = this.#clients.areDifferentPrograms(step.by, hold.by);
+    const stats = this.#reporter.statsOf(key);
+    const isOtherProgram = this.#reporter.clients.areDifferentPrograms(step.by, hold.by);
     const isUnusual = isOtherProgram
       ? this.#reporter.hasDeclaredKeys || stats.isReleasedByOwnProgram
       : stats.isReleasedByOwnConnection;
@@ -143,9 +129,9 @@ export class Checker {
 
   /** Matches the sender's connection and, if the holder is another program, the rest of the sender's pool. */
   #matchSender({ by }: Origin, hold: Hold): (claim: Hold) => boolean {
-    const isOtherProgram = this.#clients.areDifferentPrograms(by, hold.by);
+    const isOtherProgram = this.#reporter.clients.areDifferentPrograms(by, hold.by);
     return (claim) =>
-      claim.by === by || (isOtherProgram && !this.#clients.areDifferentPrograms(claim.by, by));
+      claim.by === by || (isOtherProgram && !this.#reporter.clients.areDifferentPrograms(claim.by, by));
   }
 
   #addSuspect(key: WatchedKey, hold: Hold, { by, command, atMs }: Origin): void {
@@ -155,7 +141,7 @@ export class Checker {
       origin,
       hold,
       stale,
-      isFromOtherProgram: this.#clients.areDifferentPrograms(by, hold.by),
+      isFromOtherProgram: this.#reporter.clients.areDifferentPrograms(by, hold.by),
     };
     key.addSuspect(suspect);
     this.#countSuspect(key, suspect, 1);
@@ -165,7 +151,7 @@ export class Checker {
   #confirmSuspect(key: WatchedKey, suspect: SuspectDelete, hasToken: boolean): void {
     const { origin, hold, stale, isFromOtherProgram } = suspect;
     this.#countSuspect(key, suspect, -1);
-    this.#measures.get(key.pattern).counts.lost += 1;
+    this.#reporter.statsOf(key).counts.lost += 1;
     const incident = {
       fault: 'deleted',
       key,
@@ -180,7 +166,7 @@ export class Checker {
   }
 
   #countSuspect(key: WatchedKey, { stale, isFromOtherProgram }: SuspectDelete, change: 1 | -1): void {
-    const { counts } = this.#measures.get(key.pattern);
+    const { counts } = this.#reporter.statsOf(key);
     counts[isFromOtherProgram ? 'releasedElsewhere' : 'releasedInPool'] += change;
     if (stale?.reason === 'lost' || (stale && isFromOtherProgram)) counts.undecided += change;
   }
@@ -189,7 +175,7 @@ export class Checker {
   #settleStale(key: WatchedKey, { claim, reason }: StaleClaim<Hold>, { atMs }: Origin): void {
     key.settle(claim);
     if (reason === 'refused') return;
-    const stats = this.#measures.get(key.pattern);
+    const stats = this.#reporter.statsOf(key);
     stats.addRelease(claim, atMs);
     if (claim.state === 'stolen') return;
     stats.counts.lost += 1;

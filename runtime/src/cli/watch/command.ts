@@ -1,8 +1,10 @@
 /** `lockproof watch`: finds lock accidents in a running system, whatever its language. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { defineCommand, EXIT, Problem, type Call } from '../command.js';
+import { defineCommand, EXIT, Problem, type Output } from '../command.js';
+import { tryOrNull } from '../errors.js';
 import { writeInto } from '../project.js';
 import { getDefaultUrl, readAddress } from '../redis/address.js';
+import { Deployment } from '../redis/deployment.js';
 import { compileGlob } from '../redis/key-pattern.js';
 import { ReplyError } from '../redis/resp.js';
 import type { Texts } from '../texts/index.js';
@@ -10,7 +12,7 @@ import type { Finding } from './finding.js';
 import { Findings } from './findings.js';
 import { toHtml } from './html.js';
 import { printFinding, printSummary, toJson, type WatchResult } from './print.js';
-import { watch, type Watch } from './stream.js';
+import { Watch } from './stream.js';
 
 const MAX_SECONDS = 24 * 3_600;
 
@@ -40,11 +42,12 @@ export const command = defineCommand(
       if (findings.add(finding)) printFinding(call, finding);
     };
     const stopped = call.untilStopped();
-    const session = await watch(address, onFinding, [...globs.keys()]).catch((error: unknown) => {
+    const session = new Watch(await Deployment.open(address), onFinding, [...globs.keys()]);
+    call.atEnd(session.close);
+    await session.start().catch((error: unknown) => {
       const isDenied = error instanceof ReplyError && /monitor/i.test(error.message);
       throw isDenied ? new Problem(texts.watch.monitorDenied(error.message)) : error;
     });
-    call.atEnd(session.close);
     const startedAt = new Date();
     await showProgressUntil(
       call,
@@ -59,8 +62,8 @@ export const command = defineCommand(
       durationMs: Date.now() - startedAt.getTime(),
       commands: session.commands,
       findings,
-      locks: session.measures.all,
-      undecided: session.measures.undecided,
+      locks: session.reporter.measures.all,
+      undecided: session.reporter.measures.undecided,
       gaps: describeGaps(session, globs, texts),
     };
     for (const gap of result.gaps) terminal.aside(gap);
@@ -74,21 +77,19 @@ export const command = defineCommand(
 );
 
 function parseGlob(glob: string, texts: Texts): RegExp {
-  try {
-    return compileGlob(glob);
-  } catch {
-    throw new Problem(texts.watch.invalidPattern(glob));
-  }
+  const pattern = tryOrNull(() => compileGlob(glob));
+  if (!pattern) throw new Problem(texts.watch.invalidPattern(glob));
+  return pattern;
 }
 
 async function showProgressUntil(
-  { terminal, texts }: Pick<Call, 'terminal' | 'texts'>,
+  { terminal, texts }: Output,
   session: Watch,
   end: Promise<unknown>,
 ): Promise<void> {
   const startMs = performance.now();
   const timer = setInterval(() => {
-    const [busiest] = session.measures.all;
+    const [busiest] = session.reporter.measures.all;
     const elapsed = texts.watch.progress(Math.round((performance.now() - startMs) / 1_000), session.commands);
     terminal.progress(busiest ? `${elapsed}  ${texts.watch.busiest(busiest)}` : elapsed);
   }, 1_000);
@@ -97,11 +98,11 @@ async function showProgressUntil(
 }
 
 function describeGaps(
-  { interruption, droppedLocks, unmatchedKeys, measures }: Watch,
+  { interruption, droppedLocks, unmatchedKeys, reporter }: Watch,
   globs: ReadonlyMap<RegExp, string>,
   { watch: texts }: Texts,
 ): string[] {
-  const sawNoAcquire = measures.entries.length === 0;
+  const sawNoAcquire = reporter.measures.entries.length === 0;
   const gaps = [...globs]
     .filter(([pattern]) => sawNoAcquire || unmatchedKeys.has(pattern))
     .map(([, glob]) => texts.unmatched(glob));

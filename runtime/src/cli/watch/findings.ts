@@ -10,12 +10,7 @@ const MAX_KEPT = 10_000;
 /** These faults describe the code rather than one event, so each is reported once per pattern. */
 const REPORTED_ONCE: ReadonlySet<Fault> = new Set(['endless', 'unreleased']);
 
-export interface FindingGroup {
-  readonly fault: Fault;
-  readonly kind: string;
-  readonly count: number;
-  readonly examples: readonly Finding[];
-}
+export type FindingGroup = Readonly<{ fault: Fault; kind: string } & Pick<Tally, 'count' | 'examples'>>;
 
 class Tally {
   count = 0;

@@ -2,7 +2,7 @@
 import { formatCommand } from '../invocation.js';
 import type { Distribution } from '../../metrics.js';
 import { drawTimeline } from '../../testing/draw.js';
-import type { Call } from '../command.js';
+import type { Output } from '../command.js';
 import { singleLine, wrapped } from '../terminal.js';
 import type { Texts } from '../texts/index.js';
 import { formatDuration } from '../ttl/draw.js';
@@ -10,8 +10,6 @@ import type { Finding } from './finding.js';
 import type { Findings } from './findings.js';
 import type { Measured, Measures } from './measures.js';
 import { toTimeline } from './race.js';
-
-type Output = Pick<Call, 'terminal' | 'texts'>;
 
 /** The JSON output has all patterns. */
 export const MAX_PATTERNS_SHOWN = 20;

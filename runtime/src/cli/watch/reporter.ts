@@ -3,11 +3,11 @@
  * the key may be no lock at all, the accident is counted as undecided.
  */
 import type { StaleClaim } from '../../testing/ownership.js';
-import type { Clients } from './clients.js';
+import { Clients } from './clients.js';
 import type { Fault, Finding, Hold } from './finding.js';
 import { KeyGroups } from './key-groups.js';
 import type { WatchedKey } from './key.js';
-import type { Measures } from './measures.js';
+import { Measures, type PatternStats } from './measures.js';
 import type { Origin } from './steps.js';
 
 export interface Incident {
@@ -22,6 +22,8 @@ export interface Incident {
 
 /** Per pattern. When so many incidents wait, the pattern's statistics are large enough to decide them. */
 const MAX_DEFERRED = 50;
+/** The other faults describe how a key expires, which is no accident in itself. */
+const ACCIDENTS: ReadonlySet<Fault> = new Set(['deleted', 'extended', 'late']);
 const LOCK_WORD = /(?<![a-z])(?:(?:red)?locks?|mutex|lease)(?![a-z])|锁/i;
 
 /** A cache is read before it is filled, but so is a lock whose code checks before it acquires. */
@@ -36,24 +38,22 @@ class Deferred {
   }
 }
 
+/** All primaries of a deployment share one reporter, with its client names and statistics. */
 export class Reporter {
   /** The user has named the lock keys, and only those are tracked. */
   readonly hasDeclaredKeys: boolean;
-  readonly #clients: Clients;
-  readonly #measures: Measures;
+  readonly clients = new Clients();
+  readonly measures = new Measures();
   readonly #onFinding: (finding: Finding) => void;
   readonly #deferred = new KeyGroups(() => new Deferred());
 
-  constructor(
-    clients: Clients,
-    measures: Measures,
-    hasDeclaredKeys: boolean,
-    onFinding: (finding: Finding) => void,
-  ) {
-    this.#clients = clients;
-    this.#measures = measures;
+  constructor(hasDeclaredKeys: boolean, onFinding: (finding: Finding) => void) {
     this.hasDeclaredKeys = hasDeclaredKeys;
     this.#onFinding = onFinding;
+  }
+
+  statsOf({ pattern }: WatchedKey): PatternStats {
+    return this.measures.get(pattern);
   }
 
   /** True if the key was declared or, as a heuristic, is named like a lock. */
@@ -68,7 +68,7 @@ export class Reporter {
   }
 
   #emit({ fault, key, origin, hold, stale = null, isConclusive }: Incident): void {
-    const isLock = this.hasDeclaredKeys || this.#measures.get(key.pattern).isNormallyReleased;
+    const isLock = this.hasDeclaredKeys || this.statsOf(key).isNormallyReleased;
     this.#onFinding({
       fault,
       isSure: isConclusive && isLock && hold.isSure,
@@ -76,8 +76,8 @@ export class Reporter {
       db: key.db,
       atMs: origin.atMs,
       command: origin.command,
-      by: this.#clients.nameOf(origin.by),
-      holder: this.#clients.nameOf(hold.by),
+      by: this.clients.nameOf(origin.by),
+      holder: this.clients.nameOf(hold.by),
       hold: { ...hold },
       stale,
     });
@@ -92,7 +92,7 @@ export class Reporter {
     const { incidents } = this.#deferred.get(incident.key.pattern);
     incidents.push(incident);
     // Locks that are still held look like markers, so an early decision needs evidence for a lock.
-    const { isNormallyReleased, isRarelyReleased } = this.#measures.get(incident.key.pattern);
+    const { isNormallyReleased, isRarelyReleased } = this.statsOf(incident.key);
     if (incidents.length >= MAX_DEFERRED || (isNormallyReleased && !isRarelyReleased))
       this.#decide(incidents);
   }
@@ -103,16 +103,10 @@ export class Reporter {
 
   #decide(incidents: Incident[]): void {
     for (const incident of incidents.splice(0)) {
-      const stats = this.#measures.get(incident.key.pattern);
+      const stats = this.statsOf(incident.key);
       const isLock = isFilledLikeCache(incident) ? stats.isReleasedOnlyByHolders : !stats.isRarelyReleased;
       if (isLock) this.#emit(incident);
-      else this.#countUndecided(incident);
+      else if (ACCIDENTS.has(incident.fault)) stats.counts.undecided += 1;
     }
-  }
-
-  #countUndecided({ fault, key }: Incident): void {
-    // The other faults describe how a key expires, which is no accident in itself.
-    if (fault === 'deleted' || fault === 'extended' || fault === 'late')
-      this.#measures.get(key.pattern).counts.undecided += 1;
   }
 }

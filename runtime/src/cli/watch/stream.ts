@@ -3,10 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Address } from '../redis/address.js';
 import { RedisConnection } from '../redis/connection.js';
 import { Deployment, isReplica, readServerInfo, type Primary } from '../redis/deployment.js';
-import type { Analysis } from './checker.js';
-import { Clients } from './clients.js';
 import type { Finding } from './finding.js';
-import { Measures } from './measures.js';
 import { MonitorParser } from './monitor-parser.js';
 import { Reporter } from './reporter.js';
 import { Tracker } from './tracker.js';
@@ -23,29 +20,8 @@ const HOUSEKEEPING = /^(?:ping|info|hello|cluster)$/i;
 /** Why a watch stopped early. */
 export type Interruption = 'lagging' | 'failover' | 'replica' | Error;
 
-/**
- * Starts watching.
- *
- * @param lockKeys if there are any, only matching keys are tracked, and all of them count as locks
- * @throws ReplyError if the server refuses MONITOR, NoConnectionError if it is unreachable
- */
-export async function watch(
-  address: Address,
-  onFinding: (finding: Finding) => void,
-  lockKeys: readonly RegExp[] = [],
-): Promise<Watch> {
-  const session = new Watch(await Deployment.open(address), onFinding, lockKeys);
-  try {
-    await session.start();
-    return session;
-  } catch (error) {
-    session.close();
-    throw error;
-  }
-}
-
 export class Watch {
-  readonly measures = new Measures();
+  readonly reporter: Reporter;
   /** The `lockKeys` that no command has matched yet. */
   readonly unmatchedKeys: Set<RegExp>;
   readonly interrupted: Promise<void>;
@@ -53,22 +29,17 @@ export class Watch {
   commands = 0;
   readonly #deployment: Deployment;
   readonly #lockKeys: readonly RegExp[];
-  readonly #analysis: Analysis;
   readonly #nodes: { control: RedisConnection; stream: RedisConnection; tracker: Tracker }[] = [];
   readonly #closed = new AbortController();
   #topology = '';
   #onInterrupt = (): void => undefined;
 
+  /** @param lockKeys if there are any, only matching keys are tracked, and all of them count as locks */
   constructor(deployment: Deployment, onFinding: (finding: Finding) => void, lockKeys: readonly RegExp[]) {
-    const [clients, { measures }] = [new Clients(), this];
     this.#deployment = deployment;
     this.#lockKeys = lockKeys;
     this.unmatchedKeys = new Set(lockKeys);
-    this.#analysis = {
-      clients,
-      measures,
-      reporter: new Reporter(clients, measures, lockKeys.length > 0, onFinding),
-    };
+    this.reporter = new Reporter(lockKeys.length > 0, onFinding);
     this.interrupted = new Promise((resolve) => (this.#onInterrupt = resolve));
   }
 
@@ -76,6 +47,7 @@ export class Watch {
     return this.#nodes.reduce((sum, { tracker }) => sum + tracker.droppedLocks, 0);
   }
 
+  /** @throws ReplyError if the server refuses MONITOR, NoConnectionError if it is unreachable */
   async start(): Promise<void> {
     const primaries = await this.#deployment.findPrimaries();
     this.#topology = describeTopology(primaries);
@@ -89,7 +61,7 @@ export class Watch {
       await Promise.race([this.#checkHealth().catch(this.#interrupt), this.interrupted]);
     this.close();
     for (const { tracker } of this.#nodes) tracker.finish();
-    this.#analysis.reporter.flush();
+    this.reporter.flush();
   }
 
   readonly close = (): void => {
@@ -110,7 +82,7 @@ export class Watch {
       return;
     }
     const stream = await RedisConnection.open(address);
-    const tracker = new Tracker(this.#analysis, {
+    const tracker = new Tracker(this.reporter, {
       includes: (db, key) => (address.db ?? db) === db && this.#matchKey(key),
     });
     for (const connection of [control, stream, this.#deployment.seed]) connection.setTimeout(TIMEOUT_MS);
@@ -134,7 +106,7 @@ export class Watch {
 
   /** If CLIENT LIST is denied, clients are shown by address. */
   async #readClientNames(control: RedisConnection): Promise<void> {
-    this.#analysis.clients.addList(String(await control.trySend('CLIENT', 'LIST')));
+    this.reporter.clients.addList(String(await control.trySend('CLIENT', 'LIST')));
   }
 
   #matchKey(key: string): boolean {

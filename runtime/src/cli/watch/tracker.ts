@@ -2,10 +2,11 @@
 import { RESERVED_INFIX } from '../../companion.js';
 import { BoundedMap } from '../../testing/bounded-map.js';
 import type { Operation } from '../../testing/operations.js';
-import { Checker, type Analysis } from './checker.js';
+import { Checker } from './checker.js';
 import type { Hold } from './finding.js';
 import { setTtl, WatchedKey } from './key.js';
 import type { MonitoredCommand } from './monitor-parser.js';
+import type { Reporter } from './reporter.js';
 import { StepDecoder, toKeyId, type Step } from './steps.js';
 
 const MAX_KEYS = 100_000;
@@ -21,7 +22,7 @@ export interface TrackerOptions {
 export class Tracker {
   /** Possible locks that were evicted while a release was outstanding. */
   droppedLocks = 0;
-  readonly #analysis: Analysis;
+  readonly #reporter: Reporter;
   readonly #options: TrackerOptions;
   readonly #checker: Checker;
   readonly #decoder: StepDecoder;
@@ -31,11 +32,11 @@ export class Tracker {
   #startMs = 0;
   #nowMs = 0;
 
-  constructor(analysis: Analysis, options: TrackerOptions = {}) {
-    this.#analysis = analysis;
+  constructor(reporter: Reporter, options: TrackerOptions = {}) {
+    this.#reporter = reporter;
     this.#options = options;
-    this.#checker = new Checker(analysis);
-    this.#decoder = new StepDecoder(analysis.clients);
+    this.#checker = new Checker(reporter);
+    this.#decoder = new StepDecoder(reporter.clients);
   }
 
   apply(command: MonitoredCommand): void {
@@ -118,7 +119,7 @@ export class Tracker {
   /** A plain SET acquires if the sender checked the key atomically, or if the key is a declared lock. */
   #isAcquire({ operation, guard }: Step): boolean {
     if (operation.type !== 'overwrite') return operation.type === 'acquire';
-    return this.#analysis.reporter.hasDeclaredKeys || (guard !== null && operation.ttlMs !== null);
+    return this.#reporter.hasDeclaredKeys || (guard !== null && operation.ttlMs !== null);
   }
 
   #acquire(key: WatchedKey, attempt: Hold): void {
@@ -131,7 +132,7 @@ export class Tracker {
     }
     const sinceMs = key.stopWaiting(value) ?? key.stopWaiting(`${by} ${value}`) ?? takenAtMs;
     key.acquire(attempt);
-    this.#analysis.measures.get(key.pattern).addAcquire(takenAtMs - sinceMs);
+    this.#reporter.statsOf(key).addAcquire(takenAtMs - sinceMs);
   }
 
   #overwrite(key: WatchedKey, operation: Operation<'overwrite'>, step: Step): void {
@@ -170,8 +171,7 @@ export class Tracker {
       hold.state = 'ignored';
     if (hold.state === 'normal') {
       this.#checker.checkRenewal(key, hold, step);
-      this.#analysis.measures.get(key.pattern).counts[hold.ttlMs === null ? 'expirySetLater' : 'renewed'] +=
-        1;
+      this.#reporter.statsOf(key).counts[hold.ttlMs === null ? 'expirySetLater' : 'renewed'] += 1;
     }
     setTtl(hold, ttlMs, step.atMs);
   }
@@ -186,7 +186,7 @@ export class Tracker {
       if (
         key?.holder?.takenAtMs === atMs &&
         !tokens.includes(key.holder.value) &&
-        !this.#analysis.reporter.hasDeclaredKeys
+        !this.#reporter.hasDeclaredKeys
       )
         key.holder.state = 'ignored';
     }
@@ -202,7 +202,7 @@ export class Tracker {
   }
 
   #expire(key: WatchedKey, nowMs: number): void {
-    if (key.expire(nowMs)) this.#analysis.measures.get(key.pattern).counts.abandoned += 1;
+    if (key.expire(nowMs)) this.#reporter.statsOf(key).counts.abandoned += 1;
   }
 
   #addKey(id: string, { db, operation }: Step): WatchedKey {
@@ -218,8 +218,8 @@ export class Tracker {
   }
 
   #isMarker(key: WatchedKey): boolean {
-    const { counts, isRarelyReleased } = this.#analysis.measures.get(key.pattern);
-    return counts.acquired >= MARKER_SAMPLE && isRarelyReleased && !this.#analysis.reporter.isNamedLock(key);
+    const { counts, isRarelyReleased } = this.#reporter.statsOf(key);
+    return counts.acquired >= MARKER_SAMPLE && isRarelyReleased && !this.#reporter.isNamedLock(key);
   }
 
   /** Evicts matching keys, oldest first, until `targetSize` remain. Returns their number. */

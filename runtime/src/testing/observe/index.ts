@@ -40,9 +40,7 @@ export function observe(client: object, { fail = false, report }: ObserveOptions
   patchesByClient.set(client, patches);
   const intercept = isIoredis ? interceptIoredis : interceptNodeRedis;
   intercept(client, patches, (batch) => trackBatch(client, batch, report ?? (fail ? throwUncaught : warn)));
-  return () => {
-    patches.restore();
-  };
+  return patches.restore;
 }
 
 function trackBatch(

@@ -44,7 +44,7 @@ type Interception = (args: unknown[], proceed: (args: unknown[]) => unknown, wra
 
 /** Replaces methods on objects, reversibly. */
 export class Patches {
-  #undo: (() => void)[] = [];
+  readonly #undo: (() => void)[] = [];
 
   /** Sends the calls of a method through `intercept`. Does nothing if the target has no such method. */
   wrap(target: object, name: string, intercept: Interception): void {
@@ -63,8 +63,7 @@ export class Patches {
     });
   }
 
-  restore(): void {
-    for (const undo of this.#undo) undo();
-    this.#undo = [];
-  }
+  readonly restore = (): void => {
+    for (const undo of this.#undo.splice(0)) undo();
+  };
 }

@@ -94,27 +94,18 @@ class Interceptor {
     if (this.#attached.has(connection)) return;
     this.#attached.add(connection);
     let db = connection.options?.database;
-    const onSend = (
-      call: ReturnType<CallDecoder>,
-      result: Promise<unknown>,
-      wrapper: Method,
-    ): Promise<unknown> => {
-      const select = call.commands.findLast(([command]) => /^select$/i.test(String(command)));
-      if (select) db = Number(select[1]);
-      const server = formatServer(connection.options?.socket ?? {}, db);
-      const stack = this.#delegatedFrom ?? this.#clusterStacks.get(call.commands[0] ?? []);
-      return this.#listener({
-        ...call,
-        result,
-        captureStack: () => stack ?? new CallStack(wrapper),
-        identifyServer: () => server,
-      });
-    };
     const senders = hasMethod(connection, 'multiExecutor') ? V4_SENDERS : SENDERS;
     for (const [name, decode] of Object.entries(senders)) {
       this.#patches.wrap(connection, name, (args, proceed, wrapper) => {
         const result = proceed(args);
-        return isPromise(result) ? onSend(decode(args), result, wrapper) : result;
+        if (!isPromise(result)) return result;
+        const call = decode(args);
+        const select = call.commands.findLast(([command]) => /^select$/i.test(String(command)));
+        if (select) db = Number(select[1]);
+        const server = formatServer(connection.options?.socket ?? {}, db);
+        const stack = this.#delegatedFrom ?? this.#clusterStacks.get(call.commands[0] ?? []);
+        const captureStack = (): CallStack => stack ?? new CallStack(wrapper);
+        return this.#listener({ ...call, result, captureStack, identifyServer: () => server });
       });
     }
   }

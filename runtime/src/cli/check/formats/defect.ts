@@ -78,7 +78,7 @@ function listLabels({ findings, locks }: Entry, { texts: { check } }: Run): Labe
       .map((role) => check.roles[role])
       .join(check.comma);
   const labels = findings.slice(0, countFramed(first)).map((finding): Label => {
-    const remark = finding.rule !== first.rule && check.withRule(finding.headline, ruleName(finding));
+    const remark = finding.rule !== first.rule && check.withNote(finding.headline, ruleName(finding));
     const text = [nameRoles(finding), remark].filter(Boolean).join(check.colon);
     return { path: finding.path, range: finding.range, text, isReported: true };
   });

@@ -73,7 +73,7 @@ function printLeft({ result: { locks, findings }, terminal, texts: { check } }: 
     if (!finding) return [];
     // A helper's finding may know a pattern that the record of its caller lacks.
     const name = nameLock({ ...lock, keyPattern: lock.keyPattern ?? finding.keyPattern });
-    return check.stepAt(`\`${name}\``, formatPosition({ path: finding.path, line: finding.line }));
+    return check.withNote(`\`${name}\``, formatPosition({ path: finding.path, line: finding.line }));
   });
   if (left.length > 0)
     terminal.say(wrapped(check.left(left.slice(0, MAX_NAMED_LOCKS), left.length), '', terminal.width));

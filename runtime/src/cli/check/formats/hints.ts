@@ -14,7 +14,7 @@ const scopeOf = ({ paths, exclude, since, languages, trustsProject }: CheckOptio
   ...(trustsProject ? [] : ['--no-eslint-config']),
 ];
 
-const formatWith = (options: CheckOptions, ...flags: string[]): string =>
+export const formatRerun = (options: CheckOptions, ...flags: string[]): string =>
   formatCommand(
     'check',
     ...scopeOf(options),
@@ -24,14 +24,6 @@ const formatWith = (options: CheckOptions, ...flags: string[]): string =>
     ...(options.usesConfiguredBaseline || options.baseline ? [] : ['--no-baseline']),
     ...flags,
   );
-
-export const formatFixCommand = (options: CheckOptions): string => formatWith(options, '--fix');
-
-export const formatUnsafeFixCommand = (options: CheckOptions): string =>
-  formatWith(options, '--fix', '--unsafe-fixes');
-
-export const formatPreviewCommand = (options: CheckOptions): string =>
-  formatWith(options, '--fix-dry-run', '--unsafe-fixes');
 
 export const formatRenewalCommand = (options: CheckOptions): string =>
   formatCommand('check', ...scopeOf(options), '--rule', RENEWAL_RULE, '--fix', '--unsafe-fixes');

@@ -1,5 +1,5 @@
 /** One entry of `--locks`. A passing lock has one line and its assumptions; any other also its commands, evidence and obligations. */
-import type { Finding, Gap, Lock, ObligationRow } from 'eslint-plugin-lockproof/project';
+import type { Basis, Finding, Gap, Lock, ObligationRow } from 'eslint-plugin-lockproof/project';
 import { groupBy } from '../../groups.js';
 import { wrapped } from '../../terminal.js';
 import { ruleName, verdictOf } from '../result.js';
@@ -34,15 +34,11 @@ export function formatLock(lock: Lock, run: Run): string {
     facts.filter(Boolean).join(check.comma),
   ];
   const location = locateLock(lock);
-  if (verdict === 'pass' && location)
-    return [
-      [...heading, formatPosition(location)].join('  '),
-      ...new Set(
-        lock.basis.flatMap(({ isAssumption, message }) =>
-          isAssumption ? paragraph(`~ ${message}`, run) : [],
-        ),
-      ),
-    ].join('\n');
+  if (verdict === 'pass' && location) {
+    const assumptions = lock.basis.filter(({ isAssumption }) => isAssumption);
+    const lines = new Set(assumptions.map((each) => paragraph(describeBasis(each), run)));
+    return [[...heading, formatPosition(location)].join('  '), ...lines].join('\n');
+  }
   return [
     heading.join('  '),
     ...new Set(uses.map((use) => `  ${check.roles[use.role]}  ${formatPosition(use)}`)),
@@ -64,7 +60,7 @@ function listReasons(lock: Lock, run: Run): string[] {
     ...evidence.map(({ message }) => paragraph(`· ${message}`, run)),
     ...table.flatMap((row) => formatObligation(row, run)),
     ...[
-      ...(hasBasis ? basis : []).map(({ isAssumption, message }) => `${isAssumption ? '~' : '✓'} ${message}`),
+      ...(hasBasis ? basis : []).map(describeBasis),
       ...describeGaps(gaps.filter(isUnlisted)).map((gap) => `? ${gap}`),
       ...findings.filter(isUnlisted).map((each) => `× ${describeFinding(each)}`),
       ...suppressed.map((each) => `! ${formatPosition(each)}: ${check.disabledRule(each.rule)}`),
@@ -97,6 +93,8 @@ function formatObligation(row: ObligationRow, run: Run): string[] {
     ...[...new Set(details)].map((line) => wrapped(line, '      ', run.terminal.width)),
   ];
 }
+
+const describeBasis = ({ isAssumption, message }: Basis): string => `${isAssumption ? '~' : '✓'} ${message}`;
 
 const describeFinding = (finding: Finding): string => `${formatPosition(finding)}: ${ruleName(finding)}`;
 

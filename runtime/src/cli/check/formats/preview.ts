@@ -1,6 +1,6 @@
 /** The first lines of a fix, as a diff without context. */
 import type { Finding, Rewrite } from 'eslint-plugin-lockproof/project';
-import { linesOf, runsBetween } from '../../lines.js';
+import { hunksBetween } from '../../lines.js';
 import type { Run } from '../run.js';
 import { clip, commonIndent, expandTabs, formatRow } from './frame.js';
 
@@ -18,12 +18,11 @@ interface Hunk {
 }
 
 function listHunks({ before, after }: Rewrite['files'][number]): Hunk[] {
-  const [oldLines, newLines] = [linesOf(before), linesOf(after)];
   const toRows = (sign: Row['sign'], lines: readonly string[]): Row[] =>
     lines.map((line) => ({ sign, text: expandTabs(line.trimEnd()) })).filter(({ text }) => text !== '');
-  return runsBetween(oldLines, newLines).map((run) => ({
-    line: run.before[0] + 1,
-    rows: [...toRows('-', oldLines.slice(...run.before)), ...toRows('+', newLines.slice(...run.after))],
+  return hunksBetween(before, after).map((hunk) => ({
+    line: hunk.line,
+    rows: [...toRows('-', hunk.removed), ...toRows('+', hunk.added)],
   }));
 }
 

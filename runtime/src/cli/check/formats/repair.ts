@@ -14,7 +14,7 @@ export function summarizeRepair(repair: Repair, { fix }: ReportedFinding, { mode
 }
 
 const describeStep = (step: RepairStep, { texts }: Run): string =>
-  step.places.length > 0 ? texts.check.stepAt(step.text, formatPlaces(step.places)) : step.text;
+  step.places.length > 0 ? texts.check.withNote(step.text, formatPlaces(step.places)) : step.text;
 
 /** Java has nothing but imports outside its classes. */
 const describeHeader = ({ header, places }: RepairStep, { texts: { check } }: Run): string =>

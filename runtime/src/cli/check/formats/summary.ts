@@ -4,7 +4,7 @@ import { groupBy } from '../../groups.js';
 import { countChecked, countLocks, exitCodeOf, findSearchLimit, listIncomplete } from '../result.js';
 import type { Run } from '../run.js';
 import { printFixes } from './fixes.js';
-import { formatFixCommand, formatRenewalCommand, formatUnsafeFixCommand } from './hints.js';
+import { formatRenewalCommand, formatRerun } from './hints.js';
 import { formatPosition } from './wording.js';
 
 export function printSummary(run: Run): void {
@@ -27,9 +27,9 @@ export function printSummary(run: Run): void {
 function printNextFix({ result, options, terminal, texts: { check } }: Run): void {
   const hasFix = (kind: 'safe' | 'unsafe'): boolean => result.findings.some(({ fix }) => fix?.kind === kind);
   if (options.fix !== 'write') {
-    if (hasFix('safe')) terminal.say(check.fixable(formatFixCommand(options)));
+    if (hasFix('safe')) terminal.say(check.fixable(formatRerun(options, '--fix')));
   } else if (!options.unsafeFixes && hasFix('unsafe'))
-    terminal.say(check.unsafeLeft(formatUnsafeFixCommand(options)));
+    terminal.say(check.unsafeLeft(formatRerun(options, '--fix', '--unsafe-fixes')));
 }
 
 /** Counts findings, as ESLint, the JSON and the baseline do, although one entry may show several. */
@@ -67,16 +67,13 @@ function printSkipped({ result, options, terminal, texts }: Run): void {
 }
 
 function printIncomplete({ model, result, terminal, texts: { check } }: Run): void {
-  const warn = (text: string): void => {
-    terminal.say(`${terminal.styled('yellow', '!')} ${text}`);
-  };
   const incomplete = listIncomplete(result);
   for (const outcome of incomplete)
-    warn(`${formatPosition(outcome)}: ${check.statuses[outcome.status]}: ${outcome.message}`);
+    terminal.warn(`${formatPosition(outcome)}: ${check.statuses[outcome.status]}: ${outcome.message}`);
   const unreached = incomplete.find(({ reason }) => reason === 'unreachedAcquire');
   if (unreached) terminal.say(`  → ${check.next.dismiss(model.annotationFor(unreached.path, 'not-a-lock'))}`);
   const limit = findSearchLimit(result);
-  if (limit) warn(limit.message);
+  if (limit) terminal.warn(limit.message);
 }
 
 function printBaseline({ result: { baseline }, terminal, texts: { check } }: Run): void {

@@ -13,7 +13,7 @@ import {
   nameLock,
   paragraph,
 } from './wording.js';
-import { formatPreviewCommand } from './hints.js';
+import { formatRerun } from './hints.js';
 
 /** More previews would bury the other entries; `--fix-dry-run` prints them all. */
 const MAX_PREVIEWS = 2;
@@ -30,7 +30,7 @@ export async function printText(run: Run): Promise<void> {
     for (const defect of defects)
       terminal.say([...(await formatDefect(defect, previewed.includes(defect), run)), ''].join('\n'));
     const unplanned = defects.filter(({ findings }) => !findings[0].fix).length;
-    const [{ check }, command] = [run.texts, formatPreviewCommand(options)];
+    const [{ check }, command] = [run.texts, formatRerun(options, '--fix-dry-run', '--unsafe-fixes')];
     if (unplanned > 0)
       terminal.say(
         `${unplanned < defects.length ? check.moreFixes(unplanned, command) : check.noFixesPlanned(command)}\n`,
