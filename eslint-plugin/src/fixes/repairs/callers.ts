@@ -5,7 +5,7 @@ import type { Location } from '../../project/records.js';
 import { functionOf, functionsAround } from '../../semantic/ast.js';
 import type { Node } from '../../support/types.js';
 import { isOnTimer } from '../javascript/command/match/work-failure.js';
-import { listWaysUp } from './owner.js';
+import { climbToRequests } from './owner.js';
 import type { Site } from './sites.js';
 import type { Subject } from './step.js';
 
@@ -23,7 +23,8 @@ export function listCallers({ uses }: Subject, acquires: readonly Site[]): Locat
 
 /** The calls by which a timer repeats an acquire, while the function around that timer holds the lock. */
 export function listHeartbeats(acquires: readonly Site[], later: readonly Site[]): Node[] {
-  const [starts, ends] = [listWaysUp(acquires), listWaysUp(later)];
+  if (acquires.length === 0) return [];
+  const { acquires: starts, later: ends } = climbToRequests(acquires, later);
   return starts.filter((call) => {
     const [tick, ...outer] = functionsAround(call);
     if (!tick || !isOnTimer(call) || ends.some((end) => contains(tick, end))) return false;

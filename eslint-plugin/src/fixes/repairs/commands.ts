@@ -5,11 +5,12 @@ import type { Location, WrittenCommand } from '../../project/records.js';
 import { findOptionalToken } from '../../semantic/optional-token.js';
 import { resolve } from '../../semantic/values.js';
 import { distinct } from '../../support/groups.js';
+import { lazy } from '../../support/once.js';
 import { isScript } from '../../workspace/languages.js';
 import { rewriteAcquire } from './acquire.js';
 import { listCallers, listHeartbeats } from './callers.js';
 import { writeGuard } from './guard.js';
-import { isRepeatable, OwnerRoute } from './owner.js';
+import { climbToRequests, isRepeatable, OwnerRoute } from './owner.js';
 import { writePreviewSteps } from './previews.js';
 import { findChecked, listReads, type Read } from './readers.js';
 import { findSite, findStoredOwner, type LockSites, type Site } from './sites.js';
@@ -137,7 +138,9 @@ function planRepair(writer: StepWriter, commands: Commands): LockRepair {
   const acquires = commands.acquires.map(find);
   const [blind, compared] = [commands.blind.map(find), commands.compared.map(find)];
   const stored = acquires.flatMap((acquire) => findStoredOwner(acquire) ?? []);
-  const sites = { acquires, blind, compared, later: [...blind, ...compared], stored };
+  const later = [...blind, ...compared];
+  const ways = lazy(() => climbToRequests(acquires, later));
+  const sites = { acquires, blind, compared, later, stored, ways };
   const reads = listReads(writer);
   const precedesAcquire = ({ call }: Read): boolean =>
     acquires.some(({ own }) => homeOf(own) === homeOf(call) && call.range[0] < own.range[0]);
@@ -148,7 +151,7 @@ function planRepair(writer: StepWriter, commands: Commands): LockRepair {
     !!passed && !record.stored?.isRecord && !isRepeatable(passed);
   const needsValue = needsToken(subject) || (blind.length > 0 && acquires.some(isNameless));
   const isNew = !isHalfMoved(blind) && needsValue && !replaceWeakValue(writer, sites);
-  const route = new OwnerRoute(writer, isNew ? [] : stored, sites);
+  const route = new OwnerRoute(writer, isNew ? [] : stored, ways);
   return { ...sites, writer, route, checks, otherReads, isNew };
 }
 

@@ -23,7 +23,7 @@ import { hasType } from '../../semantic/types.js';
 import { readsOf, variableNamed } from '../../semantic/variables.js';
 import { distinct } from '../../support/groups.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import type { LockSites, Site } from './sites.js';
+import type { Site, Ways } from './sites.js';
 import { giveUp, sentences } from './step.js';
 import { isOwnedByToken } from './summary.js';
 import {
@@ -65,14 +65,32 @@ function takesNewParameter(fn: FunctionNode | undefined): fn is FunctionNode {
 const isNamedAsHelper = (fn: FunctionNode): boolean =>
   hasLockWord(functionName(fn) ?? '') || isReleaseName(functionName(fn) ?? '');
 
-/** A node, the calls of its function, the calls of theirs, and so on. */
-function listWayUp(node: Node, depth = MAX_DEPTH): Node[] {
+/** The calls of the function around a node, unless its caller is not the user's to change. Each such search may parse many files. */
+function listCallsAbove(node: Node): CallExpression[] {
   const home = homeOf(node);
-  const calls = depth > 0 && takesNewParameter(home) ? listCalls(home) : [];
-  return [node, ...calls.flatMap((call) => listWayUp(call, depth - 1))];
+  return takesNewParameter(home) ? listCalls(home) : [];
 }
 
-export const listWaysUp = (sites: readonly Site[]): Node[] => sites.flatMap(({ own }) => listWayUp(own));
+/** True if a test holds for a node, a call of its function, a call of theirs, and so on. The nearest are tried first. */
+function holdsOnWayUp(nodes: readonly Node[], test: (node: Node) => unknown, depth = MAX_DEPTH): boolean {
+  return nodes.some(test) || (depth > 0 && holdsOnWayUp(nodes.flatMap(listCallsAbove), test, depth - 1));
+}
+
+/** The commands of a lock, with the calls that lead to them. The climb ends in a request: a function that acquires and releases. */
+export function climbToRequests(acquires: readonly Site[], later: readonly Site[]): Ways {
+  const releases = later.filter(({ record }) => record.role === 'release');
+  const renewals = later.filter((site) => !releases.includes(site));
+  const callsOf = (sites: readonly Site[]) => new Set<Node>(sites.map(({ own }) => own));
+  const [starts, ends, others] = [callsOf(acquires), callsOf(releases), callsOf(renewals)];
+  const isInRequest = (node: Node): boolean =>
+    [starts, ends].every((calls) => [...calls].some((call) => homeOf(call) === homeOf(node)));
+  for (let depth = 0; depth < MAX_DEPTH; depth++)
+    for (const calls of [ends, starts, others]) {
+      const inHelpers = [...calls].filter((node) => !isInRequest(node));
+      for (const call of inHelpers.flatMap(listCallsAbove)) calls.add(call);
+    }
+  return { acquires: [...starts], later: [...ends, ...others] };
+}
 
 /** True for an expression that has the same value when it is written again, such as `user.id` or `String(id)`. */
 export const isRepeatable = (expression: Node): boolean =>
@@ -112,10 +130,7 @@ export class OwnerRoute {
   readonly writer: StepWriter;
   /** The expressions that have a value which stays. */
   private readonly aliases: readonly Node[];
-  /** The acquires, with the calls that lead to them. */
-  private readonly acquires: readonly Node[];
-  /** The same for the releases and renewals. */
-  private readonly later: readonly Node[];
+  private readonly ways: () => Ways;
   private readonly names: [string, ...string[]];
   private readonly declared: Declared[] = [];
   /** The calls that `quote` and `supply` have dealt with. Each may do so for another parameter. */
@@ -123,11 +138,10 @@ export class OwnerRoute {
   private readonly supplied = new Set<Node>();
 
   /** @param stored the expressions for the owner in those acquires that keep their value */
-  constructor(writer: StepWriter, stored: readonly Node[], { acquires, later }: LockSites) {
+  constructor(writer: StepWriter, stored: readonly Node[], ways: () => Ways) {
     this.writer = writer;
     this.aliases = stored.flatMap((node) => listAliases(node));
-    this.acquires = listWaysUp(acquires);
-    this.later = listWaysUp(later);
+    this.ways = ways;
     this.names = isOwnedByToken(writer.subject) ? ['token', 'lockToken'] : ['ownerId', 'lockOwner'];
   }
 
@@ -139,15 +153,15 @@ export class OwnerRoute {
     if (lifetime === 'leadership') return this.createProcessId(acquire);
     const home = homeOf(acquire);
     const inRequest = functionsAround(acquire).filter((fn) => home && contains(home, fn));
-    const request = inRequest.find((fn) => this.later.some((node) => contains(fn, node)));
+    const request = inRequest.find((fn) => this.ways().later.some((node) => contains(fn, node)));
     const isInRequest = (call: Node): boolean =>
-      this.later.some((node) => contains(homeOf(call) ?? call, node));
+      this.ways().later.some((node) => contains(homeOf(call) ?? call, node));
     const isHelper =
       !request &&
       depth > 0 &&
       takesNewParameter(home) &&
       (hasLockWord(functionName(home) ?? '') ||
-        (lifetime === 'section' && listWayUp(acquire).some(isInRequest)));
+        (lifetime === 'section' && holdsOnWayUp([acquire], isInRequest)));
     if (!isHelper) return this.declareToken(acquire, lifetime === 'section' ? request : undefined);
     return this.addParameter(home, (call) => this.create(call, depth - 1));
   }
@@ -169,7 +183,8 @@ export class OwnerRoute {
 
   /** True if the value is in scope at the node, or at a call that leads there. */
   reaches(node: Node): boolean {
-    return listWayUp(node).some(
+    return holdsOnWayUp(
+      [node],
       (one) => this.findDeclared(one) ?? this.findAlias(one) ?? this.findNamesake(one),
     );
   }
@@ -184,7 +199,9 @@ export class OwnerRoute {
   quote(owner: Node): string {
     const [input, preset] = [inputOf(owner), defaultOf(owner)];
     const isNeeded =
-      input && (!preset || isEmptyValue(preset)) && !this.acquires.some((node) => contains(input.fn, node));
+      input &&
+      (!preset || isEmptyValue(preset)) &&
+      !this.ways().acquires.some((node) => contains(input.fn, node));
     if (isNeeded)
       for (const call of listCalls(input.fn)) {
         if (argumentFor(input, call) !== 'omitted' || this.quoted.has(call)) continue;
@@ -230,7 +247,9 @@ export class OwnerRoute {
   /** The declaration leaves each `try`, whose `catch` and `finally` need it too. It stays in a branch, which may be a request of its own. */
   private declareToken(acquire: Node, request: FunctionNode | undefined): string {
     const { writer } = this;
-    const calls = [...this.acquires, ...this.later].filter((node) => request && contains(request, node));
+    const calls = [...this.ways().acquires, ...this.ways().later].filter(
+      (node) => request && contains(request, node),
+    );
     let statement =
       (request ? firstCommonStatement([acquire, ...calls]) : statementOf(acquire)) ?? giveUp('no block');
     for (const outer of ancestorsOf(statement)) {

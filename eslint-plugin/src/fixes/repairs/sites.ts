@@ -39,7 +39,12 @@ export interface Site {
   readonly isEncoded: boolean;
 }
 
+/** The acquires, and the releases and renewals, each with the calls that lead to them. */
+export type Ways = Readonly<Record<'acquires' | 'later', readonly Node[]>>;
+
 export interface LockSites {
+  /** Searches the project on first use. */
+  readonly ways: () => Ways;
   readonly acquires: readonly Site[];
   /** The releases and renewals. */
   readonly later: readonly Site[];

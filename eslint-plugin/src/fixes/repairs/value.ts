@@ -12,7 +12,7 @@ import { includesString } from '../../semantic/types.js';
 import { bindingOf, isReassigned, readsOf } from '../../semantic/variables.js';
 import { overlaps } from '../../support/spans.js';
 import type { Node } from '../../support/types.js';
-import { listCalls, listWaysUp, type OwnerRoute } from './owner.js';
+import { listCalls, type OwnerRoute } from './owner.js';
 import { listValueUses, type ValueUse } from './replies.js';
 import { findRecord, type LockSites, type Site } from './sites.js';
 import { giveUp, type Step } from './step.js';
@@ -21,15 +21,14 @@ import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
 
 /** A weak token in a local variable already reaches its commands, so only its maker changes. False if the variable is more than a token. */
-export function replaceWeakValue(writer: StepWriter, { stored, later }: LockSites): boolean {
+export function replaceWeakValue(writer: StepWriter, { stored, ways }: LockSites): boolean {
   const { messageIds, uses } = writer.subject;
   if (!messageIds.includes('weakToken') || uses.some(({ role }) => role === 'readValue')) return false;
-  const commands = listWaysUp(later);
   const isTokenUse = (read: Node): boolean =>
     stored.some((node) => contains(node, read)) ||
     isEquality(read.parent) ||
     ancestorsOf(read).some(
-      (outer) => outer.type === 'ReturnStatement' || isLogCall(outer) || commands.includes(outer),
+      (outer) => outer.type === 'ReturnStatement' || isLogCall(outer) || ways().later.includes(outer),
     );
   const declarations = stored.flatMap((node) => {
     const variable = bindingOf(unwrap(node));
