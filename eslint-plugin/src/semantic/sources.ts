@@ -107,7 +107,8 @@ const scanTypes = defineScan('nodes of type', (root: Node, types) => {
 export const nodesOfType = <Type extends `${Node['type']}`>(
   root: Node,
   ...types: Type[]
-): readonly (Node & { type: Type })[] => scanTypes(root, types.join(' ')) as (Node & { type: Type })[];
+): readonly Extract<Node, { type: Type }>[] =>
+  scanTypes(root, types.join(' ')) as Extract<Node, { type: Type }>[];
 
 /** The identifiers, literals, members and properties of a program or a class, by their `propertyName`, in source order. */
 export const nodesByName: (root: Node) => ReadonlyMap<string | null, readonly Node[]> = defineScan(
