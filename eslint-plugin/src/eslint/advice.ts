@@ -1,12 +1,12 @@
 /** The last sentence of a message whose finding `eslint --fix` leaves: the command that fixes it, or the repair by hand. */
+import { REASONS } from '../fixes/reasons.js';
 import { leavesDecision, summarizeRepair } from '../fixes/repairs/index.js';
 import type { Fix } from '../fixes/result.js';
 import type { FileLock } from '../locks/index.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { pageOf } from '../support/page.js';
 import { escapeRegExp } from '../support/regexp.js';
-import { fill, type Text } from '../support/text.js';
-import { REASONS } from '../fixes/reasons.js';
+import { fill, inLanguage, type Text, type TextData } from '../support/text.js';
 
 const LANGUAGES = ['en', 'zh'] as const;
 
@@ -31,6 +31,9 @@ const COMMANDS = { safe: FIX, unsafe: `${FIX} --unsafe-fixes` };
 
 const inBoth = (write: (language: keyof Text) => string): Text => ({ en: write('en'), zh: write('zh') });
 
+const asEnding = (advice: Text, data: TextData): Text =>
+  inBoth((language) => fill(ENDING[language], inLanguage({ advice: { ...advice, data } }, language)));
+
 /** In "reason: remedy (place)", the remedy with its colon. */
 const REMEDY = { en: /: .*?(?=(?: \([^()]*\))?$)/s, zh: /：.*?(?=(?:（[^（）]*）)?$)/s };
 
@@ -43,20 +46,13 @@ const omitRemedy = (reason: Text): Text =>
  * @param reason why there is no fix, if the user can act on that
  */
 export const adviseByHand = (reason?: Text): Text =>
-  inBoth((language) => {
-    const decision = reason ? fill(DECISION[language], { reason: reason[language] }) : '';
-    return fill(ENDING[language], { advice: fill(BY_HAND[language], { repair: REPAIR, decision }) });
-  });
+  asEnding(BY_HAND, { repair: REPAIR, decision: reason ? { ...DECISION, data: { reason } } : '' });
 
 const REPAIR = '{{repair}}';
 
 /** For a run that plans no fix, and so does not know whether there is one. */
 export const adviseWithoutPlan = (): Text =>
-  inBoth((language) =>
-    fill(ENDING[language], {
-      advice: fill(RUN_UNPLANNED[language], { command: `${PROGRAM} check`, repair: REPAIR }),
-    }),
-  );
+  asEnding(RUN_UNPLANNED, { command: `${PROGRAM} check`, repair: REPAIR });
 
 /** Completes the advice for one finding. */
 export function withRepair(advice: Text, messageId: string, lock?: FileLock): Text {
@@ -68,9 +64,7 @@ export function withRepair(advice: Text, messageId: string, lock?: FileLock): Te
 export const adviseOn = (fix: Fix): Text =>
   fix.kind === 'declined'
     ? adviseByHand(leavesDecision(fix.reason) ? omitRemedy(fix.message) : undefined)
-    : inBoth((language) =>
-        fill(ENDING[language], { advice: fill(RUN[language], { command: COMMANDS[fix.kind] }) }),
-      );
+    : asEnding(RUN, { command: COMMANDS[fix.kind] });
 
 interface SplitMessage {
   readonly message: string;
@@ -105,13 +99,9 @@ export function splitMessage(text: string): SplitMessage {
 }
 
 function findRuleOf(message: string, language: keyof Text): string | undefined {
-  const isFilledFrom = (template: Text): boolean =>
-    new RegExp(
-      `^${template[language]
-        .split(/\{\{\w+\}\}/)
-        .map(escapeRegExp)
-        .join('.*')}$`,
-      's',
-    ).test(message);
+  const isFilledFrom = (template: Text): boolean => {
+    const fixedParts = template[language].split(/\{\{\w+\}\}/).map(escapeRegExp);
+    return new RegExp(`^${fixedParts.join('.*')}$`, 's').test(message);
+  };
   return RULE_DEFINITIONS.find(({ messages }) => Object.values(messages).some(isFilledFrom))?.name;
 }

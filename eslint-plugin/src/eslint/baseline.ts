@@ -13,11 +13,11 @@ import type { ProjectModel } from '../project/model.js';
 import type { Message, RuleDefinition } from '../rules/define-rule.js';
 import { formerRulesOf } from '../rules/former-rules.js';
 import { RULE_PREFIX } from '../rules/prefix.js';
-import { distinct } from '../support/groups.js';
+import { distinct, getOrInsert } from '../support/groups.js';
 import type { Texts } from '../support/text.js';
 import type { ProjectConfig } from '../workspace/config.js';
 import { attempt } from '../workspace/errors.js';
-import { nameOfFile } from './bulk-suppressions.js';
+import { quotePlace } from './bulk-suppressions.js';
 import { examineFile, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
 
 /** Every rule has this message under ESLint. */
@@ -56,13 +56,12 @@ export class Baseline {
     return distinct(calls, ({ call }) => call.range.join()).map(({ call, finding }) => ({
       range: [...call.range],
       messageId: 'callsRecordedHelper',
-      data: { place: `\`${nameOfFile(this.#model.workspace.root, finding.path)}:${finding.line}\`` },
+      data: { place: quotePlace(this.#model.workspace.root, finding) },
     }));
   }
 
   #consult(path: string): Acceptance {
-    const acceptance =
-      this.#acceptances.get(path) ??
+    return getOrInsert(this.#acceptances, path, () =>
       consultBaseline(this.#model, path, {
         helpers: examineFile(this.#model, path, this.#rules).helpers,
         resultOf: (file) => {
@@ -70,9 +69,8 @@ export class Baseline {
           // A failure is reported where that file itself is linted.
           return result instanceof Error ? { findings: [], fragments: [] } : result;
         },
-      });
-    this.#acceptances.set(path, acceptance);
-    return acceptance;
+      }),
+    );
   }
 
   #describe(path: string): Findings<BareFinding> {
@@ -109,15 +107,8 @@ export function omitAcceptedInScript(
   const findings = messages.map((message) => {
     const { messageId, range } = message;
     const place = lines.locate(realPath, range);
-    const lock = { keyPattern: null, within: null };
-    return {
-      message,
-      messageId,
-      ...place,
-      ...lock,
-      ...nameRules(name, messageId),
-      ...quoteCode(place, text),
-    };
+    const names = { ...nameRules(name, messageId), keyPattern: null, within: null };
+    return { message, messageId, ...place, ...names, ...quoteCode(place, text) };
   });
   const { fresh } = subtractBaseline(
     { findings, fragments: [], analysed: [] },

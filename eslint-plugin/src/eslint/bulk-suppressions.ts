@@ -1,10 +1,11 @@
 /** ESLint's baseline, `eslint-suppressions.json`. It counts by file, so a report that follows from another file's has to look itself. */
 import { relative, resolve, sep } from 'node:path';
 import { RULE_PREFIX } from '../rules/prefix.js';
+import type { LineOfFile } from '../support/text.js';
 import { digestOf } from '../workspace/digest.js';
 import { readText } from '../workspace/files.js';
 import { isObject, parseJsonObject } from '../workspace/json.js';
-import { onlyReports, readFlags } from './command-line.js';
+import { readFlags } from './command-line.js';
 
 const locateFile = (root: string): string => resolve(root, String(readFlags()['suppressions-location']));
 
@@ -17,11 +18,9 @@ export const isRecording = (rule: string): boolean =>
       .includes(RULE_PREFIX + rule),
   );
 
-/** True if suppressed reports are neither shown nor fixed. An editor shows them, and `--fix` repairs them. */
-export const hidesSuppressed = onlyReports;
-
-/** A path as ESLint writes it. */
-export const nameOfFile = (root: string, path: string): string => relative(root, path).replaceAll(sep, '/');
+/** A place for a message, with its path as ESLint writes it. */
+export const quotePlace = (root: string, { path, line }: LineOfFile): string =>
+  `\`${relative(root, path).replaceAll(sep, '/')}:${line}\``;
 
 /** Changes with the suppressions, for the key of stored reports. */
 export const stampOfSuppressions = (root: string): string => digestOf(readText(locateFile(root)) ?? '');

@@ -26,7 +26,7 @@ import { findFile } from '../semantic/sources.js';
 import { distinct } from '../support/groups.js';
 import type { Text, Texts } from '../support/text.js';
 import { attempt } from '../workspace/errors.js';
-import { isRecording, nameOfFile, type Suppressions } from './bulk-suppressions.js';
+import { isRecording, quotePlace, type Suppressions } from './bulk-suppressions.js';
 
 /** Every rule has this message under ESLint. */
 export const BREAKS_LOCK: Text = {
@@ -129,6 +129,12 @@ export function examineFile(model: ProjectModel, path: string, rules: EnabledRul
   });
 }
 
+/** The findings of another file than the linted one. A failure is reported where that file itself is linted. */
+export function findingsIn(model: ProjectModel, path: string, rules: EnabledRules): Examined['findings'] {
+  const examined = attempt(() => examineFile(model, path, rules));
+  return examined instanceof Error ? [] : examined.findings;
+}
+
 function listFilesOf({ commands }: FileLock): string[] {
   const calls = commands.flatMap(({ command }) => command.callStack);
   return [...new Set(calls.flatMap((call) => findFile(call)?.path ?? []))];
@@ -140,12 +146,12 @@ const listHelperFiles = ({ lock, messageId }: Report): string[] =>
 /** The message for a finding of another file. */
 export const describeBrokenLock = (
   root: string,
-  { path, line }: Location,
+  place: Location,
   { range, part }: Pick<Cause, 'part' | 'range'>,
 ): Message => ({
   range,
   messageId: 'breaksLock',
-  data: { place: `\`${nameOfFile(root, path)}:${line}\``, part: PARTS[part] },
+  data: { place: quotePlace(root, place), part: PARTS[part] },
 });
 
 /** One message for each rule and place of the file, however many locks it breaks. Drops the linter's tree from the model. */
@@ -161,9 +167,7 @@ export function listBrokenLocks(
     examineFile(model, path, rules).findings.filter((each) => each.rule === rule).length;
   const messages = listLockImporters(model, path).flatMap((importer) => {
     model.trim();
-    const examined = attempt(() => examineFile(model, importer, rules));
-    // A failure is reported where the importer itself is linted.
-    const findings = examined instanceof Error ? [] : examined.findings;
+    const findings = findingsIn(model, importer, rules);
     // ESLint fails on a suppression that nothing uses, so a report that has its own stays.
     const isSuppressed = (rule: string): boolean =>
       !isRecording(rule) &&

@@ -9,13 +9,12 @@ import type { ProjectModel } from '../project/model.js';
 import { runRule, type RuleDefinition } from '../rules/define-rule.js';
 import { respectDisableComments } from '../rules/disabled-code.js';
 import { distinct } from '../support/groups.js';
-import { attempt } from '../workspace/errors.js';
-import { examineFile, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
+import { examineFile, findingsIn, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
 
 /** The callers of one helper all need the same step. */
 const MAX_TRIED_CALLERS = 2;
 
-export interface HelperStep {
+interface HelperStep {
   readonly rule: RuleDefinition;
   readonly finding: ExaminedFinding;
   readonly fix: Rewrite;
@@ -31,10 +30,9 @@ export function planHelperStep(
   if (examineFile(model, path, rules).findings.length > 0) return null;
   const waiting = listLockImporters(model, path).flatMap((importer) => {
     model.trim();
-    const examined = attempt(() => examineFile(model, importer, rules));
-    return examined instanceof Error
-      ? []
-      : examined.findings.filter((finding) => finding.helpers.includes(path) && !isInBaseline(finding));
+    return findingsIn(model, importer, rules).filter(
+      (one) => one.helpers.includes(path) && !isInBaseline(one),
+    );
   });
   for (const finding of distinct(waiting, (one) => one.path).slice(0, MAX_TRIED_CALLERS)) {
     const file = model.open(finding.path);

@@ -116,7 +116,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
 
   limitHeapGrowth();
   setBuffer(session, path, text);
-  if (context.settings[IS_CI] && model.isGenerated(path)) return null;
+  if (context.settings[IS_CI] && model.files.isGenerated(path)) return null;
   const linted = { config, settings, model, suppliesLocks, open: null, listeners: {}, hasFailed: false };
   model.refresh();
   if (!isRelevant) return linted;
@@ -178,6 +178,9 @@ interface LanguageOptions {
   sourceType?: unknown;
 }
 
+const languageOptionsOf = (context: Rule.RuleContext): LanguageOptions =>
+  (context.languageOptions as LanguageOptions | undefined) ?? {};
+
 /** Type information is slow, and is not needed. */
 const SYNTAX_ONLY = {
   range: true,
@@ -192,7 +195,7 @@ const SYNTAX_ONLY = {
 const idOfSettings = once((given: object) => JSON.stringify(given));
 
 function findModel(current: Session, context: Rule.RuleContext, traits: Traits): ProjectModel {
-  const { parser } = (context.languageOptions as LanguageOptions | undefined) ?? {};
+  const { parser } = languageOptionsOf(context);
   const given = context.settings.lockproof;
   const id = idOfSettings(isObject(given) ? given : NO_SETTINGS);
   const entry = current.models.find((each) => each.id === id && each.parser === parser) ?? {
@@ -209,12 +212,7 @@ function findModel(current: Session, context: Rule.RuleContext, traits: Traits):
 }
 
 function createModel(workspace: Workspace, context: Rule.RuleContext, traits: Traits): ProjectModel {
-  const {
-    parser = {},
-    parserOptions,
-    ecmaVersion,
-    sourceType,
-  } = (context.languageOptions as LanguageOptions | undefined) ?? {};
+  const { parser = {}, parserOptions, ecmaVersion, sourceType } = languageOptionsOf(context);
   const given = context.settings.lockproof;
   const ownLanguage = languageOfFile(context.filename);
   const options = { ecmaVersion, sourceType, ...parserOptions, ...SYNTAX_ONLY };

@@ -14,8 +14,9 @@ import type { LockRace } from '../locks/race-diagram.js';
 import { findLintedFile } from './linted-file.js';
 
 type Message = Pick<Linter.LintMessage, 'ruleId' | 'line' | 'column'>;
+type ReportInFile = Report & { file: OpenFile };
 
-const rememberedIn = once<object, Map<string, Report & { file: OpenFile }>>(() => new Map());
+const rememberedIn = once<object, Map<string, ReportInFile>>(() => new Map());
 
 const deferredIn = once<object, (() => unknown)[]>(() => []);
 
@@ -40,10 +41,7 @@ export function rememberReport(
   rememberedIn(sourceCode).set(idOf({ ruleId, line, column: column + 1 }), { ...report, file });
 }
 
-function findReport(
-  sourceCode: object,
-  message: Message,
-): (Report & { file: OpenFile; lock: FileLock }) | null {
+function findReport(sourceCode: object, message: Message): (ReportInFile & { lock: FileLock }) | null {
   const report = reportsOf(sourceCode).get(idOf(message));
   const lock = report && (report.lock ?? report.file.locks().at(report.node));
   return lock ? { ...report, lock } : null;

@@ -57,8 +57,8 @@ export function isRelevantText(model: ProjectModel, path: string, text: string):
   const { index, store } = model.workspace;
   // A component's text has its markup, which the linter's parser reads too.
   return isConnected(model) && isAbsolute(path) && !isComponent(path) && store.hasText(path, text)
-    ? model.mayContainLock(path)
-    : model.isRelevant(path, text, () => index.importsIn(path, text));
+    ? model.files.mayContainLock(path)
+    : model.files.isRelevant(path, text, () => index.importsIn(path, text));
 }
 
 interface Descriptor {

@@ -6,16 +6,16 @@
  */
 import { patternOfKey } from '../project/fragments.js';
 import { describeHelperCalls, listHelperCallers } from '../project/helper-callers.js';
-import { overlaps } from '../support/spans.js';
 import { listLockImporters } from '../project/lock-importers.js';
 import type { ProjectModel } from '../project/model.js';
 import type { HelperCall } from '../project/records.js';
 import type { Message } from '../rules/define-rule.js';
 import { distinct } from '../support/groups.js';
+import { overlaps } from '../support/spans.js';
 import type { Texts } from '../support/text.js';
 import { attempt } from '../workspace/errors.js';
-import { isRecording, nameOfFile, type Suppressions } from './bulk-suppressions.js';
-import { examineFile, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
+import { isRecording, quotePlace, type Suppressions } from './bulk-suppressions.js';
+import { findingsIn, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
 
 /** Every rule has these messages under ESLint. */
 export const SUPPRESSED_HELPER: Texts<'callsSuppressedHelper' | 'hasSuppressedCallers'> = {
@@ -69,7 +69,7 @@ export class SuppressedHelpers {
       .map(({ call, finding }) => ({
         range: [...call.range] as Message['range'],
         messageId: 'callsSuppressedHelper',
-        data: { place: `\`${nameOfFile(this.#model.workspace.root, finding.path)}:${finding.line}\`` },
+        data: { place: quotePlace(this.#model.workspace.root, finding) },
       }));
     const [used] = this.#findingsIn(path).length > 0 && isRecorded(path) ? this.#findUses(path) : [];
     const reports: Message[] = distinct(calls, ({ range }) => range.join());
@@ -109,9 +109,7 @@ export class SuppressedHelpers {
   }
 
   #findingsIn(path: string): ExaminedFinding[] {
-    const examined = attempt(() => examineFile(this.#model, path, this.#rules));
-    // A failure is reported where that file itself is linted.
-    return examined instanceof Error ? [] : examined.findings.filter(({ rule }) => rule === this.#rule);
+    return findingsIn(this.#model, path, this.#rules).filter(({ rule }) => rule === this.#rule);
   }
 
   #callsIn(path: string): readonly HelperCall[] {

@@ -30,18 +30,9 @@ export interface Alignment {
 
 export function align(before: Version, after: Version): Alignment {
   const alignment: Alignment = { segments: [], keptBodies: new Set(), hasSameOutline: true, differences: [] };
-  const [one, other] = [new Side(before), new Side(after)];
+  const sides = { one: new Side(before), other: new Side(after), alignment };
   const lists = [before.program.body, after.program.body] as const;
-  alignLists(
-    one,
-    other,
-    lists,
-    [
-      [0, before.text.length],
-      [0, after.text.length],
-    ],
-    alignment,
-  );
+  alignLists(sides, lists, [0, before.text.length], [0, after.text.length]);
   return alignment;
 }
 
@@ -99,15 +90,17 @@ function extentOf(node: Node): Range {
 const piecesAround = ([start, end]: Range, holes: readonly Hole[]): Range[] =>
   [...holes, null].map((hole, index) => [holes[index - 1]?.range[1] ?? start, hole?.range[0] ?? end]);
 
-type Pair<T> = readonly [before: T, after: T];
+/** The old side, the new one, and what has been found so far. */
+interface Sides {
+  readonly one: Side;
+  readonly other: Side;
+  readonly alignment: Alignment;
+}
 
-function alignLists(
-  one: Side,
-  other: Side,
-  [olds, news]: Pair<readonly Node[]>,
-  [oldRange, newRange]: Pair<Range>,
-  alignment: Alignment,
-): void {
+type Lists = readonly [before: readonly Node[], after: readonly Node[]];
+
+function alignLists(sides: Sides, [olds, news]: Lists, oldRange: Range, newRange: Range): void {
+  const { one, other, alignment } = sides;
   const candidates = groupBy(news.entries(), ([, node]) => other.outlineOf(node));
   let [oldEnd, newEnd, next] = [oldRange[0], newRange[0], 0];
   for (const old of olds) {
@@ -116,69 +109,46 @@ function alignLists(
       alignment.hasSameOutline = false;
       continue;
     }
-    const extents = [extentOf(old), extentOf(match)] as const;
-    alignText(
-      one,
-      other,
-      [
-        [oldEnd, extents[0][0]],
-        [newEnd, extents[1][0]],
-      ],
-      alignment,
-    );
-    alignDeclarations(one, other, extents, alignment);
-    [oldEnd, newEnd, next] = [extents[0][1], extents[1][1], index + 1];
+    const [oldExtent, newExtent] = [extentOf(old), extentOf(match)];
+    alignText(sides, [oldEnd, oldExtent[0]], [newEnd, newExtent[0]]);
+    alignDeclarations(sides, oldExtent, newExtent);
+    [oldEnd, newEnd, next] = [oldExtent[1], newExtent[1], index + 1];
   }
   if (olds.length !== news.length) alignment.hasSameOutline = false;
-  alignText(
-    one,
-    other,
-    [
-      [oldEnd, oldRange[1]],
-      [newEnd, newRange[1]],
-    ],
-    alignment,
-  );
+  alignText(sides, [oldEnd, oldRange[1]], [newEnd, newRange[1]]);
 }
 
-/** @param ranges of two declarations with the same outline */
-function alignDeclarations(one: Side, other: Side, ranges: Pair<Range>, alignment: Alignment): void {
-  const [olds, news] = [one.holesIn(ranges[0]), other.holesIn(ranges[1])];
-  const newPieces = piecesAround(ranges[1], news);
-  for (const [index, piece] of piecesAround(ranges[0], olds).entries()) {
-    alignText(one, other, [piece, newPieces[index] ?? [0, 0]], alignment);
+/** The ranges are those of two declarations with the same outline. */
+function alignDeclarations(sides: Sides, oldRange: Range, newRange: Range): void {
+  const { one, other, alignment } = sides;
+  const [olds, news] = [one.holesIn(oldRange), other.holesIn(newRange)];
+  const newPieces = piecesAround(newRange, news);
+  for (const [index, piece] of piecesAround(oldRange, olds).entries()) {
+    alignText(sides, piece, newPieces[index] ?? [0, 0]);
     const [old, match] = [olds[index], news[index]];
     if (!old || !match) break;
+    const inBoth = (part: (range: Range) => Range): [Range, Range] => [part(old.range), part(match.range)];
+    const inside = inBoth(([start, end]) => [start + 1, end - 1]);
     // The braces are kept in any case, so that the function or class around them has a place in both texts.
-    const brace = (at: (range: Range) => Range): void => {
-      alignText(one, other, [at(old.range), at(match.range)], alignment);
-    };
-    const inside = [old, match].map(({ range }): Range => [range[0] + 1, range[1] - 1]) as [Range, Range];
-    brace(([start]) => [start, start + 1]);
-    if (old.type !== 'BlockStatement')
-      alignLists(one, other, [membersIn(old), membersIn(match)], inside, alignment);
+    alignText(sides, ...inBoth(([start]) => [start, start + 1]));
+    if (old.type !== 'BlockStatement') alignLists(sides, [membersIn(old), membersIn(match)], ...inside);
     else if (
-      alignText(one, other, inside, alignment) &&
+      alignText(sides, ...inside) &&
       one.version.parts.bodies.get(old) === other.version.parts.bodies.get(match as typeof old)
     )
       alignment.keptBodies.add(old);
-    brace(([, end]) => [end - 1, end]);
+    alignText(sides, ...inBoth(([, end]) => [end - 1, end]));
   }
 }
 
 /** Returns whether the texts are equal. */
-function alignText(
-  one: Side,
-  other: Side,
-  ranges: Pair<Range>,
-  { segments, differences }: Alignment,
-): boolean {
-  const [range, [start]] = ranges;
-  if (one.textIn(range) !== other.textIn(ranges[1])) {
-    differences.push(ranges);
+function alignText({ one, other, alignment }: Sides, range: Range, newRange: Range): boolean {
+  const { segments, differences } = alignment;
+  if (one.textIn(range) !== other.textIn(newRange)) {
+    differences.push([range, newRange]);
     return false;
   }
-  const [last, shift] = [segments.at(-1), start - range[0]];
+  const [last, shift] = [segments.at(-1), newRange[0] - range[0]];
   if (last?.range[1] === range[0] && last.shift === shift)
     segments[segments.length - 1] = { range: [last.range[0], range[1]], shift };
   else if (range[0] < range[1]) segments.push({ range, shift });

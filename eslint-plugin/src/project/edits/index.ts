@@ -150,12 +150,8 @@ export class Edits {
     const parsed = this.parse(path, text);
     if (parsed instanceof Error) return 'broken';
     const after = toVersion(parsed);
-    const { last } = this;
-    const before =
-      after &&
-      (last?.path === path && last.version.text === oldText
-        ? last.version
-        : toVersion(this.parse(path, oldText)));
+    const known = this.last?.path === path ? this.last.version : null;
+    const before = after && (known?.text === oldText ? known : toVersion(this.parse(path, oldText)));
     this.last = after && { path, version: after };
     if (!before) return null;
     const alignment = align(before, after);

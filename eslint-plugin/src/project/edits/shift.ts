@@ -17,9 +17,9 @@ export class Shift {
 
   /** Null if the range starts or ends in edited text. */
   range([start, end]: Range): Range | null {
-    const first = this.shiftAt(start);
-    const last = end > start ? this.shiftAt(end - 1) : first;
-    return first === null || last === null ? null : [start + first, end + last];
+    const first = this.segmentAt(start);
+    const last = end > start ? this.segmentAt(end - 1) : first;
+    return first && last ? [start + first.shift, end + last.shift] : null;
   }
 
   /** Null for a line that has been edited. Its columns stay the same too. */
@@ -33,10 +33,6 @@ export class Shift {
     if (!segment || segment.range[1] <= last || (start === 0 && line > 1)) return null;
     const position = this.lines.positionAt(start + segment.shift);
     return position.column === 0 ? position.line : null;
-  }
-
-  private shiftAt(offset: number): number | null {
-    return this.segmentAt(offset)?.shift ?? null;
   }
 
   private segmentAt(offset: number): Segment | undefined {
