@@ -1,6 +1,5 @@
 /** Applies fixes in memory. Each is planned and verified on the result of all earlier ones that it may depend on. */
 import { areIndependent, chainFixes } from '../fixes/index.js';
-import { inFixOrder } from '../fixes/order.js';
 import type { Rewrite } from '../fixes/result.js';
 import type { FileSummary, Finding } from '../project/records.js';
 
@@ -81,3 +80,10 @@ export async function* applyFixes(
 
 const movesCaller = ({ finding, fix }: AppliedRewrite): boolean =>
   fix.id === 'passToken' && !finding.cause && fix.files.some(({ path }) => path !== finding.path);
+
+const isCheck = ({ messageId }: Finding): boolean =>
+  messageId === 'compareInClient' || messageId === 'compareThenRenew';
+
+/** The fix of a client-side check may pass on the value that it read, which rules out a new token. So checks go last. */
+const inFixOrder = (findings: readonly Finding[]): Finding[] =>
+  findings.toSorted((a, b) => Number(isCheck(a)) - Number(isCheck(b)));

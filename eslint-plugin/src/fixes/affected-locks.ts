@@ -1,6 +1,6 @@
 import { keyNamesOf } from 'lockproof-engine';
 import { idOfLock } from '../project/fragments.js';
-import { listRacingRuns } from '../project/description/request.js';
+import { listRacingRuns } from '../project/description/racing-runs.js';
 import type { FixRequest } from './request.js';
 
 export interface AffectedLocks {

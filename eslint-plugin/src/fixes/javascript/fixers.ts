@@ -1,14 +1,13 @@
 /** Which fixes JavaScript and TypeScript have for each message. */
-import type { Defect, Finding } from 'lockproof-engine';
-import type { LockCall } from '../../locks/calls.js';
+import type { Defect } from 'lockproof-engine';
 import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
-import type { FileLock } from '../../locks/index.js';
+import type { Locks } from '../../locks/index.js';
 import { recordOf } from '../../project/key-search/index.js';
 import type { OpenFile } from '../../project/open-file.js';
 import type { RedisCommand } from '../../semantic/commands.js';
 import { Obstacle, type Candidate } from '../plan/draft.js';
-import type { FixRequest } from '../request.js';
 import type { Reason } from '../reasons.js';
+import type { FixRequest } from '../request.js';
 import { mergeBatchIntoSet } from './local/batch-acquire.js';
 import { mergeCheckIntoSet } from './local/check-then-set.js';
 import {
@@ -28,12 +27,11 @@ import {
 } from './local/lease-loss.js';
 import { hashLoggedToken, keepExtendedLock, renameMethod } from './local/libraries.js';
 import { addNx, passKeysAsArray, respellOptions, respellScriptKeys } from './local/options.js';
-import { swapInRuntime } from './token/index.js';
-import { tightenToken } from './token/tighten/index.js';
 import { awaitRelease, canAwait, catchRejection, correctUnit } from './ordering/expressions.js';
 import { releaseAfterCommit } from './ordering/release-after-commit.js';
 import { releaseInFinally } from './ordering/release-in-finally.js';
 import { rewriteAsWithLock } from './renewal/index.js';
+import { swapInRuntime } from './token/index.js';
 
 interface Fixer {
   /** True if the first candidates rewrite the whole lock. */
@@ -50,22 +48,10 @@ type Writer = (request: FixRequest) => Candidate;
 
 /** The messages that a rule reports from syntax alone, and that have a row. */
 type RuleMessage =
-  | 'earlyRelease'
-  | 'onlyFirstKey'
-  | 'otherDialect'
-  | 'otherScriptKeys'
-  | 'tooLong'
-  | 'tooShort'
-  | 'unusedFallback';
+  'earlyRelease' | 'onlyFirstKey' | 'otherDialect' | 'otherScriptKeys' | 'tooLong' | 'tooShort';
 
 /** An engine finding with the calls that it is about. */
-interface Located {
-  readonly file: OpenFile;
-  readonly reportedCall: LockCall;
-  readonly relatedCall: LockCall | null;
-  readonly lock: FileLock;
-  readonly finding: Finding;
-}
+type Located = ReturnType<Locks['findingsOf']>[number] & { readonly file: OpenFile };
 
 export function locateFinding({ file, messageId, node, finding }: FixRequest): Located | null {
   const found = file
@@ -217,7 +203,6 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   unguardedScript: WHOLE_LOCK,
   unguardedWrite: { otherwise: 'yourData' },
   unrenewedLease: { offersWithLock: true },
-  unusedFallback: { write: tightenToken },
   waitExceedsTtl: { write: rewriteAsWithLock, otherwise: 'unknownDuration' },
   weakToken: WHOLE_LOCK,
   workOutsideLock: null,

@@ -2,14 +2,17 @@
 import type { OpenFile } from '../../project/open-file.js';
 import { isTypeScript, spanOf } from '../../semantic/sources.js';
 import { groupBy } from '../../support/groups.js';
-import type { SourceCode } from '../../support/types.js';
+import type { Span } from '../../support/types.js';
 import {
+  addCaveats,
   catchObstacle,
+  caveatAt,
+  isDraft,
   Obstacle,
   selectCopies,
   type Candidate,
-  type Caveat,
   type Draft,
+  type DraftEdit,
 } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
 import { cleanUp } from './clean-up/index.js';
@@ -32,7 +35,7 @@ export const listAlternatives = (request: FixRequest): Candidate[] =>
     : [];
 
 function finishDraft(request: FixRequest, candidate: Candidate): Candidate {
-  if (!candidate || candidate instanceof Obstacle) return candidate;
+  if (!isDraft(candidate)) return candidate;
   const firstStep = (path: string): Candidate =>
     finishDraft(request, findFirstStep(request, candidate, path));
   return catchObstacle(() => cleanUpDraft(request.file, { ...candidate, firstStep }));
@@ -53,45 +56,29 @@ function cleanUpDraft(file: OpenFile, candidate: Draft): Candidate {
     const edited = path === file.path ? file : file.open(path);
     if (!edited) return { edits: own, leftOver: [] };
     const { edits, leftOver } = cleanUp(edited, own);
-    return { edits: spreadBlocks(edited.facts().sourceCode.ast, edits), leftOver };
+    const dropped = findDroppedComment(edited, own, candidate);
+    return { edits: spreadBlocks(edited.facts().sourceCode.ast, edits), leftOver, dropped };
   });
   const unused = files.flatMap(({ leftOver }) => leftOver);
   // With `noUnusedLocals`, the result would not compile.
   const typed = unused.find(isTypeScript);
   if (typed) return new Obstacle('valueLeftOver', spanOf(typed));
-  const caveats = [
-    ...(candidate.caveats ?? []),
-    ...unused.map((node): Caveat => ({ change: 'leavesUnused', at: spanOf(node) })),
-  ];
-  return (
-    findDroppedComment(file, candidate) ?? {
-      ...candidate,
-      caveats,
-      edits: files.flatMap(({ edits }) => edits),
-    }
-  );
+  const dropped = files.find((one) => one.dropped)?.dropped;
+  if (dropped) return new Obstacle('dropsComment', dropped);
+  const caveats = unused.map((node) => caveatAt('leavesUnused', node));
+  return addCaveats({ ...candidate, edits: files.flatMap(({ edits }) => edits) }, caveats);
 }
 
-const sourceAt = (file: OpenFile, path: string): SourceCode | undefined =>
-  (path === file.path ? file : file.open(path))?.facts().sourceCode;
-
 /** A draft may drop only a comment that describes nothing but code which it removes. */
-function findDroppedComment(file: OpenFile, candidate: Draft): Obstacle | null {
-  for (const edit of candidate.edits) {
-    const {
-      path = file.path,
-      range: [start, end],
-    } = edit;
-    if (dropsStaleComment(edit)) continue;
-    const comments = sourceAt(file, path)?.getAllComments() ?? [];
-    const dropped = comments.find(
-      ({ range, value }) =>
-        start <= range[0] &&
-        range[1] <= end &&
-        !value.startsWith('*') &&
-        !candidate.edits.some(({ text }) => text.includes(value.trim())),
+function findDroppedComment(file: OpenFile, own: readonly DraftEdit[], draft: Draft): Span | undefined {
+  const comments = file.facts().sourceCode.getAllComments();
+  const dropped = own
+    .filter((edit) => !dropsStaleComment(edit))
+    .flatMap(({ range: [start, end] }) =>
+      comments.filter(({ range }) => start <= range[0] && range[1] <= end),
+    )
+    .find(
+      ({ value }) => !value.startsWith('*') && !draft.edits.some(({ text }) => text.includes(value.trim())),
     );
-    if (dropped) return new Obstacle('dropsComment', { path, range: dropped.range });
-  }
-  return null;
+  return dropped && { path: file.path, range: dropped.range };
 }

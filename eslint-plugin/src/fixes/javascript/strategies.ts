@@ -7,7 +7,7 @@ import { lifetimeOf } from '../../project/token-callers.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
 import { lazy } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
-import { catchObstacle, mayBreakCallers, Obstacle, type Candidate } from '../plan/draft.js';
+import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate } from '../plan/draft.js';
 import type { FixRequest } from '../request.js';
 import type { Check } from './atomic/checked-value.js';
 import { findCheck, listCheckFixes, parsesValue } from './atomic/index.js';
@@ -15,9 +15,8 @@ import { fixerOf, locateFinding } from './fixers.js';
 import { listOwnerComparisons } from './owner/index.js';
 import { listRenewals } from './renewal/index.js';
 import { noteBrokenTests } from './tests/index.js';
-import { fixOwnership } from './token/index.js';
-import { listMoves } from './token/each-request.js';
-import { tightenAndReorder, tightenPublished } from './token/tighten/index.js';
+import { fixEachRequest, fixOwnership } from './token/index.js';
+import { tightenPublished, tightenToken } from './token/tighten/index.js';
 import { noteUncheckedChanges } from './token/unchecked-changes.js';
 
 /** What the strategies that rewrite a lock share. */
@@ -50,7 +49,7 @@ const STRATEGIES = [
   // Makes any other check atomic, and leaves the stored value as it is.
   ['atomicCheck', onLock(({ check }) => listChecks(check(), false))],
   // Moves the requests to a token one by one. It stays optional until the last has moved.
-  ['oneRequest', onLock(listSingleMoves)],
+  ['oneRequest', onLock(({ request }) => fixEachRequest(request))],
   // Lets any other command compare the value that is stored already, such as a leader's id.
   ['storedOwner', onLock((attempt) => (isUncheckedHold(attempt) ? [] : listStoredOwners(attempt)))],
   // Edits only the code around the finding. See `fixers.ts`.
@@ -79,9 +78,10 @@ function startAttempt(request: LockAttempt['request']): LockAttempt {
 }
 
 function listTightenings(request: FixRequest, attempt: LockAttempt | null): Candidate[] {
+  if (request.messageId === 'unusedFallback') return [catchObstacle(() => tightenToken(request))].flat();
   const user = attempt?.fallbackUser();
   if (user && fileOf(user).path !== request.file.path) return [new Obstacle('callersToken', spanOf(user))];
-  return [catchObstacle(() => (user ? tightenPublished(request) : tightenAndReorder(request)))];
+  return user ? [catchObstacle(() => tightenPublished(request))] : [];
 }
 
 const listChecks = (check: Check | null, isParsed: boolean): Iterable<Candidate> =>
@@ -95,25 +95,19 @@ function* listWholeRewrites(attempt: LockAttempt): Generator<Candidate> {
       ? unguardedEffects(file.facts(), file.locks()).find((one) => one.node === node)
       : null;
   for (const found of fixOwnership(file, lock, script?.command.call ?? node)) {
-    const candidate = noteUncheckedChanges(file, lock, found);
-    const caveats = candidate instanceof Obstacle ? [] : (candidate?.caveats ?? []);
+    if (!isDraft(found)) yield found;
     // Once a helper takes an optional token, nothing is gained by breaking a call that may pass none.
-    if (attempt.fallbackUser() && mayBreakCallers({ caveats })) continue;
-    yield candidate;
+    else if (!attempt.fallbackUser() || !mayBreakCallers(found))
+      yield noteUncheckedChanges(file, lock, found);
   }
 }
 
 const isUncheckedHold = ({ request: { file, lock }, check }: LockAttempt): boolean =>
   lifetimeOf(file, lock) === 'hold' && !check();
 
-const listStoredOwners = ({
-  request: { file, lock, node, messageId },
-  check,
-}: LockAttempt): Iterable<Candidate> =>
-  hasTrait(messageId, 'ofCommand') ? listOwnerComparisons(file, lock, node, { isChecked: !!check() }) : [];
-
-function listSingleMoves({ request }: LockAttempt): Iterable<Candidate> {
-  return listMoves({ ...request, caller: request.caller ?? request.fallbackCaller });
+function* listStoredOwners({ request, check }: LockAttempt): Generator<Candidate> {
+  if (hasTrait(request.messageId, 'ofCommand'))
+    yield* listOwnerComparisons(request.file, request.lock, request.node, { isChecked: !!check() });
 }
 
 function listLocalFixes(request: FixRequest): Candidate[] {

@@ -30,10 +30,8 @@ export function applyEdits(text: string, edits: readonly Edit[]): string {
 /** Maps a range to the edited text. A bound inside replaced code moves to the edge of the replacement. */
 export function mapRange([start, end]: Range, edits: readonly Edit[]): Range {
   let [newStart, newEnd] = [start, end];
-  for (const {
-    range: [from, to],
-    text,
-  } of edits) {
+  for (const { range, text } of edits) {
+    const [from, to] = range;
     if (to <= start) newStart += text.length - (to - from);
     else if (from < start) newStart -= start - from;
     if (from < end) newEnd += text.length - (Math.min(to, end) - from);
@@ -58,10 +56,8 @@ export function mapOffsetsBack(text: string, edits: readonly Edit[]): (offset: n
   return (offset) => {
     const difference = differences.findLast(({ after }) => after[0] <= offset);
     if (!difference) return offset;
-    const {
-      after: [from, to],
-      before: [start, end],
-    } = difference;
+    const [from, to] = difference.after;
+    const [start, end] = difference.before;
     if (offset >= to) return offset + end - to;
     const fraction = (offset - from) / (to - from);
     return start === end ? start - 1 + (fraction + 1) / 2 : start + fraction * (end - start);

@@ -1,26 +1,26 @@
 /** Turns a draft into a safe, unsafe or declined fix. */
 import { markRead } from 'lockproof-engine/reads';
-import { spanOf } from '../../semantic/sources.js';
-import { groupBy } from '../../support/groups.js';
 import { listCallerFiles } from '../../project/caller-files.js';
 import type { OpenFile } from '../../project/open-file.js';
-import { basename } from '../../workspace/files.js';
+import { spanOf } from '../../semantic/sources.js';
+import { distinct, groupBy } from '../../support/groups.js';
 import type { Text } from '../../support/text.js';
+import type { Span } from '../../support/types.js';
+import { basename } from '../../workspace/files.js';
+import { CHANGES } from '../changes.js';
+import { TEST_CHANGES } from '../javascript/tests/texts.js';
+import { reflow } from '../javascript/text/reflow.js';
 import { isRuntimeInProduction } from '../manifest.js';
+import { REASONS, type Reason } from '../reasons.js';
 import type { FixRequest } from '../request.js';
 import type { Declined, FileChange, Rewrite } from '../result.js';
-import { CHANGES } from '../changes.js';
-import { REASONS, type Reason } from '../reasons.js';
 import { SUGGESTIONS } from '../titles.js';
 import { applyEdits, normalizeEdits } from './apply.js';
-import { Obstacle, type Caveat, type Draft, type MovedRequest } from './draft.js';
+import { Obstacle, type Caveat, type Draft } from './draft.js';
 import { footprintOf } from './footprint.js';
 import { declineIfRefuted, verifyOtherLocks } from './obligations.js';
 import { assertOwnerIsLetIn, findAddedFinding, verifyArrivals } from './outcome.js';
 import { withTestUpdates } from './test-updates.js';
-import { reflow } from '../javascript/text/reflow.js';
-import { TEST_CHANGES } from '../javascript/tests/texts.js';
-import type { Span } from '../../support/types.js';
 import { findUndecidedRest } from './undecided.js';
 import { createVerifiers, spanBeforeFix, type Verifiers } from './verify.js';
 
@@ -54,9 +54,7 @@ export function assessDraft(
   if (file.settings.fixes === 'suggest-only') caveats.push({ change: 'suggestOnly' });
   if (request.lock && request.lock.confidence !== 'confirmed' && !draft.onlyNarrows)
     caveats.push({ change: 'unconfirmed' });
-  const changes = [...groupBy(caveats, ({ change }) => change).values()].map(([{ change, at }]) =>
-    withLocation(CHANGES[change], file, at),
-  );
+  const describe = ({ change, at }: Caveat): Text => withLocation(CHANGES[change], file, at);
   const [only, another] = files;
   const isLocal = only?.path === file.path && !another && !file.language && !draft.signatures?.length;
   const fix: Rewrite = {
@@ -65,8 +63,8 @@ export function assessDraft(
     id: draft.title,
     title: SUGGESTIONS[draft.title],
     files,
-    changes,
-    notes: listFurtherTests(caveats).map(({ change, at }) => withLocation(CHANGES[change], file, at)),
+    changes: distinct(caveats, ({ change }) => change).map(describe),
+    notes: listFurtherTests(caveats).map(describe),
     needsRuntime: [...new Set(draft.importsRuntime)].filter((path) => !isRuntimeInProduction(path)),
   };
   return { fix, isFaithful: caveats.every(({ change }) => change === 'addsFinding') };
@@ -76,9 +74,7 @@ export function assessDraft(
 const listFurtherTests = (caveats: readonly Caveat[]): Caveat[] =>
   [...groupBy(caveats, ({ change }) => change)]
     .filter(([change]) => change in TEST_CHANGES || change === 'testExpectsValue')
-    .flatMap(([, alike]) =>
-      [...groupBy(alike, ({ at }) => at?.path).values()].slice(1).map(([first]) => first),
-    );
+    .flatMap(([, alike]) => distinct(alike, ({ at }) => at?.path).slice(1));
 
 const readText = (file: OpenFile, path: string): string =>
   path === file.path ? file.facts().sourceCode.text : (file.project.textOf(path) ?? '');
@@ -141,51 +137,36 @@ function verifyCallers(
   }
 }
 
+/** Runs the fixed program. A moved request is judged in place of the finding, which other requests may keep. */
 function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
+  const [{ finding }, { moved }] = [request, draft];
+  const subject = moved ?? request;
   const files = applyDraft(request.file, draft);
-  const caveats = verifyDraft(request, draft, files);
-  if (request.file.language || !(draft.moved ?? request.finding)) return caveats;
-  const verifiers = verifiersFor((draft.moved ?? request).file, draft, files);
-  if (verifiers.changed[0] && !draft.moved) assertOwnerIsLetIn(request, verifiers.changed[0]);
-  caveats.push(...verifyArrivals(draft.moved ?? request, draft, verifiers));
-  const isSafe = caveats.length === 0 && !draft.caveats?.length;
-  return isSafe ? findAddedFinding(draft.moved ?? request, verifiers) : caveats;
-}
-
-function verifyDraft(request: FixRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {
-  if (draft.moved) return verifyMove(draft.moved, draft, files);
-  const { file, finding } = request;
-  const verifiers = verifiersFor(file, draft, files);
-  const fault = verifiers.changed[0] && draft.verify?.(verifiers.changed[0]);
-  if (fault) throw fault;
-  if (!finding) return [];
+  const verifiers = verifiersFor(subject.file, draft, files);
   const [own] = verifiers.changed;
-  if (!own) throw new Obstacle('defectRemains', spanOf(request.node));
-  const keepsToken = !!draft.onlyNarrows || draft.title === 'addNx';
-  const judgement = own.judgeFix(finding, { mayRevealToken: keepsToken });
-  declineIfRefuted(judgement.refuted);
-  if (draft.onlyNarrows)
-    return [...findUndecidedRest(request, files, judgement), ...compareBehaviour(file, draft, verifiers)];
-  if (!keepsToken && !own.separatesTokens(finding))
-    verifyCallers(request, verifiers, files, own.reportsToken(finding));
-  return [
-    ...findUndecidedRest(request, files, judgement),
-    ...verifyOtherLocks(request, draft, verifiers, files),
-    ...(draft.isCorrection ? [] : compareBehaviour(file, draft, verifiers)),
-  ];
-}
+  if (!own) throw new Obstacle('defectRemains');
+  const fault = draft.verify?.(own);
+  if (fault) throw fault;
+  if (!moved && !finding) return [];
 
-function verifyMove(move: MovedRequest, draft: Draft, files: readonly FileChange[]): Caveat[] {
-  const verifiers = verifiersFor(move.file, draft, files);
-  const judgement = verifiers.changed[0]?.judgeMove();
+  const keepsToken = !!draft.onlyNarrows || draft.title === 'addNx';
+  const isOfFinding = !moved && !!finding;
+  const judgement = isOfFinding ? own.judgeFix(finding, { mayRevealToken: keepsToken }) : own.judgeMove();
   if (!judgement) throw new Obstacle('defectRemains');
   declineIfRefuted(judgement.refuted);
-  return [
-    ...(move.lock.confidence === 'confirmed' ? [] : [{ change: 'unconfirmed' as const }]),
-    ...findUndecidedRest(move, files, judgement),
-    ...verifyOtherLocks(move, draft, verifiers, files),
-    ...compareBehaviour(move.file, draft, verifiers),
+  if (isOfFinding && !keepsToken) verifyCallers(request, verifiers, files, own.reportsToken(finding));
+  const caveats: Caveat[] = [
+    ...(moved && moved.lock.confidence !== 'confirmed' ? [{ change: 'unconfirmed' as const }] : []),
+    ...findUndecidedRest(subject, files, judgement),
+    ...(draft.onlyNarrows ? [] : verifyOtherLocks(subject, draft, verifiers, files)),
+    ...(draft.isCorrection && !draft.onlyNarrows ? [] : compareBehaviour(subject.file, draft, verifiers)),
   ];
+  if (request.file.language) return caveats;
+
+  if (!moved) assertOwnerIsLetIn(request, own);
+  caveats.push(...verifyArrivals(subject, draft, verifiers));
+  const isSafe = caveats.length === 0 && !draft.caveats?.length;
+  return isSafe ? findAddedFinding(subject, verifiers) : caveats;
 }
 
 function compareBehaviour(file: OpenFile, draft: Draft, verifiers: Verifiers): Caveat[] {

@@ -1,4 +1,4 @@
-/** What emitters hand to the planner: unverified edits, or the reason why there are none. */
+/** What strategies hand to the planner: unverified edits, or the reason why there are none. */
 import type { FixVerifier, TokenRoute } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
 import type { OpenFile } from '../../project/open-file.js';
@@ -24,6 +24,8 @@ export interface Caveat {
   /** The edits that update the test which the caveat is about, and what is then left to review. */
   readonly testUpdate?: { readonly change: Change; readonly edits: readonly DraftEdit[] };
 }
+
+export const caveatAt = (change: Change, node: Node): Caveat => ({ change, at: spanOf(node) });
 
 export interface MovedRequest {
   /** The file whose analysis runs the request. */
@@ -59,6 +61,10 @@ export interface Draft {
   readonly verify?: (verifier: FixVerifier) => Obstacle | null;
 }
 
+export function addCaveats(draft: Draft, caveats: readonly Caveat[]): Draft {
+  return { ...draft, caveats: [...(draft.caveats ?? []), ...caveats] };
+}
+
 /** The part of a draft in one file, without what only the whole can show. */
 export const selectFile = (
   { title, edits, signatures = [], importsRuntime = [] }: Draft,
@@ -82,7 +88,7 @@ export function selectCopies(draft: Draft, path: string): Draft | null {
   return home === path && !another && onlyInserts ? step : null;
 }
 
-/** Why a draft cannot be written. Emitters throw it from any depth; `catchObstacle` turns it into a value. */
+/** Why a draft cannot be written. Matchers and writers throw it from any depth; `catchObstacle` turns it into a value. */
 export class Obstacle extends Error {
   readonly reason: Reason;
   readonly at: Span | null;
@@ -104,6 +110,9 @@ export function decline(reason: Reason, node: Node): never {
 /** Null stands for a strategy that does not apply. */
 export type Candidate = Draft | Obstacle | null;
 
+export const isDraft = (candidate: Candidate): candidate is Draft =>
+  !!candidate && !(candidate instanceof Obstacle);
+
 export function catchObstacle<Result>(write: () => Result): Result | Obstacle {
   try {
     return write();
@@ -116,5 +125,5 @@ export function catchObstacle<Result>(write: () => Result): Result | Obstacle {
 }
 
 /** True if a test or an unresolved call may still use a signature that the draft changes. */
-export const mayBreakCallers = ({ caveats = [] }: Pick<Draft, 'caveats'>): boolean =>
+export const mayBreakCallers = ({ caveats = [] }: Draft): boolean =>
   caveats.some(({ change }) => change === 'testsSignature' || change === 'unresolvedCall');

@@ -1,15 +1,15 @@
 /** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the best reason. */
 import { countAsPlan } from '../../project/work.js';
 import type { Span } from '../../support/types.js';
+import { fixerOf } from '../javascript/fixers.js';
 import { listAlternatives, listCandidates } from '../javascript/index.js';
+import type { StrategyName } from '../javascript/strategies.js';
+import { REASONS } from '../reasons.js';
 import type { FixingLanguage, FixRequest } from '../request.js';
 import type { Declined, Fix, Rewrite } from '../result.js';
-import { REASONS } from '../reasons.js';
 import { assessDraft, declineFix, type Assessment } from './assess.js';
 import { withPlanBudget } from './budget.js';
-import { catchObstacle, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.js';
-import { fixerOf } from '../javascript/fixers.js';
-import type { StrategyName } from '../javascript/strategies.js';
+import { catchObstacle, isDraft, mayBreakCallers, Obstacle, type Candidate, type Draft } from './draft.js';
 import { assessFirstStep } from './first-step.js';
 import { publishStage } from './stages.js';
 import { planTokenFirst } from './token-first.js';
@@ -31,13 +31,10 @@ export interface PlanOptions {
 
 /** The answer for a finding that has gone, or whose planning has thrown. */
 export function declineUnplanned(error?: Error): Declined {
-  const { en, zh } = REASONS[error ? 'planFailed' : 'notReported'];
-  return {
-    kind: 'declined',
-    reason: error ? 'planFailed' : 'notReported',
-    message: error ? { en: `${en} (${error.message})`, zh: `${zh}（${error.message}）` } : { en, zh },
-    blockedAt: null,
-  };
+  const reason = error ? 'planFailed' : 'notReported';
+  const { en, zh } = REASONS[reason];
+  const message = error ? { en: `${en} (${error.message})`, zh: `${zh}（${error.message}）` } : { en, zh };
+  return { kind: 'declined', reason, message, blockedAt: null };
 }
 
 function runPlan<T>({ file, node, messageId }: FixRequest, plan: () => T): T {
@@ -59,7 +56,7 @@ export function planFixes(request: FixRequest, options: PlanOptions = {}): Fix[]
 
 export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix; draft: Draft | null } {
   let unsafe: { fix: Rewrite; draft: Draft } | undefined;
-  let refusal: Refusal | undefined;
+  const refusalsByRank: (Obstacle | undefined)[] = [];
   const { caller, fallbackCaller } = options;
   for (const [strategy, draft] of candidatesFor({ ...request, caller, fallbackCaller })) {
     if (draft instanceof Obstacle)
@@ -73,34 +70,22 @@ export function chooseFix(request: FixRequest, options: PlanOptions): { fix: Fix
       );
     if (result instanceof Obstacle && result.reason === 'tooManySteps')
       return unsafe ?? { fix: declineFix(request, result), draft: null };
-    if (result instanceof Obstacle) refusal = preferRefusal(refusal, { strategy, obstacle: result });
-    else if (!result || !draft || draft instanceof Obstacle) continue;
+    if (result instanceof Obstacle) refusalsByRank[rankRefusal(strategy, result)] ??= result;
+    else if (!result || !isDraft(draft)) continue;
     else if (result.isFaithful) return { fix: result.fix, draft };
     else if (!unsafe || isPreferred(request, draft, unsafe.draft)) unsafe = { fix: result.fix, draft };
   }
   if (unsafe) return unsafe;
-  const obstacle = refusal?.obstacle ?? new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
+  const obstacle = refusalsByRank.find(Boolean) ?? new Obstacle(fixerOf(request).otherwise ?? 'noFixer');
   return { fix: declineFix(request, obstacle), draft: null };
 }
 
-interface Refusal {
-  /** Null outside JavaScript, and if no strategy is tried. */
-  readonly strategy: StrategyName | null;
-  readonly obstacle: Obstacle;
-}
-
-/** Users see the refusal that matches the earliest row, and of several such the first. */
-const REFUSAL_RANKS: readonly ((refusal: Refusal) => boolean)[] = [
+/** Users see the first refusal of the lowest rank. The strategy is null outside JavaScript, and if none is tried. */
+function rankRefusal(strategy: StrategyName | null, { reason }: Obstacle): 0 | 1 | 2 {
   // An atomic check needs the least, so what stops it stops any fix.
-  ({ strategy }) => strategy === 'atomicCheck' || strategy === 'parsedCheck',
+  if (strategy === 'atomicCheck' || strategy === 'parsedCheck') return 0;
   // The move of a single request says more exactly why a caller cannot pass a token.
-  ({ strategy, obstacle }) => strategy !== 'wholeLock' || obstacle.reason !== 'callersToken',
-  () => true,
-];
-
-function preferRefusal(earlier: Refusal | undefined, later: Refusal): Refusal {
-  const rankOf = (refusal: Refusal): number => REFUSAL_RANKS.findIndex((matches) => matches(refusal));
-  return earlier && rankOf(earlier) <= rankOf(later) ? earlier : later;
+  return strategy === 'wholeLock' && reason === 'callersToken' ? 2 : 1;
 }
 
 const breaksOnlyTests = ({ file }: FixRequest, { caveats = [] }: Draft): boolean =>
@@ -116,8 +101,7 @@ const isPreferred = (request: FixRequest, draft: Draft, unsafe: Draft): boolean 
 
 /** A draft with a caveat is unsafe whatever its runs show, so it is verified only if it could replace the unsafe fix at hand. */
 const mayImprove = (request: FixRequest, draft: Candidate, unsafe: Draft): boolean =>
-  !!draft &&
-  !(draft instanceof Obstacle) &&
+  isDraft(draft) &&
   !keepsValueBetter(request, unsafe, draft) &&
   (!draft.caveats?.length || isPreferred(request, draft, unsafe));
 
@@ -140,7 +124,7 @@ function assess(
   candidate: Candidate,
   { verify = true, singleFile, stepIn = request.file.path, keepsTests }: PlanOptions,
 ): Assessment | Obstacle | null {
-  if (!candidate || candidate instanceof Obstacle) return candidate;
+  if (!isDraft(candidate)) return candidate;
   const edited = candidate.edits.map(({ path = request.file.path, range }) => ({ path, range }));
   const foreign = singleFile && edited.find(({ path }) => path !== stepIn);
   if (!foreign)

@@ -50,20 +50,14 @@ export function verifyOtherLocks(
   const helpers = [...new Set(lock.commands.flatMap(({ command }) => command.callStack))].filter(editsHelper);
   const callers = new Set(helpers.flatMap((call) => listCallersOf(call, file)));
   for (const { path } of [file, ...files]) callers.delete(path);
-  function* check(): Generator<Worsening | null> {
-    for (const verifier of verifiers.changed) yield findWorsening(verifier);
-    for (const path of callers) {
-      const caller = file.project.isChecked(path) ? file.open(path) : null;
-      if (caller?.locks().locks.length) yield checkCaller(caller, verifiers, files, !!moved);
-    }
+  let worsening: Worsening | null = null;
+  for (const verifier of verifiers.changed) worsening ??= findWorsening(verifier);
+  for (const path of callers) {
+    const caller: OpenFile | null = !worsening && file.project.isChecked(path) ? file.open(path) : null;
+    if (caller?.locks().locks.length) worsening = checkCaller(caller, verifiers, files, !!moved);
   }
-  for (const worsening of check()) {
-    if (!worsening) continue;
-    const { defect, at } = worsening;
-    if (defect) throw describeRefutation(defect, at);
-    return [{ change: 'leavesOtherUndecided', ...(at && { at }) }];
-  }
-  return [];
+  if (worsening?.defect) throw describeRefutation(worsening.defect, worsening.at);
+  return worsening ? [{ change: 'leavesOtherUndecided', ...(worsening.at && { at: worsening.at }) }] : [];
 }
 
 /** The defect that a fix gives a sound lock, or without one a gap. It holds no node, so it keeps no fixed tree alive. */

@@ -5,6 +5,7 @@ import { isAccepted } from '../../project/basis.js';
 import { recordOf } from '../../project/key-search/index.js';
 import type { Gap } from '../../project/records.js';
 import { isAdvisory } from '../../project/texts.js';
+import { overlaps } from '../../support/spans.js';
 import type { FixRequest } from '../request.js';
 import type { FileChange } from '../result.js';
 import type { Caveat, MovedRequest } from './draft.js';
@@ -24,10 +25,8 @@ export function findUndecidedRest(
   // No run may have reached a helper's branch for a token before this request passed one.
   const isEdited = ({ path, range }: Gap): boolean =>
     branches.some((one) => one.path === path && one.range[0] <= range[0] && range[0] < one.range[1]) ||
-    files.some(
-      (change) =>
-        change.path === path &&
-        change.edits.some((edit) => edit.range[0] < range[1] && range[0] < edit.range[1]),
+    files.some((change) =>
+      change.edits.some((edit) => overlaps({ path: change.path, range: edit.range }, { path, range })),
     );
   // The verifier has looked for the gaps of runs anew. Any other gap stays unless the fix rewrites its code.
   const lasting = [...recordOf(file, lock).gaps, ...listAssumptions(file, lock)].find(

@@ -151,11 +151,6 @@ function parseFixed(file: OpenFile, change: FileChange | undefined, isAlone: boo
     : findUnboundName(sourceCode, parsed.sourceCode, (offset) =>
         change.edits.some(({ range }) => range[0] - 1 < mapBack(offset) && mapBack(offset) <= range[1]),
       );
-  if (unbound)
-    throw new Obstacle('outOfScope', {
-      path: file.path,
-      range: [Math.ceil(mapBack(unbound.range[0])), Math.ceil(mapBack(unbound.range[1]))],
-    });
   // The engine names values by the offsets of their nodes, so equal offsets make the traces comparable.
   const nodes = new Set<Node>([program]);
   for (const node of nodes) {
@@ -164,6 +159,7 @@ function parseFixed(file: OpenFile, change: FileChange | undefined, isAlone: boo
     rangesInFixedText.set(node.range, range);
     for (const child of childrenOf(node)) nodes.add(child);
   }
+  if (unbound) throw new Obstacle('outOfScope', spanBeforeFix(unbound));
   return program;
 }
 

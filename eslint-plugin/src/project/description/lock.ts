@@ -1,21 +1,22 @@
 /** Collects what a fix needs to know about a lock: its uses, its requests, and whether its value can stay. */
 import { TOKEN_DEFECTS, type BasisName, type Defect } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
-import type { OpenFile } from '../open-file.js';
-import { isTokenJudgedAtCallers } from '../token-callers.js';
 import type { Reach } from '../../semantic/reach.js';
+import { getOrInsert } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
+import type { OpenFile } from '../open-file.js';
+import { isTokenJudgedAtCallers } from '../token-callers.js';
 import type { Search } from './sites/callers.js';
+import { isPaired, type Site } from './sites/index.js';
 import { perAcquisitionClass } from './sites/own-object.js';
 import { RouteRecord } from './sites/record.js';
 import { findRequests } from './sites/requests.js';
-import { isPaired, type Site } from './sites/index.js';
 import { outlivesRequest } from './sites/shared-state.js';
-import { findUses, type KeyUses } from './uses/index.js';
+import { findUses, type JavaScriptUse, type KeyUses } from './uses/index.js';
 
 /** What is known about a lock before any finding is looked at. */
-export interface LockDescription extends KeyUses {
+export interface LockDescription {
   readonly file: OpenFile;
   /** Every acquire, release and renewal of the key. */
   readonly all: readonly Site[];
@@ -35,17 +36,24 @@ export interface LockDescription extends KeyUses {
 }
 
 /** The findings of one lock share its uses, and so the search for its requests. */
-const factsByUses = once<KeyUses, Map<Reach, LockDescription>>(() => new Map());
+const factsByUses = once<KeyUses, Map<Reach, KeyUses & LockDescription>>(() => new Map());
 
-export function descriptionOf(file: OpenFile, lock: FileLock, reach: Reach): LockDescription {
+/** The description from every use that the search for the key finds. */
+export function descriptionOf(file: OpenFile, lock: FileLock, reach: Reach): KeyUses & LockDescription {
   const found = findUses(file, lock);
-  const known = factsByUses(found).get(reach);
-  if (known) return known;
+  const describe = () => ({ ...found, ...describeFromUses(file, lock, found.uses, reach) });
+  return getOrInsert(factsByUses(found), reach, describe);
+}
+
+export function describeFromUses(
+  file: OpenFile,
+  lock: FileLock,
+  uses: readonly JavaScriptUse[],
+  reach: Reach,
+): LockDescription {
   const search = { reach, record: new RouteRecord(file) };
-  const all = findRequests(found.uses, search);
-  const facts = { ...found, file, all, search, value: describeValue(file, lock, all) };
-  factsByUses(found).set(reach, facts);
-  return facts;
+  const all = findRequests(uses, search);
+  return { file, all, search, value: describeValue(file, lock, all) };
 }
 
 /** Under these, two requests would share the token if they overlapped in one object. */

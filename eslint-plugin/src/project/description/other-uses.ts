@@ -1,14 +1,9 @@
 /** Finds what the rest of the project does with the key of one request. The helper's other keys do not count. */
 import { contains } from 'lockproof-engine/syntax';
-import { followKey } from '../key-search/flow.js';
-import { recordOf } from '../key-search/index.js';
-import { listPatterns } from '../key-search/spellings.js';
-import type { OpenFile } from '../open-file.js';
-import type { LockUse } from '../records.js';
 import { functionOf } from '../../semantic/ast.js';
 import { activationOf, asParameter, isInvocation } from '../../semantic/functions.js';
 import { isSameKey } from '../../semantic/key-patterns.js';
-import { findTokenBranch, listValueReads } from '../../semantic/optional-token.js';
+import { listValueReads } from '../../semantic/optional-token.js';
 import { PROJECT } from '../../semantic/reach.js';
 import { callersOf } from '../../semantic/references.js';
 import { outcomeAt } from '../../semantic/reply-uses.js';
@@ -18,30 +13,28 @@ import type { Flow } from '../../semantic/trace.js';
 import { matchesGlob } from '../../support/regexp.js';
 import { isScript } from '../../workspace/languages.js';
 import { isPublished } from '../../workspace/manifests.js';
+import { followKey } from '../key-search/flow.js';
+import { recordOf } from '../key-search/index.js';
+import { listPatterns } from '../key-search/spellings.js';
+import type { OpenFile } from '../open-file.js';
+import type { LockUse } from '../records.js';
+import { listCallsNamingOwner } from './old-owners.js';
+import type { RacingRun } from './racing-runs.js';
 import { isInApplication } from './sites/callers.js';
-import { wholeKeyOf } from './uses/generic-wrappers.js';
-import { describeReader } from './uses/readers.js';
-import { readsOnlyFields } from './uses/roles.js';
+import { chainOf, needsToken, usesOf, type Site } from './sites/index.js';
 import { RouteRecord } from './sites/record.js';
 import { findRequests } from './sites/requests.js';
 import { keyAt } from './sites/same-key.js';
-import { chainOf, needsToken, type Site } from './sites/index.js';
+import { wholeKeyOf } from './uses/generic-wrappers.js';
 import { asUse, describeFlow, type JavaScriptUse } from './uses/index.js';
-import { listCallsNamingOwner } from './old-owners.js';
-import { withoutTokenBranches, type RacingRun } from './request.js';
+import { withReaderFact } from './uses/readers.js';
+import { listTokenBranches, withoutTokenBranches } from './uses/token-check.js';
 
-interface Change {
-  /** Every site that gets the token. */
-  readonly sites: readonly Site[];
-  /** The acquire whose key is meant. A helper's own command stands for the keys of all its callers. */
-  readonly acquire: Site;
-  /** True if the stored record only gains a field. */
-  readonly extendsRecord: boolean;
-}
-
-export function listOtherUses(
+/** @param sites every site that gets the request's token */
+export function listOtherUsesOfKey(
   { file, lock, sighting }: RacingRun,
-  { sites, acquire, extendsRecord }: Change,
+  acquire: Site,
+  sites: readonly Site[],
 ): LockUse[] {
   const calls = chainOf(acquire)
     .slice(0, -1)
@@ -52,7 +45,8 @@ export function listOtherUses(
   const patterns = listPatterns(node, stack);
   const mayBeKey = (pattern: string): boolean =>
     patterns.some((own) => isSameKey(own, pattern) || matchesGlob(pattern, own) || own === '*');
-  const twins = sites.flatMap(({ use }) => findTokenBranch(use.call)?.calls ?? []);
+  const own = usesOf(sites);
+  const twins = listTokenBranches(own);
   const counts = (sink: Flow): boolean =>
     !twins.some((call) => contains(call, sink.node) || sink.stack.includes(call)) &&
     !copiesValue(sink, acquire.use) &&
@@ -69,18 +63,13 @@ export function listOtherUses(
     record.uses.filter(({ path }) => record.keyPattern === sighting.keyState.pattern && !isScript(path)),
     calls,
   );
-  const own = [...new Set(sites.map(({ use }) => use))];
   const others = withoutTokenBranches(uses).filter(
     ({ call, role }) =>
       !own.some((use) => use.call === call || (use.guard?.read.call === call && role !== 'readValue')),
   );
   const acquiresAgain = flow.complete().sinks.find((sink) => isUnmovedAcquire(sink, sites, acquire));
   return [
-    ...others.map((use): LockUse => {
-      if (use.role !== 'readValue' || (extendsRecord && readsOnlyFields(use)))
-        return use.role === 'readValue' ? { ...use, fact: 'testExists' } : use;
-      return { ...use, fact: describeReader(use.command, use.wrappers) };
-    }),
+    ...others.map(withReaderFact),
     ...[...own, ...others].flatMap((use) => (use.command.options.get ? asUse('readValue', use) : [])),
     ...(acquiresAgain ? [asUse('overwrite', spanOf(acquiresAgain.stack.at(-1) ?? acquiresAgain.node))] : []),
     ...listExpectingSites([...own, ...others], file)
@@ -90,7 +79,6 @@ export function listOtherUses(
       .filter((call) => !sites.some((site) => site.call === call))
       .map((call) => asUse('expectsOldValue', spanOf(call))),
     ...findReaders(),
-    ...(file.project.isIndexComplete() ? [] : [asUse('notSearched', spanOf(acquire.call))]),
     ...gaps,
   ];
 }

@@ -22,27 +22,29 @@ import {
 import { leadsBack } from '../../../project/description/sites/requests.js';
 import { isLoopItem, keyAt } from '../../../project/description/sites/same-key.js';
 import { mayConvertValue, serialisedOperandOf } from '../../../project/description/uses/generic-wrappers.js';
-import { findUses, type JavaScriptUse } from '../../../project/description/uses/index.js';
-import { lifetimeOf } from '../../../project/token-callers.js';
+import { findUses, type JavaScriptUse, type KeyUses } from '../../../project/description/uses/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
+import { lifetimeOf } from '../../../project/token-callers.js';
 import { rootOf } from '../../../semantic/ast.js';
 import { activationOf, asParameter } from '../../../semantic/functions.js';
 import { inputOf } from '../../../semantic/inputs.js';
 import { findTokenBranch } from '../../../semantic/optional-token.js';
 import { PROJECT } from '../../../semantic/reach.js';
-import { fileOf, isTypeScript, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript } from '../../../semantic/sources.js';
 import { hasType, mayHaveType } from '../../../semantic/types.js';
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
-import type { Node } from '../../../support/types.js';
+import type { FunctionNode, Node } from '../../../support/types.js';
 import { weighUses } from '../../plan/concerns.js';
-import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { catchObstacle, caveatAt, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { makeAtomic } from '../command/make-atomic.js';
+import { existingRef, stringRef } from '../command/token-ref.js';
 import { checkSignatures } from '../signature/change.js';
 import { listCaveats } from '../token/caveats.js';
-import { makeAtomic } from '../command/make-atomic.js';
-import { matchMove, type TokenSource } from '../token/move/match.js';
+import { listSignatureChanges, matchMove, type TokenSource } from '../token/move/match.js';
 import { matchRequiredWidening } from '../token/move/required.js';
+import type { Widening } from '../token/move/widening.js';
 import { writeMove } from '../token/move/write.js';
-import { followsFromKey, stringRef, TokenPlan } from '../token/plan.js';
+import { followsFromKey } from '../token/plan.js';
 import {
   findNamesake,
   findOwnerOfInstance,
@@ -54,7 +56,7 @@ import {
 
 /** How the owner gets to a command. */
 interface Route {
-  readonly lock: LockDescription;
+  readonly lock: KeyUses & LockDescription;
   readonly command: Site;
   /** The sites that have the owner. The others on the way get a parameter for it. */
   readonly owners: ReadonlyMap<Site, Owner>;
@@ -146,32 +148,23 @@ const isUnusedSibling = (site: Site, acquires: readonly Site[]): boolean =>
   keyAt(site).some(({ node }) => asParameter(node)) &&
   keyAt(site).every(({ node }) => !inputOf(node)?.option);
 
+function asSource({ value, text = existingRef(value, value).text }: Owner, { inner }: Site): TokenSource {
+  const needsString = !!inner && isTypeScript(inner.call) && !hasType(value, 'string');
+  return { kind: 'owner', text: needsString ? `String(${text})` : text };
+}
+
 function writeRoute({ lock, command, owners, parameter }: Route, keepsRedisErrors: boolean): Draft {
   const { use } = command;
-  const plan = new TokenPlan();
-  const starts = new Map<Site, TokenSource>();
-  for (const [
-    site,
-    { value, isShown, text = value.type === 'Identifier' ? value.name : textOf(value) },
-  ] of owners) {
-    const needsString = !!site.inner && isTypeScript(site.inner.call) && !hasType(value, 'string');
-    starts.set(site, { kind: 'owner', text: needsString ? `String(${text})` : text });
-    if (!isShown) plan.caveats.push({ change: 'ownerAssumed', at: spanOf(value) });
-  }
-  const move = matchMove(
-    starts,
-    {
-      findInput: () => null,
-      widen: (fn, site) => ({
-        ...matchRequiredWidening(fn, site, true),
-        ...(parameter && { owner: parameter }),
-      }),
-      entersExisting: false,
-    },
-    [command],
-  );
-  writeMove(plan, move);
-  plan.signatures.push(...move.widenings.map(({ fn }) => spanOf(fn)));
+  const starts = new Map([...owners].map(([site, owner]) => [site, asSource(owner, site)]));
+  const widen = (fn: FunctionNode, site: Site): Widening => ({
+    ...matchRequiredWidening(fn, site, true),
+    ...(parameter && { owner: parameter }),
+  });
+  const move = matchMove(starts, { findInput: () => null, widen, entersExisting: false }, [command]);
+  const plan = writeMove(move);
+  for (const { value, isShown } of owners.values())
+    if (!isShown) plan.caveats.push(caveatAt('ownerAssumed', value));
+  plan.signatures.push(...listSignatureChanges(move));
   const name = plan.refs.get(use)?.text ?? '';
   const isText =
     (move.widenings.length > 0 && isTypeScript(use.call)) ||
@@ -179,19 +172,13 @@ function writeRoute({ lock, command, owners, parameter }: Route, keepsRedisError
   // The client has turned a number or an ObjectId into text, and the script gets the same.
   const token = stringRef(isText ? name : `String(${name})`);
   const edits = makeAtomic(plan, use, token, { all: lock.all, keepsRedisErrors });
-  const { edits: imports, importsRuntime } = plan.names.finish();
   return {
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
-    edits: [...imports, ...plan.edits, ...edits],
+    ...plan.finish(edits),
     caveats: [
       ...listCaveats(plan, [], [use]),
       ...weighUses([...lock.uses, ...lock.gaps], false),
-      ...checkSignatures(
-        move.widenings.map(({ fn, index }) => ({ fn, position: index })),
-        lock.search,
-      ),
+      ...checkSignatures(move.widenings, lock.search),
     ],
-    importsRuntime,
-    signatures: plan.signatures,
   };
 }

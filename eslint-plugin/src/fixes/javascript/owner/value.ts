@@ -10,7 +10,6 @@ import {
   type Site,
 } from '../../../project/description/sites/index.js';
 import { findHoldingInstance, isValueOfInstance } from '../../../project/description/sites/instance.js';
-import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
 import { isLoopItem, keyAt } from '../../../project/description/sites/same-key.js';
 import { isSharedState } from '../../../project/description/sites/shared-state.js';
 import { calledOn, classOf, functionOf, rootOf, unwrap } from '../../../semantic/ast.js';
@@ -24,7 +23,9 @@ import { identityOf } from '../../../semantic/strings.js';
 import { mayHaveType } from '../../../semantic/types.js';
 import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
-import { convertedBy, readsClockOrChance } from '../token/plan.js';
+import { convertedBy } from '../command/operands.js';
+import { namesSameAt } from '../text/names.js';
+import { readsClockOrChance } from '../token/plan.js';
 import { takesOver } from '../token/selection.js';
 import { isGivenAsOwner } from './origin.js';
 
@@ -50,15 +51,6 @@ function withoutConversion(value: Node): Node {
   const converted = node.type === 'CallExpression' && convertedBy(node);
   return converted ? withoutConversion(converted) : node;
 }
-
-/** True if `this` and each variable in an expression mean the same at another place. */
-export const namesSameAt = (expression: Node, place: Node): boolean =>
-  nodesIn(expression).every((node) => {
-    if (node.type === 'ThisExpression')
-      return classOf(node) === classOf(place) && isInInstanceMethod(node) && isInInstanceMethod(place);
-    const variable = bindingOf(node);
-    return !variable?.identifiers[0] || variableNamed(place, variable.name) === variable;
-  });
 
 /** True if the text of an expression yields the same value at another place. */
 const isReadableAt = (value: Node, place: Node): boolean =>

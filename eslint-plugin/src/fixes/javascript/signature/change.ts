@@ -1,10 +1,18 @@
 /** Checks a new required parameter, which a function's old callers would not survive. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
+import {
+  familyOf,
+  isInApplication,
+  listCalls,
+  rivalsOf,
+  type Search,
+} from '../../../project/description/sites/callers.js';
 import { calleeName, classOf, parentOf, wrapped } from '../../../semantic/ast.js';
 import { listInterfaces, ownerOf } from '../../../semantic/contracts.js';
 import { valuesOf } from '../../../semantic/definitions.js';
 import { invocationOf, parametersOf } from '../../../semantic/functions.js';
+import type { Input } from '../../../semantic/inputs.js';
 import { isLogCall } from '../../../semantic/logging.js';
 import { isForeignCall, moduleNameOf, referencesTo } from '../../../semantic/references.js';
 import {
@@ -25,20 +33,10 @@ import { isPublished } from '../../../workspace/manifests.js';
 import { weighReason } from '../../plan/concerns.js';
 import { decline, Obstacle, type Caveat } from '../../plan/draft.js';
 import { findSignatureUse } from '../tests/assertions.js';
-import { describeDependents, readsArguments, takesAnyCount } from './dependents.js';
-import {
-  familyOf,
-  isInApplication,
-  listCalls,
-  rivalsOf,
-  type Search,
-} from '../../../project/description/sites/callers.js';
+import { findComputedCall, findOtherDeclaration, readsArguments, takesAnyCount } from './dependents.js';
 
-interface SignatureChange {
-  readonly fn: FunctionNode;
-  /** That of the token's parameter. */
-  readonly position: number;
-}
+/** A function, and the position of its token. */
+type SignatureChange = Omit<Input, 'option'>;
 
 /** Declines unless every caller is known, and returns a doubt for each that cannot be changed along. It searches the whole project. */
 export const checkSignatures = (changes: readonly SignatureChange[], search: Search): Caveat[] =>
@@ -47,7 +45,7 @@ export const checkSignatures = (changes: readonly SignatureChange[], search: Sea
 function checkSignature(change: SignatureChange, all: readonly SignatureChange[], search: Search): Caveat[] {
   const { fn } = change;
   if (fn.generator || readsArguments(fn)) decline('fixedSignature', fn);
-  const { otherDeclaration } = describeDependents(fn);
+  const otherDeclaration = findOtherDeclaration(fn);
   if (otherDeclaration) decline('declaredAgain', otherDeclaration);
   const { escape, reason, isExported, calls } = listCalls(fn, search, true);
   // If no other call is known, the unresolved one is what the function is there for, and it would lack the token.
@@ -60,7 +58,7 @@ function checkSignature(change: SignatureChange, all: readonly SignatureChange[]
   const missed = calls.find((call) => !routed.includes(call));
   if (missed) decline('fixedSignature', missed);
   // A call that may also reach an unknown function can take a further argument, but no other change.
-  const open = calls.find((call) => call.arguments.length > change.position && mayReachUnknown(call, fn));
+  const open = calls.find((call) => call.arguments.length > change.index && mayReachUnknown(call, fn));
   if (open) decline('unresolvedCall', open);
   // A mixed-in override may replace one half of the lock, which would then lack the token that the other half uses.
   const rival =
@@ -94,10 +92,12 @@ export function findUnseenCaller(
   fn: FunctionNode,
   { calls, isExported }: { readonly calls: readonly Node[]; readonly isExported: boolean },
 ): Node | null {
-  const { computedCall, signatures } = describeDependents(fn);
+  const computedCall = findComputedCall(fn);
   if (computedCall || !isExported) return computedCall ?? null;
   if (calls.length === 0 && !isInApplication(fn)) return fn;
-  return [fn, ...signatures].find((node) => isPublished(fileOf(node).path)) ?? findOutsideCaller(fn);
+  return (
+    [fn, ...familyOf(fn).signatures].find((node) => isPublished(fileOf(node).path)) ?? findOutsideCaller(fn)
+  );
 }
 
 function mayReachUnknown({ callee }: CallExpression, fn: FunctionNode): boolean {
@@ -111,14 +111,14 @@ function mayReachUnknown({ callee }: CallExpression, fn: FunctionNode): boolean 
  */
 function toleratesChange(
   other: FunctionNode,
-  { fn, position }: SignatureChange,
+  { fn, index }: SignatureChange,
   all: readonly SignatureChange[],
 ): boolean {
-  if (all.some((change) => change.fn === other && change.position === position)) return true;
+  if (all.some((change) => change.fn === other && change.index === index)) return true;
   return (
     !familyOf(fn).overridden.includes(other) &&
     !all.some(({ fn: changed }) => familyOf(other).types.includes(ownerOf(changed) ?? changed)) &&
-    parametersOf(other).length <= position &&
+    parametersOf(other).length <= index &&
     !takesAnyCount(other)
   );
 }
@@ -138,7 +138,7 @@ function findDependentTest(change: SignatureChange, changesCalls: boolean): Node
     .flatMap((path) => openProgram(fn, path) ?? []);
   return (
     tests.flatMap(nodesIn).find((node) => propertyName(node) === name && breaks(node)) ??
-    findSignatureUse(tests, name, change.position)
+    findSignatureUse(tests, name, change.index)
   );
 }
 
@@ -163,10 +163,10 @@ function isStandIn(node: Node): boolean {
 }
 
 /** A stand-in that names a later parameter would get the token there. */
-function standInBreaks(node: Node, { position }: SignatureChange): boolean {
+function standInBreaks(node: Node, { index }: SignatureChange): boolean {
   const whole =
     node.type === 'Literal' || node.type === 'MemberExpression' ? (statementOf(node) ?? node) : node;
-  return nodesIn(whole).some((inner) => isFunction(inner) && inner.params.length > position);
+  return nodesIn(whole).some((inner) => isFunction(inner) && inner.params.length > index);
 }
 
 /** The interfaces of these frameworks declare their hooks, and no lock. */

@@ -1,32 +1,18 @@
 /** Describes what depends on a function's parameters, apart from its calls. Each fix that adds a parameter decides what it can accept. */
 import { functionName, propertyName } from 'lockproof-engine/syntax';
 import { familyOf } from '../../../project/description/sites/callers.js';
-import { ownerOf, type Signature } from '../../../semantic/contracts.js';
+import { ownerOf } from '../../../semantic/contracts.js';
 import { invocationOf } from '../../../semantic/functions.js';
 import { referencesTo } from '../../../semantic/references.js';
 import { fileOf, nodesIn, projectOf, sourceOf } from '../../../semantic/sources.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 
-interface Dependents {
-  /** The members of interfaces and abstract classes that the function implements. A fix can update these. */
-  readonly signatures: readonly Signature[];
-  /** The methods that it overrides. */
-  readonly overridden: readonly FunctionNode[];
-  /** A place that repeats the signature, and that no fix updates. */
-  readonly otherDeclaration: Node | undefined;
-  /** A call that may reach the function without naming it. */
-  readonly computedCall: Node | undefined;
-}
-
-export function describeDependents(fn: FunctionNode): Dependents {
-  const { signatures, overridden } = familyOf(fn);
-  return {
-    signatures,
-    overridden,
-    otherDeclaration: findOtherDeclaration(fn),
-    computedCall: findComputedCall(fn),
-  };
-}
+export const describeDependents = (
+  fn: FunctionNode,
+): ReturnType<typeof familyOf> & { otherDeclaration: Node | undefined } => ({
+  ...familyOf(fn),
+  otherDeclaration: findOtherDeclaration(fn),
+});
 
 export const readsArguments = (fn: FunctionNode): boolean =>
   !!sourceOf(fn).getScope(fn.body).set.get('arguments')?.references.length;
@@ -36,7 +22,7 @@ export const takesAnyCount = (fn: FunctionNode): boolean =>
   fn.params.at(-1)?.type === 'RestElement' || readsArguments(fn);
 
 /** Overloads, a declared function type, decorators and declaration files all repeat or depend on the signature. */
-function findOtherDeclaration(fn: FunctionNode): Node | undefined {
+export function findOtherDeclaration(fn: FunctionNode): Node | undefined {
   const { parent } = fn;
   const { signatures, overridden } = familyOf(fn);
   if (hasDeclarationFile(fn)) return fn;
@@ -77,7 +63,7 @@ function hasDeclarationFile(fn: FunctionNode): boolean {
 }
 
 /** A call such as `this[action](id)` on the function's own object. */
-function findComputedCall(fn: FunctionNode): Node | undefined {
+export function findComputedCall(fn: FunctionNode): Node | undefined {
   const owner = ownerOf(fn);
   if (!owner) return undefined;
   const objects = [

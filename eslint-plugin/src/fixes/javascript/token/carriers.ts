@@ -7,30 +7,25 @@ import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
 import { isErrorHandled } from '../../../semantic/functions.js';
 import { findOptionalToken, findTokenBranch } from '../../../semantic/optional-token.js';
-import { fileOf, spanOf } from '../../../semantic/sources.js';
+import { fileOf } from '../../../semantic/sources.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
+import { isRecord } from '../command/stored-value.js';
 import { mayRejectUnhandled } from '../command/unhandled.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { carryExisting } from './existing.js';
 import { carryInField } from './field.js';
 import { carryInLease, matchInlineLock } from './lease.js';
-import { matchAllRequests, replacesOwnValue } from './move/all-requests.js';
-import type { Move, Step } from './move/match.js';
+import { planMove, replacesOwnValue } from './move/index.js';
+import { listSignatureChanges, type Step } from './move/match.js';
 import { findTokenInput } from './move/required.js';
 import { writeMove } from './move/write.js';
-import { followsFromKey, isRecord, TokenPlan } from './plan.js';
+import { followsFromKey, type TokenPlan } from './plan.js';
 import type { SelectedLock } from './selection.js';
 
-export interface Carried {
-  readonly plan: TokenPlan;
-  /** Set if the token goes through the parameters of helpers. */
-  readonly move?: Move;
-}
-
 /** Returns null if it does not reach every command. @throws {Obstacle} */
-type Carrier = (lock: SelectedLock) => Carried | null;
+type Carrier = (lock: SelectedLock) => TokenPlan | null;
 
 /** Least invasive first. */
 export const CARRIERS: readonly Carrier[] = [inExistingValue, inOwnField, inNewVariable];
@@ -45,26 +40,24 @@ export function assertTakesCarrier({ sites, reported }: SelectedLock): void {
   if (fallback) decline('optionalToken', fallback.call);
 }
 
-function inExistingValue({ sites, leader, isUnique }: SelectedLock): Carried | null {
+function inExistingValue({ sites, leader, isUnique }: SelectedLock): TokenPlan | null {
   if (leader && !sites.every(({ use }) => !use.value || isValueOfInstance(use.value, leader))) return null;
-  const plan = carryExisting(sites, isUnique, leader ?? perAcquisitionClass(sites));
-  return plan && { plan };
+  return carryExisting(sites, isUnique, leader ?? perAcquisitionClass(sites));
 }
 
-function inOwnField(lock: SelectedLock): Carried | null {
+function inOwnField(lock: SelectedLock): TokenPlan | null {
   const { sites, leader } = lock;
   const owner = leader ?? (isInline(lock) ? null : perAcquisitionClass(sites));
-  const plan = owner && mayAddToken(lock) ? carryInField(sites, owner, !!leader) : null;
-  return plan && { plan };
+  return owner && mayAddToken(lock) ? carryInField(sites, owner, !!leader) : null;
 }
 
 /** Each request makes a token or a lease, and passes it to its helpers, if it has any. */
-function inNewVariable(lock: SelectedLock): Carried | null {
-  const { sites, search, isUnique, leader, value } = lock;
+function inNewVariable(lock: SelectedLock): TokenPlan | null {
+  const { leader, value } = lock;
   if (!mayAddToken(lock) || leader) return null;
   const lease = isInline(lock) && tryLease(lock);
-  if (lease) return { plan: lease };
-  const move = matchAllRequests({ roots: sites, search, isUnique });
+  if (lease) return lease;
+  const move = planMove(lock);
   const replaced = move.steps.filter(replacesOwnValue).flatMap(({ site }) => site.use.value ?? []);
   // A token from the caller would replace the fields of a record.
   const storesRecord = ({ site }: Step): boolean =>
@@ -72,11 +65,11 @@ function inNewVariable(lock: SelectedLock): Carried | null {
   if (!isInline(lock) && move.steps.some(storesRecord)) return null;
   // The field or map in which the helper keeps its own token would go on deciding about the release.
   if (value.isMisplaced && replaced[0]) decline('sharedState', replaced[0]);
-  const plan = writeMove(new TokenPlan(), move);
+  const plan = writeMove(move);
   // The value also changes where no caller in sight makes a token.
   plan.changesValue ||= replaced.length > 0;
-  plan.signatures.push(...[...move.widenings, ...(move.tightenings ?? [])].map(({ fn }) => spanOf(fn)));
-  return isInline(lock) ? { plan } : { plan, move };
+  plan.signatures.push(...listSignatureChanges(move));
+  return plan;
 }
 
 const isInline = ({ sites }: SelectedLock): boolean => sites.every(({ partners }) => partners.length > 0);

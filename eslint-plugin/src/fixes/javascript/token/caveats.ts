@@ -1,16 +1,17 @@
 /** What a rewritten lock would still get wrong, and what else it would change. */
-import { decline, type Caveat } from '../../plan/draft.js';
-import { findTestsOfValue } from '../../../project/key-search/value-tests.js';
-import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
-import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
 import { findBypass } from '../../../project/description/sites/bypass.js';
-import { wholeKeyOf } from '../../../project/description/uses/generic-wrappers.js';
-import { findTestDoubts } from '../tests/index.js';
 import { needsToken, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
+import { keyAt } from '../../../project/description/sites/same-key.js';
 import { isKeptPerProcess } from '../../../project/description/sites/shared-state.js';
-import type { TokenPlan } from './plan.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { constantValueOf } from '../../../project/description/uses/value-readers.js';
+import { findTestsOfValue } from '../../../project/key-search/value-tests.js';
+import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { keyPatternOf } from '../../../semantic/strings.js';
+import { decline, type Caveat } from '../../plan/draft.js';
+import type { LockChange } from '../tests/change.js';
+import { findTestDoubts } from '../tests/index.js';
+import type { TokenPlan } from './plan.js';
 
 /** Declines a plan that would silence the findings and keep a race. */
 export function assertRaceRemoved({ changesValue, refs }: TokenPlan, sites: readonly Site[]): void {
@@ -26,13 +27,14 @@ export function listCaveats(
   plan: TokenPlan,
   sites: readonly Site[],
   uses: readonly JavaScriptUse[] = [...plan.refs.keys()],
+  moved: LockChange['moved'] = [],
 ): Caveat[] {
-  const tests = findTestDoubts({ uses, changesValue: plan.changesValue });
+  const tests = findTestDoubts({ uses, changesValue: plan.changesValue, moved });
   const isUnnamed = ({ at }: Caveat): boolean => tests.every((test) => test.at?.path !== at?.path);
   const caveats = [
     ...plan.caveats,
     ...tests,
-    ...(plan.changesValue ? sites.flatMap(({ use }) => listTestsOfValue(use)).filter(isUnnamed) : []),
+    ...(plan.changesValue ? sites.flatMap(listTestsOfValue).filter(isUnnamed) : []),
     ...sites.filter(({ use }) => isBlindRelease(use)).flatMap(listBypasses),
   ];
   if (!plan.names.mayImport()) caveats.push({ change: 'addsDependency' });
@@ -44,7 +46,7 @@ export function listCaveats(
 const isBlindRelease = ({ role, guard, isAtomic }: JavaScriptUse): boolean =>
   role === 'release' && !guard?.owner && !isAtomic;
 
-export const listBypasses = (release: Site): Caveat[] =>
+const listBypasses = (release: Site): Caveat[] =>
   pairedSitesOf(release)
     .flatMap((site) => findBypass(site) ?? [])
     .map((condition) => ({ change: 'bypassKeepsLock', at: spanOf(condition) }));
@@ -53,11 +55,9 @@ export const listBypasses = (release: Site): Caveat[] =>
 const overwritesHolder = ({ role, command: { op, options } }: JavaScriptUse): boolean =>
   role === 'acquire' && (op === 'set' || op === 'setex') && !options.nx && !options.hidden;
 
-function listTestsOfValue(use: JavaScriptUse): Caveat[] {
-  const { role, call, value } = use;
+function listTestsOfValue(site: Site): Caveat[] {
+  const { role, call, value } = site.use;
   const text = role === 'acquire' && value && constantValueOf(value);
-  const tests = text
-    ? findTestsOfValue(fileOf(call), keyPatternOf(evaluateString(...wholeKeyOf(use))), text)
-    : [];
+  const tests = text ? findTestsOfValue(fileOf(call), keyPatternOf(keyAt(site)), text) : [];
   return tests.map((at) => ({ change: 'testExpectsValue', at }));
 }

@@ -1,8 +1,12 @@
 /** Declares the token ahead of a request's sites, unless the acquire already stores a unique local constant. */
 import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { isAcquire, type Site } from '../../../project/description/sites/index.js';
+import { helperAround } from '../../../project/description/sites/requests.js';
+import { isSharedByIterations, isSharedState } from '../../../project/description/sites/shared-state.js';
 import { calleeName, functionsAround, rootOf } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import { activationOf, invocationOf, isInvocation } from '../../../semantic/functions.js';
+import { isPure } from '../../../semantic/purity.js';
 import { conditionsOf } from '../../../semantic/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { firstCommonStatement } from '../../../semantic/statements.js';
@@ -10,20 +14,11 @@ import { implementationsOf } from '../../../semantic/targets.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, Obstacle } from '../../plan/draft.js';
+import { existingRef } from '../command/token-ref.js';
 import { declareBefore } from '../text/edits.js';
-import { isPure } from '../../../semantic/purity.js';
-import { isSharedByIterations, isSharedState } from '../../../project/description/sites/shared-state.js';
-import {
-  existingRef,
-  isRandomId,
-  makesRandomId,
-  stringRef,
-  writeToken,
-  type TokenPlan,
-  type TokenRef,
-} from './plan.js';
-import { helperAround } from '../../../project/description/sites/requests.js';
-import { isAcquire, type Site } from '../../../project/description/sites/index.js';
+import { findOperand } from './move/inputs.js';
+import type { Needs } from './move/starts.js';
+import { isRandomId, makesRandomId, writeToken, type TokenPlan } from './plan.js';
 
 export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 
@@ -40,13 +35,7 @@ export type TokenDeclaration =
       readonly keeps: 'label' | 'nothing' | 'value';
     };
 
-interface Needs {
-  /** The expression at a site that becomes the stored value. */
-  readonly operandAt: (site: Site) => Node | null;
-  readonly isUnique: boolean;
-}
-
-export function matchDeclaration(sites: readonly Site[], { operandAt, isUnique }: Needs): TokenDeclaration {
+export function matchDeclaration(sites: readonly Site[], { findInput, isUnique }: Needs): TokenDeclaration {
   const acquires = sites.filter(isAcquire);
   const [acquire] = acquires;
   const places = sites.flatMap(({ call, use, inner }) =>
@@ -54,11 +43,11 @@ export function matchDeclaration(sites: readonly Site[], { operandAt, isUnique }
   );
   const statement = acquire && findDeclarationSite(places, acquire);
   if (!acquire || !statement?.parent) throw new Obstacle('noCommonScope', acquire && spanOf(acquire.call));
-  const value = operandAt(acquire);
+  const value = findOperand(acquire, findInput);
   const isKept =
     value &&
     (isUnique || (isRandomId(value) && !acquires.some((one) => isSharedByIterations(value, one)))) &&
-    acquires.every((one) => textOf(operandAt(one) ?? one.call) === textOf(value)) &&
+    acquires.every((one) => textOf(findOperand(one, findInput) ?? one.call) === textOf(value)) &&
     isLocalConstant(value, places);
   if (!isKept || isRandomId(value)) assertOneStep(sites, statement);
   if (isKept) return { kind: 'kept', value };
@@ -75,20 +64,20 @@ export function matchDeclaration(sites: readonly Site[], { operandAt, isUnique }
 export function writeDeclaration(
   plan: TokenPlan,
   declaration: TokenDeclaration,
-  replacesValue = true,
-): TokenRef {
-  if (declaration.kind === 'kept') return existingRef(declaration.value, declaration.value);
+  replacesValue: boolean,
+): string {
+  if (declaration.kind === 'kept') return existingRef(declaration.value, declaration.value).text;
   const { acquire, statement, scope, value, keeps } = declaration;
-  const ref = stringRef(plan.names.declare(scope, ...TOKEN_NAMES));
+  const name = plan.names.declare(scope, ...TOKEN_NAMES);
   const old = value ?? (replacesValue ? (acquire.use.value ?? acquire.call) : null);
   const made = !old
     ? plan.names.randomToken(statement)
     : keeps === 'value'
       ? textOf(old)
       : writeToken(plan, old, acquire.use.key, keeps === 'label' ? old : statement);
-  plan.edits.push(...declareBefore(statement, `const ${ref.text} = ${made};`));
+  plan.edits.push(...declareBefore(statement, `const ${name} = ${made};`));
   plan.changesValue ||= !value || made !== textOf(value);
-  return ref;
+  return name;
 }
 
 /** The statement of the request before which a variable is visible to all places, or the body of an arrow function without a block. */

@@ -36,13 +36,8 @@ export function findRefusal(file: OpenFile, lock: FileLock, reported: Node): Obs
 }
 
 function refuseEarly(file: OpenFile, lock: FileLock, reported: Node): Obstacle | null {
-  const isConstant =
-    !!lock.acquire &&
-    (lock.token.followsFromKey ||
-      file
-        .locks()
-        .findingsOf('fixedValue')
-        .some((one) => one.lock === lock));
+  const fixed = file.locks().findingsOf('fixedValue');
+  const isConstant = !!lock.acquire && (lock.token.followsFromKey || fixed.some((one) => one.lock === lock));
   const reader =
     isConstant &&
     findOwnUses(lock).find(

@@ -16,8 +16,9 @@ import { acceptsString, hasType, mayHaveType } from '../../../semantic/types.js'
 import { soleValueOf } from '../../../semantic/values.js';
 import { bindingOf, variableNamed } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
+import { existingRef, type TokenRef } from '../command/token-ref.js';
 import { replace } from '../text/edits.js';
-import { existingRef, isNeverEmpty, TokenPlan, writeToken, type TokenRef } from './plan.js';
+import { isNeverEmpty, TokenPlan, writeToken } from './plan.js';
 
 /**
  * @param owner the class, function or module whose instance serves one holder
@@ -75,13 +76,8 @@ function findTokenInScope(
     (origin ?? asParameter(stored) ?? (owner && !isSharedState(stored)))
   )
     return existingRef(stored, call);
-  const made = new Set(
-    origin
-      ? valuesOf(origin).flatMap(({ node }) =>
-          (node && node.type !== 'Literal') || node === origin ? node : [],
-        )
-      : [],
-  );
+  const values = origin ? valuesOf(origin).flatMap(({ node }) => node ?? []) : [];
+  const made = new Set(values.filter((node) => node.type !== 'Literal' || node === origin));
   const holdsToken = (node: Node): boolean =>
     valuesOf(node).length > 0 && valuesOf(node).every((one) => one.node && made.has(one.node));
   const parameters = functionsAround(call)

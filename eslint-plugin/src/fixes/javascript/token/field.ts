@@ -1,18 +1,20 @@
 /** Keeps the token in an object that serves one holder: a lock object made for one acquisition, or a leader. */
 import { propertyName } from 'lockproof-engine/syntax';
+import { isAcquire, withCallers, type Site } from '../../../project/description/sites/index.js';
+import { findDeclarationPlace, isValueOfInstance } from '../../../project/description/sites/instance.js';
 import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
 import { classOf, isClass } from '../../../semantic/ast.js';
 import { subtypesOf, supertypesOf } from '../../../semantic/contracts.js';
 import { storedIn } from '../../../semantic/members.js';
+import { isPure } from '../../../semantic/purity.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { bindingOf } from '../../../semantic/variables.js';
 import type { ClassNode, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { isPure } from '../../../semantic/purity.js';
+import { isRecord } from '../command/stored-value.js';
+import { stringRef } from '../command/token-ref.js';
 import { insertAfter, insertBefore, lines } from '../text/edits.js';
-import { isRecord, labelToken, stringRef, TokenPlan } from './plan.js';
-import { findDeclarationPlace, isValueOfInstance } from '../../../project/description/sites/instance.js';
-import { isAcquire, withCallers, type Site } from '../../../project/description/sites/index.js';
+import { labelToken, TokenPlan } from './plan.js';
 
 /** @param owner a class, or the function or module that stands for one */
 export function carryInField(sites: readonly Site[], owner: Node, isLeader: boolean): TokenPlan | null {

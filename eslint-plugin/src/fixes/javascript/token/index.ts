@@ -1,4 +1,4 @@
-/** The fixes that rewrite a whole lock. */
+/** Gives a lock a token: describe it, select all of its requests or one, find a carrier, and draft the fix. */
 import { outlineScript } from 'lockproof-engine/lua';
 import type { FileLock } from '../../../locks/index.js';
 import { descriptionOf } from '../../../project/description/lock.js';
@@ -9,30 +9,46 @@ import {
   needsToken,
   outlineSites,
   pairedSitesOf,
+  usesOf,
 } from '../../../project/description/sites/index.js';
 import { readsOnlyFields, scriptTextOf } from '../../../project/description/uses/roles.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
-import { PROJECT, WITH_TESTS, type Reach } from '../../../semantic/reach.js';
-import { spanOf } from '../../../semantic/sources.js';
+import { memoize } from '../../../semantic/memoize.js';
+import { PROJECT, WITH_TESTS } from '../../../semantic/reach.js';
+import { fileOf, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { weighUses } from '../../plan/concerns.js';
-import { catchObstacle, decline, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import {
+  addCaveats,
+  catchObstacle,
+  decline,
+  isDraft,
+  Obstacle,
+  type Candidate,
+  type Draft,
+} from '../../plan/draft.js';
 import { publishStage } from '../../plan/stages.js';
+import type { FixRequest } from '../../request.js';
 import type { Title } from '../../titles.js';
 import { cleanUp } from '../clean-up/index.js';
 import { identifyClient } from '../command/client.js';
-import { assertValueFits } from '../command/stored-value.js';
-import { assertTakesCarrier, CARRIERS, type Carried } from './carriers.js';
+import { assertValueFits, isRecord } from '../command/stored-value.js';
+import { assertTakesCarrier, CARRIERS } from './carriers.js';
 import { assertRaceRemoved, listCaveats } from './caveats.js';
 import { findRefusal } from './early-refusal.js';
 import { carryInLease, isValuePrivate, matchInlineLock, type Section } from './lease.js';
 import { draftFirstStep } from './move/first-step.js';
-import { isRecord, type TokenPlan } from './plan.js';
+import { planMove } from './move/index.js';
+import { listSignatureChanges } from './move/match.js';
+import { listMovedCalls } from './move/single.js';
+import { writeMove } from './move/write.js';
+import type { TokenPlan } from './plan.js';
 import { releaseOnce } from './release-once.js';
+import { asMoved, hasOwnFinding, selectEachRequest } from './requests.js';
 import { selectLock, type SelectedLock } from './selection.js';
-import { writePlan, type Scope } from './write.js';
+import { writePlan } from './write.js';
 
 /** Lazily, best first. A later candidate is asked for only if no earlier one was safe. */
 export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): Generator<Candidate> {
@@ -41,42 +57,59 @@ export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): G
     yield refusal;
     return;
   }
-  const drafts: Draft[] = [];
-  function* plan(reach: Reach, { keepsRedisErrors = false } = {}): Generator<Candidate> {
-    const selected = catchObstacle(() => {
-      const facts = descriptionOf(file, lock, reach);
-      publishStage('describe', () => ({
-        sites: outlineSites(facts.all.flatMap((site) => (isPaired(site) ? pairedSitesOf(site) : site))),
-        value: facts.value,
-        readers: facts.findReaders(),
-        gaps: facts.gaps,
-      }));
-      return selectLock(facts, reported);
-    });
-    for (const candidate of selected instanceof Obstacle
-      ? [selected]
-      : tryCarriers(selected, keepsRedisErrors)) {
-      if (candidate && !(candidate instanceof Obstacle)) drafts.push(candidate);
+  for (const reach of [PROJECT, WITH_TESTS]) {
+    const selected = catchObstacle(() => selectLock(descriptionOf(file, lock, reach), reported));
+    const drafts: Draft[] = [];
+    for (const candidate of selected instanceof Obstacle ? [selected] : tryCarriers(selected, false)) {
+      if (isDraft(candidate)) drafts.push(candidate);
       yield candidate;
     }
-  }
-  for (const reach of [PROJECT, WITH_TESTS]) {
-    yield* plan(reach);
+    if (selected instanceof Obstacle || drafts.length === 0) return;
     // The verifier may have seen a caller that depends on the release's error.
-    if (drafts.length > 0) yield* plan(reach, { keepsRedisErrors: true });
+    yield* tryCarriers(selected, true);
     if (!drafts.some(({ caveats }) => caveats?.some(({ change }) => change === 'testsSignature'))) return;
   }
 }
 
+/** Lazily, a draft for each request that reaches the finding without a token. */
+export function* fixEachRequest(reported: FixRequest): Generator<Candidate> {
+  const { file, cause, caller, fallbackCaller } = reported;
+  const draft = (lock: SelectedLock): Candidate => {
+    publishSelection(lock);
+    const move = planMove(lock);
+    const isOfOtherFinding =
+      !(cause ?? caller ?? fallbackCaller) &&
+      move.steps.every(({ site }) => fileOf(site.call).path !== file.path) &&
+      lock.request &&
+      hasOwnFinding(lock.request);
+    if (isOfOtherFinding) return null;
+    return draftOnce(lock.reported, () => draftLock(lock, writeMove(move, { leavesOldValue: true })));
+  };
+  for (const lock of selectEachRequest(reported))
+    yield lock instanceof Obstacle ? lock : catchObstacle(() => draft(lock));
+}
+
+/** The acquire and each release of a request have a finding, and share one draft. */
+const draftOnce = memoize((_acquire: Node, draft: () => Draft): Candidate => catchObstacle(draft), null);
+
+function publishSelection({ sites, value, listOtherUses }: SelectedLock): void {
+  publishStage('describe', () => ({
+    sites: outlineSites(sites.flatMap((site) => (isPaired(site) ? pairedSitesOf(site) : site))),
+    value,
+    otherUses: catchObstacle(listOtherUses),
+  }));
+}
+
 /** Yields one candidate for each carrier that applies, or else the reason why none does. */
 function* tryCarriers(lock: SelectedLock, keepsRedisErrors: boolean): Generator<Candidate> {
+  publishSelection(lock);
   const onlyAcquires = lock.sites.length > 0 && lock.sites.every(isAcquire);
   let applies = false;
   for (const carry of onlyAcquires ? [] : CARRIERS) {
     const candidate = catchObstacle(() => {
       assertTakesCarrier(lock);
-      const carried = carry(lock);
-      return carried && draftLock(lock, carried, keepsRedisErrors);
+      const plan = carry(lock);
+      return plan && draftLock(lock, plan, keepsRedisErrors);
     });
     applies ||= candidate !== null;
     yield candidate;
@@ -91,34 +124,39 @@ function findDeadEnd({ sites, reported, listOtherUses }: SelectedLock): Obstacle
   return new Obstacle(site ? 'noRequest' : 'wholeLock', site?.use ?? spanOf(reported));
 }
 
-function draftLock(lock: SelectedLock, { plan, move }: Carried, keepsRedisErrors = false): Draft {
-  const { file, sites, all, value, leader, reports } = lock;
+function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false): Draft {
+  const { file, sites, request, value, leader, reports } = lock;
+  const { move } = plan;
   const doubts = weighUses(lock.listOtherUses(), readersSeeChange(lock, plan));
-  const scope: Scope = { sites, contextOf: () => ({ all, keepsRedisErrors }) };
-  const written = writePlan(plan, scope);
-  if (plan.changesValue && value.plainSet) decline('withoutNx', value.plainSet);
+  const written = writePlan(plan, lock, keepsRedisErrors);
   if (plan.changesValue) plan.caveats.push(...reports.map((at) => ({ change: 'showsToken' as const, at })));
-  assertRaceRemoved(plan, sites);
-  assertValueFits(
-    plan,
-    sites.map(({ use }) => use),
-  );
+  // The syntax of a shared helper describes all of its callers. Whether one request sends NX, and what it stores, only its run shows.
+  if (!request) {
+    if (plan.changesValue && value.plainSet) decline('withoutNx', value.plainSet);
+    assertRaceRemoved(plan, sites);
+    assertValueFits(plan, usesOf(sites));
+  }
   // A lease replaces the whole value, so a fix that keeps the user's SET is better than one that leaves that value unused.
-  const [unused] = [...plan.refs.values()].some(({ isLease }) => isLease)
-    ? cleanUp(
-        file,
-        written.edits.filter(({ path }) => path === file.path),
-      ).leftOver
-    : [];
+  const hasLease = [...plan.refs.values()].some(({ isLease }) => isLease);
+  const ownEdits = written.edits.filter(({ path }) => path === file.path);
+  const [unused] = hasLease ? cleanUp(file, ownEdits).leftOver : [];
   if (unused) decline('valueLeftOver', unused);
   // Without a move, a command outside any request gets its token the way it got the old value.
-  const tokenRoutes = leader ? [] : listRoutes(sites).filter(({ acquires }) => acquires.length > 0 || move);
+  const routes = listRoutes(request?.sites ?? sites).filter(({ acquires }) => acquires.length > 0 || move);
+  const caveats =
+    request && move
+      ? listCaveats(plan, request.sites, usesOf(sites), listMovedCalls(move))
+      : listCaveats(plan, sites);
   const draft: Draft = {
     ...written,
-    title: titleOf(plan),
-    caveats: [...listCaveats(plan, sites), ...doubts],
-    ...(plan.changesValue && { tokenRoutes }),
-    ...(move && { firstStep: (path: string) => draftFirstStep(move, scope, plan.signatures, path) }),
+    title: request ? 'passToken' : titleOf(plan),
+    caveats: [...caveats, ...doubts],
+    ...(plan.changesValue && { tokenRoutes: leader ? [] : routes }),
+    ...(request && { moved: asMoved(request) }),
+    ...(move && {
+      signatures: listSignatureChanges(move),
+      firstStep: (path: string) => draftFirstStep(lock, move, keepsRedisErrors, path),
+    }),
   };
   return releaseOnce(draft, sites, plan.names);
 }
@@ -154,8 +192,8 @@ export function swapInRuntime(
   if (!section || !isValuePrivate(section) || !onlyDeletes(section.release.command)) return null;
   if (identifyClient(section.acquire.command).certainty === 'guessed' && title === 'useWithLock') return null;
   const plan = write(section);
-  const draft = plan && draftLock(selected, { plan });
-  return draft && { ...draft, title, caveats: [...(draft.caveats ?? []), { change: 'runtimeErrors' }] };
+  const draft = plan && draftLock(selected, plan);
+  return draft && addCaveats({ ...draft, title }, [{ change: 'runtimeErrors' }]);
 }
 
 /** A DEL of further keys has to stay, as has a script that does more than GET and DEL. */

@@ -1,34 +1,35 @@
 /** Swaps the runtime in for a lock that consists of an acquire, its test, and `try { … } finally { release }`. */
+import { contains } from 'lockproof-engine/syntax';
+import type { Site } from '../../../project/description/sites/index.js';
+import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import { deletesAmongOtherWork } from '../../../project/description/uses/roles.js';
 import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
 import { replyNode } from '../../../semantic/commands.js';
-import { statementsIn, statementStartingWith } from '../../../semantic/statements.js';
-import type { Node, TSESTree } from '../../../support/types.js';
-import { isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
-import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
-import { sourceOf, textOf } from '../../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
-import { contains } from 'lockproof-engine/syntax';
 import { isPure } from '../../../semantic/purity.js';
+import { isDropped, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
+import { sourceOf, textOf } from '../../../semantic/sources.js';
+import { statementsIn, statementStartingWith } from '../../../semantic/statements.js';
+import { evaluateString, keyPatternOf } from '../../../semantic/strings.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import type { Node, TSESTree } from '../../../support/types.js';
+import type { DraftEdit } from '../../plan/draft.js';
+import { clientText } from '../command/client.js';
+import { suitsRuntime, ttlOf } from '../command/operands.js';
+import { stringRef } from '../command/token-ref.js';
 import {
   block,
-  writeCall,
   ifStatement,
   indent,
   insertAt,
   lines,
   removeStatement,
   replaceRange,
+  writeCall,
 } from '../text/edits.js';
 import { indentWithEdits } from '../text/indent.js';
-import { suitsRuntime, ttlOf } from '../command/operands.js';
-import { clientText } from '../command/client.js';
-import type { Site } from '../../../project/description/sites/index.js';
-import { bindResult } from './result-binding.js';
-import { deletesAmongOtherWork } from '../../../project/description/uses/roles.js';
-import { stringRef, TokenPlan } from './plan.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import type { DraftEdit } from '../../plan/draft.js';
 import type { Names } from '../text/names.js';
+import { TokenPlan } from './plan.js';
+import { bindResult } from './result-binding.js';
 
 export interface Section {
   readonly acquire: JavaScriptUse;
@@ -43,34 +44,15 @@ export interface Section {
 /** A lease that is never released reports a loss, so only a release in `finally` qualifies. */
 export function matchInlineLock(sites: readonly Site[]): Section | null {
   const [acquire, release, another] = sites.map(({ use }) => use);
-  if (
-    acquire?.role !== 'acquire' ||
-    release?.role !== 'release' ||
-    another ||
-    deletesAmongOtherWork(release.command, release.key) ||
-    sites[0]?.partners[0] !== sites[1]
-  )
-    return null;
-  const { command, call, value } = acquire;
+  if (acquire?.role !== 'acquire' || release?.role !== 'release' || another) return null;
+  if (sites[0]?.partners[0] !== sites[1] || deletesAmongOtherWork(release.command, release.key)) return null;
+  const { call } = acquire;
   const ttl = ttlOf(acquire);
-  if (
-    !command.receiver ||
-    !ttl?.suitsLease ||
-    !suitsRuntime(acquire.key) ||
-    !value ||
-    !isPure(value) ||
-    acquire.wrappers.length + release.wrappers.length > 0
-  )
-    return null;
-  if (
-    !command.options.nx ||
-    command.options.get ||
-    command.options.hidden ||
-    isOptionalChain(call) ||
-    sourceOf(call).getCommentsInside(call).length > 0
-  )
-    return null;
-  if (!release.command.receiver || clientText(acquire) !== clientText(release)) return null;
+  if (!ttl?.suitsLease || !isPlainAcquire(acquire)) return null;
+  const isDirect = [acquire, release].every(
+    ({ command, wrappers }) => command.receiver && wrappers.length === 0,
+  );
+  if (!isDirect || clientText(acquire) !== clientText(release)) return null;
   const reply = replyNode(call);
   const statement = reply.type === 'AwaitExpression' ? statementStartingWith(reply) : null;
   const siblings = statementsIn(statement?.parent) ?? [];
@@ -99,6 +81,13 @@ export function matchInlineLock(sites: readonly Site[]): Section | null {
   return isUnconditional && isDropped(release.call)
     ? { acquire, release, ttlMs: ttl.text, statement, test, work }
     : null;
+}
+
+/** True for a SET NX that the runtime's acquire can replace without losing an effect, an option or a comment. */
+function isPlainAcquire({ command: { options }, call, key, value }: JavaScriptUse): boolean {
+  const hasPlainOptions = options.nx && !options.get && !options.hidden;
+  const isPlainCall = !isOptionalChain(call) && sourceOf(call).getCommentsInside(call).length === 0;
+  return hasPlainOptions && isPlainCall && suitsRuntime(key) && !!value && isPure(value);
 }
 
 /** True if the old value has no reader but the two commands, so that the lease's own token can take its place. */

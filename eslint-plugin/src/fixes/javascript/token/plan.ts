@@ -1,45 +1,25 @@
 /** The state of one attempt to give a lock a token. */
-import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
-import {
-  calledOn,
-  calleeName,
-  functionOf,
-  functionsAround,
-  objectProperty,
-  unwrap,
-} from '../../../semantic/ast.js';
-import { resolve, soleValueOf } from '../../../semantic/values.js';
-import type { CallExpression, Node, Span } from '../../../support/types.js';
-import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { resultsOf } from '../../../semantic/functions.js';
-import { isPresenceAt } from '../../../semantic/reply-uses.js';
-import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { hasType, mayHaveType } from '../../../semantic/types.js';
-import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { isConcatenation } from '../../../semantic/trace.js';
 import { ID_FUNCTIONS } from 'lockproof-engine/generators';
 import { contains, propertyName } from 'lockproof-engine/syntax';
-import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
-import { isPure } from '../../../semantic/purity.js';
-import { Names } from '../text/names.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-
-/** How one place names the token. */
-export interface TokenRef {
-  readonly text: string;
-  readonly isNullable: boolean;
-  readonly isString: boolean;
-  /** Set if `text` puts the token into the quotes of JSON, as the acquire's wrapper does: the token as the wrapper's GET returns it. */
-  readonly parsed?: string;
-  /** True if it is a lease of the runtime, which also knows the client and the key. */
-  readonly isLease?: boolean;
-  /** True if some callers pass none yet, so that the old command has to stay for them. */
-  readonly isOptional?: boolean;
-}
-
-/** The token as the user's code holds it, without the quotes of JSON. */
-export const unquotedTextOf = ({ parsed, text }: TokenRef): string => parsed ?? text;
+import { calledOn, calleeName, functionOf, objectProperty, unwrap } from '../../../semantic/ast.js';
+import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/built-ins.js';
+import { valuesOf } from '../../../semantic/definitions.js';
+import { resultsOf } from '../../../semantic/functions.js';
+import { isPure } from '../../../semantic/purity.js';
+import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { isConcatenation } from '../../../semantic/trace.js';
+import { hasType, mayHaveType } from '../../../semantic/types.js';
+import { soleValueOf } from '../../../semantic/values.js';
+import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import type { Node, Span } from '../../../support/types.js';
+import { decline, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { convertedBy } from '../command/operands.js';
+import { findSerialised, isRecord } from '../command/stored-value.js';
+import type { TokenRef } from '../command/token-ref.js';
+import { Names } from '../text/names.js';
+import type { Move } from './move/match.js';
 
 export class TokenPlan {
   readonly names = new Names();
@@ -54,29 +34,14 @@ export class TokenPlan {
   extendsRecord = false;
   /** True if the token is the text that a GET has just returned. */
   comparesReply = false;
-}
+  /** Set if the token goes through the parameters of helpers. */
+  move?: Move;
 
-export const stringRef = (text: string, isNullable = false): TokenRef => ({
-  text,
-  isNullable,
-  isString: true,
-});
-
-/** A reference to a token that the code already has. */
-export function existingRef(
-  node: Node,
-  at: Node,
-  text = node.type === 'Identifier' ? node.name : textOf(node),
-): TokenRef {
-  // A check outside a function holds inside it only for a constant, and never in a hoisted declaration.
-  const variable = bindingOf(node);
-  const isConstant = !!variable && !isReassigned(variable);
-  const boundary = functionsAround(at).find(({ type }) => !isConstant || type === 'FunctionDeclaration');
-  return {
-    text,
-    isNullable: !isPresenceAt(at, text, true, boundary) && mayHaveType(node, 'empty'),
-    isString: hasType(node, 'string', 'empty'),
-  };
+  /** Joins the imports, the plan's own edits and those of the commands. */
+  finish(commands: readonly DraftEdit[]): Omit<Draft, 'title'> {
+    const { edits: imports, importsRuntime } = this.names.finish();
+    return { edits: [...imports, ...this.edits, ...commands], importsRuntime, signatures: this.signatures };
+  }
 }
 
 /** True if the value consists of constants and parts of the key, so that all competitors for the key store the same. */
@@ -95,32 +60,32 @@ export function writeToken(plan: TokenPlan, value: Node, key: Node, at: Node = v
   if (!isPure(value) && !isKeptCall) decline('sideEffect', value);
   const random = plan.names.randomToken(at);
   if (at !== value) return isRecord(value) ? decline('outOfScope', value) : random;
-  const node = unwrap(value);
-  const [record] = node.type === 'CallExpression' && calleeName(node) === 'stringify' ? node.arguments : [];
-  if (record?.type === 'Identifier' && isExtensible(record)) {
+  if (isRecord(unwrap(value))) {
     plan.extendsRecord = true;
-    const { text } = sourceOf(node);
-    return `${text.slice(node.range[0], record.range[0])}{ ...${record.name}, token: ${random} }${text.slice(record.range[1], node.range[1])}`;
-  }
-  if (record) {
-    const last = record.type === 'ObjectExpression' && record.properties.at(-1);
-    if (!last || objectProperty(record, 'token')) decline('ownerRead', value);
-    plan.extendsRecord = true;
-    const { text } = sourceOf(node);
-    const gap = text.slice(record.range[0] + 1, record.properties[0]?.range[0]);
-    const separator = gap.trim() === '' && gap !== '' ? gap : ' ';
-    return `${text.slice(node.range[0], last.range[1])},${separator}token: ${random}${text.slice(last.range[1], node.range[1])}`;
-  }
-  if (isRecord(node)) {
-    const fields = findSerialised(node);
-    const maker = fields?.parent;
-    const isJson = maker?.type === 'CallExpression' && qualifiedNameOf(maker.callee) === 'JSON.stringify';
-    if (!isJson || maker.arguments.length > 1 || !hasPlainFields(fields)) decline('ownerRead', value);
-    plan.extendsRecord = true;
-    return `JSON.stringify({ ...JSON.parse(${textOf(node)}), token: ${random} })`;
+    return addTokenField(unwrap(value), `token: ${random}`) ?? decline('ownerRead', value);
   }
   if (valuesOf(value).some((one) => one.node?.type === 'ObjectExpression')) decline('valueType', value);
   return isKeptCall ? joinToken(value, random) : labelToken(value, key, random);
+}
+
+/** The code of a serialised record with a further field. Null if that might replace or drop another. */
+function addTokenField(value: Node, field: string): string | null {
+  const record = findSerialised(value);
+  const maker = record?.parent;
+  if (!record || maker?.type !== 'CallExpression') return null;
+  if (maker !== value) {
+    const isJson = qualifiedNameOf(maker.callee) === 'JSON.stringify' && maker.arguments.length === 1;
+    const copy = `JSON.stringify({ ...JSON.parse(${textOf(value)}), ${field} })`;
+    return isJson && hasPlainFields(record) ? copy : null;
+  }
+  const { text } = sourceOf(value);
+  const rewrite = ({ range }: Node, code: string): string =>
+    text.slice(value.range[0], range[0]) + code + text.slice(range[1], value.range[1]);
+  if (isExtensible(record)) return rewrite(record, `{ ...${textOf(record)}, ${field} }`);
+  const last = record.type === 'ObjectExpression' && record.properties.at(-1);
+  if (!last || objectProperty(record, 'token')) return null;
+  const gap = text.slice(record.range[0] + 1, record.properties[0]?.range[0]);
+  return rewrite(last, `${textOf(last)},${/^\s+$/.test(gap) ? gap : ' '}${field}`);
 }
 
 /** True for a constant that no code can change before this `JSON.stringify`, and that is not encoded again. */
@@ -175,12 +140,6 @@ function joinToken(value: Node, random: string): string {
   return `${label.type === 'TemplateLiteral' ? textOf(label).slice(0, -1) : `\`\${${textOf(label)}}`}:\${${random}}\``;
 }
 
-/** The operand of `String(id)` or `id.toString()`, which a template converts by itself. */
-export function convertedBy(call: CallExpression): Node | null | undefined {
-  if (qualifiedNameOf(call.callee) === 'String') return call.arguments[0];
-  return calleeName(call) === 'toString' && call.arguments.length === 0 ? calledOn(call) : null;
-}
-
 /** True for a name that holds the whole result of a function such as `randomUUID`, also in a template, or all digits of a random number. */
 export function isRandomId(value: Node): boolean {
   const made = soleValueOf(value);
@@ -226,18 +185,3 @@ export const makesRandomId = (call: Node | null): boolean =>
   call?.type === 'CallExpression' &&
   call.arguments.length === 0 &&
   ID_FUNCTIONS.has(qualifiedNameOf(call.callee) ?? '');
-
-export const isRecord = (value: Node): boolean => !!findSerialised(value);
-
-/** The operand of the `JSON.stringify` that makes a value, also in a constant or in a function that returns it. */
-function findSerialised(value: Node): Node | undefined {
-  const [imported, other] = valuesOf(value);
-  const local = resolve(value);
-  const node = local.type !== 'CallExpression' && !other ? (imported?.node ?? local) : local;
-  if (node.type !== 'CallExpression') return undefined;
-  if (calleeName(node) === 'stringify') return node.arguments[0];
-  const fn = targetOf(node.callee);
-  const [result, another] = fn && !fn.async ? resultsOf(fn) : [];
-  const made = result && !another ? resolve(result) : null;
-  return made?.type === 'CallExpression' && calleeName(made) === 'stringify' ? made.arguments[0] : undefined;
-}

@@ -82,9 +82,8 @@ export function releaseOnce(draft: Draft, sites: readonly Site[], names: Names):
         repetition.kind === 'closure'
           ? guardClosure(repetition, flag, edits)
           : [...edits, setFlag(repetition.node, flag)];
-    for (const again of new Set(
-      request.flatMap((repetition) => (repetition.kind === 'early' ? repetition.again : [])),
-    ))
+    const repeats = request.flatMap((repetition) => (repetition.kind === 'early' ? repetition.again : []));
+    for (const again of new Set(repeats))
       edits = rewrite(again, edits, (code) => ifStatement(again, `!${flag}`, code));
   }
   return {

@@ -17,8 +17,8 @@ import { findHoldingInstance } from '../../../project/description/sites/instance
 import { expectsStoredValue } from '../../../project/description/sites/same-key.js';
 import { isSharedState, sharesValue } from '../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
-import { asUse, type JavaScriptUse } from '../../../project/description/uses/index.js';
-import { describeReader } from '../../../project/description/uses/readers.js';
+import { asUse, type JavaScriptUse, type KeyUses } from '../../../project/description/uses/index.js';
+import { withReaderFact } from '../../../project/description/uses/readers.js';
 import { onlyShowsValue } from '../../../project/description/uses/roles.js';
 import type { LockUse } from '../../../project/records.js';
 import { functionOf } from '../../../semantic/ast.js';
@@ -31,11 +31,14 @@ import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { hasTextValue } from '../command/stored-value.js';
 import { followsFromKey, readsClockOrChance } from './plan.js';
+import type { SelectedRequest } from './requests.js';
 
 export interface SelectedLock extends LockDescription {
   readonly reported: Node;
   /** The commands that have to change together. Other requests on the same key keep their own value, and get their own fix. */
   readonly sites: readonly Site[];
+  /** Set if only one of the requests that send these commands is selected. */
+  readonly request?: SelectedRequest;
   /** The class, function or module whose instance holds the lock, if no request does. */
   readonly leader: Node | null;
   /** True if the stored value already differs between acquisitions. */
@@ -46,7 +49,7 @@ export interface SelectedLock extends LockDescription {
   readonly listOtherUses: () => readonly (LockUse | JavaScriptUse)[];
 }
 
-export function selectLock(lock: LockDescription, reported: Node): SelectedLock {
+export function selectLock(lock: KeyUses & LockDescription, reported: Node): SelectedLock {
   const { all, uses, value, findReaders, gaps } = lock;
   const { sites, leader } = selectSites(all, reported);
   const isUnique =
@@ -54,16 +57,12 @@ export function selectLock(lock: LockDescription, reported: Node): SelectedLock 
     !sites.some((site) => followsFromKey(site.use) || sharesValue(site)) &&
     hasTextValue(sites.map(({ use }) => use));
   const others = uses.filter((use) => !sites.some((site) => site.use === use));
+  const followsRefusal = ({ call }: JavaScriptUse): boolean =>
+    sites
+      .filter(isAcquire)
+      .some((site) => functionOf(site.call) === functionOf(call) && outcomeAt(call, site.call) === false);
   const reports = others.filter(
-    (use) =>
-      use.role === 'readValue' &&
-      onlyShowsValue(use) &&
-      sites.some(
-        (site) =>
-          isAcquire(site) &&
-          functionOf(site.call) === functionOf(use.call) &&
-          outcomeAt(use.call, site.call) === false,
-      ),
+    (use) => use.role === 'readValue' && onlyShowsValue(use) && followsRefusal(use),
   );
   const listOtherUses = lazy(() => [
     ...others.filter((use) => !reports.includes(use)).map((use) => describeOutsideFix(use, all, sites)),
@@ -107,51 +106,30 @@ export function takesOver(site: Site, all: readonly Site[]): boolean {
 /** The sites that are paired with the reported one. Helpers without any caller belong together if they share a file. */
 function selectRequests(all: readonly Site[], reported: Node): Site[] {
   const direct = all.filter(({ call }) => call === reported);
-  const starts =
-    direct.length > 0
-      ? direct
-      : all
-          .filter(
-            (root) =>
-              root.use.command.call === reported ||
-              (isAcquire(root) &&
-                reported.type === 'CallExpression' &&
-                targetOf(reported.callee) === activationOf(root.call)) ||
-              withCallers(root).some(({ call }) => call === reported),
-          )
-          .slice(0, 1);
+  const isBehindReported = (root: Site): boolean =>
+    root.use.command.call === reported ||
+    (isAcquire(root) &&
+      reported.type === 'CallExpression' &&
+      targetOf(reported.callee) === activationOf(root.call)) ||
+    withCallers(root).some(({ call }) => call === reported);
+  const starts = direct.length > 0 ? direct : all.filter(isBehindReported).slice(0, 1);
   const connected = connect(starts, (root) => {
-    const neighbours = all.filter(
-      (other) =>
-        !isPaired(other) &&
-        other.helper &&
-        root.helper &&
-        other.use.path === root.use.path &&
-        other.use.role !== 'compareOwner' &&
-        !isForced(other),
-    );
     if (!isPaired(root) && !starts.includes(root)) return [];
-    // A shutdown hook ends the requests of its file.
-    const ended = all.filter(
-      (other) => isAcquire(other) && isPaired(other) && other.use.path === root.use.path,
+    const inFile = all.filter(({ use }) => use.path === root.use.path);
+    const neighbours = (root.helper ? inFile : []).filter(
+      (other) => !isPaired(other) && other.helper && other.use.role !== 'compareOwner' && !isForced(other),
     );
+    // A shutdown hook ends the requests of its file.
+    const ended = inFile.filter(isAcquire).filter(isPaired);
     if (!isPaired(root)) return ended.length > 0 && mayBeShutdownHook(root) ? ended : neighbours;
     // An unused `extend(key, token)` beside the helpers follows them.
-    const unused = neighbours.filter(
+    const isHelper = isAcquire(root) && root.partners.length === 0;
+    const unused = (isHelper ? neighbours : []).filter(
       ({ use, helper }) =>
-        isAcquire(root) &&
-        root.partners.length === 0 &&
-        needsToken(use) &&
-        use.value &&
-        asParameter(use.value) &&
-        helper?.callers.length === 0,
+        needsToken(use) && use.value && asParameter(use.value) && helper?.callers.length === 0,
     );
-    return [
-      ...pairedSitesOf(root).flatMap(({ partners }) =>
-        partners.flatMap((partner) => chainOf(partner).slice(-1)),
-      ),
-      ...unused,
-    ];
+    const partners = pairedSitesOf(root).flatMap((site) => site.partners);
+    return [...partners.flatMap((partner) => chainOf(partner).slice(-1)), ...unused];
   });
   return all.filter((site) => connected.includes(site));
 }
@@ -169,7 +147,7 @@ function roleOutsideFix(use: JavaScriptUse, all: readonly Site[], changed: reado
 /** The lock's own owner check reads the value too, but what stops a fix there is that it has no token to compare. */
 function describeOutsideFix(use: JavaScriptUse, all: readonly Site[], changed: readonly Site[]): LockUse {
   const role = roleOutsideFix(use, all, changed);
-  if (use.role === 'readValue') return { ...use, role, fact: describeReader(use.command, use.wrappers) };
+  if (use.role === 'readValue') return withReaderFact(use);
   const isOwnerCheck = role === 'readValue' && (use.role === 'release' || use.role === 'renew');
   return { ...use, role, fact: isOwnerCheck ? 'expectsOldValue' : undefined };
 }

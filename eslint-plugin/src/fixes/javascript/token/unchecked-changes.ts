@@ -1,38 +1,30 @@
 /** After a safe fix, the race is gone or a finding remains. A blind command that no checker has seen would leave neither. */
 import type { FileLock, Locks, TracedCommand } from '../../../locks/index.js';
+import { findUses, type JavaScriptUse } from '../../../project/description/uses/index.js';
 import { patternOfKey } from '../../../project/fragments.js';
 import { recordOf } from '../../../project/key-search/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
 import { spanOf } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
-import type { Node, Span } from '../../../support/types.js';
-import { catchObstacle, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
-import { findUses, type JavaScriptUse } from '../../../project/description/uses/index.js';
+import { overlaps } from '../../../support/spans.js';
+import type { Node } from '../../../support/types.js';
+import { addCaveats, catchObstacle, caveatAt, Obstacle, type Draft } from '../../plan/draft.js';
 
-export function noteUncheckedChanges(file: OpenFile, lock: FileLock, candidate: Candidate): Candidate {
-  if (!candidate || candidate instanceof Obstacle) return candidate;
+export function noteUncheckedChanges(file: OpenFile, lock: FileLock, draft: Draft): Draft {
   const found = catchObstacle(() => findUses(file, lock));
   const use = (found instanceof Obstacle ? [] : found.uses).find(
     (one) =>
       (one.role === 'release' || one.role === 'renew') &&
       !one.isAtomic &&
       !file.project.isTest(one.path) &&
-      !isRewritten(one, candidate, file.path) &&
+      !isRewritten(one, draft, file.path) &&
       !isJudged(one, file, lock),
   );
-  return use
-    ? {
-        ...candidate,
-        caveats: [...(candidate.caveats ?? []), { change: 'uncheckedChange', at: spanOf(use.call) }],
-      }
-    : candidate;
+  return use ? addCaveats(draft, [caveatAt('uncheckedChange', use.call)]) : draft;
 }
 
-const overlap = (a: Span, b: Span): boolean =>
-  a.path === b.path && a.range[0] < b.range[1] && b.range[0] < a.range[1];
-
 const isRewritten = (use: JavaScriptUse, { edits }: Draft, home: string): boolean =>
-  edits.some(({ path = home, range }) => overlap({ path, range }, use));
+  edits.some(({ path = home, range }) => overlaps({ path, range }, use));
 
 /** The calls that an analysis has reported, has taken for forced ones, or has run as part of a lock. */
 const judgedCalls = once(
@@ -49,7 +41,7 @@ const judgedCalls = once(
 function isJudged({ call, path }: JavaScriptUse, file: OpenFile, lock: FileLock): boolean {
   const { uses, keyPattern } = recordOf(file, lock);
   const isForced = uses.some(
-    ({ role, callStack }) => role === 'forceRelease' && callStack.some((one) => overlap(one, spanOf(call))),
+    ({ role, callStack }) => role === 'forceRelease' && callStack.some((one) => overlaps(one, spanOf(call))),
   );
   const isOnOtherKey = (traced: TracedCommand): boolean =>
     traced.command.callStack.includes(call) && ![null, keyPattern].includes(patternOfKey(traced));

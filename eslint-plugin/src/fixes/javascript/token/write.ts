@@ -1,5 +1,5 @@
 /** Turns a plan into edits: each command gets the token that the plan names for it, however that token has got there. */
-import { isAcquire, type Site } from '../../../project/description/sites/index.js';
+import { isAcquire, usesOf, type Site } from '../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import { makeAtomic } from '../command/make-atomic.js';
@@ -8,41 +8,42 @@ import { asStored } from '../command/stored-value.js';
 import { checkScriptReply } from '../command/write/loss.js';
 import { writeTokenAsValue } from '../command/write/plain.js';
 import { branchOnToken } from './move/token-branch.js';
-import { TokenPlan, type TokenRef } from './plan.js';
-
-/** The part of a lock that one fix changes: all of its requests, or one. */
-export interface Scope {
-  /** The commands that change together. */
-  readonly sites: readonly Site[];
-  /** What the matcher of a command may rely on. */
-  readonly contextOf: (use: JavaScriptUse, token: TokenRef) => LockContext;
-}
+import { TokenPlan } from './plan.js';
+import type { SelectedLock } from './selection.js';
 
 /** Adds the doubts about each command to the plan. @throws {Obstacle} if a command has no form */
 export function writePlan(
   plan: TokenPlan,
-  scope: Scope,
-): Pick<Draft, 'edits' | 'importsRuntime' | 'signatures'> {
-  const uses = new Set(scope.sites.map(({ use }) => use));
-  const commands = [...uses].flatMap((use) => writeUse(plan, use, scope));
-  const { edits: imports, importsRuntime } = plan.names.finish();
-  return { edits: [...imports, ...plan.edits, ...commands], importsRuntime, signatures: plan.signatures };
+  lock: SelectedLock,
+  keepsRedisErrors: boolean,
+): Omit<Draft, 'title'> {
+  const { sites, all, request } = lock;
+  const commands = sites.flatMap((site) => {
+    const context = request ? contextInSharedHelper(site, plan) : { all, keepsRedisErrors };
+    return writeUse(plan, site.use, sites, context);
+  });
+  return plan.finish(commands);
 }
 
-function writeUse(plan: TokenPlan, use: JavaScriptUse, { sites, contextOf }: Scope): DraftEdit[] {
+/** The helper's other callers do not move. So its errors stay, and a renewal can neither end their work nor change its result. */
+function contextInSharedHelper(site: Site, { refs }: TokenPlan): LockContext {
+  const isSharedRenewal = refs.get(site.use)?.isOptional && site.use.role !== 'release';
+  return { all: isSharedRenewal ? [] : [site, ...site.partners], keepsRedisErrors: true };
+}
+
+function writeUse(
+  plan: TokenPlan,
+  use: JavaScriptUse,
+  sites: readonly Site[],
+  context: LockContext,
+): DraftEdit[] {
   const ref = plan.refs.get(use);
   if (!ref) return [];
-  const token =
-    use.role === 'acquire'
-      ? ref
-      : asStored(
-          ref,
-          sites.map((site) => site.use),
-        );
+  const token = use.role === 'acquire' ? ref : asStored(ref, usesOf(sites));
   if (!keepsCommand(use) || token.isLease) {
     // A check that compares no owner also serves the callers without a token, so it stays in front of both branches.
     const command = ref.isOptional && !use.guard?.owner ? { ...use, guard: null } : use;
-    const edits = makeAtomic(plan, command, token, contextOf(use, ref));
+    const edits = makeAtomic(plan, command, token, context);
     return ref.isOptional ? branchOnToken(use, edits, ref.text) : edits;
   }
   // The file of a lone release may not look like a lock, so no finding there would add the check later.

@@ -31,8 +31,6 @@ import type { RouteRecord } from './record.js';
 export interface Search {
   readonly reach: Reach;
   readonly record: RouteRecord;
-  /** Limits a search for requests to these calls of each function. */
-  readonly callsOf?: (fn: FunctionNode) => readonly CallExpression[];
 }
 
 /** A method's relatives. A plain function has none. */

@@ -23,21 +23,14 @@ export function findHoldingInstance(sites: readonly Site[]): Node | null {
   const [acquires, others] = [sites.filter(isAcquire), sites.filter((site) => !isAcquire(site))];
   const releases = others.filter(({ use }) => use.role === 'release');
   const [first] = acquires;
+  const acquiring = acquires.flatMap(withCallers).map(({ call }) => functionOf(call));
+  const sharesTickWithAcquire = (site: Site): boolean =>
+    withCallers(site)
+      .filter(({ call }) => classOf(call) === classOf(site.call) && fileOf(call) === fileOf(site.call))
+      .some(({ call }) => acquiring.includes(functionOf(call)));
   // A caller that starts and stops a leader is no request: one tick acquires, and later ones renew.
   const renewsLater = others.some(
-    (site) =>
-      site.use.role === 'renew' &&
-      !isPaired(site) &&
-      withCallers(site).some(({ call }) =>
-        acquires
-          .flatMap(withCallers)
-          .some(
-            (one) =>
-              functionOf(one.call) === functionOf(call) &&
-              classOf(call) === classOf(site.call) &&
-              fileOf(call) === fileOf(site.call),
-          ),
-      ),
+    (site) => site.use.role === 'renew' && !isPaired(site) && sharesTickWithAcquire(site),
   );
   const isInRequest = (site: Site): boolean => site.partners.length > 0 || (isPaired(site) && !renewsLater);
   if (!first || others.every(isPaired) || releases.some(isInRequest)) return null;
@@ -72,15 +65,13 @@ const isFixedWithin = (parts: readonly Part[], owner: Node): boolean =>
 /** True if the expression names one value for the life of an instance, such as a constant field or `process.pid`. */
 export const isValueOfInstance = (value: Node, owner: Node): boolean =>
   nodesIn(value).every(
-    (node) =>
-      !isSharedState(node) &&
-      !(
-        node.type === 'CallExpression' &&
-        qualifiedNameOf(node.callee) !== 'String' &&
-        calleeName(node) !== 'toString'
-      ) &&
-      isDeclaredOutsideCalls(node, owner),
+    (node) => !isSharedState(node) && !computesValue(node) && isDeclaredOutsideCalls(node, owner),
   );
+
+const computesValue = (node: Node): boolean =>
+  node.type === 'CallExpression' &&
+  qualifiedNameOf(node.callee) !== 'String' &&
+  calleeName(node) !== 'toString';
 
 function isDeclaredOutsideCalls(node: Node, owner: Node): boolean {
   const { parent } = node;
@@ -106,14 +97,10 @@ function isSentByHolder(site: Site, acquires: readonly Site[]): boolean {
   );
   const readsState = (node: Node): boolean =>
     nodesIn(node).some((one) => written.has(stateNamedBy(one) ?? ''));
-  return (
-    withCallers(site).some(({ call }) => {
-      const conditions = conditionsAround(call);
-      return conditions.some(([condition]) => readsState(condition)) || readsState(functionOf(call) ?? call);
-    }) ||
-    isShutdownHook(site) ||
-    servesOwnTerm(site)
-  );
+  const dependsOnState = ({ call }: Site): boolean =>
+    conditionsAround(call).some(([condition]) => readsState(condition)) ||
+    readsState(functionOf(call) ?? call);
+  return withCallers(site).some(dependsOnState) || isShutdownHook(site) || servesOwnTerm(site);
 }
 
 const stateNamedBy = (node: Node): string | null => (isSharedState(node) ? propertyName(node) : null);

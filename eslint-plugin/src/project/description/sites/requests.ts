@@ -29,7 +29,7 @@ const MAX_SPARE_LEVELS = 3;
 export function findRequests(uses: readonly JavaScriptUse[], search: Search): Site[] {
   const roots = uses
     .filter((use) => use.role === 'acquire' || needsToken(use))
-    .map((use): Site => ({ use, call: use.call, inner: null, partners: [], helper: null }));
+    .map((use) => createSite(use, use.call, null));
   const sites = [...roots];
   for (let level = roots, spare = MAX_SPARE_LEVELS; level.length > 0;) {
     const acquires = sites.filter((site) => isAcquire(site) && isOpen(site.inner));
@@ -44,6 +44,10 @@ export function findRequests(uses: readonly JavaScriptUse[], search: Search): Si
     sites.push(...level);
   }
   return roots;
+}
+
+function createSite(use: JavaScriptUse, call: CallExpression, inner: Site | null): Site {
+  return { use, call, inner, partners: [], helper: null };
 }
 
 /** True if no site from here down has met its partner. A renewal, or a release after an error, leaves an acquire held. */
@@ -111,16 +115,8 @@ function climb(site: Site, all: readonly Site[], search: Search): readonly Site[
     all.some((other) => isAcquire(other) && activationOf(other.call) === fn && hasSameKey(other, site))
   )
     return [];
-  const { calls, escape } = search.callsOf
-    ? { calls: search.callsOf(fn), escape: null }
-    : listCalls(fn, search);
-  const callers = calls.map((call): Site => ({
-    use: site.use,
-    call,
-    inner: site,
-    partners: [],
-    helper: null,
-  }));
+  const { calls, escape } = listCalls(fn, search);
+  const callers = calls.map((call) => createSite(site.use, call, site));
   site.helper = { fn, callers, escape };
   return callers;
 }
@@ -131,12 +127,11 @@ function pair(site: Site, acquires: readonly Site[], search: Search): void {
   const last = reaching.toSorted((a, b) => a.call.range[0] - b.call.range[0]).at(-1);
   if (!last) return;
   const outcome = isOneOfBatch(last, site) ? null : outcomeAt(site.call, last.call);
-  if (
-    outcome === false ||
-    (outcome === null && !last.inner && !!last.use.command.callback) ||
-    (outcome === null && (mayPrecedeAcquire(site, met) || mayBeHeldAlready(last, site)))
-  )
-    return;
+  const mayBeUnheld = (): boolean =>
+    (!last.inner && !!last.use.command.callback) ||
+    mayPrecedeAcquire(site, met) ||
+    mayBeHeldAlready(last, site);
+  if (outcome === false || (outcome === null && mayBeUnheld())) return;
   const blockOf = ({ call }: Site): Node =>
     ancestorsOf(call).find(({ type }) => type === 'BlockStatement') ?? call;
   // An earlier acquire belongs to another section if it has a release before this one starts.

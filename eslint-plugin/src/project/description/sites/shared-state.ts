@@ -1,5 +1,4 @@
 /** Finds values that overlapping acquisitions would share. Such a value cannot be their token. */
-import { calledOn, calleeName, classOf, functionOf, unwrap } from '../../../semantic/ast.js';
 import {
   ancestorsOf,
   contains,
@@ -8,25 +7,25 @@ import {
   isPromiseMethod,
   propertyName,
 } from 'lockproof-engine/syntax';
-import type { Node } from '../../../support/types.js';
+import { calledOn, calleeName, classOf, functionOf, unwrap } from '../../../semantic/ast.js';
 import { activationOf, asParameter } from '../../../semantic/functions.js';
 import { storedIn } from '../../../semantic/members.js';
 import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { bindingOf, isReassigned } from '../../../semantic/variables.js';
+import { bindingOf, isReassigned, writesOf } from '../../../semantic/variables.js';
+import type { Node } from '../../../support/types.js';
 import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './index.js';
 
 /** True for a field or outer variable that each acquire overwrites: a late request would find its successor's token there. */
 export function isSharedState(expression: Node): boolean {
   const node = unwrap(expression);
   const variable = bindingOf(node);
-  if (variable)
+  if (variable) {
+    const { block } = variable.scope.variableScope;
     return (
       isReassigned(variable) &&
-      variable.references.some(
-        (reference) =>
-          reference.isWrite() && activationOf(reference.identifier) !== variable.scope.variableScope.block,
-      )
+      writesOf(variable).some(({ identifier }) => activationOf(identifier) !== block)
     );
+  }
   const owner =
     node.type === 'MemberExpression' && node.object.type === 'ThisExpression' ? classOf(node) : null;
   return (

@@ -41,12 +41,7 @@ export function handlesLoss(branch: Node, isPositive: boolean): boolean {
   const lost = !isPositive ? [branch.consequent] : branch.alternate ? [branch.alternate] : following;
   return lost
     .flatMap(nodesIn)
-    .some(
-      (node) =>
-        (node.type === 'CallExpression' && (isNamedAsLog(node) || isLogCall(node))) ||
-        node.type === 'ThrowStatement' ||
-        node.type === 'AssignmentExpression',
-    );
+    .some((node) => isLog(node) || node.type === 'ThrowStatement' || node.type === 'AssignmentExpression');
 }
 
 /** The one read of the constant that holds a reply. */
@@ -65,7 +60,8 @@ export function onlyReadOf(reply: Node): Node | null {
 }
 
 /** Also by its name, for a logger that cannot be read. */
-export function isLogStatement(statement: Node): boolean {
-  const call = statement.type === 'ExpressionStatement' ? unwrap(statement.expression) : null;
-  return call?.type === 'CallExpression' && (isNamedAsLog(call) || isLogCall(call));
-}
+const isLog = (node: Node): boolean =>
+  node.type === 'CallExpression' && (isNamedAsLog(node) || isLogCall(node));
+
+export const isLogStatement = (statement: Node): boolean =>
+  statement.type === 'ExpressionStatement' && isLog(unwrap(statement.expression));

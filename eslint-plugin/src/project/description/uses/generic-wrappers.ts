@@ -1,10 +1,8 @@
 /** The operands and replies of commands that a function such as `cache.del(key)` forwards for any key. */
 import { isFunction } from 'lockproof-engine/syntax';
 import { functionOf, unwrap } from '../../../semantic/ast.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
-import { resolve } from '../../../semantic/values.js';
-import type { FunctionNode, Node } from '../../../support/types.js';
 import { argumentOfJson } from '../../../semantic/built-ins.js';
+import type { RedisCommand } from '../../../semantic/commands.js';
 import { isEmptyValue } from '../../../semantic/definitions.js';
 import {
   activationOf,
@@ -15,19 +13,20 @@ import {
   type Invocation,
 } from '../../../semantic/functions.js';
 import { readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
-
-import { fileOf } from '../../../semantic/sources.js';
-import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings.js';
-import type { JavaScriptUse } from './index.js';
-import { listKeyParameters } from '../../key-search/keys.js';
+import { commandsIn } from '../../../semantic/sources.js';
 import {
   argumentOfSerialiser,
   findStringArgument,
   isSkipped,
   type StringArgument,
 } from '../../../semantic/string-argument.js';
+import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings.js';
 import { hasType } from '../../../semantic/types.js';
+import { resolve } from '../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import type { FunctionNode, Node } from '../../../support/types.js';
+import { listKeyParameters } from '../../key-search/keys.js';
+import type { JavaScriptUse } from './index.js';
 
 type Parameter = Pick<StringArgument, 'index' | 'variable'> & { readonly isRest?: boolean };
 
@@ -69,12 +68,10 @@ export function keyParameterOf(key: Node): StringArgument | null {
 /** True for a DEL that a string does not reach, beside another that it does. */
 export const isBranchForLists = (call: Node, parameter: StringArgument): boolean =>
   isSkipped(call, parameter) &&
-  fileOf(call)
-    .facts()
-    .commands.some(
-      (other) =>
-        other.op === 'del' && functionOf(other.call) === parameter.fn && !isSkipped(other.call, parameter),
-    );
+  commandsIn(parameter.fn).some(
+    (other) =>
+      other.op === 'del' && functionOf(other.call) === parameter.fn && !isSkipped(other.call, parameter),
+  );
 
 export const liftKey = (key: Node | undefined, wrappers: CallStack): Node | null =>
   liftOperand(key, wrappers, (node) => keyParameterOf(node) ?? asParameter(node));

@@ -93,14 +93,8 @@ export function findGuard(
     comparison.isReplaceable &&
     isLastTerm(test.node, condition) &&
     standDirectlyBefore(declarations, branch);
-  return {
-    read,
-    owner,
-    test,
-    branch,
-    expectsMismatch,
-    removable: isRemovable && !swallowsErrors && followsDirectly(command, branch) ? declarations : null,
-  };
+  const removable = isRemovable && !swallowsErrors && followsDirectly(command, branch) ? declarations : null;
+  return { read, owner, test, branch, expectsMismatch, removable };
 }
 
 /** Widens `value === token` to `value && value === token`, or without `isRequired` to `!value || value === token`. */

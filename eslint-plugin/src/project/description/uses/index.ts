@@ -1,30 +1,37 @@
 /** Turns the places that a key reaches into commands on the lock. */
 import { commandSpec } from 'lockproof-engine/commands';
-import type { FileLock, LockCall, TracedCommand } from '../../../locks/index.js';
-import type { LockUse, Use, UseFact } from '../../records.js';
-import { calleeName, functionOf } from '../../../semantic/ast.js';
 import { contains } from 'lockproof-engine/syntax';
+import type { FileLock, LockCall, TracedCommand } from '../../../locks/index.js';
+import { calleeName, functionOf } from '../../../semantic/ast.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
-import { fallbackOf } from '../../../semantic/optional-token.js';
-import { lazy } from '../../../support/once.js';
-import type { CallExpression, Node, Span } from '../../../support/types.js';
 import { isInvocation } from '../../../semantic/functions.js';
+import { fallbackOf } from '../../../semantic/optional-token.js';
+import {
+  commandsIn,
+  findFile,
+  openProgram,
+  SearchTooLarge,
+  spanOf,
+  textOf,
+} from '../../../semantic/sources.js';
 import type { CallStack } from '../../../semantic/strings.js';
 import type { Flow } from '../../../semantic/trace.js';
-import { fileOf, findFile, openProgram, SearchTooLarge, spanOf, textOf } from '../../../semantic/sources.js';
-import { namesSameKey, wholeKeyOf } from './generic-wrappers.js';
-import { findGuard, type Guard } from './guard.js';
+import { lazy } from '../../../support/once.js';
+import type { CallExpression, Node, Span } from '../../../support/types.js';
 import type { KeyFlow } from '../../key-search/flow.js';
-import { lifetimeOf } from '../../token-callers.js';
 import { recordOf, type LockRecord } from '../../key-search/index.js';
 import { isWrapper, listKeys } from '../../key-search/keys.js';
+import type { OpenFile } from '../../open-file.js';
+import type { LockUse, Use, UseFact } from '../../records.js';
+import { lifetimeOf } from '../../token-callers.js';
+import { namesSameKey, wholeKeyOf } from './generic-wrappers.js';
+import { findGuard, type Guard } from './guard.js';
+import { attachOptionalCheck } from './optional-check.js';
 import { describeReader } from './readers.js';
 import { refineRole } from './roles.js';
-import { attachOptionalCheck } from './optional-check.js';
 import { readSink, type Unexplained } from './sinks.js';
 import { attachTokenChecks, type TokenCheck } from './token-check.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
-import type { OpenFile } from '../../open-file.js';
 
 export interface JavaScriptUse extends LockUse {
   /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
@@ -68,8 +75,7 @@ const described = new WeakMap<LockRecord, KeyUses>();
 /** The uses that the cheap part of the search finds. They can rule a fix out, but not allow one. */
 export function findEvidentUses(file: OpenFile, lock: FileLock): JavaScriptUse[] {
   const { sinks } = recordOf(file, lock).flow().evident;
-  const uses = listDistinctUses(sinks.map((sink) => readSink(sink, lock, listActs(lock))));
-  return uses.map((use) => refineRole(use, uses));
+  return refineRoles(listDistinctUses(sinks.map((sink) => readSink(sink, lock, listActs(lock)))));
 }
 
 /** The uses that need no search: the lock's own commands, and those of its helpers. Others may exist. */
@@ -78,11 +84,11 @@ export function findOwnUses(lock: FileLock): JavaScriptUse[] {
     .map((node) => readSink({ node, stack: [], isDistinctive: false }, lock, listActs(lock)))
     .filter(isUse)
     .sort(byPlace);
-  return attachGuards(
-    uses.map((use) => refineRole(use, uses)),
-    lock,
-  );
+  return attachGuards(refineRoles(uses), lock);
 }
+
+const refineRoles = (uses: readonly JavaScriptUse[]): JavaScriptUse[] =>
+  uses.map((use) => refineRole(use, uses));
 
 const listActs = ({ acquire, releases, renewals }: FileLock): LockCall[] => [
   ...(acquire ? [acquire] : []),
@@ -134,10 +140,7 @@ export function findTracedUses(
   const uses = listDistinctUses(found).map((use): JavaScriptUse =>
     writesSameValue(use) ? { ...use, role: 'renew' } : use,
   );
-  return attachGuards(
-    uses.map((use) => refineRole(use, uses)),
-    lock,
-  );
+  return attachGuards(refineRoles(uses), lock);
 }
 
 /**
@@ -163,6 +166,7 @@ export function describeFlow(
     );
   // The record also has what execution saw and data flow did not, such as a command in another language.
   const recorded = seen.filter(({ callStack }) => !callStack.some(isExplained));
+  const evidentReaders = unexplained.filter(({ role }) => role === 'readValue');
   const searchReaders = (): LockUse[] => {
     const byValue = uses.flatMap((use) =>
       use.role === 'acquire' && use.value
@@ -170,7 +174,7 @@ export function describeFlow(
         : [],
     );
     return [
-      ...unexplained.filter(({ role }) => role === 'readValue'),
+      ...evidentReaders,
       ...recorded.flatMap((use) =>
         use.role === 'readValue' || use.role === 'compareOwner'
           ? asUse(describeSeenReader(use, acts), use)
@@ -189,19 +193,11 @@ export function describeFlow(
     } catch (error) {
       const [first] = uses;
       if (!(error instanceof SearchTooLarge) || !first) throw error;
-      return [
-        ...unexplained.filter(({ role }) => role === 'readValue'),
-        asUse('notSearched', error.at ?? first),
-      ];
+      return [...evidentReaders, asUse('notSearched', error.at ?? first)];
     }
   });
   return {
-    uses: attachTokenChecks(
-      attachGuards(
-        uses.map((use) => refineRole(use, uses)),
-        lock,
-      ),
-    ),
+    uses: attachTokenChecks(attachGuards(refineRoles(uses), lock)),
     findReaders,
     gaps: [
       ...gaps.map((gap) => asUse('notFollowed', gap)),
@@ -214,11 +210,7 @@ export function describeFlow(
 /** A reader in another language cannot be followed. */
 function describeSeenReader({ callStack: [sent] }: Use, [from]: readonly LockCall[]): UseFact {
   const program = sent && from && openProgram(from.call, sent.path);
-  const command =
-    program &&
-    fileOf(program)
-      .facts()
-      .commands.find(({ call }) => call.range[0] === sent.range[0]);
+  const command = program && commandsIn(program).find(({ call }) => call.range[0] === sent.range[0]);
   return command ? describeReader(command) : 'readValue';
 }
 

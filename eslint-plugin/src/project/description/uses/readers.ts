@@ -1,6 +1,5 @@
 /** Follows the value that a reader gets from the lock, to tell whether a token in its place would matter. */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import type { UseFact } from '../../records.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
 import type { RedisCommand } from '../../../semantic/commands.js';
@@ -11,6 +10,8 @@ import type { CallStack } from '../../../semantic/strings.js';
 import { logCallAround, traceValue, type Flow } from '../../../semantic/trace.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
+import type { LockUse, UseFact } from '../../records.js';
+import type { JavaScriptUse } from './index.js';
 
 type ReaderFact = Extract<UseFact, 'handsValueOn' | 'logsValue' | 'readValue'>;
 
@@ -96,3 +97,6 @@ const leavesProject = ({ node, stack }: Flow): boolean => {
 /** The fact about the reader that matters most. */
 export const worstOf = (facts: readonly ReaderFact[]): ReaderFact =>
   (['readValue', 'handsValueOn'] as const).find((fact) => facts.includes(fact)) ?? 'logsValue';
+
+export const withReaderFact = (use: JavaScriptUse): LockUse =>
+  use.role === 'readValue' ? { ...use, fact: describeReader(use.command, use.wrappers) } : use;

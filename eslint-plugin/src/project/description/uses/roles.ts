@@ -33,11 +33,17 @@ interface Description {
   readonly isAtomic?: boolean;
 }
 
+/** A command that a run has sent, as the lock's record has it. */
+interface Executed {
+  readonly lockCall: LockCall;
+  readonly lock: FileLock;
+}
+
 export function describeCommand(
   command: RedisCommand,
   call: CallExpression,
   key: Node,
-  executed: { lockCall: LockCall; lock: FileLock } | undefined,
+  executed?: Executed,
 ): Description {
   const role = roleOfCommand(command);
   switch (command.op) {
@@ -157,11 +163,7 @@ function deletesByExpiry({ args: [ttl, option] }: RedisCommand): boolean {
   return time?.type === 'Literal' && time.value === 0;
 }
 
-function describeScript(
-  command: RedisCommand,
-  key: Node,
-  executed: { lockCall: LockCall; lock: FileLock } | undefined,
-): Description {
+function describeScript(command: RedisCommand, key: Node, executed?: Executed): Description {
   const { args, call } = command;
   const outline = outlineScript(scriptTextOf(command));
   const onKey = outline?.commandsOnKey(command.keys.indexOf(key) + 1);
@@ -176,17 +178,11 @@ function describeScript(
       : { role: 'unknown' };
   }
   if (outline?.onlyDeletes) return { role: 'release' };
-  if (
-    executed?.lock.releases.includes(executed.lockCall) &&
-    deletesAmongOtherWork(command, executed.lockCall.keyNode)
-  )
+  const hasReleased = executed?.lock.releases.includes(executed.lockCall);
+  if (executed && hasReleased && deletesAmongOtherWork(command, executed.lockCall.keyNode))
     return { role: 'release' };
   if (outline?.inspectsValue) return { role: 'readValue' };
-  if (
-    !outline ||
-    outline.commands.some((kind) => kind === 'write') ||
-    (executed && !executed.lockCall.compares)
-  )
+  if (!outline || outline.commands.includes('write') || (executed && !executed.lockCall.compares))
     return { role: 'unknown' };
   // A script that is out of sight shows no commands, and a single one may be a conditional DEL.
   const readsValue = outline.commands.includes('read') || outline.commands.length <= 1;
@@ -197,9 +193,7 @@ function describeScript(
   // The value may also be published or stored, and is then more than a token.
   if (!value || outline.argumentReads.filter((read) => read === position).length > 1)
     return { role: 'unknown' };
-  const releases = executed
-    ? executed.lock.releases.includes(executed.lockCall)
-    : outline.commands.includes('delete');
+  const releases = hasReleased ?? outline.commands.includes('delete');
   return { role: releases ? 'release' : 'renew', value, isAtomic: true };
 }
 
@@ -219,12 +213,8 @@ function findStoredArgument({ commands }: FileLock, call: Node, count: number): 
 }
 
 /** Also that of a script from another file; empty if no part of it is in sight. */
-export function scriptTextOf({
-  script,
-  call: {
-    arguments: [argument],
-  },
-}: RedisCommand): string {
+export function scriptTextOf({ script, call }: RedisCommand): string {
+  const [argument] = call.arguments;
   if (script) return script.text;
   const parts = argument ? evaluateString(argument) : [];
   return parts.some((part) => 'text' in part)
@@ -237,11 +227,9 @@ export function refineRole(use: JavaScriptUse, all: readonly JavaScriptUse[]): J
   const acquires = all.filter(({ role }) => role === 'acquire');
   const { role, value, command, call } = use;
   if (role === 'overwrite' && value && command.options.ttl && !command.options.get) {
+    const identify = (stored: Node): string => identityOf(evaluateString(fallbackOf(stored)));
     const storesSame = acquires.some(
-      (acquire) =>
-        acquire.value &&
-        identityOf(evaluateString(fallbackOf(acquire.value))) ===
-          identityOf(evaluateString(fallbackOf(value))),
+      (acquire) => acquire.value && identify(acquire.value) === identify(value),
     );
     return storesSame ? { ...use, role: 'renew' } : use;
   }

@@ -112,14 +112,8 @@ export function readSink(
       return null;
     const parameter = keyParameterOf(key);
     const passed = liftKey(key, [outer]);
-    if (
-      command.op === 'del' &&
-      parameter &&
-      passed &&
-      !mayHaveType(passed, 'object') &&
-      isBranchForLists(call, parameter)
-    )
-      return null;
+    const deletesOneKey = command.op === 'del' && !!passed && !mayHaveType(passed, 'object');
+    if (deletesOneKey && parameter && isBranchForLists(call, parameter)) return null;
     wrappers.push((call = outer));
     const varying: Node | null = passed ?? findVaryingArgument(key, outer);
     if (!varying) return 'notFollowed';
@@ -133,30 +127,18 @@ export function readSink(
       ({ command: { callStack }, effect }) =>
         effect.kind === 'acquire' && callStack[0] === sender && callStack.includes(call),
     );
-  const {
-    role,
-    value = null,
-    isAtomic = false,
-  } = (sent === 'acquire' || hasAcquired || (lockCall && lockCall === lock.acquire)) &&
-  command.op !== 'script'
-    ? { role: 'acquire' as const, value: command.value }
-    : describeCommand(command, call, key, lockCall && { lockCall, lock });
-  return {
-    ...spanOf(call),
-    role,
-    call,
-    command,
-    wrappers,
-    key,
-    isAtomic,
-    guard: null,
-    value:
-      command.op === 'get'
-        ? value
-        : role === 'acquire'
-          ? liftOperand(serialisedOperandOf({ command, wrappers }) ?? value, wrappers, valueParameterOf)
-          : liftOperand(value, wrappers),
-  };
+  const isAcquire = sent === 'acquire' || hasAcquired || (!!lockCall && lockCall === lock.acquire);
+  const described =
+    isAcquire && command.op !== 'script'
+      ? { role: 'acquire' as const, value: command.value }
+      : describeCommand(command, call, key, lockCall && { lockCall, lock });
+  const { role, value = null, isAtomic = false } = described;
+  const use = { ...spanOf(call), role, call, command, wrappers, key, value, isAtomic, guard: null };
+  // What a GET is compared with stands at the wrapper's caller already.
+  if (command.op === 'get') return use;
+  return role === 'acquire'
+    ? { ...use, value: liftOperand(serialisedOperandOf(use) ?? value, wrappers, valueParameterOf) }
+    : { ...use, value: liftOperand(value, wrappers) };
 }
 
 /** What a function that lists keys, or one that it hands them to, does with their values. Null if it reads none. */

@@ -3,12 +3,12 @@ import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/ast.js';
 import { asParameter, isInvocation } from '../../../semantic/functions.js';
 import { isLogCall } from '../../../semantic/logging.js';
-import { findAbsentInput } from '../../../semantic/optional-token.js';
+import { findAbsentInput, findTokenBranch } from '../../../semantic/optional-token.js';
 import { isEquality, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/statements.js';
 import { readsOf } from '../../../semantic/variables.js';
-import type { Node, TSESTree } from '../../../support/types.js';
+import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import type { JavaScriptUse } from './index.js';
 
 export interface TokenCheck {
@@ -69,4 +69,13 @@ function isWholeFallback(use: JavaScriptUse, atomic: JavaScriptUse, { fallback }
     calls.includes(use.call) &&
     calls.every((call) => contains(use.call, call) || isLogCall(call))
   );
+}
+
+/** The calls that helpers send in place of these blind commands if they are given a token. They need no change. */
+export const listTokenBranches = (uses: readonly JavaScriptUse[]): CallExpression[] =>
+  uses.flatMap(({ call }) => findTokenBranch(call)?.calls ?? []);
+
+export function withoutTokenBranches(uses: readonly JavaScriptUse[]): JavaScriptUse[] {
+  const branches = listTokenBranches(uses);
+  return uses.filter(({ call }) => !branches.includes(call));
 }

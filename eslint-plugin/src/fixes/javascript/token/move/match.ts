@@ -6,9 +6,10 @@ import { contains } from 'lockproof-engine/syntax';
 import { withCallers, type Site } from '../../../../project/description/sites/index.js';
 import { helperAround, isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
 import { argumentFor, type Input } from '../../../../semantic/inputs.js';
+import { spanOf } from '../../../../semantic/sources.js';
 import { groupBy } from '../../../../support/groups.js';
 import { once } from '../../../../support/once.js';
-import type { FunctionNode, Node } from '../../../../support/types.js';
+import type { FunctionNode, Node, Span } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import type { RefusedCaller } from '../../command/match/held.js';
 import type { TokenDeclaration } from '../declaration.js';
@@ -43,11 +44,16 @@ export interface Move {
   readonly deferred?: readonly Tightening[];
   /** The releases that a refused request would send too. */
   readonly refused?: readonly RefusedCaller[];
+  /** True if the token goes into a field that the stored record has for it. */
+  readonly extendsRecord?: boolean;
   readonly doubts?: readonly Caveat[];
 }
 
+export const listSignatureChanges = ({ widenings, tightenings = [] }: Move): Span[] =>
+  [...widenings, ...tightenings].map(({ fn }) => spanOf(fn));
+
 /** What differs between moving one request and moving all. */
-interface MovePolicy {
+export interface MovePolicy {
   readonly findInput: InputFinder;
   /** Called once for each function that needs a new input. */
   readonly widen: (fn: FunctionNode, site: Site) => Widening;
@@ -64,7 +70,7 @@ interface MovePolicy {
 export function matchMove(
   starts: ReadonlyMap<Site, TokenSource>,
   policy: MovePolicy,
-  entries: readonly Site[] = [],
+  entries: readonly Site[],
 ): Move {
   const steps = new Map<Site, Step | null>();
   const widenings = new Map<FunctionNode, Widening>();
@@ -133,11 +139,16 @@ function assertOneArgumentPerCall(steps: readonly Step[]): void {
   const calls = steps.filter(({ site }) => site.inner);
   for (const [first, ...others] of groupBy(calls, ({ site }) => site.call).values())
     for (const other of others) {
-      if (first.kind === 'pass' && other.kind === 'pass' && first.input.index !== other.input.index)
-        decline('otherImplementation', other.input.fn);
+      if (placeOfToken(first) !== placeOfToken(other))
+        decline('otherImplementation', other.site.inner?.helper?.fn ?? other.site.call);
       // One parameter cannot carry the tokens of two locks.
       if (originOf(first.from) !== originOf(other.from)) decline('severalKeys', other.site.call);
     }
+}
+
+function placeOfToken(step: Step): Node | string | null {
+  if (step.kind === 'pass') return [step.input.index, step.input.option].join();
+  return step.kind === 'replace' ? step.operand : null;
 }
 
 function originOf(source: TokenSource): object {

@@ -1,5 +1,6 @@
 /** Finds the input in which a helper can require its token, when all its callers move at once. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
+import { familyOf } from '../../../../project/description/sites/callers.js';
 import { evaluateAt, isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
 import { leadsBack } from '../../../../project/description/sites/requests.js';
 import { unwrap } from '../../../../semantic/ast.js';
@@ -16,9 +17,9 @@ import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../sem
 import { once } from '../../../../support/once.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
-import { describeDependents, takesAnyCount } from '../../signature/dependents.js';
+import { existingRef } from '../../command/token-ref.js';
+import { takesAnyCount } from '../../signature/dependents.js';
 import { listReads, matchTightening, type Tightening } from '../tighten/match.js';
-import { existingRef } from '../plan.js';
 import { findInput, findOperand, type ExistingInput } from './inputs.js';
 import type { Move, TokenSource } from './match.js';
 import type { Widening } from './widening.js';
@@ -140,7 +141,7 @@ function isIgnored(parameter: Node, fn: FunctionNode): boolean {
     !!variable &&
     readsOf(variable).length === 0 &&
     (!isTypeScript(parameter) || type?.type === 'TSStringKeyword') &&
-    describeDependents(fn).signatures.length === 0
+    familyOf(fn).signatures.length === 0
   );
 }
 
@@ -164,7 +165,7 @@ export function matchRequiredInput(
  * @param prefersLast true puts it behind all parameters if it can, so that no argument shifts
  */
 export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, prefersLast: boolean): Widening {
-  const { signatures } = describeDependents(fn);
+  const { signatures } = familyOf(fn);
   const parameters = parametersOf(fn);
   const calls = [...(helper?.callers ?? []).map(({ call }) => call), ...callersOf(fn, WITH_TESTS).calls];
   const spread = helper?.callers.find(({ call }) =>
@@ -185,15 +186,5 @@ export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, prefer
   const index = goesLast ? parameters.length : Math.min(optional < 0 ? end : optional, ...counts);
   const short = signatures.find((one) => parametersOf(one).length < index);
   if (short) decline('declaredAgain', short);
-  return {
-    kind: 'widening',
-    fn,
-    index,
-    option: null,
-    isRequired: true,
-    signatures,
-    options: null,
-    callbacks: [],
-    doubts: [],
-  };
+  return { kind: 'widening', fn, index, option: null, isRequired: true, signatures };
 }

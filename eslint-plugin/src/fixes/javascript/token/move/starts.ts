@@ -19,7 +19,7 @@ import type { CallExpression, Node, Variable } from '../../../../support/types.j
 import { decline } from '../../../plan/draft.js';
 import { matchDeclaration, TOKEN_NAMES } from '../declaration.js';
 import type { ResultBinding } from '../result-binding.js';
-import { findOperand, type InputFinder } from './inputs.js';
+import type { InputFinder } from './inputs.js';
 import type { TokenSource } from './match.js';
 
 /** The variable in which a caller keeps the helper's result. */
@@ -35,7 +35,7 @@ export interface ReturnedToken {
   readonly isNullable: boolean;
 }
 
-interface Needs {
+export interface Needs {
   readonly findInput: InputFinder;
   /** True if the stored value already differs between acquisitions. */
   readonly isUnique: boolean;
@@ -44,16 +44,10 @@ interface Needs {
 }
 
 /** The token at each site of one request. A call that returns the token is passed none. */
-export function matchStarts(
-  request: readonly Site[],
-  { findInput, isUnique, usesResult }: Needs,
-): [Site, TokenSource][] {
+export function matchStarts(request: readonly Site[], needs: Needs): [Site, TokenSource][] {
   const acquire = request.find(isAcquire);
-  if (usesResult && acquire?.inner) return matchReturnedToken(acquire, request);
-  const declaration = matchDeclaration(request, {
-    operandAt: (site) => findOperand(site, findInput),
-    isUnique,
-  });
+  if (needs.usesResult && acquire?.inner) return matchReturnedToken(acquire, request);
+  const declaration = matchDeclaration(request, needs);
   return request.map((site) => [site, declaration]);
 }
 

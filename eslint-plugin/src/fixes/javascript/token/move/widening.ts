@@ -1,5 +1,6 @@
 /** Finds where a helper can take a token without any effect on the callers that pass none. */
 import { propertyName } from 'lockproof-engine/syntax';
+import { familyOf, rivalsOf } from '../../../../project/description/sites/callers.js';
 import { calledOn, calleeName, unwrap } from '../../../../semantic/ast.js';
 import { listSignatures, ownerOf, type Signature } from '../../../../semantic/contracts.js';
 import { valuesOf } from '../../../../semantic/definitions.js';
@@ -15,25 +16,16 @@ import { findForwardedInput } from '../../../../semantic/optional-token.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { callersOf, findCallers } from '../../../../semantic/references.js';
 import { testsPresence } from '../../../../semantic/reply-uses.js';
-import {
-  fileOf,
-  isTypeScript,
-  nodesIn,
-  openProgram,
-  projectOf,
-  spanOf,
-} from '../../../../semantic/sources.js';
-import { listMixedOverrides } from '../../../../semantic/targets.js';
+import { fileOf, isTypeScript, nodesIn, projectOf } from '../../../../semantic/sources.js';
+import { listMixedOverrides, targetsOf } from '../../../../semantic/targets.js';
 import { annotationOf, namedType } from '../../../../semantic/type-annotations.js';
 import { acceptsString } from '../../../../semantic/types.js';
-import { importOf } from '../../../../semantic/values.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../../semantic/variables.js';
+import { bindingOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
-import { familyOf, rivalsOf } from '../../../../project/description/sites/callers.js';
-import { TOKEN_NAMES } from '../declaration.js';
-import { describeDependents, takesAnyCount } from '../../signature/dependents.js';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
+import { findOtherDeclaration, takesAnyCount } from '../../signature/dependents.js';
 import { findOwnShape, type Shape } from '../../signature/shapes.js';
+import { TOKEN_NAMES } from '../declaration.js';
 
 export interface Widening extends Input {
   readonly kind: 'widening';
@@ -44,10 +36,10 @@ export interface Widening extends Input {
   /** The declarations that repeat the signature. */
   readonly signatures: readonly (FunctionNode | Signature)[];
   /** For an option: the pattern or the parameter that has it, and the type that lists it. */
-  readonly options: { readonly pattern: Node; readonly type: Shape | null } | null;
+  readonly options?: { readonly pattern: Node; readonly type: Shape | null } | null;
   /** The references such as `keys.forEach(unlock)`, which would get an index in place of the token. */
-  readonly callbacks: readonly Node[];
-  readonly doubts: readonly Caveat[];
+  readonly callbacks?: readonly Node[];
+  readonly doubts?: readonly Caveat[];
 }
 
 export const OPTION = 'token';
@@ -59,7 +51,8 @@ const PASSES_ONE_VALUE = /^(?:catch|finally|then)$/;
 export function matchWidening(fn: FunctionNode, route: ReadonlySet<Node>): Widening {
   const parameters = parametersOf(fn);
   if (fn.generator || takesAnyCount(fn)) decline('fixedSignature', fn);
-  const { signatures, overridden, otherDeclaration: repeated } = describeDependents(fn);
+  const { signatures, overridden } = familyOf(fn);
+  const repeated = findOtherDeclaration(fn);
   if (repeated && repeated.type !== 'Decorator') decline('declaredAgain', repeated);
   // Skip a declaration that an earlier fix has already given a token parameter.
   const narrow = [...signatures, ...overridden].filter(
@@ -96,10 +89,7 @@ export function matchWidening(fn: FunctionNode, route: ReadonlySet<Node>): Widen
     signatures: isTypeScript(fn) ? narrow : [],
     options,
     callbacks,
-    doubts: [...unseen, ...(long ? [long] : []), ...(repeated ? [repeated] : [])].map((node) => ({
-      change: 'extraArguments',
-      at: spanOf(node),
-    })),
+    doubts: [...unseen, long, repeated].flatMap((node) => (node ? caveatAt('extraArguments', node) : [])),
   };
 }
 
@@ -117,7 +107,7 @@ function withBinding(reference: Node): Node {
 }
 
 /** The last parameter, if every caller writes it as an object literal. Any other object may have a `token` of its own. */
-function matchOptions(fn: FunctionNode, calls: readonly Invocation[]): Widening['options'] {
+function matchOptions(fn: FunctionNode, calls: readonly Invocation[]): Required<Widening>['options'] {
   const index = parametersOf(fn).length - 1;
   const parameter = parametersOf(fn)[index];
   const pattern = parameter && patternOf(parameter);
@@ -129,19 +119,20 @@ function matchOptions(fn: FunctionNode, calls: readonly Invocation[]): Widening[
   // An object that is handed on as a whole would take the token along.
   const isOnlyRead =
     pattern.type === 'ObjectPattern'
-      ? pattern.properties.length > 0 && pattern.properties.every(({ type }) => type === 'Property')
+      ? pattern.properties.length > 0 && readsByName(pattern)
       : parameter !== pattern &&
         !!bindingOf(pattern)?.references.every(
-          ({ init, identifier: { parent } }) =>
-            init ??
-            (parent.type === 'MemberExpression' ||
-              (parent.type === 'VariableDeclarator' &&
-                parent.id.type === 'ObjectPattern' &&
-                parent.id.properties.every(({ type }) => type === 'Property'))),
+          ({ init, identifier }) => init ?? readsByName(identifier.parent),
         );
   if (!isOnlyRead) return null;
   const type = findOwnShape(pattern.typeAnnotation?.typeAnnotation);
   return type || !isTypeScript(fn) ? { pattern, type } : null;
+}
+
+/** True for `options.ttl`, and for a pattern such as `{ ttl }` without a rest. */
+function readsByName(node: Node): boolean {
+  if (node.type === 'ObjectPattern') return node.properties.every(({ type }) => type === 'Property');
+  return node.type === 'VariableDeclarator' ? readsByName(node.id) : node.type === 'MemberExpression';
 }
 
 /** Declines if the call may run another function that would drop the token, or has a type that does not take it. */
@@ -151,10 +142,11 @@ export function assertTokenArrives(
   route: ReadonlySet<FunctionNode>,
 ): void {
   const { fn, index, option } = input;
+  const targets = targetsOf(call);
   const owners = [...route].map(ownerOf);
   const dropsHalf = (other: FunctionNode): boolean =>
     familyOf(other).types.some((type) => owners.includes(type))
-      ? !forwardsToken(other, input) && mayBeInstanceOf(call, other)
+      ? !forwardsToken(other, input) && (!!targets.gap || targets.functions.includes(other))
       : option === null && parametersOf(other).length > index && parametersOf(fn).length <= index;
   const rival =
     listMixedOverrides(fn, [call])[0] ??
@@ -173,25 +165,6 @@ const forwardsToken = (override: FunctionNode, input: Input): boolean =>
       calledOn(node)?.type === 'Super' &&
       isSameInput({ ...input, fn: override }, findForwardedInput(input, node)),
   );
-
-/** False only for a constant that is made from another class. */
-function mayBeInstanceOf(call: CallExpression, method: FunctionNode): boolean {
-  const receiver = calledOn(call);
-  const made = receiver && bindingOf(receiver) && findInitialiser(receiver);
-  return made?.type !== 'NewExpression' || valuesOf(call.callee).some(({ node }) => node === method);
-}
-
-/** The expression that a constant gets, also in the module that exports it. */
-function findInitialiser(name: Node): Node | undefined {
-  const imported = importOf(name);
-  const path = imported && projectOf(name).resolve(fileOf(name).path, imported.module);
-  const program = path ? openProgram(name, path) : null;
-  const variable =
-    program?.body[0] && imported ? variableNamed(program.body[0], imported.member) : bindingOf(name);
-  const declarator: Node | undefined =
-    variable && !isReassigned(variable) ? variable.defs[0]?.node : undefined;
-  return declarator?.type === 'VariableDeclarator' ? (declarator.init ?? undefined) : undefined;
-}
 
 /** A declaration of the callee that the helper satisfies by its shape alone, so that widening the helper does not widen it. */
 function findNarrowerType({ callee }: CallExpression, { fn, index, option }: Input): Node | undefined {

@@ -16,6 +16,7 @@ import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { once } from '../../../../support/once.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
+import { existingRef, stringRef, type TokenRef } from '../../command/token-ref.js';
 import { skipRefusedCallers } from '../../command/write/held.js';
 import { membersOf, type Shape } from '../../signature/shapes.js';
 import {
@@ -34,7 +35,7 @@ import {
   replaceOperand,
 } from '../../text/edits.js';
 import { TOKEN_NAMES, writeDeclaration } from '../declaration.js';
-import { existingRef, stringRef, type TokenPlan, type TokenRef } from '../plan.js';
+import { TokenPlan } from '../plan.js';
 import { bindResult } from '../result-binding.js';
 import { addMarker } from '../tighten/marker.js';
 import { writeTightening } from '../tighten/write.js';
@@ -42,15 +43,15 @@ import type { Move, Step, TokenSource } from './match.js';
 import type { TokenBinding } from './starts.js';
 import { OPTION, type Widening } from './widening.js';
 
-interface Options {
-  /** True if the helper keeps its own value for other callers. */
-  readonly leavesOldValue?: boolean;
-}
-
-/** Adds the edits to the plan, and the token of each command that has yet to be rewritten. */
-export function writeMove(plan: TokenPlan, move: Move, options: Options = {}): TokenPlan {
+/**
+ * Returns a plan with the edits, and with the token of each command that has yet to be rewritten.
+ * @param leavesOldValue true if the helper keeps its own value for other callers
+ */
+export function writeMove(move: Move, { leavesOldValue = false } = {}): TokenPlan {
+  const plan = new TokenPlan();
+  if (move.steps.some(({ site }) => site.inner ?? site.partners.length === 0)) plan.move = move;
   const { steps, widenings, tightenings = [], deferred = [], refused = [], doubts = [] } = move;
-  const nameToken = createNamer(plan, options);
+  const nameToken = createNamer(plan, leavesOldValue);
   // The requests choose their names first, so that a helper inside one does not hide it.
   for (const { from } of steps) if (from.kind !== 'widening') nameToken(from);
   const declared = new Set<Declaration>();
@@ -68,17 +69,18 @@ export function writeMove(plan: TokenPlan, move: Move, options: Options = {}): T
     ...skipRefusedCallers(refused, plan.names),
   );
   plan.caveats.push(...doubts);
+  plan.extendsRecord ||= !!move.extendsRecord;
   return plan;
 }
 
 /** The returned function gives the code that reads a token. Its first call for a source writes the declaration. */
-function createNamer(plan: TokenPlan, { leavesOldValue = false }: Options): (source: TokenSource) => string {
+function createNamer(plan: TokenPlan, leavesOldValue: boolean): (source: TokenSource) => string {
   const bind = once((binding: TokenBinding) => binding.holder?.name ?? bindResult(plan, binding));
   return once((source: TokenSource): string => {
     switch (source.kind) {
       case 'kept':
       case 'new':
-        return writeDeclaration(plan, source, !leavesOldValue).text;
+        return writeDeclaration(plan, source, !leavesOldValue);
       case 'returned':
         return bind(source.binding);
       case 'owner':
@@ -168,7 +170,7 @@ function widen(
   name: string,
   declared: Set<Declaration>,
 ): DraftEdit[] {
-  const { fn, index, options, signatures, callbacks, isRequired } = widening;
+  const { fn, index, options, signatures, callbacks = [], isRequired } = widening;
   const fallback = findSoleFallback(widening, move.steps);
   const withDefault = fallback && `${name} = ${fallback}`;
   const marker = isRequired ? [] : addMarker(fn, widening.option ?? name);

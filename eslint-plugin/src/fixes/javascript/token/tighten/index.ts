@@ -15,28 +15,21 @@ import type { CallExpression, Node } from '../../../../support/types.js';
 import type { Draft } from '../../../plan/draft.js';
 import type { FixRequest } from '../../../request.js';
 import { findUnseenCaller } from '../../signature/change.js';
-import { describeDependents } from '../../signature/dependents.js';
+import { findOtherDeclaration } from '../../signature/dependents.js';
 import { isNeverEmpty } from '../plan.js';
 import { findMarkedInput, listMarkedInputs } from './marker.js';
 import { isInFallback, matchTightening, type Tightening } from './match.js';
-import { matchReordering, writeReordering } from './reorder.js';
+import { moveTokenForward } from './reorder.js';
 import { removeFallbacks, writeTightening } from './write.js';
 
-/** The fix for a report on the parameter of a marked helper. It edits no call. */
-export function tightenToken(request: FixRequest): Draft | null {
-  const tightening = matchReported(request);
-  return tightening && draftTightenings([tightening]);
-}
-
-/** The same fix, which also moves the token in front of the helper's optional parameters. */
-export function tightenAndReorder(request: FixRequest): Draft | null {
-  const tightening = request.messageId === 'unusedFallback' ? matchReported(request) : null;
-  const reordering = tightening && matchReordering(tightening, searchFrom(request.file));
-  if (!reordering) return null;
-  return {
-    ...draftTightenings([tightening]),
-    edits: [...removeFallbacks(tightening), ...writeReordering(reordering)],
-  };
+/** The fixes for a report on the parameter of a marked helper. The better one also moves the token; the other edits no call. */
+export function tightenToken({ file, node: { parent } }: FixRequest): Draft[] {
+  const input = parent && isFunction(parent) ? findMarkedInput(parent) : null;
+  const tightening = input && matchUnusedFallback(input, searchFrom(file));
+  if (!tightening) return [];
+  const draft = draftTightenings([tightening]);
+  const moves = moveTokenForward(tightening, searchFrom(file));
+  return moves ? [{ ...draft, edits: [...removeFallbacks(tightening), ...moves] }, draft] : [draft];
 }
 
 /**
@@ -66,15 +59,10 @@ interface CallerSearch extends Search {
 
 const searchFrom = (file: OpenFile): Search => ({ reach: WITH_TESTS, record: new RouteRecord(file) });
 
-function matchReported({ file, node: { parent } }: FixRequest): Tightening | null {
-  const input = parent && isFunction(parent) ? findMarkedInput(parent) : null;
-  return input && matchUnusedFallback(input, searchFrom(file));
-}
-
 /** Null while any call, in a test too, may pass no token. */
 function matchUnusedFallback(input: Input, search: CallerSearch): Tightening | null {
   const isUnused = alwaysGetsToken(input, search, new Set());
-  return isUnused && !describeDependents(input.fn).otherDeclaration ? matchTightening(input) : null;
+  return isUnused && !findOtherDeclaration(input.fn) ? matchTightening(input) : null;
 }
 
 /** @param settled the calls that have been looked at, so that a recursion ends */

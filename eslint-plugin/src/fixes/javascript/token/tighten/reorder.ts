@@ -14,15 +14,9 @@ import { insertParameter, moveParameterTag } from '../../signature/write.js';
 import { insertArgument, replaceRange, withParentheses } from '../../text/edits.js';
 import { isInFallback, type Tightening } from './match.js';
 
-interface Reordering extends Tightening {
-  /** The token's new position. */
-  readonly position: number;
-  readonly calls: readonly CallExpression[];
-}
-
 /** Null unless the token follows an optional parameter, and every call of the helper can change with it. */
-export function matchReordering(tightening: Tightening, search: Search): Reordering | null {
-  const { fn, index, option, signatures } = tightening;
+export function moveTokenForward(tightening: Tightening, search: Search): DraftEdit[] | null {
+  const { fn, name, index, option, signatures } = tightening;
   const position = parametersOf(fn).findIndex(isOptional);
   if (option !== null || position < 0 || position >= index) return null;
   const { calls } = listCalls(fn, search, true);
@@ -32,25 +26,17 @@ export function matchReordering(tightening: Tightening, search: Search): Reorder
   const isMovable =
     [fn, ...signatures].every((one) => endsInToken(one.params)) &&
     calls.every((call) => endsInToken(call.arguments) && !isInFallback(call, tightening.checks));
-  const doubts = isMovable && catchObstacle(() => checkSignatures([{ fn, position }], search));
-  return Array.isArray(doubts) && doubts.length === 0 ? { ...tightening, position, calls } : null;
+  const doubts = isMovable && catchObstacle(() => checkSignatures([{ fn, index: position }], search));
+  if (!Array.isArray(doubts) || doubts.length > 0) return null;
+  return [
+    ...[fn, ...signatures].flatMap((one) => [
+      ...insertParameter(one, isTypeScript(one) ? `${name}: string` : name, position),
+      ...removeItemsFrom(one.params, index),
+      ...moveParameterTag(one, name, position),
+    ]),
+    ...calls.flatMap((call) => moveLastArgument(call, position)),
+  ];
 }
-
-export const writeReordering = ({
-  fn,
-  signatures,
-  name,
-  index,
-  position,
-  calls,
-}: Reordering): DraftEdit[] => [
-  ...[fn, ...signatures].flatMap((one) => [
-    ...insertParameter(one, isTypeScript(one) ? `${name}: string` : name, position),
-    ...removeItemsFrom(one.params, index),
-    ...moveParameterTag(one, name, position),
-  ]),
-  ...calls.flatMap((call) => moveLastArgument(call, position)),
-];
 
 /** Also drops each `undefined` that only filled the places before the token. */
 function moveLastArgument(call: CallExpression, position: number): DraftEdit[] {

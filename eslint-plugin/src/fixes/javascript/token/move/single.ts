@@ -1,8 +1,6 @@
-/** Moves one request of a shared helper. The helper's new token is optional, so its other callers need not be known. */
+/** Checks the move of one request, whose helpers go on serving their other callers as before. */
 import { localSite, storesArgumentOf } from 'lockproof-engine';
-import { propertyName } from 'lockproof-engine/syntax';
-import type { LockRequest } from '../../../../project/description/request.js';
-import { chainOf, connect, isAcquire, type Site } from '../../../../project/description/sites/index.js';
+import { chainOf, isAcquire, type Site } from '../../../../project/description/sites/index.js';
 import { leavesLockHeld } from '../../../../project/description/sites/requests.js';
 import {
   hasSameKey,
@@ -16,7 +14,7 @@ import { isEmptyValue } from '../../../../semantic/definitions.js';
 import { activationOf } from '../../../../semantic/functions.js';
 import { inputOf } from '../../../../semantic/inputs.js';
 import { fallbackOf, findPreferredRead, findTokenBranch } from '../../../../semantic/optional-token.js';
-import { isEquality, otherOperand, outcomeAt } from '../../../../semantic/reply-uses.js';
+import { isEquality, otherOperand } from '../../../../semantic/reply-uses.js';
 import { fileOf, nodesIn, spanOf } from '../../../../semantic/sources.js';
 import { statementOf } from '../../../../semantic/statements.js';
 import { keyPatternOf } from '../../../../semantic/strings.js';
@@ -26,46 +24,29 @@ import { resolve } from '../../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
 import { distinct } from '../../../../support/groups.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { matchRefusedCallers } from '../../command/match/held.js';
 import { findRepeatedRelease } from '../../command/match/repeated-release.js';
-import { assertTakesToken, hasTextValue } from '../../command/stored-value.js';
-import { listBypasses } from '../caveats.js';
-import { isRandomId, isRecord } from '../plan.js';
+import { assertTakesToken, isRecord } from '../../command/stored-value.js';
+import type { LockChange } from '../../tests/change.js';
+import type { SelectedRequest } from '../requests.js';
 import { keepsCommand } from '../write.js';
-import { findInput, findOperand, findTokenRead, type InputFinder } from './inputs.js';
-import { matchMove, type Move, type Step, type TokenSource } from './match.js';
-import { matchStarts, returnsStoredValue } from './starts.js';
-import { assertTokenArrives, matchWidening } from './widening.js';
+import { findOperand, type InputFinder } from './inputs.js';
+import type { Move, Step, TokenSource } from './match.js';
+import { assertTokenArrives } from './widening.js';
 
-export interface RequestMove extends Move {
-  readonly request: LockRequest;
-  /** Every site that the token reaches. */
-  readonly sites: readonly Site[];
-  /** True if the token becomes a field of the stored record. */
-  readonly extendsRecord: boolean;
-}
-
-export function matchOneRequest(request: LockRequest): RequestMove {
+/** Adds the doubts about the request. @param helpers the functions that its token goes through */
+export function checkSingleMove(
+  request: SelectedRequest,
+  move: Move,
+  inputAt: InputFinder,
+  helpers: ReadonlySet<FunctionNode>,
+): Move {
   const { acquire } = request;
-  // A helper that acquires may itself renew, or release after an error.
-  const sites = connect(request.sites, ({ inner, partners }) => [...(inner ? [inner] : []), ...partners]);
-  const route = new Set(sites.flatMap(({ inner }) => inner?.helper?.fn ?? []));
-  const fields = sites.flatMap((site) =>
-    site.inner || isAcquire(site) ? [] : (propertyName(findTokenRead(site) ?? site.call) ?? []),
-  );
-  const inputAt: InputFinder = (site) => findInput(site, inputAt, fields);
-  const operandAt = (site: Site): Node | null => findOperand(site, inputAt);
-  assertReleasesItself(request, sites);
-  const unsure = listUnsureKeys(request);
-  const starts = matchOwnStarts(request, inputAt);
-  const move = matchMove(starts, {
-    findInput: inputAt,
-    widen: (fn) => matchWidening(fn, route),
-    matchOperand,
-    entersExisting: false,
-  });
-  assertEachTokenArrives(move, inputAt, route);
+  assertReleasesItself(request);
+  const nullable = move.steps.find(({ from }) => from.kind === 'returned' && from.isNullable);
+  if (nullable) decline('takenUnknown', nullable.site.call);
+  assertEachTokenArrives(move, inputAt, helpers);
   assertReplacesEveryRead(move.steps);
   const storesJson = !!serialisedOperandOf(acquire.use);
   // An operand that is compared already may have been put into the quotes of JSON, which a bare token would lack.
@@ -73,46 +54,39 @@ export function matchOneRequest(request: LockRequest): RequestMove {
   if (storesJson && compared) decline('convertedValue', compared.site.call);
   const [stored] = chainOf(acquire).slice(-1);
   const extendsRecord = !!stored?.use.value && !!inputAt(stored) && !findPreferredRead(stored.use.value);
-  const own = starts.get(acquire);
+  const own = move.steps.find(({ site }) => chainOf(acquire).includes(site))?.from;
   const dropsData = own?.kind === 'new' && !own.value && !extendsRecord && storesData(request);
   return {
     ...move,
     // Runs may reach one command through several wrappers, and it is rewritten once.
     steps: distinct(move.steps, (step) => (step.kind === 'refer' ? step.site.call : step)),
-    request,
-    sites,
     extendsRecord,
     refused: request.sites.filter((site) => !isAcquire(site)).flatMap(matchRefusedCallers),
     doubts: [
-      ...listReleaseDoubts(request, operandAt, unsure),
-      ...move.widenings.flatMap(({ doubts }) => doubts),
+      ...listReleaseDoubts(request, inputAt),
+      ...listUnsureKeys(request),
+      ...move.widenings.flatMap(({ doubts = [] }) => doubts),
       ...(dropsData ? [{ change: 'newValue' as const, at: spanOf(acquire.call) }] : []),
     ],
   };
 }
 
 /** A run shows only that such a call may get this key. With a token, it would leave any other key in place. */
-function listUnsureKeys({ sites }: LockRequest): Site[] {
+function listUnsureKeys({ sites }: SelectedRequest): Caveat[] {
   const unsure = sites.filter(
     (site) =>
       !isAcquire(site) && !site.partners.some((one) => hasSameKey(one, site) || isKeyOfBatch(one, site)),
   );
   const inLoop = unsure.find((site) => keyAt(site).some(isLoopItem));
-  return inLoop ? decline('severalKeys', inLoop.call) : unsure;
+  if (inLoop) decline('severalKeys', inLoop.call);
+  return unsure.map(({ call }) => caveatAt('otherKeyStays', call));
 }
 
-function listReleaseDoubts(
-  { sites }: LockRequest,
-  operandAt: (site: Site) => Node | null,
-  unsure: readonly Site[],
-): Caveat[] {
+function listReleaseDoubts({ sites }: SelectedRequest, inputAt: InputFinder): Caveat[] {
   const releases = sites.filter(({ use }) => use.role === 'release');
+  const optOuts = releases.flatMap((site) => findOptOut(findOperand(site, inputAt)) ?? []);
   return [
-    ...releases.filter(({ use }) => !use.value).flatMap(listBypasses),
-    ...releases
-      .flatMap((site) => findOptOut(operandAt(site)) ?? [])
-      .map((test): Caveat => ({ change: 'bypassKeepsLock', at: spanOf(test) })),
-    ...unsure.map(({ call }): Caveat => ({ change: 'otherKeyStays', at: spanOf(call) })),
+    ...optOuts.map((test) => caveatAt('bypassKeepsLock', test)),
     ...releases.flatMap(findRepeatedRelease),
   ];
 }
@@ -131,7 +105,7 @@ function assertEachTokenArrives(
 }
 
 /** Declines if the request releases only after an error, and leaves the ordinary release to another one. */
-function assertReleasesItself({ lock, sighting }: LockRequest, sites: readonly Site[]): void {
+function assertReleasesItself({ lock, sighting, route: sites }: SelectedRequest): void {
   if (!sites.every((site) => site.partners.length === 0 || leavesLockHeld(site))) return;
   const other = lock.commands.find(
     ({ command, effect }) =>
@@ -166,27 +140,8 @@ function findOptOut(operand: Node | null): Node | null {
     : null;
 }
 
-function matchOwnStarts(
-  { sites, acquire, isUnique }: LockRequest,
-  findInput: InputFinder,
-): Map<Site, TokenSource> {
-  // The helper would take a missing token for that of a caller which has yet to move, so the request must hold the lock at each call.
-  const usesResult =
-    (isUnique || isRandomId(acquire.use.value ?? acquire.call)) &&
-    !!acquire.inner &&
-    returnsStoredValue(acquire.inner) &&
-    hasTextValue([acquire.use]) &&
-    sites.every(({ call }) => call === acquire.call || outcomeAt(call, acquire.call) === true);
-  const given = findOperand(acquire, findInput);
-  // One run cannot show that every caller passes a unique argument.
-  const isOwnText = !!given && !mayHaveType(given, 'bytes', 'object') && !inputOf(given);
-  const starts = matchStarts(sites, { findInput, isUnique: isUnique && isOwnText, usesResult });
-  const nullable = starts.find(([, source]) => source.kind === 'returned' && source.isNullable);
-  return nullable ? decline('takenUnknown', nullable[0].call) : new Map(starts);
-}
-
 /** Null for a blind command. A client-side check stays, and has a fix of its own. */
-function matchOperand(site: Site, from: TokenSource): Node | null {
+export function matchSharedOperand(site: Site, from: TokenSource): Node | null {
   const { use, call } = site;
   const isBlind = !keepsCommand(use) && !use.guard?.owner;
   if (isBlind && from.kind === 'widening') assertMayBranch(site);
@@ -221,9 +176,18 @@ function comparesInputWithReply(node: Node): boolean {
 }
 
 /** True if the old value is a record, or is built from an argument of the request other than its key. */
-function storesData({ acquire, sighting: { keyState } }: LockRequest): boolean {
+function storesData({ acquire, sighting: { keyState } }: SelectedRequest): boolean {
   return (
     (!!acquire.use.value && isRecord(fallbackOf(acquire.use.value))) ||
     storesArgumentOf(keyState, acquire.call)
   );
 }
+
+/** The request's calls that get a token, on whose arguments a test may assert. */
+export const listMovedCalls = ({ steps }: Move): LockChange['moved'] =>
+  steps
+    .filter(({ site, from }) => site.inner && from.kind !== 'widening')
+    .map((step) => ({
+      call: step.site.call,
+      position: step.kind === 'pass' && step.input.option === null ? step.input.index : null,
+    }));

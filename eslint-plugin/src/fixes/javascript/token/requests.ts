@@ -1,0 +1,116 @@
+/** Selects one request of a shared helper at a time, for a lock whose requests cannot all move. */
+import { isTokenDefect, TOKEN_DEFECTS, type Sighting } from 'lockproof-engine';
+import { ancestorsOf, contains } from 'lockproof-engine/syntax';
+import { describeFromUses } from '../../../project/description/lock.js';
+import { listOtherUsesOfKey } from '../../../project/description/other-uses.js';
+import {
+  findUsesOfRun,
+  listRacingRuns,
+  listSightings,
+  type RacingRun,
+} from '../../../project/description/racing-runs.js';
+import {
+  chainOf,
+  connect,
+  isAcquire,
+  pairedSitesOf,
+  type Site,
+} from '../../../project/description/sites/index.js';
+import { leavesLockHeld } from '../../../project/description/sites/requests.js';
+import { findTokenBranch } from '../../../semantic/optional-token.js';
+import { PROJECT } from '../../../semantic/reach.js';
+import { findFile, spanOf } from '../../../semantic/sources.js';
+import { lazy, once } from '../../../support/once.js';
+import type { Node, Span } from '../../../support/types.js';
+import { catchObstacle, Obstacle, type MovedRequest } from '../../plan/draft.js';
+import type { FixRequest } from '../../request.js';
+import type { SelectedLock } from './selection.js';
+
+/** A request with the run that shows its race, and that verifies its fix. */
+export interface SelectedRequest extends RacingRun {
+  readonly acquire: Site;
+  /** The calls in the function that holds the lock. */
+  readonly sites: readonly Site[];
+  /** Those, and every site below them that the token reaches. */
+  readonly route: readonly Site[];
+}
+
+/** Lazily, a selection for each request that reaches the finding without a token. */
+export function* selectEachRequest(reported: FixRequest): Generator<SelectedLock | Obstacle> {
+  const { file, node, cause, fallbackCaller, caller = fallbackCaller } = reported;
+  const listed = new Map<Node, Site>();
+  for (const run of listRacingRuns(file, node, caller?.path)) {
+    if (caller && !makesCall(run, caller)) continue;
+    if ([...listed.values()].some((earlier) => repeatsRequest(run, earlier))) continue;
+    const known = selectionsOf(file.project.generation());
+    const select = known.get(run.sighting) ?? lazy(() => selectRequest(run));
+    known.set(run.sighting, select);
+    const lock = catchObstacle(select);
+    if (lock instanceof Obstacle) yield lock;
+    else if (lock?.request?.sites.some(({ inner }) => inner) && !listed.has(lock.reported)) {
+      listed.set(lock.reported, lock.request.acquire);
+      yield lock;
+    }
+  }
+  if (cause ?? caller) yield new Obstacle('noRequest');
+}
+
+/** The findings of a helper and of its callers all ask for the same requests. They are kept until any file changes. */
+const selectionsOf = once(() => new WeakMap<Sighting, () => SelectedLock | null>());
+
+const makesCall = ({ lock }: RacingRun, { path, range }: Span): boolean =>
+  lock.commands
+    .flatMap(({ command }) => command.callStack)
+    .some((call) => findFile(call)?.path === path && call.range[0] === range[0]);
+
+const acquiresThrough = ({ sighting }: RacingRun, acquire: Site): boolean =>
+  chainOf(acquire).every(({ call }) => sighting.keyState.acquire.callStack.includes(call));
+
+/** True if a run only reaches a complete request from another caller. A recursive function has hundreds of such runs. */
+const repeatsRequest = (run: RacingRun, acquire: Site): boolean =>
+  !acquire.partners.every(leavesLockHeld) && acquiresThrough(run, acquire);
+
+/** Null if no function of the run both acquires and releases the lock. */
+function selectRequest(run: RacingRun): SelectedLock | null {
+  const lock = describeFromUses(run.file, run.lock, findUsesOfRun(run), PROJECT);
+  const acquires = lock.all.filter(isAcquire).flatMap(pairedSitesOf);
+  const acquire = acquires.findLast((site) => acquiresThrough(run, site));
+  if (!acquire) return null;
+  const sites = connect([acquire], ({ partners }) => partners);
+  // A helper that acquires may itself renew, or release after an error.
+  const route = connect(sites, (site) => [...chainOf(site), ...site.partners]);
+  return {
+    ...lock,
+    reported: acquire.call,
+    sites: route.filter(({ inner }) => !inner).map((command) => keepCallers(command, route)),
+    request: { ...run, acquire, sites, route },
+    leader: null,
+    isUnique: !listSightings(run).some(({ defect }) => isTokenDefect(defect)),
+    reports: [],
+    listOtherUses: lazy(() => listOtherUsesOfKey(run, acquire, route)),
+  };
+}
+
+/** A site without the callers that lie off the route, so that the fix neither edits them nor has doubts about them. */
+function keepCallers(site: Site, route: readonly Site[]): Site {
+  if (!site.helper) return site;
+  const callers = route.filter(({ inner }) => inner === site).map((caller) => keepCallers(caller, route));
+  return { ...site, helper: { ...site.helper, callers, escape: null } };
+}
+
+export const hasOwnFinding = ({ file, lock }: SelectedRequest): boolean =>
+  file
+    .locks()
+    .findingsOf('blindDelete', 'blindRenew', ...TOKEN_DEFECTS)
+    .some((one) => one.lock === lock && one.cause);
+
+export const asMoved = ({ file, lock, sites }: SelectedRequest): MovedRequest => ({
+  file,
+  lock,
+  calls: sites.map(({ call }) => spanOf(call)),
+  branches: sites.flatMap(({ use: { call } }) =>
+    (findTokenBranch(call)?.calls ?? [])
+      .flatMap((twin) => [call, ancestorsOf(twin).findLast((node) => !contains(node, call)) ?? twin])
+      .map(spanOf),
+  ),
+});
