@@ -228,10 +228,6 @@ export class ProjectModel {
     return codeOf(this.workspace.store.readText(path) ?? '', path);
   }
 
-  readonly mayContainLock = this.files.mayContainLock.bind(this.files);
-  readonly isRelevant = this.files.isRelevant.bind(this.files);
-  readonly isGenerated = this.files.isGenerated.bind(this.files);
-
   /** Counts the traces of an analysis towards the size of the cache. */
   retain(path: string, traces: readonly Trace[]): void {
     this.hasUnsavedWork = true;
