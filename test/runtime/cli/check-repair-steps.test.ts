@@ -206,3 +206,18 @@ export async function run(work) {
   expect(steps).toContain('Remove this branch');
   expect(steps.includes('in the acquire too')).toBe(isAsked);
 });
+
+test('a call that omits the option for the token is listed before the fallback goes', async () => {
+  const steps = await stepsOf({
+    'a.js': `${HEAD}export async function unlock({ key, token }) {
+  if (token === undefined) await redis.del(key);
+  else if (!(await redis.call('DELIFEQ', key, token))) console.warn('lost');
+}
+export async function run(work) {
+  const token = crypto.randomUUID();
+  if (!(await redis.set('job:lock', token, 'EX', 30, 'NX'))) return;
+  try { await work(); } finally { await unlock({ key: 'job:lock' }); }
+}`,
+  });
+  expect(steps).toMatch(/^a\.js:10 This code needs the acquire's token[^]*Remove this branch/m);
+});

@@ -2,7 +2,7 @@
 import { isTokenDefect } from 'lockproof-engine';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { functionOf, objectProperty, unwrap } from '../../semantic/ast.js';
-import { inputOf, type Input } from '../../semantic/inputs.js';
+import { argumentFor, inputOf, type Input } from '../../semantic/inputs.js';
 import { isLogCall } from '../../semantic/logging.js';
 import { findPreferredRead, findTokenBranch } from '../../semantic/optional-token.js';
 import { callersOf } from '../../semantic/references.js';
@@ -134,9 +134,11 @@ export function describeReaders({ acquires, later }: LockSites, uses: readonly V
 /** Gives a token to each call that gets into a helper's branch for calls without one. */
 export function supplyFallback(route: OwnerRoute, { call }: Site): void {
   const { input } = findTokenBranch(call) ?? {};
-  if (input?.option !== null) return;
-  route.supply(input, 'bring');
-  route.open.push(...callersOf(input.fn).possible);
+  if (!input) return;
+  const { calls, possible } = callersOf(input.fn);
+  if (input.option === null) route.supply(input, 'bring');
+  else route.open.push(...calls.filter((caller) => typeof argumentFor(input, caller) === 'string'));
+  route.open.push(...possible);
 }
 
 /** Replaces the operand of a comparison or of a script. If that is a parameter, its callers change instead. */
