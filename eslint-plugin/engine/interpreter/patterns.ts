@@ -83,7 +83,15 @@ function* bindOption(pattern: Node, value: Value, scope: Scope, how: 'declare' |
 export const isInformativeDefault = (fallback: Value, { run }: Scope): boolean =>
   fallback.kind === 'constant'
     ? !run.seeksGoal && typeof fallback.value !== 'boolean' && Boolean(fallback.value)
-    : !['list', 'object', 'collection'].includes(fallback.kind);
+    : !['list', 'object', 'collection'].includes(fallback.kind) && !isFixedAnswer(fallback);
+
+/** `isCancelled = () => false` only makes that test optional, as `isCancelled = false` does. */
+function isFixedAnswer(fallback: Value): boolean {
+  const body = fallback.kind === 'function' && fallback.node.body;
+  const first = body && (body.type === 'BlockStatement' ? body.body[0] : body);
+  const answer = first && (first.type === 'ReturnStatement' ? first.argument : first);
+  return !!answer && answer.type === 'Literal' && typeof answer.value === 'boolean';
+}
 
 /** In `const [token, error] = newToken()`, the fresh value is the first item. */
 function itemOf(value: Value, index: number, scope: Scope): Value {

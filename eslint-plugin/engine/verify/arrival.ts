@@ -81,6 +81,8 @@ function steerToCall(route: TokenRoute, known: readonly Trace[]): Exclude<Arriva
   const failingCall = handler ? lastCallCaughtBy(handler, start, [acquire, release]) : null;
   const faults = [failingCall === null ? {} : { failingCall }, ...listFaults(start, acquire)];
   const plans = faults.map((fault): Plan => ({ ...steered, ...fault }));
+  // A goal also drops the defaults of the request's parameters, which may hide the call.
+  plans.push({ ...steered, goal: route.call });
   // A handler or a callback may wait for a failure or an event that no run causes.
   let isInDoubt = !!handler || functionAround(route.call) !== request;
   const flipped = new Set<string>();
