@@ -152,7 +152,6 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
   const keepsToken = !!draft.onlyNarrows || draft.title === 'addNx';
   const isOfFinding = !moved && !!finding;
   const judgement = isOfFinding ? own.judgeFix(finding, { mayRevealToken: keepsToken }) : own.judgeMove();
-  if (!judgement) throw new Obstacle('defectRemains');
   declineIfRefuted(judgement.refuted);
   if (isOfFinding && !keepsToken) verifyCallers(request, verifiers, files, own.reportsToken(finding));
   const caveats: Caveat[] = [
