@@ -179,14 +179,6 @@ export class FixVerifier extends FixedRuns {
     return added.filter((one) => !sightings.some(isLike(one)));
   }
 
-  /** True if two requests were run on the fixed lock, so that no caller can make them share a token. */
-  separatesTokens(finding: Finding): boolean {
-    const bases = this.recheck(finding).bases.filter(
-      ({ keyState }) => keyState.pattern === finding.keyState.pattern,
-    );
-    return bases.length > 0 && bases.every(({ name }) => name === 'twoRequests');
-  }
-
   /** True if the fixed lock still gets a finding for its token. */
   reportsToken(finding: Finding): boolean {
     return this.recheck(finding).findings.some(

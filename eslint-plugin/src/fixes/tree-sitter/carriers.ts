@@ -19,7 +19,7 @@ import { commonStatement, enclosingFunction, inSameFunction, isPure, scopeOf, st
 import type { LockSyntax } from './uses.js';
 import { isReplaceable, isTokenPosition } from './values.js';
 
-export interface TokenPlan {
+interface TokenPlan {
   /** What the acquires store afterwards, and the releases and renewals compare; null if the value stays. */
   readonly stored: string | null;
   readonly edits: readonly Edit[];

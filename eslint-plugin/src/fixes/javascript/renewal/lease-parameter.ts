@@ -5,7 +5,7 @@
  *     exclusively(key, () => …)       exclusively(key, (lease) => …)
  */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { rivalsOf } from '../../../project/description/sites/callers.js';
+import { familyOf, rivalsOf } from '../../../project/description/sites/callers.js';
 import { unwrap } from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import {
@@ -21,7 +21,7 @@ import { fileOf, isTypeScript } from '../../../semantic/sources.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
-import { describeDependents, takesAnyCount } from '../signature/dependents.js';
+import { findOtherDeclaration, takesAnyCount } from '../signature/dependents.js';
 import { insertParameter } from '../signature/write.js';
 import { insertArgument } from '../text/edits.js';
 import type { Names } from '../text/names.js';
@@ -76,10 +76,10 @@ function findLeaseParameter(
 
 /** True if a type, a decorator, another implementation or an unknown caller depends on the parameters. */
 function hasFixedSignature(fn: FunctionNode): boolean {
-  const { signatures, otherDeclaration } = describeDependents(fn);
+  const { signatures } = familyOf(fn);
   const { calls, escape } = callersOf(fn);
   const direct = calls.filter((one) => one.type === 'CallExpression');
-  return !!otherDeclaration || !!escape || signatures.length > 0 || rivalsOf(fn, direct).length > 0;
+  return !!findOtherDeclaration(fn) || !!escape || signatures.length > 0 || rivalsOf(fn, direct).length > 0;
 }
 
 function matchCallback(call: CallExpression, callback: FunctionNode): LeaseParameter | null {

@@ -7,13 +7,6 @@ import { referencesTo } from '../../../semantic/references.js';
 import { fileOf, nodesIn, projectOf, sourceOf } from '../../../semantic/sources.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 
-export const describeDependents = (
-  fn: FunctionNode,
-): ReturnType<typeof familyOf> & { otherDeclaration: Node | undefined } => ({
-  ...familyOf(fn),
-  otherDeclaration: findOtherDeclaration(fn),
-});
-
 export const readsArguments = (fn: FunctionNode): boolean =>
   !!sourceOf(fn).getScope(fn.body).set.get('arguments')?.references.length;
 
