@@ -16,8 +16,9 @@ export function releaseInFinally(request: FixRequest): Draft | null {
 
 function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | null {
   const release = finding?.details?.release && statementOf(finding.details.release);
-  if (!finding || !lock || !release?.parent || !canRunInFinally(release)) return null;
+  if (!finding || !lock || !release?.parent) return null;
   const existing = tryThatOnlyRuns(release);
+  if (!existing && !canRunInFinally(release)) return null;
   const end = existing ?? release;
   const body = statementsIn(end.parent) ?? [];
   const work = body.slice(findStartOfWork(body, finding.keyState.acquire.callStack), body.indexOf(end));
@@ -45,14 +46,15 @@ function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | nul
 }
 
 /** A `catch` would swallow the errors of statements that move into the `try`, and other clean-up may depend on them. */
-function tryThatOnlyRuns({ parent: block }: Node): TSESTree.TryStatement | null {
+function tryThatOnlyRuns(release: Node): TSESTree.TryStatement | null {
+  const block = release.parent;
   const statement = block?.parent;
-  return statement?.type === 'TryStatement' &&
-    !statement.handler &&
-    statement.finalizer === block &&
-    statement.finalizer.body.length === 1
-    ? statement
-    : null;
+  if (!block || statement?.type !== 'TryStatement' || statement.handler || statement.finalizer !== block)
+    return null;
+  const testsReply = (other: Node): boolean =>
+    other.type === 'IfStatement' && referencesTo([release]).some((name) => contains(other.test, name));
+  const onlyReleases = statement.finalizer.body.every((other) => other === release || testsReply(other));
+  return onlyReleases && !nodesIn(block).some(isJump) ? statement : null;
 }
 
 function moveIntoTry(
