@@ -14,6 +14,7 @@ test.each([
   ['newId()', '(await redis.get(key)) ?? id', []],
   ['newId()', 'redis.get(key)', []],
   ['newId()', '(await redis.get(key)) === id', ['epochOf']],
+  ['newId(); owner.id = id', 'redis.get(key)', ['epochOf']],
   ['String(owner)', 'redis.get(key)', ['epochOf']],
 ])(
   'a write of %s that returns %s is a lock helper only if callers learn who has won',

@@ -18,6 +18,8 @@ import {
   isResultDiscarded,
   listResults,
   propertyName,
+  someNode,
+  type Node,
 } from '../../syntax.js';
 import type { ScannedCall } from './call-graph.js';
 import { receivesLockKey } from './named-keys.js';
@@ -81,5 +83,11 @@ function hidesWinner({ node, enclosing }: ScannedCall): boolean {
     kindOf(read) === 'read' &&
     read.node.arguments.map(propertyName).includes(key) &&
     consumerOf(read.node) === (last.type === 'LogicalExpression' ? last : last.parent);
-  return calls.some(makesValue) && calls.some(returnsKey);
+  const sharesValue = (use: Node): boolean =>
+    use.type === 'Identifier' &&
+    use.name === value &&
+    use.parent !== node &&
+    use.parent !== last &&
+    !('id' in use.parent && use.parent.id === use);
+  return calls.some(makesValue) && calls.some(returnsKey) && !someNode(fn, sharesValue);
 }
