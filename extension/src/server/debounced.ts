@@ -24,7 +24,7 @@ export function debounced(
       work(running.token)?.catch((error: unknown) => {
         if (!isCancellation(error)) throw error;
       });
-    }, pauseMs);
+    }, pauseMs).unref();
   };
   return Object.assign(schedule, { cancel });
 }

@@ -128,6 +128,7 @@ function isPublished(fresh: Fresh, { baselineTrace, keyState, traces, start, rel
   const shared = sharedPattern(keyState.pattern);
   if (!release && baselineTrace.stepResults.some(({ result }) => contains(result))) return true;
   const writes = queriesOf(baselineTrace.run).filter((query) => isWrite(query) && query.args.some(contains));
+  if (writes.length === 0) return false;
   const isLockedByOthers = traces.some(({ server }) =>
     server.acquired.some((held) => held.pattern === shared),
   );
