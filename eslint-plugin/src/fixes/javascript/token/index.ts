@@ -174,8 +174,8 @@ function readersSeeChange({ sites, listOtherUses }: SelectedLock, plan: TokenPla
 }
 
 function titleOf({ changesValue, signatures, refs }: TokenPlan): Title {
-  if (changesValue || signatures.length > 0) return 'ownToken';
   const rewritten = [...refs.keys()].filter((use) => needsToken(use) && !use.isAtomic);
+  if (changesValue || signatures.length > 0 || rewritten.length === 0) return 'ownToken';
   return rewritten.every(({ role }) => role === 'renew') ? 'renewByToken' : 'releaseByToken';
 }
 
