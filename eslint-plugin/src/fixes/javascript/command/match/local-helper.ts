@@ -6,7 +6,7 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.j
 import { functionsAround, isOptionalChain, unwrap } from '../../../../semantic/ast.js';
 import type { RedisCommand } from '../../../../semantic/commands.js';
 import { ownerOf } from '../../../../semantic/contracts.js';
-import { asParameter } from '../../../../semantic/functions.js';
+import { asParameter, resultsOf } from '../../../../semantic/functions.js';
 import { callersOf } from '../../../../semantic/references.js';
 import { isDropped } from '../../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
@@ -14,9 +14,9 @@ import { evaluateString, keyPatternOf } from '../../../../semantic/strings.js';
 import { hasType } from '../../../../semantic/types.js';
 import { resolve } from '../../../../semantic/values.js';
 import { bindingOf, readsOf } from '../../../../semantic/variables.js';
-import type { CallExpression, Node } from '../../../../support/types.js';
+import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isAlwaysSet, writeOwnWarning } from '../../text/logger.js';
-import { listCompareAndDeletes } from './own-release.js';
+import { listCompareAndDeletes, listOtherCallees } from './own-release.js';
 import { matchReply } from './reply.js';
 import type { Script } from './sender.js';
 
@@ -52,10 +52,11 @@ export function matchLocalHelper(
   const host = findHost(call, !takesClient && nodesIn(client).some(({ type }) => type === 'ThisExpression'));
   if (!host) return null;
   const exists = listCompareAndDeletes(command, takesClient).some(
-    ({ fn, script: { keys } }) =>
+    ({ fn, script: sent }) =>
       functionName(fn) === name &&
       (ownerOf(fn) ? fn.parent : fn).parent === host.parent &&
-      keys.every(asParameter) &&
+      sent.keys.every(asParameter) &&
+      onlySends(fn, sent) &&
       // A helper that is given its client spells `eval` for the library of its callers.
       (!takesClient ||
         callersOf(fn).calls.some(({ arguments: [given] }) => given && isSameClient(given, client))),
@@ -81,6 +82,20 @@ export function matchLocalHelper(
   return exists || (isWanted && hasOneClient && isNameFree())
     ? { name, script, client, takesClient, host, exists }
     : null;
+}
+
+/** False for a user's function of that name which does more than send the script, log, and return the reply. */
+function onlySends(fn: FunctionNode, sent: RedisCommand): boolean {
+  const [result, another] = resultsOf(fn);
+  const reply =
+    result?.type === 'CallExpression' && textOf(result.callee) === 'Number' ? result.arguments[0] : result;
+  return (
+    !!reply &&
+    !another &&
+    unwrap(resolve(reply)) === sent.call &&
+    listOtherCallees(fn, sent).length === 0 &&
+    nodesIn(fn.body).every(({ type }) => !/^(?:AssignmentExpression|Throw|Try|Update)/.test(type))
+  );
 }
 
 const isSameClient = (one: Node, other: Node): boolean => textOf(resolve(one)) === textOf(resolve(other));

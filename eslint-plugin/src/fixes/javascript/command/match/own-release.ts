@@ -88,7 +88,7 @@ function spellKey(key: Node): string {
   return editRange(made, made.range, placeholders);
 }
 
-const listOtherCallees = (fn: FunctionNode, { call }: RedisCommand): string[] =>
+export const listOtherCallees = (fn: FunctionNode, { call }: RedisCommand): string[] =>
   nodesIn(fn.body)
     .filter(isInvocation)
     .flatMap((other) => (other === call || isLogCall(other) || isPure(other) ? [] : textOf(other.callee)));
