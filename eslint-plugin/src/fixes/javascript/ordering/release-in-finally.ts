@@ -1,5 +1,7 @@
 /** Wraps the work between an acquire and its release in `try`, and the release in `finally`. */
 import { contains, isJump } from 'lockproof-engine/syntax';
+import { isLogStatement } from '../../../project/description/uses/check-branches.js';
+import { isPure } from '../../../semantic/purity.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/statements.js';
 import type { Node, TSESTree } from '../../../support/types.js';
@@ -51,10 +53,14 @@ function tryThatOnlyRuns(release: Node): TSESTree.TryStatement | null {
   const statement = block?.parent;
   if (!block || statement?.type !== 'TryStatement' || statement.handler || statement.finalizer !== block)
     return null;
-  const testsReply = (other: Node): boolean =>
-    other.type === 'IfStatement' && referencesTo([release]).some((name) => contains(other.test, name));
-  const onlyReleases = statement.finalizer.body.every((other) => other === release || testsReply(other));
+  const onlyReleases = statement.finalizer.body.every((other) => other === release || onlyLogs(other));
   return onlyReleases && !nodesIn(block).some(isJump) ? statement : null;
+}
+
+function onlyLogs(statement: Node): boolean {
+  if (statement.type !== 'IfStatement')
+    return statementsIn(statement)?.every(onlyLogs) ?? isLogStatement(statement);
+  return isPure(statement.test) && !statement.alternate && onlyLogs(statement.consequent);
 }
 
 function moveIntoTry(
