@@ -127,7 +127,8 @@ function findDeadEnd({ sites, reported, listOtherUses }: SelectedLock): Obstacle
 function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false): Draft {
   const { file, sites, request, value, leader, reports } = lock;
   const { move } = plan;
-  const doubts = weighUses(lock.listOtherUses(), readersSeeChange(lock, plan));
+  const others = lock.listOtherUses().filter((use) => !(request && move?.extendsRecord && readsFields(use)));
+  const doubts = weighUses(others, readersSeeChange(lock, plan));
   const written = writePlan(plan, lock, keepsRedisErrors);
   if (plan.changesValue) plan.caveats.push(...reports.map((at) => ({ change: 'showsToken' as const, at })));
   // The syntax of a shared helper describes all of its callers. Whether one request sends NX, and what it stores, only its run shows.
@@ -161,15 +162,15 @@ function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false
   return releaseOnce(draft, sites, plan.names);
 }
 
+const readsFields = (use: ReturnType<SelectedLock['listOtherUses']>[number]): boolean =>
+  use.role === 'readValue' && 'call' in use && readsOnlyFields(use);
+
 /** A further field of a record goes unnoticed by the code that reads only its other fields. */
 function readersSeeChange({ sites, listOtherUses }: SelectedLock, plan: TokenPlan): boolean {
   const isUnnoticed =
     plan.extendsRecord &&
     sites.filter(isAcquire).every(({ use }) => use.value && isRecord(use.value)) &&
-    listOtherUses().every(
-      (use) =>
-        use.role !== 'unknown' && (use.role !== 'readValue' || ('call' in use && readsOnlyFields(use))),
-    );
+    listOtherUses().every((use) => use.role !== 'unknown' && (use.role !== 'readValue' || readsFields(use)));
   return plan.changesValue && !isUnnoticed;
 }
 
