@@ -92,8 +92,8 @@ function onlySends(fn: FunctionNode, sent: RedisCommand): boolean {
   return (
     !!reply &&
     !another &&
-    unwrap(resolve(reply)) === sent.call &&
-    listOtherCallees(fn, sent).length === 0 &&
+    resolve(reply) === sent.call &&
+    listOtherCallees(fn, sent).every((callee) => writeOwnWarning(sent.call, '')?.startsWith(callee)) &&
     nodesIn(fn.body).every(({ type }) => !/^(?:AssignmentExpression|Throw|Try|Update)/.test(type))
   );
 }
