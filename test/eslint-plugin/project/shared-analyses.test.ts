@@ -11,6 +11,9 @@ import { setUp, WRONG } from './support.js';
 
 const FILES = { 'backup.js': mutexCaller('backup'), 'mutex.js': MUTEX, 'sweep.js': mutexCaller('sweep') };
 
+/** On a slow machine, `check` would start a second thread, whose work is not recorded. */
+const COLD = ['--no-cache', '--threads', '1'];
+
 function setUpLinter(files: Readonly<Record<string, string>>) {
   const { root, at } = setUp({ 'package.json': '{ "private": true, "type": "module" }', ...files });
   const linter = new Linter({ cwd: root });
@@ -26,7 +29,7 @@ test('ESLint takes no more steps than check to analyse a helper and its callers'
   const { root, lint } = setUpLinter(FILES);
   const steps = await countAnalysisSteps(() => Object.keys(FILES).map((name) => lint(name)));
   expect(steps).toBeGreaterThan(0);
-  expect(steps).toBeLessThanOrEqual(await countAnalysisSteps(() => check(root, '--no-cache', '--json')));
+  expect(steps).toBeLessThanOrEqual(await countAnalysisSteps(() => check(root, ...COLD, '--json')));
 });
 
 test('an analysis without the replays of a rule does not serve a lint with that rule', () => {
@@ -60,6 +63,6 @@ test('a GitLab report adds no work to a check', async () => {
   const names = ['a.js', 'b.js', 'c.js', 'd.js'];
   const { root } = setUpLinter(Object.fromEntries(names.map((name) => [name, WRONG.replace('dock', name)])));
   const countSteps = async (...flags: string[]): Promise<number> =>
-    sumWork(await recordWork(() => check(root, ...names, '--no-cache', ...flags))).steps;
+    sumWork(await recordWork(() => check(root, ...names, ...COLD, ...flags))).steps;
   expect(await countSteps('--gitlab', 'report.json')).toBe(await countSteps());
 });
