@@ -7,7 +7,8 @@ import { recordResults, recordWork, sumWork } from '../../support/work.js';
 import { check } from './lockproof.js';
 import { project, WRONG } from './project.js';
 
-const workOf = (cwd: string, ...args: string[]) => recordWork(() => check(cwd, '--no-cache', ...args));
+const workOf = (cwd: string, ...args: string[]) =>
+  recordWork(() => check(cwd, '--no-cache', '--threads', '1', ...args));
 
 const listEmptyFiles = (length: number): Record<string, string> =>
   Object.fromEntries(Array.from({ length }, (_, index) => [`lib/${index}.js`, 'export {};']));
@@ -92,7 +93,9 @@ test('the passes of --fix and its report plan a finding that stays only once', a
     'a.js': `// DO NOT EDIT\n${CLIENT}${blindLock("'tow:lock:' + id")}`,
     'z.js': CLIENT + blindLock("'dock:lock:' + id"),
   });
-  const results = await recordResults(() => check(cwd, '--no-cache', '--fix', '--json', 'a.js', 'z.js'));
+  const results = await recordResults(() =>
+    check(cwd, '--no-cache', '--threads', '1', '--fix', '--json', 'a.js', 'z.js'),
+  );
   const plans = results.map(({ key }) => key).filter((key) => /^fix .*a\.js$/.test(key));
   expect(readFileSync(join(cwd, 'z.js'), 'utf8')).not.toContain('redis.del');
   expect(plans.length).toBeGreaterThan(0);
