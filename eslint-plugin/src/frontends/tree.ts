@@ -86,14 +86,12 @@ export function createTree(text: string, only?: Span) {
     /** @param texts one more than `values` */
     template: (at: Span, texts: readonly string[], values: readonly Node[]): Node =>
       make(at, 'TemplateLiteral', {
-        quasis: texts
-          .slice(0, values.length + 1)
-          .map((text, index) =>
-            make(at, 'TemplateElement', {
-              value: { cooked: text, raw: text },
-              tail: index === values.length,
-            }),
-          ),
+        quasis: texts.slice(0, values.length + 1).map((text, index) =>
+          make(at, 'TemplateElement', {
+            value: { cooked: text, raw: text },
+            tail: index === values.length,
+          }),
+        ),
         expressions: values,
       }),
     /** @param places the placeholder style: `%s` or `{}` */
