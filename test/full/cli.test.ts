@@ -90,6 +90,9 @@ test('the pages show installs, and commands of every kind', () => {
 test.each(commands)('$command', async ({ command, output }) => {
   // An earlier command may have repaired the sources.
   cpSync(join(root, 'test/full/fixtures/shop'), shop, { recursive: true });
+  // The baseline of `init --ci` would hide the findings from later commands.
+  for (const name of ['lockproof.config.json', 'lockproof-baseline.json'])
+    rmSync(join(shop, name), { force: true });
   const { code, stdout, stderr } = await run(shop, answered(command));
   expect(stderr).toMatch(command.includes(' report ') ? /false-alarm issue/ : /^$/);
   expect([0, 1]).toContain(code);

@@ -247,7 +247,10 @@ describe.each(['eslint@9', 'eslint@10'])('many files with %s', (version) => {
     const installed = join(path, 'node_modules/eslint-plugin-lockproof');
     for (const file of ['package.json', 'dist/plugin.js']) {
       const text = readFileSync(join(installed, file), 'utf8');
-      const newer = text.replace(/(["']?version["']?: |VERSION ?= ?)(["'])\d+\.\d+\.\d+\2/i, '$1$2999.0.0$2');
+      const newer = text.replace(
+        /(["']?version["']?: |VERSION\d* ?= ?)(["'])\d+\.\d+\.\d+\2/i,
+        '$1$2999.0.0$2',
+      );
       expect(newer).not.toBe(text);
       writeFileSync(join(installed, file), newer);
     }
