@@ -9,7 +9,6 @@ import { V8_FLAGS } from './test/support/v8-flags.js';
 const ALONE = [
   'test/eslint-plugin/{differential.long,metamorphic,properties,repairs}.test.ts',
   'test/eslint-plugin/fixes/{generated,golden/*,renewal-race}.test.ts',
-  'test/eslint-plugin/project/shared-analyses.test.ts',
   'test/examples/playground.test.ts',
   'test/extension/time-limit.test.ts',
   'test/runtime/{metrics,timelines,topologies}/**/*.test.ts',

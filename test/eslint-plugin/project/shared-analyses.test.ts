@@ -66,3 +66,12 @@ test('a GitLab report adds no work to a check', async () => {
     sumWork(await recordWork(() => check(root, ...names, ...COLD, ...flags))).steps;
   expect(await countSteps('--gitlab', 'report.json')).toBe(await countSteps());
 });
+
+test('the work of a check does not depend on how many fixes its process has verified', async () => {
+  const names = ['a.js', 'b.js', 'c.js'];
+  const { root } = setUpLinter(Object.fromEntries(names.map((name) => [name, WRONG.replace('dock', name)])));
+  const counts = new Set<number>();
+  for (let run = 0; run < 12; run++)
+    counts.add(sumWork(await recordWork(() => check(root, ...names, ...COLD))).steps);
+  expect([...counts]).toHaveLength(1);
+});

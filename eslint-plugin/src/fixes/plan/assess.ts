@@ -95,10 +95,11 @@ function layOut(file: OpenFile, change: FileChange): FileChange {
   return edited && !edited.language ? reflow(edited, change) : change;
 }
 
-/** Verifiers hold trees and traces that no cache weighs. */
-const MAX_KEPT_VERIFIERS = 16;
+/** Verifiers hold trees and traces that no cache weighs. Two generations are kept, so the latest always survive. */
+const VERIFIERS_PER_GENERATION = 8;
 /** By analysis. The findings of one lock come in a row and share their edits. */
 let lastVerifiers = new WeakMap<object, { id: string; verifiers: Verifiers }>();
+let olderVerifiers = lastVerifiers;
 let verifiedAnalyses = 0;
 
 export function verifiersFor(
@@ -106,10 +107,11 @@ export function verifiersFor(
   { signatures = [], moved }: Draft,
   files: readonly FileChange[],
 ): Verifiers {
-  const last = lastVerifiers.get(file.locks());
+  const last = lastVerifiers.get(file.locks()) ?? olderVerifiers.get(file.locks());
   const id = [!!moved, ...files.map(({ after }) => after)].join('\0');
   if (last?.id === id) return last.verifiers;
-  if (!last && ++verifiedAnalyses % MAX_KEPT_VERIFIERS === 0) lastVerifiers = new WeakMap();
+  if (!lastVerifiers.has(file.locks()) && ++verifiedAnalyses % VERIFIERS_PER_GENERATION === 0)
+    [olderVerifiers, lastVerifiers] = [lastVerifiers, new WeakMap()];
   const verifiers = createVerifiers(file, files, moved ? [] : signatures, moved);
   lastVerifiers.set(file.locks(), { id, verifiers });
   return verifiers;
