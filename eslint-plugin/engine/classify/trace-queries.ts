@@ -17,7 +17,7 @@ export const causes = ({ effects }: Command, ...kinds: readonly EffectKind[]): b
 export const failsToDelete = ({ effects }: Command): boolean =>
   effects.some(({ attempted }) => attempted === 'delete');
 
-/** True if a command is sent for a key, whoever holds that. */
+/** True if a command names this key, even while another request holds it. */
 export const namesKey = ({ effects }: Command, { symbolicKey }: KeyState): boolean =>
   effects.some(({ key }) => symbolicKeyOf(key) === symbolicKey);
 

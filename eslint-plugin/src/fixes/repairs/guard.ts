@@ -144,7 +144,7 @@ function writeLeaseCall(guard: Guard, owner: string): string | null {
   const { hasScripts, hasPromises } = writer.subject.style;
   const file = fileOf(call);
   const hasRuntime = hasScripts && hasPromises && isRuntimeInProduction(file.path) && supportsRuntime(file);
-  // A renewal that nobody awaits would leave the runtime's rejection unhandled.
+  // `renewLease` can reject, so it replaces only a renewal that is awaited.
   const fits = isRelease ? !!isQueued || isDropped(call) : !!awaitingStatement(call);
   if (!hasRuntime || !fits || !client || field || findCallback(call)) return null;
   const callee = writer.import(call, isRelease ? 'releaseLease' : 'renewLease', RUNTIME);
