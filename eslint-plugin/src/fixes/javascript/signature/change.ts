@@ -31,7 +31,7 @@ import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { isPublished } from '../../../workspace/manifests.js';
 import { weighReason } from '../../plan/concerns.js';
-import { decline, Obstacle, type Caveat } from '../../plan/draft.js';
+import { catchObstacle, decline, Obstacle, type Caveat } from '../../plan/draft.js';
 import { findSignatureUse } from '../tests/assertions.js';
 import { findComputedCall, findOtherDeclaration, readsArguments, takesAnyCount } from './dependents.js';
 
@@ -41,6 +41,12 @@ type SignatureChange = Omit<Input, 'option'>;
 /** Declines unless every caller is known, and returns a doubt for each that cannot be changed along. It searches the whole project. */
 export const checkSignatures = (changes: readonly SignatureChange[], search: Search): Caveat[] =>
   changes.flatMap((change) => checkSignature(change, changes, search));
+
+/** True if no unknown caller, other implementation or test depends on the positions from `index` on. */
+export function mayShiftParameters(change: SignatureChange, search: Search): boolean {
+  const doubts = catchObstacle(() => checkSignatures([change], search));
+  return !(doubts instanceof Obstacle) && doubts.length === 0;
+}
 
 function checkSignature(change: SignatureChange, all: readonly SignatureChange[], search: Search): Caveat[] {
   const { fn } = change;

@@ -56,10 +56,10 @@ export function documentParameter(
   ];
 }
 
-/** Moves the `@param` line of the last parameter, which is required from now on. */
-export function moveParameterTag(fn: Declaration, name: string, position: number): DraftEdit[] {
+/** Moves the `@param` line of a parameter that is required from now on. */
+export function moveParameterTag(fn: Declaration, name: string, from: number, to: number): DraftEdit[] {
   const [comment, tags] = [docCommentOf(fn), listParameterTags(fn)];
-  const [next, own] = [tags[position], tags.at(-1)];
+  const [next, own] = [tags[to], tags[from]];
   if (!comment || !next || !own || tags.length !== fn.params.length) return documentAsRequired(fn, name);
   const start = comment.range[0] + '/*'.length;
   return [

@@ -53,7 +53,7 @@ export function planWith(parameter: Parameter, lock: SelectedLock): Move {
     findInput: (site) => needs.findInput(site) ?? (request ? null : findGivenInput(site, starts)),
     widen: (fn, site) =>
       parameter === 'optional'
-        ? matchWidening(fn, route)
+        ? matchWidening(fn, site, route, lock.search)
         : matchRequiredWidening(fn, site, parameter === 'last'),
     matchOperand: request ? matchSharedOperand : matchOptionalOperand,
     entersExisting: !request,

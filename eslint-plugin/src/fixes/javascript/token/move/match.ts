@@ -3,8 +3,8 @@
  * an input that the helper has, through its closure, or through a new input. A move may cover one request, or all requests of a lock.
  */
 import { contains } from 'lockproof-engine/syntax';
-import { withCallers, type Site } from '../../../../project/description/sites/index.js';
-import { helperAround, isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
+import type { Site } from '../../../../project/description/sites/index.js';
+import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
 import { argumentFor, type Input } from '../../../../semantic/inputs.js';
 import { spanOf } from '../../../../semantic/sources.js';
 import { groupBy } from '../../../../support/groups.js';
@@ -17,7 +17,7 @@ import { findMarkedInput } from '../tighten/marker.js';
 import type { Tightening } from '../tighten/match.js';
 import type { ExistingInput, InputFinder } from './inputs.js';
 import type { ReturnedToken } from './starts.js';
-import type { Widening } from './widening.js';
+import { listRetries, type Widening } from './widening.js';
 
 /** The code that reads an owner which the acquire stores already. */
 interface StoredOwner {
@@ -114,10 +114,8 @@ export function matchMove(
   };
   // A helper that acquires may itself renew, release after an error, or retry by recursion.
   const carryWithin = (site: Site, from: TokenSource): void => {
-    const retries = withCallers(site).filter(
-      (caller) => isRecursive(caller) && helperAround(caller) === site.helper?.fn,
-    );
-    for (const next of [site, ...site.partners, ...retries]) if (!starts.has(next)) carry(next, from);
+    for (const next of [site, ...site.partners, ...listRetries(site)])
+      if (!starts.has(next)) carry(next, from);
   };
   for (const [site, from] of starts) carry(site, from);
   for (const site of entries) if (!steps.has(site)) carryWithin(site, enter(site));

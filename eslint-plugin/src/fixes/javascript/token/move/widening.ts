@@ -1,12 +1,15 @@
 /** Finds where a helper can take a token without any effect on the callers that pass none. */
 import { propertyName } from 'lockproof-engine/syntax';
-import { familyOf, rivalsOf } from '../../../../project/description/sites/callers.js';
+import { familyOf, rivalsOf, type Search } from '../../../../project/description/sites/callers.js';
+import { withCallers, type Site } from '../../../../project/description/sites/index.js';
+import { helperAround, isRecursive } from '../../../../project/description/sites/requests.js';
 import { calledOn, calleeName, unwrap } from '../../../../semantic/ast.js';
 import { listSignatures, ownerOf, type Signature } from '../../../../semantic/contracts.js';
 import { valuesOf } from '../../../../semantic/definitions.js';
 import {
   chainedCall,
   invocationOf,
+  isOptional,
   parametersOf,
   patternOf,
   type Invocation,
@@ -23,6 +26,7 @@ import { acceptsString } from '../../../../semantic/types.js';
 import { bindingOf, variableNamed } from '../../../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
+import { mayShiftParameters } from '../../signature/change.js';
 import { findOtherDeclaration, takesAnyCount } from '../../signature/dependents.js';
 import { findOwnShape, type Shape } from '../../signature/shapes.js';
 import { TOKEN_NAMES } from '../declaration.js';
@@ -48,7 +52,12 @@ const PASSES_INDEX = /^(?:every|filter|find|flatMap|forEach|map|some)$/;
 const PASSES_ONE_VALUE = /^(?:catch|finally|then)$/;
 
 /** @param route the functions that get the token. A base method among them has a widening of its own. */
-export function matchWidening(fn: FunctionNode, route: ReadonlySet<Node>): Widening {
+export function matchWidening(
+  fn: FunctionNode,
+  site: Site,
+  route: ReadonlySet<Node>,
+  search: Search,
+): Widening {
   const parameters = parametersOf(fn);
   if (fn.generator || takesAnyCount(fn)) decline('fixedSignature', fn);
   const { signatures, overridden } = familyOf(fn);
@@ -62,8 +71,8 @@ export function matchWidening(fn: FunctionNode, route: ReadonlySet<Node>): Widen
   if (other) decline('declaredAgain', other);
   const { calls, passedOn } = findCallers(fn, WITH_TESTS, { isExhaustive: true });
   const values = passedOn.filter((node) => !projectOf(node).isTest(fileOf(node).path)).map(withBinding);
-  const options =
-    signatures.length + overridden.length + values.length === 0 ? matchOptions(fn, calls) : null;
+  const isOnlyCalled = signatures.length + overridden.length + values.length === 0;
+  const options = isOnlyCalled ? matchOptions(fn, calls) : null;
   const long =
     !options &&
     calls.find((call) => argumentFor({ index: parameters.length, option: null }, call) !== 'omitted');
@@ -80,10 +89,11 @@ export function matchWidening(fn: FunctionNode, route: ReadonlySet<Node>): Widen
       !testsPresence(node) &&
       node.parent?.type !== 'TSTypeQuery',
   );
+  const early = isOnlyCalled && !options && !long ? findOmittedParameter(fn, site, calls, search) : null;
   return {
     kind: 'widening',
     fn,
-    index: parameters.length - (options ? 1 : 0),
+    index: early ?? parameters.length - (options ? 1 : 0),
     option: options && OPTION,
     isRequired: false,
     signatures: isTypeScript(fn) ? narrow : [],
@@ -91,6 +101,26 @@ export function matchWidening(fn: FunctionNode, route: ReadonlySet<Node>): Widen
     callbacks,
     doubts: [...unseen, long, repeated].flatMap((node) => (node ? caveatAt('extraArguments', node) : [])),
   };
+}
+
+/** The calls by which the helper around a site runs itself again. They pass its token on. */
+export const listRetries = (site: Site): Site[] =>
+  withCallers(site).filter((caller) => isRecursive(caller) && helperAround(caller) === site.helper?.fn);
+
+/**
+ * The position from which every caller omits the parameters. A token there shifts no argument, and needs no `undefined` before it.
+ * Null if there is none, or if the helper may have an unknown caller.
+ */
+function findOmittedParameter(
+  fn: FunctionNode,
+  site: Site,
+  calls: readonly Invocation[],
+  search: Search,
+): number | null {
+  const retries = new Set<Node>(listRetries(site).map(({ call }) => call));
+  const counts = calls.filter((call) => !retries.has(call)).map((call) => call.arguments.length);
+  const index = Math.max(parametersOf(fn).findLastIndex((one) => !isOptional(one)) + 1, ...counts);
+  return index < parametersOf(fn).length && mayShiftParameters({ fn, index }, search) ? index : null;
 }
 
 function takesTokenAt(fn: FunctionNode | Signature, index: number): boolean {

@@ -1,5 +1,5 @@
 /**
- * An optional token has to be the last parameter. Once it is required, it moves in front of those that callers leave out:
+ * An optional token follows each parameter that some caller passes. Once it is required, it moves in front of the optional ones:
  *
  *     async function lock(key, ttl = 30, token = '1')        async function lock(key, token, ttl = 30)
  *     await lock(key, undefined, token);                     await lock(key, token);
@@ -8,8 +8,8 @@ import { listCalls, type Search } from '../../../../project/description/sites/ca
 import { isOptional, parametersOf, patternOf } from '../../../../semantic/functions.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
-import { catchObstacle, type DraftEdit } from '../../../plan/draft.js';
-import { checkSignatures } from '../../signature/change.js';
+import type { DraftEdit } from '../../../plan/draft.js';
+import { mayShiftParameters } from '../../signature/change.js';
 import { insertParameter, moveParameterTag } from '../../signature/write.js';
 import { insertArgument, replaceRange, withParentheses } from '../../text/edits.js';
 import { isInFallback, type Tightening } from './match.js';
@@ -24,15 +24,15 @@ export function moveTokenForward(tightening: Tightening, search: Search): DraftE
     items.length === index + 1 && items.slice(index).every((token) => patternOf(token).type === 'Identifier');
   // A call within the helper may be a part of the fallback, which is removed.
   const isMovable =
-    [fn, ...signatures].every((one) => endsInToken(one.params)) &&
-    calls.every((call) => endsInToken(call.arguments) && !isInFallback(call, tightening.checks));
-  const doubts = isMovable && catchObstacle(() => checkSignatures([{ fn, index: position }], search));
-  if (!Array.isArray(doubts) || doubts.length > 0) return null;
+    [fn, ...signatures].every(
+      (one) => one.params[0] === parametersOf(one)[0] && endsInToken(one.params.slice(0, index + 1)),
+    ) && calls.every((call) => endsInToken(call.arguments) && !isInFallback(call, tightening.checks));
+  if (!isMovable || !mayShiftParameters({ fn, index: position }, search)) return null;
   return [
     ...[fn, ...signatures].flatMap((one) => [
       ...insertParameter(one, isTypeScript(one) ? `${name}: string` : name, position),
-      ...removeItemsFrom(one.params, index),
-      ...moveParameterTag(one, name, position),
+      ...removeItemsFrom(one.params.slice(0, index + 1), index),
+      ...moveParameterTag(one, name, index, position),
     ]),
     ...calls.flatMap((call) => moveLastArgument(call, position)),
   ];
