@@ -89,7 +89,7 @@ export function matchWidening(
       !testsPresence(node) &&
       node.parent?.type !== 'TSTypeQuery',
   );
-  const early = isOnlyCalled && !options && !long ? findOmittedParameter(fn, site, calls, search) : null;
+  const early = isOnlyCalled && !options ? findOmittedParameter(fn, site, search) : null;
   return {
     kind: 'widening',
     fn,
@@ -111,14 +111,15 @@ export const listRetries = (site: Site): Site[] =>
  * The position from which every caller omits the parameters. A token there shifts no argument, and needs no `undefined` before it.
  * Null if there is none, or if the helper may have an unknown caller.
  */
-function findOmittedParameter(
-  fn: FunctionNode,
-  site: Site,
-  calls: readonly Invocation[],
-  search: Search,
-): number | null {
+function findOmittedParameter(fn: FunctionNode, site: Site, search: Search): number | null {
+  const { calls, possible } = findCallers(fn, WITH_TESTS, { isExhaustive: true });
   const retries = new Set<Node>(listRetries(site).map(({ call }) => call));
-  const counts = calls.filter((call) => !retries.has(call)).map((call) => call.arguments.length);
+  // A call of a namesake counts too, because its receiver may be this helper's object.
+  const counts = [...calls, ...possible.flatMap((node) => invocationOf(node) ?? [])]
+    .filter((call) => !retries.has(call))
+    .map(({ arguments: args }) =>
+      args.some(({ type }) => type === 'SpreadElement') ? Infinity : args.length,
+    );
   const index = Math.max(parametersOf(fn).findLastIndex((one) => !isOptional(one)) + 1, ...counts);
   return index < parametersOf(fn).length && mayShiftParameters({ fn, index }, search) ? index : null;
 }

@@ -20,13 +20,11 @@ export function moveTokenForward(tightening: Tightening, search: Search): DraftE
   const position = parametersOf(fn).findIndex(isOptional);
   if (option !== null || position < 0 || position >= index) return null;
   const { calls } = listCalls(fn, search, true);
-  const endsInToken = (items: readonly Node[]): boolean =>
-    items.length === index + 1 && items.slice(index).every((token) => patternOf(token).type === 'Identifier');
+  const hasToken = (items: readonly Node[]): boolean => patternOf(items[index] ?? fn).type === 'Identifier';
   // A call within the helper may be a part of the fallback, which is removed.
   const isMovable =
-    [fn, ...signatures].every(
-      (one) => one.params[0] === parametersOf(one)[0] && endsInToken(one.params.slice(0, index + 1)),
-    ) && calls.every((call) => endsInToken(call.arguments) && !isInFallback(call, tightening.checks));
+    [fn, ...signatures].every((one) => one.params[0] === parametersOf(one)[0] && hasToken(one.params)) &&
+    calls.every((call) => hasToken(call.arguments) && !isInFallback(call, tightening.checks));
   if (!isMovable || !mayShiftParameters({ fn, index: position }, search)) return null;
   return [
     ...[fn, ...signatures].flatMap((one) => [
@@ -34,16 +32,17 @@ export function moveTokenForward(tightening: Tightening, search: Search): DraftE
       ...removeItemsFrom(one.params.slice(0, index + 1), index),
       ...moveParameterTag(one, name, index, position),
     ]),
-    ...calls.flatMap((call) => moveLastArgument(call, position)),
+    ...calls.flatMap((call) => moveArgument(call, index, position)),
   ];
 }
 
-/** Also drops each `undefined` that only filled the places before the token. */
-function moveLastArgument(call: CallExpression, position: number): DraftEdit[] {
-  const [token = call, first = call] = [call.arguments.at(-1), call.arguments[position]];
-  const count = call.arguments.slice(0, -1).findLastIndex((one) => textOf(one) !== 'undefined') + 1;
-  return count > position
-    ? [insertArgument(call, position, textOf(token)), ...removeItemsFrom(call.arguments, count)]
+/** Also drops each `undefined` that only filled the places before a last argument. */
+function moveArgument(call: CallExpression, from: number, to: number): DraftEdit[] {
+  const args = call.arguments;
+  const [token = call, first = call] = [args[from], args[to]];
+  const count = Math.min(from, args.findLastIndex((one) => one !== token && textOf(one) !== 'undefined') + 1);
+  return count > to
+    ? [insertArgument(call, to, textOf(token)), ...removeItemsFrom(args.slice(0, from + 1), count)]
     : [replaceRange(call, [first.range[0], token.range[0]], '')];
 }
 
