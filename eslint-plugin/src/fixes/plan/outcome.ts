@@ -38,16 +38,25 @@ export function assertOwnerIsLetIn({ file, lock, finding, node }: FixRequest, ve
 }
 
 /** A new finding fails a check that has passed with a baseline. One does not count if the next safe fix removes it. */
-export function findAddedFinding({ lock }: Pick<FixRequest, 'lock'>, { changed }: Verifiers): Caveat[] {
-  const mayWarn = (offset: number): boolean => {
-    const release = lock?.releases.findLast(({ call }) => call.range[0] <= offset);
+export function findAddedFinding(
+  { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
+  { changed }: Verifiers,
+): Caveat[] {
+  const mayWarn = (site: Node): boolean => {
+    const offset = Math.ceil(site.range[0]);
+    // The lock does not list a script that only runs once it gets a token.
+    const commands = spanBeforeFix(site)?.path === file.path ? [...file.facts().commandOf.values()] : [];
+    const script = commands.find(({ call, op }) => op === 'script' && call.range[0] === offset);
+    const release = script
+      ? { call: script.call, command: script, keyNode: null }
+      : lock?.releases.findLast(({ call }) => call.range[0] <= offset);
     return (
       !!release && !(catchObstacle(() => warnWhenLost(release, lock?.acquire ?? null)) instanceof Obstacle)
     );
   };
   // The rule does not report a reply that is tested.
   const isSettled = (site: Node): boolean =>
-    (site.type === 'CallExpression' && isReplyTested(site)) || mayWarn(Math.ceil(site.range[0]));
+    (site.type === 'CallExpression' && isReplyTested(site)) || mayWarn(site);
   const added = changed
     .flatMap((verifier) => verifier.listAddedFindings())
     .find(({ defect, site }) => defect !== 'uncheckedRelease' || !isSettled(site));

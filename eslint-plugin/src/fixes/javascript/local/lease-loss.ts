@@ -32,7 +32,10 @@ import {
 import { Names } from '../text/names.js';
 import { findBatchReply } from './batch-reply.js';
 
-export function warnWhenLost({ call, command, keyNode }: LockCall, acquire: LockCall | null): Draft {
+export function warnWhenLost(
+  { call, command, keyNode }: Pick<LockCall, 'call' | 'command' | 'keyNode'>,
+  acquire: LockCall | null,
+): Draft {
   const names = new Names();
   const needed = acquire && matchHeldFlag(acquire.call, call);
   const flag = needed && writeHeldFlag(needed, names);
