@@ -141,3 +141,6 @@ export function promiseInto(parameter: Node): Node | null {
     ? calledOn(call)
     : null;
 }
+
+export const hasSpreadArgument = (call: Invocation): boolean =>
+  call.arguments.some(({ type }) => type === 'SpreadElement');

@@ -5,7 +5,7 @@ import { builderOf, dropsOnlyEmpty } from './string-builders.js';
 import { resolve, soleValueOf } from './values.js';
 import type { CallExpression, FunctionNode, Node } from '../support/types.js';
 import { isEmptyValue, targetOf, valuesOf } from './definitions.js';
-import { asParameter, parametersOf, resultsOf, type Invocation } from './functions.js';
+import { asParameter, hasSpreadArgument, parametersOf, resultsOf, type Invocation } from './functions.js';
 import { storedIn } from './members.js';
 import { fileOf, textOf } from './sources.js';
 import { bindingOf, isReassigned, readsOf } from './variables.js';
@@ -156,12 +156,7 @@ function transformElements(call: CallExpression, stack: CallStack, reach: Reach)
 /** Whether the element is null or undefined. Null if that varies, and for `''`, 0 and `false`, which only some filters drop. */
 function isEmptyElement({ node, stack }: Source, reach: Reach): boolean | null {
   const { fn } = asParameter(node) ?? {};
-  if (
-    fn &&
-    stack.some(
-      (call) => enters(call, fn, reach) && !call.arguments.some(({ type }) => type === 'SpreadElement'),
-    )
-  ) {
+  if (fn && stack.some((call) => enters(call, fn, reach) && !hasSpreadArgument(call))) {
     const argument = stepBack(unwrap(node), stack, 0, reach);
     return !argument || isEmptyElement(argument, reach);
   }

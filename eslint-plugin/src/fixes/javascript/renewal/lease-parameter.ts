@@ -10,11 +10,11 @@ import { unwrap } from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import {
   asParameter,
+  hasSpreadArgument,
   invocationOf,
   isOptional,
   parametersOf,
   patternOf,
-  type Invocation,
 } from '../../../semantic/functions.js';
 import { callersOf } from '../../../semantic/references.js';
 import { fileOf, isTypeScript } from '../../../semantic/sources.js';
@@ -33,14 +33,11 @@ export type LeaseParameter =
   /** The function is written as an argument. `type` declares it in the function that calls it. */
   | { readonly kind: 'callback'; readonly type: TSESTree.TSFunctionType | null };
 
-const spreadsArguments = (call: Invocation): boolean =>
-  call.arguments.some(({ type }) => type === 'SpreadElement');
-
 /** Null if some caller, override or framework could mistake the new argument, or other files share the function. */
 export function matchLeaseParameter(call: CallExpression, fn: FunctionNode): LeaseParameter | null {
   const { length } = call.arguments;
   const parameters = parametersOf(fn);
-  if (spreadsArguments(call) || takesAnyCount(fn)) return null;
+  if (hasSpreadArgument(call) || takesAnyCount(fn)) return null;
   const isDirect = targetOf(call.callee) === fn;
   const variable = isDirect && length < parameters.length && findLeaseParameter(fn, parameters.length - 1);
   if (variable) return { kind: 'existing', variable };
@@ -49,7 +46,7 @@ export function matchLeaseParameter(call: CallExpression, fn: FunctionNode): Lea
   const { calls, isExported } = callersOf(fn);
   const isMethod = fn.parent.parent?.type === 'ClassBody';
   if (isExported && !isMethod) return null;
-  if (calls.some((other) => other.arguments.length > parameters.length || spreadsArguments(other)))
+  if (calls.some((other) => other.arguments.length > parameters.length || hasSpreadArgument(other)))
     return null;
   // Tests call even private methods.
   return { kind: 'new', hasOtherCallers: isMethod || calls.length > 1 || parameters.some(isOptional) };

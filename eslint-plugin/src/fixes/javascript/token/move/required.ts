@@ -4,7 +4,7 @@ import { familyOf } from '../../../../project/description/sites/callers.js';
 import { evaluateAt, isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
 import { leadsBack } from '../../../../project/description/sites/requests.js';
 import { unwrap } from '../../../../semantic/ast.js';
-import { asParameter, isOptional, parametersOf } from '../../../../semantic/functions.js';
+import { asParameter, hasSpreadArgument, isOptional, parametersOf } from '../../../../semantic/functions.js';
 import { argumentFor, defaultOf, listProperties } from '../../../../semantic/inputs.js';
 import { findOptionalToken } from '../../../../semantic/optional-token.js';
 import { isPure } from '../../../../semantic/purity.js';
@@ -168,9 +168,7 @@ export function matchRequiredWidening(fn: FunctionNode, { helper }: Site, prefer
   const { signatures } = familyOf(fn);
   const parameters = parametersOf(fn);
   const calls = [...(helper?.callers ?? []).map(({ call }) => call), ...callersOf(fn, WITH_TESTS).calls];
-  const spread = helper?.callers.find(({ call }) =>
-    call.arguments.some(({ type }) => type === 'SpreadElement'),
-  );
+  const spread = helper?.callers.find(({ call }) => hasSpreadArgument(call));
   if (spread) decline('spreadArguments', spread.call);
   const counts = calls.map((call) => call.arguments.length);
   const goesLast =

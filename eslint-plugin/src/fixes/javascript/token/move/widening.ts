@@ -8,6 +8,7 @@ import { listSignatures, ownerOf, type Signature } from '../../../../semantic/co
 import { valuesOf } from '../../../../semantic/definitions.js';
 import {
   chainedCall,
+  hasSpreadArgument,
   invocationOf,
   isOptional,
   parametersOf,
@@ -76,7 +77,7 @@ export function matchWidening(
   const long =
     !options &&
     calls.find((call) => argumentFor({ index: parameters.length, option: null }, call) !== 'omitted');
-  if (long && !long.arguments.some(({ type }) => type === 'SpreadElement')) decline('extraArgument', long);
+  if (long && !hasSpreadArgument(long)) decline('extraArgument', long);
   const isGivenTo = (node: Node, methods: RegExp): boolean =>
     node.parent?.type === 'CallExpression' &&
     methods.test(calleeName(node.parent) ?? '') &&
@@ -117,9 +118,7 @@ function findOmittedParameter(fn: FunctionNode, site: Site, search: Search): num
   // A call of a namesake counts too, because its receiver may be this helper's object.
   const counts = [...calls, ...possible.flatMap((node) => invocationOf(node) ?? [])]
     .filter((call) => !retries.has(call))
-    .map(({ arguments: args }) =>
-      args.some(({ type }) => type === 'SpreadElement') ? Infinity : args.length,
-    );
+    .map((call) => (hasSpreadArgument(call) ? Infinity : call.arguments.length));
   const index = Math.max(parametersOf(fn).findLastIndex((one) => !isOptional(one)) + 1, ...counts);
   return index < parametersOf(fn).length && mayShiftParameters({ fn, index }, search) ? index : null;
 }
