@@ -138,6 +138,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       scan.keyFunctions.has(fn.node) ||
       (functionName(fn.node) === 'get' && scan.lockFunctions.size > 0) ||
       isShort(fn.node) ||
+      readsReplyOf(fn.node, scan.relevantCalls) ||
       mayReadScriptFile(fn.node, program) ||
       buildsKeyOrToken(fn.node) ||
       serialisesStoredValue(fn, caller) ||
@@ -239,6 +240,12 @@ function isShort({ body }: FunctionNode): boolean {
   if (body.type !== 'BlockStatement') return true;
   const [first, ...others] = body.body.filter((statement) => !aliasesThis(statement));
   return first?.type === 'ReturnStatement' && others.length === 0;
+}
+
+/** True for the callback in `call.then((reply) => …)`, whose result the caller gets in place of the reply. */
+function readsReplyOf({ parent }: FunctionNode, calls: ReadonlySet<Node>): boolean {
+  const method = parent.type === 'CallExpression' && calledName(parent) === 'then' ? parent.callee : null;
+  return method?.type === 'MemberExpression' && calls.has(method.object);
 }
 
 /** True for the `encode` of `set(key, encode(value), 'NX')` if it makes JSON, and for the functions that it declares. */
