@@ -128,13 +128,14 @@ function readPieces(model: ProjectModel, path: string, program: Node | null, sea
   return found;
 }
 
-/** A bare word is common. It counts in a file that has the key's other words too, names it as a constant, or lists it beside one. */
+/** A bare word is common. It counts in a file that has the key's other words too, names it as a constant, or lists it with one. */
 function mayJoinWord(text: string, word: string, words: readonly string[]): boolean {
   const quoted = `['"\`]${escapeRegExp(word)}['"\`]`;
   const asConstant = `(?:^(?:export )?const |exports\\.|\\b(?=[A-Z][A-Z\\d_]+\\b))[\\w$]+ ?[:=] ${quoted}`;
+  const between = '(?:, [\\w.]+){0,3}, ';
   const lowerCase = text.toLowerCase();
   return (
     words.every((each) => lowerCase.includes(each.toLowerCase())) ||
-    new RegExp(`${asConstant}|${quoted}, [A-Z]|\\b[A-Z][\\w.]*, ${quoted}`, 'm').test(text)
+    new RegExp(`${asConstant}|${quoted}${between}[A-Z]|\\b[A-Z][\\w.]*${between}${quoted}`, 'm').test(text)
   );
 }
