@@ -10,7 +10,7 @@ import { hasEffect } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import { defectsWith, hasTrait, isTokenDefect, type Defect } from '../knowledge/defects.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import type { Node } from '../syntax.js';
+import { contains, type Node } from '../syntax.js';
 import { followToken, type Arrival, type TokenRoute } from './arrival.js';
 import { countHeld, PathComparison, type Difference } from './compare.js';
 import { findDifferences, findSharedDelete } from './differences.js';
@@ -165,7 +165,9 @@ export class FixVerifier extends FixedRuns {
       defect === 'handWritten' || hasTrait(defect, 'ofSection') || !!this.context.isUnreported?.(defect);
     const skips = new Set<Defect>(defectsWith('followUp').filter(isSkipped));
     const paths = this.selectPaths(null);
-    const added = this.checkAgain(paths, skips).findings.filter(
+    const after = this.checkAgain(paths, skips);
+    const inHelpers = after.sightings.filter(({ site }) => !contains(this.fixed.program, site));
+    const added = [...after.findings, ...inHelpers].filter(
       (one) =>
         one.confidence === 'confirmed' &&
         !isSkipped(one.defect) &&

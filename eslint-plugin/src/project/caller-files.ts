@@ -70,3 +70,13 @@ export function listCallerFiles(
     (other) => !project.isTest(other) && callsName(modelOf(file), other, name),
   );
 }
+
+/** Opens the caller files that have a lock, apart from the skipped ones. */
+export const openCallers = (
+  file: OpenFile,
+  lock: FileLock,
+  skipped: readonly { path: string }[],
+): OpenFile[] =>
+  listCallerFiles(file, lock)
+    .flatMap((path) => (skipped.some((other) => other.path === path) ? [] : (file.open(path) ?? [])))
+    .filter((caller) => caller.locks().locks.length > 0);

@@ -1,6 +1,6 @@
 /** Turns a draft into a safe, unsafe or declined fix. */
 import { markRead } from 'lockproof-engine/reads';
-import { listCallerFiles } from '../../project/caller-files.js';
+import { openCallers } from '../../project/caller-files.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { spanOf } from '../../semantic/sources.js';
 import { distinct, groupBy } from '../../support/groups.js';
@@ -121,7 +121,7 @@ export function verifiersFor(
 function verifyCallers(
   { file, lock }: FixRequest,
   verifiers: Verifiers,
-  files: readonly FileChange[],
+  callers: readonly OpenFile[],
   isStillReported: boolean,
 ): void {
   const [{ project }, acquire] = [file, lock?.acquire];
@@ -130,12 +130,10 @@ function verifyCallers(
     return after > before;
   });
   if (addsDefect) throw new Obstacle('sharesToken', acquire ? spanOf(acquire.call) : null);
-  for (const path of lock ? listCallerFiles(file, lock) : []) {
-    const caller = files.some((change) => change.path === path) ? null : file.open(path);
-    if (!caller || caller.locks().locks.length === 0) continue;
+  for (const caller of callers) {
     const { before, after } = verifiers.forCaller(caller).countTokenDefects();
-    if (after > (isStillReported || project.isChecked(path) ? before : 0))
-      throw new Obstacle('callersToken', { path, range: [0, 0] });
+    if (after > (isStillReported || project.isChecked(caller.path) ? before : 0))
+      throw new Obstacle('callersToken', { path: caller.path, range: [0, 0] });
   }
 }
 
@@ -155,7 +153,9 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
   const isOfFinding = !moved && !!finding;
   const judgement = isOfFinding ? own.judgeFix(finding, { mayRevealToken: keepsToken }) : own.judgeMove();
   declineIfRefuted(judgement.refuted);
-  if (isOfFinding && !keepsToken) verifyCallers(request, verifiers, files, own.reportsToken(finding));
+  const mayChangeToken = isOfFinding && !keepsToken;
+  const callers = mayChangeToken && request.lock ? openCallers(request.file, request.lock, files) : [];
+  if (mayChangeToken) verifyCallers(request, verifiers, callers, own.reportsToken(finding));
   const caveats: Caveat[] = [
     ...(moved && moved.lock.confidence !== 'confirmed' ? [{ change: 'unconfirmed' as const }] : []),
     ...findUndecidedRest(subject, files, judgement),
@@ -166,8 +166,8 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
 
   if (!moved) assertOwnerIsLetIn(request, own);
   caveats.push(...verifyArrivals(subject, draft, verifiers));
-  const isSafe = caveats.length === 0 && !draft.caveats?.length;
-  return isSafe ? findAddedFinding(subject, verifiers) : caveats;
+  if (caveats.length > 0 || draft.caveats?.length) return caveats;
+  return findAddedFinding(subject, [...verifiers.changed, ...callers.map(verifiers.forCaller)]);
 }
 
 function compareBehaviour(file: OpenFile, draft: Draft, verifiers: Verifiers): Caveat[] {

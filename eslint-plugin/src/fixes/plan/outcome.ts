@@ -33,19 +33,20 @@ export const verifyArrivals = (
 
 /** The owner of a hold or a leadership may acquire again while it has the key. */
 export function assertOwnerIsLetIn({ file, lock, finding, node }: FixRequest, verifier: FixVerifier): void {
-  if (finding && lock && lifetimeOf(file, lock) !== 'section' && verifier.refusesOwner(finding))
-    decline('refusesOwner', node);
+  if (!finding || !lock) return;
+  const outlivesRequest = lock.isKept || lifetimeOf(file, lock) !== 'section';
+  if (outlivesRequest && verifier.refusesOwner(finding)) decline('refusesOwner', node);
 }
 
 /** A new finding fails a check that has passed with a baseline. One does not count if the next safe fix removes it. */
 export function findAddedFinding(
   { file, lock }: Pick<FixRequest, 'file' | 'lock'>,
-  { changed }: Verifiers,
+  verifiers: readonly FixVerifier[],
 ): Caveat[] {
   const mayWarn = (site: Node): boolean => {
     const offset = Math.ceil(site.range[0]);
     // The lock does not list a script that only runs once it gets a token.
-    const commands = spanBeforeFix(site)?.path === file.path ? [...file.facts().commandOf.values()] : [];
+    const commands = spanBeforeFix(site)?.path === file.path ? file.facts().commands : [];
     const script = commands.find(({ call, op }) => op === 'script' && call.range[0] === offset);
     const release = script
       ? { call: script.call, command: script, keyNode: null }
@@ -57,7 +58,7 @@ export function findAddedFinding(
   // The rule does not report a reply that is tested.
   const isSettled = (site: Node): boolean =>
     (site.type === 'CallExpression' && isReplyTested(site)) || mayWarn(site);
-  const added = changed
+  const added = verifiers
     .flatMap((verifier) => verifier.listAddedFindings())
     .find(({ defect, site }) => defect !== 'uncheckedRelease' || !isSettled(site));
   const at = added && spanBeforeFix(added.site);
