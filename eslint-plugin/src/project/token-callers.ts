@@ -2,6 +2,7 @@
 import type { BasisName } from 'lockproof-engine';
 import type { Lifetime } from 'lockproof-engine/lifetimes';
 import type { FileLock } from '../locks/index.js';
+import { placeOf } from '../semantic/place.js';
 import { locate } from '../semantic/sources.js';
 import type { Node } from '../support/types.js';
 import { listCallerFiles } from './caller-files.js';
@@ -26,23 +27,38 @@ export function isTokenJudgedAtCallers(file: OpenFile, lock: FileLock): boolean 
 }
 
 /** The locks that other files take through a helper. Each file is analysed only when its turn comes. */
-function* locksOfCallers(file: OpenFile, lock: FileLock): Generator<FileLock> {
+function* locksOfCallers(file: OpenFile, lock: FileLock, name?: string): Generator<FileLock> {
   if (lock.acquire)
-    for (const path of listCallerFiles(file, lock)) yield* locksThrough(lock.acquire.call, file, path) ?? [];
+    for (const path of listCallerFiles(file, lock, name))
+      yield* locksThrough(lock.acquire.call, file, path) ?? [];
 }
+
+const outlivesRequest = ({ lifetime, isKept }: FileLock): boolean => lifetime !== 'section' || isKept;
 
 /** True if each file that calls the helper keeps the key beyond its request, as a hold or a leadership does. */
 export function isKeptByCallers(file: OpenFile, lock: FileLock): boolean {
   const locks = [...locksOfCallers(file, lock)];
-  return locks.length > 0 && locks.every(({ lifetime, isKept }) => lifetime !== 'section' || isKept);
+  return locks.length > 0 && locks.every(outlivesRequest);
 }
 
-/** A helper's own file takes its lock for a section. It is none if all its callers keep the key. */
+/** A helper's own file can only guess how its lock is used. Its callers overrule that guess if they all disagree with it. */
 export function lifetimeOf(file: OpenFile, lock: FileLock): Lifetime {
   let { lifetime } = lock;
+  if (lifetime === 'hold' && isReleasedByCallers(file, lock)) return 'section';
   if (lifetime === 'section')
     for ({ lifetime } of locksOfCallers(file, lock)) if (lifetime === 'section') break;
   return lifetime;
+}
+
+/** True if only other files call the helper, and each releases the key in the same request. */
+function isReleasedByCallers(file: OpenFile, lock: FileLock): boolean {
+  const isCalledHere = lock.commands.some(({ command }) =>
+    command.callStack.slice(0, -1).some((call) => call === lock.acquire?.call),
+  );
+  // The callers of a factory's product name only its method.
+  const names = lock.acquire && !isCalledHere ? placeOf(lock.acquire.call).names : [];
+  const locks = names.flatMap((name) => [...locksOfCallers(file, lock, name)]);
+  return locks.length > 0 && !locks.some(outlivesRequest);
 }
 
 const KEEPS_TOKENS_APART: ReadonlySet<BasisName> = new Set(['noOverlap', 'singleHolder', 'twoRequests']);

@@ -31,8 +31,10 @@ export function branchOnToken(use: JavaScriptUse, edits: readonly DraftEdit[], t
   const [start, end] = (functionOf(use.call) ?? use.call).range;
   const isInside = ({ path, range }: DraftEdit): boolean =>
     path === use.path && start <= range[0] && range[1] <= end;
+  const removesRead = ({ range }: DraftEdit): boolean =>
+    !!use.guard?.removable?.some((read) => range[0] <= read.range[0] && read.range[1] <= range[1]);
   // The old code stays, so its comments stay true.
-  const kept = edits.filter((edit) => edit.text !== '' || !dropsStaleComment(edit));
+  const kept = edits.filter((edit) => edit.text !== '' || !dropsStaleComment(edit) || removesRead(edit));
   return [
     ...kept.filter((edit) => !isInside(edit)),
     ...writeBranches(use.call, kept.filter(isInside), token),
