@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { createClient } from 'redis';
 import { afterAll, describe, expect, test } from 'vitest';
 import { ownRedis } from '../../support/redis.js';
-import { fixProject, type Files, type Fixed } from './fix-project.js';
+import { fixProject, type Files, type Fixed, type FixOptions } from './fix-project.js';
 import { checkFixes } from './generator/oracle.js';
 import { traits, writeProject, type Traits } from './generator/programs.js';
 import { printResult } from './golden/print-result.js';
@@ -25,16 +25,22 @@ const describeRun = (chosen: Traits, before: Files, fixed: Fixed): string =>
     printResult(before, fixed),
   ].join('\n');
 
+async function fixAndRun(chosen: Traits, options: FixOptions): Promise<Fixed> {
+  const before = writeProject(chosen);
+  const fixed = await fixProject(before, options);
+  const failure = await checkFixes(chosen, before, fixed, { ioredis, nodeRedis }).catch(String);
+  // A long run goes on after a failure, so that it shows all of them.
+  expect
+    .soft(failure, `SEED=${seed}: ${String(failure)}\n${describeRun(chosen, before, fixed)}`)
+    .toBeUndefined();
+  return fixed;
+}
+
 test('no fix or suggestion changes behaviour or hides the race', { timeout: numRuns * 2_000 }, async () => {
   const completed: boolean[] = [];
   for (const chosen of fc.sample(fc.noBias(traits), { numRuns, seed })) {
-    const before = writeProject(chosen);
-    const fixed = await fixProject(before, { apply: chosen.suggestions ? 'alternative' : 'safe' });
-    const failure = await checkFixes(chosen, before, fixed, { ioredis, nodeRedis }).catch(String);
-    // A long run goes on after a failure, so that it shows all of them.
-    expect
-      .soft(failure, `SEED=${seed}: ${String(failure)}\n${describeRun(chosen, before, fixed)}`)
-      .toBeUndefined();
+    const fixed = await fixAndRun(chosen, { apply: chosen.suggestions ? 'alternative' : 'safe' });
+    if (chosen.isSplit && !chosen.suggestions) await fixAndRun(chosen, { singleFile: true });
     if (chosen.reader === 'none') completed.push(fixed.applied.length > 0 && fixed.left.length === 0);
   }
   // Declining everything would pass too. A reader may rule a fix out, so only programs without one count.

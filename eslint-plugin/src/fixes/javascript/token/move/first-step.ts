@@ -2,10 +2,11 @@
  * ESLint edits one file at a time, so it makes a whole move in steps. First the helper gets the code of the whole fix, beside a
  * fallback for the callers that pass no token yet. Then each caller moves, and last the fallback goes. What is left is the whole fix.
  */
-import { chainOf } from '../../../../project/description/sites/index.js';
+import { chainOf, usesOf } from '../../../../project/description/sites/index.js';
 import { fileOf } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import { listFilesWithCopies, selectCopies, selectFile, type Draft } from '../../../plan/draft.js';
+import { hasTextValue } from '../../command/stored-value.js';
 import { releaseOnce } from '../release-once.js';
 import type { SelectedLock } from '../selection.js';
 import { writePlan } from '../write.js';
@@ -31,6 +32,10 @@ export function draftFirstStep(
   const move = lock.request ? whole : planWith('optional', lock);
   const helpers = [...move.widenings, ...(move.deferred ?? [])];
   if (!helpers.every(isDeclaredInOneFile)) return null;
+  // Until a caller moves, it passes its old value in the token's place, and the runtime takes no object.
+  const passesOldValue = ({ kind, site }: Step): boolean =>
+    kind === 'replace' && !!move.deferred?.some(({ fn }) => fn === site.inner?.helper?.fn);
+  if (move.steps.some(passesOldValue) && !hasTextValue(usesOf(lock.sites))) return null;
   const plan = writeMove(move, { leavesOldValue: true });
   if (!lock.request) plan.signatures.push(...listSignatureChanges(whole));
   const written = writePlan(plan, lock, keepsRedisErrors);
