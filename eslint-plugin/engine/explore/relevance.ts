@@ -7,6 +7,7 @@ import type { Module } from '../interpreter/module.js';
 import type { ExternalCall, Externals } from '../interpreter/run.js';
 import type { Scope } from '../interpreter/scope.js';
 import { serviceOf } from '../interpreter/services.js';
+import { addedExportIn, bindingsOf } from '../interpreter/top-level.js';
 import type { Class, Function, Value } from '../interpreter/values.js';
 import { hasLockWord, isLockKeyPart, isLockName, isOwnerName } from '../knowledge/vocabulary.js';
 import { once } from '../memoize.js';
@@ -268,7 +269,24 @@ const aliasesThis = (statement: Node): boolean =>
   statement.type === 'VariableDeclaration' &&
   statement.declarations.every(({ init }) => init?.type === 'ThisExpression');
 
-const constantsOf = once((program: Program) => new Set(program.body.flatMap(constantsIn)));
+const constantsOf = once(
+  (program: Program) =>
+    new Set([...program.body.flatMap(constantsIn), ...(exportsNamedText(program) ? ['*'] : [])]),
+);
+
+/** True for `const SCRIPT = '…'; exports.SCRIPT = SCRIPT`. */
+const exportsNamedText = (program: Program): boolean =>
+  program.body.some((statement) => {
+    const value = addedExportIn(statement)?.value;
+    const declaration =
+      value?.type === 'Identifier' ? bindingsOf(program).get(value.name)?.declaration : null;
+    return (
+      declaration?.type === 'VariableDeclarator' &&
+      declaration.parent.kind === 'const' &&
+      !!declaration.init &&
+      isWrittenText(declaration.init)
+    );
+  });
 
 /** True if an export is initialised without a call. */
 function isConstant(program: Program, name: string): boolean {
