@@ -11,14 +11,15 @@ import {
 } from 'lockproof-engine/syntax';
 import { isReleaseName } from 'lockproof-engine/vocabulary';
 import type { FileLock } from '../locks/index.js';
-import { calleeName, parentOf, unwrap } from '../semantic/ast.js';
+import { calleeName, parentOf } from '../semantic/ast.js';
 import { qualifiedNameOf } from '../semantic/built-ins.js';
 import { targetOf } from '../semantic/definitions.js';
 import { callsByName } from '../semantic/file.js';
-import { isOptional, parametersOf, resultsOf } from '../semantic/functions.js';
-import { fileOf, locate, nodesIn } from '../semantic/sources.js';
-import { targetsOf } from '../semantic/targets.js';
+import { isOptional, isResult, parametersOf } from '../semantic/functions.js';
+import { fileOf, locate, nodesByName, nodesIn } from '../semantic/sources.js';
+import { mayRunNamesake } from '../semantic/targets.js';
 import { bindingOf, readsOf } from '../semantic/variables.js';
+import { lazy } from '../support/once.js';
 import type { CallExpression, FunctionNode, Node } from '../support/types.js';
 import { basename } from '../workspace/files.js';
 import { listCallerFiles, listUserFiles } from './caller-files.js';
@@ -90,7 +91,7 @@ function findUnfollowedHolder(file: OpenFile, lock: FileLock): Node | undefined 
       if (isRetryOf(helper, use)) continue;
       const caller = ancestorsOf(use).find(isFunction);
       // A function that only passes the reply on leaves the lock to its own callers.
-      if (caller && resultsOf(caller).some((result) => unwrap(result) === use)) open.add(caller);
+      if (caller && isResult(use)) open.add(caller);
       else if (!caller || !acquiresInRun(caller, file)) return use;
     }
   return undefined;
@@ -165,7 +166,7 @@ function findCallWithoutToken(
       const isSent = parameter.type === 'Identifier' && sent.includes(parameter.name);
       return isSent && (argument ? isNewId(argument) : !isOptional(parameter));
     });
-  return listUnfollowedUses(file, helper).find((use) => use.type === 'CallExpression' && lacksToken(use));
+  return listUnfollowedUses(file, helper, (use) => use.type === 'CallExpression' && lacksToken(use))[0];
 }
 
 /** A function of the project that is given the callback has to wait for each call of it, or two may overlap. */
@@ -181,8 +182,15 @@ function findUnawaitedUse(_: OpenFile, { bases }: FileLock): Node | undefined {
 
 const WAITS = new Set<string | undefined>(['AwaitExpression', 'ReturnStatement']);
 
-/** The calls of a function through which no run has sent a command, and the places that pass it on in a file without any command. */
-function listUnfollowedUses(file: OpenFile, helper: FunctionNode): Node[] {
+/**
+ * The calls of a function through which no run has sent a command, and the places that pass it on in a file without any command.
+ * @param isWanted is asked first, so that a file without such a use needs no analysis
+ */
+function listUnfollowedUses(
+  file: OpenFile,
+  helper: FunctionNode,
+  isWanted: (use: Node) => boolean = () => true,
+): Node[] {
   const name = functionName(helper);
   if (!name || file.language) return [];
   const model = modelOf(file);
@@ -190,13 +198,18 @@ function listUnfollowedUses(file: OpenFile, helper: FunctionNode): Node[] {
   return [fileOf(helper).path, ...others].flatMap((path): Node[] => {
     const program = file.project.parse(path)?.sourceCode.ast;
     if (!program) return [];
-    const traced = new Set(readTraced(model, path).calls.map(({ range }) => range.join()));
+    const traced = lazy(() => new Set(readTraced(model, path).calls.map(({ range }) => range.join())));
     const calls = (callsByName(program).get(name) ?? []).filter(
-      (call) => !traced.has(call.range.join()) && targetsOf(call).functions.includes(helper),
+      (call) => isWanted(call) && !traced().has(call.range.join()) && mayRunNamesake(call, helper),
     );
-    const listed = (traced.size > 0 || model.helpers.hasHelper(path, name) ? [] : nodesIn(program)).filter(
+    const listed = (nodesByName(program).get(name) ?? []).filter(
       (node) =>
-        node.type === 'Identifier' && node.name === name && isPassedOn(node) && targetOf(node) === helper,
+        node.type === 'Identifier' &&
+        isWanted(node) &&
+        isPassedOn(node) &&
+        traced().size === 0 &&
+        !model.helpers.hasHelper(path, name) &&
+        targetOf(node) === helper,
     );
     return [...calls, ...listed];
   });

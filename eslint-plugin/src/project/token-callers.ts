@@ -2,6 +2,7 @@
 import type { BasisName } from 'lockproof-engine';
 import type { Lifetime } from 'lockproof-engine/lifetimes';
 import type { FileLock } from '../locks/index.js';
+import { isResult } from '../semantic/functions.js';
 import { placeOf } from '../semantic/place.js';
 import { locate } from '../semantic/sources.js';
 import type { Node } from '../support/types.js';
@@ -37,8 +38,12 @@ const outlivesRequest = ({ lifetime, isKept }: FileLock): boolean => lifetime !=
 
 /** True if each file that calls the helper keeps the key beyond its request, as a hold or a leadership does. */
 export function isKeptByCallers(file: OpenFile, lock: FileLock): boolean {
-  const locks = [...locksOfCallers(file, lock)];
-  return locks.length > 0 && locks.every(outlivesRequest);
+  let isKept = false;
+  for (const each of locksOfCallers(file, lock)) {
+    isKept = outlivesRequest(each);
+    if (!isKept) break;
+  }
+  return isKept;
 }
 
 /** A helper's own file can only guess how its lock is used. Its callers overrule that guess if they all disagree with it. */
@@ -50,13 +55,15 @@ export function lifetimeOf(file: OpenFile, lock: FileLock): Lifetime {
   return lifetime;
 }
 
-/** True if only other files call the helper, and each releases the key in the same request. */
+/** True if the helper's own file at most passes its reply on, and each caller in another file releases the key in the same request. */
 function isReleasedByCallers(file: OpenFile, lock: FileLock): boolean {
-  const isCalledHere = lock.commands.some(({ command }) =>
-    command.callStack.slice(0, -1).some((call) => call === lock.acquire?.call),
-  );
+  const calls = lock.commands.flatMap(({ command: { callStack } }) => {
+    const index = callStack.findIndex((call) => call === lock.acquire?.call);
+    return index < 0 ? [] : callStack.slice(index + 1);
+  });
+  if (!lock.acquire || !calls.every(isResult)) return false;
   // The callers of a factory's product name only its method.
-  const names = lock.acquire && !isCalledHere ? placeOf(lock.acquire.call).names : [];
+  const names = [...new Set([lock.acquire.call, ...calls].flatMap((call) => placeOf(call).names))];
   const locks = names.flatMap((name) => [...locksOfCallers(file, lock, name)]);
   return locks.length > 0 && !locks.some(outlivesRequest);
 }

@@ -144,3 +144,9 @@ export function promiseInto(parameter: Node): Node | null {
 
 export const hasSpreadArgument = (call: Invocation): boolean =>
   call.arguments.some(({ type }) => type === 'SpreadElement');
+
+/** True for an expression that is a result of the function around it. */
+export function isResult(node: Node): boolean {
+  const fn = functionOf(node);
+  return !!fn && resultsOf(fn).some((result) => unwrap(result) === node);
+}

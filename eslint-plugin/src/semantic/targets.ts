@@ -46,6 +46,15 @@ export const targetsOf: (call: CallExpression) => Targets = memoize<CallExpressi
   { functions: [], gap: null },
 );
 
+/** True if a call may run a function of its own name. That needs no search for the wrappers that a loop puts around methods. */
+export function mayRunNamesake(call: CallExpression, fn: FunctionNode): boolean {
+  const [receiver, name] = [calledOn(call), calleeName(call)];
+  if (!receiver || name === null) return targetsOf(call).functions.includes(fn);
+  return (
+    targetOf(call.callee) === fn || functionsAmong(listMethods(call, receiver, name, false)).includes(fn)
+  );
+}
+
 /** The objects on which a call of a method may find its code. A smaller reach than `DISPATCH` gives a part of them for less work. */
 export function receiversOf(receiver: Node, name: string, reach: Reach = DISPATCH): Definition[] {
   const values = valuesOf(receiver, reach);
@@ -67,7 +76,7 @@ const listLiteralsOf = (type: Node, name: string): Node[] =>
     .flatMap((word) => searchLiterals(type, word, name))
     .filter((literal) => supertypesOf(literal).includes(type));
 
-function listMethods(call: CallExpression, receiver: Node, name: string): Definition[] {
+function listMethods(call: CallExpression, receiver: Node, name: string, withWrappers = true): Definition[] {
   const objects = receiversOf(receiver, name);
   const declared = objects.flatMap((object) =>
     select([object], name, DISPATCH).map((method) => ({ ...method, node: method.node ?? object.node })),
@@ -75,7 +84,7 @@ function listMethods(call: CallExpression, receiver: Node, name: string): Defini
   const mixed = functionsAmong(declared)
     .flatMap((fn) => listMixedOverrides(fn, [call]))
     .map((node): Definition => ({ kind: 'value', node }));
-  return [...declared, ...mixed, ...listReplacements(receiver, objects, name)];
+  return [...declared, ...mixed, ...listReplacements(receiver, objects, name, withWrappers)];
 }
 
 /** An object literal's method may be replaced on `this`: after a spread, by `Object.assign`, or in the `methods` of a schema. */
@@ -94,7 +103,12 @@ const extendsAnother = (literal: Node): boolean =>
   (literal.parent?.type === 'CallExpression' && qualifiedNameOf(literal.parent.callee) === 'Object.assign');
 
 /** The functions that code stores under the method's name later: on one of the objects, or on a prototype of theirs. */
-function listReplacements(from: Node, objects: readonly Definition[], name: string): Definition[] {
+function listReplacements(
+  from: Node,
+  objects: readonly Definition[],
+  name: string,
+  withWrappers: boolean,
+): Definition[] {
   const holders = new Set(objects.flatMap(({ node }) => (node ? [node, ...supertypesOf(node)] : [])));
   const isHolder = (object: Node): boolean =>
     valuesOf(
@@ -107,7 +121,7 @@ function listReplacements(from: Node, objects: readonly Definition[], name: stri
   const named = searchPrograms(from, name, matching(pattern))
     .flatMap((program) => mayWriteMember(program, name))
     .flatMap((node) => readWrites(node, name));
-  const computed = searchPrograms(from, '', WRAPS_COMPUTED_MEMBER).flatMap((program) =>
+  const computed = (withWrappers ? searchPrograms(from, '', WRAPS_COMPUTED_MEMBER) : []).flatMap((program) =>
     computedWritesIn(program),
   );
   return [...named, ...computed]
