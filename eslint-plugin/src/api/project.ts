@@ -5,7 +5,7 @@ import { findAffectedLocks, type AffectedLocks } from '../fixes/affected-locks.j
 import { fixedRace, type FixRequest, type PlanOptions } from '../fixes/index.js';
 import { supportsRuntime } from '../fixes/manifest.js';
 import { writeRepair, type Repair, type RepairedDefect } from '../fixes/repairs/index.js';
-import type { Fix, Rewrite } from '../fixes/result.js';
+import type { FileChange, Fix, Rewrite } from '../fixes/result.js';
 import { listCallerRaces, type CallerRace } from '../locks/caller-race.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import { describeChange } from '../project/dependents.js';
@@ -31,6 +31,7 @@ import {
 } from './plans.js';
 import type { ProjectCache } from './project-cache.js';
 import { Session } from './session.js';
+import { shareScripts, type Originals } from './shared-scripts.js';
 import { summarizeFile } from './summarize.js';
 
 export type { HostConfig, ProjectOptions, RequestOptions } from './options.js';
@@ -181,6 +182,11 @@ export class Project {
       return this.summarize(path, { ...options, explicit });
     };
     return applyFixes({ summarize, setText: this.setText.bind(this) }, files, choose);
+  }
+
+  /** After `applyFixes`, joins the copies of a script that the fixes have written. Yields each change after it has been laid over its file. */
+  shareScripts(originals: Originals, mayEdit: (path: string) => boolean): AsyncGenerator<FileChange> {
+    return shareScripts(this.session, originals, mayEdit);
   }
 
   /** The steps of the finding's race after its best fix. With `caller`, they are those of that lock, and lie in its file. */

@@ -60,7 +60,7 @@ const assignmentsIn = defineScan('assignments', (program: Node) =>
 const assignedTo = (target: string, program: Node, reach: Reach): Definition[] =>
   (assignmentsIn(program).get(target) ?? []).flatMap(({ right }) => definitionsOf(right, reach));
 
-const isEsModule = once(({ body }: Program) => body.some(({ type }) => type.startsWith('Export')));
+export const isEsModule = once(({ body }: Program) => body.some(({ type }) => type.startsWith('Export')));
 
 const assignedExports = (program: Program, suffix: string, reach: Reach): Definition[] =>
   isEsModule(program)

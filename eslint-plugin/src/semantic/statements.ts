@@ -64,3 +64,8 @@ export const upToExit = (statements: readonly Node[]): Node[] =>
     0,
     statements.findIndex((one) => alwaysExits(one as TSESTree.Statement)) + 1 || statements.length,
   );
+
+export function declaratorsOf(statement: Node): TSESTree.VariableDeclarator[] {
+  const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
+  return declaration?.type === 'VariableDeclaration' ? declaration.declarations : [];
+}

@@ -27,7 +27,7 @@ import { createVerifiers, spanBeforeFix, type Verifiers } from './verify.js';
 const MAX_HEADER_CHARS = 500;
 
 /** Generators mark the header, and compilers append a link to the source map. */
-const isGeneratorOutput = (text: string): boolean =>
+export const isGeneratorOutput = (text: string): boolean =>
   /@generated\b|\bDO NOT EDIT\b/.test(text.slice(0, MAX_HEADER_CHARS)) ||
   /^\/\/# sourceMappingURL=/m.test(text);
 
@@ -76,10 +76,12 @@ const listFurtherTests = (caveats: readonly Caveat[]): Caveat[] =>
     .filter(([change]) => change in TEST_CHANGES || change === 'testExpectsValue')
     .flatMap(([, alike]) => distinct(alike, ({ at }) => at?.path).slice(1));
 
-const readText = (file: OpenFile, path: string): string =>
+type Home = Pick<OpenFile, 'facts' | 'path' | 'project'>;
+
+const readText = (file: Home, path: string): string =>
   path === file.path ? file.facts().sourceCode.text : (file.project.textOf(path) ?? '');
 
-function applyDraft(file: OpenFile, draft: Draft): FileChange[] {
+export function applyDraft(file: Home, draft: Pick<Draft, 'edits'>): FileChange[] {
   const changes = [...groupBy(draft.edits, ({ path = file.path }) => path)].flatMap(([path, unsorted]) => {
     const before = readText(file, path);
     const edits = normalizeEdits(unsorted.filter(({ range, text }) => before.slice(...range) !== text));

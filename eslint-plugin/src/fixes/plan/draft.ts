@@ -27,6 +27,10 @@ export interface Caveat {
 
 export const caveatAt = (change: Change, node: Node): Caveat => ({ change, at: spanOf(node) });
 
+export function caveatAtStub(change: Change, stub: Node, edits: readonly DraftEdit[] | null): Caveat {
+  return { ...caveatAt(change, stub), ...(edits && { testUpdate: { change: 'stubUpdated', edits } }) };
+}
+
 export interface MovedRequest {
   /** The file whose analysis runs the request. */
   readonly file: OpenFile;

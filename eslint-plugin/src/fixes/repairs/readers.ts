@@ -5,11 +5,12 @@ import type { Location, Use } from '../../project/records.js';
 import { functionOf, rootOf } from '../../semantic/ast.js';
 import { isEmptyValue } from '../../semantic/definitions.js';
 import { textOf } from '../../semantic/sources.js';
+import { variableNamesIn } from '../../semantic/variables.js';
 import { distinct } from '../../support/groups.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import { listValueUses, type ValueUse } from './replies.js';
 import { giveUp } from './step.js';
-import { isInScopeAt, referencesIn } from './syntax.js';
+import { isInScopeAt } from './syntax.js';
 import type { StepWriter } from './writer.js';
 
 export interface Read {
@@ -50,7 +51,7 @@ function admitsOthers({ node, comparison }: ValueUse): boolean {
     parent.type === 'LogicalExpression' && parent.operator === (operator.startsWith('=') ? '||' : '&&');
   const isOther = (name: Node): boolean =>
     !contains(comparison, name) && !isEmptyValue(name) && textOf(name) !== textOf(rootOf(node));
-  return widens && referencesIn(parent).some(isOther);
+  return widens && variableNamesIn(parent).some(isOther);
 }
 
 /** What the client's own check compares before a command. Undefined if that is not in scope there. */

@@ -7,7 +7,7 @@ import { isEmptyValue } from '../../semantic/definitions.js';
 import { chainedCall } from '../../semantic/functions.js';
 import { isLogCall } from '../../semantic/logging.js';
 import { holderOf, isEquality, otherOperand, testsPresence } from '../../semantic/reply-uses.js';
-import { bindingOf, readsOf } from '../../semantic/variables.js';
+import { readsOf, readsOfName } from '../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../support/types.js';
 
 /** A use that depends on more than whether the reply is empty. */
@@ -19,11 +19,6 @@ export interface ValueUse {
   /** What the comparison's other side is. */
   readonly operand: Node | null;
 }
-
-const readsOfName = (name: Node | undefined): Node[] => {
-  const variable = name && bindingOf(name);
-  return variable ? readsOf(variable) : [];
-};
 
 /** Follows a reply through variables, callbacks and conversions. A log line is no use. */
 export function listValueUses(call: CallExpression): ValueUse[] {

@@ -16,13 +16,13 @@ import { valuesOf } from '../../semantic/definitions.js';
 import { argumentFor, inputOf } from '../../semantic/inputs.js';
 import { fileOf, nodesIn, sourceOf } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/values.js';
-import { bindingOf, writesOf } from '../../semantic/variables.js';
+import { bindingOf, variableNamesIn, writesOf } from '../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../support/types.js';
 import { listEvalArguments, methodFor } from '../javascript/command/channel.js';
 import { isBoundToPromiseClient } from '../javascript/command/client.js';
 import { writeCall } from '../javascript/text/edits.js';
 import { giveUp, type Change } from './step.js';
-import { copyOf, HOLE, homeOf, isInScopeAt, quoteAt, referencesIn, replace, rewriteRange } from './syntax.js';
+import { copyOf, HOLE, homeOf, isInScopeAt, quoteAt, replace, rewriteRange } from './syntax.js';
 import type { StepWriter } from './writer.js';
 
 export interface Site {
@@ -95,7 +95,7 @@ function quoteTtl(writer: StepWriter, { record, call }: Site): Ttl {
   // On a platform without scripts, SET takes the date at which its key expires.
   const date = !hasScripts && options.type === 'ObjectExpression' && objectProperty(options, 'expiration');
   if (date) return { text: quoteAt(date.value, call) ?? giveUp('no date'), unit: 'date' };
-  const variables = record.expiry && ttl ? referencesIn(ttl).flatMap((name) => bindingOf(name) ?? []) : [];
+  const variables = record.expiry && ttl ? variableNamesIn(ttl).flatMap((name) => bindingOf(name) ?? []) : [];
   const isSetLater = variables
     .flatMap(writesOf)
     .some(({ identifier }) => homeOf(identifier) === homeOf(call) && identifier.range[0] > call.range[0]);

@@ -4,11 +4,10 @@ import { classOf, functionOf, functionsAround, isCallback, wrapped } from '../..
 import { isInvocation, isOptional, parametersOf } from '../../semantic/functions.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, spanOf, textOf } from '../../semantic/sources.js';
 import { statementsIn } from '../../semantic/statements.js';
-import { bindingOf, variableNamed } from '../../semantic/variables.js';
+import { bindingOf, variableNamed, variableNamesIn } from '../../semantic/variables.js';
 import type { CallExpression, FunctionNode, Node, Range } from '../../support/types.js';
 import { insertParameter as editParameters } from '../javascript/signature/write.js';
 import { insertArgument as editArguments } from '../javascript/text/edits.js';
-import { isPropertyName } from '../javascript/text/names.js';
 import { applyEdits, normalizeEdits } from '../plan/apply.js';
 import type { DraftEdit } from '../plan/draft.js';
 import { giveUp, type Change } from './step.js';
@@ -75,9 +74,6 @@ export const copyOf = (node: Node, ...changes: readonly Change[]): string =>
 export const isSpelledAlike = (a: Node | null, b: Node | null): boolean =>
   !!a && !!b && textOf(a) === textOf(b);
 
-export const referencesIn = (expression: Node): Node[] =>
-  nodesIn(expression).filter((node) => node.type === 'Identifier' && !isPropertyName(node));
-
 /** The class, object or function that gives `this` its value. */
 function ownerOfThis(node: Node): Node | null {
   const fn = functionsAround(node).find(({ type }) => type !== 'ArrowFunctionExpression');
@@ -100,7 +96,7 @@ export function isInScopeAt(expression: Node, place: Node, offset = place.range[
   const usesThis = nodesIn(expression).some(({ type }) => type === 'ThisExpression');
   return (
     fileOf(expression).path === fileOf(place).path &&
-    referencesIn(expression).every(isSameThere) &&
+    variableNamesIn(expression).every(isSameThere) &&
     (!usesThis || ownerOfThis(expression) === ownerOfThis(place))
   );
 }

@@ -9,7 +9,7 @@ import { callersOf } from '../../semantic/references.js';
 import { isEquality } from '../../semantic/reply-uses.js';
 import { sourceOf, spanOf, textOf } from '../../semantic/sources.js';
 import { includesString } from '../../semantic/types.js';
-import { bindingOf, isReassigned, readsOf } from '../../semantic/variables.js';
+import { bindingOf, isReassigned, readsOf, readsOfName } from '../../semantic/variables.js';
 import { overlaps } from '../../support/spans.js';
 import type { Node } from '../../support/types.js';
 import { listCalls, type OwnerRoute } from './owner.js';
@@ -115,12 +115,11 @@ export function describeReaders({ acquires, later }: LockSites, uses: readonly V
   if (uses.length === 0) return [];
   // A run may not reach every comparison, so the other uses of the stored variable count too.
   const others = acquires.flatMap(({ own, key, passed }) => {
-    const variable = passed && bindingOf(unwrap(passed));
     const hasKey = (call: Node | undefined): boolean =>
       call !== own &&
       call?.type === 'CallExpression' &&
       call.arguments.some((one) => isSpelledAlike(one, key));
-    return variable ? readsOf(variable).filter(({ parent }) => isEquality(parent) || hasKey(parent)) : [];
+    return readsOfName(passed).filter(({ parent }) => isEquality(parent) || hasKey(parent));
   });
   const comparisons = uses.flatMap(({ comparison }) => comparison ?? []);
   return [

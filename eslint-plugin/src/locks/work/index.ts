@@ -117,9 +117,12 @@ export function listUnreportedWork({ unknownWork, calls, checks }: Outline): Cal
   );
 }
 
+export const listLateWrites = (outline: Outline): Node[] =>
+  listOutlines(outline).flatMap(({ lateWrites }) => [...lateWrites.keys()]);
+
 /** The first write, in any file, that a lost lease would not stop. */
 export const findUncheckedWrite = ({ work }: WorkSection): Node | undefined =>
-  listOutlines(work).flatMap(({ lateWrites }) => [...lateWrites.keys()])[0] ?? listUnreportedWork(work)[0];
+  listLateWrites(work)[0] ?? listUnreportedWork(work)[0];
 
 export const findCallLeadingTo = ({ calls }: Outline, write: Node): Node | undefined =>
   calls.find(({ callee }) => listOutlines(callee).some(({ lateWrites }) => lateWrites.has(write)))?.call;

@@ -196,6 +196,9 @@ async function collectChanges(
     refusals.add({ finding, ...choice });
     return null;
   };
+  const record = (file: FileChange): void => {
+    changes.set(file.path, { ...(changes.get(file.path) ?? file), after: file.after });
+  };
   reportProgress({ files: paths });
   try {
     for (const { path, after } of earlier.changes) project.setText(path, after);
@@ -203,11 +206,15 @@ async function collectChanges(
       fixes++;
       refusals.clear();
       for (const file of fix.files) {
-        changes.set(file.path, { ...(changes.get(file.path) ?? file), after: file.after });
+        record(file);
         // A wrapper between a caller and its helper gets a fallback too, which a later step removes.
         if (!files.some(({ path }) => path === file.path)) files.push({ path: file.path, explicit: false });
       }
     }
+    // A fix of one file, as on save, edits no other.
+    const mayEdit = (path: string): boolean =>
+      changes.has(path) || (changes.size > 1 && isEditable(context, path));
+    for await (const change of project.shareScripts(changes, mayEdit)) record(change);
     return {
       changes: [...changes.values()].filter(({ before, after }) => before !== after).map(withLineEdits),
       left: [...earlier.left, ...(await refusals.describe(context))],

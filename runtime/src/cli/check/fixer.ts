@@ -1,5 +1,5 @@
 /** Collects the fixes of a run. They are applied in memory only. */
-import type { Finding, Rewrite } from 'eslint-plugin-lockproof/project';
+import type { FileChange, Finding, Rewrite } from 'eslint-plugin-lockproof/project';
 import { planManifests, toReplacement, type TextPair } from './fix-plan.js';
 import type { AppliedFix, FixPlan } from './result.js';
 import type { RunContext } from './run.js';
@@ -13,6 +13,9 @@ export async function fixInMemory({ files, isExcluded }: Selection, context: Run
   const changes = new Map<string, TextPair>();
   const needsRuntime = new Set<string>();
   const mayEdit = (path: string): boolean => !isExcluded(path);
+  const record = ({ path, before, after }: FileChange): void => {
+    changes.set(path, { before: changes.get(path)?.before ?? before, after });
+  };
   // All safe fixes are applied before the first unsafe one.
   for (const skipsUnsafe of options.unsafeFixes ? [true, false] : [true]) {
     const choose = async (finding: Finding): Promise<Rewrite | null> => {
@@ -24,13 +27,13 @@ export async function fixInMemory({ files, isExcluded }: Selection, context: Run
       return fix.files.every(({ path }) => mayEdit(path)) ? fix : null;
     };
     for await (const { fix, finding } of project.applyFixes(files, { ...progress.request, choose })) {
-      for (const { path, before, after } of fix.files)
-        changes.set(path, { before: changes.get(path)?.before ?? before, after });
+      fix.files.forEach(record);
       for (const path of fix.needsRuntime) needsRuntime.add(path);
       const { path, line, rule, keyPattern } = finding;
       fixes.push({ path, line, rule, keyPattern, ...analyzer.describeFix(fix) });
     }
   }
+  for await (const change of project.shareScripts(changes, mayEdit)) record(change);
   if (options.trustsProject) await formatChanges(changes, context);
   if (options.fix === 'preview') for (const path of changes.keys()) project.setText(path, null);
   const sources = [...changes].map(([path, change]) => toReplacement(path, change, context));

@@ -18,7 +18,7 @@ import {
 } from '../../../semantic/functions.js';
 import { callersOf, isForeignCall } from '../../../semantic/references.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { readsOfName } from '../../../semantic/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import { installedMajor } from '../../../workspace/packages.js';
 
@@ -104,8 +104,7 @@ function* followFunction(reference: Node, seen: Set<object>): Generator<ErrorSto
   const parameter = parametersOf(target)[user.arguments.findIndex((one) => one === value)];
   if (!parameter || seen.has(parameter)) return;
   seen.add(parameter);
-  const variable = bindingOf(patternOf(parameter));
-  for (const read of variable ? readsOf(variable) : []) yield* followFunction(read, seen);
+  for (const read of readsOfName(patternOf(parameter))) yield* followFunction(read, seen);
 }
 
 /** Frameworks that turn a handler's rejection into a failed job or an error response, each from this major version on. */

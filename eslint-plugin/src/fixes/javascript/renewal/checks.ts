@@ -3,7 +3,7 @@
  * `units.ts` says which write is the first, and `error-path.ts` where a check may throw. Every other write keeps its finding.
  */
 import { ancestorsOf } from 'lockproof-engine/syntax';
-import { listOutlines, listUnreportedWork, type WorkSection } from '../../../locks/work/index.js';
+import { listLateWrites, listUnreportedWork, type WorkSection } from '../../../locks/work/index.js';
 import type { LateWrite, Outline, WorkCall } from '../../../locks/work/outline.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';
@@ -74,9 +74,6 @@ export function matchChecks(section: WorkSection, { editsOtherFiles, reportsLoss
   const checkedWrites = [...matcher.checked].filter((write) => !matcher.obstacles.has(write));
   return { root, checkedWrites, unchecked, caveats };
 }
-
-const listLateWrites = (outline: Outline): Node[] =>
-  listOutlines(outline).flatMap(({ lateWrites }) => [...lateWrites.keys()]);
 
 class CheckMatcher {
   /** Why a write may run unchecked. It may still have a check for another call of its function. */

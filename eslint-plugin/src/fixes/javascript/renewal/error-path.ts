@@ -7,7 +7,6 @@
  *     setInterval(tick, 1000);                                    would end the process
  */
 import {
-  ancestorsOf,
   contains,
   endsWithThrow,
   isFunction,
@@ -35,7 +34,7 @@ import { FILE } from '../../../semantic/reach.js';
 import { nodesIn, spanOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { catchObstacle, Obstacle } from '../../plan/draft.js';
-import { followRejection, followThrow, type ErrorStop } from '../command/unhandled.js';
+import { followRejection, followThrow, listTriesAround, type ErrorStop } from '../command/unhandled.js';
 import { isConditionalIn } from './check-site.js';
 
 /** The way of an error out of one function of the work. Each method returns what stands in that way, or null. */
@@ -54,9 +53,7 @@ export class ErrorPath {
    */
   fromThrow(place: Node, request?: CallExpression): Obstacle | null {
     const fn = functionOf(place);
-    const attempts = ancestorsOf(place)
-      .filter((node) => node.type === 'TryStatement')
-      .filter((attempt) => functionOf(attempt) === fn && contains(attempt.block, place));
+    const attempts = listTriesAround(place).filter((attempt) => functionOf(attempt) === fn);
     const [handler] = attempts.flatMap((attempt) => this.findReaction(attempt) ?? []);
     if (handler) return new Obstacle('lossCaught', spanOf(handler));
     if (!fn || fn === this.outline.fn)

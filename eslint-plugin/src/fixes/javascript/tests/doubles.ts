@@ -9,7 +9,7 @@ import { FILE, IMPORTS } from '../../../semantic/reach.js';
 import { moduleNameOf } from '../../../semantic/references.js';
 import { fileOf, nodesIn, projectOf, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/statements.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { readsOfName } from '../../../semantic/variables.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { foldersAbove } from '../../../workspace/files.js';
@@ -86,8 +86,7 @@ function mayBeOfClient(member: Member): boolean {
 function listModulesMockedWith({ mocks }: Suite, member: Member): string[] {
   const { path, project } = fileOf(member);
   const declarator = ancestorsOf(member).find((node) => node.type === 'VariableDeclarator');
-  const variable = declarator && bindingOf(declarator.id);
-  const places = [member, ...(variable ? readsOf(variable) : [])];
+  const places = [member, ...readsOfName(declarator?.id)];
   const manual = listManualMocks(project).includes(path) ? moduleMockedBy(project, path) : null;
   return mocks.flatMap(({ call, module }) =>
     module === manual || places.some((place) => contains(call, place)) ? module : [],

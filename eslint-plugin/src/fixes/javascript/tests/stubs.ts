@@ -15,7 +15,7 @@ import { IMPORTS } from '../../../semantic/reach.js';
 import { referencesIn } from '../../../semantic/references.js';
 import { fileOf, nodesByName } from '../../../semantic/sources.js';
 import { resolve, soleValueOf } from '../../../semantic/values.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { bindingOf, readsOfName } from '../../../semantic/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import {
   ARGUMENT_MATCHERS,
@@ -122,11 +122,6 @@ function stubsAt(suite: Scope, node: Node): Node[] {
   return stub.type === 'MemberExpression'
     ? nodesNamed(suite, propertyName(stub) ?? '').filter(({ type }) => type === 'MemberExpression')
     : [...readsOfName(stub), ...[soleValueOf(stub) ?? []].flat()];
-}
-
-function readsOfName(name: Node): Node[] {
-  const variable = bindingOf(unwrap(name));
-  return variable ? readsOf(variable) : [];
 }
 
 /** The test code to look at. */

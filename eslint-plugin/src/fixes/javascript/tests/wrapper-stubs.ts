@@ -9,7 +9,7 @@ import { nameOfType } from '../../../semantic/contracts.js';
 import { isDropped } from '../../../semantic/reply-uses.js';
 import { fileOf, projectOf, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import type { Caveat, DraftEdit } from '../../plan/draft.js';
+import { caveatAtStub, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { findClientText } from '../command/client.js';
 import { matchOwnRelease } from '../command/match/own-release.js';
 import { listDeclaredTypes } from '../command/match/wrapper-family.js';
@@ -47,11 +47,7 @@ export function listWrapperDoubts(
   return stubs.flatMap((stub): Caveat | [] => {
     const edits = isMember(stub) ? extendStub(stub, replacement, use) : null;
     if (edits?.length === 0) return [];
-    return {
-      change: 'testExpectsCall',
-      at: spanOf(stub),
-      ...(edits && { testUpdate: { change: 'stubUpdated', edits } }),
-    };
+    return caveatAtStub('testExpectsCall', stub, edits);
   });
 }
 

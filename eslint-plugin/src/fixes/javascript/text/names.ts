@@ -1,13 +1,15 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
-import { outlineScript } from 'lockproof-engine/lua';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
 import { classOf, stringValue } from '../../../semantic/ast.js';
 import { qualifiedNameOf } from '../../../semantic/built-ins.js';
+import { listScriptConstants, shapeOfScript } from '../../../semantic/script-constants.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { bindingOf, variableNamed } from '../../../semantic/variables.js';
+import { declaratorsOf } from '../../../semantic/statements.js';
+import { constantTextOf } from '../../../semantic/strings.js';
+import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/variables.js';
 import { once } from '../../../support/once.js';
-import type { Node, TSESTree } from '../../../support/types.js';
+import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, mayLackRandomUuid, RUNTIME, targetsEdge } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
@@ -26,10 +28,7 @@ interface Import {
   readonly names: Set<string>;
 }
 
-const namesUsedIn = once((scope: Node) => {
-  const variables = nodesIn(scope).filter((node) => node.type === 'Identifier' && !isPropertyName(node));
-  return new Set(variables.map(propertyName));
-});
+const namesUsedIn = once((scope: Node) => new Set(variableNamesIn(scope).map(propertyName)));
 
 const usesGlobalCrypto = once((program: Node) => nodesIn(program).some(needsGlobalCrypto));
 
@@ -95,11 +94,14 @@ export class Names {
     return `${this.import(at, 'randomUUID', omitsPrefix ? 'crypto' : 'node:crypto')}()`;
   }
 
-  /** A module constant with this Lua script. One that the file already has is used again. */
+  /** A module constant with this Lua script. One that the file already has or imports is used again. */
   script(at: Node, wanted: string, script: readonly string[]): string {
-    return (
-      findScriptConstant(at, script.join('\n')) ?? this.constant(at, wanted, `${lines('`', ...script)}\``)
-    );
+    const [shape, variable] = [shapeOfScript(script.join('\n')), variableNamed(at, wanted)];
+    const isUsable = (id: Node): boolean => id.range[0] < at.range[0] && namesSameAt(id, at);
+    const [read] = variable?.identifiers.some(isUsable) ? readsOf(variable) : [];
+    if (read && shapeOfScript(constantTextOf(read)) === shape) return wanted;
+    const known = listScriptConstants(fileOf(at)).find((one) => one.shape === shape && isUsable(one.id));
+    return known?.name ?? this.constant(at, wanted, `${lines('`', ...script)}\``);
   }
 
   /** A module constant, declared once per file. */
@@ -167,17 +169,6 @@ function needsGlobalCrypto(node: Node): boolean {
   return propertyName(name) === 'runtime' && !!stringValue(value)?.startsWith('edge');
 }
 
-function findScriptConstant(at: Node, script: string): string | null {
-  const known = sourceOf(at)
-    .ast.body.flatMap(declaratorsOf)
-    .find(({ id, init, parent }) => {
-      const text = parent.kind === 'const' ? stringValue(init) : null;
-      const isUsable = id.range[0] < at.range[0] && text?.includes('KEYS') && namesSameAt(id, at);
-      return text && isUsable && outlineScript(text)?.shape === outlineScript(script)?.shape;
-    });
-  return known ? propertyName(known.id) : null;
-}
-
 /** Constants go above the module's first function or class, so that they are initialised before any use. */
 function firstStatementWithCode(use: Node): Node {
   const { body } = sourceOf(use).ast;
@@ -200,11 +191,6 @@ function firstStatementWithCode(use: Node): Node {
   return nodesIn(statement).find(({ range }) => range[0] < statement.range[0]) ?? statement;
 }
 
-function declaratorsOf(statement: Node): TSESTree.VariableDeclarator[] {
-  const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
-  return declaration?.type === 'VariableDeclaration' ? declaration.declarations : [];
-}
-
 /** The exports that fixes write only in annotations. Rules such as `consistent-type-imports` want them marked. */
 const RUNTIME_TYPES: ReadonlySet<string> = new Set(['LockLease']);
 
@@ -225,12 +211,6 @@ function resolveImport({ at, source, names }: Import): ImportedNames | null {
     at: [...at, ...shadowing.map(({ block }) => block)],
     filename: fileOf(at[0]).path,
   });
-}
-
-export function isPropertyName(node: Node): boolean {
-  const { parent } = node;
-  if (parent?.type === 'MemberExpression') return parent.property === node && !parent.computed;
-  return parent?.type === 'Property' && parent.key === node && !parent.shorthand && !parent.computed;
 }
 
 /** True if `this` and each variable in an expression mean the same at another place. */

@@ -15,7 +15,6 @@ import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import { chainOf, pairedSitesOf, type Site } from '../../../project/description/sites/index.js';
 import { hasSameKey } from '../../../project/description/sites/same-key.js';
 import { functionOf } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
 import { invocationOf, resultsOf } from '../../../semantic/functions.js';
 import { isPure } from '../../../semantic/purity.js';
 import { referencesTo } from '../../../semantic/references.js';
@@ -38,7 +37,8 @@ import {
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
 import { maySkipCall, onlyReleases } from '../command/match/only-releases.js';
-import { isReleasedAgain, listUnguardedEvents } from '../command/match/repeated-release.js';
+import { isReleasedAgain, listFinalizers, listUnguardedEvents } from '../command/match/repeated-release.js';
+import { findAwaitingStatement } from '../command/match/reply.js';
 
 /** A statement that releases before a `finally` does so again. */
 interface EarlyRelease {
@@ -95,10 +95,8 @@ export function releaseOnce(draft: Draft, sites: readonly Site[], names: Names):
 
 /** The statement that does nothing but wait for the release. */
 function statementOfRelease({ call, use }: Site): Node | null {
-  const reply = replyNode(call);
-  if (reply.type !== 'AwaitExpression' || use.guard || use.command.keys.length !== 1) return null;
-  const { parent } = reply;
-  return parent.type === 'ExpressionStatement' && statementsIn(parent.parent) ? parent : null;
+  const statement = use.guard || use.command.keys.length !== 1 ? null : findAwaitingStatement(call);
+  return statementsIn(statement?.parent) ? statement : null;
 }
 
 function matchEarlyRelease(site: Site): Repetition | null {
@@ -115,14 +113,6 @@ function matchEarlyRelease(site: Site): Repetition | null {
     ? { kind: 'early', site, node, again }
     : null;
 }
-
-/** The `finally` blocks that run after a statement, innermost first. */
-const listFinalizers = (statement: Node): Node[] =>
-  ancestorsOf(statement).flatMap((node) =>
-    node.type === 'TryStatement' && node.finalizer && !contains(node.finalizer, statement)
-      ? node.finalizer
-      : [],
-  );
 
 /** True if nothing runs between an early release and the one in `finally`. */
 function isNeedless(repetition: Repetition): boolean {

@@ -97,14 +97,18 @@ function listEventNames(event: Node): string[] {
   );
 }
 
+/** The `finally` blocks that run after a statement, innermost first. */
+export const listFinalizers = (statement: Node): Node[] =>
+  ancestorsOf(statement).flatMap((node) =>
+    node.type === 'TryStatement' && node.finalizer && !contains(node.finalizer, statement)
+      ? node.finalizer
+      : [],
+  );
+
 /** True if a `finally` around this release repeats it, under no condition that the release changes. */
 function isRepeatedInFinally(site: Site, releases: readonly Site[]): boolean {
-  return ancestorsOf(site.call).some((region) => {
-    const finalizer = region.type === 'TryStatement' && region.finalizer;
-    if (!finalizer || contains(finalizer, site.call)) return false;
-    const block = statementOf(site.call)?.parent ?? site.call;
-    return releases.some(
-      ({ call }) => contains(finalizer, call) && !testsFlagSetAfter(block, call, finalizer),
-    );
-  });
+  const block = statementOf(site.call)?.parent ?? site.call;
+  return listFinalizers(site.call).some((finalizer) =>
+    releases.some(({ call }) => contains(finalizer, call) && !testsFlagSetAfter(block, call, finalizer)),
+  );
 }

@@ -33,7 +33,7 @@ import { targetsOf } from '../../../../semantic/targets.js';
 import { hasType } from '../../../../semantic/types.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
+import { caveatAtStub, decline, type Caveat } from '../../../plan/draft.js';
 import { forwardToMember } from '../../tests/new-members.js';
 import { isMember } from '../../tests/stubs.js';
 import { matchImplementation, type Implementation } from './implementations.js';
@@ -210,12 +210,8 @@ function listTestImplementers(type: Node, call: CallExpression): Caveat[] {
     .filter((owner) => supertypesOf(owner).includes(type) && methodsNamed(owner, copy).length === 0)
     .flatMap(({ body }) => body.body.filter((member) => propertyName(member) === name))
     .map((member): Caveat => {
-      const edits = isMember(member) && forwardToMember(member, copy, call);
-      return {
-        change: 'widerInterface',
-        at: spanOf(member),
-        ...(edits && { testUpdate: { change: 'stubUpdated', edits } }),
-      };
+      const edits = isMember(member) ? forwardToMember(member, copy, call) : null;
+      return caveatAtStub('widerInterface', member, edits);
     });
 }
 

@@ -18,7 +18,7 @@ import {
 import { argumentFor, isSameInput, listProperties, type Input } from '../../../../semantic/inputs.js';
 import { findForwardedInput } from '../../../../semantic/optional-token.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { callersOf, findCallers } from '../../../../semantic/references.js';
+import { callersOf, findCallers, type Callers } from '../../../../semantic/references.js';
 import { testsPresence } from '../../../../semantic/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, projectOf } from '../../../../semantic/sources.js';
 import { listMixedOverrides, targetsOf } from '../../../../semantic/targets.js';
@@ -70,7 +70,8 @@ export function matchWidening(
   );
   const other = narrow.find((one) => parametersOf(one).length !== parameters.length);
   if (other) decline('declaredAgain', other);
-  const { calls, passedOn } = findCallers(fn, WITH_TESTS, { isExhaustive: true });
+  const callers = findCallers(fn, WITH_TESTS, { isExhaustive: true });
+  const { calls, passedOn } = callers;
   const values = passedOn.filter((node) => !projectOf(node).isTest(fileOf(node).path)).map(withBinding);
   const isOnlyCalled = signatures.length + overridden.length + values.length === 0;
   const options = isOnlyCalled ? matchOptions(fn, calls) : null;
@@ -90,7 +91,7 @@ export function matchWidening(
       !testsPresence(node) &&
       node.parent?.type !== 'TSTypeQuery',
   );
-  const early = isOnlyCalled && !options ? findOmittedParameter(fn, site, search) : null;
+  const early = isOnlyCalled && !options ? findOmittedParameter(fn, callers, site, search) : null;
   return {
     kind: 'widening',
     fn,
@@ -112,11 +113,10 @@ export const listRetries = (site: Site): Site[] =>
  * The position from which every caller omits the parameters. A token there shifts no argument, and needs no `undefined` before it.
  * Null if there is none, or if the helper may have an unknown caller.
  */
-function findOmittedParameter(fn: FunctionNode, site: Site, search: Search): number | null {
-  const { calls, possible } = findCallers(fn, WITH_TESTS, { isExhaustive: true });
+function findOmittedParameter(fn: FunctionNode, callers: Callers, site: Site, search: Search): number | null {
   const retries = new Set<Node>(listRetries(site).map(({ call }) => call));
   // A call of a namesake counts too, because its receiver may be this helper's object.
-  const counts = [...calls, ...possible.flatMap((node) => invocationOf(node) ?? [])]
+  const counts = [...callers.calls, ...callers.possible.flatMap((node) => invocationOf(node) ?? [])]
     .filter((call) => !retries.has(call))
     .map((call) => (hasSpreadArgument(call) ? Infinity : call.arguments.length));
   const index = Math.max(parametersOf(fn).findLastIndex((one) => !isOptional(one)) + 1, ...counts);
