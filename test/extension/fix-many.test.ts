@@ -55,6 +55,27 @@ it('fixes the workspace as one edit, and keeps its findings until that is applie
   expect(await trusted.connection.sendRequest(FixWorkspaceRequest)).toBeNull();
 });
 
+it('keeps one copy of a script that several files need', async () => {
+  const job = (name: string) => `import { redis } from './store.js';
+export async function ${name}(work) {
+  if (!(await redis.set('lock:${name}', '1', 'PX', 8000, 'NX'))) return;
+  try { await work(); } finally { await redis.del('lock:${name}'); }
+}
+`;
+  const files = {
+    'backup.js': job('backup'),
+    'store.js': "import { Redis } from 'ioredis';\nexport const redis = new Redis();\n",
+    'sweep.js': job('sweep'),
+  };
+  const names = Object.keys(files);
+  const workspace = createWorkspace(trusted, { ...files, '.nvmrc': '18' });
+  const scan = () => trusted.connection.sendRequest(ScanRequest, { uris: names.map(workspace.uriOf) });
+  await scan();
+  expect(workspace.apply(await trusted.connection.sendRequest(FixWorkspaceRequest))).toEqual(names);
+  expect(names.filter((name) => workspace.read(name).includes('KEYS[1]'))).toEqual(['store.js']);
+  expect((await scan()).findings).toBe(0);
+});
+
 it.each([
   ['trusted', trusted, true],
   ['restricted', restricted, false],
