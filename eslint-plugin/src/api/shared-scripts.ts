@@ -4,10 +4,10 @@
  */
 import { extname } from 'node:path';
 import { isClientPackage } from 'lockproof-engine/clients';
-import { exportFromCommonJs, importConstant } from '../fixes/javascript/import/move-constant.js';
 import { isDirective, specifierOf, syntaxOf } from '../fixes/javascript/import/syntax.js';
 import { followImports } from '../fixes/javascript/tests/test-files.js';
 import { asCode, prepend, removeStatement } from '../fixes/javascript/text/edits.js';
+import { exportFromCommonJs, importConstant } from '../fixes/javascript/text/move-constant.js';
 import { Names } from '../fixes/javascript/text/names.js';
 import { applyDraft, isGeneratorOutput } from '../fixes/plan/assess.js';
 import { decline, type DraftEdit } from '../fixes/plan/draft.js';

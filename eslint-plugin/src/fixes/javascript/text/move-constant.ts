@@ -4,10 +4,10 @@ import { dottedNameOf } from '../../../semantic/members.js';
 import { nodesByName, sourceOf, type SourceFile } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
-import { append, insertAfter, insertIntoList, stringLiteral } from '../text/edits.js';
-import { listBindings } from './bindings.js';
-import { appendNames } from './list.js';
-import { specifierOf } from './syntax.js';
+import { listBindings } from '../import/bindings.js';
+import { appendNames } from '../import/list.js';
+import { specifierOf } from '../import/syntax.js';
+import { append, insertAfter, insertIntoList, stringLiteral } from './edits.js';
 
 /** @param load the statement that imports or requires the module */
 export function importConstant({ path }: SourceFile, load: Node, name: string, use: Node): DraftEdit[] {
