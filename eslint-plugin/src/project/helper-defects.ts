@@ -34,8 +34,12 @@ const INSIDE_HELPERS: ReadonlySet<Sighting['defect']> = new Set([
 /** What a file finds by itself. Asking for that cannot lead back to the file that asks. */
 const withoutAdded = new WeakMap<Locks, Locks>();
 
-/** The plain command of a helper whose token is optional. `fallback-users.ts` decides whether a caller can get there. */
+/** The plain command of a helper whose token is optional. */
 export const isFallback = (site: Node): boolean => !!findFile(site) && !!findOptionalToken(site);
+
+/** `fallback-users.ts` decides whether a caller can get to a fallback. But a check in the client is reported whoever gets there. */
+const isLeftToHelper = ({ defect, site }: Pick<Sighting, 'defect' | 'site'>): boolean =>
+  defect !== 'compareInClient' && isFallback(site);
 
 export function withHelperDefects(file: OpenFile, locks: Locks): Locks {
   const program = file.facts().sourceCode.ast;
@@ -45,7 +49,7 @@ export function withHelperDefects(file: OpenFile, locks: Locks): Locks {
       INSIDE_HELPERS.has(defect) &&
       confidence === 'confirmed' &&
       !contains(program, site) &&
-      !isFallback(site),
+      !isLeftToHelper({ defect, site }),
   );
   if (foreign.length === 0) return locks;
   // The helpers are analysed on demand, because their own analysis may ask for this file's.

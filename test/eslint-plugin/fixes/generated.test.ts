@@ -47,20 +47,30 @@ test('no fix or suggestion changes behaviour or hides the race', { timeout: numR
   expect(completed.filter(Boolean).length / completed.length, `SEED=${seed}`).toBeGreaterThan(0.6);
 });
 
+const plain: Traits = {
+  layout: 'finally',
+  client: 'ioredis',
+  wrapping: 'none',
+  value: 'uuid',
+  release: 'del',
+  renewal: 'none',
+  reader: 'none',
+  isCommonJs: false,
+  isSplit: false,
+  hasRuntime: false,
+  suggestions: false,
+};
+
+test.each(['del', 'get, del', 'get, del, else'] as const)(
+  "ESLint's first step hides no race of a factory: %s",
+  async (release) => {
+    const chosen: Traits = { ...plain, layout: 'factory', wrapping: 'service', release, isSplit: true };
+    const { locks } = await fixAndRun(chosen, { singleFile: true });
+    expect(locks.map(({ verdict }) => verdict)).not.toContain('undecided');
+  },
+);
+
 describe('the oracle rejects', () => {
-  const plain: Traits = {
-    layout: 'finally',
-    client: 'ioredis',
-    wrapping: 'none',
-    value: 'uuid',
-    release: 'del',
-    renewal: 'none',
-    reader: 'none',
-    isCommonJs: false,
-    isSplit: false,
-    hasRuntime: false,
-    suggestions: false,
-  };
   /** Presents one program as the complete fix of another. */
   const judge = (before: Partial<Traits>, after: Partial<Traits>): Promise<void> =>
     checkFixes(
