@@ -37,7 +37,7 @@ const withoutAdded = new WeakMap<Locks, Locks>();
 /** The plain command of a helper whose token is optional. */
 export const isFallback = (site: Node): boolean => !!findFile(site) && !!findOptionalToken(site);
 
-/** `fallback-users.ts` decides whether a caller can get to a fallback. But a check in the client is reported whoever gets there. */
+/** True for a defect in the branch without a token, which `fallback-users.ts` judges. It does not judge a GET-then-DEL release. */
 const isLeftToHelper = ({ defect, site }: Pick<Sighting, 'defect' | 'site'>): boolean =>
   defect !== 'compareInClient' && isFallback(site);
 
