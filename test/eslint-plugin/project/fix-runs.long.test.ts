@@ -17,19 +17,24 @@ function sortScripts(text = ''): string {
   return text.replaceAll(script, () => sorted.shift() ?? '');
 }
 
+/** ESLint lints each file as soon as it has been read. With one thread for reading, that is the order of its arguments. */
+const env = { ...process.env, UV_THREADPOOL_SIZE: '1' };
+
 test.each([
-  ['steps/helper-that-retries-another', 2],
-  ['steps/attempt-in-a-file-without-a-finding', 3],
-  ['checks/check-that-cannot-be-merged-logs-the-loss', 2],
-  ['moves/json-token-is-not-passed-twice', 3],
-])('%s is repaired as its golden case expects after %i runs', async (name, runs) => {
+  ['steps/helper-that-retries-another', 2, 'the same'],
+  ['steps/helper-that-retries-another', 3, 'alternating'],
+  ['steps/attempt-in-a-file-without-a-finding', 3, 'the same'],
+  ['checks/check-that-cannot-be-merged-logs-the-loss', 2, 'the same'],
+  ['moves/json-token-is-not-passed-twice', 3, 'the same'],
+])('%s is repaired as its golden case expects after %i runs in %s order', async (name, runs, order) => {
   const path = join(import.meta.dirname, `../fixtures/fixes/${name}.txtar`);
   const { files } = readCase(readFileSync(path, 'utf8'));
   const cwd = project(LINTER, { 'package.json': manifest(true), ...files, 'eslint.config.mjs': CONFIG });
-  const statuses = Array.from(
-    { length: runs },
-    () => spawnSync(process.execPath, [...ESLINT, '--fix', '.'], { cwd }).status,
-  );
+  const sorted = Object.keys(files).sort();
+  const statuses = Array.from({ length: runs }, (_, run) => {
+    const paths = order === 'alternating' && run % 2 === 1 ? sorted.toReversed() : sorted;
+    return spawnSync(process.execPath, [...ESLINT, '--fix', ...paths], { cwd, env }).status;
+  });
   expect(statuses.at(-1)).toBe(0);
   const expected = await fixProject(files, { singleFile: true });
   expect(expected.left).toEqual([]);
