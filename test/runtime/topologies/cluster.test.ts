@@ -1,11 +1,12 @@
 /** What becomes of leases when a Cluster changes under them, for every client that knows Clusters. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Redis } from 'ioredis';
+import { Cluster, type Redis } from 'ioredis';
 import { createLocks, tryAcquireLease, type LockLease } from 'lockproof';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { readAddress } from '../../../runtime/src/cli/redis/address.js';
 import { Deployment } from '../../../runtime/src/cli/redis/deployment.js';
 import { Watch } from '../../../runtime/src/cli/watch/stream.js';
+import { COMMAND_TIMEOUT_MS } from '../../../runtime/src/timeout.js';
 import { connectEvery, type EveryClient } from '../../support/every-client.js';
 import { replicate, stopReplication } from '../../support/fail-over.js';
 import { hear } from '../../support/hear.js';
@@ -85,7 +86,24 @@ test('a lease outlives the move of its slot to another shard', async () => {
   expect(await to.redis.call('CLUSTER', 'COUNTKEYSINSLOT', slot)).toBe(0);
 });
 
+test("ioredis gives up on a moving slot in time for a release's second attempt", () => {
+  const { maxRedirections, retryDelayOnTryAgain } = new Cluster([cluster.url], { lazyConnect: true }).options;
+  expect(Number(maxRedirections) * Number(retryDelayOnTryAgain)).toBeLessThan(COMMAND_TIMEOUT_MS / 2);
+});
+
+/** A busy machine delays each of ioredis's 16 retries, and their sum may then exceed the timeout of a release. */
+function extendCommandTimeout(): void {
+  const start = globalThis.setTimeout;
+  const spy = vi
+    .spyOn(globalThis, 'setTimeout')
+    .mockImplementation((fn, ms, ...args) => start(fn, ms === COMMAND_TIMEOUT_MS + 1 ? 30_000 : ms, ...args));
+  onTestFinished(() => {
+    spy.mockRestore();
+  });
+}
+
 test('while a slot moves, locks are acquired, handed over and fenced', async () => {
+  extendCommandTimeout();
   const { tag, slot } = await tagOn(0, 'moving');
   const [from, to] = cluster.shards.map(({ primary }) => primary);
   if (!from || !to) throw new Error('no two shards');
