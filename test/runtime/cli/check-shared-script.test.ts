@@ -18,6 +18,25 @@ const lock = (name: string, client = 'redis') => `async function ${name}(work) {
 }
 `;
 
+const layeredLock = (name: string) => `import { redis } from './store.js';
+
+const attempt = (key) => redis.set(key, '1', 'PX', 8000, 'NX');
+const enter = (id) => attempt('lock:' + id);
+const drop = async (key) => {
+  await redis.del(key);
+};
+const leave = (id) => drop('lock:' + id);
+
+export async function ${name}(work) {
+  if (!(await enter('${name}'))) return;
+  try {
+    await work();
+  } finally {
+    await leave('${name}');
+  }
+}
+`;
+
 const CLIENT = "const redis = new Redis({ path: 'unused.sock', lazyConnect: true });\n";
 const HOME = `import { Redis } from 'ioredis';\n\nexport ${CLIENT}`;
 const esm = (load = '{ redis }', home = HOME): Files => ({
@@ -51,6 +70,7 @@ test.each<[string, Files]>([
   ['a named import', esm()],
   ['a default import', esm('redis', `${HOME}export default redis;\n`)],
   ['a module with a lock of its own', esm('{ redis }', `${HOME}\nexport ${lock('c')}`)],
+  ['two layers of helpers', { ...esm(), 'a.js': layeredLock('a'), 'b.js': layeredLock('b') }],
   ['a list of exports', commonJs('module.exports = { redis };')],
   ['a whole required module', commonJs('exports.redis = redis;', 'store', 'store.redis')],
   [
