@@ -11,7 +11,7 @@ import { existsSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative, resolve, sep } from 'node:path';
 import { parseArgs } from 'node:util';
-import type { Work } from '../../eslint-plugin/dist/project/work.js';
+import type { Work } from '../../eslint-plugin/dist/project/cache/work.js';
 import { groupBy } from '../../runtime/src/cli/groups.js';
 import { check, lockproofHere } from '../runtime/cli/lockproof.js';
 import { recordResults, recordWork, sumWork } from '../support/work.js';

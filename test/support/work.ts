@@ -1,5 +1,5 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import type { Work } from '../../eslint-plugin/dist/project/work.js';
+import type { Work } from '../../eslint-plugin/dist/project/cache/work.js';
 import type { Computation } from '../../eslint-plugin/dist/workspace/results.js';
 
 /** Each parse and each run of the interpreter that this thread makes during an action. */

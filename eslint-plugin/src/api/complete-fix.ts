@@ -7,7 +7,7 @@ import { CHANGES } from '../fixes/changes.js';
 import { editBetween } from '../fixes/format.js';
 import { mapRange } from '../fixes/plan/apply.js';
 import type { FileChange, Fix, Rewrite } from '../fixes/result.js';
-import type { Finding } from '../project/records.js';
+import type { Finding } from '../project/records/index.js';
 import { distinct, groupBy } from '../support/groups.js';
 import { overlaps } from '../support/spans.js';
 import type { Text } from '../support/text.js';

@@ -2,7 +2,7 @@
 import { markRead, type Read } from 'lockproof-engine/reads';
 import { findAffectedLocks } from '../fixes/affected-locks.js';
 import type { Fix, Rewrite } from '../fixes/result.js';
-import type { Finding } from '../project/records.js';
+import type { Finding } from '../project/records/index.js';
 import { Interruption } from '../workspace/errors.js';
 import { listInputs } from '../workspace/inputs.js';
 import type { CompletionOptions } from './complete-fix.js';

@@ -3,8 +3,8 @@ import { isSameLanguage } from '../fixes/repairs/previews.js';
 import { rewritesCommands } from '../fixes/repairs/table.js';
 import { RULE_PREFIX } from '../rules/prefix.js';
 import { groupBy } from '../support/groups.js';
-import { compareLocations, idOfLocation } from '../project/fragments.js';
-import type { Finding, Location, Lock } from '../project/records.js';
+import { compareLocations, idOfLocation } from '../project/verdict/fragments.js';
+import type { Finding, Location, Lock } from '../project/records/index.js';
 
 export interface Defect<Item extends Finding = Finding> {
   /** The first names the defect. */

@@ -1,7 +1,7 @@
 /** Applies fixes in memory. Each is planned and verified on the result of all earlier ones that it may depend on. */
 import { areIndependent, chainFixes } from '../fixes/index.js';
 import type { Rewrite } from '../fixes/result.js';
-import type { FileSummary, Finding } from '../project/records.js';
+import type { FileSummary, Finding } from '../project/records/index.js';
 
 /** A fix may uncover another finding. The bound ends two fixes that undo each other. */
 const MAX_FIXES_PER_FINDING = 4;

@@ -32,12 +32,12 @@ export {
   type FrontendId,
   type LanguageId,
 } from '../workspace/languages.js';
-export { listHelperCallers } from '../project/helper-callers.js';
+export { listHelperCallers } from '../project/helpers/helper-callers.js';
 export { overlaps } from '../support/spans.js';
 export { MAX_FILE_BYTES } from '../project/model.js';
 export type { HostConfig, Project, ProjectOptions, RequestOptions } from './project.js';
-export type * from '../project/records.js';
-export { isAdvisory, isAssumption } from '../project/texts.js';
+export type * from '../project/records/index.js';
+export { isAdvisory, isAssumption } from '../project/records/texts.js';
 export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from '../workspace/walk.js';
 export { pageOf };
 

@@ -2,7 +2,7 @@
 import { declineUnplanned, planFix, planFixes, type FixRequest, type PlanOptions } from '../fixes/index.js';
 import { REASONS } from '../fixes/reasons.js';
 import type { Declined, Fix } from '../fixes/result.js';
-import type { Finding } from '../project/records.js';
+import type { Finding } from '../project/records/index.js';
 import { respectDisableComments } from '../rules/disabled-code.js';
 import { groupBy } from '../support/groups.js';
 import { once } from '../support/once.js';

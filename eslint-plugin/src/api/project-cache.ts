@@ -1,6 +1,6 @@
 /** Stores a project's results between runs, and passes them between threads. The host's configuration of each file is an input too. */
 import type { ProjectModel } from '../project/model.js';
-import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/snapshot.js';
+import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.js';
 import { groupBy } from '../support/groups.js';
 import type { CacheFile } from '../workspace/cache-file.js';
 import { inputOfSettings } from '../workspace/inputs.js';

@@ -8,9 +8,9 @@ import { writeRepair, type Repair, type RepairedDefect } from '../fixes/repairs/
 import type { FileChange, Fix, Rewrite } from '../fixes/result.js';
 import { listCallerRaces, type CallerRace } from '../locks/caller-race.js';
 import type { LockRace } from '../locks/race-diagram.js';
-import { describeChange } from '../project/dependents.js';
-import { joinLock, omitHelpers } from '../project/join.js';
-import type { FileSummary, Finding, Lock } from '../project/records.js';
+import { describeChange } from '../project/cache/dependents.js';
+import { joinLock, omitHelpers } from '../project/verdict/join.js';
+import type { FileSummary, Finding, Lock } from '../project/records/index.js';
 import { resolveRule } from '../rules/presets.js';
 import { groupBy } from '../support/groups.js';
 import type { Text } from '../support/text.js';

@@ -2,7 +2,7 @@
 import { RULE_PREFIX } from '../rules/prefix.js';
 import { PRESETS, type Preset } from '../workspace/settings.js';
 import { presetRules, resolveRule, UNSELECTED } from '../rules/presets.js';
-import type { Finding } from '../project/records.js';
+import type { Finding } from '../project/records/index.js';
 import { formerRulesOf, movedFrom } from '../rules/former-rules.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import type { RuleEntries } from '../workspace/config.js';

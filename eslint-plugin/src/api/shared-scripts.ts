@@ -12,7 +12,7 @@ import { Names } from '../fixes/javascript/text/names.js';
 import { applyDraft, isGeneratorOutput } from '../fixes/plan/assess.js';
 import { decline, type DraftEdit } from '../fixes/plan/draft.js';
 import type { FileChange } from '../fixes/result.js';
-import { modelOf } from '../project/source-file.js';
+import { modelOf } from '../project/cache/source-file.js';
 import { isEsModule, memberOf } from '../semantic/members.js';
 import { isUsedOnlyByName } from '../semantic/module-uses.js';
 import { FILE } from '../semantic/reach.js';

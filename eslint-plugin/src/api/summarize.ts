@@ -29,8 +29,8 @@ import { RULE_DEFINITIONS } from '../rules/index.js';
 import { listUnreportedIds } from '../rules/unreported.js';
 import { placeOf } from '../semantic/place.js';
 import { fill, type Text } from '../support/text.js';
-import { listAcceptedCode, listAssumptions, listCallerGaps } from '../project/assumptions.js';
-import { sortSightings } from '../project/basis.js';
+import { listAcceptedCode, listAssumptions, listCallerGaps } from '../project/verdict/assumptions.js';
+import { sortSightings } from '../project/verdict/basis.js';
 import type { RuleEntries } from '../workspace/config.js';
 import { findReferences } from '../project/key-search/references.js';
 import { readDirectives, type Comment } from '../rules/directives.js';
@@ -42,18 +42,18 @@ import {
   idOfLock,
   listAnnotationGaps,
   listEngineGaps,
-} from '../project/fragments.js';
+} from '../project/verdict/fragments.js';
 import { languageOfFile } from '../workspace/languages.js';
 import { directivesIn } from '../frontends/parse/observed.js';
-import { defineQuery } from '../project/queries.js';
+import { defineQuery } from '../project/cache/queries.js';
 import { once } from '../support/once.js';
 import { lazyUntilChanged } from '../workspace/cache.js';
 import { listInputs, pathOfInput } from '../workspace/inputs.js';
 import { defineFact } from '../workspace/text-facts.js';
 import { MAX_FILE_BYTES, type ProjectModel } from '../project/model.js';
 import { LineMap } from '../frontends/parse/lines.js';
-import type { FailureReason, FileSummary, Finding, Gap, SkipReason } from '../project/records.js';
-import { createGap, OUTCOMES, UNKNOWN_SYNTAX } from '../project/texts.js';
+import type { FailureReason, FileSummary, Finding, Gap, SkipReason } from '../project/records/index.js';
+import { createGap, OUTCOMES, UNKNOWN_SYNTAX } from '../project/records/texts.js';
 import { applyFormerRules } from './rule-layers.js';
 import { wordResult, type StoredFinding, type StoredResult, type Worded } from './wording.js';
 import { codeOf } from '../frontends/parse/components.js';

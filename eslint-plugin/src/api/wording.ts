@@ -1,6 +1,6 @@
 /** A stored result keeps places, which an edit shifts. This turns them into the texts that name a line: messages, and the ids of locks. */
-import { idOfAnchor } from '../project/fragments.js';
-import type { FileSummary, Finding, Location } from '../project/records.js';
+import { idOfAnchor } from '../project/verdict/fragments.js';
+import type { FileSummary, Finding, Location } from '../project/records/index.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { RULE_PREFIX } from '../rules/prefix.js';
 import { once } from '../support/once.js';

@@ -8,7 +8,7 @@ import { realPathOf } from '../api/baseline/format.js';
 import { subtractBaseline } from '../api/baseline/subtract.js';
 import { listLocks } from '../api/summarize.js';
 import { LineMap } from '../frontends/parse/lines.js';
-import { describeLock } from '../project/fragments.js';
+import { describeLock } from '../project/verdict/fragments.js';
 import type { ProjectModel } from '../project/model.js';
 import type { Message, RuleDefinition } from '../rules/define-rule.js';
 import { formerRulesOf } from '../rules/former-rules.js';

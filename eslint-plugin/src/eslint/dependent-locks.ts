@@ -6,10 +6,10 @@ import { hasTrait, isTokenDefect } from 'lockproof-engine';
 import { nameLock } from '../api/summarize.js';
 import { directivesIn } from '../frontends/parse/observed.js';
 import type { FileLock } from '../locks/index.js';
-import { listCauses, type Cause } from '../project/causes.js';
-import { listLockImporters } from '../project/lock-importers.js';
+import { listCauses, type Cause } from '../project/verdict/causes.js';
+import { listLockImporters } from '../project/helpers/lock-importers.js';
 import type { ProjectModel } from '../project/model.js';
-import type { Location } from '../project/records.js';
+import type { Location } from '../project/records/index.js';
 import {
   hasExcludedCause,
   locateCause,

@@ -4,7 +4,7 @@
  */
 import { planFix } from '../fixes/index.js';
 import type { Rewrite } from '../fixes/result.js';
-import { listLockImporters } from '../project/lock-importers.js';
+import { listLockImporters } from '../project/helpers/lock-importers.js';
 import type { ProjectModel } from '../project/model.js';
 import { runRule, type RuleDefinition } from '../rules/define-rule.js';
 import { respectDisableComments } from '../rules/disabled-code.js';

@@ -11,7 +11,7 @@ import { attempt } from '../workspace/errors.js';
 import { isObject } from '../workspace/json.js';
 import { isScript, languageOfFile, needsFrontend } from '../workspace/languages.js';
 import { majorsFor } from '../workspace/packages.js';
-import { listLockImporters } from '../project/lock-importers.js';
+import { listLockImporters } from '../project/helpers/lock-importers.js';
 import { ProjectModel } from '../project/model.js';
 import { adaptParser, javascriptFrontend, type EslintParser } from '../frontends/parse/index.js';
 import { parseJavaScript } from '../frontends/parse/javascript.js';
@@ -26,7 +26,7 @@ import { IS_CI } from './ci-preset.js';
 import { limitHeapGrowth } from './heap.js';
 import { connectToCache, isRelevantText } from './stored-reports.js';
 import { isComponent } from '../frontends/parse/components.js';
-import { defineQuery } from '../project/queries.js';
+import { defineQuery } from '../project/cache/queries.js';
 import { askUnreported } from './running-rules.js';
 
 export interface LintedFile {

@@ -3,7 +3,7 @@ import type { Rule } from 'eslint';
 import { isTokenDefect } from 'lockproof-engine';
 import type { ProjectModel } from '../project/model.js';
 import type { OpenFile } from '../project/open-file.js';
-import { OUTCOMES } from '../project/texts.js';
+import { OUTCOMES } from '../project/records/texts.js';
 import {
   hasExcludedCause,
   locateCause,

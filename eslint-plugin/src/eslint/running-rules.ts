@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { markRead } from 'lockproof-engine/reads';
 import type { ProjectModel } from '../project/model.js';
-import { defineQuery } from '../project/queries.js';
+import { defineQuery } from '../project/cache/queries.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { listUnreportedIds } from '../rules/unreported.js';
 

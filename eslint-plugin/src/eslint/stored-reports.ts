@@ -2,7 +2,7 @@
 import { isAbsolute } from 'node:path';
 import { markRead } from 'lockproof-engine/reads';
 import type { ProjectModel } from '../project/model.js';
-import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/snapshot.js';
+import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.js';
 import { lazy } from '../support/once.js';
 import type { Node } from '../support/types.js';
 import { CacheFile, findCacheFolder } from '../workspace/cache-file.js';

@@ -4,11 +4,11 @@
  * run sees from these spare counts that the calls are recorded, and repeats the reports, of which ESLint shows only the new ones.
  * Suppressions of earlier releases have no spare counts, and go on covering every call.
  */
-import { patternOfKey } from '../project/fragments.js';
-import { describeHelperCalls, listHelperCallers } from '../project/helper-callers.js';
-import { listLockImporters } from '../project/lock-importers.js';
+import { patternOfKey } from '../project/verdict/fragments.js';
+import { describeHelperCalls, listHelperCallers } from '../project/helpers/helper-callers.js';
+import { listLockImporters } from '../project/helpers/lock-importers.js';
 import type { ProjectModel } from '../project/model.js';
-import type { HelperCall } from '../project/records.js';
+import type { HelperCall } from '../project/records/index.js';
 import type { Message } from '../rules/define-rule.js';
 import { distinct } from '../support/groups.js';
 import { overlaps } from '../support/spans.js';

@@ -1,10 +1,10 @@
 /** The verdicts that `lockproof check` gives to the locks of the linted file. */
 import { layerRules } from '../api/rule-layers.js';
 import { summarizeFile } from '../api/summarize.js';
-import { joinLock, omitHelpers } from '../project/join.js';
-import { listLockImporters } from '../project/lock-importers.js';
+import { joinLock, omitHelpers } from '../project/verdict/join.js';
+import { listLockImporters } from '../project/helpers/lock-importers.js';
 import type { ProjectModel } from '../project/model.js';
-import type { FileSummary, Lock } from '../project/records.js';
+import type { FileSummary, Lock } from '../project/records/index.js';
 import type { Verdicts } from '../rules/define-rule.js';
 import { groupBy } from '../support/groups.js';
 

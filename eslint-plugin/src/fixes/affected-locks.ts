@@ -1,5 +1,5 @@
 import { keyNamesOf } from 'lockproof-engine';
-import { idOfLock } from '../project/fragments.js';
+import { idOfLock } from '../project/verdict/fragments.js';
 import { listRacingRuns } from '../project/description/racing-runs.js';
 import type { FixRequest } from './request.js';
 

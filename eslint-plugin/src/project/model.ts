@@ -10,10 +10,10 @@ import type { Cache } from '../workspace/cache.js';
 import { flatten, inputOfSettings, positionsIn } from '../workspace/inputs.js';
 import { Results, type ResultsState } from '../workspace/results.js';
 import { defineFact } from '../workspace/text-facts.js';
-import { Edits, type EditsState } from './edits/index.js';
-import { evaluateQuery, keyOf, pathOfKey } from './queries.js';
+import { Edits, type EditsState } from './cache/edits/index.js';
+import { evaluateQuery, keyOf, pathOfKey } from './cache/queries.js';
 import { attempt, HeapError } from '../workspace/errors.js';
-import { HelperGraph, type HelpersState } from './helpers.js';
+import { HelperGraph, type HelpersState } from './helpers/graph.js';
 import { languageOfFile, type LanguageId } from '../workspace/languages.js';
 import { codeOf, isComponent } from '../frontends/parse/components.js';
 import { parseFile, type Frontend, type ParsedFile } from '../frontends/parse/index.js';
@@ -22,10 +22,10 @@ import { lazy } from '../support/once.js';
 import { LAYOUT } from '../workspace/store.js';
 import type { Workspace } from '../workspace/workspace.js';
 import type { SourceFile } from '../semantic/sources.js';
-import { createAnalysisCache, createTreeCache } from './memory.js';
-import { FileSelection } from './selection.js';
-import { createSourceFile } from './source-file.js';
-import { countParse } from './work.js';
+import { createAnalysisCache, createTreeCache } from './cache/memory.js';
+import { FileSelection } from './helpers/selection.js';
+import { createSourceFile } from './cache/source-file.js';
+import { countParse } from './cache/work.js';
 
 /** The largest file that is parsed. */
 export const MAX_FILE_BYTES = 4 * 1024 * 1024;

@@ -8,7 +8,7 @@ import { readDirectives } from './directives.js';
 import { describeKey, describeUnnamedKey } from './messages.js';
 import type { ProjectModel } from '../project/model.js';
 import type { OpenFile } from '../project/open-file.js';
-import type { FileSummary, Location, Lock } from '../project/records.js';
+import type { FileSummary, Location, Lock } from '../project/records/index.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import type { Text, TextData, Texts } from '../support/text.js';
 import type { Node, Range, SourceCode } from '../support/types.js';

@@ -1,5 +1,5 @@
 import { defineRule, strictCheck } from './define-rule.js';
-import { isKeptByCallers } from '../project/token-callers.js';
+import { isKeptByCallers } from '../project/helpers/token-callers.js';
 import { isReplyTested } from '../semantic/replies.js';
 
 export default defineRule({

@@ -1,5 +1,5 @@
-import type { Gap, Lock } from '../project/records.js';
-import { isAdvisory } from '../project/texts.js';
+import type { Gap, Lock } from '../project/records/index.js';
+import { isAdvisory } from '../project/records/texts.js';
 import type { Text } from '../support/text.js';
 import { basename } from '../workspace/files.js';
 import { defineRule, type Message } from './define-rule.js';

@@ -1,5 +1,5 @@
 /** Compares the locks that go through a helper's finding with those that its baseline entry has recorded. */
-import type { HelperCall } from '../../project/records.js';
+import type { HelperCall } from '../../project/records/index.js';
 
 export interface Caller {
   readonly file: string;

@@ -1,6 +1,6 @@
 /** Describes the findings of a run in the terms of a baseline's entries. */
-import { listHelperCallers } from '../../project/helper-callers.js';
-import type { Finding, HelperCall, Location, LockFragment } from '../../project/records.js';
+import { listHelperCallers } from '../../project/helpers/helper-callers.js';
+import type { Finding, HelperCall, Location, LockFragment } from '../../project/records/index.js';
 import { groupBy } from '../../support/groups.js';
 import { overlaps } from '../../support/spans.js';
 

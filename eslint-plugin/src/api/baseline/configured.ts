@@ -1,8 +1,8 @@
 /** Applies the baseline that `lockproof.config.json` names to one file, for the hosts that do not analyse a whole project. */
 import { relative } from 'node:path';
-import { listLockImporters } from '../../project/lock-importers.js';
+import { listLockImporters } from '../../project/helpers/lock-importers.js';
 import type { ProjectModel } from '../../project/model.js';
-import type { HelperCall } from '../../project/records.js';
+import type { HelperCall } from '../../project/records/index.js';
 import type { ProjectConfig } from '../../workspace/config.js';
 import { ConfigError } from '../../workspace/errors.js';
 import { quoteCode, type BareFinding, type Findings } from './candidates.js';

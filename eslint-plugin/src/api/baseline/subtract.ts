@@ -1,5 +1,5 @@
 /** Decides which findings a baseline leaves, and how many of its entries are repaired. */
-import type { HelperCall } from '../../project/records.js';
+import type { HelperCall } from '../../project/records/index.js';
 import { RULE_PREFIX } from '../../rules/prefix.js';
 import { groupBy } from '../../support/groups.js';
 import { overlaps } from '../../support/spans.js';

@@ -2,8 +2,8 @@
 import { hasTrait } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
-import { findFallbackUser } from '../../project/fallback-users.js';
-import { lifetimeOf } from '../../project/token-callers.js';
+import { findFallbackUser } from '../../project/helpers/fallback-users.js';
+import { lifetimeOf } from '../../project/helpers/token-callers.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
 import { lazy } from '../../support/once.js';
 import type { Node } from '../../support/types.js';

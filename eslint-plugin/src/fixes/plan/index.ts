@@ -1,5 +1,5 @@
 /** Chooses among the candidates for a finding: the first safe one, else the first unsafe one, else the best reason. */
-import { countAsPlan } from '../../project/work.js';
+import { countAsPlan } from '../../project/cache/work.js';
 import type { Span } from '../../support/types.js';
 import { fixerOf } from '../javascript/fixers.js';
 import { listAlternatives, listCandidates } from '../javascript/index.js';

@@ -8,7 +8,7 @@ import {
 } from 'lockproof-engine';
 import { recall, remember, type Remembered } from 'lockproof-engine/reads';
 import type { Locks } from '../../locks/index.js';
-import { listUserFiles } from '../../project/caller-files.js';
+import { listUserFiles } from '../../project/helpers/caller-files.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { placeOf } from '../../semantic/place.js';
 import { findFile } from '../../semantic/sources.js';

@@ -1,10 +1,10 @@
 /** An undecided lock fails no check. So a fix that leaves a gap and no finding would hide a race that may remain. */
 import { BASES, type FixJudgement } from 'lockproof-engine';
-import { listAssumptions } from '../../project/assumptions.js';
-import { isAccepted } from '../../project/basis.js';
+import { listAssumptions } from '../../project/verdict/assumptions.js';
+import { isAccepted } from '../../project/verdict/basis.js';
 import { recordOf } from '../../project/key-search/index.js';
-import type { Gap } from '../../project/records.js';
-import { isAdvisory } from '../../project/texts.js';
+import type { Gap } from '../../project/records/index.js';
+import { isAdvisory } from '../../project/records/texts.js';
 import { overlaps } from '../../support/spans.js';
 import type { FixRequest } from '../request.js';
 import type { FileChange } from '../result.js';

@@ -3,7 +3,7 @@ import { FixVerifier, type Host, type ReceiverHost } from 'lockproof-engine';
 import { ancestorsOf, childrenOf } from 'lockproof-engine/syntax';
 import { once } from '../../support/once.js';
 import type { OpenFile } from '../../project/open-file.js';
-import { countRun } from '../../project/work.js';
+import { countRun } from '../../project/cache/work.js';
 import { findFile, nodesIn } from '../../semantic/sources.js';
 import { functionOf } from '../../semantic/ast.js';
 import type { Node, Program, Range, SourceCode, Span } from '../../support/types.js';

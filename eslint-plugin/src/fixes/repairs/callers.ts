@@ -1,7 +1,7 @@
 /** The code that relies on a SET without NX always succeeding. */
 import { contains } from 'lockproof-engine/syntax';
-import { idOfLocation } from '../../project/fragments.js';
-import type { Location } from '../../project/records.js';
+import { idOfLocation } from '../../project/verdict/fragments.js';
+import type { Location } from '../../project/records/index.js';
 import { functionOf, functionsAround } from '../../semantic/ast.js';
 import type { Node } from '../../support/types.js';
 import { isOnTimer } from '../javascript/command/match/work-failure.js';

@@ -1,7 +1,7 @@
 /** The steps for a lock's own commands: what its acquires store, and how each release and renewal compares that. */
 import { commandSpec } from 'lockproof-engine/commands';
-import { idOfLocation } from '../../project/fragments.js';
-import type { Location, WrittenCommand } from '../../project/records.js';
+import { idOfLocation } from '../../project/verdict/fragments.js';
+import type { Location, WrittenCommand } from '../../project/records/index.js';
 import { findOptionalToken } from '../../semantic/optional-token.js';
 import { resolve } from '../../semantic/values.js';
 import { distinct } from '../../support/groups.js';

@@ -1,6 +1,6 @@
 /** The repairs of the code around a lock's commands: where the work stops, and where the release stands. */
 import { contains, isJump } from 'lockproof-engine/syntax';
-import type { Finding } from '../../project/records.js';
+import type { Finding } from '../../project/records/index.js';
 import { functionOf } from '../../semantic/ast.js';
 import { replyNode } from '../../semantic/commands.js';
 import { isCondition, isDropped, testsOf } from '../../semantic/reply-uses.js';

@@ -2,10 +2,10 @@
 import { joinLifetimes } from 'lockproof-engine/lifetimes';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { FileLock } from '../../locks/index.js';
-import { idOfLocation } from '../../project/fragments.js';
+import { idOfLocation } from '../../project/verdict/fragments.js';
 import type { ProjectModel } from '../../project/model.js';
-import type { Location, StoredValue, WrittenCommand } from '../../project/records.js';
-import { listWritten } from '../../project/written.js';
+import type { Location, StoredValue, WrittenCommand } from '../../project/records/index.js';
+import { listWritten } from '../../project/records/written.js';
 import { annotationFor } from '../../semantic/annotations.js';
 import { locate } from '../../semantic/sources.js';
 import { distinct, groupBy } from '../../support/groups.js';

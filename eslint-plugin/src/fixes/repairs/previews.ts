@@ -2,7 +2,7 @@
  * The steps in Go, Java and Python. Their scopes are not analysed, so they get code only for a new token whose acquire and releases
  * are in one function.
  */
-import type { CodeStyle, Location, WrittenCommand } from '../../project/records.js';
+import type { CodeStyle, Location, WrittenCommand } from '../../project/records/index.js';
 import { overlaps } from '../../support/spans.js';
 import { isScript, languageOfFile, needsFrontend, type FrontendId } from '../../workspace/languages.js';
 import { LUA_OWNER_TEST, LUA_RELEASE } from './guard.js';

@@ -10,11 +10,11 @@ import {
 } from 'lockproof-engine/clients';
 import { contains, endsWithThrow, protectedBlockOf } from 'lockproof-engine/syntax';
 import type { FileLock, TracedCommand } from '../../locks/index.js';
-import { isFallback } from '../../project/helper-defects.js';
+import { isFallback } from '../../project/verdict/helper-defects.js';
 import type { OpenFile } from '../../project/open-file.js';
-import { quoteCode } from '../../project/quoted.js';
-import type { CodeStyle, WrittenFinding } from '../../project/records.js';
-import { describeWritten } from '../../project/written.js';
+import { quoteCode } from '../../project/records/quoted.js';
+import type { CodeStyle, WrittenFinding } from '../../project/records/index.js';
+import { describeWritten } from '../../project/records/written.js';
 import { clientOf } from '../../semantic/clients.js';
 import { isDropped } from '../../semantic/reply-uses.js';
 import { findFile, importsReach, locate } from '../../semantic/sources.js';

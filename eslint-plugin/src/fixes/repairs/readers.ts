@@ -1,7 +1,7 @@
 /** The code that reads a lock's value, and so limits what a step may change. */
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { idOfLocation } from '../../project/fragments.js';
-import type { Location, Use } from '../../project/records.js';
+import { idOfLocation } from '../../project/verdict/fragments.js';
+import type { Location, Use } from '../../project/records/index.js';
 import { functionOf, rootOf } from '../../semantic/ast.js';
 import { isEmptyValue } from '../../semantic/definitions.js';
 import { textOf } from '../../semantic/sources.js';

@@ -1,6 +1,6 @@
 /** Puts a new command in the place of an old one, so that the code around it keeps working. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { idOfLocation } from '../../project/fragments.js';
+import { idOfLocation } from '../../project/verdict/fragments.js';
 import { calledOn, functionOf, isCallback, unwrap, wrapped } from '../../semantic/ast.js';
 import { replyNode } from '../../semantic/commands.js';
 import { isDropped } from '../../semantic/reply-uses.js';

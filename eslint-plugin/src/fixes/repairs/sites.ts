@@ -1,7 +1,7 @@
 /** Finds a lock's recorded commands in the syntax tree, and how another command can be sent in their place. */
 import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
-import type { CodeStyle, Location, WrittenCommand } from '../../project/records.js';
-import { findWord } from '../../project/written.js';
+import type { CodeStyle, Location, WrittenCommand } from '../../project/records/index.js';
+import { findWord } from '../../project/records/written.js';
 import {
   calledOn,
   calleeName,

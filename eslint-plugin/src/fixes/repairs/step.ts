@@ -1,6 +1,13 @@
 /** What the rows of the table of repairs are given, and what they return. */
 import type { Lifetime } from 'lockproof-engine/lifetimes';
-import type { CodeStyle, Finding, Location, Lock, LockFragment, StoredValue } from '../../project/records.js';
+import type {
+  CodeStyle,
+  Finding,
+  Location,
+  Lock,
+  LockFragment,
+  StoredValue,
+} from '../../project/records/index.js';
 import type { Text, TextData } from '../../support/text.js';
 import type { Node, Span } from '../../support/types.js';
 import { languageOfFile } from '../../workspace/languages.js';

@@ -1,7 +1,7 @@
 /** The uses in a lock's record that lie outside the commands being fixed. */
 import { callAt, contains } from '../../frontends/syntax.js';
 import type { FileLock } from '../../locks/index.js';
-import type { LockUse } from '../../project/records.js';
+import type { LockUse } from '../../project/records/index.js';
 import { overlaps } from '../../support/spans.js';
 import type { Span } from '../../support/types.js';
 import type { Source } from './dialect.js';

@@ -4,7 +4,7 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt, CALLS, contains } from '../../frontends/syntax.js';
 import type { FileLock, LockCall } from '../../locks/index.js';
 import { findGetsOfName, findTextReaders } from '../../project/key-search/mentions.js';
-import type { LockUse, Role } from '../../project/records.js';
+import type { LockUse, Role } from '../../project/records/index.js';
 import { distinct } from '../../support/groups.js';
 import { overlaps } from '../../support/spans.js';
 import type { Span } from '../../support/types.js';

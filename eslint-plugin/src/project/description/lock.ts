@@ -6,7 +6,7 @@ import { getOrInsert } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
 import type { OpenFile } from '../open-file.js';
-import { isTokenJudgedAtCallers } from '../token-callers.js';
+import { isTokenJudgedAtCallers } from '../helpers/token-callers.js';
 import type { Search } from './sites/callers.js';
 import { isPaired, type Site } from './sites/index.js';
 import { perAcquisitionClass } from './sites/own-object.js';

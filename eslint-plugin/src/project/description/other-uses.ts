@@ -17,7 +17,7 @@ import { followKey } from '../key-search/flow.js';
 import { recordOf } from '../key-search/index.js';
 import { listPatterns } from '../key-search/spellings.js';
 import type { OpenFile } from '../open-file.js';
-import type { LockUse } from '../records.js';
+import type { LockUse } from '../records/index.js';
 import { listCallsNamingOwner } from './old-owners.js';
 import type { RacingRun } from './racing-runs.js';
 import { isInApplication } from './sites/callers.js';

@@ -10,7 +10,7 @@ import { escapeRegExp } from '../../support/regexp.js';
 import { listMentions } from './mentions.js';
 import { codeOf } from '../../frontends/parse/components.js';
 import { defineFacts, findFact } from '../../workspace/text-facts.js';
-import { defineQuery } from '../queries.js';
+import { defineQuery } from '../cache/queries.js';
 
 /** The files with a string that spells the key, whole or as a list of its segments. */
 export function findLiteralFiles(

@@ -23,8 +23,8 @@ import { findPieces, stringsIn, stringsWith, withHome, type Pieces } from './pie
 import { listPatterns, listSpellings, listUnseenCallers } from './spellings.js';
 import { matchesGlob } from '../../support/regexp.js';
 import { defineFact } from '../../workspace/text-facts.js';
-import { defineQuery } from '../queries.js';
-import { modelOf } from '../source-file.js';
+import { defineQuery } from '../cache/queries.js';
+import { modelOf } from '../cache/source-file.js';
 import { detach } from '../../workspace/words.js';
 
 /** The searches in the order of their cost. A fix that an earlier one rules out does not ask for the later ones. */

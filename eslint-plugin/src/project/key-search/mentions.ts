@@ -12,8 +12,8 @@ import { detach, splitsWord } from '../../workspace/words.js';
 import { distinct, getOrInsert } from '../../support/groups.js';
 import { defineFacts, matching } from '../../workspace/text-facts.js';
 import type { ProjectModel } from '../model.js';
-import { defineQuery, defineRepositoryQuery } from '../queries.js';
-import { modelOf } from '../source-file.js';
+import { defineQuery, defineRepositoryQuery } from '../cache/queries.js';
+import { modelOf } from '../cache/source-file.js';
 
 interface Mention {
   /** The string, with a hole for each interpolation and concatenated operand. */

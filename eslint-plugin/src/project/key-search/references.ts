@@ -11,14 +11,14 @@ import { commandName, type RedisCommand } from '../../semantic/commands.js';
 import { placeOf } from '../../semantic/place.js';
 import type { CallExpression, Node, Span, Variable } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
-import { isHarmlessCall } from '../escapes.js';
-import { createUse, describeUses, patternOfKey } from '../fragments.js';
+import { isHarmlessCall } from './escapes.js';
+import { createUse, describeUses, patternOfKey } from '../verdict/fragments.js';
 import { literalPartsOf } from '../../semantic/key-patterns.js';
 import { listKeyImports } from './files.js';
 import type { ProjectModel } from '../model.js';
 import { LineMap } from '../../frontends/parse/lines.js';
-import type { Gap, Role, Use } from '../records.js';
-import { createGap } from '../texts.js';
+import type { Gap, Role, Use } from '../records/index.js';
+import { createGap } from '../records/texts.js';
 import { roleOfCommand } from '../../semantic/roles.js';
 import { targetOf } from '../../semantic/definitions.js';
 import { resultsOf } from '../../semantic/functions.js';
@@ -26,7 +26,7 @@ import { FILE, type Reach } from '../../semantic/reach.js';
 import { evaluateString, keyPatternOf } from '../../semantic/strings.js';
 import { resolve } from '../../semantic/values.js';
 import { matching } from '../../workspace/text-facts.js';
-import { defineQuery } from '../queries.js';
+import { defineQuery } from '../cache/queries.js';
 import { findBodyAround } from '../../frontends/parse/observed.js';
 
 /** By key pattern. */

@@ -4,8 +4,8 @@ import type { SourceFile } from '../../semantic/sources.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import type { Span } from '../../support/types.js';
 import type { ProjectModel } from '../model.js';
-import { defineQuery, defineRepositoryQuery } from '../queries.js';
-import { modelOf } from '../source-file.js';
+import { defineQuery, defineRepositoryQuery } from '../cache/queries.js';
+import { modelOf } from '../cache/source-file.js';
 import { pointAt } from './mentions.js';
 
 /** Tests that name or import the key or the lock's module, and expect the stored value in a SET or from a GET. */

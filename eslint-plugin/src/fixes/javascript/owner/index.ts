@@ -24,7 +24,7 @@ import { isLoopItem, keyAt } from '../../../project/description/sites/same-key.j
 import { mayConvertValue, serialisedOperandOf } from '../../../project/description/uses/generic-wrappers.js';
 import { findUses, type JavaScriptUse, type KeyUses } from '../../../project/description/uses/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
-import { lifetimeOf } from '../../../project/token-callers.js';
+import { lifetimeOf } from '../../../project/helpers/token-callers.js';
 import { rootOf } from '../../../semantic/ast.js';
 import { activationOf, asParameter } from '../../../semantic/functions.js';
 import { inputOf } from '../../../semantic/inputs.js';

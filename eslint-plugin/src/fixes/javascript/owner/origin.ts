@@ -16,7 +16,7 @@ import {
   withCallers,
   type Site,
 } from '../../../project/description/sites/index.js';
-import { isMeantToForce } from '../../../project/fallback-users.js';
+import { isMeantToForce } from '../../../project/helpers/fallback-users.js';
 import { rootOf } from '../../../semantic/ast.js';
 import { inputOf } from '../../../semantic/inputs.js';
 import { textOf } from '../../../semantic/sources.js';

@@ -20,7 +20,7 @@ import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.j
 import { asUse, type JavaScriptUse, type KeyUses } from '../../../project/description/uses/index.js';
 import { withReaderFact } from '../../../project/description/uses/readers.js';
 import { onlyShowsValue } from '../../../project/description/uses/roles.js';
-import type { LockUse } from '../../../project/records.js';
+import type { LockUse } from '../../../project/records/index.js';
 import { functionOf } from '../../../semantic/ast.js';
 import { targetOf } from '../../../semantic/definitions.js';
 import { activationOf, asParameter } from '../../../semantic/functions.js';

@@ -10,7 +10,7 @@ import type { CallStack } from '../../../semantic/strings.js';
 import { logCallAround, traceValue, type Flow } from '../../../semantic/trace.js';
 import { bindingOf, readsOf } from '../../../semantic/variables.js';
 import type { Node } from '../../../support/types.js';
-import type { LockUse, UseFact } from '../../records.js';
+import type { LockUse, UseFact } from '../../records/index.js';
 import type { JavaScriptUse } from './index.js';
 
 type ReaderFact = Extract<UseFact, 'handsValueOn' | 'logsValue' | 'readValue'>;

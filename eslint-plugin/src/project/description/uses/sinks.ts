@@ -2,7 +2,7 @@
 import type { Effect } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import type { FileLock, LockCall } from '../../../locks/index.js';
-import type { UseFact } from '../../records.js';
+import type { UseFact } from '../../records/index.js';
 import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { replyNode } from '../../../semantic/commands.js';

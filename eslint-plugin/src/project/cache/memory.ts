@@ -1,0 +1,39 @@
+/** How many syntax trees and analyses a model keeps in memory. */
+import { readHeapLimit } from '../../frontends/parse/limits.js';
+import type { SourceFile } from '../../semantic/sources.js';
+import { Cache } from '../../workspace/cache.js';
+import type { Inputs } from '../../workspace/inputs.js';
+import type { OpenFile } from '../open-file.js';
+
+/** Whether the process is ours alone, or that of a host such as ESLint. */
+type Share = 'own' | 'guest';
+
+/** In characters of source. A tree takes about 40 bytes per character. */
+const TREE_CAPACITY = 2_500_000;
+/** The scopes and facts that come with a tree, however short its file is. */
+const TREE_OVERHEAD = 2_000;
+/** In interpreter steps of the traces that are kept. */
+const ANALYSIS_CAPACITY = 700_000;
+const ANALYSIS_OVERHEAD = 500;
+/** A small heap keeps less, so that trees, traces and fix plans fill only a part of it. */
+const HEAP_BYTES = { perCharacter: 400, perStep: 3_000 };
+
+/** Only in a process of our own may a cache grow to hold what one request needs. */
+const limitOf = (capacity: number, share: Share, bytesPerUnit: number): number =>
+  Math.min(share === 'own' ? Infinity : capacity, readHeapLimit() / bytesPerUnit);
+
+export const createTreeCache = (inputs: Inputs, share: Share): Cache<SourceFile | Error> =>
+  new Cache(
+    inputs,
+    TREE_CAPACITY,
+    (file) => (file instanceof Error ? 1 : file.sourceCode.ast.range[1] + TREE_OVERHEAD),
+    limitOf(TREE_CAPACITY, share, HEAP_BYTES.perCharacter),
+  );
+
+export const createAnalysisCache = (inputs: Inputs, share: Share): Cache<OpenFile> =>
+  new Cache<OpenFile>(
+    inputs,
+    ANALYSIS_CAPACITY,
+    () => ANALYSIS_OVERHEAD,
+    limitOf(ANALYSIS_CAPACITY, share, HEAP_BYTES.perStep),
+  );

@@ -1,0 +1,84 @@
+/** Connects a parsed file to its project, which is all that the semantic layer needs. */
+import { untracked } from 'lockproof-engine/reads';
+import type { ParsedFile } from '../../frontends/parse/index.js';
+import { collectFileFacts } from '../../semantic/file.js';
+import { runSearch } from '../../semantic/searches.js';
+import { registerFile, type SourceFile, type Sources } from '../../semantic/sources.js';
+import { isScript } from '../../workspace/languages.js';
+import type { ProjectModel } from '../model.js';
+import { lazyUntilChanged } from '../../workspace/cache.js';
+import { defineQuery, defineRepositoryQuery } from './queries.js';
+
+export function createSourceFile(model: ProjectModel, parsed: ParsedFile): SourceFile {
+  const facts = lazyUntilChanged(model.workspace.inputs, () => collectFileFacts(file));
+  const file = registerFile({
+    ...parsed,
+    settings: model.settingsFor(parsed.path),
+    project: createSources(model, parsed.path),
+    facts: () => facts()(),
+  });
+  return file;
+}
+
+/** The semantic layer does not know of the model. */
+type ModelSources = Sources & { readonly model: ProjectModel };
+
+/** For the queries that start from a node. */
+export const modelOf = ({ project }: SourceFile): ProjectModel => (project as ModelSources).model;
+
+/** True if a file imports a module, or an export that leads to one of that module's lock helpers. */
+export const mayUse = defineQuery(
+  'uses',
+  ({ helpers, workspace: { index } }, path: string, module: string) => {
+    const names = new Set(helpers.exportedBy(module).map(({ name }) => name));
+    const passesOn = (each: string): boolean => helpers.exportedBy(each).some(({ name }) => names.has(name));
+    return index.mayImport(path, module) || index.importsOf(path).some(passesOn);
+  },
+);
+
+const askExport = defineQuery('may export', (model, path: string, name: string) =>
+  model.workspace.index.mayExport(path, name),
+);
+
+const askStars = defineQuery('stars', (model, path: string, name: string) =>
+  model.workspace.index.listStarsWith(path, name),
+);
+
+/** For one `export *`. Its caller does not depend on where the specifier leads, unless that module may have the name. */
+export function maySupply(model: ProjectModel, from: string, specifier: string, name: string): boolean {
+  const { index, resolver } = model.workspace;
+  const isStar = untracked(() => index.listStars(from)).includes(specifier);
+  // Any of the module's stars, a new one included, may come to supply the name.
+  if (!askStars(model, from, name).includes(specifier) && isStar) return false;
+  const module = resolver.resolve(from, specifier);
+  return module !== null && (!isScript(module) || askExport(model, module, name));
+}
+
+const askStoredSearch = defineRepositoryQuery('stored search', (model, from, id: string, ...rest: string[]) =>
+  runSearch(createSources(model, from), id, rest),
+);
+
+function createSources(model: ProjectModel, from: string): ModelSources {
+  const { workspace } = model;
+  return {
+    model,
+    parse(path) {
+      const parsed = model.parse(path);
+      return parsed instanceof Error ? null : parsed;
+    },
+    files: workspace.store,
+    textOf: workspace.store.readText,
+    resolve: (importer, specifier) => workspace.resolver.resolve(importer, specifier),
+    importsOf: (path) => workspace.index.importsOf(path),
+    maySupply: (specifier, name) => maySupply(model, from, specifier, name),
+    mayUse: (path, module) => mayUse(model, path, module),
+    filesContaining: (text, filter) => workspace.search(from, [text], filter),
+    codeContaining: (text, filter) => model.files.search(from, [text], filter),
+    answer: (id, values) => askStoredSearch(model, from, id, ...values),
+    passes: (path, filter) => workspace.index.passes(path, filter),
+    isIndexComplete: () => workspace.list(from).isComplete,
+    isTest: (path) => workspace.isTest(path),
+    isChecked: (path) => model.files.isApplicationCode(path) && model.files.mayContainLock(path),
+    generation: () => model.generation(),
+  };
+}

@@ -1,0 +1,78 @@
+/** A helper has one finding, however many locks it makes wrong. A baseline also needs those locks, or it would accept new ones. */
+import { hasTrait, isTokenDefect, localSite, type Command } from 'lockproof-engine';
+import { contains } from 'lockproof-engine/syntax';
+import type { FileLock, TracedCommand } from '../../locks/index.js';
+import { placeOf } from '../../semantic/place.js';
+import { locate } from '../../semantic/sources.js';
+import { distinct } from '../../support/groups.js';
+import type { Node } from '../../support/types.js';
+import { sparesFallback } from './fallback-users.js';
+import type { OpenFile } from '../open-file.js';
+import { overlaps } from '../../support/spans.js';
+import type { Finding, HelperCall } from '../records/index.js';
+import { distinctByStack } from '../records/written.js';
+
+type Value = Command['args'][number];
+
+/** @param patternOf the key pattern of a command */
+export function describeHelperCalls(
+  file: OpenFile,
+  lock: FileLock,
+  patternOf: (traced: TracedCommand) => string | null,
+): HelperCall[] {
+  if (lock.confidence === 'undecided') return [];
+  const wrongTokens = lock.sightings.filter(({ defect }) => isTokenDefect(defect));
+  const calls = distinctByStack(lock.commands)
+    .filter(({ effect }) => effect.kind !== 'read')
+    .flatMap((traced) => {
+      const { callStack } = traced.command;
+      const keyPattern = patternOf(traced);
+      const sites = listKeyPassers(file, traced, keyPattern);
+      return (sites.length === 0 || sparesFallback(file, traced) ? [] : sites).flatMap(
+        (site): HelperCall[] => {
+          const location = locate(site);
+          const reaches = callStack.slice(0, callStack.indexOf(site)).flatMap((call) => locate(call) ?? []);
+          const hasWrongToken = wrongTokens.some(({ keyState }) => keyState.acquire.callStack.includes(site));
+          const within = placeOf(site).names[0] ?? null;
+          return location ? [{ ...location, keyPattern, within, reaches, hasWrongToken }] : [];
+        },
+      );
+    });
+  return distinct(calls, ({ range, reaches, keyPattern }) => [range, reaches[0]?.range, keyPattern].join());
+}
+
+/** The call that leaves the file, and those of the file's own functions that are given the key. */
+function listKeyPassers(file: OpenFile, { command, effect }: TracedCommand, pattern: string | null): Node[] {
+  const { ast } = file.facts().sourceCode;
+  const givesKey = (value: Value): boolean =>
+    value.id === effect.key.id ||
+    (value.kind === 'constant' &&
+      typeof value.value === 'string' &&
+      !!value.value &&
+      !!pattern?.includes(value.value)) ||
+    (value.kind === 'template' && value.parts.some(givesKey));
+  const fieldsOf = (value: Value): Value[] =>
+    value.kind === 'object' ? [...value.properties.values()] : [value];
+  const sites = contains(ast, command.site) ? [] : [localSite(command)];
+  for (let at = command.activation; at.caller; at = at.caller) {
+    const { fn, site, args } = at;
+    const isOwn = fn && site && contains(ast, fn) && command.callStack.includes(site);
+    if (isOwn && contains(ast, site) && args.flatMap(fieldsOf).some(givesKey)) sites.push(site);
+  }
+  return sites;
+}
+
+/** The calls whose locks may get two holders through a finding. */
+export const listHelperCallers = (
+  finding: Pick<Finding, 'messageId' | 'path' | 'range'>,
+  calls: readonly HelperCall[],
+): HelperCall[] =>
+  distinct(
+    calls.filter(
+      ({ reaches, hasWrongToken }) =>
+        !hasTrait(finding.messageId, 'keepsExclusion') &&
+        (hasWrongToken || !isTokenDefect(finding.messageId)) &&
+        reaches.some((call) => overlaps(call, finding)),
+    ),
+    ({ path, range, keyPattern }) => [path, range, keyPattern].join(),
+  );

@@ -1,0 +1,42 @@
+/** Which files with a lock may take a value from a module. */
+import { memoizeByName } from 'lockproof-engine/memoize';
+import { addTo } from '../../support/groups.js';
+import { isScript } from '../../workspace/languages.js';
+import { mayContainLock, SENDS_ACQUIRE } from '../../workspace/prefilter.js';
+import { defineFact } from '../../workspace/text-facts.js';
+import type { ProjectModel } from '../model.js';
+
+const SHOWS_LOCK = defineFact('showsLock', (text: string) => mayContainLock(text));
+
+/** The files that may hold a lock and import a module, directly or through one other. Modules that only re-export do not count. */
+export function listLockImporters(model: ProjectModel, path: string): readonly string[] {
+  const { workspace } = model;
+  const { index } = workspace;
+  const repository = workspace.list(path).sources[0] ?? '';
+  const importers = model.derive('lockImporters', repository, () => {
+    const byModule = new Map<string, string[]>();
+    // Most files import the same few modules, and a barrel stands for hundreds.
+    const importsOf = memoizeByName((file) => [
+      ...new Set(index.importsOf(file).flatMap((module) => [...index.modulesBehind(module)])),
+    ]);
+    for (const file of model.derive('lockFiles', repository, () => listLockFiles(model, path))) {
+      const direct = importsOf(file);
+      for (const module of new Set([...direct, ...direct.flatMap(importsOf)]))
+        if (module !== file) addTo(byModule, module, file);
+    }
+    return byModule;
+  });
+  return importers.get(path) ?? [];
+}
+
+/** The files that show a lock themselves, and then the callers of their helpers. */
+function listLockFiles(model: ProjectModel, from: string): string[] {
+  const files = new Set(
+    [SENDS_ACQUIRE, SHOWS_LOCK].flatMap((filter) => model.files.search(from, [], filter)).filter(isScript),
+  );
+  for (const file of files)
+    for (const { name, role } of model.helpers.exportedBy(file))
+      for (const caller of role === 'acquire' ? model.files.search(from, [name]) : [])
+        if (isScript(caller) && model.files.mayContainLock(caller)) files.add(caller);
+  return [...files].filter((file) => model.files.mayContainLock(file) && model.files.isApplicationCode(file));
+}

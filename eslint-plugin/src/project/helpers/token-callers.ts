@@ -1,0 +1,100 @@
+/** A helper's own file runs it on one object for all requests. Its callers show whether requests really share one. */
+import type { BasisName } from 'lockproof-engine';
+import type { Lifetime } from 'lockproof-engine/lifetimes';
+import type { FileLock } from '../../locks/index.js';
+import { isResult } from '../../semantic/functions.js';
+import { placeOf } from '../../semantic/place.js';
+import { locate } from '../../semantic/sources.js';
+import type { Node } from '../../support/types.js';
+import { listCallerFiles } from './caller-files.js';
+import type { OpenFile } from '../open-file.js';
+
+/** The locks of another file that go through this acquire; null if that file's analysis does not reach it. */
+export function locksThrough(acquire: Node, file: OpenFile, path: string): FileLock[] | null {
+  const location = locate(acquire);
+  const isAcquire = (call: Node): boolean =>
+    call.range[0] === location?.range[0] && locate(call)?.path === location.path;
+  const reaches = ({ commands }: Pick<FileLock, 'commands'>): boolean =>
+    commands.some(({ command }) => command.callStack.some(isAcquire));
+  const analysis = file.project.isChecked(path) ? file.open(path)?.localLocks() : null;
+  return analysis && reaches(analysis) ? analysis.locks.filter(reaches) : null;
+}
+
+/** True if other files call the helper, and none of them leaves the token to its own callers in turn. */
+export function isTokenJudgedAtCallers(file: OpenFile, lock: FileLock): boolean {
+  const passesArgumentOn = ({ bases }: FileLock): boolean => bases.some(({ name }) => name === 'callerToken');
+  // A caller that was not followed leaves the lock undecided.
+  return listCallerFiles(file, lock).length > 0 && ![...locksOfCallers(file, lock)].some(passesArgumentOn);
+}
+
+/** The locks that other files take through a helper. Each file is analysed only when its turn comes. */
+function* locksOfCallers(file: OpenFile, lock: FileLock, name?: string): Generator<FileLock> {
+  if (lock.acquire)
+    for (const path of listCallerFiles(file, lock, name))
+      yield* locksThrough(lock.acquire.call, file, path) ?? [];
+}
+
+const outlivesRequest = ({ lifetime, isKept }: FileLock): boolean => lifetime !== 'section' || isKept;
+
+/** True if each file that calls the helper keeps the key beyond its request, as a hold or a leadership does. */
+export function isKeptByCallers(file: OpenFile, lock: FileLock): boolean {
+  let isKept = false;
+  for (const each of locksOfCallers(file, lock)) {
+    isKept = outlivesRequest(each);
+    if (!isKept) break;
+  }
+  return isKept;
+}
+
+/** A helper's own file can only guess how its lock is used. Its callers overrule that guess if they all disagree with it. */
+export function lifetimeOf(file: OpenFile, lock: FileLock): Lifetime {
+  let { lifetime } = lock;
+  if (lifetime === 'hold' && isReleasedByCallers(file, lock)) return 'section';
+  if (lifetime === 'section')
+    for ({ lifetime } of locksOfCallers(file, lock)) if (lifetime === 'section') break;
+  return lifetime;
+}
+
+/** True if the helper's own file at most passes its reply on, and each caller in another file releases the key in the same request. */
+function isReleasedByCallers(file: OpenFile, lock: FileLock): boolean {
+  const calls = lock.commands.flatMap(({ command: { callStack } }) => {
+    const index = callStack.findIndex((call) => call === lock.acquire?.call);
+    return index < 0 ? [] : callStack.slice(index + 1);
+  });
+  if (!lock.acquire || !calls.every(isResult)) return false;
+  // The callers of a factory's product name only its method.
+  const names = [...new Set([lock.acquire.call, ...calls].flatMap((call) => placeOf(call).names))];
+  const locks = names.flatMap((name) => [...locksOfCallers(file, lock, name)]);
+  return locks.length > 0 && !locks.some(outlivesRequest);
+}
+
+const KEEPS_TOKENS_APART: ReadonlySet<BasisName> = new Set(['noOverlap', 'singleHolder', 'twoRequests']);
+
+/** The offsets of the acquires whose token two requests may share in this file, but in none of the files that call them. */
+export function findSeparatedByCallers(file: OpenFile): Set<number> {
+  const isSeparate = (acquire: Node, path: string): boolean => {
+    const locks = locksThrough(acquire, file, path) ?? [];
+    return (
+      locks.length > 0 &&
+      locks.every(
+        ({ token, bases }) =>
+          token.lifetime !== 'shared' && bases.some(({ name }) => KEEPS_TOKENS_APART.has(name)),
+      )
+    );
+  };
+  if (!file.settings.imports) return new Set();
+  const { findingsOf, locks } = file.localLocks();
+  const shared = [
+    ...findingsOf('sharedToken', 'sharedSlot', 'lostRelease').map(({ lock }) => lock),
+    ...locks.filter(({ bases }) => bases.some(({ name }) => name === 'overlapNotFollowed')),
+  ];
+  return new Set(
+    shared.flatMap((lock) => {
+      const acquire = lock.acquire?.call;
+      const callers = listCallerFiles(file, lock);
+      return acquire && callers.length > 0 && callers.every((path) => isSeparate(acquire, path))
+        ? acquire.range[0]
+        : [];
+    }),
+  );
+}

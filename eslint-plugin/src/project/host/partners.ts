@@ -1,0 +1,110 @@
+/** Finds the files that hold the other half of a file's locks, whether or not either imports the other. */
+import type { CrossFileFacts } from 'lockproof-engine';
+import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
+import { groupCommands } from '../../locks/groups.js';
+import { listHolds, type Hold } from '../../locks/holds.js';
+import type { OpenFile } from '../open-file.js';
+import { maySendAcquire } from '../../workspace/prefilter.js';
+import { defineFacts } from '../../workspace/text-facts.js';
+import { mayImport } from '../helpers/providers.js';
+import { defineQuery } from '../cache/queries.js';
+import { attempt } from '../../workspace/errors.js';
+import { findKeyFiles, findLiteralFiles } from '../key-search/files.js';
+import { literalPartsOf } from '../../semantic/key-patterns.js';
+import type { ProjectModel } from '../model.js';
+import { pairGroups, type FileGroup } from '../../locks/pairing.js';
+import type { Partners } from '../../workspace/settings.js';
+
+const NEAR_CHARS = 1_000;
+
+export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFileFacts | null {
+  const { path, settings } = file;
+  const partners = settings.elsewhere[path] ?? (settings.imports ? findPartners(model, file) : null);
+  if (!partners) return null;
+  const taken = settings.imports ? Object.entries(partners.taken) : [];
+  const lifetimes = taken.flatMap(([pattern, taker]) =>
+    readGroups(model, taker).flatMap(({ pattern: other, acts: [first] }) =>
+      other === pattern && first?.keptAs ? [[pattern, first.keptAs] as const] : [],
+    ),
+  );
+  return {
+    taken: new Map(Object.entries(partners.taken)),
+    released: new Map(Object.entries(partners.released)),
+    lifetimes: new Map(lifetimes),
+    selfReleased: new Set(
+      taken.flatMap(([pattern]) => (isSelfReleased(model, pattern, path) ? pattern : [])),
+    ),
+  };
+}
+
+function findPartners(model: ProjectModel, file: OpenFile): Partners | null {
+  const groups = readGroups(model, file.path);
+  // The engine already pairs a command with a complete lock of the same file.
+  const complete = new Set(
+    file
+      .localLocks()
+      .locks.flatMap(({ confidence, acquire, releases, lifetime, isKept }) =>
+        confidence === 'confirmed' && acquire && releases.length > 0 && (!isKept || lifetime === 'hold')
+          ? [acquire.pattern]
+          : [],
+      ),
+  );
+  return pairGroups(groups, (pattern, group) =>
+    (complete.has(pattern) ? [] : findCandidates(model, pattern, group))
+      .filter((path) => path !== file.path && model.files.mayContainLock(path))
+      .flatMap((path) => readGroups(model, path).filter((other) => other.pattern === pattern)),
+  );
+}
+
+/** True if every holder of a key releases it itself. One that imports `from` may call its delete on a path that no run took. */
+function isSelfReleased(model: ProjectModel, pattern: string, from: string): boolean {
+  const holds = findKeyFiles(model, from, pattern)
+    .filter((path) => path !== from && model.files.mayContainLock(path))
+    .flatMap((path) =>
+      readHolds(model, path).flatMap((hold) => (hold.pattern === pattern ? { ...hold, path } : [])),
+    );
+  return (
+    holds.length > 0 &&
+    holds.every(
+      ({ path, releasedThrough }) =>
+        releasedThrough?.includes(from) === false && !mayImport(model, path, from),
+    )
+  );
+}
+
+const readHolds = defineQuery('holds', (model, path: string): Hold[] => {
+  const locks = attempt(() => model.open(path)?.localLocks());
+  return !locks || locks instanceof Error ? [] : listHolds(locks);
+});
+
+function findCandidates(model: ProjectModel, pattern: string, { file, acts, isLock }: FileGroup): string[] {
+  const isLockLike =
+    isLock ||
+    acts.some(
+      ({ words, names, compares }) =>
+        compares || hasLockWord([words, ...names].join(' ')) || names.some(isReleaseName),
+    );
+  // Most unpaired commands are cache writes and deletes, which justify only a narrow search.
+  if (isLockLike) return findKeyFiles(model, file, pattern);
+  const filter = acts[0]?.role === 'acquire' ? undefined : acquiresNear(pattern);
+  return findLiteralFiles(model, pattern, file, filter).filter(model.files.isApplicationCode);
+}
+
+/** Heuristic: a conditional write stands close to the key's literal text. */
+const acquiresNear = defineFacts(
+  'acquires near',
+  (pattern: string) => (text: string) =>
+    text
+      .split(literalPartsOf(pattern)[0] ?? pattern)
+      .some(
+        (part, index, parts) =>
+          index > 0 &&
+          maySendAcquire(`${parts[index - 1]?.slice(-NEAR_CHARS) ?? ''} ${part.slice(0, NEAR_CHARS)}`),
+      ),
+);
+
+const readGroups = defineQuery('groups', (model, path: string): FileGroup[] => {
+  const file = model.open(path);
+  const groups = attempt(() => (file ? groupCommands(file.localLocks()) : []));
+  return groups instanceof Error ? [] : groups.map((group) => ({ ...group, file: path }));
+});

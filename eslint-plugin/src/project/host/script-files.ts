@@ -1,0 +1,34 @@
+/** Gives the engine the project's `.lua` files, and the files that define custom commands. */
+import { dirname, join, relative } from 'node:path';
+import { foldersAbove } from '../../workspace/files.js';
+import type { ProjectModel } from '../model.js';
+import { matching } from '../../workspace/text-facts.js';
+
+const DEFINES_COMMAND = matching(/define(?:Command|Script)\(/);
+
+export function createScriptFiles(model: ProjectModel) {
+  const paths = new Map<string, string>();
+  return {
+    read(from: string, specifier: string): string | null {
+      // A bundler may need a suffix such as `?raw`.
+      const name = /^(.*\.lua)(?:\?\w+)?$/.exec(specifier)?.[1];
+      if (name === undefined) return null;
+      const { resolver, store } = model.workspace;
+      // A path may also start from the working directory, which is taken to be the package's folder.
+      const home = foldersAbove(from).find((folder) => store.exists(join(folder, 'package.json')));
+      const path =
+        resolver.resolve(from, name) ?? resolver.resolve(join(home ?? dirname(from), 'package.json'), name);
+      const text = path && store.readText(path);
+      if (path && text) paths.set(text, path);
+      return text;
+    },
+    pathOf: (text: string) => paths.get(text),
+    findDefiners: (from: string, command: string): string[] =>
+      model.derive('definers', `${command} ${from}`, () =>
+        model.files
+          .search(from, [command], DEFINES_COMMAND)
+          .filter(model.files.isApplicationCode)
+          .map((path) => `./${relative(dirname(from), path)}`),
+      ),
+  };
+}

@@ -1,0 +1,58 @@
+/** Finds references to a lock's key and value that no traced command explains. */
+import { argumentsOf } from 'lockproof-engine';
+import type { FileLock } from '../../locks/index.js';
+import type { OpenFile } from '../open-file.js';
+import { calleeName, stringValue, unwrap, wrapped } from '../../semantic/ast.js';
+import { bindingOf } from '../../semantic/variables.js';
+import type { Node } from '../../support/types.js';
+import { fileOf, locate } from '../../semantic/sources.js';
+import { isConcatenation } from '../../semantic/trace.js';
+import { isScript } from '../../workspace/languages.js';
+import type { Gap } from '../records/index.js';
+import { createGap } from '../records/texts.js';
+import { isNamedAsLog } from '../../semantic/logging.js';
+import { isKeptLeaseCall } from '../../semantic/runtime-calls.js';
+
+const FORMATS_TEXT = /^(?:print|format|string|stringify)(?:f|ln)?$/i;
+
+/**
+ * Heuristic: logging, errors and conversions send nothing to Redis. Fixes in JavaScript decide that by data flow instead. Those in
+ * other languages rely on these gaps, so there a name alone is not enough.
+ */
+export const isHarmlessCall = (call: Node): boolean =>
+  call.type !== 'CallExpression' ||
+  isKeptLeaseCall(call) ||
+  FORMATS_TEXT.test(calleeName(call) ?? '') ||
+  (isNamedAsLog(call) && (isScript(fileOf(call).path) || call.arguments.some(isMessage)));
+
+const isMessage = (argument: Node): boolean => isConcatenation(argument) || stringValue(argument) !== null;
+
+export function findEscapes(file: OpenFile, { acquire, commands: [first] }: FileLock): Gap[] {
+  if (!acquire || !first) return [];
+  const { key, value } = argumentsOf(first.command, acquire.call);
+  const { commandOf } = file.facts();
+  const { isTraced } = file.locks();
+  const follow = (argument: Node | null, kind: 'keyEscapes' | 'valueEscapes'): Gap[] => {
+    const node = argument && unwrap(argument);
+    const references = node?.type === 'Identifier' ? bindingOf(node)?.references : null;
+    return (references ?? []).flatMap(({ identifier }) => {
+      const call = findReceivingCall(identifier);
+      if (!call || isTraced(call) || isHarmlessCall(call)) return [];
+      // The cross-check by pattern gives such a command its role.
+      if (kind === 'keyEscapes' && acquire.pattern && commandOf.has(call)) return [];
+      const location = locate(call);
+      return location ? [createGap(kind, location, file.settings.language)] : [];
+    });
+  };
+  return [...follow(key, 'keyEscapes'), ...follow(value, 'valueEscapes')];
+}
+
+/** The call that receives a value as an argument, directly or inside an array or object literal. */
+function findReceivingCall(value: Node): Node | null {
+  const node = wrapped(value);
+  const { parent } = node;
+  if (parent?.type === 'CallExpression') return parent.callee === node ? null : parent;
+  return parent && /^(?:Property|SpreadElement|(?:Array|Object)Expression)$/.test(parent.type)
+    ? findReceivingCall(parent)
+    : null;
+}

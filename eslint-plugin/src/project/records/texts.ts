@@ -1,0 +1,140 @@
+/** Messages for file outcomes and gaps. */
+import { BASES } from 'lockproof-engine';
+import { locationOf } from '../../frontends/parse/lines.js';
+import { fill, type Text, type Texts } from '../../support/text.js';
+import type { FailureReason, Gap, Location, Obligation, SkipReason } from './index.js';
+
+export const OUTCOMES: Texts<FailureReason | SkipReason> = {
+  encoding: { en: 'The file is neither UTF-8 nor UTF-16 text', zh: '文件不是 UTF-8 或 UTF-16 文本' },
+  excluded: { en: 'Excluded by lockproof.config.json', zh: '已被 lockproof.config.json 排除' },
+  generated: { en: 'Written by a bundler, minifier or other tool', zh: '由打包、压缩等工具生成' },
+  internal: {
+    en: 'Lockproof could not analyse this file: {{detail}}',
+    zh: 'Lockproof 无法分析该文件：{{detail}}',
+  },
+  syntax: { en: 'Parsing error: {{detail}}', zh: '语法错误：{{detail}}' },
+  test: {
+    en: 'Tests are not checked unless the `tests` setting is on',
+    zh: '测试文件默认不检查，除非开启 `tests` 设置',
+  },
+  tooLarge: { en: 'The file exceeds the limit of {{detail}} MB', zh: '文件超过 {{detail}} MB 的上限' },
+  unreadable: { en: 'The file cannot be read: {{detail}}', zh: '无法读取文件：{{detail}}' },
+  unsupported: { en: 'Not a supported language', zh: '不支持该语言' },
+};
+
+export const UNKNOWN_SYNTAX: Text = {
+  en: "The file's locks were not checked: this line is invalid, or its syntax is unknown to Lockproof",
+  zh: '没有检查该文件中的锁：这一行有语法错误，或者用了 Lockproof 不认识的语法',
+};
+
+const GAPS = {
+  annotationUnused: {
+    en: 'This comment declares a lock, but no acquire was recognised here. If the call is a lock helper, add it to the `wrappers` setting',
+    zh: '注释声明这里是锁，但没有识别到加锁操作。如果调用的是加锁函数，请把它加入 `wrappers` 配置',
+  },
+  budgetExhausted: {
+    en: 'The analysis of this lock reached its step limit',
+    zh: '对这把锁的分析达到了步数上限',
+  },
+  commandNotChecked: {
+    en: 'This command changes the key, but was not checked as part of the lock',
+    zh: '这条命令会修改该键，但未作为锁的一部分接受检查',
+  },
+  commandNotReached: {
+    en: 'No analysed path reaches this command on the key',
+    zh: '分析过的路径都没有执行到这条操作该键的命令',
+  },
+  defectNotReported: {
+    en: 'A run shows a defect here, but it is not reported, because this code is excluded from the check or its name suggests that it is deliberate',
+    zh: '运行表明这里有问题，但这段代码被排除在检查之外，或者从名称看是有意为之',
+  },
+  helperNotRead: {
+    en: 'The analysis could not follow this call into the lock helper',
+    zh: '分析未能进入这里调用的锁函数',
+  },
+  indexIncomplete: {
+    en: 'Not every file could be searched for the key: the repository has more than 50,000 source files, or a folder that cannot be read',
+    zh: '未能在所有文件中查找该键：仓库的源文件超过 50,000 个，或有目录无法读取',
+  },
+  keyEscapes: { en: 'The key is passed to code that was not analysed', zh: '键被传给了未经分析的代码' },
+  keyMentioned: {
+    en: 'This file contains the key, but could not be analysed',
+    zh: '该文件包含这个键，但无法分析',
+  },
+  notShown: { en: '{{detail}}', zh: '{{detail}}' },
+  scriptNotRead: {
+    en: 'The text of this Lua script is not known here, so it was not checked',
+    zh: '无法确定这段 Lua 脚本的内容，因此未作检查',
+  },
+  unconfirmed: {
+    en: '`{{detail}}` may apply here; only `strict` reports it',
+    zh: '这里可能违反了 `{{detail}}`；只有 `strict` 会报告它',
+  },
+  unreachedAcquire: { en: 'No analysed path reaches this acquire', zh: '分析过的路径都没有执行到这次加锁' },
+  unresolvedImport: {
+    en: 'The import `{{detail}}` could not be resolved or parsed',
+    zh: '无法解析导入 `{{detail}}`',
+  },
+  unresolvedReceiver: {
+    en: 'This may be a lock helper of the project, but the call could not be resolved',
+    zh: '这可能是项目中的加锁函数，但无法确定这次调用的目标',
+  },
+  valueEscapes: {
+    en: 'The stored value is passed to code that was not analysed',
+    zh: '锁的值被传给了未经分析的代码',
+  },
+} satisfies Texts<string>;
+
+/** The gaps that are about reaching the acquire. */
+const BEFORE_ACQUIRE: ReadonlySet<string> = new Set<keyof typeof GAPS>([
+  'unconfirmed',
+  'unreachedAcquire',
+  'unresolvedReceiver',
+]);
+
+/** Code that was not read leaves open all that it would have to do. Any other gap is a command that may change the next holder's key. */
+export function obligationsOfGap(kind: string): readonly Obligation[] {
+  if (kind === 'helperNotRead') return BASES.acceptedHelper.obligations;
+  if (kind === 'scriptNotRead') return BASES.acceptedScript.obligations;
+  return [BEFORE_ACQUIRE.has(kind) ? 'excludes' : 'sparesSuccessor'];
+}
+
+const COMPARE_OWNER: Text = {
+  en: "If that command releases or renews the lock, send it through the lock's own function that compares the token",
+  zh: '如果那条命令是在释放锁或续期，请让它改用这把锁自己的、会比较令牌的函数',
+};
+
+/** What settles a gap, where the remedy of its obligation would not. */
+export const GAP_REMEDIES: Readonly<Record<string, Text>> = {
+  budgetExhausted: {
+    en: 'Move the work into a function of its own, so that less code stands between the acquire and the release',
+    zh: '请把业务代码移到单独的函数里，让加锁和释放之间的代码少一些',
+  },
+  commandNotChecked: COMPARE_OWNER,
+  commandNotReached: COMPARE_OWNER,
+  defectNotReported: COMPARE_OWNER,
+  helperNotRead: {
+    en: 'Import the helper from a file of the project, or name it in the `wrappers` setting',
+    zh: '请从项目内的文件导入该函数，或在 `wrappers` 设置中列出它',
+  },
+  scriptNotRead: {
+    en: 'Keep the text of the script in a constant, or in a `.lua` file of the project',
+    zh: '请把脚本内容放在常量中，或放在项目内的 `.lua` 文件中',
+  },
+  unresolvedImport: {
+    en: 'Make that import resolve, by its path or by `paths` in tsconfig.json',
+    zh: '请让该导入可以解析：改正它的路径，或在 tsconfig.json 中配置 `paths`',
+  },
+} satisfies Partial<Texts<keyof typeof GAPS>>;
+
+export function createGap(kind: keyof typeof GAPS, place: Location, language: keyof Text, detail = ''): Gap {
+  return { ...locationOf(place), kind, message: fill(GAPS[kind][language], { detail }) };
+}
+
+/** Gaps that limit what a fix may assume. The lock's own commands were still checked. */
+export const isAdvisory = (kind: string): boolean =>
+  /^(?:indexIncomplete|keyEscapes|valueEscapes)$/.test(kind);
+
+/** Gaps that `// lockproof: lock` closes. */
+export const isAssumption = (kind: string): boolean =>
+  /Not(?:Read|Followed)$|^(?:notShown|releaseFailed|releaseSkipped)$/.test(kind);

@@ -1,0 +1,108 @@
+/** Records where a lock's commands and their operands are written, so that a repair can find them without a run. */
+import {
+  argumentsOf,
+  blameSite,
+  comparesToken,
+  roleOf,
+  tokenOf,
+  type Command,
+  type KeyState,
+} from 'lockproof-engine';
+import type { TracedCommand } from '../../locks/index.js';
+import { calledOn, calleeName, functionOf, stringValue } from '../../semantic/ast.js';
+import { commandName } from '../../semantic/commands.js';
+import { placeOf } from '../../semantic/place.js';
+import { findFile, locate } from '../../semantic/sources.js';
+import { distinct } from '../../support/groups.js';
+import type { CallExpression, Node } from '../../support/types.js';
+import { quoteCommand, quoteStored } from './quoted.js';
+import type { Location, StoredValue, WrittenCommand } from './index.js';
+
+const locateIfKnown = (node: Node | null | undefined): Location | null => (node ? locate(node) : null);
+
+/** Many traces repeat a command; the first one with each call stack describes it. */
+export const distinctByStack = (commands: readonly TracedCommand[]): TracedCommand[] =>
+  distinct(commands, ({ command }) => command.callStack.map(({ range }) => range[1]).join());
+
+/** The acquires, renewals and releases among some commands, each once. */
+export const listWritten = (commands: readonly TracedCommand[]): WrittenCommand[] =>
+  distinctByStack(commands).flatMap((traced) => describeWritten(traced) ?? []);
+
+export function describeWritten({ command, effect }: TracedCommand): WrittenCommand | null {
+  const { site } = command;
+  const [role, location] = [roleOf(command, effect), locate(site)];
+  const changesKey = role === 'acquire' || role === 'overwrite' || role === 'release' || role === 'renew';
+  if (!changesKey || !location || site.type !== 'CallExpression') return null;
+  const held = effect.keyState?.acquire === command ? effect.keyState : null;
+  // The EXPIRE that completes an acquire is part of that.
+  if (role === 'acquire' && !held && effect.kind === 'extend') return null;
+  const blamed = blameSite(command, effect.key);
+  const word = blamed.type === 'CallExpression' ? findWord(blamed, command.name) : undefined;
+  const call = word ? (blamed as CallExpression) : site;
+  const { key, value } = argumentsOf(command, call);
+  // A lock library's object is no client, and it may lock a list of keys at once.
+  const isOfLibrary = command.library !== null;
+  const client = isOfLibrary ? null : calledOn(call);
+  const keys = isOfLibrary && key?.parent?.type === 'ArrayExpression' ? key.parent : key;
+  const wrapperCall = blamed === call ? null : locate(blamed);
+  const expiry = held?.expiry === command ? null : held?.expiry;
+  const expiryCall = expiry && blameSite(expiry, effect.key);
+  return {
+    ...(locate(call) ?? location),
+    ...quoteCommand(command, expiry ?? command, { call, blamed, word, client, key: keys }),
+    role: role === 'overwrite' ? 'renew' : role,
+    name: isOfLibrary ? null : nameOf(command, site),
+    wrapperCall: wrapperCall && { ...wrapperCall, within: placeOf(blamed).names[0] ?? null },
+    operands: {
+      scope: locateIfKnown(functionOf(call)),
+      client: locateIfKnown(client),
+      key: locateIfKnown(keys),
+      value: locateIfKnown(value),
+      passed: locateIfKnown(argumentsOf(command, blamed).value),
+      ttl: locateTtl(expiry ?? command, expiryCall ?? call),
+    },
+    expiry: locateIfKnown(expiryCall),
+    stored: held && describeStored(held, blamed),
+    isCompared: comparesToken(command),
+    isScript: effect.range !== null,
+  };
+}
+
+/** The model takes a lock in a hash's field for a key of its own, but no SET or script on that key can stand in for its commands. */
+function nameOf({ name }: Command, site: CallExpression): string {
+  const method = commandName(calleeName(site) ?? '');
+  return method === `h${name}` ? method : name;
+}
+
+/** The command's name in `send('DEL', key)` and `sendCommand(['DEL', key])`. */
+export const findWord = (call: CallExpression, name: string | null): Node | undefined =>
+  findFile(call)?.traits.language
+    ? undefined
+    : call.arguments
+        .flatMap((argument) =>
+          argument.type === 'ArrayExpression' ? (argument.elements[0] ?? []) : argument,
+        )
+        .find((argument) => stringValue(argument)?.toLowerCase() === name);
+
+function locateTtl(command: Command, call: Node): WrittenCommand['operands']['ttl'] {
+  const unit = command.effects.find((effect) => effect.ttl)?.ttl?.unit;
+  const place = locateIfKnown(argumentsOf(command, call).ttl);
+  return place && (unit === 'EX' || unit === 'PX') ? { ...place, unit: unit === 'EX' ? 's' : 'ms' } : null;
+}
+
+/** Heuristic, best first: the names of a record's field that says who owns the lock. */
+const OWNER_FIELDS = [/token/i, /lock_?id|owner|holder/i, /id$/i];
+
+function describeStored(keyState: KeyState, call: Node): StoredValue {
+  const { followsFromKey, isUnique, isOwn } = tokenOf(keyState);
+  const { value } = keyState;
+  const record = value.kind === 'unknown' && value.name === 'JSON.stringify' ? value.from[0] : value;
+  const fields = record?.kind === 'object' ? [...record.properties.keys()] : null;
+  const [ownerField = null] = OWNER_FIELDS.flatMap((name) => fields?.find((field) => name.test(field)) ?? []);
+  const shape = { isRecord: !!fields, ownerField };
+  return {
+    kind: followsFromKey ? 'constant' : isUnique ? 'random' : isOwn ? 'given' : 'id',
+    ...shape,
+    ...quoteStored(keyState.acquire, call, shape),
+  };
+}

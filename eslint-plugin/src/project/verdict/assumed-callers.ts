@@ -1,0 +1,225 @@
+/** An assumption about callers or releases needs a project that has none. One that exists, and that no run has followed, is a gap. */
+import { BASES, callStack, isStartedSideBySide, registersExitHook, type BasisName } from 'lockproof-engine';
+import { ID_FUNCTIONS } from 'lockproof-engine/generators';
+import {
+  ancestorsOf,
+  boundNames,
+  contains,
+  functionName,
+  isFunction,
+  propertyName,
+} from 'lockproof-engine/syntax';
+import { isReleaseName } from 'lockproof-engine/vocabulary';
+import type { FileLock } from '../../locks/index.js';
+import { calleeName, parentOf } from '../../semantic/ast.js';
+import { qualifiedNameOf } from '../../semantic/built-ins.js';
+import { targetOf } from '../../semantic/definitions.js';
+import { callsByName } from '../../semantic/file.js';
+import { isOptional, isResult, parametersOf } from '../../semantic/functions.js';
+import { fileOf, locate, nodesByName, nodesIn } from '../../semantic/sources.js';
+import { mayRunNamesake } from '../../semantic/targets.js';
+import { bindingOf, readsOf } from '../../semantic/variables.js';
+import { lazy } from '../../support/once.js';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
+import { basename } from '../../workspace/files.js';
+import { listCallerFiles, listUserFiles } from '../helpers/caller-files.js';
+import { isHarmlessCall } from '../key-search/escapes.js';
+import { listFunctionReferences } from '../helpers/function-references.js';
+import { readTraced } from '../key-search/references.js';
+import type { OpenFile } from '../open-file.js';
+import type { Gap } from '../records/index.js';
+import { modelOf } from '../cache/source-file.js';
+import { locksThrough } from '../helpers/token-callers.js';
+
+/** Finds the code, or the path of the file, that speaks against an assumption. */
+type Search = (file: OpenFile, lock: FileLock) => Node | string | undefined;
+
+const SEARCHES: readonly (readonly [assumed: readonly BasisName[], search: Search, gap: BasisName])[] = [
+  [['callerReleases'], findUnfollowedHolder, 'holderNotFollowed'],
+  [['callerReleases'], findReleaseAtExit, 'releasedAtExit'],
+  [['leftToExpire'], findUseOfHandle, 'handleNotFollowed'],
+  [['callerToken', 'objectPerRequest'], findUnfollowedFile, 'callerNotFollowed'],
+  [['releaseOnly'], findCallWithoutToken, 'releaseNotFollowed'],
+  [['singleHolder'], findPool, 'overlapNotFollowed'],
+  [['calledOnce'], findUnawaitedUse, 'overlapNotFollowed'],
+];
+
+export const listContradictions = (file: OpenFile, lock: FileLock): Gap[] =>
+  SEARCHES.flatMap(([assumed, search, kind]) => {
+    const basis = lock.bases.find(({ name }) => assumed.includes(name));
+    const found = basis && search(file, lock);
+    const location = found && locate(lock.acquire?.call ?? basis.site);
+    if (!location) return [];
+    const path = typeof found === 'string' ? found : (locate(found)?.path ?? file.path);
+    return { ...location, kind, message: `${BASES[kind][file.settings.language]} (${basename(path)})` };
+  });
+
+/** A helper may leave its token to its callers, as long as the analysis of each caller's file reaches the helper's acquire. */
+function findUnfollowedFile(file: OpenFile, lock: FileLock): string | undefined {
+  const acquire = lock.acquire?.call;
+  if (!acquire) return undefined;
+  // A method that is given the token depends on its own callers, and not on those of the factory that returns it.
+  const token = lock.commands[0]?.effect.keyState?.value;
+  const receiver = ancestorsOf(acquire)
+    .filter(isFunction)
+    .findLast(({ params }) => token?.kind === 'unknown' && params.flatMap(boundNames).includes(token.name));
+  const name = (receiver && functionName(receiver)) ?? undefined;
+  return listCallerFiles(file, lock, name).find((path) => !locksThrough(acquire, file, path));
+}
+
+/** A worker's loop is assumed to run once in a process. Another file may start it several times. */
+function findPool(file: OpenFile, lock: FileLock): string | undefined {
+  const { acquire } = lock;
+  const loop = acquire && !acquire.pattern?.includes('*') && ancestorsOf(acquire.call).findLast(isFunction);
+  if (!loop) return undefined;
+  return listCallerFiles(file, lock).find((path) => {
+    const program = file.project.parse(path)?.sourceCode.ast;
+    return program && isStartedSideBySide(loop, program);
+  });
+}
+
+/** A use of a function that returns with the lock held, and leaves the work to its caller. */
+function findUnfollowedHolder(file: OpenFile, lock: FileLock): Node | undefined {
+  if (lock.lifetime !== 'section' || lock.isKept) return undefined;
+  const helpers = file.locks().analysis.bases.flatMap((basis) => {
+    const isOpen = basis.name === 'callerReleases' && lock.bases.includes(basis);
+    return (isOpen ? callStack(basis.keyState.acquire).findLast(({ fn }) => fn)?.fn : null) ?? [];
+  });
+  const open = new Set(helpers);
+  for (const helper of open)
+    for (const use of listUnfollowedUses(file, helper)) {
+      if (isRetryOf(helper, use)) continue;
+      const caller = ancestorsOf(use).find(isFunction);
+      // A function that only passes the reply on leaves the lock to its own callers.
+      if (caller && isResult(use)) open.add(caller);
+      else if (!caller || !acquiresInRun(caller, file)) return use;
+    }
+  return undefined;
+}
+
+/** True for a call in the helper itself, or in a function that it calls. Only a refused request makes it. */
+function isRetryOf(helper: FunctionNode, use: Node): boolean {
+  const around = ancestorsOf(use).filter(isFunction);
+  const callsBack = (node: Node): boolean =>
+    node.type === 'CallExpression' &&
+    around.some((fn) => functionName(fn) === calleeName(node) && targetOf(node.callee) === fn);
+  return around.includes(helper) || nodesIn(helper).some(callsBack);
+}
+
+/** True if a run has taken a lock in this function. A call that it has not made is then a further attempt. */
+const acquiresInRun = (fn: Node, file: OpenFile): boolean =>
+  (file.open(fileOf(fn).path)?.locks().locks ?? [])
+    .flatMap(({ commands }) => commands)
+    .some(
+      ({ command, effect }) =>
+        effect.kind === 'acquire' && command.callStack.some((call) => contains(fn, call)),
+    );
+
+/** A request that has done its work cannot leave the release to code that runs only when the process ends. */
+function findReleaseAtExit(file: OpenFile, { isKept, releases, elsewhere }: FileLock): Node | undefined {
+  const isOnlyAtExit = (node: Node, seen: readonly Node[] = []): boolean => {
+    if (ancestorsOf(node).some(registersExitHook)) return true;
+    const fn = ancestorsOf(node).findLast(isFunction);
+    if (!fn || seen.includes(fn)) return false;
+    const references = listFunctionReferences(fn) ?? [];
+    return references.length > 0 && references.every((each) => isOnlyAtExit(each, [...seen, fn]));
+  };
+  const mayBe = isKept && elsewhere === null && file.facts().calls.some(registersExitHook);
+  return mayBe && releases.every(({ call }) => isOnlyAtExit(call)) ? releases[0]?.call : undefined;
+}
+
+/** A library's lock is not meant to expire if the code releases its handle, or gives that to a function of the project. */
+function findUseOfHandle(
+  file: OpenFile,
+  { acquire, releases, commands: [first] }: FileLock,
+): Node | undefined {
+  if (!acquire || releases.length > 0 || !first?.command.library || file.language) return undefined;
+  const user = ancestorsOf(acquire.call).find(
+    (node) => node.type === 'VariableDeclarator' || node.type === 'AssignmentExpression',
+  );
+  const handle = user && bindingOf('id' in user ? user.id : user.left);
+  return (handle ? readsOf(handle) : []).find((read) => {
+    const parent = parentOf(read);
+    if (parent?.type === 'MemberExpression') return isReleaseName(propertyName(parent));
+    return (
+      parent?.type === 'CallExpression' &&
+      !file.locks().isTraced(parent) &&
+      !isHarmlessCall(parent) &&
+      !!targetOf(parent.callee)
+    );
+  });
+}
+
+/** A call of a release that omits an argument, or makes a new token, cannot pass the token of an acquire. */
+function findCallWithoutToken(
+  file: OpenFile,
+  { releases: [release], elsewhere }: FileLock,
+): Node | undefined {
+  const helper = release && elsewhere === null && ancestorsOf(release.call).find(isFunction);
+  if (!helper) return undefined;
+  const sent = nodesIn(release.call).flatMap((node) => (node.type === 'Identifier' ? node.name : []));
+  const isNewId = (node: Node): boolean =>
+    node.type === 'CallExpression' && ID_FUNCTIONS.has(qualifiedNameOf(node.callee) ?? '');
+  const lacksToken = ({ arguments: given }: CallExpression): boolean =>
+    parametersOf(helper).some((parameter, index) => {
+      const argument = given[index] ?? given.find(({ type }) => type === 'SpreadElement');
+      const isSent = parameter.type === 'Identifier' && sent.includes(parameter.name);
+      return isSent && (argument ? isNewId(argument) : !isOptional(parameter));
+    });
+  return listUnfollowedUses(file, helper, (use) => use.type === 'CallExpression' && lacksToken(use))[0];
+}
+
+/** A function of the project that is given the callback has to wait for each call of it, or two may overlap. */
+function findUnawaitedUse(_: OpenFile, { bases }: FileLock): Node | undefined {
+  const call = bases.find(({ name }) => name === 'calledOnce')?.site;
+  const runner = call?.type === 'CallExpression' && targetOf(call.callee);
+  const parameter = runner && parametersOf(runner)[call.arguments.findIndex(isFunction)];
+  const callback = parameter && bindingOf(parameter);
+  return (callback ? readsOf(callback) : []).find(
+    ({ parent }) => parent?.type === 'CallExpression' && !WAITS.has(parentOf(parent)?.type),
+  );
+}
+
+const WAITS = new Set<string | undefined>(['AwaitExpression', 'ReturnStatement']);
+
+/**
+ * The calls of a function through which no run has sent a command, and the places that pass it on in a file without any command.
+ * @param isWanted is asked first, so that a file without such a use needs no analysis
+ */
+function listUnfollowedUses(
+  file: OpenFile,
+  helper: FunctionNode,
+  isWanted: (use: Node) => boolean = () => true,
+): Node[] {
+  const name = functionName(helper);
+  if (!name || file.language) return [];
+  const model = modelOf(file);
+  const others = listUserFiles(fileOf(helper), helper, [name]).filter(model.files.isApplicationCode);
+  return [fileOf(helper).path, ...others].flatMap((path): Node[] => {
+    const program = file.project.parse(path)?.sourceCode.ast;
+    if (!program) return [];
+    const traced = lazy(() => new Set(readTraced(model, path).calls.map(({ range }) => range.join())));
+    const calls = (callsByName(program).get(name) ?? []).filter(
+      (call) => isWanted(call) && !traced().has(call.range.join()) && mayRunNamesake(call, helper),
+    );
+    const listed = (nodesByName(program).get(name) ?? []).filter(
+      (node) =>
+        node.type === 'Identifier' &&
+        isWanted(node) &&
+        isPassedOn(node) &&
+        traced().size === 0 &&
+        !model.helpers.hasHelper(path, name) &&
+        targetOf(node) === helper,
+    );
+    return [...calls, ...listed];
+  });
+}
+
+/** True for an item of a list or of a module's table, and for an argument of a function of the project. */
+function isPassedOn(node: Node): boolean {
+  const { parent } = node;
+  if (parent?.type === 'CallExpression') return parent.callee !== node && !!targetOf(parent.callee);
+  if (parent?.parent?.type === 'ObjectExpression')
+    return parentOf(parent.parent)?.type === 'VariableDeclarator' && !ancestorsOf(node).some(isFunction);
+  return parent?.type === 'ArrayExpression';
+}

@@ -1,0 +1,122 @@
+/** What a lock's verdict rests on, as plain data. */
+import { BASES, obligationRefutedBy, type BasisName, type Sighting } from 'lockproof-engine';
+import { contains } from 'lockproof-engine/syntax';
+import { locationOf } from '../../frontends/parse/lines.js';
+import { distinct } from '../../support/groups.js';
+import type { FileLock } from '../../locks/index.js';
+import { hasUnsureOptions } from '../../locks/unsure-options.js';
+import type { Text } from '../../support/text.js';
+import { findAnnotation } from '../../semantic/annotations.js';
+import { locate } from '../../semantic/sources.js';
+import { isFallback } from './helper-defects.js';
+import type { OpenFile } from '../open-file.js';
+import type { Basis, Gap, Location, LockFragment, Refutation, Use } from '../records/index.js';
+
+/** `// lockproof: lock` on the acquire accepts what could not be followed, which then counts as an assumption. */
+export const isAccepted = ({ acquire }: FileLock): boolean =>
+  !!acquire && findAnnotation(acquire.call) === 'lock';
+
+const isGap = (lock: FileLock, name: BasisName): boolean => BASES[name].kind === 'gap' && !isAccepted(lock);
+
+export function createBasis(name: BasisName, place: Location, language: keyof Text): Basis {
+  const { kind, [language]: message } = BASES[name];
+  return { ...locationOf(place), kind: name, isAssumption: kind !== 'run', message };
+}
+
+/** A helper that runs as an entry assumes these of its callers. The run of a caller shows the same obligations. */
+const STAND_INS: Readonly<Partial<Record<BasisName, BasisName>>> = {
+  callerReleases: 'exitsReleased',
+  callerStops: 'refusalStops',
+  leftToExpire: 'released',
+};
+
+/** The engine's bases, and the gaps that follow from the client's definitions or from the lock's evidence. */
+function basesOf({ acquire, bases, commands, confidence, evidence }: FileLock): FileLock['bases'] {
+  if (!acquire) return bases;
+  const gaps: BasisName[] = [];
+  if (commands.some(({ command, effect }) => effect.kind === 'acquire' && hasUnsureOptions(command)))
+    gaps.push('optionsUnsure');
+  // Such a key has no release, and is taken for a lock only because it fails open. That must not earn it a pass.
+  if (confidence === 'likely' && evidence[0]?.name === 'excludesCompetitor') gaps.push('failureIgnored');
+  return [...bases, ...gaps.map((name) => ({ name, site: acquire.call }))];
+}
+
+export const describeBases = (lock: FileLock, language: keyof Text): Basis[] =>
+  basesOf(lock).flatMap(({ name, site }) => {
+    const isShown = lock.bases.some((other) => other.name === STAND_INS[name]);
+    const location = !isGap(lock, name) && !isShown && locate(site);
+    return location ? createBasis(name, location, language) : [];
+  });
+
+/** The defects that the lock's runs show. Those of a fallback which no caller reaches rest on the callers instead. */
+export function sortSightings(file: OpenFile, lock: FileLock): Pick<LockFragment, 'basis' | 'refutations'> {
+  const { ast } = file.facts().sourceCode;
+  const { analysis, findingsOf } = file.locks();
+  const basis: Basis[] = [];
+  const refutations: Refutation[] = [];
+  for (const sighting of distinct(lock.sightings, ({ defect, site }) => `${defect} ${site.range[0]}`)) {
+    const { defect, site, confidence } = sighting;
+    const isSame = (other: Sighting): boolean => other.defect === defect && other.site === site;
+    const location = confidence === 'confirmed' && obligationRefutedBy(defect) && locate(site);
+    if (!location || (!file.language && !contains(ast, site) && isFallback(site))) continue;
+    if (!contains(ast, site) || findingsOf(defect).some(({ finding }) => isSame(finding)))
+      refutations.push({ ...location, defect, isRuleOff: !!file.host().isUnreported?.(defect) });
+    else if (analysis.findings.some(isSame))
+      basis.push(createBasis('callerToken', location, file.settings.language));
+  }
+  return { basis, refutations };
+}
+
+export const listUnfollowed = (lock: FileLock, language: keyof Text): Gap[] =>
+  basesOf(lock).flatMap(({ name, site }) => {
+    const location = isGap(lock, name) && locate(site);
+    return location ? { ...location, kind: name, message: BASES[name][language] } : [];
+  });
+
+/** A delete that is taken for a forced release is checked by no rule, in whichever file it stands. */
+export const listForcedBases = (uses: readonly Use[], language: keyof Text): Basis[] =>
+  uses.filter(({ role }) => role === 'forceRelease').map((use) => createBasis('forcedChange', use, language));
+
+/** A helper's assumptions about its callers. A caller that was analysed has its own basis instead. */
+const ABOUT_CALLERS: ReadonlySet<string> = new Set([
+  ...Object.keys(STAND_INS),
+  'callerToken',
+  'notReleased',
+  'objectPerRequest',
+  'singleHolder',
+  'tokenNotShared',
+]);
+
+/** One file may assume these. They are false if any file releases the lock. */
+const WITHOUT_RELEASE: ReadonlySet<string> = new Set<BasisName>(['leftToExpire', 'notReleased']);
+
+/** What a file assumes of the rest of a hold or a leadership, and the scenarios that show it instead, in whichever file. */
+const PLAYED_AS: Readonly<Record<string, readonly BasisName[]>> = {
+  callerReleases: ['endedLater', 'resigned'],
+  callerStops: ['followerStops'],
+};
+
+const isSamePlace = (a: Location, b: Location): boolean => a.path === b.path && a.range[0] === b.range[0];
+
+/** Lists each kind once, runs first. */
+export function mergeBases(bases: readonly Basis[], uses: readonly Use[]): Basis[] {
+  const hasRelease = uses.some(({ role }) => role === 'release');
+  const isReplaced = (basis: Basis): boolean =>
+    basis.kind === 'releaseOnly'
+      ? bases.some(({ kind }) => kind !== basis.kind)
+      : ABOUT_CALLERS.has(basis.kind) &&
+        uses.some(
+          ({ path, callStack }) =>
+            path !== basis.path &&
+            callStack.some((call) => isSamePlace(call, basis)) &&
+            bases.some((other) => other.path === path),
+        );
+  const isPlayed = ({ kind }: Basis): boolean =>
+    bases.some((other) => PLAYED_AS[kind]?.some((name) => name === other.kind));
+  return distinct(
+    bases.filter(
+      (basis) => !isReplaced(basis) && !isPlayed(basis) && !(hasRelease && WITHOUT_RELEASE.has(basis.kind)),
+    ),
+    ({ kind }) => kind,
+  ).sort((a, b) => Number(a.isAssumption) - Number(b.isAssumption));
+}

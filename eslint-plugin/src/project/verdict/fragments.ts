@@ -1,0 +1,168 @@
+/** Converts a file's analysis, which holds syntax nodes and traces, to plain data. */
+import { relative, sep } from 'node:path';
+import {
+  blameSite,
+  comparesToken,
+  EVIDENCE_TEXTS,
+  isDeliberateRelease,
+  keyNamesOf,
+  localSite,
+  roleOf,
+} from 'lockproof-engine';
+import { joinLifetimes } from 'lockproof-engine/lifetimes';
+import { distinct } from '../../support/groups.js';
+import type { FileLock, TracedCommand } from '../../locks/index.js';
+import { once } from '../../support/once.js';
+import type { OpenFile } from '../open-file.js';
+import { placeOf } from '../../semantic/place.js';
+import type { Node } from '../../support/types.js';
+import { listUnusedAnnotations } from '../../semantic/annotations.js';
+import { describeBases, listUnfollowed, mergeBases } from './basis.js';
+import { findEscapes } from '../key-search/escapes.js';
+import { describeHelperCalls } from '../helpers/helper-callers.js';
+import { fileOf, findFile, locate } from '../../semantic/sources.js';
+import type { Confidence, Gap, Location, LockFragment, Role, Use } from '../records/index.js';
+import { createGap } from '../records/texts.js';
+import { distinctByStack, listWritten } from '../records/written.js';
+
+export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
+  keyNamesOf({ ...command, effects: [effect] }).pattern;
+
+export function createUse(site: Node, role: Role, calls: readonly Node[] = [site]): Use | null {
+  const location = locate(site);
+  const callStack = calls.flatMap((call) => locate(call) ?? []);
+  return location && { ...location, role, within: placeOf(site).names[0] ?? null, callStack };
+}
+
+export function describeUses(file: OpenFile, commands: readonly TracedCommand[]): Use[] {
+  const { traces } = file.locks().analysis;
+  return distinctByStack(commands).flatMap(({ command, effect, trace }) => {
+    const blamed = blameSite(command, effect.key);
+    const checkedIn = findFile(blamed)?.path ?? '';
+    const site = checkedIn === file.path ? blamed : localSite(command);
+    const role = roleOf(command, effect);
+    const isForced =
+      role === 'release' && !comparesToken(command) && isDeliberateRelease(command, trace, traces);
+    const use = createUse(site, isForced ? 'forceRelease' : role, command.callStack);
+    const isLeftToHelper =
+      site !== blamed && (role === 'release' || role === 'renew') && !comparesToken(command);
+    return use && isLeftToHelper ? { ...use, checkedIn } : (use ?? []);
+  });
+}
+
+/** The places where the engine gave up, each with the lock that it affects. */
+export const listEngineGaps = once(({ locks, settings }: OpenFile) =>
+  locks().analysis.gaps.flatMap(({ kind, site, detail }) => {
+    const location = locate(site);
+    return location
+      ? { lock: locks().at(site), gap: createGap(kind, location, settings.language, detail) }
+      : [];
+  }),
+);
+
+/** The comments that declare a lock where the engine found none. */
+export function listAnnotationGaps(file: OpenFile): Gap[] {
+  const parsed = fileOf(file.facts().sourceCode.ast);
+  const { locks, undecided } = file.locks();
+  const calls = [...locks, ...undecided].flatMap(({ commands }) =>
+    commands.flatMap(({ command }) => command.callStack),
+  );
+  return listUnusedAnnotations(parsed, calls).map((range) =>
+    createGap('annotationUnused', parsed.lines.locate(file.path, range), file.settings.language),
+  );
+}
+
+const firstCall = ({ acquire, releases, renewals, reads }: FileLock) =>
+  acquire ?? releases[0] ?? renewals[0] ?? reads[0];
+
+/** A key without a literal part is identified by its release, which several acquires may share. Null for any other key. */
+export function findAnchor(lock: FileLock): Location | null {
+  const first = firstCall(lock);
+  return first?.pattern === null ? locate((lock.releases[0] ?? first).call) : null;
+}
+
+export const idOfAnchor = (
+  root: string,
+  { path, line, column }: Pick<Location, 'column' | 'line' | 'path'>,
+): string => `${relative(root, path).replaceAll(sep, '/')}:${line}:${column}`;
+
+export const idOfLock = ({ path, root }: OpenFile, lock: FileLock): string =>
+  firstCall(lock)?.pattern ?? idOfAnchor(root, findAnchor(lock) ?? { path, line: 0, column: 1 });
+
+export const describeLock = (file: OpenFile, lock: FileLock): LockFragment =>
+  mergeFragments({
+    id: idOfLock(file, lock),
+    keyPattern: firstCall(lock)?.pattern ?? null,
+    key: firstCall(lock)?.key ?? '',
+    ttlMs: lock.ttl?.ms ?? null,
+    lifetime: lock.confidence === 'undecided' ? 'section' : lock.lifetime,
+    confidence: lock.confidence,
+    evidence: lock.evidence.map(({ name, site }) => ({
+      name,
+      message: EVIDENCE_TEXTS[name][file.settings.language],
+      location: site && locate(site),
+    })),
+    uses: describeUses(file, lock.commands),
+    helperCalls: describeHelperCalls(file, lock, patternOfKey),
+    written: listWritten(lock.commands),
+    defects:
+      lock.confidence !== 'undecided' && lock.acquire && lock.releases.length > 0
+        ? lock.sightings.map(({ defect }) => defect)
+        : null,
+    refutations: [],
+    basis: describeBases(lock, file.settings.language),
+    gaps: [
+      ...listUnfollowed(lock, file.settings.language),
+      ...listEngineGaps(file).flatMap((each) => (each.lock === lock ? each.gap : [])),
+      ...findEscapes(file, lock),
+    ],
+  });
+
+export const idOfLocation = ({ path, range }: Location): string => `${path}:${range[0]}:${range[1]}`;
+
+export const compareLocations = (a: Location, b: Location): number =>
+  a.path === b.path ? a.range[0] - b.range[0] : a.path < b.path ? -1 : 1;
+
+const CONFIDENCES: readonly Confidence[] = ['confirmed', 'likely', 'undecided'];
+
+const depthOfAcquire = ({ uses }: LockFragment): number =>
+  Math.max(0, ...uses.flatMap(({ role, callStack }) => (role === 'acquire' ? callStack.length : [])));
+
+/** Joins fragments of one lock. The most confident ones supply the evidence. */
+export function mergeFragments(first: LockFragment, others: readonly LockFragment[] = []): LockFragment {
+  const all = [first, ...others];
+  const confidence =
+    CONFIDENCES.find((level) => all.some((each) => each.confidence === level)) ?? 'undecided';
+  const evidence = all.flatMap((each) => (each.confidence === confidence ? each.evidence : []));
+  const uses = distinct(
+    all.flatMap((each) => each.uses),
+    (use) => [use, ...use.callStack.slice(0, 1)].map(idOfLocation).join(),
+  );
+  return {
+    ...first,
+    ttlMs: all.find(({ ttlMs }) => ttlMs !== null)?.ttlMs ?? null,
+    lifetime: joinLifetimes(all.map((each) => ({ lifetime: each.lifetime, depth: depthOfAcquire(each) }))),
+    confidence,
+    defects: all.some(({ defects }) => defects)
+      ? [...new Set(all.flatMap(({ defects }) => defects ?? []))]
+      : null,
+    helperCalls: [...new Set(all.flatMap((each) => each.helperCalls))],
+    written: [...new Set(all.flatMap((each) => each.written))],
+    refutations: distinct(
+      all.flatMap((each) => each.refutations),
+      ({ defect }) => defect,
+    ),
+    evidence: distinct(evidence, ({ name }) => name),
+    uses: uses.sort(
+      (a, b) => Number(b.role === 'acquire') - Number(a.role === 'acquire') || compareLocations(a, b),
+    ),
+    basis: mergeBases(
+      all.flatMap((each) => each.basis),
+      uses,
+    ),
+    gaps: distinct(
+      all.flatMap((each) => each.gaps),
+      (gap) => gap.kind + idOfLocation(gap),
+    ),
+  };
+}

@@ -1,0 +1,115 @@
+/**
+ * A defect inside another file's helper is normally reported by that file's own analysis. But that analysis lacks the caller: it
+ * does not see the work that a hidden refusal lets through, and it may take `deleteIfOwner` for a deliberate delete. What only the
+ * caller's run shows is reported at the caller.
+ */
+import { localSite, obligationRefutedBy, type Command, type Sighting } from 'lockproof-engine';
+import { contains } from 'lockproof-engine/syntax';
+import type { Locks } from '../../locks/index.js';
+import { unguardedEffects } from '../../locks/scripts.js';
+import { findOptionalToken } from '../../semantic/optional-token.js';
+import { findFile } from '../../semantic/sources.js';
+import { distinct } from '../../support/groups.js';
+import { lazy } from '../../support/once.js';
+import type { Node } from '../../support/types.js';
+import { attempt } from '../../workspace/errors.js';
+import type { OpenFile } from '../open-file.js';
+
+/** The other defects are placed in the caller's file from the start. */
+const INSIDE_HELPERS: ReadonlySet<Sighting['defect']> = new Set([
+  'blindDelete',
+  'cannotFail',
+  'clearedExpiry',
+  'compareInClient',
+  'failedRelease',
+  'invertedCheck',
+  'invertedReply',
+  'missingExpiry',
+  'otherValueCompared',
+  'setWithoutNx',
+  'uncheckedAcquire',
+  'unguardedScript',
+] as const);
+
+/** What a file finds by itself. Asking for that cannot lead back to the file that asks. */
+const withoutAdded = new WeakMap<Locks, Locks>();
+
+/** The plain command of a helper whose token is optional. */
+export const isFallback = (site: Node): boolean => !!findFile(site) && !!findOptionalToken(site);
+
+/** True for a defect in the branch without a token, which `fallback-users.ts` judges. It does not judge a GET-then-DEL release. */
+const isLeftToHelper = ({ defect, site }: Pick<Sighting, 'defect' | 'site'>): boolean =>
+  defect !== 'compareInClient' && isFallback(site);
+
+export function withHelperDefects(file: OpenFile, locks: Locks): Locks {
+  const program = file.facts().sourceCode.ast;
+  if (file.language) return locks;
+  const foreign = locks.analysis.sightings.filter(
+    ({ defect, site, confidence }) =>
+      INSIDE_HELPERS.has(defect) &&
+      confidence === 'confirmed' &&
+      !contains(program, site) &&
+      !isLeftToHelper({ defect, site }),
+  );
+  if (foreign.length === 0) return locks;
+  // The helpers are analysed on demand, because their own analysis may ask for this file's.
+  const added = lazy(() => {
+    const moved = foreign.flatMap((sighting) => {
+      const command = findCommand(sighting);
+      const call = command && localSite(command);
+      const isKnown = locks.findingsOf(sighting.defect).some(({ finding }) => finding.site === call);
+      return call && !isKnown && !isSeenBelow(sighting, command, file)
+        ? (locks.locate({ ...sighting, site: call }, sighting.site) ?? [])
+        : [];
+    });
+    return distinct(moved, ({ defect, finding }) => `${defect} ${finding.site.range.join()}`);
+  });
+  const whole: Locks = {
+    ...locks,
+    findingsOf: (...defects) => {
+      const own = locks.findingsOf(...defects);
+      if (!foreign.some(({ defect }) => defects.some((wanted) => wanted === defect))) return own;
+      const others = added().filter((one): one is (typeof own)[number] =>
+        defects.some((wanted) => wanted === one.defect),
+      );
+      return [...own, ...others].sort((a, b) => a.finding.site.range[0] - b.finding.site.range[0]);
+    },
+  };
+  withoutAdded.set(whole, locks);
+  return whole;
+}
+
+/** The caller may use the same helper for other keys, so a command on the lock's key is preferred. */
+function findCommand({ site, keyState, baselineTrace, faultTrace }: Sighting): Command | undefined {
+  const sent = [...baselineTrace.commands, ...(faultTrace?.commands ?? [])].filter(({ callStack }) =>
+    callStack.includes(site),
+  );
+  const isOnLock = ({ effects }: Command): boolean =>
+    effects.some((effect) => effect.keyState?.symbolicKey === keyState.symbolicKey);
+  return sent.find(isOnLock) ?? sent[0];
+}
+
+const idOf = (node: Node): string => `${findFile(node)?.path ?? ''} ${node.range.join()}`;
+
+/** True if the helper's file reports the fault, or a file between the two sights it and so reports it at its own call. */
+function isSeenBelow({ defect, site }: Sighting, { callStack }: Command, file: OpenFile): boolean {
+  const calls = new Set(callStack.map(idOf));
+  const paths = new Set(callStack.flatMap((call) => findFile(call)?.path ?? []));
+  paths.delete(file.path);
+  const isAlike = (other: Sighting): boolean =>
+    other.confidence === 'confirmed' &&
+    calls.has(idOf(other.site)) &&
+    (obligationRefutedBy(other.defect) === obligationRefutedBy(defect) || other.defect === 'blindRenew');
+  return [...paths].some((path) => {
+    const helper = file.open(path);
+    const locks = attempt(() => helper?.locks());
+    if (!helper || !locks || locks instanceof Error) return true;
+    if (path !== findFile(site)?.path) return locks.analysis.sightings.some(isAlike);
+    const own = withoutAdded.get(locks) ?? locks;
+    // The rule for scripts also reads their text, and so reports some without a run.
+    if (defect === 'unguardedScript')
+      return unguardedEffects(helper.facts(), own).some(({ command }) => calls.has(idOf(command.call)));
+    const { analysis, findingsOf } = own;
+    return findingsOf(...analysis.findings.map((one) => one.defect)).some(({ finding }) => isAlike(finding));
+  });
+}

@@ -1,0 +1,142 @@
+/** Sorts a lock's basis, gaps and findings into the five obligations. The verdict follows from that table. */
+import {
+  BASES,
+  OBLIGATION_NAMES,
+  obligationRefutedBy,
+  OBLIGATIONS,
+  type BasisName,
+  type Obligation,
+} from 'lockproof-engine';
+import { distinct } from '../../support/groups.js';
+import type { Text } from '../../support/text.js';
+import { createBasis } from './basis.js';
+import type {
+  Basis,
+  Finding,
+  Gap,
+  Location,
+  Lock,
+  LockFragment,
+  ObligationRow,
+  Refutation,
+} from '../records/index.js';
+import { createGap, GAP_REMEDIES, isAdvisory, obligationsOfGap } from '../records/texts.js';
+
+type Table = Pick<Lock, 'basis' | 'gaps' | 'obligations' | 'verdict'>;
+
+interface Reports extends Pick<Lock, 'findings' | 'suppressed'> {
+  readonly language: keyof Text;
+}
+
+/** A release that is checked without its acquire cannot show these. */
+const OF_ACQUIRE: ReadonlySet<Obligation> = new Set(['excludes', 'ends', 'exits']);
+
+const obligationsOf = ({ kind, obligation }: Pick<Gap, 'kind' | 'obligation'>): readonly Obligation[] =>
+  kind in BASES ? BASES[kind as BasisName].obligations : obligation ? [obligation] : obligationsOfGap(kind);
+
+/** A lock's own `basis` sums up the table: all assumptions, and the run of two requests. Every lock that passes has the other runs. */
+const isInSummary = (basis: Basis): boolean =>
+  basis.isAssumption || obligationsOf(basis).includes('sparesSuccessor');
+
+/** Go, Java and Python have no table: their locks pass unless a finding or a gap objects. */
+export function judgeWithoutTable(
+  { confidence, basis, gaps }: LockFragment,
+  findings: readonly Finding[],
+): Table {
+  const isChecked = confidence !== 'undecided' && gaps.every(({ kind }) => isAdvisory(kind));
+  return {
+    basis,
+    gaps,
+    obligations: [],
+    verdict: findings.length > 0 ? 'wrong' : isChecked ? 'pass' : 'undecided',
+  };
+}
+
+/** @param place where an obligation that nothing bears on is reported */
+export function judgeLock(lock: LockFragment, place: Location, reports: Reports): Table {
+  const obligations = OBLIGATION_NAMES.map((name) => judgeObligation(name, lock, place, reports));
+  const isEarned =
+    lock.confidence !== 'undecided' && obligations.every(({ status }) => status !== 'notShown');
+  return {
+    basis: distinct(
+      [...lock.basis, ...obligations.flatMap(({ basis }) => basis)].filter(isInSummary),
+      ({ kind }) => kind,
+    ),
+    gaps: [...new Set([...lock.gaps, ...obligations.flatMap(({ gaps }) => gaps)])],
+    obligations,
+    verdict: reports.findings.length > 0 ? 'wrong' : isEarned ? 'pass' : 'undecided',
+  };
+}
+
+function judgeObligation(
+  name: Obligation,
+  lock: LockFragment,
+  place: Location,
+  reports: Reports,
+): ObligationRow {
+  const { findings, language } = reports;
+  const { title, unseen, remedy } = OBLIGATIONS[name];
+  const refuting = findings.filter(({ messageId }) => obligationRefutedBy(messageId) === name);
+  const row = (
+    status: ObligationRow['status'],
+    basis: readonly Basis[] = [],
+    gaps: readonly Gap[] = [],
+  ): ObligationRow => ({
+    name,
+    title: title[language],
+    status,
+    basis,
+    gaps,
+    findings: refuting,
+    remedy: status === 'notShown' ? (GAP_REMEDIES[gaps[0]?.kind ?? ''] ?? remedy)[language] : null,
+  });
+  if (refuting.length > 0) return row('refuted');
+  const unreported = explainUnreported(name, lock.refutations, reports);
+  const bearsOn = (entry: Gap): boolean => !isAdvisory(entry.kind) && obligationsOf(entry).includes(name);
+  const basis = [...lock.basis.filter(bearsOn), ...unreported.basis];
+  const known = lock.gaps.filter(bearsOn);
+  const gaps = known.length > 0 ? known : unreported.gaps;
+  if (gaps.length > 0 || lock.confidence === 'undecided') return row('notShown', basis, gaps);
+  if (OF_ACQUIRE.has(name) && lock.uses.every(({ role }) => role !== 'acquire')) return row('notApplicable');
+  if (basis.length > 0)
+    return row(basis.some(({ isAssumption }) => isAssumption) ? 'assumed' : 'shown', basis);
+  if (lock.evidence.some((each) => each.name === 'annotatedLock'))
+    return row('assumed', [createBasis('annotated', place, language)]);
+  // A finding or another gap explains why the runs ended before they got here.
+  const isExplained = findings.length > 0 || lock.gaps.some(({ kind }) => !isAdvisory(kind));
+  return row(
+    'notShown',
+    [],
+    isExplained ? [] : [{ ...createGap('notShown', place, language, unseen[language]), obligation: name }],
+  );
+}
+
+/** The defects that only an option reports, each with what is assumed while that option is off. */
+const OPTIONAL_DEFECTS: Readonly<Record<string, BasisName>> = {
+  throwsLocked: 'retryDelay',
+  unawaitedWork: 'sideTask',
+};
+
+/** A defect that the lock's own runs show, and that has no finding, must have been accepted by the user. Otherwise it is a gap. */
+function explainUnreported(
+  name: Obligation,
+  refutations: readonly Refutation[],
+  { suppressed, findings, language }: Reports,
+): { basis: Basis[]; gaps: Gap[] } {
+  const disabled = suppressed.find(({ messageId }) => obligationRefutedBy(messageId) === name);
+  if (disabled) return { basis: [createBasis('accepted', disabled, language)], gaps: [] };
+  const own = refutations.filter(({ defect }) => obligationRefutedBy(defect) === name);
+  const excuseOf = ({ defect, isRuleOff }: Refutation): BasisName | null =>
+    OPTIONAL_DEFECTS[defect] ?? (isRuleOff ? 'accepted' : null);
+  return {
+    basis: own.flatMap((each) => {
+      const excuse = excuseOf(each);
+      return excuse ? createBasis(excuse, each, language) : [];
+    }),
+    gaps: own.flatMap((each) =>
+      excuseOf(each) || findings.length > 0
+        ? []
+        : { ...createGap('defectNotReported', each, language), obligation: name },
+    ),
+  };
+}
