@@ -9,7 +9,7 @@ import { Project, type ProjectOptions } from './project.js';
 
 export type { Preset } from '../workspace/settings.js';
 export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.js';
-export { annotationFor, type Annotation } from '../semantic/annotations.js';
+export { annotationFor, type Annotation } from '../semantic/syntax/annotations.js';
 export { findCacheFolder } from '../workspace/cache-file.js';
 export { mapRange } from '../fixes/plan/apply.js';
 export { formatChange } from '../fixes/format.js';

@@ -27,7 +27,7 @@ import type { OpenFile } from '../project/open-file.js';
 import { resolveRule } from '../rules/presets.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { listUnreportedIds } from '../rules/unreported.js';
-import { placeOf } from '../semantic/place.js';
+import { placeOf } from '../semantic/syntax/place.js';
 import { fill, type Text } from '../support/text.js';
 import { listAcceptedCode, listAssumptions, listCallerGaps } from '../project/verdict/assumptions.js';
 import { sortSightings } from '../project/verdict/basis.js';

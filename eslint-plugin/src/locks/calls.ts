@@ -10,11 +10,11 @@ import {
 } from 'lockproof-engine';
 import { isClientName } from 'lockproof-engine/vocabulary';
 import { once } from '../support/once.js';
-import { calledOn, propertyValue, unwrap } from '../semantic/ast.js';
+import { calledOn, propertyValue, unwrap } from '../semantic/syntax/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { libraryOf } from '../semantic/clients.js';
-import type { RedisCommand } from '../semantic/commands.js';
-import type { FileFacts } from '../semantic/file.js';
+import { libraryOf } from '../semantic/redis/clients.js';
+import type { RedisCommand } from '../semantic/redis/commands.js';
+import type { FileFacts } from '../semantic/redis/file.js';
 import { libraryOfPackage, type ClientLibrary } from 'lockproof-engine/clients';
 import type { CallExpression, Node } from '../support/types.js';
 import { importsReach } from '../semantic/sources.js';

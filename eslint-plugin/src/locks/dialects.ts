@@ -11,16 +11,16 @@ import { defineScan } from 'lockproof-engine/scans';
 import type { Text } from '../support/text.js';
 import type { NewExpression, Node, Variable, Program } from '../support/types.js';
 import { installedMajor } from '../workspace/packages.js';
-import { annotationOf } from '../semantic/type-annotations.js';
-import { calleeName, unwrap } from '../semantic/ast.js';
-import { isConnectedByCall, libraryOf } from '../semantic/clients.js';
-import { startsWithCount, type RedisCommand } from '../semantic/commands.js';
-import type { FileFacts } from '../semantic/file.js';
-import { importOf, resolve } from '../semantic/values.js';
+import { annotationOf } from '../semantic/types/type-annotations.js';
+import { calleeName, unwrap } from '../semantic/syntax/ast.js';
+import { isConnectedByCall, libraryOf } from '../semantic/redis/clients.js';
+import { startsWithCount, type RedisCommand } from '../semantic/redis/commands.js';
+import type { FileFacts } from '../semantic/redis/file.js';
+import { importOf, resolve } from '../semantic/resolution/values.js';
 import type { Locks } from './index.js';
-import { asParameter } from '../semantic/functions.js';
+import { asParameter } from '../semantic/syntax/functions.js';
 import { FILE } from '../semantic/reach.js';
-import { hasType } from '../semantic/types.js';
+import { hasType } from '../semantic/types/infer.js';
 import { fileOf, importsReach } from '../semantic/sources.js';
 
 /** `del(a, b)` of node-redis 4 and later: only `a` is deleted, silently. Null where that is not sure. */

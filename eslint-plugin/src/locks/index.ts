@@ -24,7 +24,7 @@ import {
 import { addTo, groupBy } from '../support/groups.js';
 import { joinLifetimes, type Lifetime } from 'lockproof-engine/lifetimes';
 import { contains } from 'lockproof-engine/syntax';
-import type { FileFacts } from '../semantic/file.js';
+import type { FileFacts } from '../semantic/redis/file.js';
 import type { Node } from '../support/types.js';
 import { CallDescriber, type LockCall } from './calls.js';
 import { withOmittedTokens } from './omitted-token.js';

@@ -7,8 +7,8 @@ import {
   type Sighting,
 } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import type { Input } from '../semantic/inputs.js';
-import { findForwardedInput, findOptionalToken } from '../semantic/optional-token.js';
+import type { Input } from '../semantic/syntax/inputs.js';
+import { findForwardedInput, findOptionalToken } from '../semantic/redis/optional-token.js';
 import { findFile } from '../semantic/sources.js';
 import { distinct } from '../support/groups.js';
 import type { Node } from '../support/types.js';

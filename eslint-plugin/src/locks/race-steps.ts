@@ -2,7 +2,7 @@
 import { localSite, runSecondRequest, type Command, type KeyState, type Trace } from 'lockproof-engine';
 import type { RaceDeed, RaceStep } from './race-diagram.js';
 import type { Node } from '../support/types.js';
-import { placeOf } from '../semantic/place.js';
+import { placeOf } from '../semantic/syntax/place.js';
 
 export const locateStep = (site: Node | null): Pick<RaceStep, 'within' | 'range' | 'redis'> => ({
   within: site ? (placeOf(site).names[0] ?? null) : null,

@@ -4,11 +4,11 @@ import { isForcedName, hasLockWord } from 'lockproof-engine/vocabulary';
 import { findUnguardedLockEffects, type ScriptEffect } from 'lockproof-engine/lua';
 import { LineMap, type Location } from '../frontends/parse/lines.js';
 import { distinct } from '../support/groups.js';
-import type { RedisCommand } from '../semantic/commands.js';
-import type { FileFacts } from '../semantic/file.js';
-import { placeOf } from '../semantic/place.js';
-import type { ScriptSource } from '../semantic/scripts.js';
-import { resolve } from '../semantic/values.js';
+import type { RedisCommand } from '../semantic/redis/commands.js';
+import type { FileFacts } from '../semantic/redis/file.js';
+import { placeOf } from '../semantic/syntax/place.js';
+import type { ScriptSource } from '../semantic/redis/scripts.js';
+import { resolve } from '../semantic/resolution/values.js';
 import type { Node, Range, SourceCode } from '../support/types.js';
 import type { FileLock, Locks } from './index.js';
 

@@ -11,8 +11,8 @@ import {
   type Spelling,
 } from 'lockproof-engine/clients';
 import { isFunction } from 'lockproof-engine/syntax';
-import { calledOn, calleeName } from '../semantic/ast.js';
-import { libraryOf } from '../semantic/clients.js';
+import { calledOn, calleeName } from '../semantic/syntax/ast.js';
+import { libraryOf } from '../semantic/redis/clients.js';
 import { findFile, importsReach } from '../semantic/sources.js';
 import { nodeRedisMajor } from './dialects.js';
 

@@ -4,7 +4,7 @@ import { markRead, track, type Read } from 'lockproof-engine/reads';
 import type { Language } from '../frontends/traits.js';
 import { findLocks, type FileLock, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
-import { findAnnotation } from '../semantic/annotations.js';
+import { findAnnotation } from '../semantic/syntax/annotations.js';
 import { namesOwnModule } from '../workspace/resolver.js';
 import { listUsers } from './helpers/caller-files.js';
 import { findConfirmedByCallers } from './verdict/callers.js';

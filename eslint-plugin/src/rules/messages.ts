@@ -2,12 +2,12 @@
 import { keyNamesOf, type Finding } from 'lockproof-engine';
 import type { FileLock, LockCall } from '../locks/index.js';
 import { patternOfKey } from '../project/verdict/fragments.js';
-import { literalPartsOf } from '../semantic/key-patterns.js';
+import { literalPartsOf } from '../semantic/strings/key-patterns.js';
 import { FILE } from '../semantic/reach.js';
-import { callersOf } from '../semantic/references.js';
+import { callersOf } from '../semantic/resolution/references.js';
 import { findFile, importsReach } from '../semantic/sources.js';
-import { evaluateString, keyPatternOf } from '../semantic/strings.js';
-import { functionOf } from '../semantic/ast.js';
+import { evaluateString, keyPatternOf } from '../semantic/strings/evaluate.js';
+import { functionOf } from '../semantic/syntax/ast.js';
 import type { LineOfFile, Phrase, Text } from '../support/text.js';
 import type { Node, SourceCode } from '../support/types.js';
 

@@ -4,7 +4,7 @@ import { distinct } from '../support/groups.js';
 import type { Locks } from '../locks/index.js';
 import { scenarioRace } from '../locks/race-scenarios.js';
 import { quote } from './messages.js';
-import { maxDurationMsOf } from '../semantic/max-duration.js';
+import { maxDurationMsOf } from '../semantic/effects/max-duration.js';
 import { lazy } from '../support/once.js';
 import type { Text, TextData } from '../support/text.js';
 import type { Node } from '../support/types.js';

@@ -1,6 +1,6 @@
 import { defineRule, strictCheck } from './define-rule.js';
 import { lineOf } from './messages.js';
-import { workLeftBehind } from '../semantic/unawaited.js';
+import { workLeftBehind } from '../semantic/effects/unawaited.js';
 import type { Node } from '../support/types.js';
 
 export default defineRule({

@@ -8,7 +8,7 @@ import { outlineOf } from '../locks/outline.js';
 import { scenarioRace } from '../locks/race-scenarios.js';
 import { locateInLuaFile, placeInText } from '../locks/scripts.js';
 import { quote } from './messages.js';
-import { placeOf } from '../semantic/place.js';
+import { placeOf } from '../semantic/syntax/place.js';
 
 export default defineRule({
   name: 'no-invalid-script',

@@ -1,6 +1,6 @@
 import { defineRule, strictCheck } from './define-rule.js';
 import { isKeptByCallers } from '../project/helpers/token-callers.js';
-import { isReplyTested } from '../semantic/replies.js';
+import { isReplyTested } from '../semantic/flow/replies.js';
 
 export default defineRule({
   name: 'no-unchecked-release',

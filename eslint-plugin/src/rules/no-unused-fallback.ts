@@ -1,6 +1,6 @@
 import { planFix } from '../fixes/index.js';
 import { listMarkedInputs } from '../fixes/javascript/token/tighten/marker.js';
-import { parametersOf } from '../semantic/functions.js';
+import { parametersOf } from '../semantic/syntax/functions.js';
 import { defineRule } from './define-rule.js';
 
 export default defineRule({

@@ -3,7 +3,7 @@ import { defineRule } from './define-rule.js';
 import { releaseIn } from '../locks/race.js';
 import { describePlace, describeSite, quote } from './messages.js';
 import { findFile } from '../semantic/sources.js';
-import { unwrap } from '../semantic/ast.js';
+import { unwrap } from '../semantic/syntax/ast.js';
 import { localSite, TOKEN_DEFECTS, isTokenAdvice, tokenOf, type Finding, type Token } from 'lockproof-engine';
 import type { Text, Texts } from '../support/text.js';
 

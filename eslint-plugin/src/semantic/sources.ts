@@ -11,11 +11,11 @@ import { isScript } from '../workspace/languages.js';
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { FileStore } from '../workspace/store.js';
 import type { TextFilter } from '../workspace/source-index.js';
-import type { FileFacts } from './file.js';
+import type { FileFacts } from './redis/file.js';
 import { FILE, IMPORTS, PROJECT, type Reach } from './reach.js';
 import { defineFacts } from '../workspace/text-facts.js';
 import { groupBy } from '../support/groups.js';
-import type { RedisCommand } from './commands.js';
+import type { RedisCommand } from './redis/commands.js';
 
 export interface SourceFile extends ParsedFile {
   readonly project: Sources;

@@ -4,7 +4,7 @@ import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
 import type { Locks } from '../../locks/index.js';
 import { recordOf } from '../../project/key-search/index.js';
 import type { OpenFile } from '../../project/open-file.js';
-import type { RedisCommand } from '../../semantic/commands.js';
+import type { RedisCommand } from '../../semantic/redis/commands.js';
 import { Obstacle, type Candidate } from '../plan/draft.js';
 import type { Reason } from '../reasons.js';
 import type { FixRequest } from '../request.js';

@@ -1,8 +1,8 @@
 /** Decides whether fixes that were planned on one text can all be applied, so that a file with many locks is not analysed after each. */
 import { propertyName } from 'lockproof-engine/syntax';
-import { functionsAround } from '../../semantic/ast.js';
+import { functionsAround } from '../../semantic/syntax/ast.js';
 import { nodesIn } from '../../semantic/sources.js';
-import { bindingOf } from '../../semantic/variables.js';
+import { bindingOf } from '../../semantic/syntax/variables.js';
 import type { Node, SourceCode } from '../../support/types.js';
 import type { Edit, FileChange, Footprint, Rewrite } from '../result.js';
 import { applyEdits, WORD } from './apply.js';

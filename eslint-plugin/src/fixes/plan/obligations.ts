@@ -10,7 +10,7 @@ import { recall, remember, type Remembered } from 'lockproof-engine/reads';
 import type { Locks } from '../../locks/index.js';
 import { listUserFiles } from '../../project/helpers/caller-files.js';
 import type { OpenFile } from '../../project/open-file.js';
-import { placeOf } from '../../semantic/place.js';
+import { placeOf } from '../../semantic/syntax/place.js';
 import { findFile } from '../../semantic/sources.js';
 import { once } from '../../support/once.js';
 import type { Node, Span } from '../../support/types.js';

@@ -1,7 +1,7 @@
 /** Judges a fix by where it ends: its token arrives, its owner is still let in, and it leaves no new finding behind. */
 import type { FixVerifier } from 'lockproof-engine';
 import { lifetimeOf } from '../../project/helpers/token-callers.js';
-import { isReplyTested } from '../../semantic/replies.js';
+import { isReplyTested } from '../../semantic/flow/replies.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
 import { warnWhenLost } from '../javascript/local/lease-loss.js';

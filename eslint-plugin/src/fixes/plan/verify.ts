@@ -5,7 +5,7 @@ import { once } from '../../support/once.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { countRun } from '../../project/cache/work.js';
 import { findFile, nodesIn } from '../../semantic/sources.js';
-import { functionOf } from '../../semantic/ast.js';
+import { functionOf } from '../../semantic/syntax/ast.js';
 import type { Node, Program, Range, SourceCode, Span } from '../../support/types.js';
 import type { FileChange } from '../result.js';
 import { mapOffsetsBack } from './apply.js';

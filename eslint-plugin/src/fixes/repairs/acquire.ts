@@ -5,10 +5,10 @@
  *     await redis.expire(key, ttl);
  */
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
-import { functionOf } from '../../semantic/ast.js';
-import { isDropped, testsOf } from '../../semantic/reply-uses.js';
+import { functionOf } from '../../semantic/syntax/ast.js';
+import { isDropped, testsOf } from '../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../semantic/sources.js';
-import { statementsIn } from '../../semantic/statements.js';
+import { statementsIn } from '../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import type { Read } from './readers.js';
 import { copyWrapper, findCallback, keepCallback, returnOutcome, testAwaited } from './replace-command.js';

@@ -2,7 +2,7 @@
 import { contains } from 'lockproof-engine/syntax';
 import { idOfLocation } from '../../project/verdict/fragments.js';
 import type { Location } from '../../project/records/index.js';
-import { functionOf, functionsAround } from '../../semantic/ast.js';
+import { functionOf, functionsAround } from '../../semantic/syntax/ast.js';
 import type { Node } from '../../support/types.js';
 import { isOnTimer } from '../javascript/command/match/work-failure.js';
 import { climbToRequests } from './owner.js';

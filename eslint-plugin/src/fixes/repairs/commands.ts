@@ -2,8 +2,8 @@
 import { commandSpec } from 'lockproof-engine/commands';
 import { idOfLocation } from '../../project/verdict/fragments.js';
 import type { Location, WrittenCommand } from '../../project/records/index.js';
-import { findOptionalToken } from '../../semantic/optional-token.js';
-import { resolve } from '../../semantic/values.js';
+import { findOptionalToken } from '../../semantic/redis/optional-token.js';
+import { resolve } from '../../semantic/resolution/values.js';
 import { distinct } from '../../support/groups.js';
 import { lazy } from '../../support/once.js';
 import { isScript } from '../../workspace/languages.js';

@@ -1,11 +1,11 @@
 /** The repairs of the code around a lock's commands: where the work stops, and where the release stands. */
 import { contains, isJump } from 'lockproof-engine/syntax';
 import type { Finding } from '../../project/records/index.js';
-import { functionOf } from '../../semantic/ast.js';
-import { replyNode } from '../../semantic/commands.js';
-import { isCondition, isDropped, testsOf } from '../../semantic/reply-uses.js';
+import { functionOf } from '../../semantic/syntax/ast.js';
+import { replyNode } from '../../semantic/redis/commands.js';
+import { isCondition, isDropped, testsOf } from '../../semantic/flow/reply-uses.js';
 import { nodesIn } from '../../semantic/sources.js';
-import { firstCommonStatement, statementOf } from '../../semantic/statements.js';
+import { firstCommonStatement, statementOf } from '../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
 import { RUNTIME } from '../manifest.js';

@@ -5,12 +5,12 @@
  */
 import { hasBooleanFlags, type ClientLibrary } from 'lockproof-engine/clients';
 import { commandSpec } from 'lockproof-engine/commands';
-import { functionOf } from '../../semantic/ast.js';
-import { replyNode } from '../../semantic/commands.js';
-import { isReplyTested } from '../../semantic/replies.js';
-import { isCondition, isDropped, outcomeAt, testsOf } from '../../semantic/reply-uses.js';
+import { functionOf } from '../../semantic/syntax/ast.js';
+import { replyNode } from '../../semantic/redis/commands.js';
+import { isReplyTested } from '../../semantic/flow/replies.js';
+import { isCondition, isDropped, outcomeAt, testsOf } from '../../semantic/flow/reply-uses.js';
 import { commandsIn, fileOf, isTypeScript, nodesIn, textOf } from '../../semantic/sources.js';
-import { statementsAfter } from '../../semantic/statements.js';
+import { statementsAfter } from '../../semantic/syntax/statements.js';
 import type { Node } from '../../support/types.js';
 import { installedMajor } from '../../workspace/packages.js';
 import { writeCall } from '../javascript/text/edits.js';

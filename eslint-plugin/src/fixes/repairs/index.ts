@@ -6,7 +6,7 @@ import { idOfLocation } from '../../project/verdict/fragments.js';
 import type { ProjectModel } from '../../project/model.js';
 import type { Location, StoredValue, WrittenCommand } from '../../project/records/index.js';
 import { listWritten } from '../../project/records/written.js';
-import { annotationFor } from '../../semantic/annotations.js';
+import { annotationFor } from '../../semantic/syntax/annotations.js';
 import { locate } from '../../semantic/sources.js';
 import { distinct, groupBy } from '../../support/groups.js';
 import { fill, inLanguage, type Text } from '../../support/text.js';

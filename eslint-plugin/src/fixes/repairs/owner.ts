@@ -10,17 +10,17 @@
  */
 import { ancestorsOf, contains, functionName, isLoop } from 'lockproof-engine/syntax';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
-import { calleeName, functionOf, functionsAround, unwrap } from '../../semantic/ast.js';
-import { replyNode } from '../../semantic/commands.js';
-import { isEmptyValue } from '../../semantic/definitions.js';
-import { parametersOf, patternOf, resultsOf } from '../../semantic/functions.js';
-import { argumentFor, defaultOf, inputOf, type Input } from '../../semantic/inputs.js';
-import { callersOf } from '../../semantic/references.js';
-import { holderOf } from '../../semantic/reply-uses.js';
+import { calleeName, functionOf, functionsAround, unwrap } from '../../semantic/syntax/ast.js';
+import { replyNode } from '../../semantic/redis/commands.js';
+import { isEmptyValue } from '../../semantic/resolution/definitions.js';
+import { parametersOf, patternOf, resultsOf } from '../../semantic/syntax/functions.js';
+import { argumentFor, defaultOf, inputOf, type Input } from '../../semantic/syntax/inputs.js';
+import { callersOf } from '../../semantic/resolution/references.js';
+import { holderOf } from '../../semantic/flow/reply-uses.js';
 import { fileOf, nodesIn, textOf } from '../../semantic/sources.js';
-import { firstCommonStatement, statementOf } from '../../semantic/statements.js';
-import { hasType } from '../../semantic/types.js';
-import { readsOf, variableNamed } from '../../semantic/variables.js';
+import { firstCommonStatement, statementOf } from '../../semantic/syntax/statements.js';
+import { hasType } from '../../semantic/types/infer.js';
+import { readsOf, variableNamed } from '../../semantic/syntax/variables.js';
 import { distinct } from '../../support/groups.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import type { Site, Ways } from './sites.js';

@@ -2,10 +2,10 @@
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { idOfLocation } from '../../project/verdict/fragments.js';
 import type { Location, Use } from '../../project/records/index.js';
-import { functionOf, rootOf } from '../../semantic/ast.js';
-import { isEmptyValue } from '../../semantic/definitions.js';
+import { functionOf, rootOf } from '../../semantic/syntax/ast.js';
+import { isEmptyValue } from '../../semantic/resolution/definitions.js';
 import { textOf } from '../../semantic/sources.js';
-import { variableNamesIn } from '../../semantic/variables.js';
+import { variableNamesIn } from '../../semantic/syntax/variables.js';
 import { distinct } from '../../support/groups.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import { listValueUses, type ValueUse } from './replies.js';

@@ -1,11 +1,11 @@
 /** Puts a new command in the place of an old one, so that the code around it keeps working. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
 import { idOfLocation } from '../../project/verdict/fragments.js';
-import { calledOn, functionOf, isCallback, unwrap, wrapped } from '../../semantic/ast.js';
-import { replyNode } from '../../semantic/commands.js';
-import { isDropped } from '../../semantic/reply-uses.js';
+import { calledOn, functionOf, isCallback, unwrap, wrapped } from '../../semantic/syntax/ast.js';
+import { replyNode } from '../../semantic/redis/commands.js';
+import { isDropped } from '../../semantic/flow/reply-uses.js';
 import { fileOf, isTypeScript, sourceOf, textOf } from '../../semantic/sources.js';
-import { importOf } from '../../semantic/values.js';
+import { importOf } from '../../semantic/resolution/values.js';
 import { getOrInsert } from '../../support/groups.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import type { Site } from './sites.js';

@@ -1,13 +1,13 @@
 /** What the code around a command does with its reply. */
 import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, wrapped } from '../../semantic/ast.js';
-import { qualifiedNameOf } from '../../semantic/built-ins.js';
-import { callbackOf } from '../../semantic/commands.js';
-import { isEmptyValue } from '../../semantic/definitions.js';
-import { chainedCall } from '../../semantic/functions.js';
-import { isLogCall } from '../../semantic/logging.js';
-import { holderOf, isEquality, otherOperand, testsPresence } from '../../semantic/reply-uses.js';
-import { readsOf, readsOfName } from '../../semantic/variables.js';
+import { calleeName, wrapped } from '../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../semantic/effects/built-ins.js';
+import { callbackOf } from '../../semantic/redis/commands.js';
+import { isEmptyValue } from '../../semantic/resolution/definitions.js';
+import { chainedCall } from '../../semantic/syntax/functions.js';
+import { isLogCall } from '../../semantic/effects/logging.js';
+import { holderOf, isEquality, otherOperand, testsPresence } from '../../semantic/flow/reply-uses.js';
+import { readsOf, readsOfName } from '../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../support/types.js';
 
 /** A use that depends on more than whether the reply is empty. */

@@ -9,14 +9,14 @@ import {
   objectProperty,
   stringValue,
   unwrap,
-} from '../../semantic/ast.js';
-import { argumentOfJson } from '../../semantic/built-ins.js';
-import { batchOf, takenMethod } from '../../semantic/commands.js';
-import { valuesOf } from '../../semantic/definitions.js';
-import { argumentFor, inputOf } from '../../semantic/inputs.js';
+} from '../../semantic/syntax/ast.js';
+import { argumentOfJson } from '../../semantic/effects/built-ins.js';
+import { batchOf, takenMethod } from '../../semantic/redis/commands.js';
+import { valuesOf } from '../../semantic/resolution/definitions.js';
+import { argumentFor, inputOf } from '../../semantic/syntax/inputs.js';
 import { fileOf, nodesIn, sourceOf } from '../../semantic/sources.js';
-import { resolve } from '../../semantic/values.js';
-import { bindingOf, variableNamesIn, writesOf } from '../../semantic/variables.js';
+import { resolve } from '../../semantic/resolution/values.js';
+import { bindingOf, variableNamesIn, writesOf } from '../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../support/types.js';
 import { listEvalArguments, methodFor } from '../javascript/command/channel.js';
 import { isBoundToPromiseClient } from '../javascript/command/client.js';

@@ -1,10 +1,10 @@
 /** Quotes the user's code for a step, and changes parts of it. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { classOf, functionOf, functionsAround, isCallback, wrapped } from '../../semantic/ast.js';
-import { isInvocation, isOptional, parametersOf } from '../../semantic/functions.js';
+import { classOf, functionOf, functionsAround, isCallback, wrapped } from '../../semantic/syntax/ast.js';
+import { isInvocation, isOptional, parametersOf } from '../../semantic/syntax/functions.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, spanOf, textOf } from '../../semantic/sources.js';
-import { statementsIn } from '../../semantic/statements.js';
-import { bindingOf, variableNamed, variableNamesIn } from '../../semantic/variables.js';
+import { statementsIn } from '../../semantic/syntax/statements.js';
+import { bindingOf, variableNamed, variableNamesIn } from '../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node, Range } from '../../support/types.js';
 import { insertParameter as editParameters } from '../javascript/signature/write.js';
 import { insertArgument as editArguments } from '../javascript/text/edits.js';

@@ -1,15 +1,15 @@
 /** The steps that give a lock a new value: where it is stored, and where the old one was compared. */
 import { isTokenDefect } from 'lockproof-engine';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
-import { functionOf, objectProperty, unwrap } from '../../semantic/ast.js';
-import { argumentFor, inputOf, type Input } from '../../semantic/inputs.js';
-import { isLogCall } from '../../semantic/logging.js';
-import { findPreferredRead, findTokenBranch } from '../../semantic/optional-token.js';
-import { callersOf } from '../../semantic/references.js';
-import { isEquality } from '../../semantic/reply-uses.js';
+import { functionOf, objectProperty, unwrap } from '../../semantic/syntax/ast.js';
+import { argumentFor, inputOf, type Input } from '../../semantic/syntax/inputs.js';
+import { isLogCall } from '../../semantic/effects/logging.js';
+import { findPreferredRead, findTokenBranch } from '../../semantic/redis/optional-token.js';
+import { callersOf } from '../../semantic/resolution/references.js';
+import { isEquality } from '../../semantic/flow/reply-uses.js';
 import { sourceOf, spanOf, textOf } from '../../semantic/sources.js';
-import { includesString } from '../../semantic/types.js';
-import { bindingOf, isReassigned, readsOf, readsOfName } from '../../semantic/variables.js';
+import { includesString } from '../../semantic/types/infer.js';
+import { bindingOf, isReassigned, readsOf, readsOfName } from '../../semantic/syntax/variables.js';
 import { overlaps } from '../../support/spans.js';
 import type { Node } from '../../support/types.js';
 import { listCalls, type OwnerRoute } from './owner.js';

@@ -25,16 +25,16 @@ import {
   textWithHoles,
   unwrap,
   wrapped,
-} from '../../semantic/ast.js';
-import { qualifiedNameOf, resultOfBuiltIn } from '../../semantic/built-ins.js';
-import { functionsAmong, isEmptyValue, targetOf, valuesOf } from '../../semantic/definitions.js';
-import { asParameter, chainedCall, resultsOf } from '../../semantic/functions.js';
-import { isLogCall, isNamedAsLog } from '../../semantic/logging.js';
+} from '../../semantic/syntax/ast.js';
+import { qualifiedNameOf, resultOfBuiltIn } from '../../semantic/effects/built-ins.js';
+import { functionsAmong, isEmptyValue, targetOf, valuesOf } from '../../semantic/resolution/definitions.js';
+import { asParameter, chainedCall, resultsOf } from '../../semantic/syntax/functions.js';
+import { isLogCall, isNamedAsLog } from '../../semantic/effects/logging.js';
 import { PROJECT, WITHOUT_CALLERS } from '../../semantic/reach.js';
-import { holderOf } from '../../semantic/reply-uses.js';
+import { holderOf } from '../../semantic/flow/reply-uses.js';
 import { fileOf, importsReach, trySearch } from '../../semantic/sources.js';
-import { resolve } from '../../semantic/values.js';
-import { bindingOf, readsOf } from '../../semantic/variables.js';
+import { resolve } from '../../semantic/resolution/values.js';
+import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../support/types.js';
 
 export type Call = CallExpression | TSESTree.TaggedTemplateExpression;

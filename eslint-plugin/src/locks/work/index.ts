@@ -8,7 +8,7 @@ import {
 } from 'lockproof-engine';
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { sourceOf } from '../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../semantic/variables.js';
+import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
 import { distinct, groupBy } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import type { CallExpression, Node, Variable } from '../../support/types.js';

@@ -11,14 +11,14 @@ import {
   isPromiseMethod,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, rootOf, unwrap } from '../../semantic/ast.js';
-import { runFlow } from '../../semantic/flow.js';
-import { asParameter, parametersOf, patternOf } from '../../semantic/functions.js';
-import { outcomeAt } from '../../semantic/reply-uses.js';
+import { calleeName, functionOf, rootOf, unwrap } from '../../semantic/syntax/ast.js';
+import { runFlow } from '../../semantic/flow/forward.js';
+import { asParameter, parametersOf, patternOf } from '../../semantic/syntax/functions.js';
+import { outcomeAt } from '../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../semantic/sources.js';
-import { statementsIn } from '../../semantic/statements.js';
-import { resolve } from '../../semantic/values.js';
-import { bindingOf } from '../../semantic/variables.js';
+import { statementsIn } from '../../semantic/syntax/statements.js';
+import { resolve } from '../../semantic/resolution/values.js';
+import { bindingOf } from '../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node, Variable } from '../../support/types.js';
 import {
   appliedBy,

@@ -1,7 +1,7 @@
 /** Connects a parsed file to its project, which is all that the semantic layer needs. */
 import { untracked } from 'lockproof-engine/reads';
 import type { ParsedFile } from '../../frontends/parse/index.js';
-import { collectFileFacts } from '../../semantic/file.js';
+import { collectFileFacts } from '../../semantic/redis/file.js';
 import { runSearch } from '../../semantic/searches.js';
 import { registerFile, type SourceFile, type Sources } from '../../semantic/sources.js';
 import { isScript } from '../../workspace/languages.js';

@@ -6,13 +6,13 @@
  */
 import { contains } from 'lockproof-engine/syntax';
 import { listPatterns } from '../key-search/spellings.js';
-import { functionOf, functionsAround } from '../../semantic/ast.js';
-import { isEmptyValue } from '../../semantic/definitions.js';
-import { activationOf, type Invocation } from '../../semantic/functions.js';
-import { argumentFor, type Input } from '../../semantic/inputs.js';
-import { findForwardedInput, findTokenBranch } from '../../semantic/optional-token.js';
-import { callersOf } from '../../semantic/references.js';
-import { outcomeAt } from '../../semantic/reply-uses.js';
+import { functionOf, functionsAround } from '../../semantic/syntax/ast.js';
+import { isEmptyValue } from '../../semantic/resolution/definitions.js';
+import { activationOf, type Invocation } from '../../semantic/syntax/functions.js';
+import { argumentFor, type Input } from '../../semantic/syntax/inputs.js';
+import { findForwardedInput, findTokenBranch } from '../../semantic/redis/optional-token.js';
+import { callersOf } from '../../semantic/resolution/references.js';
+import { outcomeAt } from '../../semantic/flow/reply-uses.js';
 import { fileOf } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
 import type { JavaScriptUse } from './uses/index.js';

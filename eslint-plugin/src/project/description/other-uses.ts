@@ -1,15 +1,15 @@
 /** Finds what the rest of the project does with the key of one request. The helper's other keys do not count. */
 import { contains } from 'lockproof-engine/syntax';
-import { functionOf } from '../../semantic/ast.js';
-import { activationOf, asParameter, isInvocation } from '../../semantic/functions.js';
-import { isSameKey } from '../../semantic/key-patterns.js';
-import { listValueReads } from '../../semantic/optional-token.js';
+import { functionOf } from '../../semantic/syntax/ast.js';
+import { activationOf, asParameter, isInvocation } from '../../semantic/syntax/functions.js';
+import { isSameKey } from '../../semantic/strings/key-patterns.js';
+import { listValueReads } from '../../semantic/redis/optional-token.js';
 import { PROJECT } from '../../semantic/reach.js';
-import { callersOf } from '../../semantic/references.js';
-import { outcomeAt } from '../../semantic/reply-uses.js';
+import { callersOf } from '../../semantic/resolution/references.js';
+import { outcomeAt } from '../../semantic/flow/reply-uses.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
-import { evaluateString, identityOf, keyPatternOf } from '../../semantic/strings.js';
-import type { Flow } from '../../semantic/trace.js';
+import { evaluateString, identityOf, keyPatternOf } from '../../semantic/strings/evaluate.js';
+import type { Flow } from '../../semantic/flow/trace.js';
 import { matchesGlob } from '../../support/regexp.js';
 import { isScript } from '../../workspace/languages.js';
 import { isPublished } from '../../workspace/manifests.js';

@@ -9,8 +9,8 @@ import {
 } from 'lockproof-engine';
 import { contains, functionName } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../locks/index.js';
-import { functionsAround } from '../../semantic/ast.js';
-import { callersOf } from '../../semantic/references.js';
+import { functionsAround } from '../../semantic/syntax/ast.js';
+import { callersOf } from '../../semantic/resolution/references.js';
 import { fileOf, projectOf } from '../../semantic/sources.js';
 import { distinct, groupBy } from '../../support/groups.js';
 import type { Node } from '../../support/types.js';

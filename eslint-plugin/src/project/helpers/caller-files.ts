@@ -3,11 +3,11 @@ import type { SourceFile } from 'lockproof-engine';
 import { propertyName } from 'lockproof-engine/syntax';
 import type { ProjectModel } from '../model.js';
 import type { OpenFile } from '../open-file.js';
-import { classOf } from '../../semantic/ast.js';
-import { placeOf } from '../../semantic/place.js';
+import { classOf } from '../../semantic/syntax/ast.js';
+import { placeOf } from '../../semantic/syntax/place.js';
 import type { FileLock } from '../../locks/index.js';
 import type { Node, Program } from '../../support/types.js';
-import { callsByName } from '../../semantic/file.js';
+import { callsByName } from '../../semantic/redis/file.js';
 import { defineQuery } from '../cache/queries.js';
 import { mayUse, modelOf } from '../cache/source-file.js';
 

@@ -8,19 +8,23 @@ import {
   type Sighting,
 } from 'lockproof-engine';
 import type { FileLock, Locks, TracedCommand } from '../../locks/index.js';
-import { functionOf, objectProperty, unwrap } from '../../semantic/ast.js';
-import { mayName } from '../../semantic/targets.js';
-import { valuesOf } from '../../semantic/definitions.js';
-import { invocationOf, isInvocation, type Invocation } from '../../semantic/functions.js';
+import { functionOf, objectProperty, unwrap } from '../../semantic/syntax/ast.js';
+import { mayName } from '../../semantic/resolution/targets.js';
+import { valuesOf } from '../../semantic/resolution/definitions.js';
+import { invocationOf, isInvocation, type Invocation } from '../../semantic/syntax/functions.js';
 import { isForcedName, isSweepName } from 'lockproof-engine/vocabulary';
-import { argumentFor, type Input } from '../../semantic/inputs.js';
-import { findForwardedInput, findOptionalToken, findTokenBranch } from '../../semantic/optional-token.js';
-import { placeOf } from '../../semantic/place.js';
+import { argumentFor, type Input } from '../../semantic/syntax/inputs.js';
+import {
+  findForwardedInput,
+  findOptionalToken,
+  findTokenBranch,
+} from '../../semantic/redis/optional-token.js';
+import { placeOf } from '../../semantic/syntax/place.js';
 import { PROJECT, WITHOUT_CALLERS } from '../../semantic/reach.js';
-import { callersOf, findCallers } from '../../semantic/references.js';
-import { isPresenceAt } from '../../semantic/reply-uses.js';
+import { callersOf, findCallers } from '../../semantic/resolution/references.js';
+import { isPresenceAt } from '../../semantic/flow/reply-uses.js';
 import { fileOf, findFile, textOf } from '../../semantic/sources.js';
-import { hasType } from '../../semantic/types.js';
+import { hasType } from '../../semantic/types/infer.js';
 import type { Node } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import { isPublished } from '../../workspace/manifests.js';

@@ -1,9 +1,9 @@
 /** Tells the engine where the project uses a function. */
 import { calledName, functionName, type FunctionNode } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
-import { classOf } from '../../semantic/ast.js';
-import { supertypesOf } from '../../semantic/contracts.js';
-import { callersOf } from '../../semantic/references.js';
+import { classOf } from '../../semantic/syntax/ast.js';
+import { supertypesOf } from '../../semantic/types/contracts.js';
+import { callersOf } from '../../semantic/resolution/references.js';
 import { findFile, nodesIn, trySearch } from '../../semantic/sources.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import { groupBy } from '../../support/groups.js';

@@ -9,7 +9,7 @@ import { addTo, distinct } from '../../support/groups.js';
 import { OPEN_CALL, SENDS_ACQUIRE } from '../../workspace/prefilter.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import { containsWords } from '../../workspace/words.js';
-import { findAnnotation } from '../../semantic/annotations.js';
+import { findAnnotation } from '../../semantic/syntax/annotations.js';
 import { isScript } from '../../workspace/languages.js';
 import type { ProjectModel } from '../model.js';
 import { LAYOUT } from '../../workspace/store.js';

@@ -2,7 +2,7 @@
 import { hasTrait, isTokenDefect, localSite, type Command } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock, TracedCommand } from '../../locks/index.js';
-import { placeOf } from '../../semantic/place.js';
+import { placeOf } from '../../semantic/syntax/place.js';
 import { locate } from '../../semantic/sources.js';
 import { distinct } from '../../support/groups.js';
 import type { Node } from '../../support/types.js';

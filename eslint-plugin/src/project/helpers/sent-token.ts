@@ -7,9 +7,9 @@ import { fileWithPattern, keyNamesOf, type Command, type Trace } from 'lockproof
 import { isSendingName } from 'lockproof-engine/vocabulary';
 import { propertyName } from 'lockproof-engine/syntax';
 import { findRelease } from '../../locks/holds.js';
-import { calleeName, stringValue } from '../../semantic/ast.js';
+import { calleeName, stringValue } from '../../semantic/syntax/ast.js';
 import { fileOf, nodesIn, searchPrograms } from '../../semantic/sources.js';
-import { resolve } from '../../semantic/values.js';
+import { resolve } from '../../semantic/resolution/values.js';
 import type { Node } from '../../support/types.js';
 import { listCallerFiles } from './caller-files.js';
 import type { OpenFile } from '../open-file.js';

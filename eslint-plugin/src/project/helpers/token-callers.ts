@@ -2,8 +2,8 @@
 import type { BasisName } from 'lockproof-engine';
 import type { Lifetime } from 'lockproof-engine/lifetimes';
 import type { FileLock } from '../../locks/index.js';
-import { isResult } from '../../semantic/functions.js';
-import { placeOf } from '../../semantic/place.js';
+import { isResult } from '../../semantic/syntax/functions.js';
+import { placeOf } from '../../semantic/syntax/place.js';
 import { locate } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
 import { listCallerFiles } from './caller-files.js';

@@ -10,7 +10,7 @@ import { mayImport } from '../helpers/providers.js';
 import { defineQuery } from '../cache/queries.js';
 import { attempt } from '../../workspace/errors.js';
 import { findKeyFiles, findLiteralFiles } from '../key-search/files.js';
-import { literalPartsOf } from '../../semantic/key-patterns.js';
+import { literalPartsOf } from '../../semantic/strings/key-patterns.js';
 import type { ProjectModel } from '../model.js';
 import { pairGroups, type FileGroup } from '../../locks/pairing.js';
 import type { Partners } from '../../workspace/settings.js';

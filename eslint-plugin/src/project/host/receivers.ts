@@ -4,13 +4,13 @@ import { isLibrary, type Lineage, type Owner, type ReceiverHost } from 'lockproo
 import { propertyName } from 'lockproof-engine/syntax';
 import { defineScan } from 'lockproof-engine/scans';
 import { isReleaseName } from 'lockproof-engine/vocabulary';
-import { isClass, membersOf } from '../../semantic/ast.js';
-import { supertypesOf } from '../../semantic/contracts.js';
-import { refine } from '../../semantic/declared-types.js';
-import { select, valuesOf, type Definition } from '../../semantic/definitions.js';
-import { areDifferentKeys } from '../../semantic/passed-keys.js';
+import { isClass, membersOf } from '../../semantic/syntax/ast.js';
+import { supertypesOf } from '../../semantic/types/contracts.js';
+import { refine } from '../../semantic/types/declared-types.js';
+import { select, valuesOf, type Definition } from '../../semantic/resolution/definitions.js';
+import { areDifferentKeys } from '../../semantic/strings/passed-keys.js';
 import { FILE, IMPLEMENTERS, RECEIVERS, type Reach } from '../../semantic/reach.js';
-import { hasOwnLocks } from '../../semantic/references.js';
+import { hasOwnLocks } from '../../semantic/resolution/references.js';
 import {
   fileOf,
   findFile,
@@ -20,8 +20,8 @@ import {
   searchPrograms,
   SearchTooLarge,
 } from '../../semantic/sources.js';
-import { receiversOf } from '../../semantic/targets.js';
-import { bindingOf } from '../../semantic/variables.js';
+import { receiversOf } from '../../semantic/resolution/targets.js';
+import { bindingOf } from '../../semantic/syntax/variables.js';
 import type { Node } from '../../support/types.js';
 import type { ProjectModel } from '../model.js';
 import { helpersReceivedBy, isLockMethod, listImportingProviders } from '../helpers/providers.js';

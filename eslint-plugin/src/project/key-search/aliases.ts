@@ -2,11 +2,11 @@
 import { defineScan } from 'lockproof-engine/scans';
 import { propertyName } from 'lockproof-engine/syntax';
 import { holeName, outlineScript } from 'lockproof-engine/lua';
-import { stringValue } from '../../semantic/ast.js';
+import { stringValue } from '../../semantic/syntax/ast.js';
 import type { Node } from '../../support/types.js';
-import type { Part } from '../../semantic/strings.js';
+import type { Part } from '../../semantic/strings/evaluate.js';
 import { nodesIn, searchPrograms } from '../../semantic/sources.js';
-import { bindingOf } from '../../semantic/variables.js';
+import { bindingOf } from '../../semantic/syntax/variables.js';
 import { matching } from '../../workspace/text-facts.js';
 
 /** The `keyPrefix` options in the project. Clients with and without one spell the same key differently. */

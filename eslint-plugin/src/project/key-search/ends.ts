@@ -1,11 +1,11 @@
 /** Follows strings forward, and keeps the places at which they have become a lock's key. */
 import { isWrittenAsRaw } from 'lockproof-engine';
-import { calleeName, functionOf } from '../../semantic/ast.js';
-import { isDistinctive, isPieceOf, isSameKey } from '../../semantic/key-patterns.js';
+import { calleeName, functionOf } from '../../semantic/syntax/ast.js';
+import { isDistinctive, isPieceOf, isSameKey } from '../../semantic/strings/key-patterns.js';
 import { fileOf, spanOf } from '../../semantic/sources.js';
-import { evaluateString, keyPatternsOf } from '../../semantic/strings.js';
-import { traceValue, type Flow } from '../../semantic/trace.js';
-import { bindingOf, isAppendedTo } from '../../semantic/variables.js';
+import { evaluateString, keyPatternsOf } from '../../semantic/strings/evaluate.js';
+import { traceValue, type Flow } from '../../semantic/flow/trace.js';
+import { bindingOf, isAppendedTo } from '../../semantic/syntax/variables.js';
 import type { Node, Span } from '../../support/types.js';
 import { isWrapper } from './keys.js';
 

@@ -2,16 +2,16 @@
 import { argumentsOf } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
 import type { OpenFile } from '../open-file.js';
-import { calleeName, stringValue, unwrap, wrapped } from '../../semantic/ast.js';
-import { bindingOf } from '../../semantic/variables.js';
+import { calleeName, stringValue, unwrap, wrapped } from '../../semantic/syntax/ast.js';
+import { bindingOf } from '../../semantic/syntax/variables.js';
 import type { Node } from '../../support/types.js';
 import { fileOf, locate } from '../../semantic/sources.js';
-import { isConcatenation } from '../../semantic/trace.js';
+import { isConcatenation } from '../../semantic/flow/trace.js';
 import { isScript } from '../../workspace/languages.js';
 import type { Gap } from '../records/index.js';
 import { createGap } from '../records/texts.js';
-import { isNamedAsLog } from '../../semantic/logging.js';
-import { isKeptLeaseCall } from '../../semantic/runtime-calls.js';
+import { isNamedAsLog } from '../../semantic/effects/logging.js';
+import { isKeptLeaseCall } from '../../semantic/redis/runtime-calls.js';
 
 const FORMATS_TEXT = /^(?:print|format|string|stringify)(?:f|ln)?$/i;
 

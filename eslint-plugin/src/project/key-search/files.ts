@@ -2,10 +2,10 @@
 import { markRead } from 'lockproof-engine/reads';
 import type { TextFilter } from '../../workspace/source-index.js';
 import { attempt } from '../../workspace/errors.js';
-import { listKeyDefinitions } from '../../semantic/key-definitions.js';
+import { listKeyDefinitions } from '../../semantic/strings/key-definitions.js';
 import { isScript } from '../../workspace/languages.js';
 import type { ProjectModel } from '../model.js';
-import { literalPartsOf, wordsOf } from '../../semantic/key-patterns.js';
+import { literalPartsOf, wordsOf } from '../../semantic/strings/key-patterns.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import { listMentions } from './mentions.js';
 import { codeOf } from '../../frontends/parse/components.js';

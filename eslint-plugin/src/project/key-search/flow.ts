@@ -1,7 +1,7 @@
 /** Follows the strings that may become a lock's key, from the files that mention them to the places that consume them. */
 import { defineScan } from 'lockproof-engine/scans';
-import { stringValue } from '../../semantic/ast.js';
-import { isDistinctive, isListedBy, mayOverlap, wordsOf } from '../../semantic/key-patterns.js';
+import { stringValue } from '../../semantic/syntax/ast.js';
+import { isDistinctive, isListedBy, mayOverlap, wordsOf } from '../../semantic/strings/key-patterns.js';
 import { IMPORTS } from '../../semantic/reach.js';
 import {
   fileOf,
@@ -12,9 +12,9 @@ import {
   spanOf,
   type SourceFile,
 } from '../../semantic/sources.js';
-import { evaluateString, keyPatternOf, keyPatternsOf, type Part } from '../../semantic/strings.js';
-import { isConcatenation, traceValue, type Flow } from '../../semantic/trace.js';
-import { bindingOf, readsOf } from '../../semantic/variables.js';
+import { evaluateString, keyPatternOf, keyPatternsOf, type Part } from '../../semantic/strings/evaluate.js';
+import { isConcatenation, traceValue, type Flow } from '../../semantic/flow/trace.js';
+import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
 import type { Node, Span } from '../../support/types.js';
 import { findClientPrefixes, findOtherReads } from './aliases.js';
 import { addsSuffix, traceKey, type KeyEnds } from './ends.js';

@@ -9,18 +9,18 @@ import {
   OWNER_SUFFIX,
 } from 'lockproof-engine/vocabulary';
 import type { FileLock } from '../../locks/index.js';
-import { classOf, functionOf } from '../../semantic/ast.js';
-import { argumentOfJson } from '../../semantic/built-ins.js';
-import { targetOf } from '../../semantic/definitions.js';
-import { activationOf, asParameter, isInvocation, parametersOf } from '../../semantic/functions.js';
-import { areDifferentKeys } from '../../semantic/passed-keys.js';
-import { placeOf } from '../../semantic/place.js';
+import { classOf, functionOf } from '../../semantic/syntax/ast.js';
+import { argumentOfJson } from '../../semantic/effects/built-ins.js';
+import { targetOf } from '../../semantic/resolution/definitions.js';
+import { activationOf, asParameter, isInvocation, parametersOf } from '../../semantic/syntax/functions.js';
+import { areDifferentKeys } from '../../semantic/strings/passed-keys.js';
+import { placeOf } from '../../semantic/syntax/place.js';
 import { commandsIn, fileOf, nodesIn, textOf } from '../../semantic/sources.js';
-import { findStringArgument } from '../../semantic/string-argument.js';
-import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings.js';
-import { resolve } from '../../semantic/values.js';
+import { findStringArgument } from '../../semantic/flow/string-argument.js';
+import { evaluateString, keyPatternOf, type Part } from '../../semantic/strings/evaluate.js';
+import { resolve } from '../../semantic/resolution/values.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
-import { bindingOf } from '../../semantic/variables.js';
+import { bindingOf } from '../../semantic/syntax/variables.js';
 
 /** The key of a generic wrapper would lead to every key of the project, so it counts only where the lock begins. */
 export function listKeys({ acquire, releases, renewals, reads }: FileLock): Node[] {

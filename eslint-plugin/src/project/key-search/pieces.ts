@@ -1,6 +1,6 @@
 /** Finds the strings of the project that are a lock's key, or a piece from which it is built. */
 import { defineScan } from 'lockproof-engine/scans';
-import { isDistinctive, isPieceOf, wordsOf } from '../../semantic/key-patterns.js';
+import { isDistinctive, isPieceOf, wordsOf } from '../../semantic/strings/key-patterns.js';
 import { fileOf, limitSearch, nodesIn, openProgram, spanOf } from '../../semantic/sources.js';
 import { once } from '../../support/once.js';
 import { escapeRegExp } from '../../support/regexp.js';

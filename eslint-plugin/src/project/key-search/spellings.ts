@@ -1,19 +1,19 @@
 /** The strings that a key expression may evaluate to. */
-import { propertyValuesOf, unwrap, wrapped } from '../../semantic/ast.js';
-import { builderOf } from '../../semantic/string-builders.js';
+import { propertyValuesOf, unwrap, wrapped } from '../../semantic/syntax/ast.js';
+import { builderOf } from '../../semantic/strings/builders.js';
 import type { Node } from '../../support/types.js';
-import { valuesOf } from '../../semantic/definitions.js';
-import { asParameter, resultsOf } from '../../semantic/functions.js';
-import { isDistinctive } from '../../semantic/key-patterns.js';
-import { callersOf } from '../../semantic/references.js';
+import { valuesOf } from '../../semantic/resolution/definitions.js';
+import { asParameter, resultsOf } from '../../semantic/syntax/functions.js';
+import { isDistinctive } from '../../semantic/strings/key-patterns.js';
+import { callersOf } from '../../semantic/resolution/references.js';
 import {
   evaluateString,
   keyPatternOf,
   keyPatternsOf,
   type CallStack,
   type Part,
-} from '../../semantic/strings.js';
-import { bindingOf, isReassigned, writesOf } from '../../semantic/variables.js';
+} from '../../semantic/strings/evaluate.js';
+import { bindingOf, isReassigned, writesOf } from '../../semantic/syntax/variables.js';
 
 const MAX_CALLER_DEPTH = 2;
 const MAX_CHOICE_DEPTH = 3;

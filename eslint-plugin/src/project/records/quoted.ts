@@ -1,8 +1,8 @@
 /** The texts that the records of `eslint-plugin-lockproof/project` quote. They are released, although repairs read the places in `operands`. */
 import { argumentsOf, type Command } from 'lockproof-engine';
-import { functionOf, isCallback, propertyValue, stringValue } from '../../semantic/ast.js';
-import { defaultOf, inputOf } from '../../semantic/inputs.js';
-import { placeOf } from '../../semantic/place.js';
+import { functionOf, isCallback, propertyValue, stringValue } from '../../semantic/syntax/ast.js';
+import { defaultOf, inputOf } from '../../semantic/syntax/inputs.js';
+import { placeOf } from '../../semantic/syntax/place.js';
 import { findFile, locate } from '../../semantic/sources.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import type { Location, QuotedCommand, StoredValue } from './index.js';

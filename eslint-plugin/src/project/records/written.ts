@@ -9,9 +9,9 @@ import {
   type KeyState,
 } from 'lockproof-engine';
 import type { TracedCommand } from '../../locks/index.js';
-import { calledOn, calleeName, functionOf, stringValue } from '../../semantic/ast.js';
-import { commandName } from '../../semantic/commands.js';
-import { placeOf } from '../../semantic/place.js';
+import { calledOn, calleeName, functionOf, stringValue } from '../../semantic/syntax/ast.js';
+import { commandName } from '../../semantic/redis/commands.js';
+import { placeOf } from '../../semantic/syntax/place.js';
 import { findFile, locate } from '../../semantic/sources.js';
 import { distinct } from '../../support/groups.js';
 import type { CallExpression, Node } from '../../support/types.js';

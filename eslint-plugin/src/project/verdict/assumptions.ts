@@ -5,7 +5,7 @@ import { createBasis, isAccepted } from './basis.js';
 import type { FileLock, TracedCommand } from '../../locks/index.js';
 import type { OpenFile } from '../open-file.js';
 import { namesIn } from '../../workspace/prefilter.js';
-import { calleeName } from '../../semantic/ast.js';
+import { calleeName } from '../../semantic/syntax/ast.js';
 import { locate } from '../../semantic/sources.js';
 import type { Basis, Gap } from '../records/index.js';
 import { createGap } from '../records/texts.js';

@@ -6,7 +6,7 @@ import { distinct } from '../../support/groups.js';
 import type { FileLock } from '../../locks/index.js';
 import { hasUnsureOptions } from '../../locks/unsure-options.js';
 import type { Text } from '../../support/text.js';
-import { findAnnotation } from '../../semantic/annotations.js';
+import { findAnnotation } from '../../semantic/syntax/annotations.js';
 import { locate } from '../../semantic/sources.js';
 import { isFallback } from './helper-defects.js';
 import type { OpenFile } from '../open-file.js';

@@ -2,13 +2,13 @@
 import { localSite, type Command, type Finding } from 'lockproof-engine';
 import { ancestorsOf, childrenOf, isFunction, propertyName } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../locks/index.js';
-import { unwrap } from '../../semantic/ast.js';
-import { targetOf, valuesOf } from '../../semantic/definitions.js';
-import { isInvocation, resultsOf } from '../../semantic/functions.js';
+import { unwrap } from '../../semantic/syntax/ast.js';
+import { targetOf, valuesOf } from '../../semantic/resolution/definitions.js';
+import { isInvocation, resultsOf } from '../../semantic/syntax/functions.js';
 import { IMPORTS } from '../../semantic/reach.js';
-import { isCondition, isEquality, readsOfReply, widenTest } from '../../semantic/reply-uses.js';
+import { isCondition, isEquality, readsOfReply, widenTest } from '../../semantic/flow/reply-uses.js';
 import { fileOf, findFile, locate, nodesIn, openProgram } from '../../semantic/sources.js';
-import { importOf, soleValueOf } from '../../semantic/values.js';
+import { importOf, soleValueOf } from '../../semantic/resolution/values.js';
 import { distinct } from '../../support/groups.js';
 import type { Node } from '../../support/types.js';
 import type { OpenFile } from '../open-file.js';

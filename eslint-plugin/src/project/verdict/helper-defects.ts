@@ -7,7 +7,7 @@ import { localSite, obligationRefutedBy, type Command, type Sighting } from 'loc
 import { contains } from 'lockproof-engine/syntax';
 import type { Locks } from '../../locks/index.js';
 import { unguardedEffects } from '../../locks/scripts.js';
-import { findOptionalToken } from '../../semantic/optional-token.js';
+import { findOptionalToken } from '../../semantic/redis/optional-token.js';
 import { findFile } from '../../semantic/sources.js';
 import { distinct } from '../../support/groups.js';
 import { lazy } from '../../support/once.js';

@@ -2,12 +2,12 @@
 import { dialectOf } from 'lockproof-engine/clients';
 import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { calledOn, calleeName, functionOf, rootOf, unwrap, wrapped } from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { execOf, replyNode } from '../../../semantic/commands.js';
-import { isEmptyValue } from '../../../semantic/definitions.js';
-import { asParameter, chainedCall } from '../../../semantic/functions.js';
-import { isPure } from '../../../semantic/purity.js';
+import { calledOn, calleeName, functionOf, rootOf, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import { execOf, replyNode } from '../../../semantic/redis/commands.js';
+import { isEmptyValue } from '../../../semantic/resolution/definitions.js';
+import { asParameter, chainedCall } from '../../../semantic/syntax/functions.js';
+import { isPure } from '../../../semantic/effects/purity.js';
 import {
   conditionsAround,
   conditionsOf,
@@ -18,12 +18,18 @@ import {
   readsOfReply,
   widenTest,
   withEmptyFallback,
-} from '../../../semantic/reply-uses.js';
+} from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/statements.js';
-import { hasType, mayHaveType } from '../../../semantic/types.js';
-import { resolve, soleValueOf } from '../../../semantic/values.js';
-import { bindingOf, isReassigned, readsOf, variableNamed, writesOf } from '../../../semantic/variables.js';
+import { statementOf } from '../../../semantic/syntax/statements.js';
+import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
+import { resolve, soleValueOf } from '../../../semantic/resolution/values.js';
+import {
+  bindingOf,
+  isReassigned,
+  readsOf,
+  variableNamed,
+  writesOf,
+} from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { channelOfClient } from '../command/channel.js';

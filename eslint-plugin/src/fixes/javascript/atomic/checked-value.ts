@@ -15,12 +15,12 @@ import {
   isWriteTarget,
   rootOf,
   wrapped,
-} from '../../../semantic/ast.js';
-import { argumentOfJson } from '../../../semantic/built-ins.js';
-import { callbackOf } from '../../../semantic/commands.js';
-import { isEmptyValue, targetOf } from '../../../semantic/definitions.js';
-import { activationOf, chainedCall, invocationOf, resultsOf } from '../../../semantic/functions.js';
-import { isPure } from '../../../semantic/purity.js';
+} from '../../../semantic/syntax/ast.js';
+import { argumentOfJson } from '../../../semantic/effects/built-ins.js';
+import { callbackOf } from '../../../semantic/redis/commands.js';
+import { isEmptyValue, targetOf } from '../../../semantic/resolution/definitions.js';
+import { activationOf, chainedCall, invocationOf, resultsOf } from '../../../semantic/syntax/functions.js';
+import { isPure } from '../../../semantic/effects/purity.js';
 import {
   isEquality,
   otherOperand,
@@ -28,11 +28,11 @@ import {
   testsOf,
   testsPresence,
   widenTest,
-} from '../../../semantic/reply-uses.js';
+} from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
-import { logCallAround } from '../../../semantic/trace.js';
-import { resolve } from '../../../semantic/values.js';
-import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
+import { logCallAround } from '../../../semantic/flow/trace.js';
+import { resolve } from '../../../semantic/resolution/values.js';
+import { bindingOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { channelOf, channelOfClient } from '../command/channel.js';

@@ -20,11 +20,11 @@ import {
 } from '../../../project/description/uses/index.js';
 import { isParsedAsJson } from '../../../project/description/uses/roles.js';
 import type { OpenFile } from '../../../project/open-file.js';
-import { functionOf } from '../../../semantic/ast.js';
-import { activationOf, isErrorHandled } from '../../../semantic/functions.js';
-import { readsOfReply } from '../../../semantic/reply-uses.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
+import { activationOf, isErrorHandled } from '../../../semantic/syntax/functions.js';
+import { readsOfReply } from '../../../semantic/flow/reply-uses.js';
 import { nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/statements.js';
+import { statementOf } from '../../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import {
   catchObstacle,

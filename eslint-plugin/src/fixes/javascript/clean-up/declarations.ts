@@ -1,13 +1,13 @@
 /** Finds the declarations that can go once nothing reads a name. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { calleeName, classOf, isClass, unwrap } from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { takenMethod } from '../../../semantic/commands.js';
-import { isPure } from '../../../semantic/purity.js';
-import { scriptOf } from '../../../semantic/scripts.js';
+import { calleeName, classOf, isClass, unwrap } from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import { takenMethod } from '../../../semantic/redis/commands.js';
+import { isPure } from '../../../semantic/effects/purity.js';
+import { scriptOf } from '../../../semantic/redis/scripts.js';
 import { nodesIn, nodesOfType } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { bindingOf, readsOf, writesOf } from '../../../semantic/variables.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
+import { bindingOf, readsOf, writesOf } from '../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import {
   isKeptToClass,

@@ -6,8 +6,8 @@
  */
 import { childrenOf, propertyName } from 'lockproof-engine/syntax';
 import type { OpenFile } from '../../../project/open-file.js';
-import { functionOf, isClass } from '../../../semantic/ast.js';
-import { asParameter } from '../../../semantic/functions.js';
+import { functionOf, isClass } from '../../../semantic/syntax/ast.js';
+import { asParameter } from '../../../semantic/syntax/functions.js';
 import { nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { lazy } from '../../../support/once.js';
 import type { Node, Range } from '../../../support/types.js';

@@ -1,9 +1,9 @@
 /** Removes a declaration whose names are no longer read. A module of the project that acts when it is loaded is still loaded. */
 import { childrenOf, isFunction, isResultDiscarded } from 'lockproof-engine/syntax';
 import { isBuiltin } from 'node:module';
-import { isClass } from '../../../semantic/ast.js';
-import { dottedNameOf } from '../../../semantic/members.js';
-import { isPure } from '../../../semantic/purity.js';
+import { isClass } from '../../../semantic/syntax/ast.js';
+import { dottedNameOf } from '../../../semantic/resolution/members.js';
+import { isPure } from '../../../semantic/effects/purity.js';
 import { fileOf, nodesOfType, textOf } from '../../../semantic/sources.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';

@@ -15,16 +15,16 @@ import {
   type ScriptForm,
 } from 'lockproof-engine/clients';
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, stringValue } from '../../../semantic/ast.js';
-import { clientsOf, libraryOf } from '../../../semantic/clients.js';
-import { batchOf, callbackOf, replyNode, type RedisCommand } from '../../../semantic/commands.js';
-import { valuesOf } from '../../../semantic/definitions.js';
-import { invocationOf } from '../../../semantic/functions.js';
+import { calledOn, calleeName, stringValue } from '../../../semantic/syntax/ast.js';
+import { clientsOf, libraryOf } from '../../../semantic/redis/clients.js';
+import { batchOf, callbackOf, replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
+import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { invocationOf } from '../../../semantic/syntax/functions.js';
 import { DECLARED, DISPATCH, PROJECT } from '../../../semantic/reach.js';
-import { isDropped } from '../../../semantic/reply-uses.js';
+import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, nodesOfType, searchPrograms, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { bindingOf, isReassigned, readsOf } from '../../../semantic/variables.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
+import { bindingOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { dependsOn } from '../../../workspace/packages.js';
 import { decline, type Caveat } from '../../plan/draft.js';

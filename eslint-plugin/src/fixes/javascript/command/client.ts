@@ -24,23 +24,23 @@ import {
   stringValue,
   unwrap,
   wrapped,
-} from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { clientOf, clientsOf, hasWrongType, libraryOf } from '../../../semantic/clients.js';
-import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
-import { valuesOf, type Definition } from '../../../semantic/definitions.js';
-import { libraryOfFramework } from '../../../semantic/framework-clients.js';
-import { asParameter, invocationOf, isInCleanup, isInvocation } from '../../../semantic/functions.js';
-import { isLogCall } from '../../../semantic/logging.js';
+} from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import { clientOf, clientsOf, hasWrongType, libraryOf } from '../../../semantic/redis/clients.js';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
+import { valuesOf, type Definition } from '../../../semantic/resolution/definitions.js';
+import { libraryOfFramework } from '../../../semantic/redis/framework-clients.js';
+import { asParameter, invocationOf, isInCleanup, isInvocation } from '../../../semantic/syntax/functions.js';
+import { isLogCall } from '../../../semantic/effects/logging.js';
 import { DISPATCH, PROJECT } from '../../../semantic/reach.js';
-import { referencesTo } from '../../../semantic/references.js';
-import { holderOf, isDropped } from '../../../semantic/reply-uses.js';
+import { referencesTo } from '../../../semantic/resolution/references.js';
+import { holderOf, isDropped } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
-import { onlyStatementOf } from '../../../semantic/statements.js';
-import { targetsOf } from '../../../semantic/targets.js';
-import { annotationOf, hasOwnShape } from '../../../semantic/type-annotations.js';
-import { importOf, resolve } from '../../../semantic/values.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
+import { onlyStatementOf } from '../../../semantic/syntax/statements.js';
+import { targetsOf } from '../../../semantic/resolution/targets.js';
+import { annotationOf, hasOwnShape } from '../../../semantic/types/type-annotations.js';
+import { importOf, resolve } from '../../../semantic/resolution/values.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { dependsOn, installedMajor } from '../../../workspace/packages.js';
 import { decline, type Caveat } from '../../plan/draft.js';

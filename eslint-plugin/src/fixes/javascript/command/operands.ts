@@ -2,14 +2,14 @@
 import { isWrittenAsRaw } from 'lockproof-engine';
 import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { calledOn, calleeName, stringValue, unwrap } from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { commandName, takenMethod } from '../../../semantic/commands.js';
-import { valuesOf } from '../../../semantic/definitions.js';
+import { calledOn, calleeName, stringValue, unwrap } from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import { commandName, takenMethod } from '../../../semantic/redis/commands.js';
+import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { isTypeScript, textOf } from '../../../semantic/sources.js';
-import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { hasType, mayHaveType } from '../../../semantic/types.js';
-import { resolve } from '../../../semantic/values.js';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
+import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
+import { resolve } from '../../../semantic/resolution/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { operandText } from '../text/edits.js';
 

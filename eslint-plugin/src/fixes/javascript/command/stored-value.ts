@@ -11,16 +11,16 @@ import {
   valueParameterOf,
 } from '../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { calleeName } from '../../../semantic/ast.js';
-import { libraryOf } from '../../../semantic/clients.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { resultsOf } from '../../../semantic/functions.js';
+import { calleeName } from '../../../semantic/syntax/ast.js';
+import { libraryOf } from '../../../semantic/redis/clients.js';
+import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
+import { resultsOf } from '../../../semantic/syntax/functions.js';
 import { PROJECT } from '../../../semantic/reach.js';
-import { isEquality } from '../../../semantic/reply-uses.js';
+import { isEquality } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript } from '../../../semantic/sources.js';
-import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types.js';
-import { resolve } from '../../../semantic/values.js';
-import { bindingOf } from '../../../semantic/variables.js';
+import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types/infer.js';
+import { resolve } from '../../../semantic/resolution/values.js';
+import { bindingOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { existingRef, stringRef, type TokenRef } from './token-ref.js';

@@ -1,9 +1,9 @@
 /** How generated code names a token at one place. */
-import { functionsAround } from '../../../semantic/ast.js';
-import { isPresenceAt } from '../../../semantic/reply-uses.js';
+import { functionsAround } from '../../../semantic/syntax/ast.js';
+import { isPresenceAt } from '../../../semantic/flow/reply-uses.js';
 import { textOf } from '../../../semantic/sources.js';
-import { hasType, mayHaveType } from '../../../semantic/types.js';
-import { bindingOf, isReassigned } from '../../../semantic/variables.js';
+import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
+import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 
 export interface TokenRef {

@@ -7,18 +7,18 @@ import {
   propertyName,
   rejectionHandlerOf,
 } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, parentOf, wrapped } from '../../../semantic/ast.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
+import { calleeName, functionOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
 import {
   activationOf,
   chainedCall,
   isInvocation,
   parametersOf,
   patternOf,
-} from '../../../semantic/functions.js';
-import { callersOf, isForeignCall } from '../../../semantic/references.js';
+} from '../../../semantic/syntax/functions.js';
+import { callersOf, isForeignCall } from '../../../semantic/resolution/references.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
-import { readsOfName } from '../../../semantic/variables.js';
+import { readsOfName } from '../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import { installedMajor } from '../../../workspace/packages.js';
 

@@ -1,12 +1,12 @@
 /** Finds the reply of a queued command among those of its pipeline or MULTI. */
 import { dialectOf } from 'lockproof-engine/clients';
-import { calleeName, isOptionalChain } from '../../../semantic/ast.js';
-import { batchOf, replyNode, type RedisCommand } from '../../../semantic/commands.js';
-import { listChain } from '../../../semantic/functions.js';
-import { holderOf } from '../../../semantic/reply-uses.js';
+import { calleeName, isOptionalChain } from '../../../semantic/syntax/ast.js';
+import { batchOf, replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
+import { listChain } from '../../../semantic/syntax/functions.js';
+import { holderOf } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/statements.js';
-import { isReassigned, readsOf } from '../../../semantic/variables.js';
+import { statementOf } from '../../../semantic/syntax/statements.js';
+import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';

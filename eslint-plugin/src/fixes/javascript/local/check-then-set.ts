@@ -7,15 +7,21 @@
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import type { LockCall } from '../../../locks/calls.js';
 import { isLogStatement } from '../../../project/description/uses/check-branches.js';
-import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
-import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { isInCleanup, resultsOf } from '../../../semantic/functions.js';
-import { isNamedAsLog } from '../../../semantic/logging.js';
-import { isPure } from '../../../semantic/purity.js';
-import { readsOfReply, testsOf, testsPresence, widenTest, type Test } from '../../../semantic/reply-uses.js';
+import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { isInCleanup, resultsOf } from '../../../semantic/syntax/functions.js';
+import { isNamedAsLog } from '../../../semantic/effects/logging.js';
+import { isPure } from '../../../semantic/effects/purity.js';
+import {
+  readsOfReply,
+  testsOf,
+  testsPresence,
+  widenTest,
+  type Test,
+} from '../../../semantic/flow/reply-uses.js';
 import { fileOf, nodesIn, nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn, statementStartingWith } from '../../../semantic/statements.js';
+import { statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import { hasSpread, identifyClient } from '../command/client.js';

@@ -1,12 +1,18 @@
 /** Fixes for when the work and the release run. */
 import { ancestorsOf, contains, isFinallyBlock } from 'lockproof-engine/syntax';
 import type { LockCall } from '../../../locks/index.js';
-import { functionOf } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
-import { holderOf, isCondition, outcomeAt, readsOfReply, widenTest } from '../../../semantic/reply-uses.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
+import {
+  holderOf,
+  isCondition,
+  outcomeAt,
+  readsOfReply,
+  widenTest,
+} from '../../../semantic/flow/reply-uses.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { variableNamed } from '../../../semantic/variables.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
+import { variableNamed } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { mayLackPromise } from '../command/channel.js';

@@ -1,17 +1,17 @@
 /** A merged SET evaluates its operands earlier than before, and for refused requests too. These tests find where that shows. */
 import { alwaysExits, ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
 import { isSharedState } from '../../../project/description/sites/shared-state.js';
-import { calledOn, functionOf, isWriteTarget, rootOf } from '../../../semantic/ast.js';
-import { resultOfBuiltIn } from '../../../semantic/built-ins.js';
-import { valuesOf } from '../../../semantic/definitions.js';
-import { invocationOf, isInvocation } from '../../../semantic/functions.js';
-import { isLogCall } from '../../../semantic/logging.js';
-import { isPure } from '../../../semantic/purity.js';
-import { outcomeAt } from '../../../semantic/reply-uses.js';
+import { calledOn, functionOf, isWriteTarget, rootOf } from '../../../semantic/syntax/ast.js';
+import { resultOfBuiltIn } from '../../../semantic/effects/built-ins.js';
+import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { invocationOf, isInvocation } from '../../../semantic/syntax/functions.js';
+import { isLogCall } from '../../../semantic/effects/logging.js';
+import { isPure } from '../../../semantic/effects/purity.js';
+import { outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { logCallAround } from '../../../semantic/trace.js';
-import { hasType } from '../../../semantic/types.js';
-import { bindingOf, isReassigned } from '../../../semantic/variables.js';
+import { logCallAround } from '../../../semantic/flow/trace.js';
+import { hasType } from '../../../semantic/types/infer.js';
+import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 
 const nodesAround = (node: Node): readonly Node[] => nodesIn(functionOf(node) ?? sourceOf(node).ast);

@@ -2,10 +2,10 @@
 import { contains } from 'lockproof-engine/syntax';
 import type { LockCall } from '../../../locks/index.js';
 import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { isPure } from '../../../semantic/purity.js';
+import { calleeName, functionOf, isOptionalChain, unwrap } from '../../../semantic/syntax/ast.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { isPure } from '../../../semantic/effects/purity.js';
 import {
   conditionsAround,
   holderOf,
@@ -17,12 +17,12 @@ import {
   splitCondition,
   testsOf,
   widenTest,
-} from '../../../semantic/reply-uses.js';
+} from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { mayHaveType } from '../../../semantic/types.js';
-import { bindingOf, isReassigned } from '../../../semantic/variables.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
+import { mayHaveType } from '../../../semantic/types/infer.js';
+import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { doubtsAt, identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';

@@ -1,13 +1,13 @@
 /** Fixes for calls of lock libraries and loggers. */
 import { replacementMethod } from 'lockproof-engine';
-import { calledOn } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
+import { calledOn } from '../../../semantic/syntax/ast.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { mayImportRuntime, RUNTIME } from '../../manifest.js';
 import type { Draft } from '../../plan/draft.js';
-import { isDropped } from '../../../semantic/reply-uses.js';
+import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';
-import { bindingOf } from '../../../semantic/variables.js';
+import { bindingOf } from '../../../semantic/syntax/variables.js';
 import { prepend, replace, replaceRange } from '../text/edits.js';
 import { Names } from '../text/names.js';
 

@@ -5,14 +5,14 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import { calledOn, isOptionalChain } from '../../../semantic/ast.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
-import { listMethods, ownerOf } from '../../../semantic/contracts.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { asParameter } from '../../../semantic/functions.js';
+import { calledOn, isOptionalChain } from '../../../semantic/syntax/ast.js';
+import type { RedisCommand } from '../../../semantic/redis/commands.js';
+import { listMethods, ownerOf } from '../../../semantic/types/contracts.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { asParameter } from '../../../semantic/syntax/functions.js';
 import { fileOf, nodesOfType, textOf } from '../../../semantic/sources.js';
-import { targetsOf } from '../../../semantic/targets.js';
-import { hasType } from '../../../semantic/types.js';
+import { targetsOf } from '../../../semantic/resolution/targets.js';
+import { hasType } from '../../../semantic/types/infer.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { isPrivate } from '../clean-up/private-members.js';
 import { findDeclaringType, listDeclaredTypes } from '../command/match/wrapper-family.js';

@@ -5,13 +5,13 @@
  *       await redis.set(key, value, 'EX', ttl);        return (await redis.set(key, value, 'EX', ttl, 'NX')) === 'OK';
  *     }                                              }
  */
-import { calleeName, isOptionalChain } from '../../../semantic/ast.js';
-import { replyNode, type RedisCommand } from '../../../semantic/commands.js';
-import { ownerOf } from '../../../semantic/contracts.js';
-import { isPure } from '../../../semantic/purity.js';
+import { calleeName, isOptionalChain } from '../../../semantic/syntax/ast.js';
+import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
+import { ownerOf } from '../../../semantic/types/contracts.js';
+import { isPure } from '../../../semantic/effects/purity.js';
 import { commandsIn, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { targetsOf } from '../../../semantic/targets.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
+import { targetsOf } from '../../../semantic/resolution/targets.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import {

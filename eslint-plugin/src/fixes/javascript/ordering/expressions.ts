@@ -1,7 +1,7 @@
 /** The fixes of ordering defects that edit one expression. All of them change behaviour, so they are suggestions. */
-import { functionOf, unwrap } from '../../../semantic/ast.js';
+import { functionOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { isFunction, isPromiseMethod, propertyName } from 'lockproof-engine/syntax';
-import { resolve } from '../../../semantic/values.js';
+import { resolve } from '../../../semantic/resolution/values.js';
 import type { Node } from '../../../support/types.js';
 import type { Candidate } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';

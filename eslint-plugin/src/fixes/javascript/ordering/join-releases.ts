@@ -15,11 +15,11 @@
  * If code that waits follows a release, that release stays in its place, and a flag tells the `finally` that it has run.
  */
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../semantic/ast.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { outcomeAt } from '../../../semantic/reply-uses.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
-import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../semantic/statements.js';
+import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';

@@ -1,7 +1,7 @@
 /** Swaps a release with the commit that directly follows it, or a transaction with the lock call that is its whole body. */
 import { contains } from 'lockproof-engine/syntax';
 import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/statements.js';
+import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';

@@ -1,9 +1,9 @@
 /** Wraps the work between an acquire and its release in `try`, and the release in `finally`. */
 import { contains, isJump } from 'lockproof-engine/syntax';
 import { isLogStatement } from '../../../project/description/uses/check-branches.js';
-import { isPure } from '../../../semantic/purity.js';
+import { isPure } from '../../../semantic/effects/purity.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/statements.js';
+import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';

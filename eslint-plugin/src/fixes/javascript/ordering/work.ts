@@ -4,7 +4,7 @@ import type { FileLock } from '../../../locks/index.js';
 import { descriptionOf } from '../../../project/description/lock.js';
 import { isPaired, withCallers } from '../../../project/description/sites/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
-import { functionOf } from '../../../semantic/ast.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';

@@ -17,11 +17,11 @@ import {
   type Site,
 } from '../../../project/description/sites/index.js';
 import { isMeantToForce } from '../../../project/helpers/fallback-users.js';
-import { rootOf } from '../../../semantic/ast.js';
-import { inputOf } from '../../../semantic/inputs.js';
+import { rootOf } from '../../../semantic/syntax/ast.js';
+import { inputOf } from '../../../semantic/syntax/inputs.js';
 import { textOf } from '../../../semantic/sources.js';
-import type { Part } from '../../../semantic/strings.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import type { Part } from '../../../semantic/strings/evaluate.js';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 
 /** The input of its function that a part comes from, such as `0.user.id`. Null for any other value. */

@@ -7,12 +7,12 @@
  */
 import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import type { LateWrite } from '../../../locks/work/outline.js';
-import { functionOf } from '../../../semantic/ast.js';
-import { isPure } from '../../../semantic/purity.js';
-import { conditionsOf } from '../../../semantic/reply-uses.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
+import { isPure } from '../../../semantic/effects/purity.js';
+import { conditionsOf } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { bindingOf, isReassigned } from '../../../semantic/variables.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
+import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import {

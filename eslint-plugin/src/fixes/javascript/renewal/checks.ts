@@ -5,7 +5,7 @@
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import { listLateWrites, listUnreportedWork, type WorkSection } from '../../../locks/work/index.js';
 import type { LateWrite, Outline, WorkCall } from '../../../locks/work/outline.js';
-import { targetOf } from '../../../semantic/definitions.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { Obstacle, type Caveat, type DraftEdit } from '../../plan/draft.js';

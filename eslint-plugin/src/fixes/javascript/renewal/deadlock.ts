@@ -2,8 +2,8 @@
 import { ancestorsOf, functionName, isJump, isLoop } from 'lockproof-engine/syntax';
 import { findConsumer, listFunctions } from '../../../locks/work/calls.js';
 import { listOutlines, type WorkSection } from '../../../locks/work/index.js';
-import { calleeName, functionOf, unwrap } from '../../../semantic/ast.js';
-import { outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
+import { calleeName, functionOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';

@@ -26,10 +26,10 @@ import {
 } from '../../../locks/work/calls.js';
 import type { WorkSection } from '../../../locks/work/index.js';
 import type { Outline } from '../../../locks/work/outline.js';
-import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/ast.js';
-import { isCollection } from '../../../semantic/clients.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { chainedCall } from '../../../semantic/functions.js';
+import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { isCollection } from '../../../semantic/redis/clients.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { chainedCall } from '../../../semantic/syntax/functions.js';
 import { FILE } from '../../../semantic/reach.js';
 import { nodesIn, spanOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';

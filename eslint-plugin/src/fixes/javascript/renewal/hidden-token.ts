@@ -7,15 +7,15 @@
  */
 import type { TokenHolder } from 'lockproof-engine';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { functionOf, isClass, objectProperty } from '../../../semantic/ast.js';
-import { signaturesOf, supertypesOf } from '../../../semantic/contracts.js';
-import { isEmptyValue, valuesOf } from '../../../semantic/definitions.js';
-import { patternOf, resultsOf } from '../../../semantic/functions.js';
-import { outcomeAt } from '../../../semantic/reply-uses.js';
+import { functionOf, isClass, objectProperty } from '../../../semantic/syntax/ast.js';
+import { signaturesOf, supertypesOf } from '../../../semantic/types/contracts.js';
+import { isEmptyValue, valuesOf } from '../../../semantic/resolution/definitions.js';
+import { patternOf, resultsOf } from '../../../semantic/syntax/functions.js';
+import { outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { resolve } from '../../../semantic/values.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
+import { resolve } from '../../../semantic/resolution/values.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, ClassNode, FunctionNode, Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { findOwnShape, type Shape } from '../signature/shapes.js';

@@ -5,11 +5,11 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
-import { calledOn, objectProperty, unwrap } from '../../../semantic/ast.js';
-import { evaluateString, identityOf } from '../../../semantic/strings.js';
+import { calledOn, objectProperty, unwrap } from '../../../semantic/syntax/ast.js';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
 import { findFile, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
-import { hasType } from '../../../semantic/types.js';
-import { resolve } from '../../../semantic/values.js';
+import { hasType } from '../../../semantic/types/infer.js';
+import { resolve } from '../../../semantic/resolution/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { operandText } from '../text/edits.js';
 import { isReadableAt, liftToOwner } from './operands.js';

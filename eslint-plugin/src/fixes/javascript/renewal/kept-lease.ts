@@ -10,11 +10,11 @@
 import { comparesToken, hasRandomToken } from 'lockproof-engine';
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import { listResultVariables, type WorkSection } from '../../../locks/work/index.js';
-import { functionOf } from '../../../semantic/ast.js';
-import { conditionsOf, testsOf } from '../../../semantic/reply-uses.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
+import { conditionsOf, testsOf } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript } from '../../../semantic/sources.js';
-import { firstCommonStatement, statementsIn } from '../../../semantic/statements.js';
-import { readsOf } from '../../../semantic/variables.js';
+import { firstCommonStatement, statementsIn } from '../../../semantic/syntax/statements.js';
+import { readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type Draft } from '../../plan/draft.js';
 import { insertBefore, writeCall } from '../text/edits.js';

@@ -6,8 +6,8 @@
  */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { familyOf, rivalsOf } from '../../../project/description/sites/callers.js';
-import { unwrap } from '../../../semantic/ast.js';
-import { targetOf } from '../../../semantic/definitions.js';
+import { unwrap } from '../../../semantic/syntax/ast.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
 import {
   asParameter,
   hasSpreadArgument,
@@ -15,10 +15,10 @@ import {
   isOptional,
   parametersOf,
   patternOf,
-} from '../../../semantic/functions.js';
-import { callersOf } from '../../../semantic/references.js';
+} from '../../../semantic/syntax/functions.js';
+import { callersOf } from '../../../semantic/resolution/references.js';
 import { fileOf, isTypeScript } from '../../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree, Variable } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { findOtherDeclaration, takesAnyCount } from '../signature/dependents.js';

@@ -2,10 +2,10 @@
 import { contains } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
-import { isInvocation } from '../../../semantic/functions.js';
-import { isPure } from '../../../semantic/purity.js';
+import { isInvocation } from '../../../semantic/syntax/functions.js';
+import { isPure } from '../../../semantic/effects/purity.js';
 import { nodesIn } from '../../../semantic/sources.js';
-import { bindingOf, variableNamed } from '../../../semantic/variables.js';
+import { bindingOf, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { Node, Variable } from '../../../support/types.js';
 
 /** An operand of the acquiring command, as the work's function writes it. Null unless each helper passes it on unchanged. */

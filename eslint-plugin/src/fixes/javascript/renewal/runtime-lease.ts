@@ -7,13 +7,13 @@
  */
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
-import { calleeName, functionOf } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
-import { isLogCall } from '../../../semantic/logging.js';
-import { holderOf, outcomeAt, splitCondition, testsOf } from '../../../semantic/reply-uses.js';
+import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
+import { isLogCall } from '../../../semantic/effects/logging.js';
+import { holderOf, outcomeAt, splitCondition, testsOf } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
-import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/statements.js';
-import { isReassigned } from '../../../semantic/variables.js';
+import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
+import { isReassigned } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { append, insertIntoList, lines } from '../text/edits.js';

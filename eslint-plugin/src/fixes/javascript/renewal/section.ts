@@ -1,7 +1,7 @@
 /** Ends a renewal in a `finally`, since a lease that renews for ever would block its key. The TTL then ends the lock as it did before. */
 import { contains } from 'lockproof-engine/syntax';
 import { sourceOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';

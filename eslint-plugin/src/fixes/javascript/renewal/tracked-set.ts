@@ -8,11 +8,11 @@
 import { SHORTEST_TTL_MS } from 'lockproof-engine';
 import { ancestorsOf, contains, isLoop } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
-import { functionOf, isOptionalChain } from '../../../semantic/ast.js';
-import { isPure } from '../../../semantic/purity.js';
-import { isTrackLeaseCall } from '../../../semantic/runtime-calls.js';
+import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
+import { isPure } from '../../../semantic/effects/purity.js';
+import { isTrackLeaseCall } from '../../../semantic/redis/runtime-calls.js';
 import { findFile, nodesIn, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';

@@ -14,10 +14,10 @@ import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/synt
 import { onlyBegins } from '../../../locks/work/calls.js';
 import { listOutlines } from '../../../locks/work/index.js';
 import type { Outline } from '../../../locks/work/outline.js';
-import { functionOf } from '../../../semantic/ast.js';
-import { runFlow } from '../../../semantic/flow.js';
-import { isInCleanup, isInvocation } from '../../../semantic/functions.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
+import { runFlow } from '../../../semantic/flow/forward.js';
+import { isInCleanup, isInvocation } from '../../../semantic/syntax/functions.js';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 
 /** The order of the writes in one function of the work. */

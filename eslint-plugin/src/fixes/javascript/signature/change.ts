@@ -8,13 +8,13 @@ import {
   rivalsOf,
   type Search,
 } from '../../../project/description/sites/callers.js';
-import { calleeName, classOf, parentOf, wrapped } from '../../../semantic/ast.js';
-import { listInterfaces, ownerOf } from '../../../semantic/contracts.js';
-import { valuesOf } from '../../../semantic/definitions.js';
-import { invocationOf, parametersOf } from '../../../semantic/functions.js';
-import type { Input } from '../../../semantic/inputs.js';
-import { isLogCall } from '../../../semantic/logging.js';
-import { isForeignCall, moduleNameOf, referencesTo } from '../../../semantic/references.js';
+import { calleeName, classOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { listInterfaces, ownerOf } from '../../../semantic/types/contracts.js';
+import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { invocationOf, parametersOf } from '../../../semantic/syntax/functions.js';
+import type { Input } from '../../../semantic/syntax/inputs.js';
+import { isLogCall } from '../../../semantic/effects/logging.js';
+import { isForeignCall, moduleNameOf, referencesTo } from '../../../semantic/resolution/references.js';
 import {
   fileOf,
   nodesByName,
@@ -25,9 +25,9 @@ import {
   spanOf,
   textOf,
 } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/statements.js';
-import { listMixedOverrides } from '../../../semantic/targets.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { statementOf } from '../../../semantic/syntax/statements.js';
+import { listMixedOverrides } from '../../../semantic/resolution/targets.js';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { isPublished } from '../../../workspace/manifests.js';
 import { weighReason } from '../../plan/concerns.js';

@@ -1,9 +1,9 @@
 /** Describes what depends on a function's parameters, apart from its calls. Each fix that adds a parameter decides what it can accept. */
 import { functionName, propertyName } from 'lockproof-engine/syntax';
 import { familyOf } from '../../../project/description/sites/callers.js';
-import { ownerOf } from '../../../semantic/contracts.js';
-import { invocationOf } from '../../../semantic/functions.js';
-import { referencesTo } from '../../../semantic/references.js';
+import { ownerOf } from '../../../semantic/types/contracts.js';
+import { invocationOf } from '../../../semantic/syntax/functions.js';
+import { referencesTo } from '../../../semantic/resolution/references.js';
 import { fileOf, nodesIn, projectOf, sourceOf } from '../../../semantic/sources.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 

@@ -1,5 +1,5 @@
 /** The object types that a fix can give a further member: those of options and of handles. */
-import { instantiate, valuesOf } from '../../../semantic/definitions.js';
+import { instantiate, valuesOf } from '../../../semantic/resolution/definitions.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 

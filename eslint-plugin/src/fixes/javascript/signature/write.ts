@@ -1,6 +1,6 @@
 /** Adds a parameter to a function or to a declaration of it, or makes one required. */
-import type { Signature } from '../../../semantic/contracts.js';
-import { parametersOf, patternOf } from '../../../semantic/functions.js';
+import type { Signature } from '../../../semantic/types/contracts.js';
+import { parametersOf, patternOf } from '../../../semantic/syntax/functions.js';
 import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';

@@ -5,14 +5,14 @@
  *     + answerLockScripts(redis);
  */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, wrapped } from '../../../semantic/ast.js';
-import { valuesOf } from '../../../semantic/definitions.js';
-import { resultsOf } from '../../../semantic/functions.js';
+import { calledOn, calleeName, wrapped } from '../../../semantic/syntax/ast.js';
+import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { resultsOf } from '../../../semantic/syntax/functions.js';
 import { FILE } from '../../../semantic/reach.js';
 import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/statements.js';
-import { resolve } from '../../../semantic/values.js';
-import { bindingOf, readsOf, variableNamed } from '../../../semantic/variables.js';
+import { statementOf } from '../../../semantic/syntax/statements.js';
+import { resolve } from '../../../semantic/resolution/values.js';
+import { bindingOf, readsOf, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { manifestsAbove } from '../../../workspace/manifests.js';
 import { mayImportRuntime, RUNTIME } from '../../manifest.js';

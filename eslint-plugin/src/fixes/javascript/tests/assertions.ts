@@ -6,12 +6,12 @@
  *     expect(gate.unlock).not.toHaveBeenCalledWith(key)       →  that assertion, and one with the token
  */
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
-import { rootOf, wrapped } from '../../../semantic/ast.js';
-import { invocationOf } from '../../../semantic/functions.js';
+import { rootOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { invocationOf } from '../../../semantic/syntax/functions.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { constantTextOf, evaluateString } from '../../../semantic/strings.js';
-import { resolve } from '../../../semantic/values.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
+import { constantTextOf, evaluateString } from '../../../semantic/strings/evaluate.js';
+import { resolve } from '../../../semantic/resolution/values.js';
 import { escapeRegExp } from '../../../support/regexp.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';

@@ -1,9 +1,9 @@
 /** How Jest, Vitest, Sinon and the runners of Node.js and Bun spell tests, mocks and assertions. */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, rootOf, unwrap } from '../../../semantic/ast.js';
+import { calledOn, calleeName, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { memoize } from '../../../semantic/memoize.js';
 import { fileOf, nodesIn, projectOf } from '../../../semantic/sources.js';
-import { constantTextOf } from '../../../semantic/strings.js';
+import { constantTextOf } from '../../../semantic/strings/evaluate.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 

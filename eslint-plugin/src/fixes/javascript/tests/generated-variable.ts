@@ -7,13 +7,13 @@
  */
 import { isClientPackage } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
-import { unwrap } from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { valuesOf } from '../../../semantic/definitions.js';
+import { unwrap } from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { FILE, IMPORTS } from '../../../semantic/reach.js';
 import { nodesIn } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/statements.js';
-import { bindingOf, writesOf } from '../../../semantic/variables.js';
+import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
+import { bindingOf, writesOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { HELPER } from './answering.js';
 import { AUTOMOCKS, isCallOf } from './frameworks.js';

@@ -2,11 +2,11 @@
  * Finds the project's tests that a fix would break. A test counts only if it may run the changed code, and has a double or an
  * assertion that notices the change. Where the test can be updated, its caveat carries the edits.
  */
-import { calleeName } from '../../../semantic/ast.js';
-import { isDropped } from '../../../semantic/reply-uses.js';
+import { calleeName } from '../../../semantic/syntax/ast.js';
+import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { openProgram, projectOf, spanOf, textOf, type SourceFile } from '../../../semantic/sources.js';
-import { statementOf } from '../../../semantic/statements.js';
-import { constantTextOf } from '../../../semantic/strings.js';
+import { statementOf } from '../../../semantic/syntax/statements.js';
+import { constantTextOf } from '../../../semantic/strings/evaluate.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { defineFact } from '../../../workspace/text-facts.js';

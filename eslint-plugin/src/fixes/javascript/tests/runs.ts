@@ -1,10 +1,10 @@
 /** Decides whether a suite may run a piece of the application, by climbing from that code to its callers. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { classOf, functionsAround, isWriteTarget, parentOf, wrapped } from '../../../semantic/ast.js';
-import { select, valuesOf } from '../../../semantic/definitions.js';
-import { chainedCall, invocationOf } from '../../../semantic/functions.js';
+import { classOf, functionsAround, isWriteTarget, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { select, valuesOf } from '../../../semantic/resolution/definitions.js';
+import { chainedCall, invocationOf } from '../../../semantic/syntax/functions.js';
 import { IMPORTS, WITH_TESTS } from '../../../semantic/reach.js';
-import { callersOf, referencesTo } from '../../../semantic/references.js';
+import { callersOf, referencesTo } from '../../../semantic/resolution/references.js';
 import { fileOf, nodesIn, projectOf, SearchTooLarge, sourceOf } from '../../../semantic/sources.js';
 import type { ClassNode, FunctionNode, Node } from '../../../support/types.js';
 import { isCallOf, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.js';

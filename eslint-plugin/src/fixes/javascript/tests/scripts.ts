@@ -1,6 +1,6 @@
 /** Finds the doubles that would not answer the script which takes the place of a DEL or EXPIRE. */
-import { functionOf } from '../../../semantic/ast.js';
-import { moduleNameOf } from '../../../semantic/references.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
+import { moduleNameOf } from '../../../semantic/resolution/references.js';
 import { openProgram, projectOf, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { defineFact } from '../../../workspace/text-facts.js';

@@ -1,6 +1,6 @@
 /** A helper that all tests load may export factories of doubles. Each counts only for the tests that use it. */
 import { functionName } from 'lockproof-engine/syntax';
-import { functionsAround } from '../../../semantic/ast.js';
+import { functionsAround } from '../../../semantic/syntax/ast.js';
 import { fileOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { isImportedByTests, isTestCode, listManualMocks, listSetups } from './test-files.js';

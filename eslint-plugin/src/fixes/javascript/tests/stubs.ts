@@ -8,14 +8,14 @@ import {
   rootOf,
   unwrap,
   wrapped,
-} from '../../../semantic/ast.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { chainedCall, invocationOf, resultsOf } from '../../../semantic/functions.js';
+} from '../../../semantic/syntax/ast.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { chainedCall, invocationOf, resultsOf } from '../../../semantic/syntax/functions.js';
 import { IMPORTS } from '../../../semantic/reach.js';
-import { referencesIn } from '../../../semantic/references.js';
+import { referencesIn } from '../../../semantic/resolution/references.js';
 import { fileOf, nodesByName } from '../../../semantic/sources.js';
-import { resolve, soleValueOf } from '../../../semantic/values.js';
-import { bindingOf, readsOfName } from '../../../semantic/variables.js';
+import { resolve, soleValueOf } from '../../../semantic/resolution/values.js';
+import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import {
   ARGUMENT_MATCHERS,

@@ -1,5 +1,5 @@
 /** Lists a project's tests with the files that are loaded for each. Nothing is parsed, so every list may be too long. */
-import { moduleNameOf } from '../../../semantic/references.js';
+import { moduleNameOf } from '../../../semantic/resolution/references.js';
 import { defineSearch } from '../../../semantic/searches.js';
 import { fileOf, type Sources } from '../../../semantic/sources.js';
 import { addTo } from '../../../support/groups.js';

@@ -1,5 +1,5 @@
 /** A stub that returns nothing looks like a failed release, so a new warning runs in its test, where the logger may be a double too. */
-import { isNamedAsLog } from '../../../semantic/logging.js';
+import { isNamedAsLog } from '../../../semantic/effects/logging.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';
 import type { CallExpression } from '../../../support/types.js';
 import type { Caveat } from '../../plan/draft.js';

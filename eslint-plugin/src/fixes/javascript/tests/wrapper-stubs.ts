@@ -4,9 +4,9 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { calledOn, calleeName, classOf } from '../../../semantic/ast.js';
-import { nameOfType } from '../../../semantic/contracts.js';
-import { isDropped } from '../../../semantic/reply-uses.js';
+import { calledOn, calleeName, classOf } from '../../../semantic/syntax/ast.js';
+import { nameOfType } from '../../../semantic/types/contracts.js';
+import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, projectOf, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { caveatAtStub, type Caveat, type DraftEdit } from '../../plan/draft.js';

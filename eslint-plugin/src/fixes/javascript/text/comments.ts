@@ -1,8 +1,8 @@
 /** Removes the comments that a fix makes untrue, or leaves without a subject. All others stay. */
 import { ancestorsOf } from 'lockproof-engine/syntax';
-import { stringValue } from '../../../semantic/ast.js';
+import { stringValue } from '../../../semantic/syntax/ast.js';
 import { sourceOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/statements.js';
+import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';

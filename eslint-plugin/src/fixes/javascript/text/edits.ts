@@ -1,7 +1,7 @@
 /** Edits in the style of their file. Generated code has a tab per level and semicolons, which `render` converts. */
-import { parentOf } from '../../../semantic/ast.js';
+import { parentOf } from '../../../semantic/syntax/ast.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
 import type { CallExpression, Node, Range, TSESTree } from '../../../support/types.js';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';

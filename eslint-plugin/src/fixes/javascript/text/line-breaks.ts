@@ -1,6 +1,6 @@
 /** Where a line of code may be broken, roughly as Prettier and Biome do. No break changes what the code means. */
 import { childrenOf, isFunction } from 'lockproof-engine/syntax';
-import type { Invocation } from '../../../semantic/functions.js';
+import type { Invocation } from '../../../semantic/syntax/functions.js';
 import type { Node, Range } from '../../../support/types.js';
 import type { Layout } from './layout.js';
 

@@ -1,16 +1,16 @@
 /** The level and the arguments of a warning, from a call that the user's code makes to the same logger. */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, objectProperty, stringValue } from '../../../semantic/ast.js';
-import { listSignatures } from '../../../semantic/contracts.js';
-import { select, targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { isOptional, parametersOf } from '../../../semantic/functions.js';
-import { isLogCall, isSentence } from '../../../semantic/logging.js';
+import { calledOn, calleeName, objectProperty, stringValue } from '../../../semantic/syntax/ast.js';
+import { listSignatures } from '../../../semantic/types/contracts.js';
+import { select, targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
+import { isOptional, parametersOf } from '../../../semantic/syntax/functions.js';
+import { isLogCall, isSentence } from '../../../semantic/effects/logging.js';
 import { PROJECT } from '../../../semantic/reach.js';
-import { isPresenceAt, testsPresence } from '../../../semantic/reply-uses.js';
+import { isPresenceAt, testsPresence } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript, projectOf, textOf } from '../../../semantic/sources.js';
-import { hasType } from '../../../semantic/types.js';
-import { resolve } from '../../../semantic/values.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { hasType } from '../../../semantic/types/infer.js';
+import { resolve } from '../../../semantic/resolution/values.js';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 
 export const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/common)$/;

@@ -8,16 +8,16 @@ import {
   functionsAround,
   isClass,
   rootOf,
-} from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { supertypesOf } from '../../../semantic/contracts.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { isLogCall } from '../../../semantic/logging.js';
-import { storedIn } from '../../../semantic/members.js';
-import { conditionsOf, testsPresence } from '../../../semantic/reply-uses.js';
+} from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import { supertypesOf } from '../../../semantic/types/contracts.js';
+import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
+import { isLogCall } from '../../../semantic/effects/logging.js';
+import { storedIn } from '../../../semantic/resolution/members.js';
+import { conditionsOf, testsPresence } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { mayHaveType } from '../../../semantic/types.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/variables.js';
+import { mayHaveType } from '../../../semantic/types/infer.js';
+import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
 import { groupBy } from '../../../support/groups.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';

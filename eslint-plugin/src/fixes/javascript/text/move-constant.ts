@@ -1,6 +1,6 @@
 /** Moves a constant into a module that its file already loads. */
 import { contains } from 'lockproof-engine/syntax';
-import { dottedNameOf } from '../../../semantic/members.js';
+import { dottedNameOf } from '../../../semantic/resolution/members.js';
 import { nodesByName, sourceOf, type SourceFile } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';

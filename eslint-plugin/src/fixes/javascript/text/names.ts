@@ -1,13 +1,13 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
-import { classOf, stringValue } from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { listScriptConstants, shapeOfScript } from '../../../semantic/script-constants.js';
+import { classOf, stringValue } from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import { listScriptConstants, shapeOfScript } from '../../../semantic/redis/script-constants.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { declaratorsOf } from '../../../semantic/statements.js';
-import { constantTextOf } from '../../../semantic/strings.js';
-import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/variables.js';
+import { declaratorsOf } from '../../../semantic/syntax/statements.js';
+import { constantTextOf } from '../../../semantic/strings/evaluate.js';
+import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime, mayLackRandomUuid, RUNTIME, targetsEdge } from '../../manifest.js';

@@ -5,8 +5,8 @@ import { perAcquisitionClass } from '../../../project/description/sites/own-obje
 import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
-import { isErrorHandled } from '../../../semantic/functions.js';
-import { findOptionalToken, findTokenBranch } from '../../../semantic/optional-token.js';
+import { isErrorHandled } from '../../../semantic/syntax/functions.js';
+import { findOptionalToken, findTokenBranch } from '../../../semantic/redis/optional-token.js';
 import { fileOf } from '../../../semantic/sources.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';

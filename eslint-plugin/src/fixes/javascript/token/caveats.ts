@@ -7,7 +7,7 @@ import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { constantValueOf } from '../../../project/description/uses/value-readers.js';
 import { findTestsOfValue } from '../../../project/key-search/value-tests.js';
 import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
-import { keyPatternOf } from '../../../semantic/strings.js';
+import { keyPatternOf } from '../../../semantic/strings/evaluate.js';
 import { decline, type Caveat } from '../../plan/draft.js';
 import type { LockChange } from '../tests/change.js';
 import { findTestDoubts } from '../tests/index.js';

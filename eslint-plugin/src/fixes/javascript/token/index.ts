@@ -13,7 +13,7 @@ import {
 } from '../../../project/description/sites/index.js';
 import { readsOnlyFields, scriptTextOf } from '../../../project/description/uses/roles.js';
 import type { OpenFile } from '../../../project/open-file.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
+import type { RedisCommand } from '../../../semantic/redis/commands.js';
 import { memoize } from '../../../semantic/memoize.js';
 import { PROJECT, WITH_TESTS } from '../../../semantic/reach.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';

@@ -17,7 +17,7 @@ import {
   type Site,
 } from '../../../project/description/sites/index.js';
 import { leavesLockHeld } from '../../../project/description/sites/requests.js';
-import { findTokenBranch } from '../../../semantic/optional-token.js';
+import { findTokenBranch } from '../../../semantic/redis/optional-token.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { findFile, spanOf } from '../../../semantic/sources.js';
 import { lazy, once } from '../../../support/once.js';

@@ -1,10 +1,10 @@
 /** Rewrites the code around an acquire whose result changes from a yes or no to a token or lease. */
 import { contains } from 'lockproof-engine/syntax';
-import { replyNode } from '../../../semantic/commands.js';
-import { holderOf, isCondition, outcomeAt, widenTest, type Test } from '../../../semantic/reply-uses.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
+import { holderOf, isCondition, outcomeAt, widenTest, type Test } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript, sourceOf } from '../../../semantic/sources.js';
-import { statementStartingWith } from '../../../semantic/statements.js';
-import { isReassigned, readsOf } from '../../../semantic/variables.js';
+import { statementStartingWith } from '../../../semantic/syntax/statements.js';
+import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, Variable } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { lines, prepend, replace, replaceRange } from '../text/edits.js';

@@ -21,11 +21,11 @@ import { asUse, type JavaScriptUse, type KeyUses } from '../../../project/descri
 import { withReaderFact } from '../../../project/description/uses/readers.js';
 import { onlyShowsValue } from '../../../project/description/uses/roles.js';
 import type { LockUse } from '../../../project/records/index.js';
-import { functionOf } from '../../../semantic/ast.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { activationOf, asParameter } from '../../../semantic/functions.js';
-import { placeOf } from '../../../semantic/place.js';
-import { conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { activationOf, asParameter } from '../../../semantic/syntax/functions.js';
+import { placeOf } from '../../../semantic/syntax/place.js';
+import { conditionsOf, outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';

@@ -2,7 +2,7 @@
 import { collect, type Read } from 'lockproof-engine/reads';
 import { findScan } from 'lockproof-engine/scans';
 import type { Lookup } from '../../../frontends/parse/observed.js';
-import { findAnnotation } from '../../../semantic/annotations.js';
+import { findAnnotation } from '../../../semantic/syntax/annotations.js';
 import type { Node } from '../../../support/types.js';
 import { attempt } from '../../../workspace/errors.js';
 import { flatten, pathOfInput } from '../../../workspace/inputs.js';

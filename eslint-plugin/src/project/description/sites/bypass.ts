@@ -1,13 +1,13 @@
 /** Finds requests that work without the lock and still release. They clear another holder's lock, which a token would prevent. */
-import { functionOf, functionsAround, unwrap } from '../../../semantic/ast.js';
+import { functionOf, functionsAround, unwrap } from '../../../semantic/syntax/ast.js';
 import { alwaysExits, ancestorsOf, contains, functionName, isLoop } from 'lockproof-engine/syntax';
-import { replyNode } from '../../../semantic/commands.js';
-import { isEmptyValue } from '../../../semantic/definitions.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
+import { isEmptyValue } from '../../../semantic/resolution/definitions.js';
 import { IMPORTS } from '../../../semantic/reach.js';
-import { callersOf } from '../../../semantic/references.js';
-import { bindingOf, isReassigned, writesOf } from '../../../semantic/variables.js';
+import { callersOf } from '../../../semantic/resolution/references.js';
+import { bindingOf, isReassigned, writesOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import { resultsOf } from '../../../semantic/functions.js';
+import { resultsOf } from '../../../semantic/syntax/functions.js';
 import {
   conditionsAround,
   conditionsOf,
@@ -19,7 +19,7 @@ import {
   widenTest,
   type Condition,
   type Test,
-} from '../../../semantic/reply-uses.js';
+} from '../../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import { chainOf, type Site } from './index.js';
 

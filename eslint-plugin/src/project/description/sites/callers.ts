@@ -1,6 +1,6 @@
 /** The calls of a function on the route, and the other functions and declarations that those calls depend on. */
 import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, stringValue, unwrap } from '../../../semantic/ast.js';
+import { calledOn, stringValue, unwrap } from '../../../semantic/syntax/ast.js';
 import {
   listSignatures,
   maySatisfy,
@@ -12,18 +12,18 @@ import {
   subtypesOf,
   supertypesOf,
   type Signature,
-} from '../../../semantic/contracts.js';
-import { valuesOf } from '../../../semantic/definitions.js';
-import { asParameter, invocationOf } from '../../../semantic/functions.js';
-import { libraryOf } from '../../../semantic/clients.js';
+} from '../../../semantic/types/contracts.js';
+import { valuesOf } from '../../../semantic/resolution/definitions.js';
+import { asParameter, invocationOf } from '../../../semantic/syntax/functions.js';
+import { libraryOf } from '../../../semantic/redis/clients.js';
 import { PROJECT, type Reach } from '../../../semantic/reach.js';
-import { callersOf, findCallers, moduleNameOf } from '../../../semantic/references.js';
+import { callersOf, findCallers, moduleNameOf } from '../../../semantic/resolution/references.js';
 import { fileOf, nodesIn, searchPrograms, spanOf } from '../../../semantic/sources.js';
-import { mayName, targetsOf } from '../../../semantic/targets.js';
+import { mayName, targetsOf } from '../../../semantic/resolution/targets.js';
 import { memoize } from '../../../semantic/memoize.js';
 import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
-import { isConcatenation } from '../../../semantic/trace.js';
-import { hasType } from '../../../semantic/types.js';
+import { isConcatenation } from '../../../semantic/flow/trace.js';
+import { hasType } from '../../../semantic/types/infer.js';
 import { isInsideApplication } from '../../../workspace/manifests.js';
 import { installedMajor } from '../../../workspace/packages.js';
 import type { RouteRecord } from './record.js';

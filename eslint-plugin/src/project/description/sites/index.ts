@@ -1,8 +1,8 @@
 /** The call paths that lead to a lock's commands. Each path is a chain of sites, from a caller down to the command. */
 import type { TokenRoute } from 'lockproof-engine';
 import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
-import { asParameter } from '../../../semantic/functions.js';
-import { evaluateString, type CallStack, type Part } from '../../../semantic/strings.js';
+import { asParameter } from '../../../semantic/syntax/functions.js';
+import { evaluateString, type CallStack, type Part } from '../../../semantic/strings/evaluate.js';
 import type { JavaScriptUse } from '../uses/index.js';
 
 /** A use, or a call that leads to it. */

@@ -3,15 +3,15 @@
  * so the token belongs to the object or module that has these functions.
  */
 import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, classOf, functionOf, functionsAround, isClass } from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { conditionsAround } from '../../../semantic/reply-uses.js';
+import { calleeName, classOf, functionOf, functionsAround, isClass } from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { conditionsAround } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
-import { evaluateString, type Part } from '../../../semantic/strings.js';
-import { bindingOf } from '../../../semantic/variables.js';
+import { evaluateString, type Part } from '../../../semantic/strings/evaluate.js';
+import { bindingOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
-import { statementsIn } from '../../../semantic/statements.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
 import { expectsStoredValue } from './same-key.js';
 import { isUnderFlag, listFlagsSetBy, listLeaderFlags, servesOwnTerm } from './leader.js';
 import { isSharedState } from './shared-state.js';

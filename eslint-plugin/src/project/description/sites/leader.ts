@@ -1,7 +1,7 @@
 /** Finds the state in which a process records that it holds a lock, and the code that runs only while it does. */
-import { targetOf } from '../../../semantic/definitions.js';
-import { calleeName, functionOf } from '../../../semantic/ast.js';
-import { isPresenceAt, outcomeAt, testsOf } from '../../../semantic/reply-uses.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
+import { isPresenceAt, outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { holdsOnEveryPath, isAcquire, withCallers, type Site } from './index.js';

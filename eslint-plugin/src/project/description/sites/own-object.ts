@@ -1,8 +1,8 @@
 /** Recognises a lock class of which each request makes its own object. */
-import { calledOn, classOf, functionsAround, unwrap } from '../../../semantic/ast.js';
-import { targetOf } from '../../../semantic/definitions.js';
-import { activationOf, resultsOf } from '../../../semantic/functions.js';
-import { bindingOf, isReassigned } from '../../../semantic/variables.js';
+import { calledOn, classOf, functionsAround, unwrap } from '../../../semantic/syntax/ast.js';
+import { targetOf } from '../../../semantic/resolution/definitions.js';
+import { activationOf, resultsOf } from '../../../semantic/syntax/functions.js';
+import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
 import type { ClassNode, Node } from '../../../support/types.js';
 import { hasPairedCaller, isAcquire, isPaired, type Site } from './index.js';
 import { isSharedByIterations } from './shared-state.js';

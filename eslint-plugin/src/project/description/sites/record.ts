@@ -10,8 +10,8 @@ import {
 import { contains } from 'lockproof-engine/syntax';
 import type { Locks, TracedCommand } from '../../../locks/index.js';
 import type { OpenFile } from '../../open-file.js';
-import { replyNode } from '../../../semantic/commands.js';
-import type { Input } from '../../../semantic/inputs.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
+import type { Input } from '../../../semantic/syntax/inputs.js';
 import { fileOf } from '../../../semantic/sources.js';
 import { groupBy } from '../../../support/groups.js';
 import { once } from '../../../support/once.js';

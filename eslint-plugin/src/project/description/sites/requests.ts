@@ -4,14 +4,14 @@
  * both on one acquisition or, where no trace leads, if they spell the same key in one function.
  */
 import { ancestorsOf, contains, isFunction, isLoop, propertyName } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
-import { mayFollow } from '../../../semantic/flow.js';
-import { activationOf, chainedCall, isInCleanup, isInvocation } from '../../../semantic/functions.js';
-import { conditionsAround, conditionsOf, outcomeAt } from '../../../semantic/reply-uses.js';
+import { calleeName, functionOf, functionsAround, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
+import { mayFollow } from '../../../semantic/flow/forward.js';
+import { activationOf, chainedCall, isInCleanup, isInvocation } from '../../../semantic/syntax/functions.js';
+import { conditionsAround, conditionsOf, outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, nodesIn } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/statements.js';
-import { readsOf, variableNamed } from '../../../semantic/variables.js';
+import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
+import { readsOf, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import type { JavaScriptUse } from '../uses/index.js';
 import { listCalls, type Search } from './callers.js';

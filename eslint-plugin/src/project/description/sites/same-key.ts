@@ -1,14 +1,14 @@
 /** Compares the operands of two sites symbolically. Traces cover only some paths, and often miss a release in a `catch` block. */
 import { isLoop } from 'lockproof-engine/syntax';
-import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../semantic/ast.js';
-import { isEmptyValue, valuesOf } from '../../../semantic/definitions.js';
-import { activationOf, asParameter, isInCleanup } from '../../../semantic/functions.js';
-import { argumentFor, inputOf } from '../../../semantic/inputs.js';
-import { fallbackOf, findForwardedInput, findPreferredRead } from '../../../semantic/optional-token.js';
-import { readsOfReply } from '../../../semantic/reply-uses.js';
+import { calledOn, classOf, functionOf, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
+import { isEmptyValue, valuesOf } from '../../../semantic/resolution/definitions.js';
+import { activationOf, asParameter, isInCleanup } from '../../../semantic/syntax/functions.js';
+import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
+import { fallbackOf, findForwardedInput, findPreferredRead } from '../../../semantic/redis/optional-token.js';
+import { readsOfReply } from '../../../semantic/flow/reply-uses.js';
 import { textOf } from '../../../semantic/sources.js';
-import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../semantic/strings.js';
-import { bindingOf } from '../../../semantic/variables.js';
+import { evaluateString, identityOf, keyPatternOf, type Part } from '../../../semantic/strings/evaluate.js';
+import { bindingOf } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { wholeKeyOf } from '../uses/generic-wrappers.js';

@@ -7,11 +7,11 @@ import {
   isPromiseMethod,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, classOf, functionOf, unwrap } from '../../../semantic/ast.js';
-import { activationOf, asParameter } from '../../../semantic/functions.js';
-import { storedIn } from '../../../semantic/members.js';
-import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { bindingOf, isReassigned, writesOf } from '../../../semantic/variables.js';
+import { calledOn, calleeName, classOf, functionOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { activationOf, asParameter } from '../../../semantic/syntax/functions.js';
+import { storedIn } from '../../../semantic/resolution/members.js';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
+import { bindingOf, isReassigned, writesOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './index.js';
 

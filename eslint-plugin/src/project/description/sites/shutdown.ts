@@ -1,13 +1,13 @@
 /** Recognises the releases that run when the process stops. */
 import { functionName } from 'lockproof-engine/syntax';
 import { isShutdownName, words } from 'lockproof-engine/vocabulary';
-import { functionsAround, stringValue } from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import type { Invocation } from '../../../semantic/functions.js';
-import { placeOf } from '../../../semantic/place.js';
+import { functionsAround, stringValue } from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import type { Invocation } from '../../../semantic/syntax/functions.js';
+import { placeOf } from '../../../semantic/syntax/place.js';
 import { FILE } from '../../../semantic/reach.js';
-import { callersOf, referencesTo } from '../../../semantic/references.js';
-import { evaluateString } from '../../../semantic/strings.js';
+import { callersOf, referencesTo } from '../../../semantic/resolution/references.js';
+import { evaluateString } from '../../../semantic/strings/evaluate.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import type { OpenFile } from '../../open-file.js';
 import { withCallers, type Site } from './index.js';

@@ -1,11 +1,11 @@
 /** What the branches of a client-side owner check do, besides sending the command. */
 import { alwaysExits } from 'lockproof-engine/syntax';
-import { functionOf, parentOf, unwrap } from '../../../semantic/ast.js';
-import { isLogCall, isNamedAsLog } from '../../../semantic/logging.js';
-import { holderOf } from '../../../semantic/reply-uses.js';
+import { functionOf, parentOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { isLogCall, isNamedAsLog } from '../../../semantic/effects/logging.js';
+import { holderOf } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
-import { onlyStatementOf, statementsIn } from '../../../semantic/statements.js';
-import { isReassigned, readsOf } from '../../../semantic/variables.js';
+import { onlyStatementOf, statementsIn } from '../../../semantic/syntax/statements.js';
+import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 
 /** The statements of a check that does nothing but send the command. */

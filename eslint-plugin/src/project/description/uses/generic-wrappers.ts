@@ -1,9 +1,9 @@
 /** The operands and replies of commands that a function such as `cache.del(key)` forwards for any key. */
 import { isFunction } from 'lockproof-engine/syntax';
-import { functionOf, unwrap } from '../../../semantic/ast.js';
-import { argumentOfJson } from '../../../semantic/built-ins.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
-import { isEmptyValue } from '../../../semantic/definitions.js';
+import { functionOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { argumentOfJson } from '../../../semantic/effects/built-ins.js';
+import type { RedisCommand } from '../../../semantic/redis/commands.js';
+import { isEmptyValue } from '../../../semantic/resolution/definitions.js';
 import {
   activationOf,
   asParameter,
@@ -11,19 +11,19 @@ import {
   isErrorHandled,
   resultsOf,
   type Invocation,
-} from '../../../semantic/functions.js';
-import { readsOfReply, testsPresence } from '../../../semantic/reply-uses.js';
+} from '../../../semantic/syntax/functions.js';
+import { readsOfReply, testsPresence } from '../../../semantic/flow/reply-uses.js';
 import { commandsIn } from '../../../semantic/sources.js';
 import {
   argumentOfSerialiser,
   findStringArgument,
   isSkipped,
   type StringArgument,
-} from '../../../semantic/string-argument.js';
-import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings.js';
-import { hasType } from '../../../semantic/types.js';
-import { resolve } from '../../../semantic/values.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+} from '../../../semantic/flow/string-argument.js';
+import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings/evaluate.js';
+import { hasType } from '../../../semantic/types/infer.js';
+import { resolve } from '../../../semantic/resolution/values.js';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import { listKeyParameters } from '../../key-search/keys.js';
 import type { JavaScriptUse } from './index.js';

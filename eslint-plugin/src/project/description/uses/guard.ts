@@ -1,8 +1,8 @@
 /** Recognises the client-side check in front of a DEL or EXPIRE: `if ((await redis.get(key)) === token)` in its many forms. */
-import { functionOf, parentOf, wrapped } from '../../../semantic/ast.js';
-import { replyNode } from '../../../semantic/commands.js';
+import { functionOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { isLogCall } from '../../../semantic/logging.js';
+import { isLogCall } from '../../../semantic/effects/logging.js';
 import {
   conditionsAround,
   holderOf,
@@ -13,12 +13,12 @@ import {
   widenTest,
   withEmptyFallback,
   type Test,
-} from '../../../semantic/reply-uses.js';
-import { isReassigned, readsOf } from '../../../semantic/variables.js';
+} from '../../../semantic/flow/reply-uses.js';
+import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import { contains } from 'lockproof-engine/syntax';
-import { statementStartingWith, statementsIn } from '../../../semantic/statements.js';
+import { statementStartingWith, statementsIn } from '../../../semantic/syntax/statements.js';
 import type { JavaScriptUse } from './index.js';
-import { isPure } from '../../../semantic/purity.js';
+import { isPure } from '../../../semantic/effects/purity.js';
 import { findPlainCheck } from './check-branches.js';
 
 export interface Guard {

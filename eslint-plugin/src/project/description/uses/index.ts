@@ -2,10 +2,10 @@
 import { commandSpec } from 'lockproof-engine/commands';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock, LockCall, TracedCommand } from '../../../locks/index.js';
-import { calleeName, functionOf } from '../../../semantic/ast.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
-import { isInvocation } from '../../../semantic/functions.js';
-import { fallbackOf } from '../../../semantic/optional-token.js';
+import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
+import type { RedisCommand } from '../../../semantic/redis/commands.js';
+import { isInvocation } from '../../../semantic/syntax/functions.js';
+import { fallbackOf } from '../../../semantic/redis/optional-token.js';
 import {
   commandsIn,
   findFile,
@@ -14,8 +14,8 @@ import {
   spanOf,
   textOf,
 } from '../../../semantic/sources.js';
-import type { CallStack } from '../../../semantic/strings.js';
-import type { Flow } from '../../../semantic/trace.js';
+import type { CallStack } from '../../../semantic/strings/evaluate.js';
+import type { Flow } from '../../../semantic/flow/trace.js';
 import { lazy } from '../../../support/once.js';
 import type { CallExpression, Node, Span } from '../../../support/types.js';
 import type { KeyFlow } from '../../key-search/flow.js';

@@ -1,10 +1,10 @@
 /** Recognises a release helper that reads and compares the value only if it is given a token. */
 import { alwaysExits } from 'lockproof-engine/syntax';
-import { asParameter } from '../../../semantic/functions.js';
-import { widenTest } from '../../../semantic/reply-uses.js';
-import { isReassigned, readsOf } from '../../../semantic/variables.js';
+import { asParameter } from '../../../semantic/syntax/functions.js';
+import { widenTest } from '../../../semantic/flow/reply-uses.js';
+import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
-import { statementOf, statementsIn } from '../../../semantic/statements.js';
+import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import { findComparison, standDirectlyBefore } from './guard.js';
 import type { JavaScriptUse } from './index.js';
 

@@ -1,14 +1,14 @@
 /** Follows the value that a reader gets from the lock, to tell whether a token in its place would matter. */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import type { RedisCommand } from '../../../semantic/commands.js';
-import { invocationOf, isInvocation, patternOf, resultsOf } from '../../../semantic/functions.js';
-import { callersOf } from '../../../semantic/references.js';
-import { testsPresence } from '../../../semantic/reply-uses.js';
-import type { CallStack } from '../../../semantic/strings.js';
-import { logCallAround, traceValue, type Flow } from '../../../semantic/trace.js';
-import { bindingOf, readsOf } from '../../../semantic/variables.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import type { RedisCommand } from '../../../semantic/redis/commands.js';
+import { invocationOf, isInvocation, patternOf, resultsOf } from '../../../semantic/syntax/functions.js';
+import { callersOf } from '../../../semantic/resolution/references.js';
+import { testsPresence } from '../../../semantic/flow/reply-uses.js';
+import type { CallStack } from '../../../semantic/strings/evaluate.js';
+import { logCallAround, traceValue, type Flow } from '../../../semantic/flow/trace.js';
+import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import type { LockUse, UseFact } from '../../records/index.js';
 import type { JavaScriptUse } from './index.js';

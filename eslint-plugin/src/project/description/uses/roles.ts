@@ -1,11 +1,11 @@
 /** Decides what a command on the lock's key does to the lock. */
 import type { LockCall, FileLock } from '../../../locks/index.js';
-import { calledOn, functionOf, wrapped } from '../../../semantic/ast.js';
-import { qualifiedNameOf } from '../../../semantic/built-ins.js';
-import { batchOf, type RedisCommand } from '../../../semantic/commands.js';
-import { fallbackOf } from '../../../semantic/optional-token.js';
+import { calledOn, functionOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
+import { batchOf, type RedisCommand } from '../../../semantic/redis/commands.js';
+import { fallbackOf } from '../../../semantic/redis/optional-token.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { activationOf } from '../../../semantic/functions.js';
+import { activationOf } from '../../../semantic/syntax/functions.js';
 import {
   holderOf,
   isDropped,
@@ -14,18 +14,18 @@ import {
   readsOfReply,
   testsPresence,
   withEmptyFallback,
-} from '../../../semantic/reply-uses.js';
-import { evaluateString, identityOf } from '../../../semantic/strings.js';
-import { isConcatenation, logCallAround } from '../../../semantic/trace.js';
+} from '../../../semantic/flow/reply-uses.js';
+import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
+import { isConcatenation, logCallAround } from '../../../semantic/flow/trace.js';
 import { textOf } from '../../../semantic/sources.js';
 import { parsesValue } from './generic-wrappers.js';
 import type { JavaScriptUse } from './index.js';
 import { deletesBlindly, holeName, outlineScript } from 'lockproof-engine/lua';
 import { propertyName } from 'lockproof-engine/syntax';
-import { roleOfCommand } from '../../../semantic/roles.js';
-import { isNamedAsLog, isSentence } from '../../../semantic/logging.js';
-import { resolve } from '../../../semantic/values.js';
-import { readsOf } from '../../../semantic/variables.js';
+import { roleOfCommand } from '../../../semantic/redis/roles.js';
+import { isNamedAsLog, isSentence } from '../../../semantic/effects/logging.js';
+import { resolve } from '../../../semantic/resolution/values.js';
+import { readsOf } from '../../../semantic/syntax/variables.js';
 
 interface Description {
   readonly role: JavaScriptUse['role'];

@@ -3,18 +3,18 @@ import type { Effect } from 'lockproof-engine';
 import { commandSpec } from 'lockproof-engine/commands';
 import type { FileLock, LockCall } from '../../../locks/index.js';
 import type { UseFact } from '../../records/index.js';
-import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/ast.js';
+import { calledOn, calleeName, functionOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { replyNode } from '../../../semantic/commands.js';
-import { implementationsOf } from '../../../semantic/targets.js';
-import { isDropped } from '../../../semantic/reply-uses.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
+import { implementationsOf } from '../../../semantic/resolution/targets.js';
+import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { targetOf, valuesOf } from '../../../semantic/definitions.js';
-import { activationOf, invocationOf, resultsOf } from '../../../semantic/functions.js';
-import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings.js';
-import { mayHaveType } from '../../../semantic/types.js';
-import { resolve } from '../../../semantic/values.js';
-import { traceValue, type Flow } from '../../../semantic/trace.js';
+import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
+import { activationOf, invocationOf, resultsOf } from '../../../semantic/syntax/functions.js';
+import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/strings/evaluate.js';
+import { mayHaveType } from '../../../semantic/types/infer.js';
+import { resolve } from '../../../semantic/resolution/values.js';
+import { traceValue, type Flow } from '../../../semantic/flow/trace.js';
 import { commandsIn, fileOf, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import {
   findVaryingArgument,
@@ -28,13 +28,13 @@ import {
 } from './generic-wrappers.js';
 import type { KeySink } from '../../key-search/ends.js';
 import { isWrapper } from '../../key-search/keys.js';
-import { callersOf } from '../../../semantic/references.js';
+import { callersOf } from '../../../semantic/resolution/references.js';
 import { describeReader, worstOf } from './readers.js';
 import { describeCommand } from './roles.js';
-import { isCollection, libraryOf } from '../../../semantic/clients.js';
+import { isCollection, libraryOf } from '../../../semantic/redis/clients.js';
 import { IMPORTS, PROJECT } from '../../../semantic/reach.js';
-import { isKeptLeaseCall } from '../../../semantic/runtime-calls.js';
-import { callsMissingExport } from '../../../semantic/missing-exports.js';
+import { isKeptLeaseCall } from '../../../semantic/redis/runtime-calls.js';
+import { callsMissingExport } from '../../../semantic/resolution/missing-exports.js';
 import type { JavaScriptUse } from './index.js';
 
 /** A place that receives the key, and is no command on the lock. */

@@ -1,13 +1,13 @@
 /** Recognises a release helper that compares a token if it is given one, and otherwise only deletes the key. */
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../semantic/ast.js';
-import { asParameter, isInvocation } from '../../../semantic/functions.js';
-import { isLogCall } from '../../../semantic/logging.js';
-import { findAbsentInput, findTokenBranch } from '../../../semantic/optional-token.js';
-import { isEquality, testsPresence, widenTest } from '../../../semantic/reply-uses.js';
+import { functionOf } from '../../../semantic/syntax/ast.js';
+import { asParameter, isInvocation } from '../../../semantic/syntax/functions.js';
+import { isLogCall } from '../../../semantic/effects/logging.js';
+import { findAbsentInput, findTokenBranch } from '../../../semantic/redis/optional-token.js';
+import { isEquality, testsPresence, widenTest } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/statements.js';
-import { readsOf } from '../../../semantic/variables.js';
+import { statementsIn } from '../../../semantic/syntax/statements.js';
+import { readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import type { JavaScriptUse } from './index.js';
 

@@ -5,14 +5,14 @@
 import { defineScan } from 'lockproof-engine/scans';
 import { groupBy } from '../../../support/groups.js';
 import { escapeRegExp, matchesGlob } from '../../../support/regexp.js';
-import { calleeName, unwrap, wrapped } from '../../../semantic/ast.js';
-import { resolve } from '../../../semantic/values.js';
+import { calleeName, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
+import { resolve } from '../../../semantic/resolution/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { isEquality, otherOperand } from '../../../semantic/reply-uses.js';
-import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings.js';
-import { traceValue } from '../../../semantic/trace.js';
+import { isEquality, otherOperand } from '../../../semantic/flow/reply-uses.js';
+import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings/evaluate.js';
+import { traceValue } from '../../../semantic/flow/trace.js';
 import { fileOf, nodesIn, searchPrograms } from '../../../semantic/sources.js';
-import { replyNode } from '../../../semantic/commands.js';
+import { replyNode } from '../../../semantic/redis/commands.js';
 import { listPatterns } from '../../key-search/spellings.js';
 import { defineFacts } from '../../../workspace/text-facts.js';
 

@@ -1,6 +1,6 @@
 /** Decides what becomes of the client-side check in front of a DEL or EXPIRE. */
-import { replyNode } from '../../../../semantic/commands.js';
-import { statementStartingWith } from '../../../../semantic/statements.js';
+import { replyNode } from '../../../../semantic/redis/commands.js';
+import { statementStartingWith } from '../../../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { findPlainCheck } from '../../../../project/description/uses/check-branches.js';
 import type { Guard } from '../../../../project/description/uses/guard.js';

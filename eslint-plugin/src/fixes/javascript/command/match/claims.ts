@@ -2,12 +2,12 @@
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { functionOf, rootOf, stringValue, unwrap } from '../../../../semantic/ast.js';
-import { isInCleanup } from '../../../../semantic/functions.js';
-import { holderOf } from '../../../../semantic/reply-uses.js';
+import { functionOf, rootOf, stringValue, unwrap } from '../../../../semantic/syntax/ast.js';
+import { isInCleanup } from '../../../../semantic/syntax/functions.js';
+import { holderOf } from '../../../../semantic/flow/reply-uses.js';
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
-import { statementsAfter, upToExit } from '../../../../semantic/statements.js';
-import { bindingOf } from '../../../../semantic/variables.js';
+import { statementsAfter, upToExit } from '../../../../semantic/syntax/statements.js';
+import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import type { CallFacts } from './placement.js';
 import { findAwaitingStatement } from './reply.js';

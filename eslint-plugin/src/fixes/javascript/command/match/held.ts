@@ -2,11 +2,11 @@
 import { alwaysExits, ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import { hasSameKey } from '../../../../project/description/sites/same-key.js';
-import { replyNode } from '../../../../semantic/commands.js';
-import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../../semantic/reply-uses.js';
+import { replyNode } from '../../../../semantic/redis/commands.js';
+import { conditionsOf, isDropped, outcomeAt, testsOf } from '../../../../semantic/flow/reply-uses.js';
 import { nodesIn } from '../../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../../semantic/statements.js';
-import { bindingOf } from '../../../../semantic/variables.js';
+import { statementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
+import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import { listTriesAround } from '../unhandled.js';

@@ -1,9 +1,9 @@
 /** Matches a command in a batch or with a callback. The script replies 1 or 0 as the command did, so the batch or the callback stays. */
 import { dialectOf } from 'lockproof-engine/clients';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { unwrap } from '../../../../semantic/ast.js';
-import { execOf, type RedisCommand } from '../../../../semantic/commands.js';
-import { isDropped } from '../../../../semantic/reply-uses.js';
+import { unwrap } from '../../../../semantic/syntax/ast.js';
+import { execOf, type RedisCommand } from '../../../../semantic/redis/commands.js';
+import { isDropped } from '../../../../semantic/flow/reply-uses.js';
 import { isTypeScript } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
 import { catchObstacle, Obstacle, type Caveat } from '../../../plan/draft.js';

@@ -2,13 +2,18 @@
 import { contains } from 'lockproof-engine/syntax';
 import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { functionOf } from '../../../../semantic/ast.js';
-import { replyNode } from '../../../../semantic/commands.js';
-import { isInCleanup } from '../../../../semantic/functions.js';
-import { conditionsAround, isDropped } from '../../../../semantic/reply-uses.js';
+import { functionOf } from '../../../../semantic/syntax/ast.js';
+import { replyNode } from '../../../../semantic/redis/commands.js';
+import { isInCleanup } from '../../../../semantic/syntax/functions.js';
+import { conditionsAround, isDropped } from '../../../../semantic/flow/reply-uses.js';
 import { nodesIn, nodesOfType, sourceOf } from '../../../../semantic/sources.js';
-import { statementOf, statementsAfter, statementsIn, upToExit } from '../../../../semantic/statements.js';
-import { bindingOf, writesOf } from '../../../../semantic/variables.js';
+import {
+  statementOf,
+  statementsAfter,
+  statementsIn,
+  upToExit,
+} from '../../../../semantic/syntax/statements.js';
+import { bindingOf, writesOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 
 /** The `return` or `throw` of that path, which is repeated behind the command. */

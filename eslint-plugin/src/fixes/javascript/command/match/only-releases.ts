@@ -1,12 +1,12 @@
 /** A fix may skip a call only if the release is all that the call does. */
 import { contains } from 'lockproof-engine/syntax';
 import { chainOf, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { calleeName, functionOf } from '../../../../semantic/ast.js';
-import { listEffects } from '../../../../semantic/effects.js';
-import { listChain } from '../../../../semantic/functions.js';
-import { findTokenBranch } from '../../../../semantic/optional-token.js';
+import { calleeName, functionOf } from '../../../../semantic/syntax/ast.js';
+import { listEffects } from '../../../../semantic/effects/index.js';
+import { listChain } from '../../../../semantic/syntax/functions.js';
+import { findTokenBranch } from '../../../../semantic/redis/optional-token.js';
 import { nodesIn, textOf } from '../../../../semantic/sources.js';
-import { bindingOf } from '../../../../semantic/variables.js';
+import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { Node } from '../../../../support/types.js';
 import { listTriesAround } from '../unhandled.js';
 

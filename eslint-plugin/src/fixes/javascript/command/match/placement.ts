@@ -2,8 +2,8 @@
 import type { Site } from '../../../../project/description/sites/index.js';
 import { findPlainCheck } from '../../../../project/description/uses/check-branches.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { replyNode } from '../../../../semantic/commands.js';
-import { isDropped } from '../../../../semantic/reply-uses.js';
+import { replyNode } from '../../../../semantic/redis/commands.js';
+import { isDropped } from '../../../../semantic/flow/reply-uses.js';
 import type { CallExpression } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { doubtsAt } from '../client.js';

@@ -5,10 +5,10 @@ import { isSentOnlyByLeader } from '../../../../project/description/sites/leader
 import { restoresString, returnsRawValue } from '../../../../project/description/uses/generic-wrappers.js';
 import type { Guard } from '../../../../project/description/uses/guard.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { functionOf } from '../../../../semantic/ast.js';
-import { isErrorHandled, isInvocation } from '../../../../semantic/functions.js';
-import { isLogCall } from '../../../../semantic/logging.js';
-import { isDropped } from '../../../../semantic/reply-uses.js';
+import { functionOf } from '../../../../semantic/syntax/ast.js';
+import { isErrorHandled, isInvocation } from '../../../../semantic/syntax/functions.js';
+import { isLogCall } from '../../../../semantic/effects/logging.js';
+import { isDropped } from '../../../../semantic/flow/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, Node, Span } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';

@@ -1,13 +1,18 @@
 /** Decides how the request learns that a renewal, whose reply it has ignored so far, found the lock lost. */
 import { alwaysExits, ancestorsOf, isLoop } from 'lockproof-engine/syntax';
-import { functionOf } from '../../../../semantic/ast.js';
-import { replyNode } from '../../../../semantic/commands.js';
-import { activationOf, isErrorHandled, isInCleanup, resultsOf } from '../../../../semantic/functions.js';
+import { functionOf } from '../../../../semantic/syntax/ast.js';
+import { replyNode } from '../../../../semantic/redis/commands.js';
+import {
+  activationOf,
+  isErrorHandled,
+  isInCleanup,
+  resultsOf,
+} from '../../../../semantic/syntax/functions.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { callersOf } from '../../../../semantic/references.js';
-import { isDropped, widenTest } from '../../../../semantic/reply-uses.js';
+import { callersOf } from '../../../../semantic/resolution/references.js';
+import { isDropped, widenTest } from '../../../../semantic/flow/reply-uses.js';
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
-import { statementsIn } from '../../../../semantic/statements.js';
+import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { findBypass } from '../../../../project/description/sites/bypass.js';

@@ -2,15 +2,21 @@
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
 import { hasSameKey } from '../../../../project/description/sites/same-key.js';
-import { calledOn, calleeName, functionOf, functionsAround, parentOf } from '../../../../semantic/ast.js';
-import { asParameter, invocationOf, isInCleanup } from '../../../../semantic/functions.js';
-import { referencesTo } from '../../../../semantic/references.js';
-import { conditionsAround } from '../../../../semantic/reply-uses.js';
+import {
+  calledOn,
+  calleeName,
+  functionOf,
+  functionsAround,
+  parentOf,
+} from '../../../../semantic/syntax/ast.js';
+import { asParameter, invocationOf, isInCleanup } from '../../../../semantic/syntax/functions.js';
+import { referencesTo } from '../../../../semantic/resolution/references.js';
+import { conditionsAround } from '../../../../semantic/flow/reply-uses.js';
 import { spanOf } from '../../../../semantic/sources.js';
-import { statementOf } from '../../../../semantic/statements.js';
-import { constantTextOf } from '../../../../semantic/strings.js';
-import { resolve } from '../../../../semantic/values.js';
-import { bindingOf } from '../../../../semantic/variables.js';
+import { statementOf } from '../../../../semantic/syntax/statements.js';
+import { constantTextOf } from '../../../../semantic/strings/evaluate.js';
+import { resolve } from '../../../../semantic/resolution/values.js';
+import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { Node } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { testsFlagSetAfter } from './held.js';

@@ -1,14 +1,14 @@
 /** Decides where the atomic call goes, so that the code does with its outcome what it did with the reply of the DEL or EXPIRE. */
 import { contains } from 'lockproof-engine/syntax';
 import { onlyReadOf } from '../../../../project/description/uses/check-branches.js';
-import { functionOf } from '../../../../semantic/ast.js';
-import { replyNode } from '../../../../semantic/commands.js';
-import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
+import { functionOf } from '../../../../semantic/syntax/ast.js';
+import { replyNode } from '../../../../semantic/redis/commands.js';
+import { isErrorHandled, resultsOf } from '../../../../semantic/syntax/functions.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { findCallers } from '../../../../semantic/references.js';
-import { isDropped, widenTest, type Test } from '../../../../semantic/reply-uses.js';
+import { findCallers } from '../../../../semantic/resolution/references.js';
+import { isDropped, widenTest, type Test } from '../../../../semantic/flow/reply-uses.js';
 import { fileOf, nodesIn } from '../../../../semantic/sources.js';
-import { statementOf, statementsIn, statementStartingWith } from '../../../../semantic/statements.js';
+import { statementOf, statementsIn, statementStartingWith } from '../../../../semantic/syntax/statements.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { decline } from '../../../plan/draft.js';

@@ -4,11 +4,11 @@
  */
 import { outlineScript } from 'lockproof-engine/lua';
 import { ancestorsOf, contains, exitsBlock } from 'lockproof-engine/syntax';
-import { functionOf, wrapped } from '../../../../semantic/ast.js';
-import { chainedCall, isInvocation, resultsOf } from '../../../../semantic/functions.js';
-import { callersOf } from '../../../../semantic/references.js';
+import { functionOf, wrapped } from '../../../../semantic/syntax/ast.js';
+import { chainedCall, isInvocation, resultsOf } from '../../../../semantic/syntax/functions.js';
+import { callersOf } from '../../../../semantic/resolution/references.js';
 import { nodesIn } from '../../../../semantic/sources.js';
-import { resolve } from '../../../../semantic/values.js';
+import { resolve } from '../../../../semantic/resolution/values.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { scriptTextOf } from '../../../../project/description/uses/roles.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';

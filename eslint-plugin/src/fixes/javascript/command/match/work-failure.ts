@@ -7,11 +7,11 @@ import {
   isLoop,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, functionsAround } from '../../../../semantic/ast.js';
-import { isInCleanup, resultsOf } from '../../../../semantic/functions.js';
-import { isLogCall } from '../../../../semantic/logging.js';
+import { calleeName, functionOf, functionsAround } from '../../../../semantic/syntax/ast.js';
+import { isInCleanup, resultsOf } from '../../../../semantic/syntax/functions.js';
+import { isLogCall } from '../../../../semantic/effects/logging.js';
 import { isTypeScript, nodesIn, nodesOfType, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { firstCommonStatement, statementsIn } from '../../../../semantic/statements.js';
+import { firstCommonStatement, statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import { listTriesAround, mayThrowUnhandled } from '../unhandled.js';
 

@@ -1,13 +1,18 @@
 /** Finds where a copy of a wrapper can be declared, so that a caller reaches it as it reaches the original. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import { calledOn, calleeName, functionOf, stringValue } from '../../../../semantic/ast.js';
-import { declaredTypeOf, ownerOf, supertypesOf, type Signature } from '../../../../semantic/contracts.js';
-import { select, valuesOf } from '../../../../semantic/definitions.js';
-import { invocationOf, resultsOf } from '../../../../semantic/functions.js';
+import { calledOn, calleeName, functionOf, stringValue } from '../../../../semantic/syntax/ast.js';
+import {
+  declaredTypeOf,
+  ownerOf,
+  supertypesOf,
+  type Signature,
+} from '../../../../semantic/types/contracts.js';
+import { select, valuesOf } from '../../../../semantic/resolution/definitions.js';
+import { invocationOf, resultsOf } from '../../../../semantic/syntax/functions.js';
 import { DISPATCH } from '../../../../semantic/reach.js';
 import { fileOf, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../../../semantic/variables.js';
+import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { isPrivate } from '../../clean-up/private-members.js';
 import { requireSource } from '../../import/syntax.js';

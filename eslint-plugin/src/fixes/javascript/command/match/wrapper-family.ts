@@ -7,7 +7,7 @@ import { propertyName } from 'lockproof-engine/syntax';
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import type { Site } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { calleeName, isClass, unwrap } from '../../../../semantic/ast.js';
+import { calleeName, isClass, unwrap } from '../../../../semantic/syntax/ast.js';
 import {
   listSignatures,
   maySatisfy,
@@ -16,9 +16,9 @@ import {
   subtypesOf,
   supertypesOf,
   type Signature,
-} from '../../../../semantic/contracts.js';
-import { valuesOf } from '../../../../semantic/definitions.js';
-import { parametersOf } from '../../../../semantic/functions.js';
+} from '../../../../semantic/types/contracts.js';
+import { valuesOf } from '../../../../semantic/resolution/definitions.js';
+import { parametersOf } from '../../../../semantic/syntax/functions.js';
 import { DECLARED } from '../../../../semantic/reach.js';
 import {
   fileOf,
@@ -29,8 +29,8 @@ import {
   searchPrograms,
   spanOf,
 } from '../../../../semantic/sources.js';
-import { targetsOf } from '../../../../semantic/targets.js';
-import { hasType } from '../../../../semantic/types.js';
+import { targetsOf } from '../../../../semantic/resolution/targets.js';
+import { hasType } from '../../../../semantic/types/infer.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
 import { caveatAtStub, decline, type Caveat } from '../../../plan/draft.js';

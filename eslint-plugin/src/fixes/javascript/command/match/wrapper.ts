@@ -4,16 +4,21 @@ import { pairedSitesOf, type Site } from '../../../../project/description/sites/
 import { hasSameKey } from '../../../../project/description/sites/same-key.js';
 import { keyParameterOf, wrapperAround } from '../../../../project/description/uses/generic-wrappers.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { isOptionalChain } from '../../../../semantic/ast.js';
-import { replyNode, type RedisCommand } from '../../../../semantic/commands.js';
-import type { Signature } from '../../../../semantic/contracts.js';
-import { isErrorHandled, resultsOf } from '../../../../semantic/functions.js';
+import { isOptionalChain } from '../../../../semantic/syntax/ast.js';
+import { replyNode, type RedisCommand } from '../../../../semantic/redis/commands.js';
+import type { Signature } from '../../../../semantic/types/contracts.js';
+import { isErrorHandled, resultsOf } from '../../../../semantic/syntax/functions.js';
 import { commandsIn, isTypeScript, nodesIn, nodesOfType, spanOf } from '../../../../semantic/sources.js';
-import { statementsIn } from '../../../../semantic/statements.js';
-import { branchOf, formOf, isSkipped, type StringArgument } from '../../../../semantic/string-argument.js';
-import { logCallAround } from '../../../../semantic/trace.js';
-import { hasType, mayHaveType } from '../../../../semantic/types.js';
-import { isReassigned, readsOf } from '../../../../semantic/variables.js';
+import { statementsIn } from '../../../../semantic/syntax/statements.js';
+import {
+  branchOf,
+  formOf,
+  isSkipped,
+  type StringArgument,
+} from '../../../../semantic/flow/string-argument.js';
+import { logCallAround } from '../../../../semantic/flow/trace.js';
+import { hasType, mayHaveType } from '../../../../semantic/types/infer.js';
+import { isReassigned, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { mayBeList, suitsRuntime } from '../operands.js';

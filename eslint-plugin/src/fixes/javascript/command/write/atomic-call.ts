@@ -7,7 +7,7 @@
 import { dialectOf } from 'lockproof-engine/clients';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
-import { statementsIn } from '../../../../semantic/statements.js';
+import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import {

@@ -11,10 +11,10 @@ import {
   onlyReadOf,
 } from '../../../../project/description/uses/check-branches.js';
 import type { Guard } from '../../../../project/description/uses/guard.js';
-import { replyNode } from '../../../../semantic/commands.js';
-import { widenTest } from '../../../../semantic/reply-uses.js';
+import { replyNode } from '../../../../semantic/redis/commands.js';
+import { widenTest } from '../../../../semantic/flow/reply-uses.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { onlyStatementOf, statementsIn } from '../../../../semantic/statements.js';
+import { onlyStatementOf, statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { removeWithComments } from '../../text/comments.js';

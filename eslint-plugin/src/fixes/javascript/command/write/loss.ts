@@ -2,10 +2,10 @@
 import { outlineScript } from 'lockproof-engine/lua';
 import { isFunction } from 'lockproof-engine/syntax';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { calleeName, isOptionalChain } from '../../../../semantic/ast.js';
-import { chainedCall, resultsOf } from '../../../../semantic/functions.js';
+import { calleeName, isOptionalChain } from '../../../../semantic/syntax/ast.js';
+import { chainedCall, resultsOf } from '../../../../semantic/syntax/functions.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
-import { statementsIn } from '../../../../semantic/statements.js';
+import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 import { decline, type DraftEdit } from '../../../plan/draft.js';
 import {

@@ -6,11 +6,11 @@
  */
 import { contains } from 'lockproof-engine/syntax';
 import { handlesLoss } from '../../../../project/description/uses/check-branches.js';
-import { functionOf } from '../../../../semantic/ast.js';
-import { replyNode } from '../../../../semantic/commands.js';
-import { isCondition } from '../../../../semantic/reply-uses.js';
+import { functionOf } from '../../../../semantic/syntax/ast.js';
+import { replyNode } from '../../../../semantic/redis/commands.js';
+import { isCondition } from '../../../../semantic/flow/reply-uses.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { statementsIn } from '../../../../semantic/statements.js';
+import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import {

@@ -4,7 +4,7 @@
  *     await cache.del(key);        await cache.delIfOwner(key, token);
  */
 import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
-import type { Signature } from '../../../../semantic/contracts.js';
+import type { Signature } from '../../../../semantic/types/contracts.js';
 import { isTypeScript, sourceOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';

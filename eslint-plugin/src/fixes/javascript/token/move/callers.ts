@@ -12,8 +12,8 @@ import { isRecursive, leadsBack } from '../../../../project/description/sites/re
 import { keyAt } from '../../../../project/description/sites/same-key.js';
 import { isKeptPerProcess } from '../../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../../project/description/sites/shutdown.js';
-import { rootOf } from '../../../../semantic/ast.js';
-import { activationOf, asParameter } from '../../../../semantic/functions.js';
+import { rootOf } from '../../../../semantic/syntax/ast.js';
+import { activationOf, asParameter } from '../../../../semantic/syntax/functions.js';
 import { textOf } from '../../../../semantic/sources.js';
 import { decline, Obstacle } from '../../../plan/draft.js';
 import type { SelectedLock } from '../selection.js';

@@ -4,10 +4,10 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import { chainOf, isAcquire, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
-import { inputOf } from '../../../../semantic/inputs.js';
-import { outcomeAt } from '../../../../semantic/reply-uses.js';
+import { inputOf } from '../../../../semantic/syntax/inputs.js';
+import { outcomeAt } from '../../../../semantic/flow/reply-uses.js';
 import { spanOf } from '../../../../semantic/sources.js';
-import { acceptsNull, mayHaveType } from '../../../../semantic/types.js';
+import { acceptsNull, mayHaveType } from '../../../../semantic/types/infer.js';
 import { distinct } from '../../../../support/groups.js';
 import type { Node } from '../../../../support/types.js';
 import { catchObstacle, decline, Obstacle, type Caveat } from '../../../plan/draft.js';

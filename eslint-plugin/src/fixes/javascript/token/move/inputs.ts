@@ -2,18 +2,18 @@
 import { propertyName } from 'lockproof-engine/syntax';
 import type { Site } from '../../../../project/description/sites/index.js';
 import { keyAt } from '../../../../project/description/sites/same-key.js';
-import { isEmptyValue } from '../../../../semantic/definitions.js';
-import { argumentFor, inputOf, isSameInput, type Input } from '../../../../semantic/inputs.js';
+import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
+import { argumentFor, inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.js';
 import {
   findForwardedInput,
   findPreferredRead,
   findTokenBranch,
   listValueReads,
-} from '../../../../semantic/optional-token.js';
+} from '../../../../semantic/redis/optional-token.js';
 import { isTypeScript } from '../../../../semantic/sources.js';
-import { annotationOf } from '../../../../semantic/type-annotations.js';
-import { acceptsString, includesString } from '../../../../semantic/types.js';
-import { bindingOf } from '../../../../semantic/variables.js';
+import { annotationOf } from '../../../../semantic/types/type-annotations.js';
+import { acceptsString, includesString } from '../../../../semantic/types/infer.js';
+import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { Node } from '../../../../support/types.js';
 
 export interface ExistingInput extends Input {

@@ -5,7 +5,7 @@
 import { contains } from 'lockproof-engine/syntax';
 import type { Site } from '../../../../project/description/sites/index.js';
 import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
-import { argumentFor, type Input } from '../../../../semantic/inputs.js';
+import { argumentFor, type Input } from '../../../../semantic/syntax/inputs.js';
 import { spanOf } from '../../../../semantic/sources.js';
 import { groupBy } from '../../../../support/groups.js';
 import { once } from '../../../../support/once.js';

@@ -3,17 +3,22 @@ import { contains, isFunction } from 'lockproof-engine/syntax';
 import { familyOf } from '../../../../project/description/sites/callers.js';
 import { evaluateAt, isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
 import { leadsBack } from '../../../../project/description/sites/requests.js';
-import { unwrap } from '../../../../semantic/ast.js';
-import { asParameter, hasSpreadArgument, isOptional, parametersOf } from '../../../../semantic/functions.js';
-import { argumentFor, defaultOf, listProperties } from '../../../../semantic/inputs.js';
-import { findOptionalToken } from '../../../../semantic/optional-token.js';
-import { isPure } from '../../../../semantic/purity.js';
+import { unwrap } from '../../../../semantic/syntax/ast.js';
+import {
+  asParameter,
+  hasSpreadArgument,
+  isOptional,
+  parametersOf,
+} from '../../../../semantic/syntax/functions.js';
+import { argumentFor, defaultOf, listProperties } from '../../../../semantic/syntax/inputs.js';
+import { findOptionalToken } from '../../../../semantic/redis/optional-token.js';
+import { isPure } from '../../../../semantic/effects/purity.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { callersOf } from '../../../../semantic/references.js';
-import { testsPresence } from '../../../../semantic/reply-uses.js';
+import { callersOf } from '../../../../semantic/resolution/references.js';
+import { testsPresence } from '../../../../semantic/flow/reply-uses.js';
 import { fileOf, isTypeScript, textOf } from '../../../../semantic/sources.js';
-import { evaluateString, identityOf } from '../../../../semantic/strings.js';
-import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/variables.js';
+import { evaluateString, identityOf } from '../../../../semantic/strings/evaluate.js';
+import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/syntax/variables.js';
 import { once } from '../../../../support/once.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';

@@ -9,9 +9,9 @@
  */
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { functionOf } from '../../../../semantic/ast.js';
+import { functionOf } from '../../../../semantic/syntax/ast.js';
 import { sourceOf } from '../../../../semantic/sources.js';
-import { statementsIn } from '../../../../semantic/statements.js';
+import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node, Range, TSESTree } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { dropsStaleComment } from '../../text/comments.js';

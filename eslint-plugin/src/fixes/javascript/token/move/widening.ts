@@ -3,9 +3,9 @@ import { propertyName } from 'lockproof-engine/syntax';
 import { familyOf, rivalsOf, type Search } from '../../../../project/description/sites/callers.js';
 import { withCallers, type Site } from '../../../../project/description/sites/index.js';
 import { helperAround, isRecursive } from '../../../../project/description/sites/requests.js';
-import { calledOn, calleeName, unwrap } from '../../../../semantic/ast.js';
-import { listSignatures, ownerOf, type Signature } from '../../../../semantic/contracts.js';
-import { valuesOf } from '../../../../semantic/definitions.js';
+import { calledOn, calleeName, unwrap } from '../../../../semantic/syntax/ast.js';
+import { listSignatures, ownerOf, type Signature } from '../../../../semantic/types/contracts.js';
+import { valuesOf } from '../../../../semantic/resolution/definitions.js';
 import {
   chainedCall,
   hasSpreadArgument,
@@ -14,17 +14,17 @@ import {
   parametersOf,
   patternOf,
   type Invocation,
-} from '../../../../semantic/functions.js';
-import { argumentFor, isSameInput, listProperties, type Input } from '../../../../semantic/inputs.js';
-import { findForwardedInput } from '../../../../semantic/optional-token.js';
+} from '../../../../semantic/syntax/functions.js';
+import { argumentFor, isSameInput, listProperties, type Input } from '../../../../semantic/syntax/inputs.js';
+import { findForwardedInput } from '../../../../semantic/redis/optional-token.js';
 import { WITH_TESTS } from '../../../../semantic/reach.js';
-import { callersOf, findCallers, type Callers } from '../../../../semantic/references.js';
-import { testsPresence } from '../../../../semantic/reply-uses.js';
+import { callersOf, findCallers, type Callers } from '../../../../semantic/resolution/references.js';
+import { testsPresence } from '../../../../semantic/flow/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, projectOf } from '../../../../semantic/sources.js';
-import { listMixedOverrides, targetsOf } from '../../../../semantic/targets.js';
-import { annotationOf, namedType } from '../../../../semantic/type-annotations.js';
-import { acceptsString } from '../../../../semantic/types.js';
-import { bindingOf, variableNamed } from '../../../../semantic/variables.js';
+import { listMixedOverrides, targetsOf } from '../../../../semantic/resolution/targets.js';
+import { annotationOf, namedType } from '../../../../semantic/types/type-annotations.js';
+import { acceptsString } from '../../../../semantic/types/infer.js';
+import { bindingOf, variableNamed } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { mayShiftParameters } from '../../signature/change.js';

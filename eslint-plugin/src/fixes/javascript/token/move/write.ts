@@ -8,10 +8,10 @@
  *     if (await lock(key)) await unlock(key);       if (await lock(key, token)) await unlock(key, token);
  */
 import { propertyName } from 'lockproof-engine/syntax';
-import { calledOn, stringValue } from '../../../../semantic/ast.js';
-import { parametersOf } from '../../../../semantic/functions.js';
-import { inputOf, isSameInput, type Input } from '../../../../semantic/inputs.js';
-import { findPreferredRead } from '../../../../semantic/optional-token.js';
+import { calledOn, stringValue } from '../../../../semantic/syntax/ast.js';
+import { parametersOf } from '../../../../semantic/syntax/functions.js';
+import { inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.js';
+import { findPreferredRead } from '../../../../semantic/redis/optional-token.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import { once } from '../../../../support/once.js';
 import type { CallExpression, Node } from '../../../../support/types.js';

@@ -7,7 +7,7 @@
  */
 import { isFunction, propertyName } from 'lockproof-engine/syntax';
 import { directivesIn } from '../../../../frontends/parse/observed.js';
-import { inputOf, type Input } from '../../../../semantic/inputs.js';
+import { inputOf, type Input } from '../../../../semantic/syntax/inputs.js';
 import { nodesIn, sourceOf } from '../../../../semantic/sources.js';
 import type { FunctionNode, Program, TSESTree } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';

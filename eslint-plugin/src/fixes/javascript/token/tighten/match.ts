@@ -2,12 +2,12 @@
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { familyOf } from '../../../../project/description/sites/callers.js';
 import { findCheckAround, type TokenCheck } from '../../../../project/description/uses/token-check.js';
-import type { Signature } from '../../../../semantic/contracts.js';
-import { parametersOf, patternOf } from '../../../../semantic/functions.js';
-import { defaultOf, inputOf, isSameInput, type Input } from '../../../../semantic/inputs.js';
-import { findTokenBranch } from '../../../../semantic/optional-token.js';
+import type { Signature } from '../../../../semantic/types/contracts.js';
+import { parametersOf, patternOf } from '../../../../semantic/syntax/functions.js';
+import { defaultOf, inputOf, isSameInput, type Input } from '../../../../semantic/syntax/inputs.js';
+import { findTokenBranch } from '../../../../semantic/redis/optional-token.js';
 import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../../semantic/sources.js';
-import { bindingOf, readsOf } from '../../../../semantic/variables.js';
+import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import { findOwnShape, membersOf } from '../../signature/shapes.js';
 

@@ -5,7 +5,7 @@
  *     await lock(key, undefined, token);                     await lock(key, token);
  */
 import { listCalls, type Search } from '../../../../project/description/sites/callers.js';
-import { isOptional, parametersOf, patternOf } from '../../../../semantic/functions.js';
+import { isOptional, parametersOf, patternOf } from '../../../../semantic/syntax/functions.js';
 import { isTypeScript, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';

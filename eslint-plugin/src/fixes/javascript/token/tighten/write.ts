@@ -7,7 +7,7 @@
  *     }
  */
 import type { TokenCheck } from '../../../../project/description/uses/token-check.js';
-import { parametersOf } from '../../../../semantic/functions.js';
+import { parametersOf } from '../../../../semantic/syntax/functions.js';
 import { sourceOf, textOf } from '../../../../semantic/sources.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { removeDefault, removeQuestionMark, requireParameter } from '../../signature/write.js';

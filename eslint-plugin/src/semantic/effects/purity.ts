@@ -1,0 +1,32 @@
+/** Which expressions a fix may move or drop. */
+import { calledOn, calleeName } from '../syntax/ast.js';
+import { qualifiedNameOf, resultOfBuiltIn } from './built-ins.js';
+import { targetOf } from '../resolution/definitions.js';
+import { memoize } from '../memoize.js';
+import { nodesIn } from '../sources.js';
+import { hasType } from '../types/infer.js';
+import type { CallExpression, Node, TSESTree } from '../../support/types.js';
+
+/** True if evaluating the expression has no side effect, so that it may be moved or dropped. */
+export const isPure = (expression: Node): boolean =>
+  nodesIn(expression).every((node) => {
+    if (node.type === 'CallExpression') return isPureCall(node);
+    if (node.type === 'NewExpression') return isPureConstruction(node);
+    return !/^(?:Await|Yield|Assignment|Update|TaggedTemplate)Expression$/.test(node.type);
+  });
+
+function isPureConstruction(node: TSESTree.NewExpression): boolean {
+  // A date that is parsed may be invalid, and then printing it throws.
+  const isNumber = (one: Node): boolean => one.type === 'BinaryExpression' || hasType(one, 'number');
+  const name = qualifiedNameOf(node.callee);
+  return name === 'Date' ? node.arguments.every(isNumber) : name === 'Map' && node.arguments.length === 0;
+}
+
+const isPureCall: (call: CallExpression) => boolean = memoize<CallExpression, boolean>((call) => {
+  const fn = targetOf(call.callee);
+  if (fn)
+    return !fn.async && isPure(fn.body) && !nodesIn(fn.body).some(({ type }) => type === 'ThrowStatement');
+  return (
+    resultOfBuiltIn(call) !== null || /^(?:slice|valueOf)$/.test((calledOn(call) && calleeName(call)) ?? '')
+  );
+}, false);

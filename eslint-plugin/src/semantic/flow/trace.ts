@@ -1,0 +1,241 @@
+/** Forward data flow: follows a value through variables, fields, containers, returns and parameters to the places that consume it. */
+import { ancestorsOf, propertyName } from 'lockproof-engine/syntax';
+import { calledOn, calleeName, classOf, functionOf, parentOf, stringValue, unwrap } from '../syntax/ast.js';
+import type { Node, TSESTree } from '../../support/types.js';
+import { implementationsOf } from '../resolution/targets.js';
+import { targetOf, valuesOf } from '../resolution/definitions.js';
+import { invocationOf, isInvocation, parametersOf, patternOf, type Invocation } from '../syntax/functions.js';
+import { isDistinctive } from '../strings/key-patterns.js';
+import { isLogCall } from '../effects/logging.js';
+import { PROJECT, WITHOUT_CALLERS } from '../reach.js';
+import { referencesTo } from '../resolution/references.js';
+import { isEverydayName } from '../searches.js';
+import type { CallStack } from '../strings/evaluate.js';
+import { fileOf, nodesByName, projectOf, SearchTooLarge, spanOf } from '../sources.js';
+import { bindingOf, isAppendedTo, readsOf } from '../syntax/variables.js';
+import { qualifiedNameOf, TYPE_TESTS } from '../effects/built-ins.js';
+
+export interface Flow {
+  readonly node: Node;
+  readonly stack: CallStack;
+  /** The properties under which `node` holds the value, outermost first. An array counts as its elements. */
+  readonly path: readonly string[];
+  /** The start of the flow, or the last string that was built from it. */
+  readonly source: { readonly node: Node; readonly stack: CallStack };
+}
+
+const MAX_STEPS = 5_000;
+const MAX_CALL_DEPTH = 5;
+const ITERATES = /^(?:map|flatMap|forEach|filter|some|every|then)$/;
+const KEEPS_VALUE = new Set(['Array.from', 'Promise.all', 'Promise.resolve', 'Set', 'String']);
+const CONVERTS =
+  /^(?:toString|join|sort|toSorted|reverse|slice|filter|flat|values|catch|finally|trim|toLowerCase)$/;
+
+/**
+ * Returns the places where the value is consumed or lost from sight. Logging does not count.
+ * @param follows decides whether to follow a string that is built from the value
+ * @param consumes names further places that count, such as tests of the value
+ */
+export function traceValue(
+  starts: readonly (Node | Flow['source'])[],
+  follows: (built: Flow) => boolean,
+  consumes: (flow: Flow) => boolean = () => false,
+): Flow[] {
+  const sinks: Flow[] = [];
+  const seen = new Map<Node, Set<string>>();
+  const pending = starts
+    .map((start) => ('type' in start ? { node: start, stack: [] } : start))
+    .map((source): Flow => ({ ...source, path: [], source }));
+  for (const flow of pending) {
+    const context = `${flow.stack.map((call) => `${fileOf(call).path}:${call.range[0]}`).join()} ${flow.path.join()}`;
+    const contexts = seen.get(flow.node) ?? new Set();
+    if (contexts.has(context) || (logCallAround(flow.node) && !consumes(flow))) continue;
+    seen.set(flow.node, contexts.add(context));
+    if (pending.length > MAX_STEPS) throw new SearchTooLarge(spanOf(flow.node));
+    if (isConcatenation(flow.node) && !follows(flow)) continue;
+    const next = !consumes(flow) && step(isConcatenation(flow.node) ? { ...flow, source: flow } : flow);
+    if (next) pending.push(...next);
+    else sinks.push(flow);
+  }
+  return sinks;
+}
+
+export const isConcatenation = (node: Node): boolean =>
+  node.type === 'TemplateLiteral' || (node.type === 'BinaryExpression' && node.operator === '+');
+
+/** The log call or error of whose message the node only becomes a part. */
+export function logCallAround(node: Node): Node | null {
+  const consumer = ancestorsOf(node).find(
+    (one) => !isConcatenation(one) && !HOLDS_PARTS.has(one.type) && !formatsText(one),
+  );
+  return consumer && isLogCall(consumer) ? consumer : null;
+}
+
+const HOLDS_PARTS = new Set(['ArrayExpression', 'ObjectExpression', 'Property']);
+
+const formatsText = (node: Node): boolean =>
+  node.type === 'CallExpression' &&
+  /^(?:JSON\.stringify|String|util\.(?:format|inspect))$/.test(qualifiedNameOf(node.callee) ?? '');
+
+/** Null where the value is consumed. */
+function step(flow: Flow): Flow[] | null {
+  const { node, path } = flow;
+  const parent = parentOf(node);
+  if (!parent) return [];
+  // The value of a variable that grows by `+=` cannot be evaluated.
+  if (isAppendedTo(bindingOf(node))) return null;
+  const onward = [{ ...flow, node: parent }];
+  if (unwrap(parent) !== parent || isConcatenation(parent)) return onward;
+  switch (parent.type) {
+    case 'ArrayExpression':
+    case 'SpreadElement':
+      return onward;
+    case 'LogicalExpression':
+      return parent.operator === '&&' && parent.left === node ? [] : onward;
+    case 'ConditionalExpression':
+      return parent.test === node ? [] : onward;
+    case 'ExpressionStatement':
+    case 'IfStatement':
+    case 'WhileStatement':
+    case 'TSLiteralType':
+    case 'TSTypeQuery':
+      return [];
+    case 'UnaryExpression':
+      return parent.operator === '+' || parent.operator === '-' ? null : [];
+    case 'VariableDeclarator':
+      return functionOf(node) ? bind(parent.id, flow) : followName(flow);
+    case 'AssignmentPattern':
+      return bind(parent.left, flow);
+    case 'AssignmentExpression':
+      return parent.left === node
+        ? []
+        : /^(?:module\.)?exports\b/.test(qualifiedNameOf(parent.left) ?? '')
+          ? followName(flow)
+          : bind(parent.left, flow);
+    case 'ForOfStatement':
+      return bind(
+        parent.left.type === 'VariableDeclaration' ? parent.left.declarations[0].id : parent.left,
+        flow,
+      );
+    case 'Property':
+      return functionOf(node) ||
+        (isInvocation(parent.parent.parent) &&
+          calleeName(parent.parent.parent as TSESTree.CallExpression) !== 'freeze')
+        ? [{ ...flow, node: parent.parent, path: [propertyName(parent) ?? '', ...path] }]
+        : followName(flow);
+    case 'PropertyDefinition':
+    case 'TSEnumMember':
+    case 'ExportDefaultDeclaration':
+      return followName(flow);
+    case 'MemberExpression':
+      return parent.object === node ? stepIntoMember(parent, flow) : [];
+    case 'ReturnStatement':
+    case 'ArrowFunctionExpression':
+      return stepToCallers(flow);
+    default:
+      return isInvocation(parent) ? stepIntoCall(parent, flow) : null;
+  }
+}
+
+const followName = (flow: Flow): Flow[] =>
+  referencesTo(flow.node, isEverydayProperty(flow) ? WITHOUT_CALLERS : PROJECT).map((node) => ({
+    ...flow,
+    node,
+  }));
+
+/** True for `{ value: 'job' }`. To rule out each `x.value` by the callers that pass `x` would search the whole project. */
+function isEverydayProperty({ node }: Flow): boolean {
+  const [word, name] = [stringValue(node), node.parent?.type === 'Property' && propertyName(node.parent)];
+  return !!word && !!name && !isDistinctive(word) && isEverydayName(projectOf(node), name);
+}
+
+function bind(target: Node, flow: Flow): Flow[] | null {
+  const pattern = patternOf(target);
+  const variable = bindingOf(pattern);
+  if (variable)
+    return [
+      ...readsOf(variable),
+      ...(target.type === 'TSParameterProperty' ? fieldAccesses(pattern) : []),
+    ].map((node) => ({ ...flow, node }));
+  if (pattern.type === 'RestElement') return bind(pattern.argument, flow);
+  if (pattern.type === 'MemberExpression' && pattern.object.type === 'ThisExpression')
+    return fieldAccesses(pattern).map((node) => ({ ...flow, node }));
+  if (pattern.type !== 'ObjectPattern' || pattern.properties.some(({ type }) => type === 'RestElement'))
+    return null;
+  const property = pattern.properties.find((one) => propertyName(one) === flow.path[0]);
+  return property?.value ? bind(property.value, { ...flow, path: flow.path.slice(1) }) : [];
+}
+
+/** The accesses to a field in its own file. */
+function fieldAccesses(field: Node): Node[] {
+  return (nodesByName(ancestorsOf(field).at(-1) ?? field).get(propertyName(field)) ?? []).filter(
+    (node) =>
+      node.type === 'MemberExpression' &&
+      (node.object.type !== 'ThisExpression' || classOf(node) === classOf(field)),
+  );
+}
+
+function stepIntoMember(member: TSESTree.MemberExpression, flow: Flow): Flow[] | null {
+  const name = propertyName(member) ?? '';
+  const call = invocationOf(member);
+  if (name === flow.path[0]) return [{ ...flow, node: member, path: flow.path.slice(1) }];
+  if (!call) return member.computed ? [{ ...flow, node: member }] : [];
+  const converted = CONVERTS.test(name) ? [{ ...flow, node: call }] : [];
+  const callback = ITERATES.test(name) && call.arguments[0] ? targetOf(call.arguments[0]) : null;
+  if (callback)
+    return callback.params[0] ? (bind(callback.params[0], flow)?.concat(converted) ?? null) : converted;
+  return converted.length > 0 || flow.path.length > 0 || /^(?:push|add|has|includes|delete|clear)$/.test(name)
+    ? converted
+    : null;
+}
+
+function stepToCallers(flow: Flow): Flow[] | null {
+  const fn = functionOf(flow.node);
+  const [caller, ...stack] = flow.stack;
+  if (!fn) return [];
+  if (caller && implementationsOf(caller.callee).includes(fn)) return [{ ...flow, node: caller, stack }];
+  if (fn.parent.type === 'CallExpression')
+    return ITERATES.test(calleeName(fn.parent) ?? '') ? [{ ...flow, node: fn.parent }] : null;
+  if (fn.parent.type === 'MethodDefinition' && fn.parent.kind === 'get')
+    return fieldAccesses(fn.parent).map((node) => ({ ...flow, node }));
+  const references = referencesTo(fn);
+  if (references.length === 0) return null;
+  return references.flatMap((reference) => {
+    // A function that is passed on, as in `ids.map(keyOf)`, yields its results from that call.
+    const call = parentOf(reference);
+    return isInvocation(call) ? [{ ...flow, node: call }] : [];
+  });
+}
+
+function stepIntoCall(call: Invocation, flow: Flow): Flow[] | null {
+  const index = call.arguments.findIndex((argument) => argument === flow.node);
+  if (index < 0 || flow.stack.includes(call)) return [];
+  const entered = implementationsOf(call.callee).map((fn, _, all) => {
+    const parameter = parametersOf(fn)[index] ?? fn.params.find(({ type }) => type === 'RestElement');
+    // A stand-in such as `async del() {}` ignores the value.
+    if (!parameter && all.length > 1 && !nodesByName(fn).has('arguments')) return [];
+    return parameter && flow.stack.length < MAX_CALL_DEPTH
+      ? bind(parameter, { ...flow, stack: [call, ...flow.stack] })
+      : null;
+  });
+  if (entered.length > 0) return entered.every((flows) => flows !== null) ? entered.flat() : null;
+  const builtIn = qualifiedNameOf(call.callee) ?? '';
+  if (TYPE_TESTS.has(builtIn)) return [];
+  const joinsArrays =
+    call.type === 'CallExpression' &&
+    calleeName(call) === 'concat' &&
+    calledOn(call)?.type === 'ArrayExpression';
+  if (KEEPS_VALUE.has(builtIn) || joinsArrays) return [{ ...flow, node: call }];
+  const collection =
+    call.type === 'CallExpression' && /^(?:push|add)$/.test(calleeName(call) ?? '') && flow.path.length === 0
+      ? calledOn(call)
+      : null;
+  return collection && stepIntoCollection(collection, flow);
+}
+
+/** Other files may import a collection of the module. */
+function stepIntoCollection(collection: Node, flow: Flow): Flow[] | null {
+  const [made, another] = bindingOf(collection) ? valuesOf(collection) : [];
+  const node = !another && made?.node?.parent?.type === 'VariableDeclarator' ? made.node : null;
+  return node && !functionOf(node) ? followName({ ...flow, node }) : bind(collection, flow);
+}

@@ -1,0 +1,53 @@
+/** Finds the code that treats a module's exports as a whole, and so would notice a further one. */
+import { escapeRegExp } from '../../support/regexp.js';
+import type { Node } from '../../support/types.js';
+import { manifestsAbove } from '../../workspace/manifests.js';
+import { matching } from '../../workspace/text-facts.js';
+import { calleeName, stringValue } from '../syntax/ast.js';
+import { invocationOf } from '../syntax/functions.js';
+import { moduleNameOf } from './references.js';
+import { limitSearch, nodesOfType, type SourceFile } from '../sources.js';
+import { bindingOf, readsOf } from '../syntax/variables.js';
+
+/**
+ * False if a test may replace the module, or if code may list or pass on all of its exports. Any path that ends in the module's name
+ * counts, because a test runner has aliases of its own.
+ * @throws SearchTooLarge
+ */
+export function isUsedOnlyByName({ path, project }: SourceFile): boolean {
+  const name = moduleNameOf(path);
+  const ending = new RegExp(String.raw`/${escapeRegExp(name)}(?:/index)?(?:\.\w+)?\$?(?:['"\x60]|$)`);
+  if (manifestsAbove(path).some(({ json }) => ending.test(JSON.stringify(json.jest ?? null)))) return false;
+  return limitSearch(project.filesContaining(name, matching(ending))).every((other) => {
+    const program = project.parse(other)?.sourceCode.ast;
+    const strings = program && nodesOfType(program, 'Literal', 'TemplateLiteral');
+    return strings?.every((node) => !ending.test(stringValue(node) ?? '') || loadsByName(node));
+  });
+}
+
+/** True for the specifier of an import, re-export or require that takes single exports. */
+function loadsByName({ parent }: Node): boolean {
+  if (parent?.type === 'ImportDeclaration')
+    return parent.specifiers.every(
+      ({ type, local }) => type !== 'ImportNamespaceSpecifier' || isVariableReadByName(local),
+    );
+  if (parent?.type === 'CallExpression') return calleeName(parent) === 'require' && isReadByName(parent);
+  return parent?.type === 'ExportNamedDeclaration';
+}
+
+function isReadByName(module: Node): boolean {
+  const { parent } = module;
+  if (parent?.type === 'AwaitExpression') return isReadByName(parent);
+  if (parent?.type !== 'VariableDeclarator')
+    return (
+      parent?.type === 'ExpressionStatement' || parent?.type === 'MemberExpression' || !!invocationOf(module)
+    );
+  if (parent.id.type === 'ObjectPattern')
+    return parent.id.properties.every(({ type }) => type === 'Property');
+  return parent.parent.parent.type !== 'ExportNamedDeclaration' && isVariableReadByName(parent.id);
+}
+
+function isVariableReadByName(id: Node): boolean {
+  const variable = bindingOf(id);
+  return variable?.identifiers.length === 1 && readsOf(variable).every(isReadByName);
+}

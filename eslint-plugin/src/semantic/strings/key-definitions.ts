@@ -1,0 +1,42 @@
+/** The names under which a file offers keys to others. */
+import { functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { addTo } from '../../support/groups.js';
+import type { Node, SourceCode } from '../../support/types.js';
+import { walk } from '../../support/walk.js';
+import { resultsOf } from '../syntax/functions.js';
+import { FILE } from '../reach.js';
+import { evaluateString, keyPatternOf } from './evaluate.js';
+
+/** The constants, properties and functions outside function bodies that yield a string, with their patterns. */
+export function listKeyDefinitions({ ast, visitorKeys }: SourceCode): Map<string, string[]> {
+  const definitions = new Map<string, string[]>();
+  walk(ast, visitorKeys, (node) => {
+    const [name, value] = readDefinition(node);
+    if (name && value)
+      for (const result of isFunction(value) ? resultsOf(value) : [value]) {
+        const pattern = keyPatternOf(evaluateString(result, [], FILE));
+        if (/\p{L}/u.test(pattern)) addTo(definitions, name, pattern);
+      }
+    return !isFunction(node);
+  });
+  return definitions;
+}
+
+function readDefinition(node: Node): [name?: string | null, value?: Node | null | undefined] {
+  switch (node.type) {
+    case 'VariableDeclarator':
+      return [propertyName(node.id), node.init];
+    case 'TSEnumMember':
+      return [propertyName(node.id), node.initializer];
+    case 'AssignmentExpression':
+      return [propertyName(node.left), node.right];
+    case 'Property':
+    case 'PropertyDefinition':
+    case 'MethodDefinition':
+      return [propertyName(node), node.value];
+    case 'FunctionDeclaration':
+      return [functionName(node), node];
+    default:
+      return [];
+  }
+}

@@ -1,0 +1,48 @@
+/** Variables, with their reads and writes. */
+import { once } from '../../support/once.js';
+import type { Node, Variable } from '../../support/types.js';
+import { unwrap } from './ast.js';
+import { findFile, nodesIn } from '../sources.js';
+import { listWrites } from '../../frontends/parse/observed.js';
+
+/** Resolves a name to its variable in the scope of a node. The types that a frontend adds are in no scope. */
+export function variableNamed(place: Node, name: string): Variable | null {
+  let scope = findFile(place)?.sourceCode.getScope(place) ?? null;
+  while (scope && !scope.set.has(name)) scope = scope.upper;
+  return scope?.set.get(name) ?? null;
+}
+
+/** The variable that a node names. */
+export const bindingOf = (node: Node): Variable | null =>
+  node.type === 'Identifier' ? variableNamed(node, node.name) : null;
+
+const listReads = once((variable: Variable) =>
+  variable.references.filter((reference) => reference.isRead()).map(({ identifier }) => identifier),
+);
+
+export const readsOf = (variable: Variable): Node[] => [...listReads(variable)];
+
+export function readsOfName(name: Node | null | undefined): Node[] {
+  const variable = name && bindingOf(unwrap(name));
+  return variable ? readsOf(variable) : [];
+}
+
+export const writesOf = once(listWrites);
+
+export const isReassigned = (variable: Variable): boolean => writesOf(variable).some(({ init }) => !init);
+
+export const isAppendedTo = (variable: Variable | null): boolean =>
+  !!variable &&
+  writesOf(variable).some(
+    ({ identifier: { parent } }) => parent.type === 'AssignmentExpression' && parent.operator === '+=',
+  );
+
+function isPropertyName(node: Node): boolean {
+  const { parent } = node;
+  if (parent?.type === 'MemberExpression') return parent.property === node && !parent.computed;
+  return parent?.type === 'Property' && parent.key === node && !parent.shorthand && !parent.computed;
+}
+
+/** The identifiers within a node, apart from the names of members and properties. */
+export const variableNamesIn = (root: Node): Node[] =>
+  nodesIn(root).filter((node) => node.type === 'Identifier' && !isPropertyName(node));
