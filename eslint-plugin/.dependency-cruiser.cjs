@@ -14,6 +14,21 @@ const LAYERS = [
   'support',
 ];
 
+/** The parts of `src/project/`, in the same order. */
+const PROJECT_PARTS = [
+  'model',
+  'open-file',
+  'description',
+  'verdict',
+  'host',
+  'key-search',
+  'helpers',
+  'cache',
+  'interfaces',
+  'records',
+];
+
+const inProjectParts = (names) => `^eslint-plugin/src/project/(${names.join('|')})(/|[.]ts$)`;
 const inFolders = (names) => `^eslint-plugin/src/(${names.join('|')})/`;
 
 module.exports = {
@@ -28,6 +43,18 @@ module.exports = {
       name: 'folder-is-no-layer',
       severity: 'error',
       from: { path: '^eslint-plugin/src/[^/]+/', pathNot: inFolders(LAYERS) },
+      to: {},
+    },
+    ...PROJECT_PARTS.map((part, index) => ({
+      name: `project-${part}-imports-higher-part`,
+      severity: 'error',
+      from: { path: inProjectParts([part]) },
+      to: { path: inFolders(['project']), pathNot: inProjectParts(PROJECT_PARTS.slice(index)) },
+    })),
+    {
+      name: 'file-is-in-no-project-part',
+      severity: 'error',
+      from: { path: inFolders(['project']), pathNot: inProjectParts(PROJECT_PARTS) },
       to: {},
     },
     {

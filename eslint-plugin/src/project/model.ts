@@ -2,7 +2,8 @@
 import { isAbsolute } from 'node:path';
 import type { SourceFile as Module, Trace } from 'lockproof-engine';
 import { collect, markRead, track, untracked, type Read } from 'lockproof-engine/reads';
-import { createOpenFile, type OpenFile } from './open-file.js';
+import type { Model, OpenFile } from './interfaces.js';
+import { createOpenFile } from './open-file.js';
 import type { LockproofSettings } from '../workspace/settings.js';
 import type { Program } from '../support/types.js';
 import { outlineOf } from '../frontends/parse/observed.js';
@@ -38,7 +39,7 @@ const OWN_BYTE_CAPACITY = 200 * 2 ** 20;
 /** Recording the reads of a tree takes memory for each variable, which a huge file cannot spare. */
 const MAX_DIVIDED_CHARS = 1_000_000;
 
-export interface ModelState {
+interface ModelState {
   readonly results: ResultsState;
   readonly edits: EditsState;
   readonly helpers: HelpersState;
@@ -63,18 +64,15 @@ const IS_IMPORTABLE = defineFact(
   (text, path) => codeOf(text, path).length <= MAX_IMPORTED_CHARS,
 );
 
-export class ProjectModel {
+class CachingModel implements Model {
   readonly id: string;
-  /** True if a file was parsed or analysed since the last export. */
   hasUnsavedWork = false;
-  /** True after an error that another run may not have, such as a parser that did not load. */
   hasFailed = false;
   readonly workspace: Workspace;
-  /** The files that have had a finding. Their analyses are the last to be dropped. */
   readonly withFindings = new Set<string>();
   readonly results: Results;
-  readonly helpers = new HelperGraph(this);
-  readonly files = new FileSelection(this);
+  readonly helpers: HelperGraph = new HelperGraph(this);
+  readonly files: FileSelection = new FileSelection(this);
   readonly settingsFor: ModelOptions['settingsFor'];
   readonly listUnreported: ModelOptions['listUnreported'];
   readonly checkCancelled: () => void;
@@ -106,13 +104,11 @@ export class ProjectModel {
     });
   }
 
-  /** Finds out what the changes of files mean. Call it before each request, and after each change. */
   refresh(): void {
     this.edits.refresh();
     this.helpers.refresh();
   }
 
-  /** Uses the linter's tree in place of the model's own, until the next `trim`. Its analysis serves no other file. */
   adopt(parsed: ParsedFile): OpenFile {
     this.edits.refresh();
     this.forgetRunsThrough(parsed.path);
@@ -121,7 +117,6 @@ export class ProjectModel {
     return this.adopted;
   }
 
-  /** The same object for as long as no file changes or is parsed anew. Caches that hold nodes hang on it. */
   generation(): object {
     const { revision } = this.workspace.inputs;
     if (this.current?.revision !== revision) this.current = { revision };
@@ -144,7 +139,6 @@ export class ProjectModel {
     return file;
   }
 
-  /** Stricter than `parse`, because the edit may have caused a grammar error. @throws HeapError */
   parseEdited(path: string, text: string): Program | null {
     if (exceedsHeap(text, TREES_PER_FIX)) {
       this.hasFailed = true;
@@ -156,7 +150,6 @@ export class ProjectModel {
       : parsed.sourceCode.ast;
   }
 
-  /** The caller depends on the parts of the analysis that it goes on to use. */
   open(path: string): OpenFile | null {
     const parsed = this.parse(path);
     if (parsed instanceof Error) return null;
@@ -169,26 +162,19 @@ export class ProjectModel {
     return file;
   }
 
-  /** Null if the file is too large to import, or does not parse. */
   parseModule(path: string): Module | null {
     const parsed = this.workspace.index.read(path, IS_IMPORTABLE) ? this.parse(path) : null;
     return !parsed || parsed instanceof Error ? null : { path, program: parsed.sourceCode.ast };
   }
 
-  /**
-   * Caches plain data, which outlives the trees that it came from and is stored between runs. Each `kind` has one type. Any edit of a
-   * file whose tree it has read makes it be computed again; `deriveMovable` and `defineQuery` outlive more.
-   */
   derive<T>(kind: string, key: string, compute: () => T): T {
     return this.results.get('fixed', `${kind} ${key}`, compute);
   }
 
-  /** Like `derive`, for data about a file that has positions only in the forms that `edits/move.ts` knows. */
   deriveMovable<T>(kind: string, path: string, compute: () => T): T {
     return this.results.get('movable', keyOf(kind, path), compute);
   }
 
-  /** Stores plain data of a fix plan. Its key may hold offsets, since any edit of the plan's own file ends it. */
   derivePlan<T>(key: string, path: string, compute: () => T): T {
     return this.deriveMovable(key, path, () => {
       markRead(path);
@@ -196,7 +182,6 @@ export class ProjectModel {
     });
   }
 
-  /** The plans that open one file share work through caches that hang on its locks, so each depends on what the others have read. */
   trackPlan<T>(file: OpenFile, plan: () => T): T {
     const outer = this.plan;
     const { reads, files } = (this.plan = outer ?? { reads: new Set<Read>(), files: new Set<OpenFile>() });
@@ -216,19 +201,16 @@ export class ProjectModel {
     return { results: results.exportState(), edits: edits.exportState(), helpers: helpers.exportState() };
   }
 
-  /** @param revision at which the state was current */
   importState({ results, edits, helpers }: ModelState, revision: number): void {
     this.results.importState(results, revision);
     this.edits.importState(edits, revision);
     this.helpers.importState(helpers, revision);
   }
 
-  /** The text of a file, without a component's markup; empty if it cannot be read. */
   readCode(path: string): string {
     return codeOf(this.workspace.store.readText(path) ?? '', path);
   }
 
-  /** Counts the traces of an analysis towards the size of the cache. */
   retain(path: string, traces: readonly Trace[]): void {
     this.hasUnsavedWork = true;
     for (const { run } of traces) this.opened.addWeight(path, run.steps + run.hiddenSteps);
@@ -255,7 +237,6 @@ export class ProjectModel {
     this.results.trim();
   }
 
-  /** Frees all trees and traces. The stored results stay. */
   dropTrees(): void {
     this.opened.clear();
     this.parsed.clear();
@@ -300,6 +281,9 @@ export class ProjectModel {
     return parsed;
   }
 }
+
+export type ProjectModel = Model;
+export const ProjectModel: new (workspace: Workspace, options: ModelOptions) => Model = CachingModel;
 
 /** True if results can depend on single parts of the file. A frontend reads other files to lower one, and a component has markup. */
 const isDivisible = ({ path, traits, sourceCode }: ParsedFile): boolean =>

@@ -1,8 +1,7 @@
-/** One file under analysis, with live syntax nodes. Everything is computed on first use and shared by all rules and fixes. */
+/** Opens a file for analysis. Everything is computed on first use and shared by all rules and fixes. */
 import type { Host } from 'lockproof-engine';
 import { markRead, track, type Read } from 'lockproof-engine/reads';
-import type { Language } from '../frontends/traits.js';
-import { findLocks, type FileLock, type Locks } from '../locks/index.js';
+import { findLocks, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
 import { findAnnotation } from '../semantic/syntax/annotations.js';
 import { namesOwnModule } from '../workspace/resolver.js';
@@ -10,46 +9,25 @@ import { listUsers } from './helpers/caller-files.js';
 import { findConfirmedByCallers } from './verdict/callers.js';
 import { withoutUnusedFallbacks } from './helpers/fallback-users.js';
 import { isWorthExecuting } from './host/import-relevance.js';
-import { crossCheck } from './key-search/index.js';
+import { crossCheck } from './verdict/cross-check.js';
 import { describeLock } from './verdict/fragments.js';
 import { withHelperDefects } from './verdict/helper-defects.js';
 import { majorsFor } from '../workspace/packages.js';
-import type { ProjectModel } from './model.js';
+import type { Model, OpenFile } from './interfaces.js';
 import { findCrossFileFacts } from './host/partners.js';
 import { helpersReceivedBy } from './helpers/providers.js';
 import { createReceiverHost } from './host/receivers.js';
-import type { LockFragment } from './records/index.js';
 import { findSeparatedByCallers } from './helpers/token-callers.js';
 import { countRun } from './cache/work.js';
-import type { Program } from '../support/types.js';
 import { findFile, type SourceFile } from '../semantic/sources.js';
 import { listFunctionReferences } from './helpers/function-references.js';
 import { createScriptFiles } from './host/script-files.js';
 import { maySupply } from './cache/source-file.js';
 
-export interface OpenFile extends SourceFile {
-  /** The project's root folder. */
-  readonly root: string;
-  /** Analyses another file, whatever the prefilter says. Null if it cannot be read or parsed. */
-  readonly open: (path: string) => OpenFile | null;
-  /** Null for JavaScript. */
-  readonly language: Language | null;
-  /** The analysis of this file and its imports, before other files' halves of its locks are known. */
-  readonly localLocks: () => Locks;
-  readonly locks: () => Locks;
-  readonly host: () => Host;
-  /** The lock with its uses and gaps in the whole repository. */
-  readonly recordOf: (lock: FileLock) => LockFragment;
-  /** Caches plain data of a fix plan, between runs too. It must hold no edit. */
-  readonly recall: <T>(key: string, compute: () => T) => T;
-  /** What the fix plans that have used this analysis have read. */
-  readonly planReads: Set<Read>;
-  /** Parses an edited version of the file; null on a syntax error. */
-  readonly parse: (text: string) => Program | null;
-}
+export type { OpenFile };
 
 /** @param reads collects the inputs that the analysis depends on */
-export function createOpenFile(model: ProjectModel, source: SourceFile, reads: Set<Read>): OpenFile {
+export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read>): OpenFile {
   const { path, facts, traits } = source;
   const tracked = <T>(compute: () => T): (() => T) => {
     const memoized = lazy(compute);
@@ -102,7 +80,7 @@ export function createOpenFile(model: ProjectModel, source: SourceFile, reads: S
   return file;
 }
 
-function createHost(model: ProjectModel, { path, traits, settings }: SourceFile): Host {
+function createHost(model: Model, { path, traits, settings }: SourceFile): Host {
   const unreported = model.listUnreported?.(path);
   const findModule = (from: string, specifier: string): string | null =>
     settings.imports ? model.workspace.resolver.resolve(from, specifier) : null;

@@ -3,7 +3,7 @@ import { readHeapLimit } from '../../frontends/parse/limits.js';
 import type { SourceFile } from '../../semantic/sources.js';
 import { Cache } from '../../workspace/cache.js';
 import type { Inputs } from '../../workspace/inputs.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 
 /** Whether the process is ours alone, or that of a host such as ESLint. */
 type Share = 'own' | 'guest';

@@ -3,9 +3,9 @@
  * was read to find that: after an edit the query is answered again first, and an equal answer repeats nothing else.
  */
 import { untracked } from 'lockproof-engine/reads';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 
-type Compute = (model: ProjectModel, ...values: string[]) => unknown;
+type Compute = (model: Model, ...values: string[]) => unknown;
 
 const queries = new Map<string, Compute>();
 
@@ -18,8 +18,8 @@ const SEPARATOR = '\u0002';
  */
 export function defineQuery<Values extends [path: string, ...others: string[]], Answer>(
   id: string,
-  compute: (model: ProjectModel, ...values: Values) => Answer,
-): (model: ProjectModel, ...values: Values) => Answer {
+  compute: (model: Model, ...values: Values) => Answer,
+): (model: Model, ...values: Values) => Answer {
   queries.set(id, compute as Compute);
   return (model, ...values) =>
     model.results.get('query', [id, ...values].join(SEPARATOR), () => compute(model, ...values));
@@ -28,7 +28,7 @@ export function defineQuery<Values extends [path: string, ...others: string[]], 
 /** A query whose answer is the same for every file of a repository. It is stored once, under the repository's first file. */
 export function defineRepositoryQuery<Values extends string[], Answer>(
   name: string,
-  compute: (model: ProjectModel, from: string, ...values: Values) => Answer,
+  compute: (model: Model, from: string, ...values: Values) => Answer,
 ): typeof compute {
   // The listing's id is part of the answer, because it changes if that file is deleted.
   const ask = defineQuery(name, (model, from: string, ...values: Values) => ({
@@ -49,7 +49,7 @@ export const keyOf = (kind: string, path: string): string => kind + SEPARATOR + 
 /** The file that such a result is about. */
 export const pathOfKey = (key: string): string => key.split(SEPARATOR, 2)[1] ?? '';
 
-export function evaluateQuery(model: ProjectModel, key: string): unknown {
+export function evaluateQuery(model: Model, key: string): unknown {
   const [id = '', ...values] = key.split(SEPARATOR);
   const compute = queries.get(id);
   if (!compute) throw new Error(`No query is named ${id}`);

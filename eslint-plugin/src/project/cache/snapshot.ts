@@ -4,12 +4,12 @@
  */
 import { attempt } from '../../workspace/errors.js';
 import type { Workspace, WorkspaceState } from '../../workspace/workspace.js';
-import type { ModelState, ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 
 interface Snapshot {
   readonly workspace: WorkspaceState;
   /** By the id of the model. */
-  readonly models: Map<string, ModelState>;
+  readonly models: Map<string, object>;
   /** What the host has supplied beside the files. */
   readonly host: unknown;
 }
@@ -17,7 +17,7 @@ interface Snapshot {
 /** Null if a result may not follow from its inputs alone, as after running out of memory. */
 export function takeSnapshot(
   workspace: Workspace,
-  models: readonly ProjectModel[],
+  models: readonly Model[],
   describeHost?: () => unknown,
 ): Uint8Array | null {
   if (models.some(({ hasFailed }) => hasFailed)) return null;
@@ -44,7 +44,7 @@ export function restoreSnapshot(
   workspace: Workspace,
   bytes: Uint8Array | null,
   compareHost?: (host: unknown) => void,
-): (model: ProjectModel) => void {
+): (model: Model) => void {
   const snapshot = bytes && attempt(() => process.getBuiltinModule('node:v8').deserialize(bytes) as Snapshot);
   const { revision } = workspace.inputs;
   if (!snapshot || snapshot instanceof Error || !workspace.importState(snapshot.workspace))
@@ -62,5 +62,5 @@ export function restoreSnapshot(
 const MANY_FILES = 100;
 
 /** False for a project without locks, and while the stored snapshot is nearly current. */
-export const isWorthSaving = ({ store }: Workspace, models: readonly ProjectModel[]): boolean =>
+export const isWorthSaving = ({ store }: Workspace, models: readonly Model[]): boolean =>
   store.touchedFiles > MANY_FILES || models.some(({ hasUnsavedWork }) => hasUnsavedWork);

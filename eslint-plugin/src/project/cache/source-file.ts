@@ -5,11 +5,11 @@ import { collectFileFacts } from '../../semantic/redis/file.js';
 import { runSearch } from '../../semantic/searches.js';
 import { registerFile, type SourceFile, type Sources } from '../../semantic/sources.js';
 import { isScript } from '../../workspace/languages.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 import { lazyUntilChanged } from '../../workspace/cache.js';
 import { defineQuery, defineRepositoryQuery } from './queries.js';
 
-export function createSourceFile(model: ProjectModel, parsed: ParsedFile): SourceFile {
+export function createSourceFile(model: Model, parsed: ParsedFile): SourceFile {
   const facts = lazyUntilChanged(model.workspace.inputs, () => collectFileFacts(file));
   const file = registerFile({
     ...parsed,
@@ -21,10 +21,10 @@ export function createSourceFile(model: ProjectModel, parsed: ParsedFile): Sourc
 }
 
 /** The semantic layer does not know of the model. */
-type ModelSources = Sources & { readonly model: ProjectModel };
+type ModelSources = Sources & { readonly model: Model };
 
 /** For the queries that start from a node. */
-export const modelOf = ({ project }: SourceFile): ProjectModel => (project as ModelSources).model;
+export const modelOf = ({ project }: SourceFile): Model => (project as ModelSources).model;
 
 /** True if a file imports a module, or an export that leads to one of that module's lock helpers. */
 export const mayUse = defineQuery(
@@ -45,7 +45,7 @@ const askStars = defineQuery('stars', (model, path: string, name: string) =>
 );
 
 /** For one `export *`. Its caller does not depend on where the specifier leads, unless that module may have the name. */
-export function maySupply(model: ProjectModel, from: string, specifier: string, name: string): boolean {
+export function maySupply(model: Model, from: string, specifier: string, name: string): boolean {
   const { index, resolver } = model.workspace;
   const isStar = untracked(() => index.listStars(from)).includes(specifier);
   // Any of the module's stars, a new one included, may come to supply the name.
@@ -58,7 +58,7 @@ const askStoredSearch = defineRepositoryQuery('stored search', (model, from, id:
   runSearch(createSources(model, from), id, rest),
 );
 
-function createSources(model: ProjectModel, from: string): ModelSources {
+function createSources(model: Model, from: string): ModelSources {
   const { workspace } = model;
   return {
     model,

@@ -5,7 +5,7 @@ import type { Reach } from '../../semantic/reach.js';
 import { getOrInsert } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 import { isTokenJudgedAtCallers } from '../helpers/token-callers.js';
 import type { Search } from './sites/callers.js';
 import { isPaired, type Site } from './sites/index.js';

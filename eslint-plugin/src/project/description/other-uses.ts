@@ -16,7 +16,7 @@ import { isPublished } from '../../workspace/manifests.js';
 import { followKey } from '../key-search/flow.js';
 import { recordOf } from '../key-search/index.js';
 import { listPatterns } from '../key-search/spellings.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 import type { LockUse } from '../records/index.js';
 import { listCallsNamingOwner } from './old-owners.js';
 import type { RacingRun } from './racing-runs.js';

@@ -14,7 +14,7 @@ import { callersOf } from '../../semantic/resolution/references.js';
 import { fileOf, projectOf } from '../../semantic/sources.js';
 import { distinct, groupBy } from '../../support/groups.js';
 import type { Node } from '../../support/types.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 import { findTracedUses, type JavaScriptUse } from './uses/index.js';
 import { withoutTokenBranches } from './uses/token-check.js';
 

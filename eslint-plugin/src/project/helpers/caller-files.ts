@@ -1,8 +1,7 @@
 /** Finds the files that may call a lock helper. */
 import type { SourceFile } from 'lockproof-engine';
 import { propertyName } from 'lockproof-engine/syntax';
-import type { ProjectModel } from '../model.js';
-import type { OpenFile } from '../open-file.js';
+import type { Model, OpenFile } from '../interfaces.js';
 import { classOf } from '../../semantic/syntax/ast.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import type { FileLock } from '../../locks/index.js';
@@ -42,7 +41,7 @@ const askUsers = defineQuery('users', (model, module: string, name: string): str
 );
 
 /** The other application files that mention a name, and whose imports lead to a module. */
-export const listUsers = (model: ProjectModel, module: string, name: string): SourceFile[] =>
+export const listUsers = (model: Model, module: string, name: string): SourceFile[] =>
   askUsers(model, module, name)
     .slice(0, MAX_USERS)
     .flatMap((path) => model.parseModule(path) ?? []);

@@ -28,7 +28,7 @@ import { hasType } from '../../semantic/types/infer.js';
 import type { Node } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import { isPublished } from '../../workspace/manifests.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 import { isSentByHolders, type Releaser } from './sent-token.js';
 
 type Value = Command['args'][number];

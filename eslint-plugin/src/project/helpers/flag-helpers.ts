@@ -12,11 +12,11 @@ import { escapeRegExp } from '../../support/regexp.js';
 import { maySetAndDelete } from '../../workspace/prefilter.js';
 import { defineFact } from '../../workspace/text-facts.js';
 import type { CallText } from './call-text.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 
 const SETS_AND_DELETES = defineFact('setsAndDeletes', maySetAndDelete);
 
-export function listFlagHelpers(model: ProjectModel, calls: CallText, imports: readonly string[]): Helper[] {
+export function listFlagHelpers(model: Model, calls: CallText, imports: readonly string[]): Helper[] {
   const { index } = model.workspace;
   const pairs = listSettersAndClearers(calls);
   const stores = (pairs.length > 0 ? imports : [])

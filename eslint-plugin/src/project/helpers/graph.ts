@@ -11,7 +11,7 @@ import { escapeRegExp } from '../../support/regexp.js';
 import { containsWords } from '../../workspace/words.js';
 import { findAnnotation } from '../../semantic/syntax/annotations.js';
 import { isScript } from '../../workspace/languages.js';
-import type { ProjectModel } from '../model.js';
+import type { Helpers, Model } from '../interfaces.js';
 import { LAYOUT } from '../../workspace/store.js';
 import { inputOfFact } from '../../workspace/inputs.js';
 import { IMPORTS } from '../../workspace/workspace.js';
@@ -31,8 +31,8 @@ interface Module {
 
 export type HelpersState = ReadonlyMap<string, Module>;
 
-export class HelperGraph {
-  private readonly model: ProjectModel;
+export class HelperGraph implements Helpers {
+  private readonly model: Model;
   private readonly modules = new Map<string, Module>();
   private readonly importers = new Map<string, string[]>();
   /** The work that remains. An entry is removed when it is done, so an interrupted request loses nothing. */
@@ -45,30 +45,26 @@ export class HelperGraph {
   private methodCall: RegExp | null = null;
   private revision = 0;
 
-  constructor(model: ProjectModel) {
+  constructor(model: Model) {
     this.model = model;
   }
 
-  /** The helpers that a module's exports lead to. */
   exportedBy(path: string): readonly Helper[] {
     markRead(helpersIn(path));
     return this.explore(path);
   }
 
-  /** True if a module exports a helper of this name. The module does not become one of the caller's dependencies. */
   hasHelper(path: string, name: string): boolean {
     markRead(namesIn(path));
     return this.explore(path).some((helper) => helper.name === name);
   }
 
-  /** True if a text may call a helper that one of its imports leads to. */
   isUsedIn(text: string, imports: readonly string[]): boolean {
     return imports.some((path) =>
       this.reach(path).some(({ name, holder }) => mentions(text, name) && mentions(text, holder)),
     );
   }
 
-  /** The helpers that a text calls by name: functions of the modules that it imports, and methods of any module that these lead to. */
   calledIn(text: string, imports: readonly string[]): Helper[] {
     if (imports.length === 0) return [];
     const imported = imports.flatMap((path) => this.reach(path));
@@ -79,7 +75,6 @@ export class HelperGraph {
     return [...functions, ...behind.filter(({ name, holder }) => name !== holder && called.has(name))];
   }
 
-  /** True if imports lead to a module that may send an acquire, or uses a lock library. */
   leadsToAcquire(imports: readonly string[]): boolean {
     for (const path of imports) this.reach(path);
     return this.listLockModules(imports).some((path) => this.modules.get(path)?.sendsAcquire);

@@ -7,7 +7,7 @@ import { locate } from '../../semantic/sources.js';
 import { distinct } from '../../support/groups.js';
 import type { Node } from '../../support/types.js';
 import { sparesFallback } from './fallback-users.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 import { overlaps } from '../../support/spans.js';
 import type { Finding, HelperCall } from '../records/index.js';
 import { distinctByStack } from '../records/written.js';

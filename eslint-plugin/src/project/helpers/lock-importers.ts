@@ -4,12 +4,12 @@ import { addTo } from '../../support/groups.js';
 import { isScript } from '../../workspace/languages.js';
 import { mayContainLock, SENDS_ACQUIRE } from '../../workspace/prefilter.js';
 import { defineFact } from '../../workspace/text-facts.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 
 const SHOWS_LOCK = defineFact('showsLock', (text: string) => mayContainLock(text));
 
 /** The files that may hold a lock and import a module, directly or through one other. Modules that only re-export do not count. */
-export function listLockImporters(model: ProjectModel, path: string): readonly string[] {
+export function listLockImporters(model: Model, path: string): readonly string[] {
   const { workspace } = model;
   const { index } = workspace;
   const repository = workspace.list(path).sources[0] ?? '';
@@ -30,7 +30,7 @@ export function listLockImporters(model: ProjectModel, path: string): readonly s
 }
 
 /** The files that show a lock themselves, and then the callers of their helpers. */
-function listLockFiles(model: ProjectModel, from: string): string[] {
+function listLockFiles(model: Model, from: string): string[] {
   const files = new Set(
     [SENDS_ACQUIRE, SHOWS_LOCK].flatMap((filter) => model.files.search(from, [], filter)).filter(isScript),
   );

@@ -13,7 +13,7 @@ import type { Node } from '../../support/types.js';
 import { OPEN_CALL, SENDS_ACQUIRE } from '../../workspace/prefilter.js';
 import { readCallText, type CallText, type TextCall } from './call-text.js';
 import { listFlagHelpers } from './flag-helpers.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 import { defineQuery, defineRepositoryQuery } from '../cache/queries.js';
 
 export const mayImport = defineQuery('imports', (model, path: string, target: string) =>
@@ -24,7 +24,7 @@ export const mayImport = defineQuery('imports', (model, path: string, target: st
  * The application files that mention a method, may send an acquire, and import the file. They may hand it any object, as in
  * `new Orders({ locks: { acquire(key) { … } } })`.
  */
-export const listImportingProviders = (model: ProjectModel, path: string, method: string): string[] =>
+export const listImportingProviders = (model: Model, path: string, method: string): string[] =>
   (model.settingsFor(path).imports ? model.files.search(path, [method], SENDS_ACQUIRE) : [])
     .filter(model.files.isApplicationCode)
     .filter((other) => other !== path && mayImport(model, other, path));
@@ -36,7 +36,7 @@ interface Caller {
 }
 
 /** True if a file may call a helper or a library that it imports or receives. */
-export function mayCallHelper(model: ProjectModel, caller: Caller): boolean {
+export function mayCallHelper(model: Model, caller: Caller): boolean {
   if (model.helpers.isUsedIn(caller.text, caller.imports)) return true;
   const methods = listLockMethods(caller.text);
   if (listReceivedHelpers(model, caller, methods).length > 0) return true;
@@ -47,7 +47,7 @@ export function mayCallHelper(model: ProjectModel, caller: Caller): boolean {
   );
 }
 
-const listReceivedBy = (model: ProjectModel, { path, sourceCode: { text } }: SourceFile): Helper[] =>
+const listReceivedBy = (model: Model, { path, sourceCode: { text } }: SourceFile): Helper[] =>
   listReceivedHelpers(model, { path, text, imports: model.workspace.index.importsIn(path, text) });
 
 const askReceived = defineQuery('received helpers', (model, path: string) => {
@@ -55,12 +55,12 @@ const askReceived = defineQuery('received helpers', (model, path: string) => {
   return file instanceof Error ? [] : listReceivedBy(model, file);
 });
 
-const readReceived = once((model: ProjectModel) =>
+const readReceived = once((model: Model) =>
   memoize((program: Node): readonly Helper[] => listReceivedBy(model, fileOf(program)), []),
 );
 
 /** The helpers that a file may call without importing them at its top. */
-export function helpersReceivedBy(model: ProjectModel, file: SourceFile | null): readonly Helper[] {
+export function helpersReceivedBy(model: Model, file: SourceFile | null): readonly Helper[] {
   if (!file?.settings.imports) return [];
   const { ast } = file.sourceCode;
   const saved = model.parse(file.path);
@@ -71,7 +71,7 @@ export function helpersReceivedBy(model: ProjectModel, file: SourceFile | null):
 
 /** Empty unless one of them acquires. */
 function listReceivedHelpers(
-  model: ProjectModel,
+  model: Model,
   { path, text, imports }: Caller,
   lockMethods = listLockMethods(text),
 ): Helper[] {
@@ -86,7 +86,7 @@ function listReceivedHelpers(
 }
 
 /** The helpers of each exported class, object or set of functions, anywhere in the project, that acquires through a name. */
-const listHelpersBeside = (model: ProjectModel, path: string, method: string): Helper[] =>
+const listHelpersBeside = (model: Model, path: string, method: string): Helper[] =>
   (model.settingsFor(path).imports ? askExporters(model, path, method) : []).flatMap((provider) => {
     const helpers = model.helpers.exportedBy(provider);
     const owners = helpers.filter(({ name, role }) => name === method && role === 'acquire').map(ownerOf);

@@ -9,7 +9,7 @@ import { hasAnnotation, mayContainLock, maySetAndDelete, namesIn } from '../../w
 import type { SearchScope } from '../../workspace/searches.js';
 import type { TextFilter } from '../../workspace/source-index.js';
 import { defineFact, findFact } from '../../workspace/text-facts.js';
-import type { ProjectModel } from '../model.js';
+import type { Files, Model } from '../interfaces.js';
 import { mayCallHelper } from './providers.js';
 import { defineQuery, defineRepositoryQuery } from '../cache/queries.js';
 
@@ -23,10 +23,10 @@ const askSearch = defineRepositoryQuery('search', (model, from, filter: string, 
   model.files.searchAnew(from, needles, findFact(filter) as TextFilter | undefined),
 );
 
-export class FileSelection {
-  private readonly model: ProjectModel;
+export class FileSelection implements Files {
+  private readonly model: Model;
 
-  constructor(model: ProjectModel) {
+  constructor(model: Model) {
     this.model = model;
   }
 
@@ -34,7 +34,6 @@ export class FileSelection {
     return askPrefilter(this.model, path);
   }
 
-  /** True if a file's text shows a lock, the user has declared one, or it may call a helper that it imports or receives. */
   isRelevant(path: string, text: string, listImports: () => readonly string[]): boolean {
     const { model } = this;
     const settings = model.settingsFor(path);
@@ -46,7 +45,6 @@ export class FileSelection {
     );
   }
 
-  /** False for tests and generated files, whose commands are no part of the application's locks. */
   readonly isApplicationCode = (path: string): boolean =>
     !this.isSkippedTest(path) && !this.isGenerated(path);
 
@@ -54,20 +52,17 @@ export class FileSelection {
     return this.model.workspace.isTest(path) && !this.model.settingsFor(path).tests;
   }
 
-  /** True for the output of a compiler, bundler or minifier. */
   isGenerated(path: string): boolean {
     const { buildOutput, index } = this.model.workspace;
     return buildOutput.includes(path) || index.read(path, IS_GENERATED);
   }
 
-  /** The files in the repository of `from` that contain every needle, apart from the tests that are not analysed. */
   search(from: string, needles: readonly string[], filter?: TextFilter): string[] {
     return filter && findFact(filter.id) !== filter
       ? this.searchAnew(from, needles, filter)
       : [...askSearch(this.model, from, filter?.id ?? '', ...needles)];
   }
 
-  /** The caller depends on the search itself, which a new test with its words puts in doubt. */
   searchAnew(from: string, needles: readonly string[], filter?: TextFilter): string[] {
     const listing = this.model.workspace.list(from);
     const scope = untracked(() => this.withoutTests(listing));

@@ -12,7 +12,7 @@ import { fileOf, nodesIn, searchPrograms } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import type { Node } from '../../support/types.js';
 import { listCallerFiles } from './caller-files.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 
 type Value = Command['args'][number];
 type Message = Trace['events'][number];

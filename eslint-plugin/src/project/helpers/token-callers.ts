@@ -7,7 +7,7 @@ import { placeOf } from '../../semantic/syntax/place.js';
 import { locate } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
 import { listCallerFiles } from './caller-files.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 
 /** The locks of another file that go through this acquire; null if that file's analysis does not reach it. */
 export function locksThrough(acquire: Node, file: OpenFile, path: string): FileLock[] | null {

@@ -2,7 +2,7 @@
 import { codeOf } from '../../frontends/parse/components.js';
 import { SENDS_ACQUIRE } from '../../workspace/prefilter.js';
 import { defineFact } from '../../workspace/text-facts.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 
 /** Code that may lead to Redis, or hold the constants, tables and re-exports that keys and tokens come from. */
 const RELEVANT_IMPORT =
@@ -38,7 +38,7 @@ const LOOKS_RELEVANT = defineFact('looksRelevant', (text, path) => {
   );
 });
 
-export function isWorthExecuting(model: ProjectModel, importer: string, path: string): boolean {
+export function isWorthExecuting(model: Model, importer: string, path: string): boolean {
   const { index } = model.workspace;
   if (index.read(path, LOOKS_RELEVANT) || model.helpers.exportedBy(path).length > 0) return true;
   // A module that acquires may pass its key or value through any of its utilities.

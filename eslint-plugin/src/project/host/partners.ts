@@ -3,7 +3,6 @@ import type { CrossFileFacts } from 'lockproof-engine';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { groupCommands } from '../../locks/groups.js';
 import { listHolds, type Hold } from '../../locks/holds.js';
-import type { OpenFile } from '../open-file.js';
 import { maySendAcquire } from '../../workspace/prefilter.js';
 import { defineFacts } from '../../workspace/text-facts.js';
 import { mayImport } from '../helpers/providers.js';
@@ -11,13 +10,13 @@ import { defineQuery } from '../cache/queries.js';
 import { attempt } from '../../workspace/errors.js';
 import { findKeyFiles, findLiteralFiles } from '../key-search/files.js';
 import { literalPartsOf } from '../../semantic/strings/key-patterns.js';
-import type { ProjectModel } from '../model.js';
+import type { Model, OpenFile } from '../interfaces.js';
 import { pairGroups, type FileGroup } from '../../locks/pairing.js';
 import type { Partners } from '../../workspace/settings.js';
 
 const NEAR_CHARS = 1_000;
 
-export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFileFacts | null {
+export function findCrossFileFacts(model: Model, file: OpenFile): CrossFileFacts | null {
   const { path, settings } = file;
   const partners = settings.elsewhere[path] ?? (settings.imports ? findPartners(model, file) : null);
   if (!partners) return null;
@@ -37,7 +36,7 @@ export function findCrossFileFacts(model: ProjectModel, file: OpenFile): CrossFi
   };
 }
 
-function findPartners(model: ProjectModel, file: OpenFile): Partners | null {
+function findPartners(model: Model, file: OpenFile): Partners | null {
   const groups = readGroups(model, file.path);
   // The engine already pairs a command with a complete lock of the same file.
   const complete = new Set(
@@ -57,7 +56,7 @@ function findPartners(model: ProjectModel, file: OpenFile): Partners | null {
 }
 
 /** True if every holder of a key releases it itself. One that imports `from` may call its delete on a path that no run took. */
-function isSelfReleased(model: ProjectModel, pattern: string, from: string): boolean {
+function isSelfReleased(model: Model, pattern: string, from: string): boolean {
   const holds = findKeyFiles(model, from, pattern)
     .filter((path) => path !== from && model.files.mayContainLock(path))
     .flatMap((path) =>
@@ -77,7 +76,7 @@ const readHolds = defineQuery('holds', (model, path: string): Hold[] => {
   return !locks || locks instanceof Error ? [] : listHolds(locks);
 });
 
-function findCandidates(model: ProjectModel, pattern: string, { file, acts, isLock }: FileGroup): string[] {
+function findCandidates(model: Model, pattern: string, { file, acts, isLock }: FileGroup): string[] {
   const isLockLike =
     isLock ||
     acts.some(

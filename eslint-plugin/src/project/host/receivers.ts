@@ -23,12 +23,12 @@ import {
 import { receiversOf } from '../../semantic/resolution/targets.js';
 import { bindingOf } from '../../semantic/syntax/variables.js';
 import type { Node } from '../../support/types.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 import { helpersReceivedBy, isLockMethod, listImportingProviders } from '../helpers/providers.js';
 import { matching } from '../../workspace/text-facts.js';
 import { addTo } from '../../support/groups.js';
 
-export const createReceiverHost = (model: ProjectModel): ReceiverHost => ({
+export const createReceiverHost = (model: Model): ReceiverHost => ({
   // The method may be inherited: `class Locks extends Redlock`.
   libraryOf: (receiver, method) =>
     declaredValuesOf(receiver)
@@ -78,7 +78,7 @@ const declaredValuesOf = (receiver: Node): Definition[] =>
 const reachOf = (node: Node): Reach => (fileOf(node).settings.imports ? RECEIVERS : FILE);
 
 /** The classes and object literals that the receiver may be. Each further list takes a wider search. */
-function* findOwners(model: ProjectModel, receiver: Node, method: string): Generator<Node[]> {
+function* findOwners(model: Model, receiver: Node, method: string): Generator<Node[]> {
   const values = declaredValuesOf(receiver);
   yield listConcrete(values);
   if (values.every(isConcrete) || hasOwnLocks(receiver, reachOf(receiver))) return;

@@ -1,12 +1,12 @@
 /** Gives the engine the project's `.lua` files, and the files that define custom commands. */
 import { dirname, join, relative } from 'node:path';
 import { foldersAbove } from '../../workspace/files.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 import { matching } from '../../workspace/text-facts.js';
 
 const DEFINES_COMMAND = matching(/define(?:Command|Script)\(/);
 
-export function createScriptFiles(model: ProjectModel) {
+export function createScriptFiles(model: Model) {
   const paths = new Map<string, string>();
   return {
     read(from: string, specifier: string): string | null {

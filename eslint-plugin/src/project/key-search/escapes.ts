@@ -1,7 +1,7 @@
 /** Finds references to a lock's key and value that no traced command explains. */
 import { argumentsOf } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 import { calleeName, stringValue, unwrap, wrapped } from '../../semantic/syntax/ast.js';
 import { bindingOf } from '../../semantic/syntax/variables.js';
 import type { Node } from '../../support/types.js';

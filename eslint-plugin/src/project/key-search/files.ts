@@ -4,7 +4,7 @@ import type { TextFilter } from '../../workspace/source-index.js';
 import { attempt } from '../../workspace/errors.js';
 import { listKeyDefinitions } from '../../semantic/strings/key-definitions.js';
 import { isScript } from '../../workspace/languages.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 import { literalPartsOf, wordsOf } from '../../semantic/strings/key-patterns.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import { listMentions } from './mentions.js';
@@ -13,12 +13,7 @@ import { defineFacts, findFact } from '../../workspace/text-facts.js';
 import { defineQuery } from '../cache/queries.js';
 
 /** The files with a string that spells the key, whole or as a list of its segments. */
-export function findLiteralFiles(
-  model: ProjectModel,
-  pattern: string,
-  from: string,
-  filter?: TextFilter,
-): string[] {
+export function findLiteralFiles(model: Model, pattern: string, from: string, filter?: TextFilter): string[] {
   const segments = pattern.split(/[*:]/).filter((segment) => /\w/.test(segment));
   return model.files.search(from, segments, spellsKey(pattern, filter?.id ?? ''));
 }
@@ -68,7 +63,7 @@ const declares = (text: string, name: string): boolean =>
 /** A prefix and the key that is built from it have the same stem. */
 const stemOf = (pattern: string): string => pattern.replace(/[\W_]+$/, '');
 
-function findNamesOfKey(model: ProjectModel, path: string, pattern: string): string[] {
+function findNamesOfKey(model: Model, path: string, pattern: string): string[] {
   const stems = [pattern, literalPartsOf(pattern)[0] ?? ''].map(stemOf);
   return [...readDefinitions(model, path)]
     .filter(([, patterns]) => patterns.some((each) => stems.includes(stemOf(each))))
@@ -76,7 +71,7 @@ function findNamesOfKey(model: ProjectModel, path: string, pattern: string): str
 }
 
 /** The imported files that may define a key. One built from a prefix constant is spelled out nowhere, but its last word is. */
-export function listKeyImports(model: ProjectModel, path: string, pattern: string): string[] {
+export function listKeyImports(model: Model, path: string, pattern: string): string[] {
   return searchKeyImports(model, path, wordsOf(pattern).at(-1) ?? '');
 }
 
@@ -103,7 +98,7 @@ const readDefinitions = defineQuery('definitions', (model, path: string): Readon
 });
 
 /** The files that a file imports, also through modules that re-export them. */
-function listImports(model: ProjectModel, path: string): string[] {
+function listImports(model: Model, path: string): string[] {
   const { index, resolver } = model.workspace;
   if (isScript(path))
     return [...new Set(index.importsOf(path).flatMap((each) => [...index.modulesBehind(each)]))];

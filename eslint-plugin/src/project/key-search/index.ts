@@ -9,15 +9,10 @@ import type { FileLock } from '../../locks/index.js';
 import { lazySearch } from '../../semantic/sources.js';
 import { getOrInsert } from '../../support/groups.js';
 import { once } from '../../support/once.js';
-import { mergeFragments } from '../verdict/fragments.js';
-import type { ProjectModel } from '../model.js';
-import type { OpenFile } from '../open-file.js';
-import type { Gap, LockFragment, Use } from '../records/index.js';
-import { createGap } from '../records/texts.js';
-import { findKeyFiles } from './files.js';
+import type { OpenFile } from '../interfaces.js';
+import type { LockFragment } from '../records/index.js';
 import { followKey, type KeyFlow } from './flow.js';
 import { listComposedKeys, listKeys } from './keys.js';
-import { findReferences } from './references.js';
 
 export interface LockRecord extends LockFragment {
   /** Step 3, computed on first use. @throws SearchTooLarge */
@@ -34,26 +29,4 @@ export function recordOf(file: OpenFile, lock: FileLock): LockRecord {
     return followKey(file, keys, listComposedKeys(lock));
   };
   return getOrInsert(records, lock, () => ({ ...file.recordOf(lock), flow: lazySearch(follow) }));
-}
-
-/** @param from a file of the lock */
-export function crossCheck(
-  model: ProjectModel,
-  lock: LockFragment,
-  from: string,
-  knownIn?: (path: string) => readonly (Use | Gap)[] | undefined,
-): LockFragment {
-  const {
-    keyPattern,
-    uses: [firstUse],
-  } = lock;
-  if (keyPattern === null || !firstUse) return lock;
-  const { imports, language } = model.settingsFor(from);
-  const files = imports ? findKeyFiles(model, from, keyPattern) : [from];
-  const found = files.flatMap((path) => knownIn?.(path) ?? findReferences(model, path, keyPattern));
-  if (imports && !model.workspace.list(from).isComplete)
-    found.push(createGap('indexIncomplete', firstUse, language));
-  return mergeFragments(lock, [
-    { ...lock, uses: found.filter((each) => 'role' in each), gaps: found.filter((each) => 'kind' in each) },
-  ]);
 }

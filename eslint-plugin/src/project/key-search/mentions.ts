@@ -17,7 +17,7 @@ import { isScript } from '../../workspace/languages.js';
 import { detach, splitsWord } from '../../workspace/words.js';
 import { distinct, getOrInsert } from '../../support/groups.js';
 import { defineFacts, matching } from '../../workspace/text-facts.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 import { defineQuery, defineRepositoryQuery } from '../cache/queries.js';
 import { modelOf } from '../cache/source-file.js';
 
@@ -128,7 +128,7 @@ const askSpellings = defineRepositoryQuery('spellings', (model, from, word: stri
 
 /** The application's scripts with a string that has the word and passes the test. The file `from` is left out. */
 export function findScriptsSpelling(
-  model: ProjectModel,
+  model: Model,
   from: string,
   word: string,
   test: (spelling: Spelling, path: string) => boolean,

@@ -7,7 +7,7 @@ import { escapeRegExp } from '../../support/regexp.js';
 import type { Node, Span } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
 import { defineFacts } from '../../workspace/text-facts.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 import { defineQuery } from '../cache/queries.js';
 import { modelOf } from '../cache/source-file.js';
 import { spellsKeyInLua } from './aliases.js';
@@ -104,7 +104,7 @@ const leadsToKey = defineQuery('leads to key', (model, path: string, given: stri
 });
 
 const isPiece = (
-  model: ProjectModel,
+  model: Model,
   path: string,
   text: string,
   { own, word, withBareWords }: PieceSearch,
@@ -113,7 +113,7 @@ const isPiece = (
   (isDistinctive(text) || (withBareWords && model.workspace.index.passes(path, joinsWord(word, own))));
 
 /** @param program null for a file that does not parse */
-function readPieces(model: ProjectModel, path: string, program: Node | null, search: PieceSearch): Pieces {
+function readPieces(model: Model, path: string, program: Node | null, search: PieceSearch): Pieces {
   const { own, word } = search;
   const words = wordsOf(own);
   const found: Pieces = { nodes: [], gaps: [] };

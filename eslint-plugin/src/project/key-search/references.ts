@@ -12,10 +12,10 @@ import { placeOf } from '../../semantic/syntax/place.js';
 import type { CallExpression, Node, Span, Variable } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import { isHarmlessCall } from './escapes.js';
-import { createUse, describeUses, patternOfKey } from '../verdict/fragments.js';
+import { createUse, describeUses, patternOfKey } from '../records/uses.js';
 import { literalPartsOf } from '../../semantic/strings/key-patterns.js';
 import { listKeyImports } from './files.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 import { LineMap } from '../../frontends/parse/lines.js';
 import type { Gap, Role, Use } from '../records/index.js';
 import { createGap } from '../records/texts.js';
@@ -69,7 +69,7 @@ export const readTraced = defineQuery(
   },
 );
 
-function listReferences(model: ProjectModel, file: SourceFile, imports: readonly string[]): References {
+function listReferences(model: Model, file: SourceFile, imports: readonly string[]): References {
   const traced = readTraced(model, file.path);
   const tracedCalls = new Set(traced.calls.map(({ range }) => range.join()));
   const references: References = new Map(traced.uses.map(([pattern, uses]) => [pattern, [...uses]]));

@@ -3,7 +3,7 @@ import { isDistinctive } from '../../semantic/strings/key-patterns.js';
 import type { SourceFile } from '../../semantic/sources.js';
 import { escapeRegExp } from '../../support/regexp.js';
 import type { Span } from '../../support/types.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 import { defineQuery, defineRepositoryQuery } from '../cache/queries.js';
 import { modelOf } from '../cache/source-file.js';
 import { pointAt } from './mentions.js';
@@ -20,7 +20,7 @@ const askTestsWith = defineRepositoryQuery('tests with', ({ workspace }, from, w
   workspace.search(from, [word]).filter((path) => workspace.isTest(path)),
 );
 
-function searchTests(model: ProjectModel, own: string, pattern: string, value: string): Span[] {
+function searchTests(model: Model, own: string, pattern: string, value: string): Span[] {
   const { workspace } = model;
   const quoted = `['"\`]${escapeRegExp(value)}['"\`]`;
   const expectation = new RegExp(

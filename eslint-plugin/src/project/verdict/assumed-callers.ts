@@ -26,7 +26,7 @@ import { listCallerFiles, listUserFiles } from '../helpers/caller-files.js';
 import { isHarmlessCall } from '../key-search/escapes.js';
 import { listFunctionReferences } from '../helpers/function-references.js';
 import { readTraced } from '../key-search/references.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 import type { Gap } from '../records/index.js';
 import { modelOf } from '../cache/source-file.js';
 import { locksThrough } from '../helpers/token-callers.js';

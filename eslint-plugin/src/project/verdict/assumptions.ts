@@ -3,7 +3,7 @@ import { localSite, OPAQUE_WRAPPER } from 'lockproof-engine';
 import { listContradictions } from './assumed-callers.js';
 import { createBasis, isAccepted } from './basis.js';
 import type { FileLock, TracedCommand } from '../../locks/index.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 import { namesIn } from '../../workspace/prefilter.js';
 import { calleeName } from '../../semantic/syntax/ast.js';
 import { locate } from '../../semantic/sources.js';

@@ -9,7 +9,7 @@ import type { Text } from '../../support/text.js';
 import { findAnnotation } from '../../semantic/syntax/annotations.js';
 import { locate } from '../../semantic/sources.js';
 import { isFallback } from './helper-defects.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 import type { Basis, Gap, Location, LockFragment, Refutation, Use } from '../records/index.js';
 
 /** `// lockproof: lock` on the acquire accepts what could not be followed, which then counts as an assumption. */

@@ -4,19 +4,18 @@ import { hasLockWord, isMarkerWord, isReleaseName } from 'lockproof-engine/vocab
 import { untracked } from 'lockproof-engine/reads';
 import type { LockCall, Locks } from '../../locks/index.js';
 import { isInvocation } from '../../semantic/syntax/functions.js';
-import type { OpenFile } from '../open-file.js';
 import type { Node } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import { listUserFiles } from '../helpers/caller-files.js';
 import { idOfLocation } from './fragments.js';
-import type { ProjectModel } from '../model.js';
+import type { Model, OpenFile } from '../interfaces.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import { locate } from '../../semantic/sources.js';
 import { defineQuery } from '../cache/queries.js';
 import type { Location } from '../records/index.js';
 
 /** The sites of the file's unconfirmed locks, and of its halves of locks, that a caller in another file confirms. */
-export function findConfirmedByCallers(model: ProjectModel, file: OpenFile): Set<Node> {
+export function findConfirmedByCallers(model: Model, file: OpenFile): Set<Node> {
   const candidates = file.settings.imports ? listCandidates(file.localLocks()) : [];
   const isConfirmed = ({ calls, entry }: Candidate): boolean => {
     const names = calls.flatMap(

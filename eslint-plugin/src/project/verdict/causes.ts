@@ -11,7 +11,7 @@ import { fileOf, findFile, locate, nodesIn, openProgram } from '../../semantic/s
 import { importOf, soleValueOf } from '../../semantic/resolution/values.js';
 import { distinct } from '../../support/groups.js';
 import type { Node } from '../../support/types.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 import type { Location } from '../records/index.js';
 
 type Value = Command['args'][number];

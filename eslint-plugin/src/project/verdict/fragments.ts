@@ -1,54 +1,22 @@
 /** Converts a file's analysis, which holds syntax nodes and traces, to plain data. */
 import { relative, sep } from 'node:path';
-import {
-  blameSite,
-  comparesToken,
-  EVIDENCE_TEXTS,
-  isDeliberateRelease,
-  keyNamesOf,
-  localSite,
-  roleOf,
-} from 'lockproof-engine';
+import { EVIDENCE_TEXTS } from 'lockproof-engine';
 import { joinLifetimes } from 'lockproof-engine/lifetimes';
 import { distinct } from '../../support/groups.js';
-import type { FileLock, TracedCommand } from '../../locks/index.js';
+import type { FileLock } from '../../locks/index.js';
 import { once } from '../../support/once.js';
-import type { OpenFile } from '../open-file.js';
-import { placeOf } from '../../semantic/syntax/place.js';
-import type { Node } from '../../support/types.js';
+import type { OpenFile } from '../interfaces.js';
 import { listUnusedAnnotations } from '../../semantic/syntax/annotations.js';
 import { describeBases, listUnfollowed, mergeBases } from './basis.js';
 import { findEscapes } from '../key-search/escapes.js';
 import { describeHelperCalls } from '../helpers/helper-callers.js';
-import { fileOf, findFile, locate } from '../../semantic/sources.js';
-import type { Confidence, Gap, Location, LockFragment, Role, Use } from '../records/index.js';
+import { fileOf, locate } from '../../semantic/sources.js';
+import type { Confidence, Gap, Location, LockFragment } from '../records/index.js';
 import { createGap } from '../records/texts.js';
-import { distinctByStack, listWritten } from '../records/written.js';
+import { describeUses, patternOfKey } from '../records/uses.js';
+import { listWritten } from '../records/written.js';
 
-export const patternOfKey = ({ command, effect }: TracedCommand): string | null =>
-  keyNamesOf({ ...command, effects: [effect] }).pattern;
-
-export function createUse(site: Node, role: Role, calls: readonly Node[] = [site]): Use | null {
-  const location = locate(site);
-  const callStack = calls.flatMap((call) => locate(call) ?? []);
-  return location && { ...location, role, within: placeOf(site).names[0] ?? null, callStack };
-}
-
-export function describeUses(file: OpenFile, commands: readonly TracedCommand[]): Use[] {
-  const { traces } = file.locks().analysis;
-  return distinctByStack(commands).flatMap(({ command, effect, trace }) => {
-    const blamed = blameSite(command, effect.key);
-    const checkedIn = findFile(blamed)?.path ?? '';
-    const site = checkedIn === file.path ? blamed : localSite(command);
-    const role = roleOf(command, effect);
-    const isForced =
-      role === 'release' && !comparesToken(command) && isDeliberateRelease(command, trace, traces);
-    const use = createUse(site, isForced ? 'forceRelease' : role, command.callStack);
-    const isLeftToHelper =
-      site !== blamed && (role === 'release' || role === 'renew') && !comparesToken(command);
-    return use && isLeftToHelper ? { ...use, checkedIn } : (use ?? []);
-  });
-}
+export { patternOfKey };
 
 /** The places where the engine gave up, each with the lock that it affects. */
 export const listEngineGaps = once(({ locks, settings }: OpenFile) =>

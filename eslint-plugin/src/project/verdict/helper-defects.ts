@@ -13,7 +13,7 @@ import { distinct } from '../../support/groups.js';
 import { lazy } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
-import type { OpenFile } from '../open-file.js';
+import type { OpenFile } from '../interfaces.js';
 
 /** The other defects are placed in the caller's file from the start. */
 const INSIDE_HELPERS: ReadonlySet<Sighting['defect']> = new Set([

@@ -6,11 +6,11 @@ import { distinct, groupBy } from '../../support/groups.js';
 import { once } from '../../support/once.js';
 import { overlaps } from '../../support/spans.js';
 import { listForcedBases } from './basis.js';
-import { crossCheck } from '../key-search/index.js';
+import { crossCheck } from './cross-check.js';
 import { compareLocations, idOfLocation, mergeFragments } from './fragments.js';
 import { languageOfFile, needsFrontend } from '../../workspace/languages.js';
 import { judgeLock, judgeWithoutTable } from './obligations.js';
-import type { ProjectModel } from '../model.js';
+import type { Model } from '../interfaces.js';
 import type { FileSummary, Finding, Gap, Location, Lock, LockFragment, Role, Use } from '../records/index.js';
 import { createGap, isAdvisory } from '../records/texts.js';
 
@@ -29,7 +29,7 @@ const indexOf = once(({ findings, suppressed, locks, references }: FileSummary) 
 
 /** @param summaryOf also asked for the lock's files that the caller did not select */
 export function joinLock(
-  model: ProjectModel,
+  model: Model,
   [first, ...others]: readonly [LockFragment, ...LockFragment[]],
   summaryOf: SummaryOf,
 ): Lock | null {
@@ -76,7 +76,7 @@ const depthOf = (use: Use): number => use.callStack.map(idOfLocation).indexOf(id
 const MUTATIONS: ReadonlySet<Role> = new Set(['acquire', 'overwrite', 'release', 'renew']);
 
 /** The commands that change the key but that no checker has seen, because their own file does not treat them as a lock. */
-function findUncheckedUses(model: ProjectModel, lock: LockFragment, summaryOf: SummaryOf): Gap[] {
+function findUncheckedUses(model: Model, lock: LockFragment, summaryOf: SummaryOf): Gap[] {
   if (lock.confidence === 'undecided') return [];
   const explained = new Set(
     [...lock.gaps, ...lock.basis.filter(({ kind }) => kind === 'forcedChange')].map(idOfLocation),

@@ -9,7 +9,7 @@ import {
 } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import type { Locks, TracedCommand } from '../../../locks/index.js';
-import type { OpenFile } from '../../open-file.js';
+import type { OpenFile } from '../../interfaces.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
 import type { Input } from '../../../semantic/syntax/inputs.js';
 import { fileOf } from '../../../semantic/sources.js';

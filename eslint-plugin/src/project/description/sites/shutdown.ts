@@ -9,7 +9,7 @@ import { FILE } from '../../../semantic/reach.js';
 import { callersOf, referencesTo } from '../../../semantic/resolution/references.js';
 import { evaluateString } from '../../../semantic/strings/evaluate.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
-import type { OpenFile } from '../../open-file.js';
+import type { OpenFile } from '../../interfaces.js';
 import { withCallers, type Site } from './index.js';
 import { isLoopItem } from './same-key.js';
 

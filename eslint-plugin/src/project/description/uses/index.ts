@@ -21,7 +21,7 @@ import type { CallExpression, Node, Span } from '../../../support/types.js';
 import type { KeyFlow } from '../../key-search/flow.js';
 import { recordOf, type LockRecord } from '../../key-search/index.js';
 import { isWrapper, listKeys } from '../../key-search/keys.js';
-import type { OpenFile } from '../../open-file.js';
+import type { OpenFile } from '../../interfaces.js';
 import type { LockUse, Use, UseFact } from '../../records/index.js';
 import { lifetimeOf } from '../../helpers/token-callers.js';
 import { namesSameKey, wholeKeyOf } from './generic-wrappers.js';
