@@ -27,9 +27,11 @@ export function currentLease(): LockLease {
 export const createLockAspect = (locks: Locks, { keyOf, options }: LockedMetadata): IMethodAspect => ({
   around: async (call) => {
     const args = call.args as never[];
+    // Unless the function that it wraps is `async`, Midway clears `call.proceed` before the lock is acquired.
+    const proceed = call.proceed?.bind(call);
     try {
       return await locks.withLock(keyOf(...args), options, (lease) =>
-        leases.run(lease, () => call.proceed?.(...args) as unknown),
+        leases.run(lease, () => proceed?.(...args) as unknown),
       );
     } catch (error) {
       if (error instanceof LockBusyError) throw new httpError.ConflictError(error.message);

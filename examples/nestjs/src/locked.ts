@@ -18,6 +18,14 @@ interface Service {
   readonly [LOCKS]: Locks;
 }
 
+/** Nest keeps guards, routes and schedules on the method's function, so a bare wrapper would drop those below `@Locked`. */
+function copyMetadata(method: { name: string }, wrapper: object): void {
+  for (const key of Reflect.getMetadataKeys(method))
+    Reflect.defineMetadata(key, Reflect.getMetadata(key, method), wrapper);
+  // Guards and rate limiters tell handlers apart by their names.
+  Object.defineProperty(wrapper, 'name', { value: method.name });
+}
+
 /**
  * Runs the method under a lock. A caller whose wait times out gets 409 Conflict.
  *
@@ -43,4 +51,5 @@ export const Locked =
         throw error;
       }
     };
+    copyMetadata(method, descriptor.value);
   };
