@@ -174,7 +174,7 @@ test('{ fail: true } makes the test of a team fail, and names the line', async (
   const file = join(import.meta.dirname, 'fixtures/observed.mjs');
   const { code, output } = await new Promise<{ code: unknown; output: string }>((resolve) => {
     const env = { ...process.env, REDIS_URL: server.url, NODE_OPTIONS: '' };
-    execFile(process.execPath, ['--test', file], { env }, (error, stdout) => {
+    execFile(process.execPath, ['--test', '--test-reporter=tap', file], { env }, (error, stdout) => {
       resolve({ code: error?.code, output: stdout });
     });
   });
