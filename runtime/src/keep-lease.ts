@@ -3,6 +3,7 @@ import { checkKeepOptions, toRedisString, type KeepOptions, type LockKey } from 
 import { membersOf } from './clients/adapter.js';
 import type { RedisClient } from './clients/index.js';
 import {
+  currentTurn,
   findAttempts,
   forgetAttempt,
   idOf,
@@ -32,7 +33,14 @@ export function trackLease(
   token: StoredToken,
   ttlMs: number | string,
 ): void {
-  recordAttempt({ client, key, token: toRedisString(token) ?? '', ttlMs, sentAt: monotonicMs() });
+  recordAttempt({
+    client,
+    key,
+    token: toRedisString(token) ?? '',
+    ttlMs,
+    sentAt: monotonicMs(),
+    turn: currentTurn(),
+  });
 }
 
 /**

@@ -15,6 +15,9 @@ interface Caller {
   keeps: 'without key' | 'with key' | 'never';
   phase: 'tracked' | 'granted' | 'working';
   lease?: LockLease | null;
+  /** Another SET was tracked between its own and its `keepLease`. */
+  isOvertaken?: boolean;
+  hasReleasedByToken?: boolean;
 }
 
 /** Each key has one caller at a time, as `trackLease` demands. */
@@ -32,6 +35,7 @@ class Run {
       // A key that still has the token was left to expire by its last caller.
       if ((await store.get(key)) === token) return;
       trackLease(store, key, token, TTL_MS);
+      for (const other of callers.values()) other.isOvertaken ||= other.phase !== 'working';
       callers.set(key, { keeps, phase: 'tracked' });
     } else if (caller.phase === 'tracked') {
       caller.phase = 'granted';
@@ -63,6 +67,10 @@ class Run {
     const { store, token } = this;
     const caller = this.callers.get(key);
     if (caller?.phase !== 'working') return;
+    // This second release makes the same calls as hand-over-hand locking, and the manual states that limit.
+    if (by === 'lease' && caller.keeps === 'without key' && caller.isOvertaken && caller.hasReleasedByToken)
+      return;
+    caller.hasReleasedByToken ||= by === 'token';
     if (isLastStep) this.callers.delete(key);
     if (by === 'token') await releaseLease(store, key, token);
     if (by === 'script' && (await store.get(key)) === token) await store.del(key);

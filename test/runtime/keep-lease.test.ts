@@ -12,7 +12,7 @@ import {
   renewLease,
   trackLease,
 } from 'lockproof';
-import { InMemoryRedis, VirtualClock } from 'lockproof/testing';
+import { answerLockScripts, InMemoryRedis, VirtualClock } from 'lockproof/testing';
 import { createClient } from 'redis';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { hear } from '../support/hear.js';
@@ -176,6 +176,7 @@ test('a signal that is first read after letExpire still aborts at the deadline',
 
 describe('locks that share a token, kept without their keys', () => {
   const TTL_MS = 30_000;
+  const UNCONFIRMED = { released: false, reason: 'unconfirmed' };
 
   async function setUp(...keys: string[]) {
     const clock = new VirtualClock();
@@ -276,16 +277,64 @@ describe('locks that share a token, kept without their keys', () => {
     expect([lease?.held, await store.keys(), losses]).toEqual([false, ['busy:1', 'busy:2'], []]);
   });
 
-  test('let it release a key that was first refused to another client', async () => {
-    const other = redis.duplicate();
+  test('release neither of two locks with one name in two databases', async () => {
+    const other = redis.duplicate({ db: 1 });
     onTestFinished(() => {
       other.disconnect();
     });
-    trackLease(other, 'retried', 'mine', TTL_MS);
-    trackLease(redis, 'retried', 'mine', TTL_MS);
-    await redis.set('retried', 'mine', 'PX', TTL_MS, 'NX');
-    expect(await keepLease('mine', 'retried')?.release()).toEqual({ released: true });
-    expect(await redis.exists('retried')).toBe(0);
+    for (const client of [redis, other]) {
+      trackLease(client, 'tenant', 'run', TTL_MS);
+      await client.set('tenant', 'run', 'PX', TTL_MS, 'NX');
+    }
+    expect(await keepLease('run', 'tenant')?.release()).toEqual(UNCONFIRMED);
+    expect([await redis.get('tenant'), await other.get('tenant')]).toEqual(['run', 'run']);
+  });
+
+  test.each([true, false])('change no TTL of a fake by asking it (checkOwner: %s)', async (checkOwner) => {
+    const token = randomUUID();
+    const fake = {
+      get: (key: string) => (key === 'free' ? token : 'rival'),
+      del: vi.fn(),
+      expire: vi.fn(),
+      eval: vi.fn(),
+    };
+    answerLockScripts(fake, { checkOwner });
+    for (const key of ['busy', 'free']) trackLease(fake, key, token, TTL_MS);
+    expect(await keepLease(token)?.release()).toMatchObject({ released: checkOwner });
+    expect(fake.expire).not.toHaveBeenCalled();
+  });
+
+  test.each([
+    [['root', 'branch'], { released: true }, []],
+    [['root'], UNCONFIRMED, ['branch', 'leaf']],
+  ])(
+    'are passed hand over hand: after the release of %j, the last gives %j',
+    async (freed, outcome, left) => {
+      const { store, token } = await setUp('root', 'branch', 'leaf');
+      const lease = keepLease(token);
+      for (const key of freed) await releaseLease(store, key, token);
+      expect([await lease?.release(), await store.keys()]).toEqual([outcome, left]);
+    },
+  );
+
+  test('stay locked if the earlier one has only vanished', async () => {
+    const { store, token } = await setUp('list', 'job');
+    const lease = keepLease(token);
+    await store.del('list');
+    expect([await lease?.release(), await store.keys()]).toEqual([UNCONFIRMED, ['job']]);
+  });
+
+  test("keep a neighbour's lock, which was acquired together with one that is released twice", async () => {
+    const { store, token } = await setUp();
+    await Promise.all(
+      ['own', 'neighbour'].map((key) => {
+        trackLease(store, key, token, TTL_MS);
+        return store.set(key, token, TTL_MS);
+      }),
+    );
+    const lease = keepLease(token);
+    await releaseLease(store, 'own', token);
+    expect([await lease?.release(), await store.keys()]).toEqual([UNCONFIRMED, ['neighbour']]);
   });
 
   test.each([0, 1])("release no lock that may be another's, with %i more callers so far", async (others) => {
@@ -294,8 +343,6 @@ describe('locks that share a token, kept without their keys', () => {
     expect(await lease?.release()).toEqual({ released: false, reason: 'unconfirmed' });
     expect(await store.keys()).toEqual(['a', 'b']);
   });
-
-  const UNCONFIRMED = { released: false, reason: 'unconfirmed' };
 
   test.each<[string, (store: InMemoryRedis, token: string) => Promise<unknown>]>([
     ['is taken', (store) => store.set('inner', 'rival', TTL_MS)],

@@ -11,6 +11,8 @@ export interface Attempt {
   readonly token: string;
   readonly ttlMs: number | string;
   readonly sentAt: number;
+  /** Attempts share a turn if nothing was awaited between them, as under `Promise.all`. */
+  readonly turn: number;
 }
 
 /** Oldest first. `keepLease` is never called for a SET that was refused, so attempts are dropped by their age. */
@@ -27,6 +29,14 @@ export const idOf = (token: string, key?: LockKey): string =>
   key === undefined ? token : `${token}\0${toRedisString(key) ?? ''}`;
 
 export const findAttempts = (id: string): Attempt[] => [...(attemptsById.get(id) ?? [])];
+
+let turn = 0;
+
+export function currentTurn(): number {
+  const current = turn;
+  void Promise.resolve().then(() => (turn = Math.max(turn, current + 1)));
+  return current;
+}
 
 /** A retry replaces the earlier attempt of its client. */
 export function recordAttempt(attempt: Attempt): void {

@@ -16,7 +16,7 @@ import { announce } from '../losses.js';
 import type { SendAs } from '../scripts/run.js';
 import { releaseLease } from '../token-calls.js';
 import { findAttempts, forgetAttempt, toAcquisition, type Attempt } from './attempts.js';
-import { askHolder, findOwnAttempt } from './own-attempt.js';
+import { askHolder, findCandidates, pickOwnAttempt, type Candidates } from './own-attempt.js';
 
 /** By the id of their attempts. A batch that has lost a lock takes no more callers. */
 const batches = new Map<string, Batch>();
@@ -56,8 +56,10 @@ class Batch {
   /** How many attempts no caller has come for. Their SETs were refused, or are still under way. */
   #unclaimed = 0;
   #joinCount = 0;
-  /** The attempt of the first caller, as far as Redis could tell when it joined. */
-  #ownAttempt: Promise<Attempt | null> | undefined;
+  /** The attempts that may be the first caller's, as far as Redis could tell when it joined. */
+  #candidates: Promise<Candidates | null> | undefined;
+  /** The attempts whose release by the runtime Redis has confirmed. */
+  readonly #released = new WeakSet<Attempt>();
   #loss: LeaseLostError | null = null;
 
   constructor(id: string) {
@@ -85,7 +87,7 @@ class Batch {
     if (!latest) return null;
     this.#unclaimed += added.length - 1;
     this.#joinCount += 1;
-    this.#ownAttempt ??= findOwnAttempt(leases);
+    this.#candidates ??= findCandidates(leases);
     batches.set(this.#id, this);
     const lease = new BatchLease(latest, this);
     this.callers.set(lease, null);
@@ -110,7 +112,8 @@ class Batch {
     if (!isAlone) return NOT_RELEASED;
     const members = [...this.members];
     const answers = await Promise.all(members.map(([attempt, member]) => mayHold(attempt, member)));
-    const own = await this.#ownAttempt;
+    const candidates = await this.#candidates;
+    const own = candidates && pickOwnAttempt(candidates, this.#released);
     const isHeld = members.some(([attempt], index) => attempt === own && answers[index]);
     if (!own || !isHeld || hasBatch(this.#id)) return NOT_RELEASED;
     return releaseLease(own.client, own.key, own.token, { throws });
@@ -126,6 +129,7 @@ class Batch {
     if (event.type !== 'lost' || event.at === 'release') announce(event);
     if (event.type !== 'lost' && event.type !== 'released') return;
     forgetAttempt(attempt);
+    if (event.type === 'released' && event.outcome === 'released') this.#released.add(attempt);
     if (!this.members.delete(attempt) || event.type === 'released') return;
     if (event.at === 'renewal' && this.members.size >= this.callers.size) return;
     announce(event);

@@ -31,6 +31,9 @@ const renew = (double: Double, key: unknown, ttlMs: number): unknown =>
     ? double.expire(key, ttlMs / 1000)
     : (double.pexpire ?? double.pExpire)?.call(double, key, ttlMs);
 
+/** The runtime asks who holds a key by extending it by 0 ms, which `expire` would take for an order to delete it. */
+const extend: KnownScript['run'] = (double, key, ttlMs) => ttlMs === 0 || renew(double, key, ttlMs);
+
 const compact = (script: unknown): string => String(script).replace(/\s+/g, '');
 
 const ofRuntime = (template: ScriptTemplate): string =>
@@ -42,7 +45,7 @@ const ofFix = (command: string): string =>
 
 const SCRIPTS = new Map<string, KnownScript>([
   [ofRuntime(RELEASE_FOREIGN), { run: release, absent: -1 }],
-  [ofRuntime(RENEW), { run: renew, absent: -1 }],
+  [ofRuntime(RENEW), { run: extend, absent: -1 }],
   [ofRuntime(SET_TTL), { run: renew, absent: -1 }],
   [ofFix("'del', KEYS[1]"), { run: release, absent: 0 }],
   [ofFix("'pexpire', KEYS[1], ARGV[2]"), { run: renew, absent: 0 }],
