@@ -85,22 +85,29 @@ test("check fails on a helper's first caller", async () => {
   expect(await checkJson(folder, ...BASELINE)).toMatchObject({ code: 1, wrongFiles: ['ship.js'] });
 });
 
-test.each(['a620183', '7d99f4e', '3e93ae7', '57e6fa4', '52caca5', '69215ec', 'c8ce601', 'this version'])(
-  'a baseline of %s holds before and after a safe fix',
-  async (release) => {
-    const folder = createShop(
-      PLAIN,
-      release.includes(' ') ? {} : { 'known.json': written(`${release}-plain`) },
-    );
-    expect(await check(folder, ...BASELINE)).toMatchObject({ code: 0 });
-    await check(folder, '--fix');
-    expect(readFileSync(join(folder, 'ship.js'), 'utf8')).toContain('unlock(key, token)');
-    expect(await checkJson(folder, ...BASELINE)).toMatchObject({
-      code: 0,
-      baseline: { old: 4, repaired: 0 },
-    });
-  },
-);
+test.each([
+  'a620183',
+  '7d99f4e',
+  '3e93ae7',
+  '57e6fa4',
+  '52caca5',
+  '69215ec',
+  'c8ce601',
+  'ceb51ba',
+  'this version',
+])('a baseline of %s holds before and after a safe fix', async (release) => {
+  const folder = createShop(
+    PLAIN,
+    release.includes(' ') ? {} : { 'known.json': written(`${release}-plain`) },
+  );
+  expect(await check(folder, ...BASELINE)).toMatchObject({ code: 0 });
+  await check(folder, '--fix');
+  expect(readFileSync(join(folder, 'ship.js'), 'utf8')).toContain('unlock(key, token)');
+  expect(await checkJson(folder, ...BASELINE)).toMatchObject({
+    code: 0,
+    baseline: { old: 4, repaired: 0 },
+  });
+});
 
 test('a baseline holds after a safe fix that leaves the finding only to the callers', async () => {
   const folder = createShop(
@@ -128,6 +135,7 @@ test.each([
   ['52caca5', [], ['require-unique-token', 'no-blind-release']],
   ['69215ec', [], ['require-unique-token', 'no-blind-release']],
   ['c8ce601', [], ['require-unique-token', 'no-blind-release']],
+  ['ceb51ba', [], ['require-unique-token', 'no-blind-release']],
 ])('a baseline of %s keeps covering the callers that omit a token', async (release, before, after) => {
   const folder = createShop(OPTIONAL, { 'known.json': written(`${release}-optional`) });
   const listRules = async () => [
@@ -155,7 +163,7 @@ describe("ESLint's bulk suppressions", () => {
     return { status, files: results.map(({ filePath }) => filePath.slice(cwd.length + 1)) };
   }
 
-  test.each(['52caca5', '69215ec', 'c8ce601'])(
+  test.each(['52caca5', '69215ec', 'c8ce601', 'ceb51ba'])(
     'of %s accept the recorded locks of a helper, also after a safe fix, and no others',
     async (release) => {
       const folder = createShop(PLAIN, {
@@ -193,6 +201,7 @@ describe("ESLint's bulk suppressions", () => {
     ['52caca5', { status: 1, files: ['bill.js'] }],
     ['69215ec', { status: 1, files: ['bill.js'] }],
     ['c8ce601', { status: 1, files: ['bill.js'] }],
+    ['ceb51ba', { status: 1, files: ['bill.js'] }],
   ])('of %s keep covering the callers that omit a token', (release, result) => {
     const suppressions = written(`${release}-optional.eslint`);
     const folder = createShop(OPTIONAL, { ...CONFIG, ...BILL, 'eslint-suppressions.json': suppressions });

@@ -15,6 +15,7 @@ const runtimes = {
   receipts: loadReleasedRuntime(RELEASES.receipts),
   hiddenReceipts: loadReleasedRuntime(RELEASES.hiddenReceipts),
   sameFormats: loadReleasedRuntime(RELEASES.sameFormats),
+  latest: loadReleasedRuntime(RELEASES.latest),
   current,
 };
 type Version = keyof typeof runtimes;
@@ -61,6 +62,7 @@ test.each<[string, Version[]]>([
   ['job:{5}', ['receipts', 'receipts', 'current', 'current']],
   ['job:{6}', ['hiddenReceipts', 'hiddenReceipts', 'current', 'current']],
   ['job:{7}', ['sameFormats', 'sameFormats', 'current', 'current']],
+  ['job:{8}', ['latest', 'latest', 'current', 'current']],
   ['report', ['v2', 'current', 'current', 'current']],
 ])('%s is shared by %j', async (key, versions) => {
   const { errors, smallestShare } = await compete(key, versions);
@@ -78,6 +80,8 @@ test.each<[Version, Version]>([
   ['current', 'hiddenReceipts'],
   ['sameFormats', 'current'],
   ['current', 'sameFormats'],
+  ['latest', 'current'],
+  ['current', 'latest'],
 ])('without a fence, a lease of %s excludes %s, which can resume it', async (first, second) => {
   const create = (version: Version) => runtimes[version].createLocks(connect(), { ttlMs: OPTIONS.ttlMs });
   const [holder, other] = [create(first), create(second)];
@@ -127,6 +131,8 @@ test.each<[Version, Version]>([
   ['current', 'hiddenReceipts'],
   ['sameFormats', 'current'],
   ['current', 'sameFormats'],
+  ['latest', 'current'],
+  ['current', 'latest'],
 ])('the receipt of %s outlasts a turn of %s before the release is resent', async (first, second) => {
   const other = runtimes[second].createLocks(connect(), { ttlMs: OPTIONS.ttlMs });
   let beforeResend = (): Promise<unknown> => Promise.resolve();
