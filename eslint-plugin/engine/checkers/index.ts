@@ -99,11 +99,11 @@ function checkReleaseOnly(key: KeyContext, reason: Evidence | undefined): void {
   const isKeyKnown = reason?.name !== 'ownerCompared' && reason?.name !== 'lockLibrary';
   // A function that writes the key is an acquire, and is checked as one.
   const writes = key.uses.some(({ command }) => command.name.includes('set'));
-  const report: KeyContext['report'] = (finding) => {
+  const report: KeyContext['report'] = (finding, witness) => {
     const { defect } = finding;
     if (defect === 'unguardedScript' || defect === 'setWithoutNx' || (writes && defect === 'blindRenew'))
       return;
-    if (isKeyKnown || (defect !== 'blindDelete' && defect !== 'blindRenew')) key.report(finding);
+    if (isKeyKnown || (defect !== 'blindDelete' && defect !== 'blindRenew')) key.report(finding, witness);
     else key.restOn('otherKeys');
   };
   for (const check of [checkExpiredLease, checkIgnoredLoss, checkSharedWatch]) check({ ...key, report });

@@ -4,6 +4,7 @@ import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
 import type { Caveat } from '../knowledge/basis.js';
 import { commandSpec } from '../knowledge/commands.js';
 import type { ComparedValues, Defect, DefectDetails } from '../knowledge/defects.js';
+import type { Fact } from '../knowledge/facts.js';
 import type { Lifetime } from '../knowledge/lifetimes.js';
 import { isForceFlag } from '../knowledge/vocabulary.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
@@ -31,7 +32,8 @@ export interface KeyContext {
   /** Defects that the caller does not need. Checkers skip the replays for them. */
   readonly skips: ReadonlySet<Defect>;
   readonly replay: (change: Partial<Plan>) => Trace;
-  readonly report: (finding: Report) => void;
+  /** Reports a violation. If it rests on a guess, the lock gets a gap that names the guess instead. */
+  readonly report: (finding: Report, witness?: Witness) => void;
   /** Suppresses a defect at a site, whatever other paths report. */
   readonly clear: (finding: Report) => void;
   /** Records an assumption or a gap that a verdict without a finding rests on. The site defaults to the acquire. */
@@ -46,6 +48,18 @@ export interface KeyContext {
 export interface LockContext extends KeyContext {
   /** The same path, with B holding the lock. */
   readonly contended: ContendedRun;
+}
+
+/** The runs that show a violation, where they are not the lock's baseline and the `faultTrace` of its report. */
+export interface Witness {
+  readonly usual?: Trace;
+  readonly faulted?: Trace;
+  /** The index of the event of the faulted run that should not have happened. */
+  readonly offence?: number;
+  /** The keys and values of the acquire, each with what the release has in its place. */
+  readonly operands?: readonly (readonly [Value, Value])[];
+  /** Further facts than those of the violation's kind. */
+  readonly facts?: readonly Fact[];
 }
 
 export interface Report {

@@ -108,6 +108,8 @@ export interface Host extends ProjectSettings {
   readonly isConfirmedByCaller?: (site: Node) => boolean;
   /** The offsets of this file's acquires whose callers in other files all keep the tokens of two requests apart. */
   readonly separatedByCallers?: ReadonlySet<number>;
+  /** Replaces the step limit of one run. A smaller limit may lose findings, but must not add any. */
+  readonly stepsPerRun?: number;
   /** Called before each run. It cancels the analysis by throwing. */
   readonly checkCancelled?: () => void;
   /** Called after each run, for benchmarks. */
@@ -136,7 +138,7 @@ export function startRun(
   plan: Plan,
 ): { module: Module; environment: GuidedEnvironment; run: Run } {
   const environment = new GuidedEnvironment(context, plan);
-  const run = new Run(environment, plan);
+  const run = new Run(environment, plan, context.stepsPerRun);
   return { module: new Module(run, context.path, context.program, context.files), environment, run };
 }
 

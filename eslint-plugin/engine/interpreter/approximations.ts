@@ -1,5 +1,6 @@
-/** Keeps a guess of the interpreter from becoming a fact for the checkers. */
+/** Records each guess where the interpreter makes it, and marks the value that it yields. `checkers/guesses/` judges them. */
 import { uniquenessOf } from '../knowledge/generators.js';
+import { isErrorSlot, isValueSlot } from '../knowledge/result-wrappers.js';
 import { isOwnerName } from '../knowledge/vocabulary.js';
 import { once } from '../memoize.js';
 import {
@@ -11,23 +12,62 @@ import {
   type Node,
   type TSESTree,
 } from '../syntax.js';
+import type { CallSite } from './built-in/index.js';
 import { identifiersIn } from './facts.js';
 import type { Branch, Run } from './run.js';
 import type { Scope } from './scope.js';
-import { isNullish, isParameter, leavesOf, unknown, type Value } from './values.js';
+import {
+  isApproximate,
+  isNullish,
+  isParameter,
+  leavesOf,
+  NULL,
+  unknown,
+  type Guess,
+  type Value,
+} from './values.js';
 
 type Choice = TSESTree.ConditionalExpression | TSESTree.IfStatement;
+
+export function recordGuess(
+  kind: Guess['kind'],
+  { site, scope }: CallSite,
+  inputs: readonly Value[] = [],
+): Guess {
+  const { run, activation } = scope;
+  const guess = { kind, site, activation, eventIndex: run.events.length, inputs };
+  if (!run.hidden) run.guesses.push(guess);
+  return guess;
+}
+
+/** Marks a value that unread code is taken to pass on. An unknown one may be anything already. */
+export function relay(value: Value, call: CallSite): Value {
+  const guess = recordGuess('relay', call, [value]);
+  return value.kind === 'unknown' || isApproximate(value) ? value : { ...value, guess };
+}
+
+/**
+ * Reads a property that a relayed value does not have. The unread code must then have wrapped that value, as in `[error, value]` or
+ * `{ error, data }`. Undefined for any other read.
+ */
+export function readEnvelope(value: Value, name: string): Value | undefined {
+  const { guess, kind } = value;
+  if (guess?.kind !== 'relay' || kind === 'list' || (kind === 'object' && value.properties.has(name)))
+    return undefined;
+  if (isErrorSlot(name)) return { ...NULL, guess };
+  const hasNoProperties = kind === 'constant' && typeof value.value !== 'string';
+  return hasNoProperties || isValueSlot(name) ? value : undefined;
+}
 
 /**
  * Marks a value that only an unknown condition has selected. Nothing shows that such a branch is ever taken.
  * @param site the assignment, `return` or arm that yields the value
  */
-export function approximate(value: Value, site: Node, { run, activation }: Scope): Value {
+export function approximate(value: Value, site: Node, scope: Scope): Value {
+  const { run, activation } = scope;
   if (isGuessedBound(value, site, run)) {
-    const bound: Value = {
-      ...unknown(`bound:${activation.idAt(site)}`, 'computed', { from: [value] }),
-      approximation: 'bound',
-    };
+    const guess = recordGuess('bound', { site, scope });
+    const bound = unknown(`bound:${activation.idAt(site)}`, 'computed', { from: [value], guess });
     // Its size is a guess, but on this path it is not zero.
     if (run.truthOf(value)) run.assume(bound);
     return bound;
@@ -35,12 +75,12 @@ export function approximate(value: Value, site: Node, { run, activation }: Scope
   const choices = listChoicesBefore(site);
   const isFallback =
     choices.length > 0 && hasTime(value) && choices.some((choice) => assumesNoId(choice, run));
-  return isFallback ? markAsFallback(value) : value;
+  return isFallback ? markAsFallback(value, { site, scope }) : value;
 }
 
 /** Marks the time in `id || Date.now()`, if `id` is unknown. */
-export const approximateFallback = (first: Value, second: Value): Value =>
-  first.kind === 'unknown' ? markAsFallback(second) : second;
+export const approximateFallback = (first: Value, second: Value, at: CallSite): Value =>
+  first.kind === 'unknown' ? markAsFallback(second, at) : second;
 
 const findChoiceAround = once((site: Node): Choice | null => {
   const choice = ancestorsOf(site).find((node) => isFunction(node) || isChoice(node));
@@ -56,7 +96,7 @@ const listChoicesBefore = once((site: Node): Choice[] => {
   return [findChoiceAround(site) ?? [], siblings.filter(isChoice)].flat();
 });
 
-const listGuesses = (choice: Choice, { branches }: Run): Branch[] =>
+const listBranchesAt = (choice: Choice, { branches }: Run): Branch[] =>
   branches.filter(({ site }) => site && (site === choice || contains(choice.test, site)));
 
 /** True for the number in `if (ttl < 1000) ttl = 1000`. A 1 serves as a flag, unless it replaces the tested variable. */
@@ -65,7 +105,7 @@ function isGuessedBound(value: Value, site: Node, run: Run): boolean {
   const choice = findChoiceAround(site);
   if (!choice || !comparesNumbers(choice.test)) return false;
   const isClamp = site.type === 'AssignmentExpression' && identifiersIn(choice.test).has(lastName(site.left));
-  return (value.value > 1 || isClamp) && listGuesses(choice, run).length > 0;
+  return (value.value > 1 || isClamp) && listBranchesAt(choice, run).length > 0;
 }
 
 const comparesNumbers = (node: Node): boolean =>
@@ -75,7 +115,7 @@ const comparesNumbers = (node: Node): boolean =>
 
 /** True if the run has guessed at a test for a generator such as `crypto.randomUUID`, or that the caller passed no id. */
 const assumesNoId = (choice: Choice, run: Run): boolean =>
-  listGuesses(choice, run).some(
+  listBranchesAt(choice, run).some(
     ({ condition, value }) =>
       lacksId(condition, value) ||
       [...identifiersIn(choice.test)].some((name) => uniquenessOf(name) === 'known'),
@@ -93,9 +133,11 @@ const hasTime = (value: Value): boolean =>
   leavesOf(value).some((leaf) => leaf.kind === 'fresh' && leaf.source === 'clock');
 
 /** Marks each reading of the clock in a text or number. The ids stay, so the result equals the value. */
-function markAsFallback(value: Value, depth = 4): Value {
-  const markAll = (parts: readonly Value[]): Value[] => parts.map((part) => markAsFallback(part, depth - 1));
-  if (value.kind === 'fresh') return hasTime(value) ? { ...value, approximation: 'fallback' } : value;
+function markAsFallback(value: Value, at: CallSite, depth = 4): Value {
+  const markAll = (parts: readonly Value[]): Value[] =>
+    parts.map((part) => markAsFallback(part, at, depth - 1));
+  if (value.kind === 'fresh')
+    return hasTime(value) ? { ...value, guess: recordGuess('fallback', at) } : value;
   if (depth === 0 || (value.kind !== 'template' && value.kind !== 'unknown') || !hasTime(value)) return value;
   return value.kind === 'template'
     ? { ...value, parts: markAll(value.parts) }

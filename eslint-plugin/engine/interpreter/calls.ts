@@ -5,7 +5,7 @@ import { callWithinBudget } from './call-budget.js';
 import { instantiate } from './classes.js';
 import { evaluate } from './expressions.js';
 import { callExternal, ERROR_NAME } from './external-calls.js';
-import { hoistedIn } from './facts.js';
+import { hoistedIn, identifiersIn } from './facts.js';
 import type { Flow } from './flow.js';
 import { generatorObject } from './generators.js';
 import { propertyOf } from './members.js';
@@ -157,11 +157,20 @@ export function callValue(
   const skip = (): Value => {
     const external = callee.kind === 'function' ? asExternal(callee) : callee;
     const name = external.kind === 'unknown' ? external.name : '';
-    return callExternal({ scope, site, callee: external, self, name, args, isNew: false });
+    const captured = callee.kind === 'function' ? listCaptured(callee) : [];
+    return callExternal({ scope, site, callee: external, self, name, args, captured, isNew: false });
   };
   if (callee.kind !== 'function' || !scope.run.externals.shouldEnter(callee, scope, site)) return skip();
   const call = (): Value => callFunction(callee, self ?? UNDEFINED, args, site, scope.activation, options);
   return callWithinBudget(callee, args, { site, scope }, call, skip);
+}
+
+/** The values that a closure takes from the calls around it. */
+function listCaptured({ node, scope }: Function): Value[] {
+  const captured: Value[] = [];
+  for (let at: Scope | null = scope; at?.activation.fn; at = at.parent)
+    for (const [name, value] of at.names) if (identifiersIn(node).has(name)) captured.push(value);
+  return captured;
 }
 
 /** Represents a skipped function as an unresolved import. */

@@ -232,13 +232,13 @@ const EVALUATORS: Evaluators = {
     if (operator === '??' && hasTokenFallback(value, right, scope))
       return scope.run.decide(value, true, left)
         ? value
-        : approximateFallback(value, yield* evaluate(right, scope));
+        : approximateFallback(value, yield* evaluate(right, scope), { site: right, scope });
     if (operator !== '&&' && initialisesGlobal(value, right)) return yield* evaluate(right, scope);
     // In `body.id || ''`, the value is present by default.
     const byDefault = operator === '&&' ? defaultConjunct(left, scope) : isEmptyFallback(right);
     if (!needsRight(operator, value, left, scope, byDefault)) return value;
     const second = yield* evaluate(right, scope);
-    return operator === '&&' ? second : approximateFallback(value, second);
+    return operator === '&&' ? second : approximateFallback(value, second, { site: right, scope });
   },
 
   *ConditionalExpression(node, scope) {
@@ -264,7 +264,9 @@ const EVALUATORS: Evaluators = {
       if (!isNew && !needsRight(plain, before, left, scope)) return before;
       const second = yield* evaluate(right, scope);
       return target.write(
-        plain !== '&&' && isArgument(before) ? approximateFallback(before, second) : second,
+        plain !== '&&' && isArgument(before)
+          ? approximateFallback(before, second, { site: right, scope })
+          : second,
       );
     }
     return target.write(binary(plain, before, yield* evaluate(right, scope), node, scope));

@@ -1,4 +1,5 @@
 /** Calls of functions whose code is not available. */
+import { resultShapeOf } from '../knowledge/result-wrappers.js';
 import {
   boundNames,
   calledName,
@@ -13,6 +14,7 @@ import {
   type FunctionNode,
   type Node,
 } from '../syntax.js';
+import { recordGuess, relay } from './approximations.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
 import { gatherAll } from './built-in/promises.js';
@@ -62,6 +64,8 @@ export function callExternal(call: ExternalCall): Value {
     self: call.self,
     callee,
   };
+  const inputs = call.self ? [call.self, ...args] : args;
+  const guess = recordGuess(isNew ? 'result' : 'call', call, [...inputs, ...(call.captured ?? [])]);
   run.record(event);
   const fails = run.callFails();
   // Callbacks given to a constructor are left to the platform model.
@@ -77,7 +81,8 @@ export function callExternal(call: ExternalCall): Value {
     name: call.name,
     path: isNew && callee.kind === 'unknown' ? [...callee.path, 'new'] : [],
     module: callee.kind === 'unknown' ? callee.module : null,
-    from: call.self ? [call.self, ...args] : args,
+    from: inputs,
+    guess,
   });
   event.result = output;
   if (isNew) return scope.activation.receive({ ...output, origin: 'member' });
@@ -86,8 +91,14 @@ export function callExternal(call: ExternalCall): Value {
   if (!returned || isUndefined(returned)) return result;
   if (returned.kind === 'promise') return orElse(call, returned, result);
   // In `ask(desk, isValid).then(…)` the result is a promise, not the result of `isValid`.
-  return isChained(site) ? result : returned;
+  return isChained(site) ? result : passOn(returned, call);
 }
+
+/** Only a wrapper that is known to return its work's result does so without a guess. */
+const passOn = (value: Value, call: ExternalCall): Value =>
+  call.callee.kind === 'unknown' && resultShapeOf(call.callee.module, call.name) === 'value'
+    ? value
+    : relay(value, call);
 
 /** A further route serves another request, so its handlers wait until those of the earlier routes have ended. */
 function callAll(callbacks: readonly Function[], call: ExternalCall): Value[] {
@@ -173,12 +184,13 @@ function promiseIn({ args, site, scope }: ExternalCall): Value | undefined {
 }
 
 /** Follows a promise, replacing a result of undefined with `result`. */
-function orElse({ scope, site }: ExternalCall, returned: Value, result: Value): Value {
+function orElse(call: ExternalCall, returned: Value, result: Value): Value {
+  const { scope, site } = call;
   const { run } = scope;
   const promise = pending(scope.activation.idAt(site));
   whenReady(run, returned, (state, value) => {
     if (state === 'rejected') reject(run, promise, value);
-    else resolve(run, promise, isUndefined(value) ? result : value);
+    else resolve(run, promise, isUndefined(value) ? result : passOn(value, call));
   });
   return promise;
 }

@@ -1,5 +1,6 @@
 /** Reading and writing properties. */
 import type { Node } from '../syntax.js';
+import { readEnvelope } from './approximations.js';
 import { callLater } from './background.js';
 import { typeError } from './built-in/errors.js';
 import { propertyOfGlobal } from './built-in/globals.js';
@@ -30,6 +31,8 @@ import {
 export function propertyOf(of: Value, name: string, scope: Scope, key?: Value): Value {
   const { run } = scope;
   const value = run.refine(of);
+  const wrapped = value.guess && readEnvelope(value, name);
+  if (wrapped) return wrapped;
   switch (value.kind) {
     case 'object':
     case 'class':

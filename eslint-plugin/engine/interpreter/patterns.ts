@@ -1,5 +1,6 @@
 /** Variable access, assignment and destructuring. */
 import { boundNames, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
+import { readEnvelope } from './approximations.js';
 import { keyName } from './classes.js';
 import { evaluate, member } from './expressions.js';
 import { exposedNamesIn } from './facts.js';
@@ -95,7 +96,7 @@ function isFixedAnswer(fallback: Value): boolean {
 
 /** In `const [token, error] = newToken()`, the fresh value is the first item. */
 function itemOf(value: Value, index: number, scope: Scope): Value {
-  if (value.kind !== 'fresh') return propertyOf(value, String(index), scope);
+  if (value.kind !== 'fresh' || readEnvelope(value, '0')) return propertyOf(value, String(index), scope);
   return index === 0 ? value : unknown(`${value.id}[${index}]`, 'member', { from: [value] });
 }
 
@@ -107,10 +108,11 @@ function* bindItems(
   how: 'declare' | 'assign',
 ): Flow<void> {
   if (
-    value.kind !== 'list' &&
-    value.kind !== 'object' &&
-    value.kind !== 'collection' &&
-    value.kind !== 'constant'
+    (value.kind !== 'list' &&
+      value.kind !== 'object' &&
+      value.kind !== 'collection' &&
+      value.kind !== 'constant') ||
+    (value.kind !== 'collection' && readEnvelope(value, '0'))
   ) {
     for (const [index, element] of elements.entries()) {
       if (element?.type === 'RestElement') yield* bind(element.argument, value, scope, how);

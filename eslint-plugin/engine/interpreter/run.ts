@@ -8,7 +8,7 @@ import { Scheduler } from './scheduler.js';
 import type { Scope } from './scope.js';
 import { withoutMark, type SecondRequest } from './second-request.js';
 import { truthFromCompetitor, type Steering } from './steering.js';
-import { unknown, type Class, type Function, type Unknown, type Value } from './values.js';
+import { unknown, type Class, type Function, type Guess, type Unknown, type Value } from './values.js';
 
 /** A call of a function whose code is not available. */
 export interface ExternalCall {
@@ -23,6 +23,8 @@ export interface ExternalCall {
   readonly args: readonly Value[];
   /** The arguments as the program passed them, before a model rewrote `args`. */
   written?: readonly Value[];
+  /** For a closure that the run skips, the values of the variables that it has captured. */
+  readonly captured?: readonly Value[];
   readonly isNew: boolean;
 }
 
@@ -109,6 +111,9 @@ export class Run extends PathCondition {
   readonly scheduler: Scheduler;
   readonly events: TraceEvent[] = [];
   readonly branches: Branch[] = [];
+  readonly guesses: Guess[] = [];
+  /** The number of events when the run had spent its steps; null if it never did. */
+  cutAt: number | null = null;
   /** The tests that an earlier branch has answered. */
   readonly recalled: Pick<Branch, 'eventIndex' | 'id'>[] = [];
   /** Properties that the program assigned to external values. */
@@ -169,10 +174,12 @@ export class Run extends PathCondition {
   readonly externals: Externals;
   readonly steering: Steering;
   private calls = 0;
-  private stepLimit = MAX_STEPS;
+  private readonly maxSteps: number;
+  private stepLimit: number;
 
-  constructor(externals: Externals, steering: Steering = {}) {
+  constructor(externals: Externals, steering: Steering = {}, maxSteps = MAX_STEPS) {
     super();
+    this.stepLimit = this.maxSteps = maxSteps;
     this.externals = externals;
     this.steering = steering;
     this.scheduler = new Scheduler(!!steering.process);
@@ -190,6 +197,7 @@ export class Run extends PathCondition {
     if (this.steps > this.stepLimit + STEPS_TO_UNWIND) throw new Stopped(TOO_LONG);
     if (this.stopped) return;
     this.stopped = TOO_LONG;
+    this.cutAt = this.events.length;
     raise(CUT_SHORT);
   }
 
@@ -211,13 +219,13 @@ export class Run extends PathCondition {
 
   /** Makes a call as request B, which has its own share of steps. */
   startSecondRequest<Result>(call: () => Result): Result | undefined {
-    this.stepLimit = 2 * MAX_STEPS;
+    this.stepLimit = 2 * this.maxSteps;
     return this.secondRequest?.start(call);
   }
 
   /** Starts the next tick of a process, which has its own share of steps. */
   tick(): void {
-    this.stepLimit = this.steps + MAX_STEPS;
+    this.stepLimit = this.steps + this.maxSteps;
     this.scheduler.tick();
   }
 
@@ -236,7 +244,7 @@ export class Run extends PathCondition {
 
   resetSteps(): void {
     this.steps = this.hiddenSteps = 0;
-    this.stopped = null;
+    this.stopped = this.cutAt = null;
   }
 
   record(event: TraceEvent): void {

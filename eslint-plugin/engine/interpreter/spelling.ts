@@ -7,7 +7,7 @@
  *     `${host}:${nonce}` and  `${host}:${given}`     may be equal
  */
 import { withoutConversions } from './operators.js';
-import { fingerprint, hasFresh, type Value } from './values.js';
+import { fingerprint, hasFresh, isApproximate, type Value } from './values.js';
 
 /** One character, or one symbolic part. */
 interface Piece {
@@ -36,7 +36,7 @@ function piecesOf(given: Value, identify: Identify): Piece[] {
     case 'fresh': {
       // Each call of `os.hostname()` returns the same, and a function that was not read may do so.
       const isStable = value.source === 'host' || value.source === 'pid';
-      const isOpen = isStable || value.source === 'counter' || !!value.approximation;
+      const isOpen = isStable || value.source === 'counter' || isApproximate(value);
       return [{ id: isStable ? `#${value.source}` : value.id, isOpen }];
     }
     case 'unknown': {

@@ -10,25 +10,42 @@ export type Primitive = string | number | bigint | boolean | null | undefined;
 /** A is the analysed request, and B its competitor. */
 export type Request = 'A' | 'B';
 
-export interface Constant {
+export interface Constant extends Symbolic {
   readonly kind: 'constant';
-  readonly id: string;
   readonly value: Primitive;
 }
 
 /**
- * Marks a value that rests on a guess of the run, so that no checker takes it for a fact:
- * - `name`: the function that made it was not read, and only its name suggests what it returns
- * - `buffer`: it is a shared buffer, which the next call may fill again
- * - `bound`: a comparison of unknown numbers selected it
- * - `fallback`: it replaces a value that the run assumed to be missing
+ * What a run has made up. An unknown input is no guess, because each of its values can occur.
+ * - `call`: code that was not read returns normally, with any result
+ * - `result`: a function that does not throw, such as a logger or a conversion, has any result
+ * - `relay`: code that was not read returns the result of the promise or callback that it was given
+ * - `name`: a function that was not read returns what its name suggests
+ * - `buffer`: no further call fills a shared buffer again
+ * - `bound`: a comparison of unknown numbers selects this number
+ * - `fallback`: the value that this one replaces is missing
  */
-type Approximation = 'name' | 'buffer' | 'bound' | 'fallback';
+type GuessKind = 'call' | 'result' | 'relay' | 'name' | 'buffer' | 'bound' | 'fallback';
+
+export interface Guess {
+  readonly kind: GuessKind;
+  readonly site: Node;
+  readonly activation: Activation;
+  /** The number of events before it. */
+  readonly eventIndex: number;
+  /** What the code that was not read has been given. */
+  readonly inputs: readonly Value[];
+}
+
+interface Symbolic {
+  readonly id: string;
+  /** The guess that has yielded this value. */
+  readonly guess?: Guess | undefined;
+}
 
 /** A symbol for a parameter, an import or the result of an external call. */
-export interface Unknown {
+export interface Unknown extends Symbolic {
   readonly kind: 'unknown';
-  readonly id: string;
   /** Its unqualified name in the source, or `''`. */
   readonly name: string;
   /** The names that lead to it from a global or an import: `['crypto', 'randomUUID']`. */
@@ -42,7 +59,6 @@ export interface Unknown {
   readonly predicate?: Predicate | undefined;
   /** For the result of `replace` on a constant, how many calls of its callback the one in `from` stands for. */
   readonly repetitions?: number;
-  readonly approximation?: Approximation;
 }
 
 /** `left` and `right` are the same, or `of` is falsy. */
@@ -53,9 +69,8 @@ type Predicate =
 /** The generator of a fresh value. Only `unique` never collides across processes. */
 export type FreshSource = 'unique' | 'random' | 'clock' | 'counter' | 'pid' | 'host';
 
-export interface Fresh {
+export interface Fresh extends Symbolic {
   readonly kind: 'fresh';
-  readonly id: string;
   readonly source: FreshSource;
   /** `once` means at load time, so all requests share it. */
   readonly created: 'once' | 'perRequest';
@@ -64,7 +79,6 @@ export interface Fresh {
   readonly by: Request;
   /** The call that generated it. */
   readonly site?: Node;
-  readonly approximation?: Approximation;
   /** True if it does not read as a number. */
   readonly isText?: boolean;
   /** The number of values that its generator can return, if that is known. */
@@ -72,24 +86,21 @@ export interface Fresh {
 }
 
 /** A string with symbolic parts. */
-interface Template {
+interface Template extends Symbolic {
   readonly kind: 'template';
-  readonly id: string;
   readonly parts: readonly Value[];
 }
 
 /** A Redis reply that clients represent differently, such as 1 or true. */
-export interface Reply {
+export interface Reply extends Symbolic {
   readonly kind: 'reply';
-  readonly id: string;
   readonly variants: readonly Primitive[];
   /** True if the command succeeded. */
   readonly success: boolean;
 }
 
-export interface Instance {
+export interface Instance extends Symbolic {
   readonly kind: 'object';
-  readonly id: string;
   readonly properties: Map<string, Value>;
   proto: Value | null;
   /** True if it may have further, unknown entries. */
@@ -101,18 +112,16 @@ export interface Instance {
 }
 
 /** A getter and setter. It occurs only in property maps, never as the value of an expression. */
-export interface Accessor {
+export interface Accessor extends Symbolic {
   readonly kind: 'accessor';
-  readonly id: string;
   readonly get: Function | Native | null;
   readonly set: Function | null;
   /** A plain field whose value is computed on the first read. A write replaces it. */
   readonly isLazyField?: boolean;
 }
 
-export interface List {
+export interface List extends Symbolic {
   readonly kind: 'list';
-  readonly id: string;
   readonly items: Value[];
   /** True if the length is unknown and the items are representatives. */
   open: boolean;
@@ -121,9 +130,8 @@ export interface List {
 }
 
 /** A Map or a Set. Entries are indexed by the id of their key. */
-export interface Collection {
+export interface Collection extends Symbolic {
   readonly kind: 'collection';
-  readonly id: string;
   readonly type: 'Map' | 'Set';
   readonly entries: Map<string, readonly [key: Value, value: Value]>;
   /** The ids of the keys that were deleted. They are known to be absent even if the collection is open. */
@@ -132,9 +140,8 @@ export interface Collection {
   open: boolean;
 }
 
-export interface Function {
+export interface Function extends Symbolic {
   readonly kind: 'function';
-  readonly id: string;
   readonly node: FunctionNode;
   readonly scope: Scope;
   readonly properties: Map<string, Value>;
@@ -143,15 +150,13 @@ export interface Function {
 }
 
 /** A function implemented by the interpreter or a model. */
-export interface Native {
+export interface Native extends Symbolic {
   readonly kind: 'native';
-  readonly id: string;
   readonly call: (args: readonly Value[], site: Node, self: Value, scope: Scope) => Value;
 }
 
-export interface Class {
+export interface Class extends Symbolic {
   readonly kind: 'class';
-  readonly id: string;
   readonly node: ClassNode;
   readonly scope: Scope;
   readonly parent: Value | null;
@@ -159,9 +164,8 @@ export interface Class {
   readonly prototype: Instance;
 }
 
-export interface Promised {
+export interface Promised extends Symbolic {
   readonly kind: 'promise';
-  readonly id: string;
   state: 'pending' | 'fulfilled' | 'rejected';
   value: Value;
   readonly waiting: (() => void)[];

@@ -11,6 +11,7 @@ import type {
   Unknown,
   Value,
 } from './value-kinds.js';
+import type { Guess } from './values.js';
 
 export type * from './value-kinds.js';
 
@@ -52,7 +53,7 @@ const NONE: readonly never[] = [];
 export const unknown = (
   id: string,
   origin: Unknown['origin'],
-  more: Partial<Omit<Unknown, 'kind' | 'id' | 'origin' | 'approximation'>> = {},
+  more: Partial<Omit<Unknown, 'kind' | 'id' | 'origin'>> = {},
 ): Unknown => ({
   kind: 'unknown',
   id: boundedId(`‹${id}›`),
@@ -62,6 +63,7 @@ export const unknown = (
   module: more.module ?? null,
   from: more.from ?? NONE,
   predicate: more.predicate,
+  guess: more.guess,
 });
 
 export const fresh = (
@@ -180,6 +182,14 @@ export function leavesOf(value: Value): Value[] {
 export const hasUnknownSpread = (value: Value): boolean =>
   somePart(value, (part) => part.kind === 'object' && !!part.spread, partsOf);
 
+/** True if the run has guessed what the value is made of, and not merely how it got here. */
+export const isApproximate = ({ guess }: Value): boolean =>
+  !!guess && guess.kind !== 'call' && guess.kind !== 'relay' && guess.kind !== 'result';
+
+/** True if the guess has yielded the value, or something that the value was computed from. */
+export const restsOn = (value: Value, guess: Guess): boolean =>
+  somePart(value, (part) => part.guess === guess, inputsOf, 8);
+
 /** True for an argument that an entry received from its unknown caller. */
 export const isParameter = (value: Value | undefined): boolean =>
   value?.kind === 'unknown' && value.origin === 'parameter';
@@ -195,7 +205,9 @@ function partsOf(value: Value): Iterable<Value> | null {
     case 'promise':
       return [value.value];
     case 'unknown':
-      return value.origin === 'computed' && !value.approximation && value.from.length > 0 ? value.from : null;
+      return value.origin === 'computed' && !isApproximate(value) && value.from.length > 0
+        ? value.from
+        : null;
     default:
       return null;
   }

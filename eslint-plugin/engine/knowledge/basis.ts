@@ -79,6 +79,18 @@ export const BASES = {
       'a refused request is meant to work without the lock',
       '加锁失败的请求本来就可以不持锁执行',
     ),
+    refusalNotFollowed: gap(
+      'This call was not read. It learns whether the acquire was refused, and may be what stops the request',
+      '分析未能读取这次调用。它能得知加锁是否失败，因此可能正是它拦下了请求',
+    ),
+    lossNotFollowed: gap(
+      'This call was not read. It learns whether the lock was lost, and may be what stops the work',
+      '分析未能读取这次调用。它能得知锁是否已丢失，因此可能正是它停止了业务',
+    ),
+    orderNotFollowed: gap(
+      'This call was not read. It decides when the release is sent, which may be before the work has ended',
+      '分析未能读取这次调用。释放的时机由它决定，可能早于业务结束',
+    ),
     clearedBeforeAcquire: gap(
       'The request deletes the key before it acquires it, so it is never refused',
       '请求在加锁之前先删除了该键，因此加锁永远不会失败',
@@ -137,6 +149,10 @@ export const BASES = {
     ),
   }),
   ...bearingOn(['excludes', 'exits'], {
+    restNotFollowed: gap(
+      'A run reached its step limit here, so what the request does next is not known',
+      '某次运行在这里达到了步数上限，因此无法确定请求之后的行为',
+    ),
     holderNotFollowed: gap(
       'The project has a caller of this helper that no run has followed through the acquire',
       '项目中有代码调用这个加锁函数，但没有哪次运行跟踪到它加锁',
@@ -185,6 +201,10 @@ export const BASES = {
     releaseNotFollowed: gap(
       'The value that this release compares could not be traced to the token of its acquire',
       '无法确认这次释放比较的值就是加锁时的令牌',
+    ),
+    operandNotFollowed: gap(
+      'This call was not read. Its result decides whether the release gets the key and the value of the acquire',
+      '分析未能读取这次调用。释放时用的键和值是否与加锁时一致，取决于它的返回值',
     ),
     acquireMissesKey: gap(
       'This command should store the token, but in a run it did not set the key that the release names',
@@ -239,6 +259,10 @@ export const BASES = {
     retryDelay: assumption(
       'after a failure, the lock is left to expire so that it delays the retry',
       '失败后这把锁留待自然过期，以推迟重试',
+    ),
+    handoverNotFollowed: gap(
+      'This call was not read. It gets the lock or the result of its acquire, so whether the lock is released depends on it',
+      '分析未能读取这次调用。它拿到了这把锁或加锁的结果，因此锁是否被释放取决于它',
     ),
     exitNotFollowed: gap(
       'No run could be steered to this exit while the lock is held',

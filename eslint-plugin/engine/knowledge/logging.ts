@@ -25,3 +25,9 @@ const FRAMEWORKS =
 /** True if this method of a package's object only logs. */
 export const isLogApi = (packageName: string, method: string): boolean =>
   LOG_PACKAGES.test(packageName) || (FRAMEWORKS.test(packageName) && isLogMethod(method));
+
+const NON_THROWING =
+  /sleep|wait|delay|pause|metric|warn|print|(?:^|\.)(?:inc(?:r|rement)?|info|debug|json|send(?:Status)?|status|end|write|emit|cb|callback|next|done|resolve|reject)$/i;
+
+/** Heuristic: true for the name of a call that waits, counts, logs or responds, and so does not throw because of what it is told. */
+export const returnsNormally = (path: string): boolean => NON_THROWING.test(path);

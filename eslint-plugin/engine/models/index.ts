@@ -11,6 +11,7 @@ import { Clients } from './redis/client.js';
 import { readScriptFile } from './redis/script-files.js';
 import { Scripts, type ScriptDefinitions } from './redis/scripts.js';
 import { Server, type ServerFaults } from './redis/server.js';
+import { callResultWrapper } from './result-wrappers.js';
 import { callWrapper, type Wrapper } from './wrappers.js';
 
 export interface ProjectSettings {
@@ -60,6 +61,7 @@ export class Environment {
       this.clients.call(call) ??
       callOpaqueWrapper(this.server, call) ??
       callAsyncStorage(call) ??
+      callResultWrapper(call) ??
       readScriptFile(call) ??
       this.jobQueues.call(call) ??
       this.processEvents.call(call) ??

@@ -1,4 +1,5 @@
 /** Name heuristics for platform calls: logging, clocks, id generators, timers and events. */
+import { recordGuess } from '../interpreter/approximations.js';
 import { BACKGROUND, callLater } from '../interpreter/background.js';
 import type { CallSite } from '../interpreter/built-in/index.js';
 import { callValue } from '../interpreter/calls.js';
@@ -21,9 +22,6 @@ import {
   type Unknown,
   type Value,
 } from '../interpreter/values.js';
-import { memoizeByName } from '../memoize.js';
-import { contains, lastName, memberDefinedBy, type Node } from '../syntax.js';
-import { packageOf } from './redis/begin.js';
 import {
   countOutcomes,
   derivesFromArguments,
@@ -31,7 +29,10 @@ import {
   generatesText,
   uniquenessOf,
 } from '../knowledge/generators.js';
-import { isReportingPath } from '../knowledge/logging.js';
+import { isLogMethod, isReportingPath } from '../knowledge/logging.js';
+import { memoizeByName } from '../memoize.js';
+import { contains, lastName, memberDefinedBy, type Node } from '../syntax.js';
+import { packageOf } from './redis/begin.js';
 import { dependsOnInput } from './redis/keys.js';
 import { Timeouts } from './timeouts.js';
 
@@ -121,15 +122,12 @@ export class Platform {
     const timer = timing ? this.timer(call, timing) : this.timeouts.call(call);
     if (timer) return timer;
     const { run, activation } = scope;
-    // `tracer.startActiveSpan('pay', work)` runs the work.
-    if (
-      isLog &&
-      !args.some((arg) => arg.kind === 'function' && (arg.node.async || run.externals.reachesLock(arg)))
-    ) {
+    if (isLog && !isGivenWork(call)) {
+      const guess = recordGuess('result', call, args);
       const id = `log@${site.range[0]}(${fingerprintAll(args)})`;
       scope.record('log', site, path, id, args);
       // `logger.child({ … })` is a logger, too.
-      return unknown(activation.idAt(site), 'member', { name, path: path.split('.') });
+      return unknown(activation.idAt(site), 'member', { name, path: path.split('.'), guess });
     }
     // The process ends, and so do its timers.
     if (exits || path === 'process.kill') run.activeIntervals.clear();
@@ -174,7 +172,7 @@ export class Platform {
         isOfModule: activation.isReachedFromTopLevel(site),
         isText,
         outcomes: args[0]?.kind === 'constant' ? countOutcomes(name, args[0].value) : undefined,
-        ...(isGuessed && { approximation: 'name' }),
+        ...(isGuessed && { guess: recordGuess('name', call) }),
       };
       // `crypto.getRandomValues(bytes)`
       const buffer = fillsArgument(name) && site.type === 'CallExpression' ? site.arguments[0] : undefined;
@@ -184,17 +182,21 @@ export class Platform {
       const isOwn = scope.declaringScope(buffer.name)?.activation === activation;
       return isOwn || site.parent?.type === 'MemberExpression'
         ? generated
-        : { ...generated, approximation: 'buffer' };
+        : { ...generated, guess: recordGuess('buffer', call) };
     }
     if (receive && name === 'randomBytes') {
       const bytes = fresh('unique', activation.idAt(site), 'perRequest', activation.request);
       return callValue(receive, null, [NULL, bytes], site, scope);
     }
-    if (waits && functionsIn(args).length === 0) return recordDelay(call, args[0], sleep(call));
+    if (waits && !isGivenWork(call) && functionsIn(args).length === 0)
+      return recordDelay(call, args[0], sleep(call));
     if ((isPure || derives) && functionsIn(args).length === 0) {
       const from = isPure && call.self && call.self.kind !== 'constant' ? [call.self, ...args] : args;
       const result = computedBy(`${path}(${fingerprintAll(from)})`, name, from);
-      return isPure && mayGenerate(call, path) ? { ...result, approximation: 'name' } : result;
+      return {
+        ...result,
+        guess: recordGuess(isPure && mayGenerate(call, path) ? 'name' : 'result', call, from),
+      };
     }
     return undefined;
   }
@@ -245,6 +247,14 @@ export class Platform {
     return timer;
   }
 }
+
+/** `tracer.startActiveSpan('pay', work)` and `metrics.time(promise)` do more than report. `log.debug(() => text)` does not. */
+const isGivenWork = ({ args, name, scope }: ExternalCall): boolean =>
+  args.some(
+    (arg) =>
+      (arg.kind === 'function' && (arg.node.async || scope.run.externals.reachesLock(arg))) ||
+      (!isLogMethod(name) && (arg.kind === 'function' || arg.kind === 'promise')),
+  );
 
 /**
  * Assumes a healthy connection: `ready` handlers run at once, and `error` and `close` handlers never.

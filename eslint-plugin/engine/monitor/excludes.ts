@@ -34,6 +34,7 @@ import { blameSite, localSite } from '../explore/sites.js';
 import { flipBranch } from '../explore/trace.js';
 import { truth } from '../interpreter/values.js';
 import type { AssumptionName } from '../knowledge/basis.js';
+import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import type { Command } from '../models/redis/server.js';
 import { alwaysExits, childrenOf, contains, type Node, type TSESTree } from '../syntax.js';
 import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
@@ -152,14 +153,21 @@ function findRepetition(done: readonly Work[], own: readonly Work[], path: Secti
   return again ? { gap: 'workOutsideLock', path, site: localSite(again) } : null;
 }
 
-function describeRefusedWork(work: Work, path: Section): Violation {
+function describeRefusedWork(
+  work: Work,
+  path: Section,
+  { baselineTrace, contended }: LockContext,
+): Violation {
   const excuses = ['fallbackIntended', 'ownerReenters', 'refusalHandled', 'underOtherLock'] as const;
-  return { gap: 'refusedRequestWorks', path, site: localSite(work), excuses };
+  const witness = { usual: baselineTrace, faulted: contended.trace };
+  return { gap: 'refusedRequestWorks', path, site: localSite(work), excuses, witness };
 }
 
 export const refusalStopsWork: Invariant = (request) => {
   // A candidate goes on whether or not it leads, so its whole process is run instead.
   if (isRepeated(request) || request.main.lifetime === 'leadership') return [];
+  // The model of an unread helper is never refused.
+  if (request.main.keyState.acquire.library === OPAQUE_WRAPPER) return [];
   // The main path may back out before the work.
   const working = [request.main, ...request.paths].find(hasWork);
   const outcomes = judgeRefusal(working ?? request.main);
@@ -186,7 +194,7 @@ function judgeRefusal(main: Section): Outcome[] {
   if (isAnswer || (!isBounded(main) && !isAwaitedChange(shared)))
     return judgeWithoutWork(refusal, lock, main);
   if (fallsBackAfterCacheMiss(lock)) return [{ basis: 'fallbackIntended', path: main }];
-  return [describeRefusedWork(shared, main)];
+  return [describeRefusedWork(shared, main, lock)];
 }
 
 /** Without a release, the end of the protected work is not known, so the request may go on to other things either way. */
@@ -198,7 +206,7 @@ function judgeOtherPaths(lock: LockContext, path: Section): Outcome[] {
   for (const way of listWaysToWork(lock, (other) => !!findRepeatedChange(other, path))) {
     const [caveat, work] = [explainWay(way), findRepeatedChange(way.other, path)];
     if (caveat !== 'refusedRequestWorks') assumption ??= caveat;
-    else if (work) return [describeRefusedWork(work, path)];
+    else if (work) return [describeRefusedWork(work, path, way.other)];
   }
   return [{ basis: assumption ?? 'refusalStops', path }];
 }
@@ -243,7 +251,13 @@ function judgeWithoutWork({ attempt, instead }: Refusal, lock: LockContext, path
   if (work) {
     const site = blameSite(keyState.acquire, keyState.key);
     const report = certain && { defect: 'invertedCheck' as const, site, faultTrace: trace };
-    return [{ ...describeRefusedWork(work, path), report }];
+    return [
+      {
+        ...describeRefusedWork(work, path, lock),
+        report,
+        witness: { usual: baselineTrace, faulted: trace, offence: work.start },
+      },
+    ];
   }
   const isTold = release ? contended.changesBehaviour : !refused || rejectsCompetitor(contended);
   return isTold ? [{ basis: 'callerStops', path }] : [];

@@ -3,6 +3,7 @@
  * as shown. A violation that no checker has named is a finding if it is certain, and a gap otherwise.
  */
 import { findOtherPaths } from '../checkers/every-path.js';
+import { findGuess } from '../checkers/guesses/index.js';
 import { idOfCaller } from '../checkers/lifetime/index.js';
 import type { FindingCollector } from '../checkers/result/collector.js';
 import type { Sighting } from '../checkers/result/findings.js';
@@ -104,8 +105,11 @@ function record(outcome: Outcome, collector: FindingCollector): void {
       if (sighting.defect === 'droppedRenewal' && isSameKey(sighting.keyState.key, path.keyState))
         path.clear(sighting);
   if ('basis' in outcome) collector.addBasis(outcome.basis, path.keyState, site);
-  else if (outcome.report) path.report(outcome.report);
-  else path.restOn(outcome.gap, site);
+  else if (outcome.report) path.report(outcome.report, outcome.witness);
+  else {
+    const guess = findGuess(outcome.gap, path, outcome.witness);
+    path.restOn(guess?.name ?? outcome.gap, guess?.site ?? site);
+  }
 }
 
 function groupByRequest(keys: readonly ClassifiedKey[], collector: FindingCollector): Request[] {

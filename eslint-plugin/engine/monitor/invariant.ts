@@ -1,6 +1,6 @@
 /** What an invariant reads, and what it answers. */
 import type { Section } from '../checkers/section/section.js';
-import type { Report } from '../explore/key-context.js';
+import type { Report, Witness } from '../explore/key-context.js';
 import type { Trace } from '../explore/trace.js';
 import type { AssumptionName, Caveat, GapName, RunName } from '../knowledge/basis.js';
 import type { Node } from '../syntax.js';
@@ -36,8 +36,9 @@ interface OnPath {
 
 export interface Violation extends OnPath {
   readonly gap: GapName;
-  /** The finding, if the violation is certain. */
+  /** The finding, if the violation has a name and is exact. */
   readonly report?: Report | undefined;
+  readonly witness?: Witness;
   /** The assumptions under which a checker may have accepted it, and the gaps that say as much. */
   readonly excuses?: readonly Caveat[];
 }

@@ -470,7 +470,7 @@ describe('a lock without a defect of its token rests on', () => {
          if (!(await redis.set(${BY_DESK}, token, 'EX', 9, 'NX'))) errors.conflict('busy');
          try { await print(); } finally { if (!(await redis.eval(UNLOCK, 1, ${BY_DESK}, token))) console.warn('lost'); }
        }`,
-      'refusalHandled',
+      'refusalNotFollowed',
       'twoRequests',
     ],
     'a wait whose failure nobody reads': [

@@ -121,7 +121,7 @@ describe('refusalHandled', () => {
     ],
     'a function that cannot be read': [
       ifRefused('errors.conflict(id);'),
-      'pass; excludes assumes refusalHandled',
+      /^undecided; excludes notShown by refusalNotFollowed ship.js:\d+$/,
     ],
     'conditions that all end the request': [
       ifRefused("if (order.isSmall) await queue(id); if (order.isLate) throw new Error('busy'); return;"),

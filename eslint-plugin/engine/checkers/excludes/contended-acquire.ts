@@ -14,33 +14,24 @@ import {
   type KeyUse,
   type LockContext,
   type Report,
+  type Witness,
 } from '../../explore/key-context.js';
 import { replySites } from '../../explore/reply-flow.js';
 import { blameSite, localSite } from '../../explore/sites.js';
 import type { Branch } from '../../interpreter/run.js';
-import { derivesFrom } from '../../interpreter/values.js';
+import { derivesFrom, type Guess } from '../../interpreter/values.js';
 import type { AssumptionName, Caveat } from '../../knowledge/basis.js';
 import { errorAt } from '../../models/libraries/lease.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains, isInFinally } from '../../syntax.js';
+import { findUnreadGuard } from '../guesses/reply.js';
+import { completeWitness } from '../guesses/runs.js';
 import { followCalls } from '../section/replays.js';
 import { fallsBackAfterCacheMiss, isCacheHit } from './cache-fallback.js';
 import { worksWithoutLock } from './critical-section.js';
 import { failsOpen } from './fail-open.js';
 import { isReentry } from './non-atomic-acquire.js';
-import {
-  hasOpaqueTest,
-  isCalledExternally,
-  isMethodOfReply,
-  isTestedExternally,
-  isTestedInCallback,
-  isWokenExternally,
-  mayBeStopped,
-  mayThrowPastRelease,
-  passesReplyOn,
-  refusalOnlyCalls,
-  testsWrappedOutcome,
-} from './opaque-guards.js';
+import { hasOpaqueTest, isCalledExternally, isMethodOfReply, isWokenExternally } from './opaque-guards.js';
 import { compareWithRefusal, listSubstitutes } from './refusal.js';
 import { explainGuess, flipRefused, listWaysToWork, type Fork } from './refused-paths.js';
 import { findBrokenReplyTest } from './reply-tests.js';
@@ -67,7 +58,7 @@ function describeMissingNx({ keyState: { acquire, key }, contended }: LockContex
 }
 
 function checkRefusedRequest(lock: LockContext): void {
-  const { keyState, contended, report, restOn } = lock;
+  const { baselineTrace: usual, keyState, contended, report, restOn } = lock;
   const { acquire } = keyState;
   const acquiresLater = listSubstitutes(lock).length > 0;
   const changes = findDamage(lock);
@@ -84,11 +75,7 @@ function checkRefusedRequest(lock: LockContext): void {
   const isWorking = works && !excuse;
   const throwingRelease = findThrowingRelease(lock);
   if (!isWorking && damage.length === 0 && !throwingRelease) return;
-  if (
-    isTestedUnseen(lock) ||
-    (isWorking ? mayBeStopped(contended) : findDecidingGuess(lock, hasDefect)) ||
-    (isWorking || throwingRelease ? passesReplyOn(contended) : mayThrowPastRelease(contended))
-  ) {
+  if (!isWorking && findDecidingGuess(lock, hasDefect)) {
     restOn('refusalHandled');
     return;
   }
@@ -98,21 +85,27 @@ function checkRefusedRequest(lock: LockContext): void {
     // A helper may return the refusal to a caller that ignores it.
     const calls = refused ? replySites(acquire, refused).slice(1) : [];
     const site = calls.findLast(({ type }) => type === 'CallExpression') ?? blameSite(acquire, keyState.key);
-    report(isPlainSet(lock) ? describeMissingNx(lock) : { defect: 'uncheckedAcquire', site, faultTrace });
+    report(isPlainSet(lock) ? describeMissingNx(lock) : { defect: 'uncheckedAcquire', site, faultTrace }, {
+      usual,
+    });
     return;
   }
   if (throwingRelease)
-    report({ defect: 'releaseOfNothing', site: blameSite(throwingRelease, keyState.key), faultTrace });
+    report(
+      { defect: 'releaseOfNothing', site: blameSite(throwingRelease, keyState.key), faultTrace },
+      { usual, offence: throwingRelease.eventIndex },
+    );
   for (const use of damage) {
     const site = blameSite(use.command, use.effect.key);
     const { range } = use.effect;
+    const witness: Witness = { usual, offence: use.command.eventIndex, facts: ['refusalIgnored'] };
     if (range) report({ defect: 'unguardedScript', site, range, faultTrace });
     else if (hasEffect(use, 'delete')) {
       // The caller is at fault for calling another file's release after a refusal.
       const place = contains(faultTrace.context.program, site) ? site : localSite(use.command);
       const isInsideHelper = place !== site && place === localSite(acquire);
-      if (!isInsideHelper) report({ defect: 'releaseWithoutAcquire', site: place, faultTrace });
-    } else if (hasEffect(use, 'extend')) report({ defect: 'blindRenew', site, faultTrace });
+      if (!isInsideHelper) report({ defect: 'releaseWithoutAcquire', site: place, faultTrace }, witness);
+    } else if (hasEffect(use, 'extend')) report({ defect: 'blindRenew', site, faultTrace }, witness);
   }
 }
 
@@ -121,29 +114,17 @@ const MAX_DEPTH = 2;
 
 /** If a refused request goes on to the work, enters the project's functions that it calls on the way, as in `if (!won) busy()`. */
 export function withGuardsFollowed(lock: LockContext, depth = MAX_DEPTH): LockContext {
-  const calls = refusalOnlyCalls(lock.contended).map(({ site }) => site);
-  const isInQuestion =
-    depth > 0 &&
-    calls.length > 0 &&
-    lock.lifetime !== 'leadership' &&
-    mayBeStoppedUnseen(lock) &&
-    compareWithRefusal(lock)?.omitted.length === 0;
-  const holder = isInQuestion && followCalls(lock, calls);
+  const guard = depth > 0 && lock.lifetime !== 'leadership' && findGuard(lock);
+  const holder = guard && compareWithRefusal(lock)?.omitted.length === 0 && followCalls(lock, [guard.site]);
   if (!holder) return lock;
   const contended = runContended(holder);
   const hasEntered = contended.trace.run.steps !== lock.contended.trace.run.steps;
   return hasEntered ? withGuardsFollowed({ ...holder, contended }, depth - 1) : lock;
 }
 
-const isTestedUnseen = (lock: LockContext): boolean =>
-  isTestedExternally(lock) || isTestedInCallback(lock) || testsWrappedOutcome(lock);
-
-/** True if a call that the run has not entered may keep the refused request from the work. */
-const mayBeStoppedUnseen = (lock: LockContext): boolean =>
-  mayBeStopped(lock.contended) ||
-  passesReplyOn(lock.contended) ||
-  isTestedUnseen(lock) ||
-  !!findUnknownPart(lock);
+/** The call that the run has not entered, and that may keep the refused request from the work. */
+const findGuard = (lock: LockContext): Guess | undefined =>
+  findUnreadGuard(completeWitness('refusalIgnored', lock, { faulted: lock.contended.trace }));
 
 /** True if the code tests the reply of a SET that nothing can refuse, and later removes the key by comparing its value. */
 function awaitsImpossibleRefusal({ baselineTrace, keyState, uses, contended }: LockContext): boolean {
@@ -184,7 +165,8 @@ function findExcuseForWork(lock: LockContext): Caveat | null {
   if (failsOpen(lock)) return 'refusalOnlyLogged';
   const fork = findDecidingGuess(lock, worksWithoutLock);
   if (!fork) return ofHolder[0] ?? null;
-  if (mayBeStoppedUnseen(lock)) return 'refusalHandled';
+
+  if (findGuard(lock)) return null;
   const caveat = explainGuess(fork.guess, fork.other.contended.trace, lock);
   if (caveat === 'refusedRequestWorks') return caveat;
   // An assumption about one condition does not excuse another way to the work.
@@ -195,7 +177,7 @@ function findExcuseForWork(lock: LockContext): Caveat | null {
 /** The assumption under which a refused request may take a way to the work, or else the gap. */
 export function explainWay({ guess, taken, other }: Fork): AssumptionName | 'refusedRequestWorks' {
   if (fallsBackAfterCacheMiss(other)) return 'fallbackIntended';
-  return mayBeStoppedUnseen(other) ? 'refusalHandled' : explainGuess(guess, taken, other);
+  return findUnknownPart(other) ? 'refusalHandled' : explainGuess(guess, taken, other);
 }
 
 /** Finds a library release that throws because the request never held the lock. */

@@ -1,6 +1,8 @@
 /** Recognises a request that leaves the release of its lock to other code. */
+import { listRandomParts } from '../../classify/stored-value.js';
 import type { Trace } from '../../explore/trace.js';
-import { leavesOf, type Value } from '../../interpreter/values.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import { isNullish, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { isInFinally } from '../../syntax.js';
 
@@ -8,22 +10,25 @@ import { isInFinally } from '../../syntax.js';
  * True if the token or a release function is returned or stored.
  * @param release the release on the usual path. If a `finally` makes it, the request keeps the duty although it stores its token.
  */
-export function isOwnershipPassedOn(
-  { events, run }: Trace,
-  { acquire, value }: KeyState,
-  release: Command | null = null,
-): boolean {
+export function isOwnershipPassedOn(trace: Trace, held: KeyState, release: Command | null = null): boolean {
   const countsStored = !release?.callStack.some(isInFinally);
-  const releases = (given: Value): boolean =>
-    leavesOf(given).some(
-      (leaf) =>
-        (value.kind !== 'constant' && leaf.id === value.id) ||
-        (leaf.kind === 'function' && run.externals.reachesLock(leaf)),
-    );
-  return events
-    .slice(acquire.eventIndex)
-    .some(
-      ({ kind, values }) =>
-        (kind === 'return' || (kind === 'write' && countsStored)) && values.some(releases),
-    );
+  const handsOver = (event: TraceEvent): boolean =>
+    event.kind === 'return' || isAnswerByCallback(event) || (event.kind === 'write' && countsStored);
+  return trace.events
+    .slice(held.acquire.eventIndex)
+    .some((event) => handsOver(event) && event.values.some((value) => carriesLock(value, held, trace)));
 }
+
+/** `callback(null, token)` is how a Node-style function returns. */
+const isAnswerByCallback = ({ callee, values: [error] }: TraceEvent): boolean =>
+  isParameter(callee) && !!error && isNullish(error) === true;
+
+/** True if a value holds the lock's token, or a function that can release it. */
+export const carriesLock = (given: Value, { value }: KeyState, { run }: Trace): boolean =>
+  (value.kind !== 'constant' && given.id === value.id) ||
+  leavesOf(given).some((leaf) =>
+    leaf.kind === 'function'
+      ? run.externals.reachesLock(leaf)
+      : (value.kind !== 'constant' && leaf.id === value.id) ||
+        listRandomParts(value).some(({ id }) => id === leaf.id),
+  );

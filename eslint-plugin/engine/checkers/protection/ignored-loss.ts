@@ -26,9 +26,11 @@ import { leavesOf, somePart, type Value } from '../../interpreter/values.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
-import { contains } from '../../syntax.js';
-import { listOpaqueTests } from '../excludes/opaque-guards.js';
+import { contains, lastName } from '../../syntax.js';
+import { isWord, listOpaqueTests } from '../excludes/opaque-guards.js';
+import { findGuess } from '../guesses/index.js';
 import { followCalls } from '../section/replays.js';
+import { locateEvent } from '../section/section.js';
 import { backsOut, isBestEffort, isReleasedWithoutWork, startsCooldown } from './inconsequential-loss.js';
 
 export function checkIgnoredLoss(lock: KeyContext): void {
@@ -50,9 +52,13 @@ export function checkIgnoredLoss(lock: KeyContext): void {
       ? !reactsToLoss(lost, command, lock) && !isNoticedByOwnerCheck(command, lock)
       : describeEvents(baselineTrace) === describeEvents(lost);
     const sites = replySites(command, refused);
+    const announcement = renews && !isIgnored && findSoleAnnouncement(lost, command, lock);
+    if (announcement) lock.restOnInTable('lossNotFollowed', localSite(locateEvent(announcement)));
+    // Another path may leave before it tests the reply, as that of a holder which is stopping does.
+    if (!isIgnored || (renews && findGuess('droppedRenewal', lock, { faulted: lost })))
+      for (const site of sites) clear({ defect: 'droppedRenewal', site });
     if (!isIgnored) {
       noticed.add(place);
-      for (const site of sites) clear({ defect: 'droppedRenewal', site });
       continue;
     }
     // The result is dropped at the outermost call that still returns it.
@@ -63,9 +69,12 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     const followed = baselineTrace.plan.follows ? null : followCalls(lock, unread);
     if (followed?.uses.some((other) => other.command.site === command.site)) {
       // The file that drops the reply does not know what its callback does.
-      const reportHere: KeyContext['report'] = (finding) => {
+      const reportHere: KeyContext['report'] = (finding, witness) => {
         const isHere = contains(baselineTrace.context.program, finding.site);
-        report(isHere ? finding : { ...finding, site: localSite(command) });
+        report(isHere ? finding : { ...finding, site: localSite(command) }, {
+          ...witness,
+          usual: followed.baselineTrace,
+        });
       };
       checkIgnoredLoss({ ...followed, report: reportHere });
       return;
@@ -78,7 +87,11 @@ export function checkIgnoredLoss(lock: KeyContext): void {
           !!trace.context.hasThreads ||
           reactsToLoss(replay(flipBranch(trace.plan, test)), command, lock),
       );
-    if (unread.length > 0 || mayStopWork(command, baselineTrace) || mayStopWork(refused, lost))
+    if (
+      mayStopWork(command, baselineTrace) ||
+      mayStopWork(refused, lost) ||
+      (!renews && isWordCompared(refused, lost))
+    )
       lock.restOn('lossHandled', localSite(command));
     else if (renews) {
       const defect = isLogged(baselineTrace, lost, command) ? 'swallowedLoss' : 'droppedRenewal';
@@ -92,6 +105,25 @@ export function checkIgnoredLoss(lock: KeyContext): void {
 
 const reactsToLoss = (lost: Trace, renewal: Command, { baselineTrace, keyState }: KeyContext): boolean =>
   !ignoresLoss(baselineTrace, lost, renewal, keyState) || stopsCommands(baselineTrace, lost, keyState);
+
+/** A script may have a word for each kind of loss, and the run tries only one kind. */
+const isWordCompared = ({ reply, eventIndex }: Command, { run }: Trace): boolean =>
+  isWord(reply) &&
+  run.equalityTests.some(
+    (test) => test.eventIndex > eventIndex && test.operands.some(({ id }) => id === reply.id),
+  );
+
+/** The `emit` that is all that a holder does about a loss. Its listeners are not known, and may only log. */
+function findSoleAnnouncement(lost: Trace, renewal: Command, lock: KeyContext): TraceEvent | undefined {
+  const isNew = ({ kind, site }: TraceEvent): boolean =>
+    kind === 'call' &&
+    lastName(site) === 'emit' &&
+    lock.baselineTrace.events.every((usual) => usual.site !== site);
+  const announcement = lost.events.find(isNew);
+  if (!announcement) return undefined;
+  const events = lost.events.map((event): TraceEvent => (isNew(event) ? { ...event, kind: 'log' } : event));
+  return reactsToLoss({ ...lost, events }, renewal, lock) ? undefined : announcement;
+}
 
 /** True for `if (await isOwner()) renew(); else stepDown();`. The read in front of the next renewal finds a loss that this one drops. */
 function isNoticedByOwnerCheck(renewal: Command, lock: KeyContext): boolean {

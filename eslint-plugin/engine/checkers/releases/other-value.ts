@@ -11,7 +11,7 @@ import { scanOf } from '../../explore/prescan/scanned-files.js';
 import type { Trace } from '../../explore/trace.js';
 import { isSameText } from '../../interpreter/spelling.js';
 import { OMITTED } from '../../interpreter/steering.js';
-import { derivesFrom, type Fresh, type Value } from '../../interpreter/values.js';
+import { derivesFrom, isApproximate, type Fresh, type Value } from '../../interpreter/values.js';
 import { dialectOf, libraryOfPackage } from '../../knowledge/clients.js';
 import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
 import { symbolicKeyOf } from '../../models/redis/keys.js';
@@ -117,7 +117,7 @@ function isCapturedAnew({ stored, offered, keyState }: OwnerCheck, release: Comm
 }
 
 const listCertainlyRandom = (value: Value): Fresh[] =>
-  listRandomParts(value).filter(({ approximation }) => !approximation);
+  listRandomParts(value).filter((part) => !isApproximate(part));
 
 /** Code that was not read may copy a value which it is given into any object. */
 const isHandedOut = (part: Value, { events }: Trace): boolean =>

@@ -16,9 +16,10 @@ import {
 import { callerNames } from '../../explore/names.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
+import type { Value } from '../../interpreter/values.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
 import { patternOf } from '../../models/redis/keys.js';
-import type { Command } from '../../models/redis/server.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
 import { describeOtherKey, findMisdirectedRelease } from './other-key.js';
 import {
   describeOtherValue,
@@ -67,10 +68,16 @@ export function checkOwnReleases(
     if (!known && added.has(id)) continue;
     const lock = known ?? confirm(hold);
     if (!known) added.set(id, lock);
-    contextFor(lock).report(report);
+    const failing = release ? [{ command: release, checks: [] }] : listFailingReleases(hold);
+    contextFor(lock).report(report, { operands: failing.flatMap((each) => pairOperands(each, held)) });
   }
   return [...keys.filter((key) => !isNamedByMistake(key, misdirected)), ...added.values()];
 }
+
+const pairOperands = ({ command, checks }: GuardedRelease, held: KeyState): [Value, Value][] => [
+  ...command.effects.map(({ key }): [Value, Value] => [held.key, key]),
+  ...checks.map(({ stored, offered }): [Value, Value] => [stored, offered]),
+];
 
 /** Taken by itself, a guarded release of the wrong key would pass as the second half of another lock. */
 const isNamedByMistake = ({ keyState, uses }: ClassifiedKey, releases: readonly Command[]): boolean =>

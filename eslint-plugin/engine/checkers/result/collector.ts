@@ -10,6 +10,7 @@ import type { Defect } from '../../knowledge/defects.js';
 import { ONLY_OF_SECTIONS } from '../../knowledge/lifetimes.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { contains, type Node, type Program } from '../../syntax.js';
+import { findGuess } from '../guesses/index.js';
 import type { LifeOf } from '../lifetime/index.js';
 import { isTokenAdvice } from '../spares-successor/token-sources.js';
 import type { AnalysisResult, Finding, LockOnPath, Sighting } from './findings.js';
@@ -60,8 +61,11 @@ export class FindingCollector {
       ...key,
       lifetime,
       skips: lifetime === 'section' ? this.skips : new Set([...this.skips, ...ONLY_OF_SECTIONS]),
-      report: (report) => {
-        this.add(toFinding(report, key, key.verdict));
+      report: (report, witness) => {
+        const { defect, faultTrace } = report;
+        const guess = findGuess(defect, key, { ...(faultTrace && { faulted: faultTrace }), ...witness });
+        if (guess) restOn(guess.name, guess.site);
+        else this.add(toFinding(report, key, key.verdict));
       },
       clear: (report) => this.cleared.add(idOf(report)),
       restOn,

@@ -35,12 +35,16 @@ export function listFallibleCalls(section: Section): TraceEvent[] {
       callsBelow(owner, command).filter(({ fn }) => fn?.parent.type !== 'CallExpression'),
     ),
   );
+  // `await timed(acquire())` fails only as the acquire does.
+  const wrapsCommand = ({ site }: TraceEvent): boolean =>
+    [keyState.acquire, release].some(({ callStack }) => callStack.some((call) => call.parent === site));
   return baselineTrace.events
     .slice(start, end)
     .filter(
       (event, offset) =>
         mayFail(event) &&
         !isMethodOfReply(event, keyState.acquire) &&
+        !wrapsCommand(event) &&
         isUnderLock(section, locateEvent(event), start + offset) &&
         !callsBelow(owner, locateEvent(event)).some((call) => helpers.has(call)),
     );

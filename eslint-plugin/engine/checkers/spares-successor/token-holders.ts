@@ -89,7 +89,7 @@ export function traceNewToken(key: HeldKey): TokenStep[] | null {
 const isNewAndRandom = (leaf: Value): leaf is Fresh =>
   leaf.kind === 'fresh' &&
   (leaf.source === 'unique' || leaf.source === 'random') &&
-  leaf.approximation !== 'fallback';
+  leaf.guess?.kind !== 'fallback';
 
 /** A generated value is identified by its call path, which has the offset of each call within its caller. */
 function offsetIn(callPath: string, { id, source, created, by }: Fresh): number | null {

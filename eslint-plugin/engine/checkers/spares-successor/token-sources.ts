@@ -5,6 +5,7 @@ import {
   derivesFrom,
   hasFresh,
   hasUnknownSpread,
+  isApproximate,
   leavesOf,
   somePart,
   type FreshSource,
@@ -28,7 +29,7 @@ export function tokenSourcesOf({ key, value: token }: KeyState): TokenSources {
   const isPerRequest = dependsOnInput(key);
   return new Set(
     leavesOf(token).map((leaf) => {
-      if (leaf.kind === 'fresh' && leaf.approximation === 'fallback') return 'external';
+      if (leaf.kind === 'fresh' && leaf.guess?.kind === 'fallback') return 'external';
       if (leaf.kind === 'fresh')
         return isPerRequest && leaf.created === 'once' && RANDOM_SOURCES.has(leaf.source)
           ? 'shared'
@@ -52,8 +53,8 @@ export function tokenSourcesOf({ key, value: token }: KeyState): TokenSources {
 }
 
 /** A value from a module or function that was not run may be anything. */
-const isUnread = ({ origin, approximation, name }: Unknown): boolean =>
-  approximation === 'name' || (origin === 'import' && !isBusinessName(name));
+const isUnread = ({ origin, guess, name }: Unknown): boolean =>
+  guess?.kind === 'name' || (origin === 'import' && !isBusinessName(name));
 
 /** A framework or a middleware sets `req.id`. The request's data is further down, as in `req.params.id`. */
 const isRequestId = ({ name, from: [owner] }: Unknown): boolean =>
@@ -137,9 +138,9 @@ export function makerOf(keyState: KeyState): TokenMaker {
       return leaf.origin === 'field' && leaf.from.length === 0 ? 'caller' : makerOfUnknown(leaf);
     }
     if (leaf.kind !== 'fresh') return 'key';
-    if (leaf.approximation === 'fallback') return 'caller';
+    if (leaf.guess?.kind === 'fallback') return 'caller';
     if (leaf.created === 'once' || leaf.source === 'host') return 'process';
-    if (leaf.approximation) return 'unknown';
+    if (isApproximate(leaf)) return 'unknown';
     if (RANDOM_SOURCES.has(leaf.source)) return 'request';
     return leaf.source !== 'clock' || hasExactTime(initialValue(keyState)) ? 'clock' : 'unknown';
   });
@@ -174,7 +175,7 @@ const isJoined = (value: Value | undefined): boolean =>
   value?.kind === 'template' ? value.parts.length > 1 : value?.kind === 'unknown' && value.name === '+';
 
 function makerOfUnknown(value: Value): TokenMaker {
-  if (value.kind === 'fresh') return value.approximation ? 'unknown' : 'request';
+  if (value.kind === 'fresh') return isApproximate(value) ? 'unknown' : 'request';
   if (value.kind !== 'unknown') return 'process';
   const [parent] = value.from;
   switch (value.origin) {
@@ -205,7 +206,7 @@ const isElement = ({ origin, name }: Unknown): boolean => origin === 'member' &&
 const isRandomPerRequest = (value: Value): boolean =>
   value.kind === 'unknown'
     ? isElement(value) && value.from.some(isRandomPerRequest)
-    : value.kind === 'fresh' && !value.approximation && containsFreshRandom(value);
+    : value.kind === 'fresh' && !isApproximate(value) && containsFreshRandom(value);
 
 export interface Token {
   /** It has a globally unique part. */

@@ -1,4 +1,5 @@
 /** Looks up built-in methods and properties by the kind of value. */
+import { isErrorSlot } from '../../knowledge/result-wrappers.js';
 import type { Node } from '../../syntax.js';
 import { isUnknownKey } from '../keys.js';
 import type { Scope } from '../scope.js';
@@ -53,11 +54,8 @@ export function builtInMethod(self: Value, name: string): Method | undefined {
   return own && Object.hasOwn(own, name) ? own[name] : stringMethod(self, name);
 }
 
-/** Unknown helpers often wrap a reply as `[error, reply]` or `{ error, data }`. */
-const ERROR_OF_PAIR = /^(?:0|err|error|reason)$/;
-
 export function builtInProperty(self: Value, name: string, scope: Scope): Value | undefined {
-  if (self.kind === 'reply') return ERROR_OF_PAIR.test(name) ? NULL : self;
+  if (self.kind === 'reply') return isErrorSlot(name) ? NULL : self;
   if (self.kind === 'list') {
     if (/^\d+$/.test(name)) return self.open ? self.items[0] : self.items[Number(name)];
     // `clients[hash(key) % clients.length]`

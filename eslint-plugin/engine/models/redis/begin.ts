@@ -2,8 +2,8 @@
 import type { ExternalCall } from '../../interpreter/run.js';
 import type { Activation } from '../../interpreter/scope.js';
 import { FALSE, truth, unknown, type Value } from '../../interpreter/values.js';
-import type { Command, Server } from './server.js';
 import { isClientPackage } from '../../knowledge/clients.js';
+import type { Command, Server } from './server.js';
 
 /** The client package that a value derives from. */
 export function packageOf(client: Value | null | undefined, depth = 5): string | null {
@@ -22,6 +22,8 @@ export function beginCommand(
   { scope, site, name, args, written = [], self }: ExternalCall,
 ): Command {
   const { run, activation } = scope;
+  // A client that has sent a command exists, whatever the path has guessed before.
+  if (self) run.assume(self);
   const callStack = [site];
   for (let at: Activation | null = activation; at; at = at.caller)
     if (at.site && 'callee' in at.site && at.site !== callStack.at(-1)) callStack.push(at.site);

@@ -20,7 +20,7 @@ import { methodOf, queriesOf, someInput, type Query } from '../../models/databas
 import { isConditionalWrite } from '../../models/databases/updates.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains, isInFinally, type Node } from '../../syntax.js';
-import type { Outcome } from '../invariant.js';
+import type { Outcome, Violation } from '../invariant.js';
 import { isAmong, isChange, queryOf } from './changes.js';
 import { findPurpose } from './purpose.js';
 
@@ -61,7 +61,8 @@ export function judgeWork(ending: Ending, late: Trace, path: Section): Outcome[]
   // A job that is handed the key and frees it in a `finally` is the second half of a section. There, too, the TTL has to cover the work.
   const isJob = purpose === null && first === release && release.callStack.some(isInFinally);
   if (isJob && !waitsPastTtl(work, trace, path)) return assume('startsInTime');
-  return [report('lostHoldWorks', work, ending, path)];
+  const witness = { usual: trace, faulted: late, offence: lateStart };
+  return [{ ...report('lostHoldWorks', work, ending, path), witness }];
 }
 
 /** True if the job sleeps before its work, or is queued with a `delay`, for longer than the hold lasts. */
@@ -170,7 +171,7 @@ function report(
   work: Work,
   { trace, release }: Ending,
   path: Section,
-): Outcome {
+): Violation {
   const owner = commonCall(work, release);
   const callOf = (inner: Located): Node =>
     [inner, ...callStack(inner)].findLast(({ site }) => site && owner?.fn && contains(owner.fn.body, site))

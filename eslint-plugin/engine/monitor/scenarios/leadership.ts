@@ -60,7 +60,8 @@ export function followerStaysOut({ path, whole }: Leadership): Outcome[] {
   const site = localSite(keyState.acquire);
   const details = { acquire: site, release: null, counterpart: work.site };
   const report = isCertain ? { defect: 'followerWorks' as const, site, details } : undefined;
-  return [{ gap: 'refusedRequestWorks', path, report, excuses: ['refusalHandled'] }];
+  const witness = { usual: leader, faulted: follower, offence: work.start };
+  return [{ gap: 'refusedRequestWorks', path, report, witness, excuses: ['refusalHandled'] }];
 }
 
 /** A call whose result is kept may only compute a value. */
@@ -150,7 +151,10 @@ export function deposedLeaderStops({ path, whole }: Leadership): Outcome[] {
   if (isUnsure) return [{ basis: 'lossHandled', path }];
   const site = localSite(renewal ?? keyState.acquire);
   const details = { acquire: localSite(keyState.acquire), release: null, counterpart: work.site };
-  return [{ gap: 'deposedWorks', path, site, report: { defect: 'deposedLeaderWorks', site, details } }];
+  const witness = { usual: leader, faulted: trace, offence: work.start };
+  return [
+    { gap: 'deposedWorks', path, site, witness, report: { defect: 'deposedLeaderWorks', site, details } },
+  ];
 }
 
 /**

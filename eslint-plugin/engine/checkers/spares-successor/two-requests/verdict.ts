@@ -15,7 +15,7 @@ import {
 import { localSite } from '../../../explore/sites.js';
 import { assignmentsTo } from '../../../interpreter/facts.js';
 import type { Activation } from '../../../interpreter/scope.js';
-import { hasFresh, isMadeIn, leavesOf } from '../../../interpreter/values.js';
+import { hasFresh, isApproximate, isMadeIn, leavesOf } from '../../../interpreter/values.js';
 import type { Caveat } from '../../../knowledge/basis.js';
 import { leavesTokenToProgram } from '../../../knowledge/libraries.js';
 import { OPAQUE_WRAPPER } from '../../../models/opaque-wrapper.js';
@@ -232,7 +232,7 @@ function caveatOfRun({ kind }: OverlapResult, keyState: KeyState): Caveat | null
 /** The result of a call is one value for all requests if they do not repeat the call. A global may be a getter. */
 const isMadeBeforeRequest = ({ keyState }: KeyContext): boolean =>
   leavesOf(initialValue(keyState)).some((leaf) =>
-    leaf.kind === 'fresh' ? leaf.approximation : isCallResult(leaf),
+    leaf.kind === 'fresh' ? isApproximate(leaf) : isCallResult(leaf),
   );
 
 /** The call that generates the token, or the assignment of the state that holds it. */

@@ -1,0 +1,62 @@
+/**
+ * Decides whether a violation is exact. Every report of a checker and of the monitor passes through `findGuess`: an exact violation is
+ * a finding, and any other leaves the lock undecided, with the place of the guess.
+ */
+import type { KeyOnPath } from '../../classify/key-on-path.js';
+import type { Witness } from '../../explore/key-context.js';
+import { localSite } from '../../explore/sites.js';
+import { BASES, type Caveat } from '../../knowledge/basis.js';
+import { listFactsOf, type Fact, type ViolationName } from '../../knowledge/facts.js';
+import type { Node } from '../../syntax.js';
+import { locateEvent, type Located } from '../section/section.js';
+import { findUnreadReleaser, findUnreadScheduler } from './release.js';
+import { findUnreadGuard } from './reply.js';
+import { completeWitness, type Runs } from './runs.js';
+import { findRelayedValue, findUnreadOperand } from './values.js';
+
+interface FactCheck {
+  readonly find: (runs: Runs) => Located | undefined;
+  /** What the lock rests on if the fact is a guess. */
+  readonly caveat: Caveat;
+  /** True if the fact says that something does not happen, or not in time. A run that was cut cannot show that. */
+  readonly needsWholeRun: boolean;
+}
+
+const CHECKS: Readonly<Record<Fact, FactCheck>> = {
+  refusalIgnored: { find: findUnreadGuard, caveat: 'refusalNotFollowed', needsWholeRun: true },
+  lossIgnored: { find: findUnreadGuard, caveat: 'lossNotFollowed', needsWholeRun: true },
+  // The work is over by then, so no obligation depends on it.
+  releaseUnchecked: { find: findUnreadGuard, caveat: 'lossHandled', needsWholeRun: true },
+  neverReleased: { find: findUnreadReleaser, caveat: 'handoverNotFollowed', needsWholeRun: true },
+  operandsDiffer: { find: findUnreadOperand, caveat: 'operandNotFollowed', needsWholeRun: true },
+  valueKnown: { find: findRelayedValue, caveat: 'tokenNotFollowed', needsWholeRun: false },
+  releasedEarly: { find: findUnreadScheduler, caveat: 'orderNotFollowed', needsWholeRun: true },
+};
+
+/** The guess that a violation rests on; null if each of its facts is exact. */
+export function findGuess(
+  violation: ViolationName,
+  lock: KeyOnPath,
+  witness: Witness = {},
+): { readonly name: Caveat; readonly site: Node } | null {
+  const { hasThreads } = lock.baselineTrace.context;
+  for (const fact of [...listFactsOf(violation), ...(witness.facts ?? [])]) {
+    // Go, Java and Python have no gaps for guesses, and assume that an unread guard works.
+    if (hasThreads && fact !== 'refusalIgnored') continue;
+    const { find, caveat, needsWholeRun } = CHECKS[fact];
+    const runs = completeWitness(fact, lock, witness);
+    const guess = find(runs);
+    if (guess) return { name: hasThreads ? 'refusalHandled' : caveat, site: localSite(guess) };
+    const cut = needsWholeRun && !hasThreads && findCut(runs);
+    if (cut) return { name: BASES[caveat].kind === 'gap' ? 'restNotFollowed' : caveat, site: localSite(cut) };
+  }
+  return null;
+}
+
+/** The last event before the step limit, unless the violation had happened by then. */
+function findCut({ faulted: { run, events }, offence, lock }: Runs): Located | undefined {
+  const cutAt = run.cutAt ?? events.length;
+  if (!run.isTruncated || offence < cutAt) return undefined;
+  const last = events[cutAt - 1];
+  return last ? locateEvent(last) : lock.keyState.acquire;
+}

@@ -1,0 +1,55 @@
+/** The guesses behind "nothing releases the lock" and "the release comes too early". */
+import { isCallResult } from '../../classify/stored-value.js';
+import { runContended } from '../../explore/contended-run.js';
+import { hasSameCalls } from '../../explore/key-context.js';
+import { isArgument } from '../../interpreter/approximations.js';
+import type { Branch } from '../../interpreter/run.js';
+import { hasFresh, leavesOf, type Guess, type Value } from '../../interpreter/values.js';
+import { carriesLock } from '../exits/handover.js';
+import { promiseUseOf } from '../section/promise-use.js';
+import { findReleaseInStep } from '../section/section.js';
+import { findUnreadCaller, listBranchesOn, listInformed, type Runs } from './runs.js';
+
+/** Unread code may release a lock that it is given. It may also be what has made the run take the holder for a refused request. */
+export const findUnreadReleaser = (runs: Runs): Guess | undefined =>
+  findRecipient(runs) ?? findMisreadReply(runs);
+
+/** Work that gets the token on the releasing path too does not release it. */
+function findRecipient({ usual, faulted, lock: { keyState } }: Runs): Guess | undefined {
+  const held =
+    faulted.server.acquired.find(({ acquire }) => hasSameCalls(acquire, keyState.acquire)) ?? keyState;
+  const ofReleasingPath = usual === faulted ? [] : usual.run.guesses;
+  // Whoever knows the key can delete a lock that has no token.
+  const isKey = (value: Value): boolean =>
+    !hasFresh(held.value) && !isArgument(value) && value.id === held.key.id;
+  return faulted.run.guesses.find(
+    ({ kind, site, inputs, eventIndex }) =>
+      kind === 'call' &&
+      eventIndex > held.acquire.eventIndex &&
+      ofReleasingPath.every((other) => other.site !== site) &&
+      inputs.some((input) => isKey(input) || (input.kind !== 'promise' && carriesLock(input, held, faulted))),
+  );
+}
+
+function findMisreadReply({ usual, faulted, lock }: Runs): Guess | undefined {
+  const failing = faulted.events.filter(({ kind }) => kind === 'call')[(faulted.plan.failingCall ?? 0) - 1];
+  const isTakenToLeak = ({ id, value }: Branch): boolean =>
+    usual === faulted || usual.run.branches.every((other) => other.id !== id || other.value !== value);
+  return listInformed(faulted, runContended(lock).trace).find(
+    (guess) =>
+      guess.site === failing?.site ||
+      listBranchesOn(guess, faulted).some(isTakenToLeak) ||
+      (guess.kind === 'relay' && usual === faulted),
+  );
+}
+
+/** The run calls a callback at once, but `defer(() => release())` does not. A call that is awaited for the release alone has sent it. */
+export function findUnreadScheduler({ faulted, lock: { keyState, uses } }: Runs): Guess | undefined {
+  const release = findReleaseInStep(faulted, keyState, uses);
+  const caller = release && findUnreadCaller(release, keyState.acquire);
+  if (!caller) return undefined;
+  const tasks = caller.inputs
+    .flatMap(leavesOf)
+    .filter((input) => input.kind === 'function' || isCallResult(input));
+  return promiseUseOf(caller.site) === 'awaited' && tasks.length === 1 ? undefined : caller;
+}

@@ -1,0 +1,84 @@
+/** "The reply is ignored" is a guess if the reply reaches unread code that may throw, or whose result decides a branch. */
+import { callStack } from '../../explore/key-context.js';
+import type { Trace } from '../../explore/trace.js';
+import type { Guess } from '../../interpreter/values.js';
+import { returnsNormally } from '../../knowledge/logging.js';
+import { ancestorsOf, contains, type Node } from '../../syntax.js';
+import { locateEvent, type Located } from '../section/section.js';
+import { findUnreadCaller, listBranchesOn, listInformed, type Runs } from './runs.js';
+
+export function findUnreadGuard(runs: Runs): Guess | undefined {
+  const { usual, faulted, offence, lock } = runs;
+  const informed = listInformed(faulted, usual);
+  // A call that only the faulted run makes knows of the reply too, as in `if (!isHeld) conflict()` and `isHeld ? ok() : err()`.
+  const exclusive = faulted.run.guesses.filter(
+    (guess) => guess.kind !== 'relay' && usual.run.guesses.every(({ site }) => site !== guess.site),
+  );
+  const decides = (guess: Guess): boolean =>
+    listBranchesOn(guess, faulted).some(
+      ({ site, eventIndex }) =>
+        eventIndex <= offence &&
+        (informed.includes(guess) || usual.run.branches.some((other) => other.site === site)),
+    );
+  const mayStop = (guess: Guess): boolean =>
+    guess.eventIndex <= offence &&
+    mayThrowPast(guess, runs) &&
+    (informed.includes(guess) || standsForThrow(guess, faulted));
+  const guard = [...informed, ...exclusive].find((guess) => decides(guess) || mayStop(guess));
+  if (guard) return guard;
+  // The run calls all callbacks at once, whereas `from(acquire()).pipe(switchMap(work))` waits for the reply.
+  const isInCallback = faulted.events
+    .slice(lock.keyState.acquire.eventIndex, offence + 1)
+    .some(({ scope }) => findUnreadCaller(scope, lock.keyState.acquire));
+  const getsPendingReply = ({ kind, inputs }: Guess): boolean =>
+    kind === 'relay' || inputs.some((input) => input.kind === 'promise');
+  return isInCallback ? informed.find(getsPendingReply) : undefined;
+}
+
+/** True if a throw of the unread code would skip the offence. One in a `finally` or `catch` around it happens all the same. */
+function mayThrowPast(guess: Guess, { faulted: { events }, offence }: Runs): boolean {
+  const { kind, eventIndex } = guess;
+  if (kind === 'relay') return true;
+  if (kind !== 'call' || eventIndex === offence || returnsNormally(events[eventIndex]?.name ?? ''))
+    return false;
+  const event = events[offence];
+  const offending = event ? listSites(locateEvent(event)) : [];
+  return !listSites(guess)
+    .flatMap(ancestorsOf)
+    .some(
+      ({ parent }, index, blocks) =>
+        parent?.type === 'TryStatement' &&
+        parent.block === blocks[index] &&
+        offending.some((site) => contains(parent, site) && !contains(parent.block, site)),
+    );
+}
+
+const listSites = (inner: Located): Node[] => [
+  inner.site,
+  ...callStack(inner).flatMap(({ site }) => site ?? []),
+];
+
+/** True for a call that ends a branch. A function that was followed for this question may leave the `throw` to another one. */
+function standsForThrow(guess: Guess, { plan }: Trace): boolean {
+  const followed = callStack(guess).filter(({ fn }) => fn && plan.follows?.(fn));
+  return [guess, ...followed].some(({ site }) => site && endsBranch(site));
+}
+
+function endsBranch(node: Node): boolean {
+  const { parent } = node;
+  switch (parent?.type) {
+    case 'AwaitExpression':
+    case 'ExpressionStatement':
+      return endsBranch(parent);
+    case 'BlockStatement':
+      return parent.body.at(-1) === node && endsBranch(parent);
+    case 'ConditionalExpression':
+    case 'IfStatement':
+    case 'SwitchCase':
+      return parent.test !== node;
+    case 'LogicalExpression':
+      return parent.right === node;
+    default:
+      return false;
+  }
+}

@@ -1,0 +1,106 @@
+/** The two runs behind a violation, and the unread code that can tell them apart. */
+import type { KeyOnPath } from '../../classify/key-on-path.js';
+import { runContended } from '../../explore/contended-run.js';
+import { callStack, type Witness } from '../../explore/key-context.js';
+import type { Trace } from '../../explore/trace.js';
+import type { Branch } from '../../interpreter/run.js';
+import { restsOn, somePart, type Guess, type Value } from '../../interpreter/values.js';
+import type { Fact } from '../../knowledge/facts.js';
+import { once } from '../../memoize.js';
+import type { Command } from '../../models/redis/server.js';
+import { isAwaitedChange } from '../excludes/refusal.js';
+import type { Located } from '../section/section.js';
+import { listWork, mayChangeData } from '../section/work.js';
+
+export interface Runs extends Required<Omit<Witness, 'facts'>> {
+  readonly lock: KeyOnPath;
+}
+
+export function completeWitness(fact: Fact, lock: KeyOnPath, witness: Witness): Runs {
+  const isRefused = fact === 'refusalIgnored';
+  const {
+    usual = lock.baselineTrace,
+    faulted = isRefused ? runContended(lock).trace : usual,
+    operands = [],
+  } = witness;
+  const offence = witness.offence ?? (isRefused ? findFirstChange(lock, usual, faulted) : Infinity);
+  return { lock, usual, faulted, offence, operands };
+}
+
+/** The index of the first change that a refused request makes just as the holder does. No later guard can undo it. */
+function findFirstChange({ keyState }: KeyOnPath, usual: Trace, refused: Trace): number {
+  const attempt = refused.commands[keyState.acquire.number];
+  if (!attempt) return Infinity;
+  const informed = listInformed(refused, usual);
+  const change = listWork(refused, attempt, keyState).find(
+    (work) =>
+      work.start > attempt.eventIndex &&
+      isAwaitedChange(work) &&
+      mayChangeData(work) &&
+      usual.events.some(({ site }) => site === work.site) &&
+      informed.every(({ site }) => site !== work.site),
+  );
+  return change?.start ?? Infinity;
+}
+
+/**
+ * The guesses about code that gets other inputs in one run than in the other. The runs differ only in a reply of Redis, so such code
+ * has been told of that reply, in whatever form: as `!isHeld`, as a missing token, or as the status that a helper has chosen.
+ */
+export function listInformed({ run }: Trace, other: Trace): Guess[] {
+  return run.guesses.filter((guess) => {
+    const isAtSamePlace = ({ kind, site, activation }: Guess): boolean =>
+      site === guess.site && kind === guess.kind && activation.site === guess.activation.site;
+    const twins = other.run.guesses.filter(isAtSamePlace);
+    const twin = twins[run.guesses.filter(isAtSamePlace).indexOf(guess)] ?? twins.at(-1);
+    // The other run has had nothing to relay, because its acquire threw, waited or returned undefined.
+    if (!twin) return guess.kind === 'relay' && other.run.guesses.some(({ site }) => site === guess.site);
+    return describeInputs(guess) !== describeInputs(twin);
+  });
+}
+
+const MAX_DEPTH = 4;
+
+/** Leaves out the ids of symbolic values, which change with each round of a loop. */
+const describeInputs = once(({ inputs, kind }: Guess): string => {
+  const parts: string[] = [];
+  const note = (part: Value): boolean => {
+    parts.push(
+      part.kind === 'constant' || part.kind === 'reply'
+        ? part.id
+        : part.kind === 'fresh'
+          ? part.by
+          : part.kind,
+    );
+    return false;
+  };
+  // Any other call learns the outcome of a promise later, in a relay.
+  for (const input of inputs)
+    somePart(
+      kind === 'result' && input.kind === 'promise' ? input.value : input,
+      note,
+      listContents,
+      MAX_DEPTH,
+    );
+  return parts.join();
+});
+
+function listContents(value: Value): Iterable<Value> | null {
+  if (value.kind === 'object') return value.properties.values();
+  if (value.kind === 'list') return value.items;
+  if (value.kind === 'template') return value.parts;
+  // A field of a service says nothing about the service's other fields.
+  return value.kind === 'unknown' && value.origin !== 'field' && value.origin !== 'state' ? value.from : null;
+}
+
+export const listBranchesOn = (guess: Guess, { run }: Trace): Branch[] =>
+  run.branches.filter(({ condition }) => restsOn(condition, guess));
+
+/** The call of unread code in whose callback something runs, unless the acquire runs in that callback too. */
+export function findUnreadCaller(inner: Pick<Located, 'activation'>, acquire: Command): Guess | undefined {
+  const shared = callStack(acquire).map(({ fn }) => fn);
+  const callbacks = callStack(inner).filter(({ repeat, fn }) => repeat && !shared.includes(fn));
+  return inner.activation.run.guesses.find(
+    ({ kind, site }) => kind === 'call' && callbacks.some((call) => call.site === site),
+  );
+}
