@@ -5,7 +5,7 @@ import { findLocks, type Locks } from '../locks/index.js';
 import { lazy } from '../support/once.js';
 import { findAnnotation } from '../semantic/syntax/annotations.js';
 import { namesOwnModule } from '../workspace/resolver.js';
-import { listUsers } from './helpers/caller-files.js';
+import { listUserFiles } from './helpers/user-files.js';
 import { findConfirmedByCallers } from './verdict/callers.js';
 import { withoutUnusedFallbacks } from './helpers/fallback-users.js';
 import { isWorthExecuting } from './host/import-relevance.js';
@@ -20,7 +20,7 @@ import { createReceiverHost } from './host/receivers.js';
 import { findSeparatedByCallers } from './helpers/token-callers.js';
 import { countRun } from './cache/work.js';
 import { findFile, type SourceFile } from '../semantic/sources.js';
-import { listFunctionReferences } from './helpers/function-references.js';
+import { listResolvedReferences } from './helpers/uses.js';
 import { createScriptFiles } from './host/script-files.js';
 import { maySupply } from './cache/source-file.js';
 
@@ -80,6 +80,9 @@ export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read
   return file;
 }
 
+/** How many of the files that use a name a scenario may start in. */
+const MAX_USERS = 6;
+
 function createHost(model: Model, { path, traits, settings }: SourceFile): Host {
   const unreported = model.listUnreported?.(path);
   const findModule = (from: string, specifier: string): string | null =>
@@ -106,8 +109,12 @@ function createHost(model: Model, { path, traits, settings }: SourceFile): Host 
       receivers: createReceiverHost(model),
       ...(settings.imports && {
         scripts: createScriptFiles(model),
-        referencesTo: listFunctionReferences,
-        usersOf: (module, name) => listUsers(model, module, name),
+        referencesTo: listResolvedReferences,
+        usersOf(module, name) {
+          const program = model.parseModule(module)?.program;
+          const users = program ? listUserFiles(program, name).filter(model.files.isApplicationCode) : [];
+          return users.slice(0, MAX_USERS).flatMap((user) => model.parseModule(user) ?? []);
+        },
       }),
     }),
     names: settings,

@@ -8,7 +8,7 @@ import {
 } from 'lockproof-engine';
 import { recall, remember, type Remembered } from 'lockproof-engine/reads';
 import type { Locks } from '../../locks/index.js';
-import { listUserFiles } from '../../project/helpers/caller-files.js';
+import { listUserFiles } from '../../project/helpers/user-files.js';
 import type { OpenFile } from '../../project/open-file.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import { findFile } from '../../semantic/sources.js';
@@ -48,7 +48,7 @@ export function verifyOtherLocks(
         path === findFile(call)?.path && range[0] <= call.range[0] && call.range[1] <= range[1],
     );
   const helpers = [...new Set(lock.commands.flatMap(({ command }) => command.callStack))].filter(editsHelper);
-  const callers = new Set(helpers.flatMap((call) => listCallersOf(call, file)));
+  const callers = new Set(helpers.flatMap(listCallersOf));
   for (const { path } of [file, ...files]) callers.delete(path);
   let worsening: Worsening | null = null;
   for (const verifier of verifiers.changed) worsening ??= findWorsening(verifier);
@@ -101,8 +101,7 @@ function checkCaller(
 }
 
 /** The files that may call the function around a helper's call. */
-function listCallersOf(call: Node, { open }: OpenFile): string[] {
-  const [path, name] = [findFile(call)?.path, placeOf(call).names.at(-1)];
-  const helper = path === undefined ? null : open(path);
-  return helper && name ? listUserFiles(helper, call, [name]) : [];
+function listCallersOf(call: Node): string[] {
+  const name = placeOf(call).names.at(-1);
+  return name && findFile(call) ? listUserFiles(call, name) : [];
 }

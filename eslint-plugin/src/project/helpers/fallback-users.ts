@@ -11,7 +11,7 @@ import type { FileLock, Locks, TracedCommand } from '../../locks/index.js';
 import { functionOf, objectProperty, unwrap } from '../../semantic/syntax/ast.js';
 import { mayName } from '../../semantic/resolution/targets.js';
 import { valuesOf } from '../../semantic/resolution/definitions.js';
-import { invocationOf, isInvocation, type Invocation } from '../../semantic/syntax/functions.js';
+import { isInvocation, type Invocation } from '../../semantic/syntax/functions.js';
 import { isForcedName, isSweepName } from 'lockproof-engine/vocabulary';
 import { argumentFor, type Input } from '../../semantic/syntax/inputs.js';
 import {
@@ -20,8 +20,6 @@ import {
   findTokenBranch,
 } from '../../semantic/redis/optional-token.js';
 import { placeOf } from '../../semantic/syntax/place.js';
-import { PROJECT, WITHOUT_CALLERS } from '../../semantic/reach.js';
-import { callersOf, findCallers } from '../../semantic/resolution/references.js';
 import { isPresenceAt } from '../../semantic/flow/reply-uses.js';
 import { fileOf, findFile, textOf } from '../../semantic/sources.js';
 import { hasType } from '../../semantic/types/infer.js';
@@ -30,6 +28,7 @@ import { attempt } from '../../workspace/errors.js';
 import { isPublished } from '../../workspace/manifests.js';
 import type { OpenFile } from '../interfaces.js';
 import { isSentByHolders, type Releaser } from './sent-token.js';
+import { nodesOf, usesOf, type HelperUse } from './uses.js';
 
 type Value = Command['args'][number];
 
@@ -56,8 +55,7 @@ const isFallbackOfCallers = ({ acquire, releases }: FileLock): boolean =>
   releases.length > 0 &&
   releases.every(({ call }) => {
     const input = findOptionalToken(call);
-    const callers = input && attempt(() => callersOf(input.fn, WITHOUT_CALLERS));
-    return !!callers && !(callers instanceof Error) && callers.calls.length > 0;
+    return !!input && hasCallers(input);
   });
 
 /** A place from which a lock may get to the finding without a token. It is the finding itself if callers are out of sight. */
@@ -66,9 +64,18 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
   const search = (input: Input, isOwn: boolean): Node | null => {
     if (visited.has(input.fn)) return null;
     visited.add(input.fn);
-    const { calls, possible, passedOn, isExported } = findCallers(input.fn, PROJECT, { isExhaustive: true });
-    const unresolved = possible.flatMap((node) => invocationOf(node) ?? []);
-    if (isOwn && calls.length + unresolved.length === 0) return site;
+    const { uses, isComplete, isExported } = usesOf(input.fn, 'exhaustive');
+    const select = (kind: HelperUse['kind']): Node[] =>
+      nodesOf(
+        input.fn,
+        uses.filter((use) => use.kind === kind),
+      );
+    const [calls, unresolved] = [
+      select('call').filter(isInvocation),
+      select('namesake').filter(isInvocation),
+    ];
+    const isUnseen = isComplete ? isOwn && calls.length + unresolved.length === 0 : calls.length === 0;
+    if (isUnseen) return site;
     for (const call of new Set([...calls, ...unresolved.filter((one) => mayName(one.callee, input.fn))])) {
       const forwarded = findForwardedInput(input, call);
       const user =
@@ -76,7 +83,7 @@ export function findFallbackUser(file: OpenFile, { site, defect }: Sighting): No
       if (user) return user;
     }
     return (
-      passedOn[0] ??
+      select('value')[0] ??
       (isOwn && isExported && !isTokenDefect(defect) && input.option === null && isPublished(file.path)
         ? site
         : null)
@@ -124,7 +131,7 @@ export function sparesFallback(caller: OpenFile, traced: TracedCommand): boolean
 }
 
 /** A handler that only a library calls gets whatever its message holds, so its own call of the helper has to show the token. */
-const hasCallers = ({ fn }: Input): boolean => callersOf(fn).calls.length > 0;
+const hasCallers = ({ fn }: Input): boolean => usesOf(fn).uses.some(({ kind }) => kind === 'call');
 
 /** A helper named `clearLock` makes none of its calls a forced release. The caller's own name, or a script's top level, has to. */
 export function isMeantToForce(call: Node): boolean {

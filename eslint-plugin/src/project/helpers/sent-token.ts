@@ -11,7 +11,7 @@ import { calleeName, stringValue } from '../../semantic/syntax/ast.js';
 import { fileOf, nodesIn, searchPrograms } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import type { Node } from '../../support/types.js';
-import { listCallerFiles } from './caller-files.js';
+import { listCallerFiles } from './token-callers.js';
 import type { OpenFile } from '../interfaces.js';
 
 type Value = Command['args'][number];

@@ -3,11 +3,41 @@ import type { BasisName } from 'lockproof-engine';
 import type { Lifetime } from 'lockproof-engine/lifetimes';
 import type { FileLock } from '../../locks/index.js';
 import { isResult } from '../../semantic/syntax/functions.js';
-import { placeOf } from '../../semantic/syntax/place.js';
+import { functionsAround } from '../../semantic/syntax/ast.js';
+import { calledAs } from '../../semantic/syntax/place.js';
 import { locate } from '../../semantic/sources.js';
-import type { Node } from '../../support/types.js';
-import { listCallerFiles } from './caller-files.js';
+import type { FunctionNode, Node } from '../../support/types.js';
+import { listUserFiles } from './user-files.js';
+import { usesOf } from './uses.js';
 import type { OpenFile } from '../interfaces.js';
+
+/** The other application files that call a helper, by default the outermost named function around the acquire. */
+export function listCallerFiles(
+  { path: home, project }: OpenFile,
+  { acquire }: FileLock,
+  helper = acquire && functionsAround(acquire.call).findLast(calledAs),
+): string[] {
+  const name = helper && calledAs(helper);
+  const importers = name
+    ? listUserFiles(helper, name).filter((path) => path !== home && !project.isTest(path))
+    : [];
+  if (!helper || importers.length === 0) return [];
+  const { uses, isComplete } = usesOf(helper);
+  const calling = new Set(
+    uses.flatMap(({ path, kind }) => (kind === 'call' || kind === 'namesake' ? path : [])),
+  );
+  return importers.filter((path) => calling.has(path) || (!isComplete && !project.parse(path)));
+}
+
+/** Opens the caller files that have a lock, apart from the skipped ones. */
+export const openCallers = (
+  file: OpenFile,
+  lock: FileLock,
+  skipped: readonly { path: string }[],
+): OpenFile[] =>
+  listCallerFiles(file, lock)
+    .flatMap((path) => (skipped.some((other) => other.path === path) ? [] : (file.open(path) ?? [])))
+    .filter((caller) => caller.locks().locks.length > 0);
 
 /** The locks of another file that go through this acquire; null if that file's analysis does not reach it. */
 export function locksThrough(acquire: Node, file: OpenFile, path: string): FileLock[] | null {
@@ -28,9 +58,9 @@ export function isTokenJudgedAtCallers(file: OpenFile, lock: FileLock): boolean 
 }
 
 /** The locks that other files take through a helper. Each file is analysed only when its turn comes. */
-function* locksOfCallers(file: OpenFile, lock: FileLock, name?: string): Generator<FileLock> {
+function* locksOfCallers(file: OpenFile, lock: FileLock, helper?: FunctionNode): Generator<FileLock> {
   if (lock.acquire)
-    for (const path of listCallerFiles(file, lock, name))
+    for (const path of listCallerFiles(file, lock, helper))
       yield* locksThrough(lock.acquire.call, file, path) ?? [];
 }
 
@@ -63,8 +93,8 @@ function isReleasedByCallers(file: OpenFile, lock: FileLock): boolean {
   });
   if (!lock.acquire || !calls.every(isResult)) return false;
   // The callers of a factory's product name only its method.
-  const names = [...new Set([lock.acquire.call, ...calls].flatMap((call) => placeOf(call).names))];
-  const locks = names.flatMap((name) => [...locksOfCallers(file, lock, name)]);
+  const helpers = [...new Set([lock.acquire.call, ...calls].flatMap(functionsAround))];
+  const locks = helpers.flatMap((helper) => [...locksOfCallers(file, lock, helper)]);
   return locks.length > 0 && !locks.some(outlivesRequest);
 }
 

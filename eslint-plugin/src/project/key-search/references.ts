@@ -5,16 +5,17 @@ import { markRead } from 'lockproof-engine/reads';
 import { isForcedName } from 'lockproof-engine/vocabulary';
 import { bindingOf, isReassigned } from '../../semantic/syntax/variables.js';
 import { addTo, groupBy } from '../../support/groups.js';
-import { fileOf, findFile, spanOf, type SourceFile } from '../../semantic/sources.js';
+import { fileOf, type SourceFile } from '../../semantic/sources.js';
 import { calleeName, unwrap } from '../../semantic/syntax/ast.js';
 import { commandName, type RedisCommand } from '../../semantic/redis/commands.js';
 import { placeOf } from '../../semantic/syntax/place.js';
-import type { CallExpression, Node, Span, Variable } from '../../support/types.js';
+import type { CallExpression, Node, Variable } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import { isHarmlessCall } from './escapes.js';
 import { createUse, describeUses, patternOfKey } from '../records/uses.js';
 import { literalPartsOf } from '../../semantic/strings/key-patterns.js';
 import { listKeyImports } from './files.js';
+import { listFollowedCalls } from '../helpers/uses.js';
 import type { Model } from '../interfaces.js';
 import { LineMap } from '../../frontends/parse/lines.js';
 import type { Gap, Role, Use } from '../records/index.js';
@@ -51,28 +52,18 @@ export const findReferences = defineQuery(
 const MAY_RE_EXPORT = matching(/\bexport\s*(?:\*|\{[^}]*\}\s*from)|[:=.]\s*require\(['"]\./);
 
 /** What a file's analysis saw. As plain data it outlives the traces, so the file is not analysed again for another key. */
-export const readTraced = defineQuery(
-  'traced',
-  (model, path: string): { uses: [string, Use[]][]; calls: Span[] } => {
-    const file = model.files.mayContainLock(path) ? model.open(path) : null;
-    if (!file) return { uses: [], calls: [] };
-    const { commands } = file.locks();
-    const calls = new Set(commands.flatMap(({ command }) => command.callStack));
-    return {
-      uses: [...groupBy(commands, patternOfKey)].flatMap(([pattern, sent]): [string, Use[]][] =>
-        pattern === null ? [] : [[pattern, describeUses(file, sent)]],
-      ),
-      calls: [...calls].flatMap((call) =>
-        call.type === 'CallExpression' && findFile(call)?.sourceCode === file.sourceCode ? spanOf(call) : [],
-      ),
-    };
-  },
-);
+const listTracedUses = defineQuery('traced', (model, path: string): [string, Use[]][] => {
+  const file = model.files.mayContainLock(path) ? model.open(path) : null;
+  if (!file) return [];
+  return [...groupBy(file.locks().commands, patternOfKey)].flatMap(([pattern, sent]): [string, Use[]][] =>
+    pattern === null ? [] : [[pattern, describeUses(file, sent)]],
+  );
+});
 
 function listReferences(model: Model, file: SourceFile, imports: readonly string[]): References {
-  const traced = readTraced(model, file.path);
-  const tracedCalls = new Set(traced.calls.map(({ range }) => range.join()));
-  const references: References = new Map(traced.uses.map(([pattern, uses]) => [pattern, [...uses]]));
+  const traced = listTracedUses(model, file.path);
+  const tracedCalls = new Set(listFollowedCalls(model, file.path).map(({ range }) => range.join()));
+  const references: References = new Map(traced.map(([pattern, uses]) => [pattern, [...uses]]));
   // Parsing every import that an argument comes from would cost more than the analysis.
   const opens = (path: string): boolean =>
     imports.includes(path) || model.workspace.index.passes(path, MAY_RE_EXPORT);
@@ -94,7 +85,8 @@ function listReferences(model: Model, file: SourceFile, imports: readonly string
     model.deriveMovable(['references in', body, ...imports].join('\n'), file.path, () => {
       model.parse(file.path);
       markRead(body);
-      readTraced(model, file.path);
+      listTracedUses(model, file.path);
+      listFollowedCalls(model, file.path);
       return calls.flatMap(describe);
     });
   for (const [part, calls] of groupBy(file.facts().calls, (call) => findBodyAround(call) ?? call))

@@ -14,22 +14,26 @@ import type { FileLock } from '../../locks/index.js';
 import { calleeName, parentOf } from '../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../semantic/effects/built-ins.js';
 import { targetOf } from '../../semantic/resolution/definitions.js';
-import { callsByName } from '../../semantic/redis/file.js';
 import { isOptional, isResult, parametersOf } from '../../semantic/syntax/functions.js';
-import { fileOf, locate, nodesByName, nodesIn } from '../../semantic/sources.js';
+import { fileOf, locate, nodesIn } from '../../semantic/sources.js';
 import { mayRunNamesake } from '../../semantic/resolution/targets.js';
 import { bindingOf, readsOf } from '../../semantic/syntax/variables.js';
-import { lazy } from '../../support/once.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { basename } from '../../workspace/files.js';
-import { listCallerFiles, listUserFiles } from '../helpers/caller-files.js';
+import { listUserFiles } from '../helpers/user-files.js';
 import { isHarmlessCall } from '../key-search/escapes.js';
-import { listFunctionReferences } from '../helpers/function-references.js';
-import { readTraced } from '../key-search/references.js';
+import {
+  findRun,
+  listFollowedCalls,
+  listResolvedReferences,
+  nodesOf,
+  usesOf,
+  type HelperUse,
+} from '../helpers/uses.js';
 import type { OpenFile } from '../interfaces.js';
 import type { Gap } from '../records/index.js';
 import { modelOf } from '../cache/source-file.js';
-import { locksThrough } from '../helpers/token-callers.js';
+import { listCallerFiles, locksThrough } from '../helpers/token-callers.js';
 
 /** Finds the code, or the path of the file, that speaks against an assumption. */
 type Search = (file: OpenFile, lock: FileLock) => Node | string | undefined;
@@ -63,8 +67,8 @@ function findUnfollowedFile(file: OpenFile, lock: FileLock): string | undefined 
   const receiver = ancestorsOf(acquire)
     .filter(isFunction)
     .findLast(({ params }) => token?.kind === 'unknown' && params.flatMap(boundNames).includes(token.name));
-  const name = (receiver && functionName(receiver)) ?? undefined;
-  return listCallerFiles(file, lock, name).find((path) => !locksThrough(acquire, file, path));
+  const helper = receiver && functionName(receiver) ? receiver : undefined;
+  return listCallerFiles(file, lock, helper).find((path) => !locksThrough(acquire, file, path));
 }
 
 /** A worker's loop is assumed to run once in a process. Another file may start it several times. */
@@ -121,7 +125,7 @@ function findReleaseAtExit(file: OpenFile, { isKept, releases, elsewhere }: File
     if (ancestorsOf(node).some(registersExitHook)) return true;
     const fn = ancestorsOf(node).findLast(isFunction);
     if (!fn || seen.includes(fn)) return false;
-    const references = listFunctionReferences(fn) ?? [];
+    const references = listResolvedReferences(fn) ?? [];
     return references.length > 0 && references.every((each) => isOnlyAtExit(each, [...seen, fn]));
   };
   const mayBe = isKept && elsewhere === null && file.facts().calls.some(registersExitHook);
@@ -194,32 +198,19 @@ function listUnfollowedUses(
   const name = functionName(helper);
   if (!name || file.language) return [];
   const model = modelOf(file);
-  const others = listUserFiles(fileOf(helper), helper, [name]).filter(model.files.isApplicationCode);
-  return [fileOf(helper).path, ...others].flatMap((path): Node[] => {
-    const program = file.project.parse(path)?.sourceCode.ast;
-    if (!program) return [];
-    const traced = lazy(() => new Set(readTraced(model, path).calls.map(({ range }) => range.join())));
-    const calls = (callsByName(program).get(name) ?? []).filter(
-      (call) => isWanted(call) && !traced().has(call.range.join()) && mayRunNamesake(call, helper),
-    );
-    const listed = (nodesByName(program).get(name) ?? []).filter(
-      (node) =>
-        node.type === 'Identifier' &&
-        isWanted(node) &&
-        isPassedOn(node) &&
-        traced().size === 0 &&
-        !model.helpers.hasHelper(path, name) &&
-        targetOf(node) === helper,
-    );
-    return [...calls, ...listed];
-  });
+  const files = [fileOf(helper).path, ...listUserFiles(helper, name).filter(model.files.isApplicationCode)];
+  const isUnfollowed = (use: HelperUse, node: Node): boolean =>
+    node.type === 'CallExpression'
+      ? !findRun(model, use) && mayRunNamesake(node, helper)
+      : (use.kind === 'tableEntry' || isPassedOn(node)) &&
+        listFollowedCalls(model, use.path).length === 0 &&
+        !model.helpers.hasHelper(use.path, name);
+  return usesOf(helper)
+    .uses.filter(({ path }) => files.includes(path))
+    .flatMap((use) => nodesOf(helper, [use]).filter((node) => isWanted(node) && isUnfollowed(use, node)));
 }
 
-/** True for an item of a list or of a module's table, and for an argument of a function of the project. */
-function isPassedOn(node: Node): boolean {
-  const { parent } = node;
-  if (parent?.type === 'CallExpression') return parent.callee !== node && !!targetOf(parent.callee);
-  if (parent?.parent?.type === 'ObjectExpression')
-    return parentOf(parent.parent)?.type === 'VariableDeclarator' && !ancestorsOf(node).some(isFunction);
-  return parent?.type === 'ArrayExpression';
-}
+/** True for a name that is an item of a list, or an argument of a function of the project. */
+const isPassedOn = ({ type, parent }: Node): boolean =>
+  type === 'Identifier' &&
+  (parent.type === 'CallExpression' ? !!targetOf(parent.callee) : parent.type === 'ArrayExpression');

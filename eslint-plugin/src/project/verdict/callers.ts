@@ -6,7 +6,7 @@ import type { LockCall, Locks } from '../../locks/index.js';
 import { isInvocation } from '../../semantic/syntax/functions.js';
 import type { Node } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
-import { listUserFiles } from '../helpers/caller-files.js';
+import { listUserFiles } from '../helpers/user-files.js';
 import { idOfLocation } from './fragments.js';
 import type { Model, OpenFile } from '../interfaces.js';
 import { placeOf } from '../../semantic/syntax/place.js';
@@ -27,8 +27,10 @@ export function findConfirmedByCallers(model: Model, file: OpenFile): Set<Node> 
     if (!location || names.length < calls.length) return false;
     if (names.some((name) => isMarkerWord(name) && !hasLockWord(name))) return false;
     // One caller is enough, and a short one is the cheapest to analyse.
-    const direct = listUserFiles(file, blamed.call, names);
-    return (direct.length === 0 && entry ? listUserFiles(file, blamed.call, [entry]) : direct)
+    const direct = names
+      .map((name) => listUserFiles(blamed.call, name))
+      .reduce((common, paths) => common.filter((path) => paths.includes(path)));
+    return (direct.length === 0 && entry ? listUserFiles(blamed.call, entry) : direct)
       .filter(file.project.isChecked)
       .sort((a, b) => untracked(() => model.readCode(a).length - model.readCode(b).length))
       .some((path) => listConfirmedSites(model, path).map(idOfLocation).includes(idOfLocation(location)));

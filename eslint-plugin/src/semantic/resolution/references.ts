@@ -187,8 +187,9 @@ const searchQuickly = defineSearch(
     const paths = listNamingFiles({ path: home, project }, name, reach);
     if (paths.length <= MAX_FILES_PER_NAME) return paths;
     const word = escapeRegExp(name);
+    const module = escapeRegExp(moduleNameOf(home));
     const hint = new RegExp(
-      `/${escapeRegExp(moduleNameOf(home))}(?:/index)?(?:\\.\\w+)?['"]|(?:lock|mutex|keys?)\\w*\\??\\.${word}\\b|import \\{[^}]*\\b${word}\\b`,
+      `/${module}(?:/index)?(?:\\.\\w+)?['"]|(?:lock|mutex|keys?|\\.${module})\\w*\\??\\.${word}\\b|import \\{[^}]*\\b${word}\\b`,
       'i',
     );
     const filters = [hint, ...(owner ? [new RegExp(escapeRegExp(owner))] : [])].map(matching);

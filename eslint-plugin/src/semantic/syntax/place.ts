@@ -13,10 +13,13 @@ export interface Place {
 
 export const placeOf: (node: Node) => Place = once((node: Node) => {
   const functions = functionsAround(node);
-  const names = functions.flatMap((fn) => functionName(fn) ?? wrapperName(fn) ?? []);
+  const names = functions.flatMap((fn) => calledAs(fn) ?? []);
   const holders = [classOf(node)?.id?.name ?? [], holderName(functions.at(-1) ?? node) ?? []].flat();
   return { names, words: [...names, ...holders].join(' ') };
 });
+
+/** The name by which other code calls a function. */
+export const calledAs = (fn: FunctionNode): string | null => functionName(fn) ?? wrapperName(fn);
 
 /** `release` of `const release = traced(async () => …)`. */
 const wrapperName = ({ parent: call }: FunctionNode): string | null =>

@@ -1,0 +1,197 @@
+/**
+ * Answers "who uses this helper?" for the verdict, the baseline, the fixer and the engine. `usesOf` reads only syntax, so the analysis
+ * of a file may ask it. `findRun` tells whether a run has followed a use, which takes the analysis of the user's file.
+ */
+import { defineScan } from 'lockproof-engine/scans';
+import { calledName, childrenOf, functionName, isFunction } from 'lockproof-engine/syntax';
+import type { TracedCommand } from '../../locks/index.js';
+import { PROJECT } from '../../semantic/reach.js';
+import { callsByName } from '../../semantic/redis/file.js';
+import { targetOf } from '../../semantic/resolution/definitions.js';
+import { callersOf, findCallers } from '../../semantic/resolution/references.js';
+import { mayRunNamesake } from '../../semantic/resolution/targets.js';
+import {
+  fileOf,
+  findFile,
+  nodesByName,
+  nodesIn,
+  openProgram,
+  spanOf,
+  trySearch,
+} from '../../semantic/sources.js';
+import { classOf, functionOf } from '../../semantic/syntax/ast.js';
+import { invocationOf, isInvocation } from '../../semantic/syntax/functions.js';
+import { calledAs } from '../../semantic/syntax/place.js';
+import { supertypesOf } from '../../semantic/types/contracts.js';
+import { distinct, groupBy } from '../../support/groups.js';
+import type { CallExpression, FunctionNode, Node, Span } from '../../support/types.js';
+import { defineQuery } from '../cache/queries.js';
+import { modelOf } from '../cache/source-file.js';
+import type { Model } from '../interfaces.js';
+import { listUserFiles } from './user-files.js';
+
+/** A call, with the range of the whole call, or another reference. */
+export interface HelperUse extends Span {
+  /**
+   * - `call`: a call that resolves to the helper
+   * - `namesake`: a call of its name that may run it, such as `ctx.service.lock.take()`
+   * - `value`: a place that passes it on
+   * - `tableEntry`: its name in a module's object, where a computed key may select it
+   */
+  readonly kind: 'call' | 'namesake' | 'tableEntry' | 'value';
+}
+
+interface HelperUses {
+  readonly uses: readonly HelperUse[];
+  /** False if a file with the helper's name does not parse, or too many files have it. */
+  readonly isComplete: boolean;
+  readonly isExported: boolean;
+}
+
+/** For a name as common as `run`, a quick search reads only the files that also name its module, its class or a lock. */
+type Extent = 'exhaustive' | 'quick';
+
+/** The uses of a function outside tests. */
+export function usesOf(helper: FunctionNode, extent: Extent = 'quick'): HelperUses {
+  const file = fileOf(helper);
+  const name = calledAs(helper) ?? '';
+  const index = name ? listNamed(modelOf(file), file.path, name).indexOf(helper) : -1;
+  // An answer is stored under the function's name in the saved file. The verifier also asks about files with a fix in them.
+  return index < 0
+    ? searchUses(helper, extent)
+    : askUses(modelOf(file), file.path, name, String(index), extent);
+}
+
+const askUses = defineQuery(
+  'helper uses',
+  (model, path: string, name: string, index: string, extent: Extent): HelperUses => {
+    const helper = listNamed(model, path, name)[Number(index)];
+    return helper ? searchUses(helper, extent) : { uses: [], isComplete: false, isExported: false };
+  },
+);
+
+const functionsByName = defineScan('functions by name', (program: Node) =>
+  groupBy(nodesIn(program).filter(isFunction), calledAs),
+);
+
+export function listNamed(model: Model, path: string, name: string | null): readonly FunctionNode[] {
+  const file = model.parse(path);
+  return file instanceof Error ? [] : (functionsByName(file.sourceCode.ast).get(name) ?? []);
+}
+
+function searchUses(helper: FunctionNode, extent: Extent): HelperUses {
+  const { path, traits } = fileOf(helper);
+  const name = calledAs(helper) ?? '';
+  const resolve = () =>
+    extent === 'quick' ? callersOf(helper) : findCallers(helper, PROJECT, { isExhaustive: true });
+  const found = traits.language ? null : trySearch(resolve);
+  const calls = found ? [...found.calls, ...listCallsInBaseClasses(helper)] : [];
+  const unresolved = found?.possible.flatMap((node) => invocationOf(node) ?? []) ?? [];
+  const paths = name ? [path, ...listUserFiles(helper, name)] : [];
+  const programs = paths.flatMap((each) => openProgram(helper, each) ?? []);
+  // Where the function has escaped, any call of its name may run it. Otherwise, only one of a method that it overrides may.
+  const namesakes = programs
+    .flatMap((program) => callsByName(program).get(name) ?? [])
+    .filter((call) => !calls.includes(call) && !unresolved.includes(call))
+    .filter(
+      (call) => found?.passedOn.length !== 0 || trySearch(() => mayRunNamesake(call, helper)) !== false,
+    );
+  const entries = (found ? programs : [])
+    .flatMap((program) => nodesByName(program).get(name) ?? [])
+    .filter((node) => isTableEntry(node) && targetOf(node) === helper);
+  const describe = (kind: HelperUse['kind'], nodes: readonly Node[]): HelperUse[] =>
+    nodes.map((node) => ({ ...spanOf(node), kind }));
+  const uses = [
+    ...describe('call', calls),
+    ...describe('namesake', [...unresolved, ...namesakes]),
+    ...describe('value', found?.passedOn ?? []),
+    ...describe('tableEntry', entries),
+  ];
+  return {
+    uses: distinct(uses, (use) => [use.path, use.range].join()),
+    isComplete: found?.unreadable === null,
+    isExported: found?.isExported ?? true,
+  };
+}
+
+function isTableEntry(node: Node): boolean {
+  const table = node.type === 'Identifier' ? node.parent.parent : null;
+  return (
+    table?.type === 'ObjectExpression' && table.parent.type === 'VariableDeclarator' && !functionOf(node)
+  );
+}
+
+/** A base class's `this.run()` reaches the method that overrides it. */
+function listCallsInBaseClasses(fn: FunctionNode) {
+  const owner = fn.parent.parent?.type === 'ClassBody' ? classOf(fn) : null;
+  return (owner ? supertypesOf(owner) : []).flatMap((type) => callsOnThis(type).get(functionName(fn)) ?? []);
+}
+
+const callsOnThis = defineScan('calls on this', (type: Node) =>
+  groupBy<string | null, CallExpression>(
+    nodesIn(type)
+      .filter((node) => node.type === 'CallExpression')
+      .filter(({ callee }) => callee.type === 'MemberExpression' && callee.object.type === 'ThisExpression'),
+    calledName,
+  ),
+);
+
+/** The innermost node that covers a range. */
+export function findNode(root: Node, range: Span['range']): Node {
+  // A decorator may stand in front of the `export` whose range should include it.
+  const covers = (node: Node): boolean => node.range[0] <= range[0] && range[1] <= node.range[1];
+  const leadsThere = (node: Node): boolean =>
+    covers(node) ||
+    ('decorators' in node && (node.decorators as Node[] | undefined)?.some(covers) === true) ||
+    ('declaration' in node && !!node.declaration && leadsThere(node.declaration));
+  const child = childrenOf(root).findLast(leadsThere);
+  return child ? findNode(child, range) : root;
+}
+
+export const nodesOf = (helper: FunctionNode, uses: readonly HelperUse[]): Node[] =>
+  uses.flatMap(({ path, range }) => {
+    const program = openProgram(helper, path);
+    return program ? findNode(program, range) : [];
+  });
+
+/** The expressions that are known to call a function or to pass it on. Null if the list is incomplete. */
+export function listResolvedReferences(fn: FunctionNode): Node[] | null {
+  const found = findFile(fn) && usesOf(fn);
+  if (!found?.isComplete) return null;
+  const select = (kind: HelperUse['kind']): Node[] =>
+    nodesOf(
+      fn,
+      found.uses.filter((use) => use.kind === kind),
+    );
+  return [
+    ...select('call')
+      .filter(isInvocation)
+      .map(({ callee }) => callee),
+    ...select('value'),
+  ];
+}
+
+/** A call through which a run has sent a command. */
+interface FollowedCall extends Span {
+  /** True if the command's key is a lock, or may be one. */
+  readonly isOnLock: boolean;
+  /** False if the run has only modelled the call as a command, without entering a function. */
+  readonly isEntered: boolean;
+}
+
+/** As plain data, this outlives the traces, so the file is not analysed again for another helper. */
+export const listFollowedCalls = defineQuery('followed calls', (model, path: string): FollowedCall[] => {
+  const file = model.files.mayContainLock(path) ? model.open(path) : null;
+  if (!file) return [];
+  const { commands, locks, undecided } = file.locks();
+  const callsOf = (sent: readonly TracedCommand[], depth = 0): Set<Node> =>
+    new Set(sent.flatMap(({ command }) => command.callStack.slice(depth)));
+  const onLocks = callsOf([...locks, ...undecided].flatMap((lock) => lock.commands));
+  const entered = callsOf(commands, 1);
+  return [...callsOf(commands)]
+    .filter((call) => call.type === 'CallExpression' && findFile(call)?.sourceCode === file.sourceCode)
+    .map((call) => ({ ...spanOf(call), isOnLock: onLocks.has(call), isEntered: entered.has(call) }));
+});
+
+export const findRun = (model: Model, { path, range }: Span): FollowedCall | undefined =>
+  listFollowedCalls(model, path).find((call) => call.range.join() === range.join());
