@@ -5,12 +5,14 @@ import { RULE_DEFINITIONS } from '../rules/index.js';
 import type { Program } from '../support/types.js';
 import { javascriptFrontend, parseFile } from '../frontends/parse/index.js';
 import { parseJavaScript } from '../frontends/parse/javascript.js';
-import { Project, type ProjectOptions } from './project.js';
+import { createProject } from './host-spelling.js';
+import type { Project } from './project.js';
 
 export type { Preset } from '../workspace/settings.js';
 export type { Declined, Edit, FileChange, Fix, Rewrite } from '../fixes/result.js';
 export { annotationFor, type Annotation } from '../semantic/syntax/annotations.js';
 export { findCacheFolder } from '../workspace/cache-file.js';
+export { canonicalPath } from '../workspace/canonical-path.js';
 export { mapRange } from '../fixes/plan/apply.js';
 export { formatChange } from '../fixes/format.js';
 export { CONFIG_FILE } from '../workspace/config.js';
@@ -39,9 +41,7 @@ export type { HostConfig, Project, ProjectOptions, RequestOptions } from './proj
 export type * from '../project/records/index.js';
 export { isAdvisory, isAssumption } from '../project/records/texts.js';
 export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from '../workspace/walk.js';
-export { pageOf };
-
-export const createProject = (options: ProjectOptions): Project => new Project(options);
+export { createProject, pageOf };
 
 /** For a host without a project. It reads the files from disk, whereas the project's method also knows unsaved texts. */
 export const describeRepair: Project['describeRepair'] = (defect, language) =>

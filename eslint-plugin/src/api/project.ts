@@ -14,12 +14,19 @@ import type { FileSummary, Finding, Lock } from '../project/records/index.js';
 import { resolveRule } from '../rules/presets.js';
 import { groupBy } from '../support/groups.js';
 import type { Text } from '../support/text.js';
+import { canonicalPath } from '../workspace/canonical-path.js';
 import { CONFIG_FILE, type ProjectConfig } from '../workspace/config.js';
 import type { FileContent } from '../workspace/encoding.js';
 import { consultBaseline, type Acceptance } from './baseline/configured.js';
 import { completeFix, type CompletionOptions } from './complete-fix.js';
 import { previewCompleteFix } from './complete-preview.js';
-import { applyFixes, type AppliedRewrite, type ChooseFix, type FileToFix } from './fix-loop.js';
+import {
+  applyFixes,
+  type AppliedRewrite,
+  type ChooseFix,
+  type FileToFix,
+  type ProjectToFix,
+} from './fix-loop.js';
 import type { EditOptions, ProjectOptions, RequestOptions, VisitOptions } from './options.js';
 import {
   planAllFixes,
@@ -30,6 +37,7 @@ import {
   type FindingId,
 } from './plans.js';
 import type { ProjectCache } from './project-cache.js';
+import { SafeFixes } from './safe-fixes.js';
 import { Session } from './session.js';
 import { shareScripts, type Originals } from './shared-scripts.js';
 import { summarizeFile } from './summarize.js';
@@ -40,6 +48,7 @@ export type { HostConfig, ProjectOptions, RequestOptions } from './options.js';
 export class Project {
   readonly cache: ProjectCache;
   private readonly session: Session;
+  private readonly safeFixes = new SafeFixes();
 
   constructor(options: ProjectOptions) {
     this.session = new Session(options);
@@ -52,7 +61,7 @@ export class Project {
     options: RequestOptions & { readonly explicit?: boolean } = {},
   ): Promise<FileSummary> {
     return this.session.run(path, options, () =>
-      summarizeFile(this.session.requestFor(path, options.explicit)),
+      summarizeFile(this.session.requestFor(this.session.workspace.pathOf(path), options.explicit)),
     );
   }
 
@@ -104,7 +113,7 @@ export class Project {
     options: VisitOptions & { readonly among?: readonly string[] | undefined } = {},
   ): Promise<string[]> {
     const { candidates, affects } = await this.session.run(undefined, options, () =>
-      describeChange(this.session.workspace, paths, options.among),
+      describeChange(this.session.workspace, paths.map(canonicalPath), options.among),
     );
     const dependents: string[] = [];
     for (const [index, path] of candidates.entries()) {
@@ -116,7 +125,9 @@ export class Project {
 
   /** The best fix. The finding may come from another thread; one that is no longer reported is declined. */
   planFix(finding: FindingId, options: RequestOptions & ApplyOptions = {}): Promise<Fix> {
-    return this.session.run(finding.path, options, () => planToApply(this.session, finding, options));
+    return this.session.run(finding.path, options, () =>
+      this.safeFixes.reassess(finding, planToApply(this.session, finding, options)),
+    );
   }
 
   /**
@@ -157,7 +168,9 @@ export class Project {
 
   /** The fix that `planFix` would give, to describe or show. It may come from an earlier run, so it is not for applying. */
   previewFix(finding: FindingId, options: RequestOptions = {}): Promise<Fix> {
-    return this.session.run(finding.path, options, () => recallFix(this.session, finding).fix);
+    return this.session.run(finding.path, options, () =>
+      this.safeFixes.reassess(finding, recallFix(this.session, finding).fix),
+    );
   }
 
   /** What to write by hand for findings without a fix. Null if they report no defect. */
@@ -174,14 +187,18 @@ export class Project {
   /** Yields each chosen fix after it has been laid over its files, as by `setText`. */
   applyFixes(
     files: readonly FileToFix[],
-    { choose, onFile, ...options }: VisitOptions & { readonly choose: ChooseFix },
+    { choose, ...options }: VisitOptions & { readonly choose: ChooseFix },
   ): AsyncGenerator<AppliedRewrite> {
-    const positions = new Map(files.map(({ path }, index) => [path, index]));
-    const summarize = async ({ path, explicit }: FileToFix): Promise<FileSummary> => {
-      await onFile?.(positions.get(path) ?? 0, files.length, path);
-      return this.summarize(path, { ...options, explicit });
-    };
-    return applyFixes({ summarize, setText: this.setText.bind(this) }, files, choose);
+    return applyFixes(this.visit(files, options), files, choose);
+  }
+
+  /** Like `applyFixes`, but applies only safe fixes, and none whose result has a new finding. Such a fix counts as unsafe afterwards. */
+  applySafeFixes(
+    files: readonly FileToFix[],
+    { choose, ...options }: VisitOptions & { readonly choose: ChooseFix },
+  ): Promise<AppliedRewrite[]> {
+    const dependentsOf = (paths: readonly string[]): Promise<string[]> => this.dependentsOf(paths, options);
+    return this.safeFixes.apply({ ...this.visit(files, options), dependentsOf }, files, choose);
   }
 
   /** After `applyFixes`, joins the copies of a script that the fixes have written. Yields each change after it has been laid over its file. */
@@ -227,16 +244,16 @@ export class Project {
 
   /** Overlays a file with unsaved text; null returns to the text on disk. */
   setText(path: string, text: string | null): void {
-    this.session.workspace.store.setText(path, text);
+    this.session.workspace.store.setText(canonicalPath(path), text);
   }
 
   /** Reports that a file was created, changed or deleted on disk. Without a path, everything is compared again. */
   invalidate(path?: string): void {
-    this.session.workspace.invalidate(path);
+    this.session.workspace.invalidate(path && canonicalPath(path));
   }
 
   read(path: string): FileContent | null {
-    const content = this.session.workspace.store.read(path);
+    const content = this.session.workspace.store.read(this.session.workspace.pathOf(path));
     return 'text' in content ? content : null;
   }
 
@@ -260,6 +277,16 @@ export class Project {
 
   isExcluded(path: string): boolean {
     return this.session.workspace.configOf(path).excludes(path);
+  }
+
+  /** The project as a loop of fixes uses it, which tells the host of each file. */
+  private visit(files: readonly FileToFix[], { onFile, ...options }: VisitOptions): ProjectToFix {
+    const positions = new Map(files.map(({ path }, index) => [path, index]));
+    const summarize = async ({ path, explicit }: FileToFix): Promise<FileSummary> => {
+      await onFile?.(positions.get(path) ?? 0, files.length, path);
+      return this.summarize(path, { ...options, explicit });
+    };
+    return { summarize, setText: this.setText.bind(this) };
   }
 
   /** Null if the finding is no longer reported, or its plan fails. */

@@ -2,6 +2,7 @@
 import { relative, resolve, sep } from 'node:path';
 import { RULE_PREFIX } from '../rules/prefix.js';
 import type { LineOfFile } from '../support/text.js';
+import { canonicalPath } from '../workspace/canonical-path.js';
 import { digestOf } from '../workspace/digest.js';
 import { readText } from '../workspace/files.js';
 import { isObject, parseJsonObject } from '../workspace/json.js';
@@ -34,7 +35,7 @@ export function readSuppressions(root: string): Suppressions {
     new Map(
       byFile.flatMap(([name, byRule]) => {
         const entry = isObject(byRule) ? byRule[RULE_PREFIX + rule] : null;
-        return isObject(entry) ? [[resolve(root, name), Number(entry.count)] as const] : [];
+        return isObject(entry) ? [[canonicalPath(resolve(root, name)), Number(entry.count)] as const] : [];
       }),
     );
 }

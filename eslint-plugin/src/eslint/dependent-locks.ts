@@ -2,7 +2,6 @@
  * Reports, in the linted file, the findings that it causes in other files. `eslint --cache` and lint-staged lint only what has
  * changed, so they would miss a lock that an edit to its token module, script or helper has broken.
  */
-import { hasTrait, isTokenDefect } from 'lockproof-engine';
 import { nameLock } from '../api/summarize.js';
 import { directivesIn } from '../frontends/parse/observed.js';
 import type { FileLock } from '../locks/index.js';
@@ -16,7 +15,6 @@ import {
   meetsConfidence,
   runRule,
   type Message,
-  type Report,
   type RuleDefinition,
   type RuleOptions,
 } from '../rules/define-rule.js';
@@ -84,8 +82,6 @@ export interface ExaminedFinding extends Location {
   /** The command of a helper that has a finding of its own. */
   readonly cause: Location | null;
   readonly causes: readonly Cause[];
-  /** For a defect that a token repairs, the other files through which the lock's commands go. */
-  readonly helpers: readonly string[];
 }
 
 interface Examined {
@@ -123,7 +119,6 @@ export function examineFile(model: ProjectModel, path: string, rules: EnabledRul
         ...nameLock(file, report),
         cause: locateCause(report),
         causes: report.cause ? [] : listCauses(file, report),
-        helpers: listHelperFiles(report).filter((helper) => helper !== path),
       }));
     return { isClean: reports.length === 0, findings, helpers: file.locks().locks.flatMap(listFilesOf) };
   });
@@ -140,11 +135,8 @@ function listFilesOf({ commands }: FileLock): string[] {
   return [...new Set(calls.flatMap((call) => findFile(call)?.path ?? []))];
 }
 
-const listHelperFiles = ({ lock, messageId }: Report): string[] =>
-  lock && (isTokenDefect(messageId) || hasTrait(messageId, 'ofCommand')) ? listFilesOf(lock) : [];
-
 /** The message for a finding of another file. */
-export const describeBrokenLock = (
+const describeBrokenLock = (
   root: string,
   place: Location,
   { range, part }: Pick<Cause, 'part' | 'range'>,

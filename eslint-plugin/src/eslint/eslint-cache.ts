@@ -4,17 +4,22 @@
  */
 import { rmSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { lazy } from '../support/once.js';
 import { attempt } from '../workspace/errors.js';
-import { namesIn } from '../workspace/files.js';
-import { readFlags } from './command-line.js';
+import { namesIn, readText } from '../workspace/files.js';
+import { readFlags, writesFixes } from './command-line.js';
 
-/** ESLint writes its cache after the last file, so this waits for the exit. */
-export const discardEslintCache = lazy(() => {
-  if (readFlags().cache === true) process.once('exit', () => attempt(deleteCache));
-});
+/** The texts on disk of the files for which a fix was offered. */
+const unfixed = new Map<string, string | null>();
 
-function deleteCache(): void {
+/** ESLint does not tell whether it applies a fix. It writes the files and its cache after the last lint, so this waits for the exit. */
+export function discardEslintCacheIfFixed(path: string): void {
+  if (!writesFixes() || readFlags().cache !== true || unfixed.has(path)) return;
+  if (unfixed.size === 0) process.once('exit', () => attempt(deleteOutdatedCache));
+  unfixed.set(path, readText(path));
+}
+
+function deleteOutdatedCache(): void {
+  if ([...unfixed].every(([path, text]) => readText(path) === text)) return;
   const location = resolve(String(readFlags()['cache-location']));
   // In a folder, ESLint names the file after a hash of its working directory.
   const files = statSync(location).isDirectory()

@@ -23,13 +23,14 @@ import { buildConfigSchema } from '../rules/config-schema.js';
 import { Batch } from './batch.js';
 import { writesFixes } from './command-line.js';
 import { IS_CI } from './ci-preset.js';
-import { limitHeapGrowth } from './heap.js';
 import { connectToCache, isRelevantText } from './stored-reports.js';
 import { isComponent } from '../frontends/parse/components.js';
 import { defineQuery } from '../project/cache/queries.js';
 import { askUnreported } from './running-rules.js';
 
 export interface LintedFile {
+  /** The canonical path, which may differ from ESLint's name for the file. */
+  readonly path: string;
   readonly config: ProjectConfig;
   readonly settings: LockproofSettings;
   /** Null for a `.lua` file, and for one without a lock of its own. Call it only after the linter's traversal. */
@@ -44,6 +45,7 @@ export interface LintedFile {
 }
 
 interface Session {
+  readonly cwd: string;
   readonly workspace: Workspace;
   readonly batch: Batch;
   /** One for each parser and settings in use, the latest first. */
@@ -91,16 +93,17 @@ const mergeSettings = (config: ProjectConfig, given: unknown): LockproofSettings
   settingsByConfig(config)(isObject(given) ? given : NO_SETTINGS);
 
 function prepareFile(context: Rule.RuleContext): LintedFile | null {
-  const { filename: path, cwd } = context;
+  const { filename, cwd } = context;
   const sourceCode = context.sourceCode as unknown as SourceCode;
-  if (session?.workspace.root !== cwd)
-    session = { workspace: new Workspace(cwd, buildConfigSchema), batch: new Batch(), models: [] };
+  if (session?.cwd !== cwd)
+    session = { cwd, workspace: new Workspace(cwd, buildConfigSchema), batch: new Batch(), models: [] };
   const { workspace } = session;
-  workspace.poll(session.batch.add(path));
+  workspace.poll(session.batch.add(filename));
+  const path = workspace.pathOf(filename);
   const config = workspace.configOf(path);
-  if (config.excludes(path)) return null;
+  if (config.excludes(path) || workspace.configOf(filename).excludes(filename)) return null;
   const settings = mergeSettings(config, context.settings.lockproof);
-  if ('isLua' in sourceCode) return { config, settings, open: null, listeners: {}, hasFailed: false };
+  if ('isLua' in sourceCode) return { path, config, settings, open: null, listeners: {}, hasFailed: false };
   // Other languages, such as JSON and CSS, have no scopes.
   if (!sourceCode.scopeManager || (!settings.tests && workspace.isTest(path))) return null;
   const traits = (context.sourceCode.parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
@@ -110,17 +113,26 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const suppliesLocks =
     settings.imports &&
     isScript(path) &&
-    maySupplyLocks(context) &&
+    maySupplyLocks(path, context) &&
     listLockImporters(model, path).length > 0;
   if (!isRelevant && !suppliesLocks) return null;
 
-  limitHeapGrowth();
   setBuffer(session, path, text);
   if (context.settings[IS_CI] && model.files.isGenerated(path)) return null;
-  const linted = { config, settings, model, suppliesLocks, open: null, listeners: {}, hasFailed: false };
+  const linted = {
+    path,
+    config,
+    settings,
+    model,
+    suppliesLocks,
+    open: null,
+    listeners: {},
+    hasFailed: false,
+  };
   model.refresh();
   if (!isRelevant) return linted;
-  if (!needsLinterTree(model, context, traits)) return { ...linted, open: lazy(() => model.open(path)) };
+  if (!needsLinterTree(model, path, context, traits))
+    return { ...linted, open: lazy(() => model.open(path)) };
   const calls: Calls = [];
   const collect = (node: unknown): void => void calls.push(node as Calls[number]);
   const parsed = { path, sourceCode, calls, traits, lines: new LineMap(text) };
@@ -137,7 +149,8 @@ const askParses = defineQuery('parses', (model, path: string) => !(model.parse(p
  */
 function needsLinterTree(
   model: ProjectModel,
-  { filename: path, sourceCode }: Rule.RuleContext,
+  path: string,
+  { sourceCode }: Rule.RuleContext,
   { language }: Traits,
 ): boolean {
   const hasTypes = !!(sourceCode.parserServices as { program?: unknown }).program;
@@ -149,14 +162,9 @@ function needsLinterTree(
 const LOCK_SUPPLY =
   /redis\.p?call|export(?:s\.| (?:async )?(?:const|function) )(?:(?:new|make|create|next)_?(?:token|owner)|lock_?(?:token|owner|value|ttl))/i;
 
-/** A wrapper of these commands may need a copy that compares a token, before a lock's own file can be fixed. */
-const WRAPPED_COMMAND = /\.(?:del|unlink|p?expire)\(/i;
-
 /** Finding a module's importers reads the whole repository, so only the preset `ci` does that for every module. */
-const maySupplyLocks = ({ settings, filename, sourceCode: { text } }: Rule.RuleContext): boolean =>
-  settings[IS_CI] === true ||
-  ((LOCK_SUPPLY.test(text) || (writesFixes() && WRAPPED_COMMAND.test(text))) &&
-    Object.keys(majorsFor(filename)).length > 0);
+const maySupplyLocks = (path: string, { settings, sourceCode: { text } }: Rule.RuleContext): boolean =>
+  settings[IS_CI] === true || (LOCK_SUPPLY.test(text) && Object.keys(majorsFor(path)).length > 0);
 
 /** A fixed text that ESLint has yet to write stays, so that the callers of a helper can follow it in the same run. */
 function setBuffer(current: Session, path: string, text: string): void {

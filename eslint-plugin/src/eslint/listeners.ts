@@ -1,6 +1,5 @@
 /** Runs a rule on the linted file, and passes its reports to ESLint. */
 import type { Rule } from 'eslint';
-import { isTokenDefect } from 'lockproof-engine';
 import type { ProjectModel } from '../project/model.js';
 import type { OpenFile } from '../project/open-file.js';
 import { OUTCOMES } from '../project/records/texts.js';
@@ -23,19 +22,12 @@ import { attempt } from '../workspace/errors.js';
 import { adviseByHand, withRepair } from './advice.js';
 import { Baseline, omitAcceptedInScript, RECORDED_HELPER } from './baseline.js';
 import { isRecording, readSuppressions, stampOfSuppressions } from './bulk-suppressions.js';
-import { onlyReports, writesFixes } from './command-line.js';
-import {
-  BREAKS_LOCK,
-  describeBrokenLock,
-  examineFile,
-  listBrokenLocks,
-  type EnabledRules,
-} from './dependent-locks.js';
-import { discardEslintCache } from './eslint-cache.js';
+import { onlyReports } from './command-line.js';
+import { BREAKS_LOCK, examineFile, listBrokenLocks, type EnabledRules } from './dependent-locks.js';
+import { discardEslintCacheIfFixed } from './eslint-cache.js';
 import { allDirectivesOf, deferToFormerRule, directivesOf } from './former-rules.js';
-import { planHelperStep } from './helper-steps.js';
 import { dropTreesWhenIdle, openLintedFile, runningRulesOf, type LintedFile } from './linted-file.js';
-import { offerFix, toFixer } from './offer.js';
+import { offerFix } from './offer.js';
 import { deferReports, rememberReport } from './reports.js';
 import { setRunningRules } from './running-rules.js';
 import { recallReports } from './stored-reports.js';
@@ -69,7 +61,7 @@ export function createListeners(rule: RuleDefinition, context: Rule.RuleContext)
     if (model && position === 1) setRunningRules(model, runningRulesOf(linted));
     const error = attempt(() => {
       reportAll(context, checkFile({ rule, context, linted }, { ...given, ...options }));
-      if (position === enabled.size) reportAcrossFiles(context.filename, linted);
+      if (position === enabled.size) reportAcrossFiles(linted);
     });
     dropTreesWhenIdle();
     if (!(error instanceof Error)) return;
@@ -87,7 +79,8 @@ const enabledRulesOf = once<LintedFile, Map<RuleDefinition, RuleOptions>>(() => 
 const baselineOf = once((model: ProjectModel) => once((rules: EnabledRules) => new Baseline(model, rules)));
 
 function reportAll(context: Rule.RuleContext, descriptors: readonly object[]): void {
-  if (writesFixes() && descriptors.some((descriptor) => 'fix' in descriptor)) discardEslintCache();
+  if (descriptors.some((descriptor) => 'fix' in descriptor))
+    discardEslintCacheIfFixed(context.physicalFilename);
   for (const descriptor of descriptors) context.report(descriptor as Rule.ReportDescriptor);
 }
 
@@ -103,8 +96,8 @@ function checkFile(run: RuleRun, options: RuleOptions): readonly object[] {
   const { model, open } = linted;
   if (!model) return checkLua(run);
   if (!open) return [];
-  if (rule.checkVerdicts) return describeEnabled(run, rule.checkVerdicts(judgeFile(model, context.filename)));
-  const file = examineFile(model, context.filename, enabledRulesOf(linted)).isClean ? null : open();
+  if (rule.checkVerdicts) return describeEnabled(run, rule.checkVerdicts(judgeFile(model, linted.path)));
+  const file = examineFile(model, linted.path, enabledRulesOf(linted)).isClean ? null : open();
   if (!file) return [];
   const compute = (): object[] => checkCode(run, model, file, options);
   // A former rule's report, which keeps its disable comment in use, is not among the descriptors.
@@ -119,8 +112,8 @@ function checkFile(run: RuleRun, options: RuleOptions): readonly object[] {
 }
 
 /** Runs once, after the last rule, and reports for all of them. */
-function reportAcrossFiles(path: string, linted: LintedFile): void {
-  const { model, open, suppliesLocks } = linted;
+function reportAcrossFiles(linted: LintedFile): void {
+  const { path, model, open, suppliesLocks } = linted;
   if (!model) return;
   const rules = enabledRulesOf(linted);
   const suppressions = readSuppressions(model.workspace.root);
@@ -135,24 +128,15 @@ function reportAcrossFiles(path: string, linted: LintedFile): void {
   // These need the linted file's analysis, which the search for broken locks may drop.
   const calls = new Map(Array.from(rules.keys(), (rule) => [rule, listCalls(rule)]));
   const broken = suppliesLocks ? listBrokenLocks(model, path, rules, suppressions, baseline.accepts) : [];
-  const report = (rule: RuleDefinition, messages: readonly Message[], fix?: Rule.ReportFixer): void => {
+  for (const [rule, own] of calls) {
     const context = runningRulesOf(linted).get(rule.name);
-    if (context) reportAll(context, describeEnabled({ rule, context, linted }, messages, fix));
-  };
-  for (const [rule, own] of calls) report(rule, [...own, ...broken.filter((one) => one.rule === rule.name)]);
-  const hasHelpers = writesFixes() && (!!suppliesLocks || model.helpers.exportedBy(path).length > 0);
-  const step = hasHelpers ? planHelperStep(model, path, rules, baseline.accepts) : null;
-  const range = step?.fix.files[0]?.edits.at(-1)?.range;
-  if (!step || !range || suppressions(step.rule.name).has(step.finding.path)) return;
-  const part = isTokenDefect(step.finding.messageId) ? 'token' : 'comparison';
-  const message = describeBrokenLock(model.workspace.root, step.finding, { range, part });
-  report(step.rule, [message], toFixer(step.fix));
+    const messages = [...own, ...broken.filter((one) => one.rule === rule.name)];
+    if (context) reportAll(context, describeEnabled({ rule, context, linted }, messages));
+  }
 }
 
-const describeEnabled = (run: RuleRun, messages: readonly Message[], fix?: Rule.ReportFixer): object[] =>
-  messages
-    .filter((message) => isEnabled(run, message))
-    .map((message) => ({ ...describe(run, message), ...(fix && { fix }) }));
+const describeEnabled = (run: RuleRun, messages: readonly Message[]): object[] =>
+  messages.filter((message) => isEnabled(run, message)).map((message) => describe(run, message));
 
 const isEnabled = ({ rule, context }: RuleRun, message: Message): boolean =>
   !directivesOf(context.sourceCode).isDisabled(rule.name, message.range) &&
@@ -189,7 +173,7 @@ function checkCode(run: RuleRun, model: ProjectModel, file: OpenFile, options: R
 
 function checkLua(run: RuleRun): object[] {
   const { rule, context, linted } = run;
-  const script = { path: context.filename, text: context.sourceCode.text, config: linted.config };
+  const script = { path: linted.path, text: context.sourceCode.text, config: linted.config };
   const messages = runLuaRule(rule, script.text, script.path).filter((each) => isEnabled(run, each));
   return omitAcceptedInScript(rule, messages, script).map((message) =>
     describe(run, message, withRepair(adviseByHand(), message.messageId)),

@@ -76,7 +76,7 @@ function adviseBeyondFile(request: FixRequest): Text {
   return error ? adviseByHand(error.text) : adviseOn(respectDisableComments(request.file, planFix(request)));
 }
 
-export const toFixer =
+const toFixer =
   ({ files }: Rewrite): Rule.ReportFixer =>
   (fixer) =>
     files.flatMap(({ edits }) => edits.map(({ range, text }) => fixer.replaceTextRange([...range], text)));

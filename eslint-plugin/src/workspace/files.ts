@@ -1,6 +1,7 @@
 /** Uncached access to the disk. Source files are read through the `FileStore`. */
-import { readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { basename, dirname, isAbsolute, join } from 'node:path';
+import { canonicalPath } from './canonical-path.js';
 import { readStamp } from './disk.js';
 
 export { basename, join };
@@ -44,12 +45,8 @@ export function namesIn(folder: string): string[] {
   }
 }
 
-/** Resolves symbolic links; null if the path does not exist. */
+/** The canonical path, as a part of the layout; null if it does not exist. */
 export function realPath(path: string): string | null {
   diskObserver.current?.('realPath', path);
-  try {
-    return realpathSync(path);
-  } catch {
-    return null;
-  }
+  return readStamp(path) && canonicalPath(path);
 }

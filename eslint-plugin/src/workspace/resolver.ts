@@ -5,6 +5,7 @@ import { dirname, isAbsolute, join, relative, resolve, sep } from 'node:path';
 import { markRead, untracked } from 'lockproof-engine/reads';
 import { distinct, getOrInsert } from '../support/groups.js';
 import { lazy } from '../support/once.js';
+import { canonicalPath } from './canonical-path.js';
 import type { Inputs } from './inputs.js';
 import { LayoutCache } from './layout-cache.js';
 import { foldersAbove, realPath } from './files.js';
@@ -139,6 +140,15 @@ export class ModuleResolver {
   }
 
   private resolveAnew(from: string, specifier: string): string | null {
+    const found = this.findAsSpelled(from, specifier);
+    if (found === null) return null;
+    const path = canonicalPath(found);
+    // The store has to notice when a link gets another target.
+    if (path !== found) this.store.probe('realPath', found);
+    return path;
+  }
+
+  private findAsSpelled(from: string, specifier: string): string | null {
     if (isRelative(specifier)) return this.resolvePath(join(dirname(from), specifier));
     return (
       this.resolveAlias(from, specifier) ??

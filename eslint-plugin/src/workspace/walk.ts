@@ -87,6 +87,7 @@ interface FolderListing {
   readonly sources: string[];
   readonly foreignSources: string[];
   readonly folders: string[];
+  readonly links: string[];
   readonly isPackage: boolean;
   /** The text of its `.gitignore`. */
   readonly patterns: string | null;
@@ -145,6 +146,7 @@ function listFolder(
     sources: [],
     foreignSources: [],
     folders: [],
+    links: [],
     isPackage: names.has('package.json'),
     patterns,
   };
@@ -154,7 +156,8 @@ function listFolder(
     if (entry.isDirectory()) {
       const isForeign = isInstalledFolder(name) || (hasManifest && OUTPUT.test(name));
       if (!isForeign && !isIgnored(matchers, `${path}/`)) listing.folders.push(name);
-    } else if (entry.isFile() && isSource(store, path, matchers)) listing.sources.push(name);
+    } else if (entry.isSymbolicLink()) listing.links.push(name);
+    else if (entry.isFile() && isSource(store, path, matchers)) listing.sources.push(name);
     else if (entry.isFile() && FOREIGN_SOURCE.test(name) && !isIgnored(matchers, path))
       listing.foreignSources.push(name);
   }

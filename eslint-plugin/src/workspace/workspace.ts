@@ -3,6 +3,7 @@ import { dirname, isAbsolute, join, resolve, sep } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { markRead, untracked } from 'lockproof-engine/reads';
 import { once } from '../support/once.js';
+import { canonicalPath } from './canonical-path.js';
 import { diskObserver } from './files.js';
 import type { SearchesState, SearchScope } from './searches.js';
 import { isTestFile } from './settings.js';
@@ -34,6 +35,12 @@ export const IMPORTS = '<imports>';
 const FOREIGN_SOURCES = '<foreign sources>';
 
 const sourcesOf = once(({ sources }: Listing) => new Set(sources));
+
+const linksOf = once(({ folders }: Repository) =>
+  [...(folders ?? [])].flatMap(([folder, { links }]) => links.map((name) => join(folder, name))),
+);
+
+const isWithin = (path: string, folder: string): boolean => path === folder || path.startsWith(folder + sep);
 
 /** All of a listing but its sources. A new `.gitignore` also changes the folders below it. */
 const describeLayout = ({ packages, isComplete, folders }: Repository): unknown => [
@@ -71,9 +78,11 @@ export class Workspace {
    * @param folders an editor's workspace folders
    */
   constructor(root: string, configSchema: () => Schema, folders: readonly string[] = []) {
-    this.root = root;
+    this.root = canonicalPath(root);
     this.configSchema = configSchema;
-    this.folders = folders.map((folder) => resolve(folder)).sort((a, b) => b.length - a.length);
+    this.folders = folders
+      .map((folder) => canonicalPath(resolve(folder)))
+      .sort((a, b) => b.length - a.length);
     this.store.onChange((input) => {
       untracked(() => {
         this.handleChange(input);
@@ -81,12 +90,18 @@ export class Workspace {
     });
   }
 
+  /** The canonical path of a file that a host names. A listed one has it already, which spares a system call for each file. */
+  pathOf(given: string): string {
+    return this.isListed(given) ? given : canonicalPath(given);
+  }
+
   /** Lists the repository of a file, then the editor's folders and their repositories. */
   list(from: string): Repository {
     const repository = this.store.isOnDisk(from) ? this.repositoryOf(from) : null;
-    if (this.folders.length === 0) return this.listFolder(repository);
+    const folders = this.folders.length === 0 && this.isLinkedIn(from) ? [this.root] : this.folders;
+    if (folders.length === 0) return this.listFolder(repository);
     return getOrInsert(this.merged, repository, () => {
-      const roots = [...new Set([repository, ...this.folders.flatMap((folder) => this.rootsOf(folder))])];
+      const roots = [...new Set([repository, ...folders.flatMap((folder) => this.rootsOf(folder))])];
       return { id: roots.join('\0'), ...mergeListings(roots.map((root) => this.listFolder(root))) };
     });
   }
@@ -181,9 +196,24 @@ export class Workspace {
     } else if (input === FOLDERS) for (const listing of this.listings.values()) this.relist(listing);
     else if (!input.startsWith('<')) {
       this.index.update(input);
-      const isListed = [...this.listings.values()].some((listing) => sourcesOf(listing).has(input));
-      if (isListed) this.index.searches.update(input, true);
+      if (this.isListed(input)) this.index.searches.update(input, true);
     }
+  }
+
+  private isListed(path: string): boolean {
+    return [...this.listings.values()].some((listing) => sourcesOf(listing).has(path));
+  }
+
+  /** True for a file outside the root that a symbolic link makes a part of it. Its callers are then in the root too. */
+  private isLinkedIn(path: string): boolean {
+    if (isWithin(path, this.root) || !this.store.isOnDisk(path)) return false;
+    const home = this.repositoryOf(join(this.root, CONFIG_FILE));
+    return (
+      home !== this.repositoryOf(path) &&
+      linksOf(this.listFolder(home)).some((link) =>
+        isWithin(path, this.store.probe('realPath', link) || link),
+      )
+    );
   }
 
   private relist(before: Repository): void {
@@ -201,6 +231,8 @@ export class Workspace {
       ...after.sources.filter((path) => !sourcesOf(before).has(path)),
     ];
     this.listings.set(after.id, after);
+    // A path that has become a link, or whose letter case has changed, still exists. But its imports now lead to another one.
+    if (changed.some((path) => canonicalPath(path) !== path)) this.handleChange(MODULES);
     const hasOtherForeign = !isDeepStrictEqual(before.foreignSources, after.foreignSources);
     if (hasOtherForeign) this.inputs.markChanged(FOREIGN_SOURCES);
     if (hasOtherForeign || changed.length > 0) this.merged.clear();

@@ -1,5 +1,4 @@
 /** Shows a mistake in `lockproof.config.json` as a diagnostic of that file, because it removes all findings. */
-import { pathToFileURL } from 'node:url';
 import { DiagnosticSeverity, type Connection, type Range } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
 import { LOCKPROOF } from '../protocol/names.js';
@@ -9,11 +8,13 @@ import type { Texts } from './texts.js';
 
 export class ConfigProblems {
   readonly #connection: Connection;
+  readonly #uriOf: (path: string) => string;
   /** By configuration file: its mistake, and the sources whose analysis has failed on it. */
   readonly #shown = new Map<string, { readonly message: string; readonly sources: Set<string> }>();
 
-  constructor(connection: Connection) {
+  constructor(connection: Connection, uriOf: (path: string) => string) {
     this.#connection = connection;
+    this.#uriOf = uriOf;
   }
 
   update(source: string, mistake: ConfigMistake | undefined, texts: Texts): void {
@@ -37,12 +38,12 @@ export class ConfigProblems {
       message: texts.invalidConfig(message),
       range: locateMistake(readOrEmpty(path), message),
     };
-    void this.#connection.sendDiagnostics({ uri: pathToFileURL(path).href, diagnostics: [diagnostic] });
+    void this.#connection.sendDiagnostics({ uri: this.#uriOf(path), diagnostics: [diagnostic] });
   }
 
   #hide(path: string): void {
     this.#shown.delete(path);
-    void this.#connection.sendDiagnostics({ uri: pathToFileURL(path).href, diagnostics: [] });
+    void this.#connection.sendDiagnostics({ uri: this.#uriOf(path), diagnostics: [] });
   }
 }
 

@@ -1,6 +1,7 @@
 /** Maps documents to paths and to workspace folders. */
 import { isAbsolute, join, parse, relative, sep } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { canonicalPath } from '../../../eslint-plugin/dist/api/internal.js';
 import { EDITOR_LANGUAGES, languageOfFile } from '../protocol/languages.js';
 import { tryOrNull } from './cli.js';
 
@@ -9,11 +10,21 @@ export interface Folder {
   readonly path: string;
 }
 
-/**
- * Undefined for a document that is not on disk. VS Code writes a drive letter in lower case, whereas the targets of links, Git and
- * the package managers have it in upper case. One file must have one path, so the letter is raised.
- */
-export function pathOf(uri: string, windows = process.platform === 'win32'): string | undefined {
+/** The canonical path of a document; undefined for one that is not on disk. */
+export function pathOf(uri: string, windows?: boolean): string | undefined {
+  const path = spelledPathOf(uri, windows);
+  return path && canonicalPath(path);
+}
+
+/** The URI by which the editor knows a file. If its folder was opened through a link, another URI would open the file a second time. */
+export function uriOf(path: string, folders: readonly Folder[]): string {
+  const folder = folderOf(path, folders);
+  const spelled = folder && spelledPathOf(folder.uri);
+  return pathToFileURL(folder && spelled ? join(spelled, relative(folder.path, path)) : path).href;
+}
+
+/** VS Code writes a drive letter in lower case, whereas other programs have it in upper case. */
+function spelledPathOf(uri: string, windows = process.platform === 'win32'): string | undefined {
   if (!uri.startsWith('file:')) return undefined;
   // The conversion fails for a host on a system without UNC paths, and for `%2F` in a name.
   return tryOrNull(() => fileURLToPath(uri, { windows }))?.replace(/^[a-z]:/, (drive) => drive.toUpperCase());

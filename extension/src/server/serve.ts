@@ -22,6 +22,7 @@ import { collectDebugInfo } from './answers/debug-info.js';
 import { ConfigProblems } from './config-problems.js';
 import { handleFindingRequests } from './finding-requests.js';
 import { handleFixCommands } from './fix-commands.js';
+import { uriOf } from './folders.js';
 import { Publisher } from './publisher.js';
 import { Replays } from './replays.js';
 import { Reports } from './reports.js';
@@ -74,7 +75,7 @@ export function serve(connection: Connection): void {
 
 function createSession(connection: Connection): Session {
   const documents = new TextDocuments(TextDocument);
-  const configProblems = new ConfigProblems(connection);
+  const configProblems = new ConfigProblems(connection, (path): string => uriOf(path, window.folders));
   const replays = new Replays(connection);
   const threads = new AnalysisThreads({
     log: (line) => {

@@ -75,8 +75,12 @@ export function followDocuments(session: Session): void {
   });
 
   documents.onDidClose(({ document }) => {
-    threads.setBuffer(reports.pathOf(document), null);
-    propagateDiskChange(session, [reports.pathOf(document)]);
+    const path = reports.pathOf(document);
+    // The file may still be open through a link.
+    const twin = documents.all().find((other) => reports.pathOf(other) === path);
+    if (twin) updateBuffer(twin);
+    else threads.setBuffer(path, null);
+    propagateDiskChange(session, [path]);
     setTimeout(() => {
       if (documents.all().length === 0 && !scan.isActive) threads.stopIfIdle();
     }, IDLE_MS).unref();

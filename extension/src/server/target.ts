@@ -37,7 +37,7 @@ export async function resolveTarget(
   return {
     path,
     scope: {
-      folders: folders.map((folder) => folder.path),
+      folders,
       language,
       isTrusted,
       ...configure(settings, eslint),

@@ -53,8 +53,6 @@ export const isScript = (name: string): boolean => /\.[cm]?[jt]sx?$/.test(name);
 /** The manual promises that ESLint's fixes rest after this many runs. */
 const MAX_RUNS = 3;
 
-const TEST_FILE = /\.(?:test|spec)\./;
-
 /** @throws if a result does not parse, or the fixes do not converge */
 export async function fixProject(given: Files, options: FixOptions = {}): Promise<Fixed> {
   const root = realpathSync(mkdtempSync(join(tmpdir(), 'lockproof-fix-')));
@@ -72,16 +70,17 @@ export async function fixProject(given: Files, options: FixOptions = {}): Promis
     const paths = Object.keys(files).flatMap((name) => (languageOfFile(name) ? [join(root, name)] : []));
     const found = (await listFindings(project, paths, options)).map(inProject);
     const applied: Planned<Rewrite>[] = [];
-    const apply = async (among: readonly string[], stepIn?: string): Promise<void> => {
+    const apply = async (among: readonly string[]): Promise<void> => {
       const choose = async (finding: Finding): Promise<Rewrite | null> => {
-        const fix = isSelected(finding, options)
-          ? await planFix(project, finding, { ...options, stepIn })
-          : null;
-        // A step in another file than the finding's is never a suggestion, so it has to be safe.
-        return fix && mayApply(fix, stepIn ? {} : options) ? fix : null;
+        const fix = isSelected(finding, options) ? await planFix(project, finding, options) : null;
+        return fix && mayApply(fix, options) ? fix : null;
       };
       const targets = among.map((path) => ({ path, explicit: false }));
-      for await (const { finding, fix } of project.applyFixes(targets, { choose })) {
+      const isGuarded = !options.singleFile && !options.only && (options.apply ?? 'safe') === 'safe';
+      const steps = isGuarded
+        ? await project.applySafeFixes(targets, { choose })
+        : project.applyFixes(targets, { choose });
+      for await (const { finding, fix } of steps) {
         applied.push(inProject({ ...finding, fix }));
         for (const { path, after } of fix.files) {
           // The analysis parses only files that may contain a lock.
@@ -93,12 +92,7 @@ export async function fixProject(given: Files, options: FixOptions = {}): Promis
     if (!options.singleFile) await apply(paths);
     for (let run = 0, before = -1; options.singleFile && run < MAX_RUNS && before < applied.length; run++) {
       before = applied.length;
-      for (const path of paths.toSorted()) {
-        // A file without a finding may get the step that its callers wait for.
-        const isClean = (await project.summarize(path)).findings.length === 0;
-        if (isClean && !TEST_FILE.test(path)) await apply(paths, path);
-        await apply([path]);
-      }
+      for (const path of paths.toSorted()) await apply([path]);
     }
     const left: Planned[] = [];
     for (const finding of await listFindings(project, paths, options))
@@ -127,14 +121,9 @@ async function listFindings(project: Project, paths: string[], options: FixOptio
 const isSelected = ({ rule, messageId }: Finding, { only }: FixOptions): boolean =>
   only?.some((id) => id === messageId || rule.endsWith(`/${id}`)) ?? true;
 
-async function planFix(
-  project: Project,
-  finding: Finding,
-  { apply, singleFile, stepIn }: FixOptions & { readonly stepIn?: string | undefined },
-): Promise<Fix> {
-  const alternatives =
-    apply === 'alternative' ? await project.planFixes(finding, { singleFile, stepIn }) : [];
-  return alternatives.at(-1) ?? project.planFix(finding, { singleFile, stepIn });
+async function planFix(project: Project, finding: Finding, { apply, singleFile }: FixOptions): Promise<Fix> {
+  const alternatives = apply === 'alternative' ? await project.planFixes(finding, { singleFile }) : [];
+  return alternatives.at(-1) ?? project.planFix(finding, { singleFile });
 }
 
 const mayApply = (fix: Fix, { apply = 'safe' }: FixOptions): fix is Rewrite =>

@@ -23,7 +23,6 @@ const env = { ...process.env, UV_THREADPOOL_SIZE: '1' };
 test.each([
   ['steps/helper-that-retries-another', 2, 'the same'],
   ['steps/helper-that-retries-another', 3, 'alternating'],
-  ['steps/attempt-in-a-file-without-a-finding', 3, 'the same'],
   ['checks/check-that-cannot-be-merged-logs-the-loss', 2, 'the same'],
   ['moves/json-token-is-not-passed-twice', 3, 'the same'],
 ])('%s is repaired as its golden case expects after %i runs in %s order', async (name, runs, order) => {

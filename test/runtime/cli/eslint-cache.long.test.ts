@@ -5,15 +5,16 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { IMPORT, PLAIN, section } from './helper-project.js';
 import { ESLINT } from './lockproof.js';
-import { LINTER, project } from './project.js';
+import { LINTER, project, WRONG } from './project.js';
+
+const CONFIG = "import lockproof from 'eslint-plugin-lockproof';\nexport default [lockproof.configs.ci];\n";
 
 test.each([
   ['a file', [], '.eslintcache'],
   ['a folder', ['--cache-location', 'cache/'], 'cache/notes.txt'],
 ])('with the cache in %s', (_name, flags, kept) => {
   const cwd = project([...LINTER, 'lockproof'], {
-    'eslint.config.js':
-      "import lockproof from 'eslint-plugin-lockproof';\nexport default [lockproof.configs.ci];\n",
+    'eslint.config.js': CONFIG,
     'bill.js': IMPORT + section('bill'),
     'locks.js': PLAIN,
     'cache/notes.txt': '',
@@ -23,4 +24,11 @@ test.each([
   expect([fix(), fix(), fix()].at(-1)).toBe(0);
   expect(readFileSync(join(cwd, 'bill.js'), 'utf8')).toContain('unlock(key, token)');
   expect(existsSync(join(cwd, kept))).toBe(true);
+});
+
+test('the cache stays if ESLint does not apply the fix', () => {
+  const cwd = project(LINTER, { 'eslint.config.js': CONFIG, 'run.js': WRONG });
+  const args = [...ESLINT, '--cache', '--fix', '--fix-type', 'layout', '.'];
+  expect(spawnSync(process.execPath, args, { cwd }).status).toBe(1);
+  expect(existsSync(join(cwd, '.eslintcache'))).toBe(true);
 });

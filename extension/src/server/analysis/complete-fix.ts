@@ -30,6 +30,6 @@ export function isEditable(context: Context, path: string): boolean {
   const isInWindow =
     folders.length === 0 ||
     sources.isOpen(path) ||
-    folders.some((folder) => path.startsWith(join(folder, sep)));
+    folders.some((folder) => path.startsWith(join(folder.path, sep)));
   return isInWindow && !project.isExcluded(path) && !hasLegacyEncoding(context, path);
 }

@@ -121,7 +121,7 @@ export class Projects {
     if (this.#projects.size > MAX_PROJECTS) this.#projects.delete(oldest);
     if (!this.#reads?.has(project)) this.#reads?.set(project, new Set());
     const options = { isCancelled: this.#isCancelled, reads: this.#reads?.get(project) };
-    const sources = new Sources((path) => project.read(path)?.text ?? '', this.#buffers);
+    const sources = new Sources((path) => project.read(path)?.text ?? '', this.#buffers, scope.folders);
     const listUnparsed = () => this.#halfTyped.listErrors().map((error) => sources.placeOf(error));
     return { scope, project, sources, options, texts: textsIn(scope.language), listUnparsed };
   }
@@ -153,10 +153,11 @@ export class Projects {
 
   #create({ folders, language, preset, settings, rules, onlyListedRules, isTrusted }: Scope): Project {
     const config = { settings, rules: { ...(onlyListedRules && ALL_OFF), ...rules } };
+    const paths = folders.map(({ path }) => path);
     const isPlanning = (): boolean => this.#reads !== null;
     const project = createProject({
       root: parse(__dirname).root,
-      folders,
+      folders: paths,
       language,
       preset,
       configFor: () => config,
@@ -166,7 +167,7 @@ export class Projects {
       get revalidateMs() {
         return isPlanning() ? Infinity : REVALIDATE_MS;
       },
-      cacheFolder: folders.length > 0 ? findCacheFolder(isTrusted ? folders : []) : undefined,
+      cacheFolder: folders.length > 0 ? findCacheFolder(isTrusted ? paths : []) : undefined,
     });
     for (const [path, { text }] of this.#buffers) project.setText(path, text);
     return project;

@@ -1,9 +1,9 @@
 /** Converts the project model's paths and offsets to the protocol's URIs and positions. */
 import { basename } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type { Edit, Finding } from 'eslint-plugin-lockproof/project';
 import type { Location, TextDocumentEdit } from 'vscode-languageserver/node';
 import { TextDocument } from 'vscode-languageserver-textdocument';
+import { uriOf, type Folder } from '../folders.js';
 import type { OpenBuffer, Place } from './types.js';
 
 export type Span = Pick<Finding, 'path' | 'range'>;
@@ -11,16 +11,22 @@ export type Span = Pick<Finding, 'path' | 'range'>;
 export class Sources {
   readonly textOf: (path: string) => string;
   readonly #buffers: ReadonlyMap<string, OpenBuffer>;
+  readonly #folders: readonly Folder[];
   readonly #documents = new Map<string, TextDocument>();
 
-  constructor(textOf: (path: string) => string, buffers: ReadonlyMap<string, OpenBuffer>) {
+  constructor(
+    textOf: (path: string) => string,
+    buffers: ReadonlyMap<string, OpenBuffer>,
+    folders: readonly Folder[],
+  ) {
     this.textOf = textOf;
     this.#buffers = buffers;
+    this.#folders = folders;
   }
 
   /** The same files as they would be after a fix. */
   withTexts(texts: ReadonlyMap<string, string>): Sources {
-    return new Sources((path) => texts.get(path) ?? this.textOf(path), this.#buffers);
+    return new Sources((path) => texts.get(path) ?? this.textOf(path), this.#buffers, this.#folders);
   }
 
   isOpen(path: string): boolean {
@@ -28,7 +34,7 @@ export class Sources {
   }
 
   uriOf(path: string): string {
-    return this.#buffers.get(path)?.uri ?? pathToFileURL(path).href;
+    return this.#buffers.get(path)?.uri ?? uriOf(path, this.#folders);
   }
 
   placeOf({ path, line }: { readonly path: string; readonly line: number }): Place {

@@ -4,6 +4,7 @@ import type { HostConfig, Outcome, Preset } from 'eslint-plugin-lockproof/projec
 import type { Location, Range, TextDocumentEdit } from 'vscode-languageserver/node';
 import type { FindingParams, FixableRace, Place, Race, RepairByHand } from '../../protocol/messages.js';
 import type { Level } from '../../protocol/settings.js';
+import type { Folder } from '../folders.js';
 import type { Language } from '../texts.js';
 
 export type { Place };
@@ -11,7 +12,7 @@ export type { Place };
 /** Files with equal scopes share a project model and its caches. */
 export interface Scope extends HostConfig {
   /** All workspace folders of the window. */
-  readonly folders: readonly string[];
+  readonly folders: readonly Folder[];
   readonly language: Language;
   /** Allows running the project's formatter. */
   readonly isTrusted: boolean;

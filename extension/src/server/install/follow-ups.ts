@@ -1,38 +1,39 @@
 /** What would still break a teammate's install or the team's build after the runtime has been installed. */
 import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import type { Explanation } from '../analysis/types.js';
 import { linkTo, MAX_PLACES } from '../answers/explanations.js';
 import { findDockerFaults, listLockFiles, readOrEmpty } from '../cli.js';
-import type { Texts } from '../texts.js';
+import { uriOf } from '../folders.js';
+import type { Window } from '../window.js';
 import type { Vendored } from './install.js';
 import { listsRuntime } from './manager.js';
 
 /** VS Code cuts a message off after one line unless it has a button. */
-export const linkToFile = (path: string, texts: Texts): Explanation['links'][number] => ({
+export const linkToFile = (path: string, { texts, folders }: Window): Explanation['links'][number] => ({
   title: texts.open(basename(path)),
-  uri: pathToFileURL(path).href,
+  uri: uriOf(path, folders),
 });
 
 /** @param nameOf shortens a path for the user */
 export async function listFollowUps(
   { path: tarball, isIgnored, manifests }: Vendored,
-  texts: Texts,
+  window: Window,
   nameOf: (path: string) => string,
 ): Promise<Omit<Explanation, 'title'>[]> {
+  const { texts, folders } = window;
   const lockFiles = [...new Set(manifests.flatMap(listLockFiles))];
   const stale = lockFiles.filter((path) => existsSync(path) && !listsRuntime(readOrEmpty(path)));
   const faults = await findDockerFaults(join(tarball, '../..'), [tarball], manifests);
   const docker = faults.map(({ kind, path, line, remedy }) => ({
     sentence: texts.install.docker[kind](`${nameOf(path)}:${line}`, remedy),
-    link: linkTo({ uri: pathToFileURL(path).href, name: nameOf(path), line }, texts),
+    link: linkTo({ uri: uriOf(path, folders), name: nameOf(path), line }, texts),
   }));
   return [
     { message: isIgnored ? texts.install.ignoredByGit(nameOf(tarball)) : '', links: [] },
     ...stale.map((path) => ({
       message: texts.install.staleLockFile(nameOf(path)),
-      links: [linkToFile(path, texts)],
+      links: [linkToFile(path, window)],
     })),
     {
       message: texts.paragraph(docker.map(({ sentence }) => sentence)),

@@ -1,12 +1,11 @@
 /** The action that adds the runtime: its checks, its progress, and what the user is told afterwards. */
-import { pathToFileURL } from 'node:url';
 import { MessageType, type CancellationToken } from 'vscode-languageserver/node';
 import { SaveRequest, type FindingParams } from '../../protocol/messages.js';
 import { isCancellation } from '../analysis/thread.js';
 import { selectFinding } from '../answers/diagnostics.js';
 import { explainUnparsed } from '../answers/explanations.js';
 import { relativePath } from '../cli.js';
-import { folderOf } from '../folders.js';
+import { folderOf, uriOf } from '../folders.js';
 import { showMessage, withProgress, type Running } from '../notices.js';
 import { reportOf, type Session } from '../session.js';
 import { Changes } from './changes.js';
@@ -111,12 +110,10 @@ async function announce(
 ): Promise<void> {
   const { connection, window } = session;
   const name = (path: string): string => nameOf(session, path);
-  const links = files
-    .filter((path) => path.endsWith('package.json'))
-    .map((path) => linkToFile(path, window.texts));
+  const links = files.filter((path) => path.endsWith('package.json')).map((path) => linkToFile(path, window));
   showMessage(connection, { message: window.texts.install.installed(files.map(name)), links });
   for (const tarball of vendored)
-    for (const followUp of await listFollowUps(tarball, window.texts, name)) {
+    for (const followUp of await listFollowUps(tarball, window, name)) {
       connection.console.warn(followUp.message);
       showMessage(connection, followUp, MessageType.Warning);
     }
@@ -125,7 +122,7 @@ async function announce(
 /** Writing a file below unsaved edits would make their next save a conflict. Other editors have no such request. */
 async function save({ connection, window }: Session, paths: readonly string[]): Promise<boolean> {
   if (!window.isExtension) return true;
-  const uris = paths.map((path) => pathToFileURL(path).href);
+  const uris = paths.map((path) => uriOf(path, window.folders));
   return (await connection.sendRequest(SaveRequest, { uris }).catch(() => null)) !== false;
 }
 

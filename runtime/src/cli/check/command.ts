@@ -21,6 +21,9 @@ export const command = defineCommand(FLAGS, async (given) => {
   const { paths, values, terminal } = given;
   const options = readOptions(paths, values, given.texts);
   const context = { ...given, options, model: await loadModel(given.texts, options) };
+  // Windows keeps the working folder as it was typed, and all relative paths start there.
+  const folder = context.model.canonicalPath(process.cwd());
+  if (folder !== process.cwd()) process.chdir(folder);
   if (!('lang' in values) && (await asksForChinese(context))) context.texts = TEXTS.zh;
   assertWritable(context);
   tuneV8();

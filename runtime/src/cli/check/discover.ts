@@ -6,7 +6,6 @@ import {
   readdirSync,
   readFileSync,
   readSync,
-  realpathSync,
   statSync,
   type Dirent,
 } from 'node:fs';
@@ -32,7 +31,7 @@ export interface SourceFile {
 }
 
 export class Discovery {
-  /** By real path, so that a file and a link to it are checked and fixed once. */
+  /** By canonical path, so that a file and a link to it are checked and fixed once. */
   readonly files = new Map<string, SourceFile>();
   /** The links and folders that were not entered. */
   readonly outcomes: FileOutcome[] = [];
@@ -52,7 +51,7 @@ export class Discovery {
   add(argument: string): boolean {
     // An existing path wins over its reading as a glob: `app/[id]/route.ts`.
     if (!existsSync(argument)) return this.#addGlob(argument.replaceAll(sep, '/'));
-    const path = realpathSync(argument);
+    const path = this.#model.canonicalPath(resolve(argument));
     if (!statSync(path).isDirectory())
       this.files.set(path, { path, language: this.#detectLanguage(path), explicit: true });
     else if (!this.#addFolder(path, () => true)) this.emptyFolders.push(argument);
@@ -63,7 +62,7 @@ export class Discovery {
     const { base, glob, negated } = picomatch.scan(pattern, { unescape: true });
     if (glob === '' || negated || !existsSync(resolve(base))) return false;
     const matches = picomatch([glob, `${glob.replace(/\/$/, '')}/**/*`], { dot: true });
-    return this.#addFolder(realpathSync(resolve(base)), matches);
+    return this.#addFolder(this.#model.canonicalPath(resolve(base)), matches);
   }
 
   #addFolder(folder: string, matches: (file: string) => boolean): boolean {
@@ -135,7 +134,7 @@ export class Discovery {
   /** Links to folders are not followed, as in git. */
   #followLink(path: string): string | null {
     const exists = existsSync(path);
-    if (exists && !statSync(path).isDirectory()) return realpathSync(path);
+    if (exists && !statSync(path).isDirectory()) return this.#model.canonicalPath(path);
     const reason = exists ? 'folderLink' : 'danglingLink';
     if (!this.#isExcluded(path))
       this.outcomes.push(outcomeOf(path, 'skipped', reason, this.#texts.check[reason]));

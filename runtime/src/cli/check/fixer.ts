@@ -26,7 +26,11 @@ export async function fixInMemory({ files, isExcluded }: Selection, context: Run
       if (fix.kind === 'declined' || (fix.kind === 'unsafe' && skipsUnsafe)) return null;
       return fix.files.every(({ path }) => mayEdit(path)) ? fix : null;
     };
-    for await (const { fix, finding } of project.applyFixes(files, { ...progress.request, choose })) {
+    const request = { ...progress.request, choose };
+    const applied = skipsUnsafe
+      ? await project.applySafeFixes(files, request)
+      : project.applyFixes(files, request);
+    for await (const { fix, finding } of applied) {
       fix.files.forEach(record);
       for (const path of fix.needsRuntime) needsRuntime.add(path);
       const { path, line, rule, keyPattern } = finding;

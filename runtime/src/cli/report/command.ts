@@ -1,5 +1,5 @@
 /** `lockproof report`: an anonymised excerpt to paste into a bug report. */
-import { existsSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { extname, resolve } from 'node:path';
 import type { FileSummary, LanguageId } from 'eslint-plugin-lockproof/project';
 import { languageOf } from 'eslint-plugin-lockproof/text';
@@ -20,12 +20,12 @@ export const command = defineCommand(FLAGS, async ({ paths, values, terminal, te
   const [, file, lineText] = /^(.+?):(\d+)(?::\d+)?$/.exec(paths[0] ?? '') ?? [];
   if (file === undefined) throw new Problem(texts.notOneFile(texts.report.place));
   if (!existsSync(file)) throw new Problem(texts.noFile(file));
-  const [path, line] = [realpathSync(file), Number(lineText)];
   const trustsProject = !values['no-eslint-config'];
   const model = await loadModel(texts, { trustsProject });
+  const [path, line] = [model.canonicalPath(resolve(file)), Number(lineText)];
   const { configs } = await readEslintConfigs(trustsProject ? [path] : [], texts);
   const project = model.createProject({
-    root: process.cwd(),
+    root: model.canonicalPath(process.cwd()),
     preset: 'all',
     language: languageOf(texts.language),
     configFor: () => ({ settings: { ...configs.get(path)?.settings, tests: true } }),

@@ -1,0 +1,100 @@
+/**
+ * Applies safe fixes, and takes back each one whose result has a new finding. A plan verifies only the runs that it knows to go through
+ * its edits, so this analyses the result as the next check will. Only the end counts, because a step may leave a finding for the next.
+ */
+import { CHANGES } from '../fixes/changes.js';
+import { mapRange } from '../fixes/plan/apply.js';
+import type { Fix } from '../fixes/result.js';
+import type { Finding } from '../project/records/index.js';
+import { overlaps } from '../support/spans.js';
+import type { Span } from '../support/types.js';
+import { isSameKind } from './defects.js';
+import {
+  applyFixes,
+  type AppliedRewrite,
+  type ChooseFix,
+  type FileToFix,
+  type ProjectToFix,
+} from './fix-loop.js';
+
+interface Host extends ProjectToFix {
+  readonly dependentsOf: (paths: readonly string[]) => Promise<string[]>;
+}
+
+type Named = Partial<Pick<Finding, 'keyPattern' | 'path' | 'within'>>;
+
+/** Names a finding's lock in a way that outlives edits. */
+const nameOf = ({ path, within, keyPattern }: Named): string => JSON.stringify([path, within, keyPattern]);
+
+export class SafeFixes {
+  readonly #takenBack = new Set<string>();
+
+  /** Returns the fixes that stay laid over their files. */
+  async apply(project: Host, files: readonly FileToFix[], choose: ChooseFix): Promise<AppliedRewrite[]> {
+    const own = await listFindings(project, files);
+    if (own.length === 0) return [];
+    const selected = new Set(files.map(({ path }) => path));
+    const callers = (await project.dependentsOf(own.map(({ path, cause }) => cause?.path ?? path)))
+      .filter((path) => !selected.has(path))
+      .map((path) => ({ path, explicit: false }));
+    const known = [...own, ...(await listFindings(project, callers))];
+    const steps: AppliedRewrite[] = [];
+    const chooseSafe: ChooseFix = async (finding, summary) => {
+      const fix = this.#takenBack.has(nameOf(finding)) ? null : await choose(finding, summary);
+      return fix?.kind === 'safe' ? fix : null;
+    };
+    for (;;) {
+      for await (const step of applyFixes(project, files, chooseSafe)) steps.push(step);
+      const [added] = omitKnown(await listFindings(project, [...files, ...callers]), known, steps);
+      if (!added || steps.length === 0) return steps;
+      await this.#takeBack(project, added, known, steps);
+    }
+  }
+
+  /** A fix that was taken back needs a review from then on. */
+  reassess(finding: Named, fix: Fix): Fix {
+    return fix.kind === 'safe' && this.#takenBack.has(nameOf(finding))
+      ? { ...fix, kind: 'unsafe', changes: [CHANGES.addsFinding] }
+      : fix;
+  }
+
+  /** Undoes steps, the last one first, until the finding is gone. */
+  async #takeBack(
+    project: Host,
+    added: Finding,
+    known: readonly Finding[],
+    steps: AppliedRewrite[],
+  ): Promise<void> {
+    for (let step = steps.pop(); step; step = steps.pop()) {
+      for (const { path, before } of step.fix.files) project.setText(path, before);
+      const { findings } = await project.summarize({ path: added.path, explicit: true });
+      const remains = omitKnown(findings, known, steps).some(
+        ({ messageId }) => messageId === added.messageId,
+      );
+      if (!remains || steps.length === 0) return void this.#takenBack.add(nameOf(step.finding));
+    }
+  }
+}
+
+async function listFindings(project: Host, files: readonly FileToFix[]): Promise<Finding[]> {
+  const findings: Finding[] = [];
+  for (const file of files) findings.push(...(await project.summarize(file)).findings);
+  return findings;
+}
+
+/** A helper's finding is still the same when it passes to the callers that a fix could not move. */
+function omitKnown(
+  findings: readonly Finding[],
+  known: readonly Finding[],
+  steps: readonly AppliedRewrite[],
+): Finding[] {
+  const changes = steps.flatMap(({ fix }) => fix.files);
+  const follow = ({ path, range }: Span): Span => ({
+    path,
+    range: changes.reduce((at, change) => (change.path === path ? mapRange(at, change.edits) : at), range),
+  });
+  const isSame = (finding: Finding, old: Finding): boolean =>
+    (old.rule === finding.rule || isSameKind(old, finding)) &&
+    (finding.cause?.path === old.path || overlaps(follow(old), finding));
+  return findings.filter((finding) => !known.some((old) => isSame(finding, old)));
+}
