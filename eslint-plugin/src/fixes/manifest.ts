@@ -14,6 +14,10 @@ export const supportsRuntime = (file: SourceFile): boolean => oldestNodeMajor(fi
 export const mayImportRuntime = (file: SourceFile): boolean =>
   (file.settings.addsRuntime || isRuntimeInProduction(file.path)) && supportsRuntime(file);
 
+/** True if the package cannot run on a Node.js that is too old for the runtime: it uses the runtime, or names a version. */
+export const needsModernNode = (file: SourceFile): boolean =>
+  mayImportRuntime(file) || (supportsRuntime(file) && oldestNodeMajor(file) < Infinity);
+
 /** True if the runtime is still there after `npm ci --omit=dev`: as a dependency, or as a workspace. */
 export function isRuntimeInProduction(path: string): boolean {
   const [manifest] = manifestsAbove(path);

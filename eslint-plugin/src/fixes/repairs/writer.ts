@@ -77,7 +77,7 @@ export class StepWriter {
     return nameAt(sourceCode, module, wanted, at) ?? this.define(at, wanted, write);
   }
 
-  /** What a fix would write, such as the file's own `uuid()`, or the global `crypto` of an edge runtime. */
+  /** What a fix would write, such as the file's own `uuid()`, or the global `crypto`. */
   randomToken(at: Node): string {
     // The platforms without scripts lack the modules of Node.js too.
     if (!this.subject.style.hasScripts) return 'crypto.randomUUID()';

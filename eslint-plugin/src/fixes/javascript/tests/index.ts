@@ -11,6 +11,7 @@ import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { defineFact } from '../../../workspace/text-facts.js';
 import { Obstacle, type Candidate, type Caveat } from '../../plan/draft.js';
+import { importsRandomToken } from '../text/names.js';
 import { passesForClient } from './answering.js';
 import { listArgumentDoubts, listValueDoubts } from './assertions.js';
 import { examineSuites, namesMethod } from './candidates.js';
@@ -53,7 +54,10 @@ export function findTestDoubts(change: LockChange): Caveat[] {
       ...acquires.flatMap((use) => listValueDoubts(suite, use, runs)),
       ...moved.flatMap((call) => listArgumentDoubts(suite, call)),
       ...suite.mocks
-        .filter((mock) => mocksCrypto(mock) && tokenMakers.some((node) => mayRun(suite, node)))
+        .filter(
+          (mock) =>
+            mocksCrypto(mock) && tokenMakers.some((node) => importsRandomToken(node) && mayRun(suite, node)),
+        )
         .map(({ call }): Caveat => ({ change: 'testMocksCrypto', at: spanOf(call) })),
     ];
   });

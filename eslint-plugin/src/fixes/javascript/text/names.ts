@@ -1,7 +1,7 @@
 /** The names that one draft introduces: local variables, imports and module constants. */
 import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
-import { classOf, stringValue } from '../../../semantic/syntax/ast.js';
+import { classOf } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { listScriptConstants, shapeOfScript } from '../../../semantic/redis/script-constants.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
@@ -10,11 +10,12 @@ import { constantTextOf } from '../../../semantic/strings/evaluate.js';
 import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
-import { mayImportRuntime, mayLackRandomUuid, RUNTIME, targetsEdge } from '../../manifest.js';
+import { mayImportRuntime, mayLackRandomUuid, RUNTIME } from '../../manifest.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { specifierOf } from '../import/syntax.js';
 import { insertBefore, lines, stringLiteral } from './edits.js';
+import { prefersGlobalCrypto } from './global-crypto.js';
 
 const UUID_FUNCTIONS = [
   ['node:crypto', 'randomUUID'],
@@ -29,8 +30,6 @@ interface Import {
 }
 
 const namesUsedIn = once((scope: Node) => new Set(variableNamesIn(scope).map(propertyName)));
-
-const usesGlobalCrypto = once((program: Node) => nodesIn(program).some(needsGlobalCrypto));
 
 /** A name with the edits that declare it. */
 export interface Declaration {
@@ -81,13 +80,12 @@ export class Names {
   /** A call that makes a random token, by the function that the file already uses if there is one. */
   randomToken(at: Node): string {
     const source = sourceOf(at);
-    const known = UUID_FUNCTIONS.map(([module, name]) => nameAt(source, module, name, at)).find(Boolean);
+    const known = findUuidFunction(at);
     const isOld = mayLackRandomUuid(fileOf(at));
     // The name of a whole module does not show that its version has the function.
     const isCalled = (node: Node): boolean => node.type === 'CallExpression' && textOf(node.callee) === known;
     if (known && (!isOld || nodesIn(source.ast).some(isCalled))) return `${known}()`;
-    const usesGlobal = usesGlobalCrypto(source.ast) || targetsEdge(fileOf(at).path);
-    if (usesGlobal && !variableNamed(at, 'crypto')?.defs.length) return 'crypto.randomUUID()';
+    if (hasGlobalCrypto(at)) return 'crypto.randomUUID()';
     if (isOld) return `${this.import(at, 'randomBytes', 'crypto')}(16).toString(${stringLiteral(at, 'hex')})`;
     if (qualifiesCrypto(at)) return 'crypto.randomUUID()';
     const omitsPrefix = source.ast.body.some((statement) => specifierOf(statement)?.value === 'crypto');
@@ -160,14 +158,24 @@ function qualifiesCrypto(at: Node): boolean {
   return !!name && name.range[0] < at.range[0] && qualifiedNameOf(name) === 'crypto';
 }
 
-/** True for a use of the global `crypto.randomUUID`, and for the `runtime = 'edge'` of Next.js. */
-function needsGlobalCrypto(node: Node): boolean {
-  if (node.type === 'MemberExpression')
-    return propertyName(node) === 'randomUUID' && propertyName(node.object) === 'crypto';
-  if (node.type !== 'VariableDeclarator' && node.type !== 'Property') return false;
-  const [name, value] = node.type === 'Property' ? [node.key, node.value] : [node.id, node.init];
-  return propertyName(name) === 'runtime' && !!stringValue(value)?.startsWith('edge');
-}
+const callsRandomUuid = once((program: Node) =>
+  nodesIn(program).some(
+    (node) =>
+      node.type === 'MemberExpression' &&
+      propertyName(node) === 'randomUUID' &&
+      propertyName(node.object) === 'crypto',
+  ),
+);
+
+const hasGlobalCrypto = (at: Node): boolean =>
+  !variableNamed(at, 'crypto')?.defs.length &&
+  (callsRandomUuid(sourceOf(at).ast) || prefersGlobalCrypto(fileOf(at)));
+
+const findUuidFunction = (at: Node): string | null | undefined =>
+  UUID_FUNCTIONS.map(([module, name]) => nameAt(sourceOf(at), module, name, at)).find(Boolean);
+
+/** True if a new token here comes from a module, which a test may mock. */
+export const importsRandomToken = (at: Node): boolean => !!findUuidFunction(at) || !hasGlobalCrypto(at);
 
 /** Constants go above the module's first function or class, so that they are initialised before any use. */
 function firstStatementWithCode(use: Node): Node {
