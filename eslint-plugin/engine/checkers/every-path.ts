@@ -5,7 +5,7 @@
 import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../classify/index.js';
 import { keyOnPath } from '../classify/key-on-path.js';
-import { isWaiterNote } from '../classify/waiter-note.js';
+import { isOtherWriteOfScript } from '../classify/script-writes.js';
 import type { KeyContext } from '../explore/key-context.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { sharedPattern } from '../models/redis/keys.js';
@@ -70,7 +70,7 @@ export function findOtherPaths(keys: readonly ClassifiedKey[]): ClassifiedKey[] 
       const lock = byKey.get(idOf(keyState)) ?? (isLockLike ? bySite.get(keyState.acquire.site) : undefined);
       if (!lock || classified.has(keyState) || isDeclaredNoLock(keyState, trace)) return [];
       const path = keyOnPath(trace, keyState, traces);
-      return isWaiterNote(path) ? [] : { ...lock, ...path };
+      return isOtherWriteOfScript(path) ? [] : { ...lock, ...path };
     }),
   );
 }

@@ -4,7 +4,7 @@ import { readsValue } from '../explore/control-dependence.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import { branchesToFlip } from '../explore/flips.js';
 import { callStack, comparesToken, creationKind, hasEffect, usesOf } from '../explore/key-context.js';
-import { callerNames, entryNames, wordsOf } from '../explore/names.js';
+import { callerNames, entryNames, selectOwnNames, wordsOf } from '../explore/names.js';
 import { lastSegment } from '../explore/path.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite, localSite } from '../explore/sites.js';
@@ -140,7 +140,11 @@ export const isUnlockFunction = (trace: Trace, traces: readonly Trace[]): boolea
   );
 
 function hasReleaseNames(command: Command, key: Value, trace: Trace): boolean {
-  const names = [...entryNames(trace).map(lastSegment), ...callerNames(command)];
+  const names = selectOwnNames(
+    [...entryNames(trace).map(lastSegment), ...callerNames(command)],
+    { acquire: command },
+    trace,
+  );
   const words = `${names.join(' ')} ${wordsOf({ key })}`;
   return (
     hasLockWord(words) &&

@@ -59,6 +59,8 @@ export function comparesOwner({ command }: KeyUse, key: KeyOnPath): boolean {
   const { uses, baselineTrace, keyState } = key;
   const listHarm = (): KeyUse[] =>
     damageToCompetitor(replayExpiry(key, command.number), command.number, keyState);
+  // A script that tests only other keys, such as two versions, knows nothing of this key's owner.
+  if (command.script !== undefined && !comparesOrReads(command, keyState)) return false;
   if (comparesToken(command))
     return command.name !== 'eval' || listHarm().every((harm) => harm.command.site !== command.site);
   if (!readsValue(command)) return false;
@@ -68,6 +70,11 @@ export function comparesOwner({ command }: KeyUse, key: KeyOnPath): boolean {
   );
   return isFollowedByChange && listHarm().length === 0;
 }
+
+const comparesOrReads = ({ effects, ownerChecks }: Command, held: KeyState): boolean =>
+  [...ownerChecks, ...effects.filter(({ kind }) => kind === 'read')].some(
+    ({ keyState }) => keyState === held,
+  );
 
 /** True if a refused request skips work or returns something else. */
 export function rejectsCompetitor({ eventsIfAcquired, eventsIfRefused }: ContendedRun): boolean {

@@ -22,7 +22,7 @@ import {
   isTakeoverName,
   namesLockKey,
 } from '../knowledge/vocabulary.js';
-import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
+import { patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
 import { hasCall } from './behaviour.js';
@@ -76,15 +76,6 @@ export const hasOnlyDeliberateDeletes = (facts: Facts): boolean =>
     // A `setTtl(name)` that builds `lock:${name}` serves only locks.
     return isSweepName(name) || (isGenericName(name) && !namesLockKey(patternOf(effect.key)));
   });
-
-/** True if another function deletes an arbitrary key, which only may be that of a library's lock. */
-export const isUnrelatedToLibraryLock = ({ keyState, mutations, inOneRequest, names }: Facts): boolean =>
-  keyState.acquire.library !== null &&
-  !inOneRequest &&
-  !names.release &&
-  mutations.every(
-    ({ command, effect }) => !comparesToken(command) && !isSpecificPattern(patternOf(effect.key)),
-  );
 
 /** For a key acquired elsewhere, also counts removing its entity, and a reset at start-up. */
 export function isClearedByNonHolder(facts: Facts): boolean {

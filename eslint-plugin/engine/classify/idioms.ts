@@ -193,7 +193,7 @@ export const isCheckThenSetFlag = (facts: Facts): boolean =>
 
 /** A named lock whose acquire is wrong however the key is released. */
 export const isFaultyWithoutRelease = (facts: Facts): boolean =>
-  (facts.names.lockKey || hasLockingCaller(facts.keyState)) &&
+  (facts.names.lockKey || hasLockingCaller(facts)) &&
   (isRespectedElsewhere(facts) ||
     ((facts.checksReply || worksAfterAttempt(facts)) && isRefusalInvisible(facts) && !isPauseMarker(facts)) ||
     (hasSeparateExpiry(facts.keyState) && !storesMarker(facts.keyState)));
@@ -209,14 +209,14 @@ const worksAfterAttempt = ({ keyState, contended }: Facts): boolean =>
 export const ignoresRespectedAcquire = (facts: Facts): boolean =>
   facts.names.acquire && !facts.names.marker && isRespectedElsewhere(facts);
 
-/** An expiring claim that its result replaces, and that only its owner may abandon. */
+/** An expiring claim that its result replaces, and that only its owner may abandon. A token under a lock's name shows that intent too. */
 export const isOwnedClaim = (facts: Facts): boolean =>
   facts.creation === 'acquire' &&
   !!facts.keyState.expiry &&
   storesOwner({ ...facts.keyState, value: initialValue(facts.keyState) }) &&
   facts.mutations.some((use) => hasEffect(use, 'delete') && !comparesToken(use.command)) &&
   isReplacedByResult(facts) &&
-  facts.comparesOwner;
+  (facts.comparesOwner || (facts.names.lockKey && containsFreshRandom(facts.keyState.token)));
 
 /** Work may well outlast a TTL up to this. */
 const MAX_CLAIM_MS = 30_000;

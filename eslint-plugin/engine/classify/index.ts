@@ -4,13 +4,11 @@ import { annotationOf, matchesSetting } from '../explore/candidates.js';
 import { lastCallCaughtBy } from '../explore/failures.js';
 import type { Paths } from '../explore/index.js';
 import { comparesToken, creationKind } from '../explore/key-context.js';
-import { callerNames } from '../explore/names.js';
+import { callerNames, isPassThrough } from '../explore/names.js';
 import { scanOf } from '../explore/prescan/scanned-files.js';
 import { blameSite, localSite } from '../explore/sites.js';
 import type { AnalysisContext, Trace } from '../explore/trace.js';
-import { canonicalName } from '../knowledge/command-aliases.js';
-import { isModelledCommand } from '../knowledge/commands.js';
-import { hasLockWord, isGenericName } from '../knowledge/vocabulary.js';
+import { hasLockWord } from '../knowledge/vocabulary.js';
 import { isSpecificPattern, patternOf, sharedPattern } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
@@ -20,8 +18,8 @@ import type { Classification } from './evidence.js';
 import { collectFacts } from './facts.js';
 import { isHold } from './holds.js';
 import { commandsOn, keyOnPath, mutationsOf, type KeyOnPath } from './key-on-path.js';
+import { isOtherWriteOfScript } from './script-writes.js';
 import { classify } from './table.js';
-import { isWaiterNote } from './waiter-note.js';
 
 export interface ClassifiedKey extends KeyOnPath, Classification {}
 
@@ -53,7 +51,7 @@ export function classifyKeys(
   const keysOn = (trace: Trace): KeyOnPath[] =>
     [...new Set(trace.commands.flatMap(keysSetBy))]
       .map((keyState) => keyOnPath(trace, keyState, traces))
-      .filter((key) => !isWaiterNote(key));
+      .filter((key) => !isOtherWriteOfScript(key));
   const keys = traces.flatMap(keysOn);
   const paired = classifyPaired(
     [...keys, ...[...keys.flatMap(failurePaths), ...paths.pairs()].flatMap(keysOn)],
@@ -201,7 +199,6 @@ const confirmedPatterns = (keys: readonly ClassifiedKey[]): ReadonlySet<string> 
 
 /** A confirmed lock extends to a third function only if that function names its key: `expire(key)` may serve any key. */
 function targetsSameLock({ keyState: { pattern }, uses, baselineTrace, traces }: KeyOnPath): boolean {
-  const isPassThrough = (name = ''): boolean => isGenericName(name) || isModelledCommand(canonicalName(name));
   const namesKey = isSpecificPattern(pattern) ? isSpecificPattern : hasLockWord;
   return (
     uses.every(({ effect }) => namesKey(patternOf(effect.key))) &&

@@ -186,7 +186,8 @@ export function isWrittenUnderLock({ baselineTrace, keyState, contended, creatio
     creation === 'acquire' && contended.changesBehaviour && keyState.acquire.transaction === null;
   if (hasLockWord(wordsOf({ key: keyState.key })) || isContended) return false;
   const isNamed = (other: KeyState): boolean =>
-    hasLockWord(wordsOf({ key: other.key })) || (creation === 'write' && hasLockingCaller(other));
+    hasLockWord(wordsOf({ key: other.key })) ||
+    (creation === 'write' && hasLockingCaller({ keyState: other, baselineTrace }));
   return baselineTrace.server.acquired.some(
     (other) =>
       other.acquire.number < keyState.acquire.number && creationKind(other) === 'acquire' && isNamed(other),
@@ -237,13 +238,22 @@ export function isDocument({ keyState, names }: Facts): boolean {
   );
 }
 
-/** A SET NX whose reply is discarded gives a record, a counter or a setting its first value. */
+/** A SET NX whose reply is discarded gives a record, a counter or a setting its first value. So does a script that sets a version. */
 export function isInitialValue(facts: Facts): boolean {
   const { keyState, creation, names } = facts;
+  const isLasting = !keyState.expiry && !names.lock;
+  if (isLasting && isStoredNumber(keyState)) return true;
   if (creation !== 'acquire' || storesOwner(keyState)) return false;
-  const isDiscarded = !keyState.expiry && !names.lock && isResultDiscarded(keyState.acquire.site);
+  const isDiscarded = isLasting && isResultDiscarded(keyState.acquire.site);
   return (isDiscarded && !storesFlag(keyState)) || isReadBackByScript(facts);
 }
+
+/** True if a script stores a number that it has computed. A token stays the text that its caller has sent. */
+const isStoredNumber = (keyState: KeyState): boolean =>
+  keyState.acquire.name === 'eval' &&
+  creationKind(keyState) === 'write' &&
+  keyState.token.kind === 'unknown' &&
+  keyState.token.name === '+';
 
 /**
  * The key records when something was first seen: `(await redis.set(key, now, 'NX')) ? now : Number(await redis.get(key))`. No request

@@ -1,6 +1,6 @@
 /** Name heuristics: what the key and the functions on its call stacks are called. */
 import { readBeforeAcquire, type KeyUse } from '../explore/key-context.js';
-import { callerNames, entryNames, isCalledLockKey, wordsOf } from '../explore/names.js';
+import { callerNames, entryNames, isCalledLockKey, selectOwnNames, wordsOf } from '../explore/names.js';
 import { localSite } from '../explore/sites.js';
 import type { Trace } from '../explore/trace.js';
 import { leavesOf, type Value } from '../interpreter/values.js';
@@ -49,13 +49,13 @@ export function collectNames(
   mutations: readonly KeyUse[],
 ): NameFacts {
   const { acquire, key, value, pattern } = keyState;
-  const acquirers = callerNames(acquire);
+  const acquirers = selectOwnNames(callerNames(acquire), keyState, baselineTrace);
   const releasers = mutations.map(releaserName);
-  const functions = [
-    ...entryNames(baselineTrace),
-    ...acquirers,
-    ...mutations.flatMap(({ command }) => callerNames(command)),
-  ];
+  const functions = selectOwnNames(
+    [...entryNames(baselineTrace), ...acquirers, ...mutations.flatMap(({ command }) => callerNames(command))],
+    keyState,
+    baselineTrace,
+  );
   return {
     lock:
       hasLockWord([...functions, wordsOf({ key: value })].join(' ')) ||
@@ -98,10 +98,15 @@ const hasLockKey = ({ pattern }: KeyState): boolean =>
   namesLockKey(sharedPattern(pattern)) && !isMarkerWord(pattern);
 
 /** True if a function such as `lock(key)` is on the acquire's call stack. */
-export function hasLockingCaller(keyState: KeyState): boolean {
+export function hasLockingCaller({
+  keyState,
+  baselineTrace,
+}: Pick<KeyOnPath, 'keyState' | 'baselineTrace'>): boolean {
   // An INCR further down the stack is usually a statistic about the lock.
   if (keyState.acquire.name === 'incr') return isSetByLockFunction(keyState);
-  return callerNames(keyState.acquire).some((name) => isLockKeyName(name) && isAcquireName(name));
+  return selectOwnNames(callerNames(keyState.acquire), keyState, baselineTrace).some(
+    (name) => isLockKeyName(name) && isAcquireName(name),
+  );
 }
 
 /** True if a function such as `lockSeats()` sets the key, directly or through a `set` wrapper. */

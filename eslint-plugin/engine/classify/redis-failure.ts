@@ -10,7 +10,7 @@ export function worksWhenRedisFails(facts: Facts): boolean {
   const { baselineTrace, keyState, names, replay } = facts;
   const { acquire } = keyState;
   if (baselineTrace.context.hasThreads || !catchAround(localSite(acquire))) return false;
-  if (!(names.lockKey || hasLockingCaller(keyState)) || !facts.contended.skipsWork) return false;
+  if (!(names.lockKey || hasLockingCaller(facts)) || !facts.contended.skipsWork) return false;
   const { events } = replay({ outage: [acquire.number, acquire.number + 1] });
   return listGuardedCalls(facts.contended).every(({ id }) => events.some((event) => event.id === id));
 }

@@ -106,13 +106,23 @@ const countAwaited = (work: readonly TraceEvent[]): number =>
 function workOnKeepingPaths(facts: Facts): TraceEvent[][] {
   const { acquire, pattern } = facts.keyState;
   return [...tracesWithKey(facts.traces, pattern), ...replayOtherOutcomes(facts)]
-    .filter((trace) => !endsWithError(trace) && !trace.stopped)
+    .filter((trace) => (!endsWithError(trace) || failsOnlyInCaller(trace, facts)) && !trace.stopped)
     .flatMap((trace) =>
       trace.server.keyStates
         .filter((kept) => kept.acquire.site === acquire.site && haveSameCallers(kept.acquire, acquire))
         .map((kept) => workUnder(kept, trace)),
     )
     .filter((work) => work.some(({ kind }) => kind === 'call'));
+}
+
+/** True if the function that sets and deletes the key has returned. What its caller throws afterwards is no failure of the work. */
+function failsOnlyInCaller({ server }: Trace, { keyState: { acquire }, mutations }: Facts): boolean {
+  const owner = callStack(acquire).find((call) =>
+    mutations.every(({ command }) => callStack(command).includes(call)),
+  );
+  return server.keyStates
+    .flatMap((kept) => (kept.acquire.site === acquire.site ? callStack(kept.acquire) : []))
+    .some(({ fn, result }) => fn === owner?.fn && !!result && result.kind !== 'promise');
 }
 
 /** The other side of `if (!sent) await release(key)` in another file, whose branches exploration does not flip. */

@@ -18,11 +18,7 @@ import {
   releasesWithToken,
 } from './behaviour.js';
 import { isCooldownThroughHelper } from './cooldown.js';
-import {
-  hasOnlyDeliberateDeletes,
-  isClearedByNonHolder,
-  isUnrelatedToLibraryLock,
-} from './deliberate-release.js';
+import { hasOnlyDeliberateDeletes, isClearedByNonHolder } from './deliberate-release.js';
 import type { Classification, EvidenceName, Verdict } from './evidence.js';
 import type { Facts } from './facts.js';
 import { hasIdleRelease, isHold, isOwnedHold } from './holds.js';
@@ -112,7 +108,6 @@ const DECLARED: readonly Row[] = [
 
 /** Shared by all keys that are set and then deleted or renewed. */
 const PAIRED: readonly Row[] = [
-  ['notALock', 'deliberateRelease', isUnrelatedToLibraryLock],
   ['confirmed', 'lockLibrary', (f) => f.keyState.acquire.library !== null],
   ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
   ['confirmed', 'confirmedByCaller', isConfirmedByCaller],
@@ -224,7 +219,7 @@ const ACQUIRE_ONLY: Section = {
     ['likely', 'nonAtomicAcquire', isCheckThenSetLock],
     ['undecided', 'noReleaseFound', isCheckThenSetFlag],
     ['notALock', 'unconditionalWrite', (f) => f.creation === 'write'],
-    ['notALock', 'counter', (f) => f.creation === 'increment' && !hasLockingCaller(f.keyState)],
+    ['notALock', 'counter', (f) => f.creation === 'increment' && !hasLockingCaller(f)],
     ['confirmed', 'sameKeyAsLock', (f) => f.isKnownLock],
     ['confirmed', 'lockLibrary', (f) => ![null, OPAQUE_WRAPPER].includes(f.keyState.acquire.library)],
     ['confirmed', 'excludesCompetitor', isFaultyWithoutRelease],

@@ -5,7 +5,7 @@ import { isIgnored } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { consumerOf } from '../syntax.js';
 import { creationKind, readBeforeAcquire } from './key-context.js';
-import { callerNames, entryNames, isCalledLockKey, wordsOf } from './names.js';
+import { callerNames, entryNames, isCalledLockKey, selectOwnNames, wordsOf } from './names.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { blameSite } from './sites.js';
 import type { Trace } from './trace.js';
@@ -16,7 +16,11 @@ export function mayBeLock(baselineTrace: Trace, keyState: KeyState): boolean {
     return true;
   // A lock may get its token from an external call, as a cache gets its data.
   if (storesCallResult(keyState)) return isLockFunctionName(callerNames(keyState.acquire)[0]);
-  const names = [...entryNames(baselineTrace), ...callerNames(keyState.acquire)];
+  const names = selectOwnNames(
+    [...entryNames(baselineTrace), ...callerNames(keyState.acquire)],
+    keyState,
+    baselineTrace,
+  );
   const hasLockName =
     names.some(isAcquireName) ||
     hasLockWord([...names, wordsOf(keyState)].join(' ')) ||

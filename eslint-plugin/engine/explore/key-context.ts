@@ -11,7 +11,7 @@ import { symbolicKeyOf } from '../models/redis/keys.js';
 import type { Command, Effect, EffectKind, KeyState } from '../models/redis/server.js';
 import { contains, type Node } from '../syntax.js';
 import type { ContendedRun } from './contended-run.js';
-import { findForceTest, wordsOf } from './names.js';
+import { findForceTest, rootOf, wordsOf } from './names.js';
 import type { ReplyComparison } from './reply-flow.js';
 import type { Plan, Trace } from './trace.js';
 
@@ -143,11 +143,7 @@ const isCopyOf = (command: Command, acquire: Command): boolean =>
   acquire.name === 'set';
 
 /** Identifies the entry call that a command runs in. It is stable across runs of the same path. */
-export function entryOf({ activation }: Pick<Command, 'activation'>): string {
-  let entry = activation;
-  while (entry.caller?.caller) entry = entry.caller;
-  return entry.callPath;
-}
+export const entryOf = ({ activation }: Pick<Command, 'activation'>): string => rootOf(activation).callPath;
 
 /** The active calls, innermost first. */
 export function callStack({ activation }: Pick<Command, 'activation'>): Activation[] {
@@ -230,8 +226,8 @@ export const valueArgument = ({ args, name }: Command): Value | undefined =>
   args[commandSpec(name)?.valueAt ?? 1];
 
 /** The value that the acquire stored. `KeyState.value` may have changed since. */
-export const initialValue = ({ acquire, value }: KeyState): Value =>
-  (acquire.name.startsWith('set') ? valueArgument(acquire) : undefined) ?? value;
+export const initialValue = ({ acquire, token }: KeyState): Value =>
+  (acquire.name.startsWith('set') ? valueArgument(acquire) : undefined) ?? token;
 
 export const scansKeys = ({ name }: Command): boolean => commandSpec(name)?.kind === 'scan';
 

@@ -2,8 +2,10 @@
 import { identifiersIn } from '../interpreter/facts.js';
 import type { Activation } from '../interpreter/scope.js';
 import { leavesOf, type Value } from '../interpreter/values.js';
-import { isForceFlag, isLockKeyName, isLockKeyPart } from '../knowledge/vocabulary.js';
-import type { Command } from '../models/redis/server.js';
+import { canonicalName } from '../knowledge/command-aliases.js';
+import { isModelledCommand } from '../knowledge/commands.js';
+import { isForceFlag, isGenericName, isLockKeyName, isLockKeyPart } from '../knowledge/vocabulary.js';
+import type { Command, KeyState } from '../models/redis/server.js';
 import { functionName, isFunction, lastName, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import type { Trace } from './trace.js';
 
@@ -17,9 +19,35 @@ export function callerNames({ activation }: Command): string[] {
   return names;
 }
 
+/** True for a function that is named after the command which it sends for any key: `del`, `expire`, `removeKey`. */
+export const isPassThrough = (name = ''): boolean =>
+  isGenericName(name) || isModelledCommand(canonicalName(name));
+
 /** The names of the entries that ran. */
 export const entryNames = ({ plan }: Trace): string[] =>
   plan.steps.flatMap((step) => ('entry' in step ? [step.entry.name] : []));
+
+/** Drops the names that belong to another key. `saveWithLock` is named after the lock that it takes first, and not after what its work writes. */
+export function selectOwnNames(
+  names: readonly string[],
+  own: Pick<KeyState, 'acquire'>,
+  { commands }: Trace,
+): string[] {
+  const onKey = commands.filter(
+    (command) => command === own.acquire || command.effects.some(({ keyState }) => keyState === own),
+  );
+  const takesOtherLock = (command: Command): boolean =>
+    !onKey.includes(command) &&
+    command.activation.fn !== own.acquire.activation.fn &&
+    command.effects.some(({ kind }) => kind === 'acquire' || kind === 'refused') &&
+    command.number <
+      (onKey.find((use) => rootOf(use.activation) === rootOf(command.activation))?.number ?? 0);
+  const foreign = new Set(commands.filter(takesOtherLock).flatMap(callerNames));
+  return names.filter((name) => !foreign.has(name.slice(name.lastIndexOf('.') + 1)));
+}
+
+/** The call of the entry. */
+export const rootOf = (call: Activation): Activation => (call.caller?.caller ? rootOf(call.caller) : call);
 
 /** The caller; for a callback such as the `work` of `withLock(key, work)` or `withLock({ key, work })`, the function that passed it. */
 function logicalCaller({ fn, caller }: Activation): Activation | null {
@@ -27,7 +55,7 @@ function logicalCaller({ fn, caller }: Activation): Activation | null {
   const isCallback = (value: Value): boolean => value.kind === 'function' && value.node === fn;
   const holdsCallback = (arg: Value): boolean =>
     arg.kind === 'object' && !arg.proto ? [...arg.properties.values()].some(isCallback) : isCallback(arg);
-  while (owner?.args.some(holdsCallback)) owner = owner.caller;
+  for (let at = caller; at; at = at.caller) if (at.args.some(holdsCallback)) owner = at.caller;
   return owner;
 }
 

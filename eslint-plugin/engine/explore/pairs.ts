@@ -1,5 +1,5 @@
 /** Runs two entries in sequence, for locks that one function acquires and another releases. */
-import { derivesFrom, isParameter, type Value } from '../interpreter/values.js';
+import { derivesFrom, isParameter, leavesOf, type Value } from '../interpreter/values.js';
 import {
   hasLockWord,
   isAcquireName,
@@ -8,6 +8,7 @@ import {
   isStartAndEnd,
 } from '../knowledge/vocabulary.js';
 import {
+  dependsOnInput,
   isSpecificPattern,
   mayAlias,
   patternOf,
@@ -18,8 +19,9 @@ import type { Command, Effect, KeyState } from '../models/redis/server.js';
 import { isFunction, nodesWithin, type Node } from '../syntax.js';
 import { withLockBudget } from './budget.js';
 import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire } from './candidates.js';
+import { readsValue } from './control-dependence.js';
 import { comparesToken, creationKind } from './key-context.js';
-import { isCalledLockKey } from './names.js';
+import { isCalledLockKey, isPassThrough } from './names.js';
 import { checksOwnerOf, isReleasedByScript } from './owner-pairs.js';
 import { forwardsCommand, isLockCandidate, lastSegment, unreachedBy, type Path } from './path.js';
 import { scanOf } from './prescan/scanned-files.js';
@@ -113,6 +115,7 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
             (mayActOn(keyState, name, partner) || isReleased(keyState)) &&
             !isForOtherKeys(keyState, effects, single) &&
             !repeatsOtherDelete(keyState, trace, partner) &&
+            !servesOtherKeys(keyState, trace, partner, single) &&
             !getsOtherKey(keyState, trace, partner),
         )
       )
@@ -225,6 +228,35 @@ function isForOtherKeys(
 }
 
 /**
+ * True for a partner whose key is merely unknown, such as a cache's `del(key)` beside `acquireLock(key)`. It acts on what its callers pass,
+ * and the run of a caller that passes the lock's key shows that by itself.
+ */
+function servesOtherKeys(
+  held: KeyState,
+  acquirer: Trace,
+  { name, trace }: Partner,
+  single: readonly Path[],
+): boolean {
+  const keys = trace.commands.flatMap(({ effects }) => effects.map(({ key }) => key));
+  if (
+    trace.plan.steps[0] === acquirer.plan.steps[0] ||
+    !keys.every((key) => dependsOnInput(key) && !hasLockWord(patternOf(key)))
+  )
+    return false;
+  const isBlind = trace.commands.every((command) => !comparesToken(command) && !readsValue(command));
+  if (isBlind && isPassThrough(lastSegment(name)) && !isDeclaredLock(held.acquire, held.key, acquirer))
+    return true;
+  if (!isSpecificPattern(held.pattern) || !keys.every(isParameter) || isKeyHandedOn(held)) return false;
+  const passed = single
+    .flatMap((path) => path.trace.commands)
+    .filter((command) => trace.commands.some(({ site }) => site === command.site))
+    .flatMap(({ effects }) => effects.flatMap(({ key }) => sharedPattern(patternOf(key)) ?? []));
+  return (
+    passed.length > 0 && !passed.some((pattern) => mayAlias(pattern, sharedPattern(held.pattern) ?? '*'))
+  );
+}
+
+/**
  * True if a function takes its key as a parameter, and its callers never pass the other function's key. Finding them takes a search,
  * so it is asked only where one of the two writes without NX, as a cache does, or sets a TTL.
  */
@@ -289,7 +321,7 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
       // A key parameter is paired with a literal key only if that key, or both functions, are named as a lock.
       const hasLockName = hasLockWord(keyState.pattern + pattern) || (hasLockWord(a) && hasLockWord(b));
       if (isSpecificPattern(keyState.pattern) !== isSpecificPattern(pattern) && !hasLockName) return false;
-      if (keyState.pattern === pattern && isSpecificPattern(pattern)) return true;
+      if (keyState.pattern === pattern && isSpecificPattern(pattern) && !isNamespaced(key)) return true;
       // Matches `drop(key)`, `del(job.data.lockKey)` and compare-and-delete scripts.
       const isRelease =
         kind === 'miss' &&
@@ -303,6 +335,12 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
       );
     }),
   );
+}
+
+/** True for `shop:${key}`, whose prefix all keys of a wrapper share. */
+function isNamespaced(key: Value): boolean {
+  const last = leavesOf(key).at(-1);
+  return last?.kind === 'unknown' && isParameter(last) && last.name === 'key' && !hasLockWord(patternOf(key));
 }
 
 /** A key that is merely unknown can be this one only if the acquirer returns it, stores it or passes it to other code. */

@@ -139,6 +139,7 @@ export class GuidedEnvironment extends Environment implements Externals {
       scan.keyFunctions.has(fn.node) ||
       (functionName(fn.node) === 'get' && scan.lockFunctions.size > 0) ||
       isShort(fn.node) ||
+      this.server.commands.some((command) => command.site === site && !command.library) ||
       readsReplyOf(fn.node, scan.relevantCalls) ||
       mayReadScriptFile(fn.node, program) ||
       buildsKeyOrToken(fn.node) ||
@@ -168,16 +169,19 @@ export class GuidedEnvironment extends Environment implements Externals {
     );
   }
 
-  /** True for a closure over a function of the analysed file or one that leads to a lock: `(work) => withLock(key, () => timed(work))`. */
-  private wrapsRelevantCode({ node, scope }: Function): boolean {
+  /**
+   * True for a closure over a function of the analysed file or one that leads to a lock: `(work) => withLock(key, () => timed(work))`. In a
+   * chain of callbacks, further closures may lie in between.
+   */
+  private wrapsRelevantCode({ node, scope }: Function, seen = new Set<Node>()): boolean {
+    const isRelevant = (fn: Function): boolean =>
+      fn.scope.activation.module.tag === '' ||
+      this.reachesLock(fn) ||
+      (!seen.has(fn.node) && this.wrapsRelevantCode(fn, seen));
+    seen.add(node);
     for (let at: Scope | null = scope; at?.activation.fn; at = at.parent)
       for (const [name, value] of at.names)
-        if (
-          value.kind === 'function' &&
-          (value.scope.activation.module.tag === '' || this.reachesLock(value)) &&
-          identifiersIn(node).has(name)
-        )
-          return true;
+        if (value.kind === 'function' && identifiersIn(node).has(name) && isRelevant(value)) return true;
     return false;
   }
 
@@ -243,9 +247,12 @@ function isShort({ body }: FunctionNode): boolean {
   return first?.type === 'ReturnStatement' && others.length === 0;
 }
 
-/** True for the callback in `call.then((reply) => …)`, whose result the caller gets in place of the reply. */
-function readsReplyOf({ parent }: FunctionNode, calls: ReadonlySet<Node>): boolean {
-  const method = parent.type === 'CallExpression' && calledName(parent) === 'then' ? parent.callee : null;
+/** True for the callback in `call.then((reply) => …)` and in `call(key, (error, reply) => …)`. The caller learns the reply only through it. */
+function readsReplyOf(fn: FunctionNode, calls: ReadonlySet<Node>): boolean {
+  const { parent } = fn;
+  if (parent.type !== 'CallExpression') return false;
+  if (calls.has(parent) && parent.arguments.at(-1) === fn && !fn.async && fn.params.length > 0) return true;
+  const method = calledName(parent) === 'then' ? parent.callee : null;
   return method?.type === 'MemberExpression' && calls.has(method.object);
 }
 

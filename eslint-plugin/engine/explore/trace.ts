@@ -185,7 +185,7 @@ const originOf = (step: Step | undefined): object | undefined =>
   step && 'entry' in step ? step.entry : step;
 
 const faultSignature = once(
-  ({ interleaving, overlap, preheld, outage, failingCall, isolated = false }: Plan): string =>
+  ({ interleaving, overlap, preheld, absent, outage, failingCall, isolated = false }: Plan): string =>
     [
       interleaving?.at,
       interleaving?.when,
@@ -195,6 +195,8 @@ const faultSignature = once(
       overlap && JSON.stringify([overlap.repeats, ...overlap.distinct]),
       preheld?.at,
       preheld?.key.id,
+      absent?.at,
+      absent?.key.id,
       failingCall,
       outage,
       isolated,

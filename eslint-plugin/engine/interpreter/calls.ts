@@ -161,7 +161,10 @@ export function callValue(
     return callExternal({ scope, site, callee: external, self, name, args, captured, isNew: false });
   };
   if (callee.kind !== 'function' || !scope.run.externals.shouldEnter(callee, scope, site)) return skip();
-  const call = (): Value => callFunction(callee, self ?? UNDEFINED, args, site, scope.activation, options);
+  const enter = (given: readonly Value[]): Value =>
+    callFunction(callee, self ?? UNDEFINED, given, site, scope.activation, options);
+  const call = (): Value =>
+    callee.adapter && !options?.fromOutside ? callee.adapter(enter, args, site, scope) : enter(args);
   return callWithinBudget(callee, args, { site, scope }, call, skip);
 }
 

@@ -108,7 +108,8 @@ const RUNNERS: Runners = {
   *IfStatement(node, scope) {
     const { test, consequent, alternate } = node;
     const value = yield* evaluate(test, scope);
-    const holds = scope.run.truthOf(value) ?? scope.run.decide(value, defaultBranch(node, scope), node);
+    const holds =
+      scope.run.truthOf(value) ?? scope.run.decide(value, defaultBranch(node, value, scope), node);
     if (holds) return yield* executeStatement(consequent, scope);
     return alternate ? yield* executeStatement(alternate, scope) : null;
   },

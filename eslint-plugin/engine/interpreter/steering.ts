@@ -65,7 +65,7 @@ export function truthFromCompetitor(value: Value): boolean | null {
 }
 
 /** A typical request passes guard clauses, except in the last iteration of a loop, where they are the exit. */
-export function defaultBranch(node: TSESTree.IfStatement, scope: Scope): boolean {
+export function defaultBranch(node: TSESTree.IfStatement, test: Value, scope: Scope): boolean {
   const { consequent, alternate } = node;
   const { externals, steering } = scope.run;
   const { exit } = steering;
@@ -73,6 +73,7 @@ export function defaultBranch(node: TSESTree.IfStatement, scope: Scope): boolean
   if (exit && fn && node.range[0] < exit.range[0] && contains(fn, exit)) return leadsTo(exit, node);
   if (steering.goal && isAhead(steering.goal, node, scope)) return leadsTo(steering.goal, node);
   if (scope.activation.prefersExit && exitsBlock(consequent)) return !endsWithContinue(consequent);
+  if (testsForDelay(test, scope)) return false;
   // `if (client) return client; else throw …`
   if (
     returnsResult(node) ||
@@ -80,10 +81,20 @@ export function defaultBranch(node: TSESTree.IfStatement, scope: Scope): boolean
     (alternate && endsWithThrow(alternate) && !endsWithThrow(consequent))
   )
     return true;
-  if (!alternate && onlyWarns(consequent)) return false;
+  if (!alternate && (onlyWarns(consequent) || suppliesCallback(consequent))) return false;
   if (externals.prefersBranch(consequent, scope)) return true;
   if (!alternate && isSkipping(scope.run)) return false;
   return !exitsBlock(consequent) && !(alternate && externals.prefersBranch(alternate, scope));
+}
+
+/** Matches `Date.now() - started > limit` in a callback. A typical reply comes in time. */
+function testsForDelay(test: Value, { activation: { fn, request } }: Scope): boolean {
+  const [, elapsed] = test.kind === 'unknown' && test.name === '<' ? test.from : [];
+  if (elapsed?.kind !== 'unknown' || elapsed.name !== '-' || fn?.parent.type !== 'CallExpression')
+    return false;
+  return elapsed.from.every(
+    (time) => time.kind === 'fresh' && time.source === 'clock' && time.by === request,
+  );
 }
 
 const isSkipping = ({ steering: { skipsOptional, goal }, reachedCalls }: Run): boolean =>
@@ -135,6 +146,15 @@ function onlyWarns(consequent: Node): boolean {
       statement.type === 'ExpressionStatement' &&
       statement.expression.type === 'CallExpression' &&
       /^(?:warn(?:ing)?|error)$/.test(calledName(statement.expression)),
+  );
+}
+
+/** Matches the branch of `if (!done) done = () => {}`. A typical caller passes its callback. */
+function suppliesCallback(consequent: Node): boolean {
+  const [only, another] = consequent.type === 'BlockStatement' ? consequent.body : [consequent];
+  const given = only?.type === 'ExpressionStatement' && !another ? only.expression : null;
+  return (
+    given?.type === 'AssignmentExpression' && isFunction(given.right) && isEmptyFallback(given.right.body)
   );
 }
 

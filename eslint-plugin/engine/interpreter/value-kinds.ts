@@ -147,7 +147,17 @@ export interface Function extends Symbolic {
   readonly properties: Map<string, Value>;
   /** The receiver and arguments from `bind`. */
   readonly bound?: { readonly self: Value; readonly args: readonly Value[]; readonly site: Node };
+  /** Set by `promisify` and `callbackify`. */
+  readonly adapter?: Adapter | undefined;
 }
+
+/** Converts the arguments of a call, makes it with `call`, and converts its result. */
+export type Adapter = (
+  call: (args: readonly Value[]) => Value,
+  args: readonly Value[],
+  site: Node,
+  scope: Scope,
+) => Value;
 
 /** A function implemented by the interpreter or a model. */
 export interface Native extends Symbolic {

@@ -213,3 +213,9 @@ const SELDOM_REDIS =
 /** Heuristic, for the name of an object or of its constructor. */
 export const suggestsOtherReceiver = (name: string): boolean =>
   NOT_REDIS.has(name) || NOT_REDIS_NAMES.has(name) || SELDOM_REDIS.test(name);
+
+/** Packages and globals that have methods such as `set`, `del` or `unlink`, and never talk to Redis. */
+const OTHER_STORES =
+  /^(?:fs|fs-extra|graceful-fs|Deno|@deno\/kv|memcached|memjs|etcd3|consul|node-cache|lru-cache|level|lmdb|idb-keyval|@netlify\/blobs|@vercel\/blob)(?:\/|$)/;
+
+export const isOtherStore = (source: string): boolean => OTHER_STORES.test(source.replace(/^node:/, ''));

@@ -4,7 +4,7 @@ const LEVEL = /^(?:log|trace|debug|verbose|info|warn(?:ing)?|error|fatal)$/i;
 
 /** Loggers, and metrics and tracing clients. */
 const REPORTER =
-  /(?:^|[.#])(?:console|_?log|_?logger|logging|winston|pino|sentry|metrics?|statsd|telemetry|tracer|span|debug|newrelic|prometheus)(?:\.|$)|\.(?:captureException|captureMessage|emitWarning|inc|observe|increment|addBreadcrumb|setAttribute)$/i;
+  /(?:^|[.#]|^@[\w-]+\/)(?:console|_?log|_?logger|logging|winston|pino|sentry|metrics?|statsd|telemetry|tracer|span|debug|newrelic|prometheus)(?:\.|$)|\.(?:captureException|captureMessage|emitWarning|inc|observe|increment|addBreadcrumb|setAttribute)$/i;
 
 export const isLogMethod = (name: string): boolean => LEVEL.test(name);
 

@@ -32,6 +32,7 @@ import {
 import { isLogMethod, isReportingPath } from '../knowledge/logging.js';
 import { memoizeByName } from '../memoize.js';
 import { contains, lastName, memberDefinedBy, type Node } from '../syntax.js';
+import { adaptCallStyle } from './callback-adapters.js';
 import { packageOf } from './redis/begin.js';
 import { dependsOnInput } from './redis/keys.js';
 import { Timeouts } from './timeouts.js';
@@ -138,7 +139,10 @@ export class Platform {
     const isViolated = (asserts || name === 'throwIf') && args[0] && run.truthOf(args[0]) === !asserts;
     if (isViolated || THROWS.test(name))
       raise(unknown(`error@${site.range[0]}`, 'member', { name: 'Error' }));
-    if (/promisify$|callbackify$/.test(path)) return args[0];
+    if (/promisify$|callbackify$/.test(path)) return adaptCallStyle(path, args[0]);
+    // `promisifyAll(service)` calls none of the methods that it is given.
+    if (/(?:promisify|callbackify)\w+$/.test(path) && functionsIn(args).length > 0)
+      return unknown(activation.idAt(site), 'member', { name });
     if (name === 'bind') return call.self ?? undefined;
     // `new ReadableStream({ start, cancel })`, `new CronJob({ onTick })`
     const handlers = functionsIn(args).filter(

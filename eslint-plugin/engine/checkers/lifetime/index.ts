@@ -2,8 +2,9 @@
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { listAcquisitions, type KeyOnPath } from '../../classify/key-on-path.js';
 import { isSamePattern } from '../../classify/trace-index.js';
+import { creationKind } from '../../explore/key-context.js';
 import { joinLifetimes, type Lifetime } from '../../knowledge/lifetimes.js';
-import { sharedPattern } from '../../models/redis/keys.js';
+import { isSpecificPattern, sharedPattern } from '../../models/redis/keys.js';
 import type { KeyState } from '../../models/redis/server.js';
 import { describeCourse, findKeepingCourse } from './course.js';
 import { isEndedLater, isKeptForLater } from './hold.js';
@@ -17,22 +18,32 @@ export interface Life {
 
 export type LifeOf = (key: KeyOnPath) => Life;
 
+const LEADERSHIP: Life = { lifetime: 'leadership', isKept: false };
+
 /** @param keys the file's classified keys, which include the paths with a failure and those with a second request */
 export function decideLifetimes(keys: readonly KeyOnPath[]): LifeOf {
   const decided = new Map<string, Life>();
   const ofAcquire: LifeOf = (key) => {
     const id = idOfCaller(key.keyState);
-    const life = decided.get(id) ?? decide(key, keys);
+    const life = decided.get(id) ?? (servesLeaders(key) ? LEADERSHIP : decide(key, keys));
     decided.set(id, life);
     return life;
+  };
+  /** A helper that claims the key for a leader shows no renewal when it runs by itself. */
+  const servesLeaders = ({ keyState: { acquire, pattern } }: KeyOnPath): boolean => {
+    const callers = keys.filter(
+      ({ keyState: other }) =>
+        !isAcquiredElsewhere(other) &&
+        other.pattern === pattern &&
+        other.acquire.callStack.length > acquire.callStack.length &&
+        acquire.callStack.every((call, depth) => call === other.acquire.callStack[depth]),
+    );
+    return callers.length > 0 && callers.every((caller) => ofAcquire(caller).lifetime === 'leadership');
   };
   /** A release or a renewal by itself has the lifetime of its acquires, in this file or another. */
   const ofRelease: LifeOf = ({ baselineTrace, keyState }) => {
     const acquires = keys
-      .filter(
-        (other) =>
-          !isAcquiredElsewhere(other.keyState) && isSamePattern(other.keyState.pattern, keyState.pattern),
-      )
+      .filter((other) => !isAcquiredElsewhere(other.keyState) && isOfSameLock(other.keyState, keyState))
       .map((other) => ({ ...ofAcquire(other), depth: other.keyState.acquire.callStack.length }));
     const elsewhere = baselineTrace.context.crossFile?.lifetimes?.get(sharedPattern(keyState.pattern) ?? '');
     return { lifetime: elsewhere ?? joinLifetimes(acquires), isKept: false };
@@ -44,14 +55,21 @@ export function decideLifetimes(keys: readonly KeyOnPath[]): LifeOf {
 export const idOfCaller = ({ acquire, pattern }: KeyState): string =>
   `${acquire.callStack.map(({ range }) => range.join()).join()} ${pattern}`;
 
+/** Two keys that are merely unknown are not one key, so a cache's plain SET says nothing about a mutex beside it. */
+const isOfSameLock = (other: KeyState, lock: KeyState): boolean =>
+  isSamePattern(other.pattern, lock.pattern) &&
+  (isSpecificPattern(lock.pattern) ||
+    creationKind(other) !== 'write' ||
+    other.acquire.site === lock.acquire.site);
+
 function decide(key: KeyOnPath, keys: readonly KeyOnPath[]): Life {
-  const onKey = keys.filter(({ keyState }) => isSamePattern(keyState.pattern, key.keyState.pattern));
+  const onKey = keys.filter(({ keyState }) => isOfSameLock(keyState, key.keyState));
   const id = idOfCaller(key.keyState);
   const courses = [...listAcquisitions(key), ...onKey]
     .filter((path) => !isAcquiredElsewhere(path.keyState) && idOfCaller(path.keyState) === id)
     .map(describeCourse);
   const kept = findKeepingCourse(courses);
-  if (isLeadership(key, { courses, kept, onKey })) return { lifetime: 'leadership', isKept: false };
+  if (isLeadership(key, { courses, kept, onKey })) return LEADERSHIP;
   const isKept = !!kept && isKeptForLater(kept, onKey);
   return { lifetime: isKept && isEndedLater(kept, courses, onKey) ? 'hold' : 'section', isKept };
 }

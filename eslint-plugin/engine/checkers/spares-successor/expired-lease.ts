@@ -7,7 +7,7 @@ import { isDeliberateRelease } from '../../classify/deliberate-release.js';
 import { replayExpiry } from '../../classify/key-on-path.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
 import { tracesWithKey } from '../../classify/trace-index.js';
-import { commandsOfStep, commandsWith, namesKey } from '../../classify/trace-queries.js';
+import { commandsOfStep, commandsWith } from '../../classify/trace-queries.js';
 import { guardsCommand, readsValue } from '../../explore/control-dependence.js';
 import {
   callStack,
@@ -30,9 +30,8 @@ import { blameSite, localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Caveat } from '../../knowledge/basis.js';
 import { commandSpec } from '../../knowledge/commands.js';
-import { hasLockWord, isAcquireName, isGenericName, isTakeoverName } from '../../knowledge/vocabulary.js';
+import { isAcquireName, isTakeoverName } from '../../knowledge/vocabulary.js';
 import { analyzeScript } from '../../lua/standalone/analyze.js';
-import { patternOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
 import { commonCall, siteIn } from '../section/section.js';
@@ -125,7 +124,6 @@ function findExemption(use: KeyUse, faultTrace: Trace, lock: KeyContext): Caveat
   const { keyState, traces } = lock;
   if (isTakeover(use, keyState) || isDeliberateRelease(use.command, faultTrace, traces))
     return 'forcedChange';
-  if (isGenericDelete(use, lock)) return 'otherKeys';
   return isGuardedByDeadline(use, keyState, faultTrace) ? 'releasedInTime' : null;
 }
 
@@ -156,14 +154,6 @@ const isRepeatedAcquire = ({ command, effect }: KeyUse, { acquire, key }: KeySta
 const isTakeover = (use: KeyUse, { acquire }: KeyState): boolean =>
   isTakeoverName(callerNames(use.command)[0]) &&
   (hasEffect(use, 'write') || acquire.number < 0 || entryOf(use.command) !== entryOf(acquire));
-
-/** Beside a guarded release, a general-purpose `del(key)` serves other keys. */
-const isGenericDelete = ({ command, effect }: KeyUse, { keyState, traces }: KeyContext): boolean =>
-  entryOf(command) !== entryOf(keyState.acquire) &&
-  callerNames(command).length > 0 &&
-  callerNames(command).every(isGenericName) &&
-  !hasLockWord(patternOf(effect.key)) &&
-  traces.some(({ commands }) => commands.some((other) => comparesToken(other) && namesKey(other, keyState)));
 
 export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock: KeyContext): void {
   const { uses, report } = lock;

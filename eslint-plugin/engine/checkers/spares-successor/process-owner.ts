@@ -3,13 +3,16 @@ import { commandsWith, entryCallOf } from '../../classify/trace-queries.js';
 import { eventIds, runContended } from '../../explore/contended-run.js';
 import type { KeyContext } from '../../explore/key-context.js';
 import { routeHandlerOf } from '../../interpreter/external-calls.js';
-import { tokenSourcesOf } from './token-sources.js';
+import { leavesOf, type Value } from '../../interpreter/values.js';
+import { isOwnerName } from '../../knowledge/vocabulary.js';
+import { isProcessProperty, tokenSourcesOf } from './token-sources.js';
 import { isMainLoop, runsInPool } from './two-requests/concurrency.js';
 
 /** The host name identifies a process together with its id, or with the time at which it started. */
 export function isOwnedByProcess(lock: KeyContext): boolean {
   const { keyState, uses, lifetime } = lock;
   const { acquire } = keyState;
+  if (lifetime === 'leadership' && leavesOf(keyState.token).some(isServerId)) return true;
   const sources = tokenSourcesOf(keyState);
   if (!sources.has('host') || !(sources.has('pid') || sources.has('clock'))) return false;
   const [release] = commandsWith(uses, 'delete');
@@ -21,6 +24,10 @@ export function isOwnedByProcess(lock: KeyContext): boolean {
     onlyRegistersOwner(lock)
   );
 }
+
+/** `process.env.SERVER_ID`, by which other servers may find the leader. */
+const isServerId = (value: Value): boolean =>
+  value.kind === 'unknown' && isProcessProperty(value) && isOwnerName(value.name);
 
 /** True if a refused request does, stores and returns all that the owner does: the key assigns something to a process, and admits no request. */
 function onlyRegistersOwner(lock: KeyContext): boolean {

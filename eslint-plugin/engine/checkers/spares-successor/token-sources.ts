@@ -25,7 +25,7 @@ export type TokenSources = ReadonlySet<FreshSource | 'shared' | 'external' | 'id
 /** Generated once per process, these distinguish processes but not requests. */
 const RANDOM_SOURCES: ReadonlySet<FreshSource> = new Set<FreshSource>(['unique', 'random']);
 
-export function tokenSourcesOf({ key, value: token }: KeyState): TokenSources {
+export function tokenSourcesOf({ key, token }: KeyState): TokenSources {
   const isPerRequest = dependsOnInput(key);
   return new Set(
     leavesOf(token).map((leaf) => {
@@ -103,11 +103,11 @@ function isStoredAsObjectTag(keyState: KeyState): boolean {
 export function valueDefectOf(keyState: KeyState): Defect | null {
   if (isStoredAsObjectTag(keyState)) return 'fixedValue';
   const sources = tokenSourcesOf(keyState);
-  if (isUnique(sources) || hasUnknownSpread(keyState.value)) return null;
+  if (isUnique(sources) || hasUnknownSpread(keyState.token)) return null;
   if (sources.has('shared')) return 'sharedToken';
   const made = [...sources].filter((source) => source !== 'same' && source !== 'id');
   if (made.length > 0) return 'weakToken';
-  const parts = listVariableParts(keyState.value);
+  const parts = listVariableParts(keyState.token);
   if (parts.length === 0) return 'fixedValue';
   // A part that was not followed is an id only if it comes from the request's input, or is named as one.
   const isId = (part: Value): boolean =>
@@ -224,6 +224,6 @@ export function tokenOf(keyState: KeyState): Token {
   const sources = tokenSourcesOf(keyState);
   const weak = WEAK_SOURCES.find((source) => sources.has(source));
   const inKey = new Set(leavesOf(keyState.key).map(({ id }) => id));
-  const followsFromKey = listVariableParts(keyState.value).every(({ id }) => inKey.has(id));
+  const followsFromKey = listVariableParts(keyState.token).every(({ id }) => inKey.has(id));
   return { isUnique: sources.has('unique'), isOwn: isUnique(sources), followsFromKey, weak: weak ?? null };
 }

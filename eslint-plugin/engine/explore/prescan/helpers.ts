@@ -1,5 +1,5 @@
 /** Tells a file's lock helpers, whose callers can misuse the lock, from its critical sections, whose callers cannot. */
-import { identifiersIn } from '../../interpreter/facts.js';
+import { hasIdentifierLike, identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isReleaseName } from '../../knowledge/vocabulary.js';
@@ -68,15 +68,28 @@ export function findHelpers(
     if (node.parent?.type === 'ExportDefaultDeclaration') helpers.push({ node, name: name ?? '', role });
     else if (name && !isNamedAsStore(name, region, lockCalls)) helpers.push({ node, name, role });
   };
+  const open = regionsReaching(
+    graph,
+    acquires.filter(({ node }) => !receivesWorkAndCallback(node)),
+  );
+  const lendsItself = (region: Region): boolean =>
+    lendsLock(region, open.has(region) ? undefined : completionOf(region));
+  const lenders = new Set([...acquiring].filter(lendsItself).map(({ name }) => name));
+  // `(...args) => withLock(...args)` passes the work on.
+  const lends = (region: Region): boolean =>
+    lendsItself(region) ||
+    region.calls.some(
+      ({ name, node }) => lenders.has(name) && node.arguments.at(-1)?.type === 'SpreadElement',
+    );
   const closedSections = findClosedSections(
-    [...acquiring].filter((region) => releasing.has(region) && !lendsLock(region)),
+    [...acquiring].filter((region) => releasing.has(region) && !lends(region)),
     ({ calls }) =>
       calls.filter((call) => lockCalls.has(call.node) || (isAcquiring(call) && mayCallLocal(call))),
     (call) => imported.has(call.name) || (acquirers.has(call.name) && mayCallLocal(call)),
     lockCalls,
   );
   for (const region of acquiring)
-    if (lendsLock(region) || holding.includes(region)) add(region, 'acquire');
+    if (lends(region) || holding.includes(region)) add(region, 'acquire');
     else if (releasing.has(region)) {
       criticalSections.add(region.node);
       const own = region.calls.flatMap(({ node }) => (lockCalls.has(node) ? node : []));
@@ -151,11 +164,25 @@ const operandsOf = (call: TSESTree.CallExpression): Node[] =>
 /** `withLock(key, async () => …)` also releases. */
 const receivesWork = (call: TSESTree.CallExpression): boolean => operandsOf(call).some(isFunction);
 
+/** `runWithLock(key, work, done)` has released the lock when it calls `done`. */
+const receivesWorkAndCallback = (call: TSESTree.CallExpression): boolean =>
+  call.arguments.slice(0, -1).some(isFunction);
+
+/** The last parameter, if the function reports an error to it, as to a Node-style callback. */
+function completionOf({ node: fn, calls }: Region): string | undefined {
+  const last = parameterNames(fn).at(-1);
+  const isError = (given: Node | undefined): boolean => !!given && hasIdentifierLike(given, /err(?:or)?$/);
+  return calls.some(({ name, node }) => name === last && isError(node.arguments[0])) ? last : undefined;
+}
+
 const parametersOf = (fn: Node): string[] => parameterNames(fn).filter((name) => name !== 'next');
 
-/** True if a function calls one of its parameters, or hands out the function or class that releases. */
-function lendsLock({ node: fn, calls }: Region): boolean {
-  const parameters = parametersOf(fn);
+/**
+ * True if a function calls one of its parameters, or hands out the function or class that releases.
+ * @param completion a parameter that is called only after the release
+ */
+function lendsLock({ node: fn, calls }: Region, completion: string | undefined): boolean {
+  const parameters = parametersOf(fn).filter((name) => name !== completion);
   return calls.some(
     (call) =>
       (call.node.callee.type === 'Identifier' && parameters.includes(call.name)) ||

@@ -42,7 +42,18 @@ export const mayGenerateToken = defineScan(
  * @param original the module before a fix. A generator that the fix imports must not change which other functions are executed.
  */
 export const mayReturnToken = (fn: FunctionNode, program: Program, original: Program): boolean =>
-  !fn.async && (mayGenerateToken(fn) || (mayGenerateToken(original) && mayReadState(fn, program)));
+  !fn.async &&
+  (mayGenerateToken(fn) ||
+    readsGeneratedValue(fn, original) ||
+    (mayGenerateToken(original) && mayReadState(fn, program)));
+
+/** True for a small function that builds on a module's `const SEED = randomUUID()`. */
+const readsGeneratedValue = (fn: FunctionNode, program: Program): boolean =>
+  sizeOf(fn) <= MAX_PART &&
+  bindingsIn(program).some(
+    ({ name, value }) =>
+      value.type === 'CallExpression' && identifiersIn(fn).has(name) && namesGenerator(value),
+  );
 
 /** False for a plain function of the module that names nothing else which the module declares. */
 function mayReadState(fn: FunctionNode, program: Program): boolean {

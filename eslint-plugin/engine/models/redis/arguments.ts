@@ -29,11 +29,13 @@ const flatten = (args: readonly Value[]): Value[] =>
     arg.kind === 'list' ? flatten(arg.items) : arg.kind === 'object' ? optionWords(arg) : [arg],
   );
 
-/** Flattens a command's arguments. An object in the value position is stored, not read as options. */
+/** Flattens a command's arguments. An object is read as options, unless it is the value, or the keys and values of an MSET. */
 export const wireArguments = (name: string, args: readonly Value[]): Value[] =>
-  args.flatMap((arg, index) =>
-    index === commandSpec(name)?.valueAt && arg.kind === 'object' ? [arg] : flatten([arg]),
-  );
+  args.flatMap((arg, index) => {
+    if (arg.kind === 'object' && name.startsWith('mset'))
+      return [...arg.properties].flatMap(([key, value]) => [arg.keys?.get(key) ?? keyOfName(key), value]);
+    return index === commandSpec(name)?.valueAt && arg.kind === 'object' ? [arg] : flatten([arg]);
+  });
 
 /** Matches a wrapper's own option for NX, as in `set(key, value, { ifNotExists: true })`. Its reply may have any form. */
 export const hasCustomNxOption = ([, , options]: readonly Value[]): boolean =>
@@ -72,13 +74,19 @@ function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
         return expiryWords(value);
       default:
         if (option === 'MATCH' || option === 'TYPE') return [word(option), value];
-        return /^(?:TTL|EXPIR)/.test(option) ? [word(/MS$|MILLI/.test(option) ? 'PX' : 'EX'), value] : [];
+        return /^(?:TTL|EXPIR)/.test(option) ? [keywordOfTtl(option), value] : [];
     }
   });
   // Code for several versions spells an option twice, and each version reads one.
   const distinct = new Map(groups.map((words) => [words[0]?.id, words]));
   return [...[...distinct.values()].flat(), ...hidden];
 }
+
+/** Stands for an option such as `ttl` or `expireIn`, which one store reads as seconds and another as milliseconds. */
+export const TTL_OF_UNKNOWN_UNIT: Value = word('TTL');
+
+const keywordOfTtl = (option: string): Value =>
+  /MS$|MILLI/.test(option) ? word('PX') : option.includes('SEC') ? word('EX') : TTL_OF_UNKNOWN_UNIT;
 
 /** `{ type: 'PX', value: ms }`, `{ type: TimeUnit.Milliseconds, count: ms }` or a number. */
 function expiryWords(value: Value): Value[] {

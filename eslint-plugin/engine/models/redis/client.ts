@@ -40,7 +40,7 @@ import { beginCommand, packageOf, UNREACHABLE } from './begin.js';
 import { executeCommand, globOf, listsStrings } from './commands.js';
 import { FieldLocks } from './field-lock.js';
 import { matchesGlob } from './keys.js';
-import { isOtherReceiver } from './receivers.js';
+import { isOfOtherStore, isOtherReceiver } from './receivers.js';
 import { batchReply, replyOf, returnsSynchronously, type ClientVersion } from './replies.js';
 import { readRest, responseWith, REST_CLIENT, splitPipeline } from './rest.js';
 import { streamOf } from './scan-stream.js';
@@ -61,7 +61,19 @@ const BATCHES = new Set(['multi', 'pipeline', 'batch']);
 const EXECS = new Set(['exec', 'execaspipeline', 'execatomic', 'exectransaction']);
 
 /** Method names that other objects have too, so the receiver is checked. */
-const COMMON = new Set(['get', 'keys', 'scan', 'set', 'del', 'exists', 'expire', 'persist', 'watch', 'incr']);
+const COMMON = new Set([
+  'get',
+  'keys',
+  'scan',
+  'set',
+  'del',
+  'unlink',
+  'exists',
+  'expire',
+  'persist',
+  'watch',
+  'incr',
+]);
 
 export class Clients {
   private readonly batches = new Map<string, Batch>();
@@ -251,6 +263,7 @@ export class Clients {
     const onField = this.fieldLocks.asKeyCommand(name, args, call.scope.activation);
     if (onField) return () => this.dispatch(onField.name, onField.args, call);
     if (!isModelledCommand(name) && !/^eval(?:sha)?$/.test(name)) return undefined;
+    if (isOfOtherStore(name, call.callee, args)) return undefined;
     if (self && (name === 'setnx' || hasNxOption(args))) this.proven.add(self.id);
     if (
       (args.length === 0 && name !== 'unwatch') ||

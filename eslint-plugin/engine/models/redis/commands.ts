@@ -21,6 +21,7 @@ import {
 import { MS_PER_UNIT } from '../../knowledge/durations.js';
 import { hasLockWord, isTokenName } from '../../knowledge/vocabulary.js';
 import { raiseReplyError } from '../../lua/reply-error.js';
+import { TTL_OF_UNKNOWN_UNIT } from './arguments.js';
 import { matchesGlob, patternOf } from './keys.js';
 import type { Command, Effect, KeyState, Server, Ttl } from './server.js';
 
@@ -65,6 +66,8 @@ function readOptions(words: readonly Value[]): SetOptions {
       options.condition = name === 'NX' ? 'nx' : 'xx';
     } else if (name === 'GET') options.get = true;
     else if (name === 'IFEQ') options.expected = words[++index] ?? null;
+    else if (words[index] === TTL_OF_UNKNOWN_UNIT)
+      options.expiry = { unit: '', value: words[++index] ?? NULL };
     else if (TTL_OPTIONS.has(name) || name === 'KEEPTTL')
       options.expiry = { unit: name, value: name === 'KEEPTTL' ? NULL : (words[++index] ?? NULL) };
   }
@@ -113,6 +116,9 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
     server.recordEffect(command, kind, key, keyState, range, options.expiry);
     // `SET key token IFEQ token` stores what is there, which the run may know better than the caller's token.
     if (options.expected?.id !== value.id) keyState.value = stored(value);
+    // `SETNX key 1` and `SETEX key ttl token` are one acquire.
+    if (command.eventIndex === keyState.acquire.eventIndex + 1 && hasFresh(value))
+      keyState.token = keyState.value;
     keyState.holder = command.activation.request;
     if (options.expiry?.unit !== 'KEEPTTL') keyState.expires = false;
     if (options.expiry && options.expiry.unit !== 'KEEPTTL') server.expire(keyState, command, options.expiry);
@@ -201,13 +207,8 @@ const get: Handler = ([key = NULL], context) => {
   if (keyState) return server.valueSeenBy(command, keyState);
   // While seeking a goal, lock keys are assumed to be free.
   const isFree = command.activation.run.seeksGoal && hasLockWord(patternOf(key));
-  return isFree || wasDeleted(key, server) ? NULL : found(key, context);
+  return isFree || server.isAbsent(key, command) ? NULL : found(key, context);
 };
-
-const wasDeleted = (key: Value, { commands }: Server): boolean =>
-  commands.some(({ effects }) =>
-    effects.some((effect) => effect.kind === 'delete' && effect.key.id === key.id),
-  );
 
 /** The value that follows a keyword of SCAN. */
 const scanOption = (args: readonly Value[], keyword: string): Value | undefined =>
@@ -279,7 +280,7 @@ const timeLeft: Handler = ([key = NULL], context) => {
   const keyState = server.findContended(command, key, ONE);
   server.recordEffect(command, 'read', key, keyState, range);
   if (keyState && !keyState.expires) return constant(-1);
-  if (!keyState && wasDeleted(key, server)) return constant(-2);
+  if (!keyState && server.isAbsent(key, command)) return constant(-2);
   // A clock value is unknown but positive.
   return keyState
     ? fresh('clock', `ttl(${key.id})#${command.number}`, 'perRequest')
@@ -309,7 +310,7 @@ function exists(key: Value, context: CommandContext): Value {
   const keyState = server.findContended(command, key, ONE);
   server.recordEffect(command, 'read', key, keyState, range);
   if (keyState) return ONE;
-  return command.activation.run.seeksGoal || wasDeleted(key, server) ? ZERO : found(key, context);
+  return command.activation.run.seeksGoal || server.isAbsent(key, command) ? ZERO : found(key, context);
 }
 
 const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {

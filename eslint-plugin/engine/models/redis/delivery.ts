@@ -12,7 +12,7 @@ export type Send = () => Value;
 
 export function endsWithCallback({ args, site }: ExternalCall): boolean {
   const last = args.at(-1);
-  if (last?.kind !== 'unknown') return last?.kind === 'function';
+  if (last?.kind !== 'unknown') return last?.kind === 'function' || last?.kind === 'native';
   if (/^(?:cb|callback|done|next|noop|print)$/i.test(last.name) || last.path[0] === 'debug') return true;
   return last.origin === 'parameter' && endsWithCalledParameter(site);
 }

@@ -1,7 +1,13 @@
 /** Key identity, patterns and aliasing. */
 import { createSpeller } from '../../interpreter/built-in/substrings.js';
-import { concat as joined, itemIndexOf, leavesOf, type Value } from '../../interpreter/values.js';
-import { memoizeByName } from '../../memoize.js';
+import {
+  concat as joined,
+  itemIndexOf,
+  leavesOf,
+  type Instance,
+  type Value,
+} from '../../interpreter/values.js';
+import { memoizeByName, once } from '../../memoize.js';
 
 /** Identifies a key by its structure, so that two calls of an unknown `lockKey(id)` name the same key. */
 export function symbolicKeyOf(value: Value, depth = 5): string {
@@ -19,10 +25,18 @@ export function symbolicKeyOf(value: Value, depth = 5): string {
       return value.id;
     case 'list':
       return value.items[0] ? symbolicKeyOf(value.items[0], depth - 1) : value.id;
+    case 'object':
+      return value.proto || value.open ? value.id : contentOf(value);
     default:
       return value.id;
   }
 }
+
+/** Each call of `lockKey({ id })` makes a new object. The result is kept, so that a later write to the object changes no key. */
+const contentOf = once(
+  ({ properties }: Instance): string =>
+    `{${[...properties].map(([name, { id }]) => `${name}:${id}`).join()}}`,
+);
 
 /** True if a literal or a variable name in the key contains one of the given strings. */
 export const isIgnored = (key: Value, parts: readonly string[]): boolean =>

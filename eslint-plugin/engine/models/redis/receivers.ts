@@ -1,12 +1,20 @@
 /** Heuristics that rule out receivers which share method names with a Redis client. */
 import type { Unknown, Value } from '../../interpreter/values.js';
-import { suggestsOtherReceiver } from '../../knowledge/clients.js';
+import { isOtherStore, suggestsOtherReceiver } from '../../knowledge/clients.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
 import { receiverName, type Node } from '../../syntax.js';
 import { calleePath } from '../platform.js';
 import { packageOf } from './begin.js';
 
 const NOT_A_KEY: ReadonlySet<Value['kind']> = new Set(['class', 'collection', 'function', 'object']);
+
+/** True if the origin of a method, or the form of its arguments, shows that it belongs to another store. */
+export function isOfOtherStore(name: string, callee: Value, [key, value]: readonly Value[]): boolean {
+  // Deno KV spells a key as a list. A Redis client takes a list only in place of all arguments, or of several keys.
+  if (key?.kind === 'list' && (name === 'set' ? !!value : name === 'get' && key.items.length > 1))
+    return true;
+  return callee.kind === 'unknown' && isOtherStore(callee.module ?? callee.path[0] ?? '');
+}
 
 export function isOtherReceiver(
   self: Value | null,
@@ -21,6 +29,7 @@ export function isOtherReceiver(
   // In Egg, `app.redis.get('orders')` selects one of several clients.
   if (self?.kind === 'promise' && self.value.kind === 'unknown' && self.value.name === 'get') return false;
   if (self?.kind !== 'unknown') return self !== null && packageOf(self) === null;
+  if (key.kind === 'list' && method === 'delete' && /kv$/i.test(self.name)) return true;
   if (self.module === 'config' || self.module === 'nconf') return true;
   if (suggestsOtherReceiver(self.name) || suggestsOtherReceiver(constructorOf(self))) return true;
   // `c.get('user')` is Hono's context, but `c` may also name a client.

@@ -44,6 +44,8 @@ export interface KeyState {
   readonly symbolicKey: string;
   readonly pattern: string;
   value: Value;
+  /** What the acquire has stored. A later write, such as a mark that the work is done, changes only `value`. */
+  token: Value;
   holder: Request;
   /** The command that created the key. */
   readonly acquire: Command;
@@ -152,6 +154,8 @@ export interface PreheldKey {
 export interface ServerFaults {
   readonly interleaving?: Interleaving;
   readonly preheld?: PreheldKey;
+  /** A key that a command finds missing. What a key holds is otherwise unknown until the run has written it. */
+  readonly absent?: PreheldKey;
   /** The range of command numbers during which Redis is unreachable, with an exclusive end. */
   readonly outage?: readonly [number, number];
 }
@@ -230,6 +234,17 @@ export class Server {
   isDown({ number }: Command): boolean {
     const [first, next] = this.plan.outage ?? [0, 0];
     return number >= first && number < next;
+  }
+
+  /** True if the plan or an earlier delete shows that a key which no request holds does not exist. */
+  isAbsent(key: Value, { number }: Command): boolean {
+    const { absent } = this.plan;
+    return (
+      (absent?.at === number && absent.key.id === key.id) ||
+      this.commands.some(({ effects }) =>
+        effects.some((effect) => effect.kind === 'delete' && effect.key.id === key.id),
+      )
+    );
   }
 
   /** A's keys expire, and B acquires them. */
@@ -343,6 +358,7 @@ export class Server {
       symbolicKey: symbolicKeyOf(key),
       pattern: patternOf(key),
       value,
+      token: value,
       holder,
       acquire: command,
       expiry: null,
