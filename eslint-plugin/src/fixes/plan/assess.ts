@@ -48,10 +48,14 @@ export function assessDraft(
   const whole = updatesTests ? withTestUpdates(draft) : draft;
   // A prediction is never applied, so it needs no layout.
   const files = applyDraft(file, whole).map((change) => (verify ? layOut(file, change) : change));
+  const concerned = [file, ...files.flatMap(({ path }) => file.open(path) ?? [])];
+  const closed = concerned.find(({ settings }) => settings.fixes === 'none');
+  if (closed) throw new Obstacle('disabled', { path: closed.path, range: [0, 0] });
   const caveats = [...(whole.caveats ?? []), ...(verify ? verifyOutcome(request, draft) : [])];
   for (const { path, before } of files)
     if (isGeneratorOutput(before)) caveats.push({ change: 'generatedFile', at: { path, range: [0, 0] } });
-  if (file.settings.fixes === 'suggest-only') caveats.push({ change: 'suggestOnly' });
+  if (concerned.some(({ settings }) => settings.fixes === 'suggest-only'))
+    caveats.push({ change: 'suggestOnly' });
   if (request.lock && request.lock.confidence !== 'confirmed' && !draft.onlyNarrows)
     caveats.push({ change: 'unconfirmed' });
   const describe = ({ change, at }: Caveat): Text => withLocation(CHANGES[change], file, at);
@@ -160,7 +164,7 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
   if (mayChangeToken) verifyCallers(request, verifiers, callers, own.reportsToken(finding));
   const caveats: Caveat[] = [
     ...(moved && moved.lock.confidence !== 'confirmed' ? [{ change: 'unconfirmed' as const }] : []),
-    ...findUndecidedRest(subject, files, judgement),
+    ...(draft.onlyNarrows ? [] : findUndecidedRest(subject, files, judgement)),
     ...(draft.onlyNarrows ? [] : verifyOtherLocks(subject, draft, verifiers, files)),
     ...(draft.isCorrection && !draft.onlyNarrows ? [] : compareBehaviour(subject.file, draft, verifiers)),
   ];
