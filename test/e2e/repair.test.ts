@@ -56,7 +56,7 @@ describe.each([
     expect(await webview.locator('main :is(img, script)').count()).toBe(0);
     expect(await violationsIn(webview)).toEqual([]);
 
-    const block = webview.locator('figure', { hasText: MARKUP }).last();
+    const block = webview.locator('figure').first();
     const code = await block.locator('pre').textContent();
     await block.getByRole('link', { name: copy }).click();
     await expect.poll(() => page.evaluate('navigator.clipboard.readText()')).toBe(code);

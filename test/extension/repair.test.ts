@@ -39,12 +39,21 @@ it('sends all steps with the race, and counts them in the hover', async () => {
     .toContain(`[Repair by hand (${steps.length} steps)](command:lockproof.showRepair?`);
 });
 
-it('prints the steps in the hover of another editor, with their imports apart', async () => {
+it('prints the steps in the hover of another editor, with their example', async () => {
   const document = await createWorkspace(otherEditor, { 'sweep.js': JOB }).open('sweep.js');
   await document.codeActions(document.rangeOf('redis.del'));
   await expect
     .poll(async () => JSON.stringify(await document.hover('redis.del')), { timeout: 60_000 })
-    .toMatch(/At the top of the file:\\n\\n```\w+\\nimport /);
+    .toMatch(/not to paste: \\n\\n```\w+\\nexport /);
+});
+
+it('tells files of one name apart by their folders', async () => {
+  const [begin = '', finish = ''] = JOB.split(/(?=export async function finish)/);
+  const files = { 'sweep/route.js': begin, 'sweep/done/route.js': REDIS + finish };
+  const document = await createWorkspace(server, files).open('sweep/done/route.js');
+  const { repair } = await openPanel(document, 'redis.del');
+  const names = repair.steps.flatMap(({ places }) => places.map(({ name }) => name));
+  expect(new Set(names)).toEqual(new Set(['sweep/route.js', 'done/route.js']));
 });
 
 it('has a panel for a repair without a race and without steps', async () => {

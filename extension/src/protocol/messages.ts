@@ -198,7 +198,7 @@ export interface Place {
 
 export interface EditorStep extends Omit<RepairStep, 'places'> {
   readonly places: readonly Place[];
-  /** True for what to do instead of the other steps. */
+  /** True for what follows the numbered steps: an example, or what to do instead. */
   readonly isAlternative: boolean;
 }
 

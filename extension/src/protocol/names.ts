@@ -28,6 +28,15 @@ export const EXPLAIN = 'lockproof.explain';
 /** Splits a step's text at its code spans, which get the odd indexes and keep their backticks. */
 export const splitAtCode = (text: string): string[] => text.split(/(`[^`\n]*`)/);
 
+/** A file's name, with as many folders as tell it from the other paths. */
+export function nameAmong(path: string, paths: readonly string[]): string {
+  const endOf = (whole: string, count: number): string => whole.split(/[\\/]/).slice(-count).join('/');
+  const others = paths.filter((other) => endOf(other, Infinity) !== endOf(path, Infinity));
+  let count = 1;
+  while (others.some((other) => endOf(other, count) === endOf(path, count))) count++;
+  return endOf(path, count);
+}
+
 export const withoutPrefix = (rule: string): string => rule.replace(`${LOCKPROOF}/`, '');
 
 /** A notification would turn `[text](target)` in a file's name or a program's output into a link. */

@@ -1,5 +1,7 @@
 /** The facts about the user's code that the steps of a repair depend on: its client, its units, its readers and its callers. */
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { EXAMPLES } from '../../../eslint-plugin/src/fixes/repairs/examples.js';
 import { check, checkJson } from './lockproof.js';
 import { project, WRONG } from './project.js';
 
@@ -50,7 +52,9 @@ export async function run(work) {
   });
 
   test('gets no code if they spell it differently', async () => {
-    expect(await stepsOf(withCommands('', 'redis.'), { ioredis: '^5.4.1', redis: '^4.6.0' })).toBe('');
+    expect(await stepsOf(withCommands('', 'redis.'), { ioredis: '^5.4.1', redis: '^4.6.0' })).not.toContain(
+      'redis.',
+    );
   });
 });
 
@@ -107,12 +111,47 @@ test('a helper that could not refuse before names its callers', async () => {
   expect(steps).toMatch(/^one\.js:2,two\.js:2 The acquire has never been refused/m);
 });
 
-test("a wrapper's copy is imported from the wrapper's module", async () => {
-  const cwd = projectOf({
+test("the steps name the lock's call of a general wrapper, and not its command", async () => {
+  const steps = await stepsOf({
     'cache.js': `${HEAD}export async function del(key) {\n  await redis.del(key);\n}`,
     'a.js': `import { del } from './cache.js';\n${WRONG.replace('set(key', "set('job:lock'").replace('redis.del(key)', "del('job:lock')")}`,
   });
-  expect((await check(cwd)).stdout).toContain("import { delIfOwner } from './cache.js';");
+  expect(steps).toMatch(/^a\.js:\d+ .* serves other keys too/m);
+  expect(steps).not.toContain('cache.js');
+});
+
+test.each([
+  ['a value that a caller may choose', 'chosen || String(Date.now())', 'await redis.del(key);'],
+  ['a time', 'String(Date.now())', 'await redis.del(key);'],
+  [
+    'a check of a part of the value',
+    '`${chosen}/${crypto.randomUUID()}`',
+    "if ((await redis.get(key))?.split('/')[0] === chosen) await redis.del(key);",
+  ],
+  [
+    'a check that not every request makes',
+    'crypto.randomUUID()',
+    'if ((await redis.get(key)) === value || chosen) await redis.del(key);',
+  ],
+])('%s gets steps in words and an example', async (_, value, release) => {
+  const code = `${HEAD}const key = 'job:lock';
+export async function run(work, chosen) {
+  const value = ${value};
+  if (!(await redis.set(key, value, 'EX', 30, 'NX'))) return;
+  try { await work(); } finally { ${release} }
+}`;
+  const { repair } = (await checkJson(projectOf({ 'a.js': code }))).findings[0] ?? {};
+  expect(new Set(repair?.steps.map((step) => step.header + step.code))).toEqual(new Set(['']));
+  expect(repair?.example?.code).toContain(EXAMPLES.release);
+});
+
+test.each([
+  ['require-unique-token', EXAMPLES.token],
+  ['no-get-then-del', EXAMPLES.release],
+  ['no-blind-renew', EXAMPLES.renew],
+])('the example is that of the page of %s', (rule, code) => {
+  const page = new URL(`../../../eslint-plugin/docs/rules/${rule}.md`, import.meta.url);
+  expect(readFileSync(page, 'utf8')).toContain(code);
 });
 
 test('a refused request may wait and read again', async () => {
@@ -132,8 +171,9 @@ export const show = async (page) => page.render((await redis.get('job:lock')).to
   });
   expect(steps.split('\n')).toEqual([
     expect.stringMatching(/^a\.js:4 .* keep it as a prefix/),
-    expect.stringMatching(/^a\.js:7,a\.js:5 This code depends on the owner/),
+    expect.stringMatching(/^a\.js:7 This code depends on the owner/),
     expect.stringMatching(/^a\.js:8 This code shows or uses the value/),
+    expect.stringMatching(/^a\.js:5 This command may act only/),
     expect.stringContaining('Search for other releases'),
   ]);
 });
@@ -162,8 +202,7 @@ export async function sweep(req) {
   await unlock(req.seat);
 }`,
   });
-  expect(steps).toMatch(/^a\.js:18 Pass .* return unlock\(seat, (?:String\()?token\)/m);
-  expect(steps).toMatch(/^a\.js:22 This code needs the acquire's token/m);
+  expect(steps).toMatch(/^a\.js:18,a\.js:22 This code needs the acquire's token/m);
 });
 
 test('a SET that is also the heartbeat is split, and no place is listed twice', async () => {

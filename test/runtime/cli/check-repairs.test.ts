@@ -36,10 +36,9 @@ function follow(code: string, steps: Steps, inWords: RepairCase['inWords'] = [])
   let result = code;
   for (const { start, end, text } of edits)
     result = result.slice(0, start) + text + (start === end ? '\n' : '') + result.slice(end);
-  const quoted = steps.map(({ text }) => /by `(.+\))`/.exec(text)?.[1]).find(Boolean) ?? '';
   for (const [from, to] of inWords) {
     expect(result).toMatch(from);
-    result = result.replace(from, to.replace('QUOTED', quoted));
+    result = result.replace(from, to);
   }
   return steps.map(({ header }) => `${header}\n`).join('') + result;
 }
@@ -200,7 +199,8 @@ describe.each(CASES)('$name', (repairCase) => {
     for (const line of steps.flatMap((step) => `${step.header}\n${step.code}`.split('\n')))
       expect(stdout).toContain(line);
 
-    const repaired = follow(withAddress(code), steps, repairCase.inWords);
+    const example = findings[0]?.repair?.example?.code ?? '';
+    const repaired = `${follow(withAddress(code), steps, repairCase.inWords)}\n${example}`;
     writeFileSync(join(cwd, 'app.js'), repaired);
     const after = await checkJson(cwd, ...flags);
     expect(
@@ -522,7 +522,8 @@ test('a later EXPIRE is guarded with the release', async () => {
 });
 
 test('the steps leave out what --fix has done', async () => {
-  const code = await codeOf({
+  const cwd = project([], {
+    ...NO_FIXES,
     'lock.js': `${HEAD}export async function lock(key, token = 'locked') {
   return (await redis.set(key, token, 'EX', 30, 'NX')) === 'OK';
 }
@@ -541,11 +542,8 @@ export async function left(work) {
   try { await work(); } finally { await unlock('b:lock'); }
 }`,
   });
-  expect(code.trim().split('\n')).toEqual([
-    'const token = crypto.randomUUID();',
-    "if (!(await lock('b:lock', token))) return;",
-    "try { await work(); } finally { await unlock('b:lock', token); }",
-  ]);
+  const places = (await stepsIn(cwd)).flatMap((step) => step.places);
+  expect(places.filter(({ file }) => file === 'run.js').map(({ line }) => line)).toEqual([8, 9]);
 });
 
 test.each([

@@ -9,7 +9,7 @@ export interface RepairCase {
   /** The id of the printed repair. */
   readonly repair: string;
   readonly code: string;
-  /** What the steps ask for in words, as replacements in the result. `QUOTED` is the call that a step's sentence quotes. */
+  /** What the steps ask for in words, as replacements in the result. The example is added to that. */
   readonly inWords?: readonly (readonly [from: RegExp | string, to: string])[];
   /** Fails before the repair, and holds after it. */
   readonly scenario: Scenario;
@@ -53,42 +53,66 @@ const leadOneTerm: RepairCase['live'] = async (app, work) => {
   await call(app, 'resign');
 };
 
-const BLIND_HELPERS = `
-async function lock() {
-  return (await ACQUIRE) === 'OK';
-}
-async function unlock() {
-  await redis.del(key);
-}
+/** Releases with the example's function. */
+const unlockBy = (owner: string, old = 'await redis.del(key);') =>
+  [old, `if (!(await unlock(key, ${owner}))) console.warn('expired');`] as const;
+
+const BLIND_SECTION = `
 export async function run(work) {
-  if (!(await lock())) return;
+  if ((await ACQUIRE) !== 'OK') return;
   try {
     await work();
   } finally {
-    await unlock();
+    await redis.del(key);
   }
 }`;
 
 export const CASES: readonly RepairCase[] = [
   {
-    name: 'helpers without a token',
+    name: 'a literal',
     repair: 'newToken',
     scenario: 'spares',
-    code: IOREDIS + BLIND_HELPERS.replace('ACQUIRE', "redis.set(key, '1', 'EX', 30, 'NX')"),
+    code: IOREDIS + BLIND_SECTION.replace('ACQUIRE', "redis.set(key, '1', 'EX', 30, 'NX')"),
   },
   {
-    name: 'helpers of node-redis',
+    name: 'a literal with node-redis',
     repair: 'newToken',
     scenario: 'spares',
     dependencies: ['redis'],
-    code: NODE_REDIS + BLIND_HELPERS.replace('ACQUIRE', "redis.set(key, '1', { NX: true, EX: 30 })"),
+    code: NODE_REDIS + BLIND_SECTION.replace('ACQUIRE', "redis.set(key, '1', { NX: true, EX: 30 })"),
   },
   {
-    name: 'helpers in a project with the runtime',
+    name: 'a literal in a project with the runtime',
     repair: 'newToken',
     scenario: 'spares',
     dependencies: ['ioredis', 'lockproof'],
-    code: IOREDIS + BLIND_HELPERS.replace('ACQUIRE', "redis.set(key, '1', 'EX', 30, 'NX')"),
+    code: IOREDIS + BLIND_SECTION.replace('ACQUIRE', "redis.set(key, '1', 'EX', 30, 'NX')"),
+  },
+  {
+    name: 'helpers without a token',
+    repair: 'newToken',
+    scenario: 'spares',
+    inWords: [
+      [/async function take[^}]*\}/, ''],
+      ['if (!(await take()))', "const token = await lockDesk(key, 'job'); if (!token)"],
+      [/give\(\)/g, 'give(token)'],
+      unlockBy('token'),
+    ],
+    code: `${IOREDIS}
+async function take() {
+  return (await redis.set(key, '1', 'EX', 30, 'NX')) === 'OK';
+}
+async function give() {
+  await redis.del(key);
+}
+export async function run(work) {
+  if (!(await take())) return;
+  try {
+    await work();
+  } finally {
+    await give();
+  }
+}`,
   },
   {
     name: 'commands that are sent as words',
@@ -97,7 +121,7 @@ export const CASES: readonly RepairCase[] = [
     dependencies: ['redis'],
     code:
       NODE_REDIS +
-      BLIND_HELPERS.replace('ACQUIRE', "redis.sendCommand(['SET', key, '1', 'EX', '30', 'NX'])").replace(
+      BLIND_SECTION.replace('ACQUIRE', "redis.sendCommand(['SET', key, '1', 'EX', '30', 'NX'])").replace(
         'redis.del(key)',
         "redis.sendCommand(['DEL', key])",
       ),
@@ -108,7 +132,7 @@ export const CASES: readonly RepairCase[] = [
     scenario: 'spares',
     files: { 'exec.js': 'export const exec = (client, name, ...args) => client[name](...args);' },
     code: `import { exec } from './exec.js';
-${IOREDIS}${BLIND_HELPERS.replace('ACQUIRE', "exec(redis, 'set', key, '1', 'EX', 30, 'NX')").replace(
+${IOREDIS}${BLIND_SECTION.replace('ACQUIRE', "exec(redis, 'set', key, '1', 'EX', 30, 'NX')").replace(
       'redis.del(key)',
       "exec(redis, 'del', key)",
     )}`,
@@ -131,6 +155,10 @@ export async function run(work) {
   },
   {
     name: 'a check and a SET through a general wrapper',
+    inWords: [
+      [/if \(await cache.get[^]*?30\);/, "const token = await lockDesk(key, 'busy'); if (!token) return;"],
+      unlockBy('token', 'await cache.del(key);'),
+    ],
     repair: 'newToken',
     scenario: 'excludes',
     code: `${IOREDIS}
@@ -228,8 +256,9 @@ export async function run(work) {
     inWords: [
       ['create({ user })', 'create({ user, token })'],
       ['cancel({ user })', 'cancel({ user, token })'],
-      ['await redis.del(key);', "if (!(await QUOTED)) console.warn('expired');"],
-      ['…', 'token'],
+      ['hold(user) {', '$& const token = crypto.randomUUID();'],
+      ["'held'", 'token'],
+      unlockBy('token'),
     ],
     repair: 'savedToken',
     scenario: 'spares',
@@ -248,6 +277,7 @@ export async function cancel({ user }) {
   },
   {
     name: "a hold with its owner's id",
+    inWords: [unlockBy('userId')],
     repair: 'compareOwnerId',
     scenario: 'spares',
     live: holdThenCancel,
@@ -263,6 +293,12 @@ export async function cancel({ userId }) {
   },
   {
     name: 'a leader without an id',
+    inWords: [
+      ['export let', 'const id = crypto.randomUUID();\n$&'],
+      ["'leader'", 'id'],
+      ['await redis.expire(key, 5);', 'await renewLock(key, id).catch(() => { isLeader = false; });'],
+      unlockBy('id'),
+    ],
     repair: 'newLeaderId',
     scenario: 'spares',
     live: leadOneTerm,
@@ -301,10 +337,7 @@ export async function renew() {
   },
   {
     name: 'an acquire without a TTL',
-    inWords: [
-      ['redis.setnx(key, token)', 'QUOTED'],
-      ['…', '30_000'],
-    ],
+    inWords: [['redis.setnx(key, token)', "redis.set(key, token, 'PX', 30_000, 'NX')"]],
     repair: 'atomicAcquire',
     scenario: 'expires',
     code: `${WITH_TOKEN}

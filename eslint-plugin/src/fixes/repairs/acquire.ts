@@ -6,21 +6,19 @@
  */
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import { functionOf } from '../../semantic/syntax/ast.js';
-import { isDropped, testsOf } from '../../semantic/flow/reply-uses.js';
+import { testsOf } from '../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../semantic/sources.js';
 import { statementsIn } from '../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import type { Read } from './readers.js';
-import { copyWrapper, findCallback, keepCallback, returnOutcome, testAwaited } from './replace-command.js';
+import { keepCallback, testAwaited } from './replace-command.js';
 import { listValueUses } from './replies.js';
 import { findChannel, type Site } from './sites.js';
-import { giveUp, sentences, type Change } from './step.js';
+import { giveUp, type Change } from './step.js';
 import { lacksNx } from './summary.js';
 import { awaitingStatement, copyOf, HOLE, isInScopeAt, replace, rewrite } from './syntax.js';
 import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
-
-export const THROW_BUSY = "throw new Error('The lock is busy');";
 
 /** The statements by which the user's own check leaves when it finds the key, if they can be written again at the acquire. */
 function quoteRefusal(checks: readonly Read[], acquire: Node): string[] | null {
@@ -50,8 +48,7 @@ function replaceSetnx(writer: StepWriter, call: CallExpression, change: Change):
   writer.write(replaced, STEPS.replaceAcquire);
   for (const use of uses)
     if (use.change && use !== around) writer.write(rewrite(use.node, use.change), STEPS.replaceTest);
-  const others = uses.flatMap((use) => (use.change ? [] : use.node));
-  writer.say(STEPS.replyIsOk, others);
+  if (uses.some((use) => !use.change)) giveUp('a reply that is used as a number');
 }
 
 /**
@@ -64,32 +61,15 @@ export function rewriteAcquire(
   token: string | null,
   checks: readonly Read[],
 ): void {
-  const { call, own, record, passed } = site;
-  const { ttl, set, isQueued } = findChannel(writer, site);
-  let send = set((own === call ? token : null) ?? copyOf(site.value ?? giveUp('no value')));
-  const isDecided = ttl.text !== HOLE && !isQueued;
-  if (own !== call) {
-    if (!isDecided) giveUp('the TTL of a wrapper');
-    const rename = copyWrapper(writer, site, 'IfAbsent', () => returnOutcome(call, send));
-    send = copyOf(own, rename, ...(token ? [replace(passed ?? giveUp('no value'), token)] : []));
-  }
+  const { call, record, value } = site;
+  const { ttl, set } = findChannel(writer, site);
+  if (ttl.text === HOLE) giveUp('no TTL');
+  const send = set(token ?? copyOf(value ?? giveUp('no value')));
   // Other code decides what follows an acquire that has NX already.
-  const statement = lacksNx(writer.subject) ? awaitingStatement(own) : null;
-  const isTested = !lacksNx(writer.subject) || (!findCallback(own) && !isDropped(own));
-  const refusal = checks.length > 0 ? quoteRefusal(checks, own) : [THROW_BUSY];
-  if (isDecided && statement && refusal)
-    writer.write(testAwaited(statement, send, refusal), own === call ? STEPS.replaceAcquire : STEPS.callCopy);
-  else if (isDecided && isTested && own === call) {
-    const change = keepCallback(call, send);
-    if (record.name === 'setnx') replaceSetnx(writer, call, change);
-    else writer.write(change, sentences(STEPS.replaceAcquire, checks.length > 0 && STEPS.stopIfRefused));
-  } else {
-    const text = sentences(
-      isQueued ? STEPS.leavePipeline : STEPS.replaceBy,
-      ttl.text === HOLE && STEPS.fillTtl,
-      STEPS.stopIfRefused,
-      checks.length > 0 && STEPS.refuseAsCheck,
-    );
-    writer.say(text, [own], { call: send });
-  }
+  if (lacksNx(writer.subject)) {
+    const statement = awaitingStatement(call) ?? giveUp('a reply that is used');
+    const refusal = quoteRefusal(checks, call) ?? giveUp('no branch for a busy lock');
+    writer.write(testAwaited(statement, send, refusal), STEPS.replaceAcquire);
+  } else if (record.name === 'setnx') replaceSetnx(writer, call, keepCallback(call, send));
+  else writer.write(keepCallback(call, send), STEPS.replaceAcquire);
 }

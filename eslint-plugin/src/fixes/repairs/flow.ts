@@ -9,8 +9,8 @@ import { firstCommonStatement, statementOf } from '../../semantic/syntax/stateme
 import type { CallExpression, Node } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
 import { RUNTIME } from '../manifest.js';
-import { THROW_BUSY } from './acquire.js';
 import { writeStop } from './guard.js';
+import { listReads } from './readers.js';
 import { checkReply, findCallback, testAwaited } from './replace-command.js';
 import { findChannel, findSite, inMilliseconds } from './sites.js';
 import { giveUp, sentences, writeDisableComment, type Change } from './step.js';
@@ -18,6 +18,7 @@ import { awaitingStatement, block, copyOf, HOLE, homeOf, insert, isInScopeAt } f
 import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
 
+const THROW_BUSY = "throw new Error('The lock is busy');";
 const WORK = `// ${HOLE}`;
 
 /** Only a command's reply is known to be falsy after a failure. A helper may return an object. */
@@ -119,6 +120,7 @@ export function renewDuringWork(writer: StepWriter): void {
   const { call, record } = site;
   const isOwn = written?.acquire?.path === record.path && written.acquire.range[0] === call.range[0];
   if (!isOwn || !record.name) giveUp('an acquire in a helper or a library');
+  if (listReads(writer).some(({ uses }) => uses.length > 0)) giveUp('other code reads the value');
   const { client, key, ttl } = findChannel(writer, site);
   const fn = functionOf(call);
   if (!client || ttl.text === HOLE || !fn?.async) giveUp('no operand');

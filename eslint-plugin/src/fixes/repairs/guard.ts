@@ -9,35 +9,17 @@ import { functionOf } from '../../semantic/syntax/ast.js';
 import { replyNode } from '../../semantic/redis/commands.js';
 import { isReplyTested } from '../../semantic/flow/replies.js';
 import { isCondition, isDropped, outcomeAt, testsOf } from '../../semantic/flow/reply-uses.js';
-import { commandsIn, fileOf, isTypeScript, nodesIn, textOf } from '../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, textOf } from '../../semantic/sources.js';
 import { statementsAfter } from '../../semantic/syntax/statements.js';
 import type { Node } from '../../support/types.js';
 import { installedMajor } from '../../workspace/packages.js';
 import { writeCall } from '../javascript/text/edits.js';
 import { isRuntimeInProduction, RUNTIME, supportsRuntime } from '../manifest.js';
-import {
-  checkReply,
-  copyWrapper,
-  findCallback,
-  keepCallback,
-  returnOutcome,
-  writeIf,
-  type Check,
-} from './replace-command.js';
+import type { Owner } from './owner.js';
+import { checkReply, findCallback, keepCallback, writeIf, type Check } from './replace-command.js';
 import { asWord, findChannel, inMilliseconds, unitOf, type Channel, type Site } from './sites.js';
 import { giveUp, sentences, type Change, type Subject } from './step.js';
-import {
-  awaitingStatement,
-  copyOf,
-  HOLE,
-  indent,
-  indexOfNewParameter,
-  insertArgument,
-  insertParameter,
-  quoteAt,
-  replace,
-  replaceStatement,
-} from './syntax.js';
+import { awaitingStatement, copyOf, HOLE, indent, quoteAt, replace, replaceStatement } from './syntax.js';
 import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
 
@@ -48,8 +30,6 @@ interface Guard extends Site, Check {
   readonly isRelease: boolean;
   /** The field of a stored JSON record that holds the owner. */
   readonly field: string | null;
-  /** Converts the owner as the acquire does when it stores it. */
-  readonly encode: (owner: string) => string;
 }
 
 export const LUA_OWNER_TEST = "if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end";
@@ -96,70 +76,49 @@ function hasOtherKeys({ call, key, record }: Site): boolean {
   return record.role === 'release' && (last !== key || !isFirst);
 }
 
-/** @param owner null if only the user can get it there */
 export function writeGuard(
   writer: StepWriter,
   site: Site,
   acquires: readonly Site[],
-  field: string | null,
-  owner: string | null,
+  { code: owner, field }: Owner,
 ): void {
   const channel = findChannel(writer, site);
-  const { key, ttl, isQueued } = channel;
+  const { key, ttl } = channel;
   const isRelease = site.record.role === 'release';
   const check = isRelease
     ? { name: 'released', onFailure: [`console.warn('The lock had expired:', ${key});`] }
     : { name: 'renewed', onFailure: writeStop(acquires, site.own, writer.subject) };
-  const encode = (code: string) => (acquires[0]?.isEncoded && !field ? `JSON.stringify(${code})` : code);
-  const guard = { ...site, ...check, writer, channel, isRelease, field, encode };
+  const guard = { ...site, ...check, writer, channel, isRelease, field };
   const stop = !isRelease && (writer.subject.lifetime === 'leadership' ? STEPS.stepDown : STEPS.stopWork);
-  const lacksTtl = !isRelease && ttl.text === HOLE;
-  const isApart = !!isQueued || hasOtherKeys(site);
-  if (site.own !== site.call) {
-    if (lacksTtl || isApart) giveUp('the wrapper');
-    const call = callCopy(guard, owner ?? HOLE);
-    if (!owner) writer.say(sentences(STEPS.replaceBy, STEPS.fillOwner, stop), [site.own], { call });
-    else if (isRelease || !isDropped(site.own))
-      writer.write(replace(site.own, call), sentences(STEPS.callCopy, stop));
-    else writer.write(checkReply(writer, site.own, call, check), sentences(STEPS.callCopy, stop));
-  } else if (owner && !lacksTtl && !isApart) {
-    const text = sentences(isRelease ? STEPS.replaceRelease : STEPS.replaceRenewal, stop);
-    writer.write(replaceCommand(guard, owner), text);
-  } else {
-    const leaseCall = writeLeaseCall(guard, owner ?? HOLE);
-    const text = sentences(
-      isQueued ? STEPS.leavePipeline : isApart ? STEPS.leaveOtherKeys : STEPS.replaceBy,
-      !owner && STEPS.fillOwner,
-      lacksTtl && STEPS.fillTtl,
-      isRelease ? !leaseCall && STEPS.logLoss : stop,
-    );
-    writer.say(text, [site.record], { call: leaseCall ?? writeScriptCall(guard, owner ?? HOLE) });
-  }
+  if (!isRelease && ttl.text === HOLE) giveUp('no TTL');
+  if (hasOtherKeys(site)) giveUp('a DEL of several keys');
+  const text = sentences(isRelease ? STEPS.replaceRelease : STEPS.replaceRenewal, stop);
+  writer.write(replaceCommand(guard, owner), text);
 }
 
 /** Null where the runtime cannot be used, or where code depends on the reply. */
 function writeLeaseCall(guard: Guard, owner: string): string | null {
-  const { writer, call, isRelease, field, encode } = guard;
-  const { client, key, ttl, isQueued } = guard.channel;
+  const { writer, call, isRelease, field } = guard;
+  const { client, key, ttl } = guard.channel;
   const { hasScripts, hasPromises } = writer.subject.style;
   const file = fileOf(call);
   const hasRuntime = hasScripts && hasPromises && isRuntimeInProduction(file.path) && supportsRuntime(file);
   // `renewLease` can reject, so it replaces only a renewal that is awaited.
-  const fits = isRelease ? !!isQueued || isDropped(call) : !!awaitingStatement(call);
+  const fits = isRelease ? isDropped(call) : !!awaitingStatement(call);
   if (!hasRuntime || !fits || !client || field || findCallback(call)) return null;
   const callee = writer.import(call, isRelease ? 'releaseLease' : 'renewLease', RUNTIME);
-  return writeCall(callee, [client, key, encode(owner), ...(isRelease ? [] : [inMilliseconds(ttl)])]);
+  return writeCall(callee, [client, key, owner, ...(isRelease ? [] : [inMilliseconds(ttl)])]);
 }
 
 function writeScriptCall(guard: Guard, owner: string): string {
-  const { writer, call, value, channel, isRelease, field, encode } = guard;
+  const { writer, call, value, channel, isRelease, field } = guard;
   if (!writer.subject.style.hasScripts) giveUp('no scripts');
   const record = field && isWrite(guard) ? [copyOf(value ?? giveUp('no record'))] : [];
   const lua = writeLua(guard, record.length > 0).join('\n  ');
   const declare = (name: string): string => `const ${name} = \`\n  ${lua}\`;`;
   const script = writer.define(call, isRelease ? 'RELEASE_LOCK' : 'RENEW_LOCK', declare, lua);
   const renewal = isRelease ? [] : [asWord(channel.ttl.text), ...record];
-  return channel.evaluate(script, [encode(owner), ...renewal]);
+  return channel.evaluate(script, [owner, ...renewal]);
 }
 
 function replaceCommand(guard: Guard, owner: string): Change {
@@ -183,7 +142,7 @@ function replaceCommand(guard: Guard, owner: string): Change {
 
 /** A platform without EVAL compares the owner under WATCH. */
 function replaceByTransaction(guard: Guard, owner: string): Change {
-  const { writer, call, isRelease, field, encode } = guard;
+  const { writer, call, isRelease, field } = guard;
   const { client, key, ttl } = guard.channel;
   const statement = awaitingStatement(call);
   if (!statement?.parent || !client || isWrite(guard)) giveUp('no transaction');
@@ -195,26 +154,11 @@ function replaceByTransaction(guard: Guard, owner: string): Change {
   return replaceStatement(statement, [
     `const ${transaction} = await ${client}.watch(${key});`,
     `let ${result} = false;`,
-    `if (${stored} === ${encode(owner)}) {`,
+    `if (${stored} === ${owner}) {`,
     indent(`await ${transaction}.multi();`),
     indent(`await ${transaction}.${isRelease ? `del(${key})` : `expire(${key}, ${seconds})`};`),
     indent(`${result} = Boolean((await ${transaction}.exec())?.length);`),
     `} else await ${transaction}.unwatch();`,
     writeIf(`!${result}`, guard.onFailure),
   ]);
-}
-
-/** Adds the step that gives a general wrapper a copy which compares the owner, and returns the lock's call of that. */
-function callCopy(guard: Guard, owner: string): string {
-  const { writer, call, own, isRelease } = guard;
-  const wrapper = functionOf(call) ?? giveUp('the wrapper');
-  if (commandsIn(wrapper).some((other) => other.call !== call)) giveUp('a wrapper with several commands');
-  const rename = copyWrapper(writer, guard, 'IfOwner', () => {
-    const name = writer.names.declare(wrapper, 'token', 'owner');
-    const command = isRelease
-      ? [replaceCommand(guard, name)]
-      : returnOutcome(call, writeScriptCall(guard, name));
-    return [...insertParameter(wrapper, name), ...command];
-  });
-  return copyOf(own, rename, insertArgument(own, indexOfNewParameter(wrapper), owner));
 }

@@ -37,6 +37,8 @@ export interface Repair {
   readonly summary: string;
   /** Empty if the summary says it all. If no right code can be written, they have none, or are left out. */
   readonly steps: readonly RepairStep[];
+  /** For steps in words: code from the rules' pages. It is not the user's, so it has no places. */
+  readonly example: RepairStep | null;
   /** What to do instead if the finding does not apply. */
   readonly unless: RepairStep | null;
 }
@@ -104,10 +106,12 @@ export function writeRepair(
     if (languageOfFile(findings[0].path) !== 'lua') row.steps?.(writer);
     return writer.finish();
   });
-  const steps =
-    written instanceof Error ? writer.fallback.filter(({ places }) => places?.length !== 0) : written;
+  const isInWords = written instanceof Error;
+  const steps = (isInWords ? writer.fallback : written).filter(({ places }) => places?.length !== 0);
+  const examples = isInWords && writer.example ? [{ text: STEPS.example, code: writer.example }] : [];
+  const [example = null] = wordSteps(examples, language);
   const [unless = null] = wordSteps(listAlternatives(subject), language);
-  return { id: row.id, summary: row.summary[language], steps: wordSteps(steps, language), unless };
+  return { id: row.id, summary: row.summary[language], steps: wordSteps(steps, language), example, unless };
 }
 
 /** The same change in several places of a file becomes one step. */

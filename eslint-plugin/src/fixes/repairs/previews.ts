@@ -91,6 +91,7 @@ export function writePreviewSteps(
   if (blind.length === 0 || !blind.every(isBeside)) giveUp('a command in another function');
   if (subject.lifetime !== 'section' || !needsToken(subject) || rewritesAcquire(subject))
     giveUp('more than a new token');
+  if (subject.value !== 'constant') giveUp('a computed value');
   if (subject.uses.some(({ role }) => role === 'readValue' || role === 'compareOwner'))
     giveUp('other code reads the value');
   if (/\b(?:token|releaseScript|RELEASE_LOCK)\b/.test(text)) giveUp('a name that may be taken');

@@ -1,28 +1,20 @@
 /** Puts a new command in the place of an old one, so that the code around it keeps working. */
-import { contains, isFunction } from 'lockproof-engine/syntax';
-import { idOfLocation } from '../../project/verdict/fragments.js';
-import { calledOn, functionOf, isCallback, unwrap, wrapped } from '../../semantic/syntax/ast.js';
-import { replyNode } from '../../semantic/redis/commands.js';
+import { isFunction } from 'lockproof-engine/syntax';
 import { isDropped } from '../../semantic/flow/reply-uses.js';
-import { fileOf, isTypeScript, sourceOf, textOf } from '../../semantic/sources.js';
-import { importOf } from '../../semantic/resolution/values.js';
-import { getOrInsert } from '../../support/groups.js';
+import { isTypeScript, textOf } from '../../semantic/sources.js';
+import { isCallback } from '../../semantic/syntax/ast.js';
 import type { CallExpression, Node } from '../../support/types.js';
-import type { Site } from './sites.js';
-import { giveUp, sentences, type Change } from './step.js';
+import { giveUp, type Change } from './step.js';
 import {
   awaitingStatement,
   block,
   changeRange,
   copyOf,
-  findDefinition,
   indent,
-  insert,
   replace,
   replaceStatement,
   rewriteRange,
 } from './syntax.js';
-import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
 
 export function findCallback({ arguments: args }: CallExpression): Node | null {
@@ -92,50 +84,4 @@ export function checkReply(writer: StepWriter, call: CallExpression, send: strin
   const result = isDropped(call) ? [] : [`return ${isTypeScript(call) ? `Number(${name})` : name};`];
   const handler = block(`(${name}) =>`, [writeIf(`!${name}`, check.onFailure), ...result]);
   return replace(call, `${send}.then(${handler})`);
-}
-
-/** Makes a wrapper's copy answer whether its new command has succeeded. */
-export function returnOutcome(call: CallExpression, send: string): Change[] {
-  const [fn, { parent }] = [functionOf(call), replyNode(call)];
-  const statement = parent?.type === 'ReturnStatement' ? parent : awaitingStatement(call);
-  const outcome = fn?.async ? `Boolean(await ${send})` : `${send}.then(Boolean)`;
-  if (!statement && parent !== fn) giveUp('a wrapper that uses the reply');
-  const change = statement ? replace(statement, `return ${outcome};`) : replace(replyNode(call), outcome);
-  return [change, ...(fn?.returnType ? [replace(fn.returnType, '')] : [])];
-}
-
-const MAX_COPIED_LINES = 20;
-
-/**
- * Other keys go through a general wrapper too, so the lock gets a copy of it. Returns the change that makes the lock's call use that.
- * @param listChanges what differs in the copy, apart from its name
- */
-export function copyWrapper(
-  writer: StepWriter,
-  { call, own, record }: Site,
-  suffix: string,
-  listChanges: () => Change[],
-): Change {
-  const wrapper = functionOf(call);
-  if (!wrapper || findCallback(call) || textOf(wrapper).split('\n').length > MAX_COPIED_LINES)
-    giveUp('the wrapper');
-  const { whole, name } = findDefinition(wrapper) ?? giveUp('a wrapper without a name');
-  const callee = unwrap(own.callee);
-  const called = callee.type === 'MemberExpression' ? callee.property : callee;
-  if (textOf(called) !== textOf(name)) giveUp('several layers of wrappers');
-  const copy = getOrInsert(writer.copies, idOfLocation(record), () => {
-    const newName = writer.names.declare(sourceOf(name).ast, textOf(name) + suffix);
-    if (writer.readText(fileOf(name).path).includes(newName)) giveUp('a member with the name of the copy');
-    const code = copyOf(whole, replace(name, newName), ...listChanges());
-    const separator = whole.type === 'Property' ? ',\n' : '\n';
-    const isMember = 'key' in whole;
-    const isExported = whole.type === 'ExportNamedDeclaration' || whole.type === 'ExpressionStatement';
-    const isLocal = !calledOn(own) && !!whole.parent && contains(whole.parent, wrapped(own));
-    const text = sentences(STEPS.copyWrapper, !isMember && !isExported && !isLocal && STEPS.exportCopy);
-    writer.write(insert(whole, whole.range[0], code + separator), text, { wrapper: textOf(name) });
-    return newName;
-  });
-  if (calledOn(own) || fileOf(callee).path === fileOf(name).path) return replace(called, copy);
-  const { module } = importOf(callee) ?? giveUp('the import of a wrapper');
-  return replace(called, writer.import(callee, copy, module));
 }

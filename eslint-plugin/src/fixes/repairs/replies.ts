@@ -13,7 +13,7 @@ import type { CallExpression, Node, TSESTree } from '../../support/types.js';
 /** A use that depends on more than whether the reply is empty. */
 export interface ValueUse {
   readonly node: Node;
-  /** The field of the parsed reply that is used. */
+  /** The field of the parsed reply that is used, such as `owner.id`. A computed part is `?`. */
   readonly field: string | null;
   readonly comparison: TSESTree.BinaryExpression | null;
   /** What the comparison's other side is. */
@@ -40,7 +40,8 @@ export function listValueUses(call: CallExpression): ValueUse[] {
     else if (chained && (method === 'toString' || method === 'catch')) follow(chained, field);
     else if (method === 'then' && handler && 'params' in handler)
       for (const read of readsOfName(handler.params[0])) follow(read, field);
-    else if (parent.type === 'MemberExpression' && !chained) follow(parent, propertyName(parent));
+    else if (parent.type === 'MemberExpression' && !chained)
+      follow(parent, [field ?? [], propertyName(parent) ?? '?'].flat().join('.'));
     else if (parent.type === 'LogicalExpression' && parent.operator === '&&' && parent.left === node) return;
     else if (
       isConverted ||

@@ -3,7 +3,6 @@ import { dialectOf, type ClientLibrary } from 'lockproof-engine/clients';
 import type { CodeStyle, Location, WrittenCommand } from '../../project/records/index.js';
 import { findWord } from '../../project/records/written.js';
 import {
-  calledOn,
   calleeName,
   isOptionalChain,
   objectProperty,
@@ -13,7 +12,6 @@ import {
 import { argumentOfJson } from '../../semantic/effects/built-ins.js';
 import { batchOf, takenMethod } from '../../semantic/redis/commands.js';
 import { valuesOf } from '../../semantic/resolution/definitions.js';
-import { argumentFor, inputOf } from '../../semantic/syntax/inputs.js';
 import { fileOf, nodesIn, sourceOf } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import { bindingOf, variableNamesIn, writesOf } from '../../semantic/syntax/variables.js';
@@ -35,21 +33,6 @@ export interface Site {
   readonly value: Node | null;
   /** The value in `own`. */
   readonly passed: Node | null;
-  /** True if a wrapper stores that value as JSON. */
-  readonly isEncoded: boolean;
-}
-
-/** The acquires, and the releases and renewals, each with the calls that lead to them. */
-export type Ways = Readonly<Record<'acquires' | 'later', readonly Node[]>>;
-
-export interface LockSites {
-  /** Searches the project on first use. */
-  readonly ways: () => Ways;
-  readonly acquires: readonly Site[];
-  /** The releases and renewals. */
-  readonly later: readonly Site[];
-  /** The expressions by which the acquires name their owner. */
-  readonly stored: readonly Node[];
 }
 
 const findJsonOperand = (expression: Node | null): Node | null | undefined =>
@@ -60,15 +43,11 @@ export function findSite(writer: StepWriter, record: WrittenCommand): Site {
   const [call, own] = [writer.callAt(record), writer.callAt(record.wrapperCall ?? record)];
   const { operands } = record;
   const [key, value] = [find(operands.key), find(operands.value)];
-  const encoded = own !== call && !operands.passed ? findJsonOperand(value) : undefined;
-  const input = encoded && inputOf(encoded);
-  const argument = input ? argumentFor(input, own) : find(operands.passed);
-  const passed = typeof argument === 'string' ? null : argument;
-  return { record, call, own, key, value, passed, isEncoded: !!input && !record.stored?.isRecord };
+  return { record, call, own, key, value, passed: find(operands.passed) };
 }
 
 /** The object that an acquire stores as JSON. */
-export function findRecord({ passed }: Site): TSESTree.ObjectExpression | null {
+function findRecord({ passed }: Site): TSESTree.ObjectExpression | null {
   const record = passed && resolve(findJsonOperand(passed) ?? passed);
   return record?.type === 'ObjectExpression' ? record : null;
 }
@@ -118,15 +97,13 @@ export interface Channel {
   readonly ttl: Ttl;
   /** The client, if the runtime can take it. */
   readonly client: string | null;
-  /** True if the command is queued in a pipeline, whose client sends the new one. */
-  readonly isQueued?: boolean;
   /** True if the new call answers only a callback. */
   readonly needsCallback?: boolean;
   readonly set: (value: string) => string;
   readonly evaluate: (script: string, values: readonly string[]) => string;
 }
 
-export const asWord = (text: string): string => (text === HOLE ? text : `String(${text})`);
+export const asWord = (text: string): string => `String(${text})`;
 export const unitOf = ({ unit }: Ttl): string => (unit === 's' ? 'EX' : 'PX');
 
 /** For `send('DEL', key)` and `sendCommand(['DEL', key])`. A function may call `client[name]`, so the name keeps its case. */
@@ -145,7 +122,7 @@ function sendAsWords({ call }: Site, word: Node, key: string, ttl: Ttl): Channel
   };
 }
 
-interface Callee extends Pick<Channel, 'client' | 'isQueued' | 'needsCallback'> {
+interface Callee extends Pick<Channel, 'client' | 'needsCallback'> {
   readonly of: (method: string) => string;
   /** True if the client takes callbacks. All such clients spell their commands as ioredis does. */
   readonly isPromisified?: boolean;
@@ -173,11 +150,7 @@ function findTakenCallee({ call }: Site): Callee | null {
 function findCallee({ call, record }: Site, { hasPromises }: CodeStyle): Callee {
   const callee = unwrap(call.callee);
   if (callee.type !== 'MemberExpression' || callee.computed) giveUp('no client');
-  const batch = batchOf(callee.object);
-  if (batch) {
-    const client = quoteAt(calledOn(batch), call) ?? giveUp('the client of a pipeline');
-    return { client, isQueued: true, needsCallback: !hasPromises, of: (method) => `${client}.${method}` };
-  }
+  if (batchOf(callee.object)) giveUp('a pipeline');
   const name = calleeName(call) ?? '';
   if (name.toLowerCase().replace(/async$/, '') !== record.name && !record.isScript)
     giveUp('a method that is no command');

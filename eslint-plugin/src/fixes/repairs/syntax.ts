@@ -1,18 +1,15 @@
 /** Quotes the user's code for a step, and changes parts of it. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { classOf, functionOf, functionsAround, isCallback, wrapped } from '../../semantic/syntax/ast.js';
-import { isInvocation, isOptional, parametersOf } from '../../semantic/syntax/functions.js';
-import { fileOf, isTypeScript, nodesIn, sourceOf, spanOf, textOf } from '../../semantic/sources.js';
+import { classOf, functionOf, functionsAround, wrapped } from '../../semantic/syntax/ast.js';
+import { isInvocation } from '../../semantic/syntax/functions.js';
+import { fileOf, nodesIn, sourceOf, spanOf, textOf } from '../../semantic/sources.js';
 import { statementsIn } from '../../semantic/syntax/statements.js';
 import { bindingOf, variableNamed, variableNamesIn } from '../../semantic/syntax/variables.js';
-import type { CallExpression, FunctionNode, Node, Range } from '../../support/types.js';
-import { insertParameter as editParameters } from '../javascript/signature/write.js';
-import { insertArgument as editArguments } from '../javascript/text/edits.js';
+import type { FunctionNode, Node, Range } from '../../support/types.js';
 import { applyEdits, normalizeEdits } from '../plan/apply.js';
-import type { DraftEdit } from '../plan/draft.js';
 import { giveUp, type Change } from './step.js';
 
-/** Stands for an operand that only the user knows. Code with it is no code to copy, so it goes into the step's sentence. */
+/** Stands for what only the user knows. */
 export const HOLE = '…';
 
 export const changeRange = (at: Node, range: Range, text: string): Change => ({ ...spanOf(at), range, text });
@@ -104,41 +101,6 @@ export function isInScopeAt(expression: Node, place: Node, offset = place.range[
 /** The user's own expression for another place. */
 export const quoteAt = (expression: Node | null | undefined, place: Node): string | null =>
   expression && isInScopeAt(expression, place) ? copyOf(expression) : null;
-
-/** An edit of the fixer as the change of a step, whose code has no margin. */
-const asChange = (at: Node, { range, text }: DraftEdit): Change =>
-  changeRange(at, range, text.replace(/\r?\n[ \t]*/, '\n'));
-
-export function insertArgument(call: CallExpression, index: number, text: string): Change {
-  if (call.arguments.slice(0, index).some(({ type }) => type === 'SpreadElement')) giveUp('spread arguments');
-  const skipped = Array.from({ length: index - call.arguments.length }, () => 'undefined');
-  return asChange(call, editArguments(call, index, [...skipped, text].join(', ')));
-}
-
-/** A required parameter stands before the optional ones, and before a callback. */
-export function indexOfNewParameter(fn: FunctionNode): number {
-  const parameters = parametersOf(fn);
-  const index = parameters.findIndex((parameter) => isOptional(parameter) || isCallback(parameter));
-  return index < 0 ? parameters.length : index;
-}
-
-export function insertParameter(fn: FunctionNode, name: string): Change[] {
-  const declared = isTypeScript(fn) ? `${name}: string` : name;
-  const index = indexOfNewParameter(fn) + fn.params.length - parametersOf(fn).length;
-  return editParameters(fn, declared, index).map((edit) => asChange(fn, edit));
-}
-
-/** The member or statement that defines a function, and the node of its name. Null for a function without a name of its own. */
-export function findDefinition(fn: FunctionNode): { whole: Node; name: Node } | null {
-  const { parent } = fn;
-  const withExport = (node: Node): Node =>
-    node.parent?.type === 'ExportNamedDeclaration' ? node.parent : node;
-  if (fn.type === 'FunctionDeclaration') return fn.id && { whole: withExport(fn), name: fn.id };
-  if (parent.type === 'VariableDeclarator') return { whole: withExport(parent.parent), name: parent.id };
-  if (parent.type === 'AssignmentExpression' && parent.left.type === 'MemberExpression')
-    return { whole: parent.parent, name: parent.left.property };
-  return 'key' in parent && parent.key.type === 'Identifier' ? { whole: parent, name: parent.key } : null;
-}
 
 /** The innermost function that is no callback within another. */
 export const homeOf = (node: Node): FunctionNode | undefined =>

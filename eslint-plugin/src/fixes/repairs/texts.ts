@@ -44,28 +44,20 @@ export const STEPS = {
 
   createToken: { en: 'Create a token, above this line.', zh: '在这一行上方生成一个令牌。' },
   createFirst: { en: 'Create a token at the start of this function.', zh: '在这个函数的开头生成一个令牌。' },
-  createId: {
-    en: 'Create one id for the process, at the top of this file.',
-    zh: '在这个文件的顶部为进程生成一个 id。',
-  },
-  replaceValue: { en: 'Replace the value by a random one.', zh: '把这个值换成随机值。' },
-  addParameter: {
-    en: 'Give `{{helper}}` the parameter `{{owner}}`.',
-    zh: '给 `{{helper}}` 增加参数 `{{owner}}`。',
-  },
-  otherCalls: {
-    en: 'Calls that no step lists have to pass it too.',
-    zh: '各步骤没有列出的调用也必须传入它。',
-  },
-  passOn: { en: 'Pass `{{owner}}` in this call.', zh: '在这次调用中传入 `{{owner}}`。' },
   storeToken: { en: 'Store `{{owner}}` as the value.', zh: '把 `{{owner}}` 作为值存入。' },
-  addField: { en: 'Add the token to the stored record.', zh: '把令牌加入存入的记录。' },
-  compareToken: { en: 'Compare with `{{owner}}`.', zh: '改为与 `{{owner}}` 比较。' },
-  storeInScript: {
-    en: 'This script sets the key. If the key outlives the script, pass `{{owner}}` as one more argument, and store that entry of `ARGV` as the value.',
-    zh: '这段脚本会写入该键。如果脚本结束后键仍然存在，请把 `{{owner}}` 作为新增的参数传入，并把 `ARGV` 中的这一项作为值存入。',
-  },
 
+  storeUnique: {
+    en: 'The value that is stored here has to be new for each acquire, so give it a random part. If a caller supplies the value, add that part in the caller, whose release has to pass the same value.',
+    zh: '这里存入的值必须每次加锁都不同，因此请给它加上随机部分。如果值由调用方提供，请在调用方加上这一部分，释放时也必须传入同一个值。',
+  },
+  storeId: {
+    en: 'The value that is stored here has to differ between all candidates, so give it a random part, once for each candidate. If two requests of one process can compete for the key, each acquire needs its own value.',
+    zh: '这里存入的值必须因候选者而异，因此请给它加上随机部分，每个候选者生成一次。如果同一进程内的两个请求会争用这个键，则每次加锁都需要单独的值。',
+  },
+  addField: {
+    en: 'Keep the fields of the record, and add one for that part.',
+    zh: '请保留记录的现有字段，另加一个字段存放这一部分。',
+  },
   keepPrefix: {
     en: 'Other code reads this value, so keep it as a prefix: store it with a separator and the random part after it.',
     zh: '其他代码会读取这个值，因此请把它保留为前缀：在它后面加上分隔符和随机部分再存入。',
@@ -80,15 +72,11 @@ export const STEPS = {
   },
 
   replaceAcquire: { en: 'Replace the acquire.', zh: '替换加锁命令。' },
-  acquireInScript: {
-    en: 'In the script, acquire with one SET that has NX and PX, and return whether it succeeded.',
-    zh: '在脚本里用一条带 NX 和 PX 的 SET 加锁，并返回是否成功。',
+  acquireAtOnce: {
+    en: "Acquire with one SET that has NX and a TTL which is longer than the work. It answers 'OK' or null.",
+    zh: "用一条带 NX 的 SET 加锁，TTL 要长于工作所需的时间。它返回 'OK' 或 null。",
   },
   replaceTest: { en: 'Replace the test of its reply.', zh: '替换对它的返回值的判断。' },
-  replyIsOk: {
-    en: "This code now gets 'OK' or null in place of 1 or 0, so adapt it.",
-    zh: "这些代码现在得到的是 'OK' 或 null，而不是 1 或 0，请相应修改。",
-  },
   stopIfRefused: {
     en: 'An empty reply means that the lock is busy: the request has to stop then.',
     zh: '返回值为空说明锁被占用：这时请求必须终止。',
@@ -116,34 +104,30 @@ export const STEPS = {
 
   replaceRelease: { en: 'Replace the release.', zh: '替换释放命令。' },
   replaceRenewal: { en: 'Replace the renewal.', zh: '替换续期命令。' },
-  replaceBy: { en: 'Replace the command by `{{call}}`.', zh: '把这条命令换成 `{{call}}`。' },
-  leavePipeline: {
-    en: 'Take the command out of its pipeline, and send `{{call}}` by itself.',
-    zh: '把这条命令移出 pipeline，改为单独发送 `{{call}}`。',
+  compareOwner: {
+    en: 'This command may act only while the key has the value that its own acquire has stored.',
+    zh: '只有键仍保存着自己加锁时存入的值，这条命令才可以生效。',
+  },
+  compareRead: {
+    en: 'Keep the check. Where it has passed, this command may act only while the key still has the whole text that the GET has read.',
+    zh: '请保留这项检查。检查通过后，只有键仍保存着 GET 读到的完整文本，这条命令才可以生效。',
+  },
+  byScript: {
+    en: 'Compare and act in one script, and test its reply.',
+    zh: '请在同一段脚本里完成比较和操作，并检查它的返回值。',
+  },
+  byTransaction: {
+    en: 'Compare under WATCH, act in a transaction, and test its reply.',
+    zh: '请在 WATCH 之下比较，在事务里操作，并检查事务的返回值。',
+  },
+  leaveWrapper: {
+    en: 'The function that is called here serves other keys too, so leave it as it is. Use the client or a new function, and keep any prefix or encoding that it adds.',
+    zh: '这里调用的函数也服务于其他键，请不要改动它。请改用客户端或新增的函数，并保留它添加的前缀或编码。',
   },
   leaveOtherKeys: {
-    en: "Take the lock's key out of this command, and send `{{call}}` for it.",
-    zh: '把锁的键从这条命令中去掉，改为对它发送 `{{call}}`。',
+    en: 'Delete the keys that are not locks first, with a DEL of their own.',
+    zh: '请先用单独的 DEL 删除不是锁的那些键。',
   },
-  fillOwner: {
-    en: "At `…`, put the value that the holder's acquire has stored, as a string.",
-    zh: '在 `…` 处填入持有者加锁时存入的值（字符串）。',
-  },
-  fillTtl: {
-    en: 'For the TTL at `…`, choose more milliseconds than the work can take.',
-    zh: '`…` 处的 TTL 以毫秒计，要大于工作可能花费的最长时间。',
-  },
-  logLoss: { en: 'Log a warning if it answers 0.', zh: '它返回 0 时请记录警告。' },
-  guardInScript: {
-    en: "Send this command from a script that first reads the stored value, and returns 0 unless that is the caller's. Test that reply.",
-    zh: '请在脚本里发送这条命令：脚本先读取已存入的值，如果不是调用方的值就返回 0。调用方要检查这个返回值。',
-  },
-  copyWrapper: {
-    en: 'Other keys go through `{{wrapper}}` too, so add a copy for the lock above it.',
-    zh: '其他键也经过 `{{wrapper}}`，因此请在它上方为这把锁添加一个副本。',
-  },
-  exportCopy: { en: 'Export the copy as you do the original.', zh: '请像导出原函数那样导出这个副本。' },
-  callCopy: { en: 'Call the copy.', zh: '改为调用这个副本。' },
   stopWork: {
     en: 'A failed renewal means that the lock is lost: stop the work there, or tell the caller.',
     zh: '续期失败说明锁已丢失：请在那里停止工作，或告知调用方。',
@@ -242,6 +226,10 @@ export const STEPS = {
     zh: '在紧挨着第一次写入之前调用 `{{call}}`。',
   },
 
+  example: {
+    en: 'An example for ioredis, to adapt and not to paste:',
+    zh: '下面是 ioredis 的示例，请参照修改，不要直接粘贴：',
+  },
   unlessOptional: {
     en: 'If the work is meant to run without the lock, write this above the acquire instead.',
     zh: '如果有意让业务在没有锁时也执行，请改为在加锁语句上方写这条注释。',

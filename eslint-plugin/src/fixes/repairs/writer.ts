@@ -23,13 +23,13 @@ export class StepWriter {
   private readonly steps: (Step & { readonly change?: Change })[] = [];
   private readonly changes: Change[] = [];
   readonly names = new Names();
-  /** The name of each wrapper's copy, by the location of the command that differs in it. */
-  readonly copies = new Map<string, string>();
   private readonly defined = new Map<string, string>();
   /** The imports and constants that the next step brings. */
   private header: string[] = [];
-  /** Steps in words, which are printed in place of the others if those give up. One without a place is left out. */
+  /** Steps in words, which are printed in place of the others if those give up. */
   readonly fallback: Step[] = [];
+  /** The code that is shown below those. */
+  example = '';
 
   constructor(model: ProjectModel, subject: Subject) {
     this.subject = subject;

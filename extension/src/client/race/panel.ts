@@ -27,6 +27,7 @@ import {
 } from '../../protocol/messages.js';
 import {
   commandLink,
+  nameAmong,
   FIX_FINDING,
   LOCKPROOF,
   SHOW_RACE,
@@ -190,6 +191,8 @@ export class RacePanel implements Disposable {
   #render({ panel, race, params, repair, isRepairFirst }: Shown, content: PageContent): void {
     panel.title = race.steps.length > 0 ? l10n.t('The race for {0}', race.key) : race.key;
     const page = { ...content, repair: repair && describeRepair(repair, isRepairFirst) };
+    const pathOf = (uri: string): string => Uri.parse(uri).path;
+    const paths = [params.textDocument, ...race.steps].map(({ uri }) => pathOf(uri));
     const html = renderPage(page, {
       language: env.language,
       nonce: this.#nonce,
@@ -203,7 +206,10 @@ export class RacePanel implements Disposable {
       },
       linkTo: (uri, range) => {
         const line = range.start.line + 1;
-        const label = uri === params.textDocument.uri ? l10n.t('line {0}', line) : `${nameOf(uri)}:${line}`;
+        const label =
+          uri === params.textDocument.uri
+            ? l10n.t('line {0}', line)
+            : `${nameAmong(pathOf(uri), paths)}:${line}`;
         return { label, href: commandLink(OPEN_STEP, Uri.parse(uri).toString(), range) };
       },
     });

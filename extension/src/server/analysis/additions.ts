@@ -1,6 +1,5 @@
 /** What may come with a fix: the runtime as a dependency, and a test that replays the race. */
 import { existsSync, readFileSync } from 'node:fs';
-import { pathToFileURL } from 'node:url';
 import type { TextDocumentEdit } from 'vscode-languageserver/node';
 import { languageOfFile } from '../../protocol/languages.js';
 import { addRuntime, CLI_TEXTS, findRuntimeSpec, listManifests, manifestFor, planTest } from '../cli.js';
@@ -38,8 +37,8 @@ export function addRuntimeTo(paths: readonly string[], sources: Sources): TextDo
 }
 
 /** Undefined if the test exists, or could not import `lockproof/testing`. */
-export function planRaceTest(module: string, language: Language): EditOffer['raceTest'] {
+export function planRaceTest(module: string, language: Language, sources: Sources): EditOffer['raceTest'] {
   if ((runtimeStateOf(module) ?? 'missing') === 'missing') return undefined;
   const { path, text } = planTest(module, CLI_TEXTS[language]);
-  return existsSync(path) ? undefined : { uri: pathToFileURL(path).href, text };
+  return existsSync(path) ? undefined : { uri: sources.uriOf(path), text };
 }

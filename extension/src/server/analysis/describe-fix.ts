@@ -8,7 +8,8 @@ import {
   type Repair,
   type Rewrite,
 } from 'eslint-plugin-lockproof/project';
-import type { FixableRace } from '../../protocol/messages.js';
+import type { FixableRace, Place } from '../../protocol/messages.js';
+import { nameAmong } from '../../protocol/names.js';
 import { toParams } from '../answers/diagnostics.js';
 import { linkTo } from '../answers/explanations.js';
 import { planRaceTest } from './additions.js';
@@ -50,7 +51,7 @@ export async function describeFix(
     // A widened helper still races for a caller without a token.
     raceTest:
       fix.files.length > 1 && !movesOneLock(fix) && !described.lock
-        ? planRaceTest(record.path, language)
+        ? planRaceTest(record.path, language, context.sources)
         : undefined,
   };
 }
@@ -77,12 +78,19 @@ function explainRepair(
 ): Explanation {
   const summary = texts.withReason(toPlainText(repair?.summary ?? ''), reason);
   const title = texts.byHand(summary);
-  const steps = [...(repair?.steps ?? []), ...(repair?.unless ? [repair.unless] : [])].map((step) => ({
+  const numbered = repair?.steps ?? [];
+  const all = [...numbered, repair?.example, repair?.unless].filter((step) => !!step);
+  const paths = [record, blockedAt ?? record, ...all.flatMap(({ places }) => places)].map(({ path }) => path);
+  const placeOf = (at: NonNullable<Refusal['blockedAt']>): Place => ({
+    ...sources.placeOf(at),
+    name: nameAmong(at.path, paths),
+  });
+  const steps = all.map((step) => ({
     ...step,
-    places: step.places.map((place) => sources.placeOf(place)),
-    isAlternative: step === repair?.unless,
+    places: step.places.map(placeOf),
+    isAlternative: !numbered.includes(step),
   }));
-  const obstacle = blockedAt ? sources.placeOf(blockedAt) : null;
+  const obstacle = blockedAt && placeOf(blockedAt);
   const place = obstacle ?? steps.flatMap(({ places }) => places)[0];
   return {
     title,

@@ -23,16 +23,12 @@ const isScript = (path: string): boolean => /\.[cm]?[jt]sx?$/.test(path);
 const isWithin = ([start, end]: Range, [from, to]: Range): boolean => from <= start && end <= to;
 const isComment = (code: string): boolean => /^(?:\/\/|#) [^…]/.test(code);
 
-/** The code that a sentence quotes because it has a hole, or has to move. */
-const QUOTED_CALL = /(?:by|send) `(.+\))`/;
-
 /** A file with a repair's code at its places, and where that code stands afterwards. */
 function applySteps({ steps }: Repair, path: string, before: string): { after: string; pasted: Pasted[] } {
   const start = /^#!.*\n/.exec(before)?.[0].length ?? 0;
-  const edits = steps.flatMap(({ text, places, header, code }) => {
+  const edits = steps.flatMap(({ places, header, code }) => {
     const ranges = places.filter((place) => place.path === path).map(({ range }) => range);
-    const quoted = QUOTED_CALL.exec(text)?.[1]?.replaceAll('…', "''");
-    const pasted = isComment(code) ? '' : code || quoted;
+    const pasted = isComment(code) ? '' : code;
     return [
       ...(header && ranges.length > 0 ? [{ range: [start, start] as Range, code: `${header}\n` }] : []),
       ...ranges.flatMap((range) =>
@@ -92,18 +88,12 @@ function listFaultsIn(repair: Repair, path: string, before: string): string[] {
   ];
 }
 
-/** A step that stores a new value has to change, or to name, each file that compares the old one. */
+/** A step that stores a new value would break each comparison with the old one. */
 function listBrokenComparisons({ steps }: Repair, locks: readonly Lock[]): string[] {
-  if (!steps.some(({ text }) => /^(?:Store `|Create one id)/.test(text))) return [];
-  const updated = steps
-    .filter(({ text }) => /^(?:Compare with|This code)/.test(text))
-    .flatMap(({ places }) => places);
+  if (!steps.some(({ text }) => text.startsWith('Store `'))) return [];
   return locks
     .flatMap(({ uses }) => uses)
-    .filter(
-      ({ role, callStack }) =>
-        role === 'compareOwner' && !callStack.some((call) => updated.some(({ path }) => path === call.path)),
-    )
+    .filter(({ role }) => role === 'compareOwner')
     .map(({ line }) => `line ${line} still compares the old value`);
 }
 

@@ -20,8 +20,18 @@ const describeStep = (step: RepairStep, { texts }: Run): string =>
 const describeHeader = ({ header, places }: RepairStep, { texts: { check } }: Run): string =>
   places[0]?.path.endsWith('.java') && !header.startsWith('import') ? check.atTopOfClass : check.atTop;
 
+const shownExamples = new WeakMap<Run, Set<string>>();
+
+/** A report prints each example once. */
+function isFirstShown({ code }: RepairStep, run: Run): boolean {
+  const shown = shownExamples.get(run) ?? new Set();
+  const isFirst = !shown.has(code);
+  shownExamples.set(run, shown.add(code));
+  return isFirst;
+}
+
 /** Code is neither wrapped nor cut, and has no gutter, so that it can be copied. */
-export function formatSteps({ steps, unless }: Repair, run: Run): string[] {
+export function formatSteps({ steps, example, unless }: Repair, run: Run): string[] {
   const { terminal } = run;
   const formatCode = (code: string): string[] =>
     code ? code.split('\n').map((line) => `${STEP_INDENT}  ${terminal.styled('green', line)}`) : [];
@@ -32,6 +42,8 @@ export function formatSteps({ steps, unless }: Repair, run: Run): string[] {
       ...formatCode(step.code),
       ...(step.header ? [STEP_INDENT + describeHeader(step, run), ...formatCode(step.header)] : []),
     ]),
-    ...(unless ? [paragraph(describeStep(unless, run), run), ...formatCode(unless.code)] : []),
+    ...[example && isFirstShown(example, run) ? example : null, unless].flatMap((step) =>
+      step ? [paragraph(describeStep(step, run), run), ...formatCode(step.code)] : [],
+    ),
   ];
 }
