@@ -20,7 +20,7 @@ export { argumentsOf } from './explore/arguments.js';
 export { catchAround } from './explore/failures.js';
 export type { Gap } from './explore/gaps.js';
 export { MAP_METHODS } from './explore/prescan/call-graph.js';
-export { listExportedHelpers, type Helper } from './explore/prescan/imported-helpers.js';
+export { linkFile, listExportedHelpers, type Helper } from './explore/prescan/imported-helpers.js';
 export { findForceTest } from './explore/names.js';
 export type { Lineage, Owner, ReceiverHost } from './explore/receivers.js';
 export { roleOf } from './explore/roles.js';

@@ -3,6 +3,7 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { DiagnosticSeverity } from 'vscode-languageserver/node';
+import { GATE, GATE_IMPORT, USES } from '../runtime/cli/gate-project.js';
 import { check } from '../runtime/cli/lockproof.js';
 import type { OpenDocument } from './support/open-document.js';
 import { MUTEX, mutexCaller } from './support/samples.js';
@@ -13,6 +14,19 @@ const { Error: ERROR, Hint: HINT } = DiagnosticSeverity;
 
 const levelsIn = async (document: OpenDocument) =>
   (await document.diagnostics()).map(({ severity }) => severity);
+
+it('underlines a new use that no run follows, and goes on after a merge conflict', async () => {
+  const { folder, open, write, changeOnDisk } = createWorkspace(server, { 'gate.ts': GATE });
+  await check(folder, '--no-eslint-config', '--baseline', 'known.json');
+  write('lockproof.config.json', '{ "baseline": "known.json" }');
+  write('bill.ts', GATE_IMPORT + USES.decorator('bill'));
+  expect(await levelsIn(await open('bill.ts'))).toEqual([ERROR]);
+  const helper = await open('gate.ts');
+  expect(await levelsIn(helper)).toEqual([HINT, HINT]);
+
+  await changeOnDisk('known.json', '<<<<<<< ours\n=======\n>>>>>>> theirs\n');
+  await expect.poll(() => levelsIn(helper), { timeout: 60_000 }).toContain(ERROR);
+});
 
 it('shows recorded findings as hints with their fixes, and new ones as problems', async () => {
   const { folder, open, write, changeOnDisk } = createWorkspace(server, {

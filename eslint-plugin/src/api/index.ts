@@ -19,7 +19,12 @@ export { CONFIG_FILE } from '../workspace/config.js';
 export { buildConfigSchema, validateSettings } from '../rules/config-schema.js';
 export { quoteCode } from './baseline/candidates.js';
 export { readConfiguredBaseline, type Acceptance } from './baseline/configured.js';
-export { formatBaseline, readBaseline, type Entry as BaselineEntry } from './baseline/format.js';
+export {
+  formatBaseline,
+  pruneBaseline,
+  readBaseline,
+  type Entry as BaselineEntry,
+} from './baseline/format.js';
 export { subtractBaseline } from './baseline/subtract.js';
 export type { CompletionOptions } from './complete-fix.js';
 export { groupDefects, joinByRepair, type Defect } from './defects.js';

@@ -18,6 +18,7 @@ import { canonicalPath } from '../workspace/canonical-path.js';
 import { CONFIG_FILE, type ProjectConfig } from '../workspace/config.js';
 import type { FileContent } from '../workspace/encoding.js';
 import { consultBaseline, type Acceptance } from './baseline/configured.js';
+import { BaselineQueries } from './baseline/queries.js';
 import { completeFix, type CompletionOptions } from './complete-fix.js';
 import { previewCompleteFix } from './complete-preview.js';
 import {
@@ -47,12 +48,14 @@ export type { HostConfig, ProjectOptions, RequestOptions } from './options.js';
 /** Paths are absolute. Every request may reject with a `ConfigError`. */
 export class Project {
   readonly cache: ProjectCache;
+  readonly baselines: BaselineQueries;
   private readonly session: Session;
   private readonly safeFixes = new SafeFixes();
 
   constructor(options: ProjectOptions) {
     this.session = new Session(options);
     this.cache = this.session.cache;
+    this.baselines = new BaselineQueries(this.session);
   }
 
   /** Returns the same object until the file or a dependency changes. `explicit` also analyses a generated file. */

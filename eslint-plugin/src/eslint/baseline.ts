@@ -2,30 +2,31 @@
  * Leaves out the reports that the baseline of `lockproof check` accepts. For a new call of a recorded helper, `check` reports the
  * helper. ESLint reports the call, because a commit hook lints only the changed file.
  */
+import { isTokenDefect } from 'lockproof-engine';
 import { quoteCode, type BareFinding, type Findings } from '../api/baseline/candidates.js';
 import { consultBaseline, readConfiguredBaseline, type Acceptance } from '../api/baseline/configured.js';
-import { realPathOf } from '../api/baseline/format.js';
 import { subtractBaseline } from '../api/baseline/subtract.js';
 import { listLocks } from '../api/summarize.js';
 import { LineMap } from '../frontends/parse/lines.js';
 import { describeLock } from '../project/verdict/fragments.js';
 import type { ProjectModel } from '../project/model.js';
-import type { Message, RuleDefinition } from '../rules/define-rule.js';
+import { runRule, type Message, type RuleDefinition } from '../rules/define-rule.js';
 import { formerRulesOf } from '../rules/former-rules.js';
 import { RULE_PREFIX } from '../rules/prefix.js';
 import { distinct, getOrInsert } from '../support/groups.js';
-import type { Texts } from '../support/text.js';
+import type { Phrase, Texts } from '../support/text.js';
 import type { ProjectConfig } from '../workspace/config.js';
 import { attempt } from '../workspace/errors.js';
 import { quotePlace } from './bulk-suppressions.js';
 import { examineFile, type EnabledRules, type ExaminedFinding } from './dependent-locks.js';
 
-/** Every rule has this message under ESLint. */
-export const RECORDED_HELPER: Texts<'callsRecordedHelper'> = {
+/** Every rule has these messages under ESLint. */
+export const RECORDED_HELPER: Texts<'baselineConflict' | 'callsRecordedHelper'> = {
   callsRecordedHelper: {
-    en: 'This lock has the defect of its helper in {{place}}. The baseline accepts that only for the calls that it has recorded.',
-    zh: '这把锁带有 {{place}} 处辅助函数的缺陷，而基线只接受已记录的调用。',
+    en: 'The baseline does not list this use of the helper in {{place}}, which has a defect: {{defect}} Run `npx --no lockproof check` for the repair. If you have only renamed this file, rename it in the baseline too.',
+    zh: '基线没有记录对 {{place}} 处辅助函数的这次使用，而它有缺陷：{{defect}}请运行 `npx --no lockproof check` 查看修复方法。如果只是给本文件改了名，请同时修改基线中的文件名。',
   },
+  baselineConflict: { en: '{{conflict}}.', zh: '{{conflict}}。' },
 };
 
 type Reported = Pick<ExaminedFinding, 'messageId' | 'path' | 'range' | 'rule'>;
@@ -51,23 +52,48 @@ export class Baseline {
       .map(idOf);
   }
 
+  /** One message for each new lock, however many findings its helper has. The first rule also reports a merge conflict. */
   listNewCalls(path: string, rule: string): Message[] {
-    const calls = this.#consult(path).newCalls.filter(({ finding }) => finding.rule === RULE_PREFIX + rule);
-    return distinct(calls, ({ call }) => call.range.join()).map(({ call, finding }) => ({
-      range: [...call.range],
-      messageId: 'callsRecordedHelper',
-      data: { place: quotePlace(this.#model.workspace.root, finding) },
-    }));
+    const { newCalls, conflict } = this.#consult(path);
+    const rules = [...this.#rules.keys()];
+    if (conflict && rules[0]?.name === rule)
+      return [{ range: [0, 0], messageId: 'baselineConflict', data: { conflict: conflict.text } }];
+    const isLesser = ({ finding }: Acceptance['newCalls'][number]): boolean =>
+      isTokenDefect(finding.messageId) || this.#ruleOf(finding)?.level === 'warn';
+    const ranked = newCalls.toSorted((a, b) => Number(isLesser(a)) - Number(isLesser(b)));
+    return distinct(ranked, ({ call }) =>
+      (call.within === null ? call.anchor.range : [call.within, call.keyPattern]).join(),
+    )
+      .filter(({ finding }) => finding.rule === RULE_PREFIX + rule)
+      .map(({ call, finding }) => ({
+        range: [...call.range],
+        messageId: 'callsRecordedHelper',
+        data: { place: quotePlace(this.#model.workspace.root, finding), defect: this.#word(finding) },
+      }));
+  }
+
+  #ruleOf({ rule }: BareFinding): RuleDefinition | undefined {
+    return [...this.#rules.keys()].find(({ name }) => RULE_PREFIX + name === rule);
+  }
+
+  /** The message that a helper's finding has in its own file. */
+  #word(finding: BareFinding): Phrase | string {
+    const [rule, file] = [this.#ruleOf(finding), this.#model.open(finding.path)];
+    const reports = rule && file ? runRule(rule, file, this.#rules.get(rule) ?? {}) : [];
+    const data = reports.find((report) => idOf(report) === idOf(finding))?.data;
+    const text = rule?.messages[finding.messageId];
+    return text && data ? { ...text, data } : `${finding.rule}.`;
   }
 
   #consult(path: string): Acceptance {
+    const hasLocks = (file: string): boolean => this.#model.files.mayContainLock(file);
     return getOrInsert(this.#acceptances, path, () =>
       consultBaseline(this.#model, path, {
-        helpers: examineFile(this.#model, path, this.#rules).helpers,
+        helpers: hasLocks(path) ? examineFile(this.#model, path, this.#rules).helpers : [],
         resultOf: (file) => {
-          const result = attempt(() => this.#describe(file));
+          const result = hasLocks(file) && attempt(() => this.#describe(file));
           // A failure is reported where that file itself is linted.
-          return result instanceof Error ? { findings: [], fragments: [] } : result;
+          return !result || result instanceof Error ? { findings: [], fragments: [] } : result;
         },
       }),
     );
@@ -82,7 +108,7 @@ export class Baseline {
     const fragments = this.#model.deriveMovable('fragments', path, () => {
       const file = this.#model.open(path);
       const locks = file ? listLocks(file).map((lock) => describeLock(file, lock)) : [];
-      return locks.map(({ key, uses, helperCalls }) => ({ key, uses, helperCalls }));
+      return locks.map(({ key, keyPattern, uses, helperCalls }) => ({ key, keyPattern, uses, helperCalls }));
     });
     return { findings, fragments };
   }
@@ -103,10 +129,10 @@ export function omitAcceptedInScript(
   { path, text, config }: { path: string; text: string; config: ProjectConfig },
 ): readonly Message[] {
   if (!config.baseline) return messages;
-  const [lines, realPath] = [new LineMap(text), realPathOf(path)];
+  const lines = new LineMap(text);
   const findings = messages.map((message) => {
     const { messageId, range } = message;
-    const place = lines.locate(realPath, range);
+    const place = lines.locate(path, range);
     const names = { ...nameRules(name, messageId), keyPattern: null, within: null };
     return { message, messageId, ...place, ...names, ...quoteCode(place, text) };
   });

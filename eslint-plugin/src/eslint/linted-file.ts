@@ -2,6 +2,7 @@
 import { isAbsolute } from 'node:path';
 import { clearTimeout, setTimeout } from 'node:timers';
 import type { Rule } from 'eslint';
+import { mayUseRecordedHelper } from '../api/baseline/configured.js';
 import { JAVASCRIPT, type Traits } from '../frontends/traits.js';
 import { lazy, once } from '../support/once.js';
 import type { OpenFile } from '../project/open-file.js';
@@ -115,7 +116,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
     isScript(path) &&
     maySupplyLocks(path, context) &&
     listLockImporters(model, path).length > 0;
-  if (!isRelevant && !suppliesLocks) return null;
+  if (!isRelevant && !suppliesLocks && !mayUseRecordedHelper(model, path, text)) return null;
 
   setBuffer(session, path, text);
   if (context.settings[IS_CI] && model.files.isGenerated(path)) return null;

@@ -118,13 +118,10 @@ function reportAcrossFiles(linted: LintedFile): void {
   const rules = enabledRulesOf(linted);
   const suppressions = readSuppressions(model.workspace.root);
   const baseline = baselineOf(model)(rules);
-  const listCalls = ({ name }: RuleDefinition): Message[] =>
-    open
-      ? [
-          ...new SuppressedHelpers(model, rules, name, suppressions).listReports(path),
-          ...baseline.listNewCalls(path, name),
-        ]
-      : [];
+  const listCalls = ({ name }: RuleDefinition): Message[] => [
+    ...(open ? new SuppressedHelpers(model, rules, name, suppressions).listReports(path) : []),
+    ...baseline.listNewCalls(path, name),
+  ];
   // These need the linted file's analysis, which the search for broken locks may drop.
   const calls = new Map(Array.from(rules.keys(), (rule) => [rule, listCalls(rule)]));
   const broken = suppliesLocks ? listBrokenLocks(model, path, rules, suppressions, baseline.accepts) : [];

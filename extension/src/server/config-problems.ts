@@ -30,12 +30,12 @@ export class ConfigProblems {
     for (const path of this.#shown.keys()) this.#hide(path);
   }
 
-  #show({ path, message }: ConfigMistake, texts: Texts): void {
+  #show({ path, message, isTolerated }: ConfigMistake, texts: Texts): void {
     this.#shown.set(path, { message, sources: new Set() });
     const diagnostic = {
       source: LOCKPROOF,
       severity: DiagnosticSeverity.Error,
-      message: texts.invalidConfig(message),
+      message: isTolerated ? message : texts.invalidConfig(message),
       range: locateMistake(readOrEmpty(path), message),
     };
     void this.#connection.sendDiagnostics({ uri: this.#uriOf(path), diagnostics: [diagnostic] });

@@ -1,5 +1,6 @@
 /** Compares the locks that go through a helper's finding with those that its baseline entry has recorded. */
-import type { HelperCall } from '../../project/records/index.js';
+import type { HelperReference } from '../../project/records/index.js';
+import { groupBy } from '../../support/groups.js';
 
 export interface Caller {
   readonly file: string;
@@ -14,25 +15,38 @@ export function isCaller(value: unknown): value is Caller {
   return typeof file === 'string' && [key, within].every((name) => name === null || typeof name === 'string');
 }
 
-/** A key survives a renamed function. Unchanged calls claim their records first, so that the new one is named. */
-const MATCHERS: readonly ((caller: Caller, call: HelperCall) => boolean)[] = [
-  (caller, { keyPattern, within }) => caller.key === keyPattern && caller.within === within,
-  (caller, { keyPattern }) => keyPattern !== null && caller.key === keyPattern,
-];
+export const isInSameFunction = ({ file, within }: Caller, call: HelperReference): boolean =>
+  file === call.path && within === call.within;
 
-/** Each recorded caller stands for one call. */
-export function listNewCalls(
-  calls: readonly HelperCall[],
+export const isRecordOf = (caller: Caller, call: HelperReference): boolean =>
+  isInSameFunction(caller, call) && caller.key === call.keyPattern;
+
+/**
+ * Each lock claims one record for each of its calls, and is known if it gets any. So a further release is no new lock.
+ * @param stillAcquires true if a function acquires a key, rightly or not. Such a function has not been renamed.
+ */
+export function claimCallers(
+  calls: readonly HelperReference[],
   recorded: readonly Caller[],
-): readonly HelperCall[] {
-  const unclaimed = [...recorded];
-  return MATCHERS.reduce(
-    (left, matches) =>
-      left.filter((call) => {
-        const index = unclaimed.findIndex((caller) => caller.file === call.path && matches(caller, call));
-        if (index >= 0) unclaimed.splice(index, 1);
-        return index < 0;
-      }),
-    calls,
-  );
+  stillAcquires: (caller: Caller) => boolean,
+): { claimed: ReadonlySet<Caller>; newCalls: HelperReference[] } {
+  const isGone = (caller: Caller): boolean =>
+    !stillAcquires(caller) && !calls.some((call) => isRecordOf(caller, call));
+  const isRenamed: typeof isRecordOf = (caller, { path, keyPattern }) =>
+    caller.file === path && keyPattern !== null && caller.key === keyPattern && isGone(caller);
+  const knowsOneKeyOnly: typeof isRecordOf = (caller, call) =>
+    isInSameFunction(caller, call) && (caller.key === null || call.keyPattern === null);
+  const byLock = groupBy(calls, ({ anchor, keyPattern }) => [anchor.path, anchor.range, keyPattern].join());
+  const claimed = new Set<Caller>();
+  let locks = [...byLock.values()].sort((a, b) => b.length - a.length);
+  // Unchanged locks claim their records first, so that the new one is named.
+  for (const matches of [isRecordOf, isRenamed, knowsOneKeyOnly])
+    locks = locks.filter((lock) => {
+      const free = recorded.filter(
+        (caller) => !claimed.has(caller) && lock.some((call) => matches(caller, call)),
+      );
+      for (const caller of free.slice(0, lock.length)) claimed.add(caller);
+      return free.length === 0;
+    });
+  return { claimed, newCalls: locks.flat() };
 }

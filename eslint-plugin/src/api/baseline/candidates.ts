@@ -1,8 +1,15 @@
 /** Describes the findings of a run in the terms of a baseline's entries. */
 import { listHelperCallers } from '../../project/helpers/helper-callers.js';
-import type { Finding, HelperCall, Location, LockFragment } from '../../project/records/index.js';
+import type {
+  Finding,
+  HelperCall,
+  HelperReference,
+  Location,
+  LockFragment,
+} from '../../project/records/index.js';
 import { groupBy } from '../../support/groups.js';
 import { overlaps } from '../../support/spans.js';
+import type { Caller } from './callers.js';
 
 interface Quote {
   /** The finding's first line, trimmed. */
@@ -40,8 +47,35 @@ export interface Candidate {
 export interface Findings<Item = QuotedFinding> {
   readonly findings: readonly Item[];
   /** The locks of the same files. */
-  readonly fragments: readonly Pick<LockFragment, 'helperCalls' | 'key' | 'uses'>[];
+  readonly fragments: readonly Pick<LockFragment, 'helperCalls' | 'key' | 'keyPattern' | 'uses'>[];
+  /** The references in those files to the helper that has a finding. Without it, only the calls that runs have followed count. */
+  readonly referencesTo?: (finding: BareFinding) => readonly HelperReference[];
 }
+
+/** Leaves out the references that a run has followed without coming to the finding. */
+export function listReferences(
+  { fragments, referencesTo }: Findings,
+  { finding, calls }: Candidate,
+): HelperReference[] {
+  const isAmong = (others: readonly HelperCall[], reference: HelperReference): boolean =>
+    others.some((call) => isSamePlace(call, reference));
+  return (referencesTo?.(finding) ?? []).filter(
+    (reference) =>
+      isAmong(calls, reference) || !fragments.some(({ helperCalls }) => isAmong(helperCalls, reference)),
+  );
+}
+
+export const isSamePlace = (a: Location, b: Location): boolean =>
+  a.path === b.path && a.range[0] === b.range[0] && a.range[1] === b.range[1];
+
+/** True if a named function acquires a key, rightly or not. */
+export const acquires = ({ fragments }: Findings, { file, key, within }: Caller): boolean =>
+  within !== null &&
+  fragments.some(
+    ({ keyPattern, uses }) =>
+      keyPattern === key &&
+      uses.some((use) => use.role === 'acquire' && use.path === file && use.within === within),
+  );
 
 export function listCandidates({ findings, fragments }: Findings): Candidate[] {
   const usesIn = groupBy(

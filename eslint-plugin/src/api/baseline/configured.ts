@@ -1,13 +1,16 @@
 /** Applies the baseline that `lockproof.config.json` names to one file, for the hosts that do not analyse a whole project. */
 import { relative } from 'node:path';
+import { mayUse } from '../../project/cache/source-file.js';
 import { listLockImporters } from '../../project/helpers/lock-importers.js';
+import { findReach, listLockReferences } from '../../project/helpers/lock-references.js';
 import type { ProjectModel } from '../../project/model.js';
-import type { HelperCall } from '../../project/records/index.js';
+import type { HelperReference } from '../../project/records/index.js';
 import type { ProjectConfig } from '../../workspace/config.js';
 import { ConfigError } from '../../workspace/errors.js';
+import { containsWords } from '../../workspace/words.js';
 import { quoteCode, type BareFinding, type Findings } from './candidates.js';
-import { mapFiles, readBaseline, realPathOf, type Entry } from './format.js';
-import { subtractBaseline } from './subtract.js';
+import { BaselineConflict, readBaseline, type Entry } from './format.js';
+import { mayStandForHelper, subtractBaseline } from './subtract.js';
 
 /**
  * Empty if the configuration names no baseline.
@@ -35,18 +38,63 @@ export interface Acceptance {
   /** The recorded findings of the file and of its helpers. */
   readonly accepted: readonly BareFinding[];
   /** The file's calls that lead to a recorded finding, and that are not recorded themselves. */
-  readonly newCalls: readonly { readonly call: HelperCall; readonly finding: BareFinding }[];
+  readonly newCalls: readonly { readonly call: HelperReference; readonly finding: BareFinding }[];
+  /** A baseline with a merge conflict accepts nothing. */
+  readonly conflict?: Pick<ConfigError, 'path' | 'text'>;
+}
+
+const listReaches = (model: ProjectModel, entries: readonly Entry[]) =>
+  entries.flatMap(({ file, within, references }) =>
+    references ? { file, ...findReach(model, file, within ?? '') } : [],
+  );
+
+/** The recorded files with a helper that one of `users` refers to. No run needs to lead there. */
+export const listUsedHelpers = (
+  model: ProjectModel,
+  entries: readonly Entry[],
+  users: ReadonlySet<string>,
+): string[] =>
+  listReaches(model, entries).flatMap(({ file, files }) =>
+    files.some((user) => users.has(user)) ? file : [],
+  );
+
+/** True if a file may use a recorded helper, although it shows no lock. @param text need not be saved */
+export function mayUseRecordedHelper(model: ProjectModel, path: string, text: string): boolean {
+  const config = model.workspace.configOf(path);
+  try {
+    return listReaches(model, readConfiguredBaseline(config)).some(
+      ({ files, names }) => files.includes(path) || names.some((name) => containsWords(text, name)),
+    );
+  } catch (error) {
+    // The files that have a lock report it.
+    if (error instanceof ConfigError) return false;
+    throw error;
+  }
 }
 
 /** @throws ConfigError */
 export function consultBaseline(model: ProjectModel, path: string, results: FileResults): Acceptance {
+  try {
+    return findAccepted(model, path, results);
+  } catch (error) {
+    if (!(error instanceof BaselineConflict)) throw error;
+    return { accepted: [], newCalls: [], conflict: { path: error.path, text: error.text } };
+  }
+}
+
+function findAccepted(model: ProjectModel, path: string, results: FileResults): Acceptance {
   const { workspace } = model;
-  const entriesOf = (file: string): readonly Entry[] => {
-    const all = readConfiguredBaseline(workspace.configOf(file));
-    const real = all.length > 0 && realPathOf(file);
-    return all.filter((entry) => entry.file === real);
-  };
-  const near = [...new Set([...results.helpers, path])];
+  const entriesOf = (file: string): readonly Entry[] =>
+    readConfiguredBaseline(workspace.configOf(file)).filter((entry) => entry.file === file);
+  const users = new Set([path]);
+  const referencesTo = (finding: BareFinding): HelperReference[] => listLockReferences(model, finding, users);
+  const configured = readConfiguredBaseline(workspace.configOf(path));
+  const helpers = [...results.helpers, ...listUsedHelpers(model, configured, users), path];
+  const formerPlaces = configured
+    .filter(mayStandForHelper)
+    .map(({ file }) => file)
+    .filter((file) => helpers.some((helper) => mayUse(model, file, helper)));
+  const near = [...new Set([...formerPlaces, ...helpers])];
   const recorded = near.filter((file) => entriesOf(file).length > 0);
   if (recorded.length === 0) return { accepted: [], newCalls: [] };
   const entries = recorded.flatMap(entriesOf);
@@ -57,8 +105,8 @@ export function consultBaseline(model: ProjectModel, path: string, results: File
       .map((each) => ({ ...each, ...quoteCode(each, workspace.store.readText(each.path) ?? '') }));
     const fragments = all.flatMap((each) => each.fragments);
     const { fresh, repaired } = subtractBaseline(
-      { findings, fragments, analysed: recorded },
-      spellAs(files, entries),
+      { findings, fragments, referencesTo, analysed: recorded },
+      entries,
     );
     const accepted = findings.filter((finding) => fresh.get(finding)?.length !== 0);
     return {
@@ -74,10 +122,4 @@ export function consultBaseline(model: ProjectModel, path: string, results: File
   return first?.isSettled
     ? first
     : subtractIn([...recorded.flatMap((file) => listLockImporters(model, file)), ...near]);
-}
-
-/** Entries have real paths, but a host may reach its files through a symbolic link. */
-function spellAs(files: readonly string[], entries: readonly Entry[]): Entry[] {
-  const spellings = new Map(files.map((file) => [realPathOf(file), file]));
-  return mapFiles(entries, (file) => spellings.get(file) ?? file);
 }

@@ -3,16 +3,18 @@
  *
  * Version 1 stores a finding's line, with paths from the folder where `check` ran. Version 2 adds the reported expression, and its
  * paths start at the baseline file. Its entries may also name the lock, so that `redis.del(key)` does not stand for every lock of a file,
- * and list the callers of a helper, so that its finding does not stand for locks that are added later.
+ * and list the callers and references of a helper, so that its finding does not stand for locks that are added later.
  */
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename, dirname, join, relative, resolve, sep } from 'node:path';
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import type { HelperReference } from '../../project/records/index.js';
 import type { Text } from '../../support/text.js';
+import { canonicalPath } from '../../workspace/canonical-path.js';
 import { decode } from '../../workspace/encoding.js';
 import { ConfigError } from '../../workspace/errors.js';
 import { foldersAbove } from '../../workspace/files.js';
 import { isCaller, type Caller } from './callers.js';
-import { listCandidates, type Findings } from './candidates.js';
+import { listCandidates, listReferences, type Findings } from './candidates.js';
 
 const VERSION = 2;
 
@@ -33,8 +35,13 @@ export interface Entry extends LockName {
   /** Absent, like `callers`, in entries of 0.3.0 and earlier. */
   readonly messageId?: string;
   readonly callers?: readonly Caller[];
+  /** Every reference to the helper, whether or not a run has followed it. Absent in entries of 0.6.0 and earlier. */
+  readonly references?: readonly Caller[];
   count: number;
 }
+
+/** How often an entry, or one of its callers or references, is recorded without occurring. */
+export type Unused = ReadonlyMap<Caller | Entry, number>;
 
 /** Its texts name the file themselves. */
 class BaselineError extends ConfigError {
@@ -46,6 +53,9 @@ class BaselineError extends ConfigError {
     this.message = text.en;
   }
 }
+
+/** A linter or an editor goes on without such a baseline, since a merge is a part of daily work. */
+export class BaselineConflict extends BaselineError {}
 
 /** ESLint and the editor ask again for each source file. */
 const parsed = new Map<string, { readonly text: string; readonly entries: readonly Entry[] }>();
@@ -70,6 +80,11 @@ export function readBaseline(file: string): readonly Entry[] | null {
 }
 
 function parseBaseline(file: string, text: string): Entry[] {
+  if (/^(?:<{7}|={7}|>{7})/m.test(text))
+    throw new BaselineConflict(file, {
+      en: `${file} has a merge conflict. Keep the entries of both sides, then run \`lockproof check --prune-baseline\``,
+      zh: `${file} 有合并冲突。请保留双方的记录，然后运行 \`lockproof check --prune-baseline\``,
+    });
   let stored: { version?: number; findings?: unknown } | null;
   try {
     stored = JSON.parse(text) as typeof stored;
@@ -99,28 +114,33 @@ function parseBaseline(file: string, text: string): Entry[] {
     });
   }
   const base = version === VERSION ? folderOf(file) : inferBase(findings, folderOf(file));
-  return mapFiles(findings, (path) => realPathOf(resolve(base, path)));
+  const locate = <Item extends { file: string }>(item: Item): Item => ({
+    ...item,
+    file: canonicalPath(resolve(base, item.file)),
+  });
+  return findings.map((entry) => ({
+    ...locate(entry),
+    ...(entry.callers && { callers: entry.callers.map(locate) }),
+    ...(entry.references && { references: entry.references.map(locate) }),
+  }));
 }
 
-/** Replaces the path of each entry, and of its callers. */
-export const mapFiles = (entries: readonly Entry[], rename: (file: string) => string): Entry[] =>
-  entries.map(({ file, callers, ...entry }) => ({
-    file: rename(file),
-    ...entry,
-    ...(callers && { callers: callers.map((caller) => ({ ...caller, file: rename(caller.file) })) }),
-  }));
-
-export const realPathOf = (path: string): string =>
-  existsSync(path) ? realpathSync(path) : join(realPathOf(dirname(path)), basename(path));
-const folderOf = (file: string): string => realPathOf(dirname(resolve(file)));
+const folderOf = (file: string): string => canonicalPath(dirname(resolve(file)));
 
 function isEntry(value: unknown): value is Entry {
-  const { file, rule, code, expression = '', callers = [], count } = (value ?? {}) as Record<string, unknown>;
+  const {
+    file,
+    rule,
+    code,
+    expression = '',
+    callers = [],
+    references = [],
+    count,
+  } = (value ?? {}) as Record<string, unknown>;
   return (
     [file, rule, code, expression].every((field) => typeof field === 'string') &&
     Number.isInteger(count) &&
-    Array.isArray(callers) &&
-    callers.every(isCaller)
+    [callers, references].every((list) => Array.isArray(list) && list.every(isCaller))
   );
 }
 
@@ -139,17 +159,51 @@ export function formatBaseline(file: string, result: Findings): string {
   const base = folderOf(file);
   const nameOf = (path: string): string => relative(base, path).replaceAll(sep, '/');
   const entries = new Map<string, Entry>();
-  for (const { finding, expression, calls } of listCandidates(result)) {
+  const record = ({ path, keyPattern, within }: HelperReference): Caller => ({
+    file: nameOf(path),
+    key: keyPattern,
+    within,
+  });
+  for (const candidate of listCandidates(result)) {
+    const { finding, expression, calls } = candidate;
     const { path, rule, messageId, code, keyPattern: key, within } = finding;
-    const callers = calls.map((call) => ({
-      file: nameOf(call.path),
-      key: call.keyPattern,
-      within: call.within,
-    }));
-    const entry = { file: nameOf(path), rule, messageId, code, expression, key, within, callers };
+    const callers = calls.map(record);
+    const references = result.referencesTo && { references: listReferences(result, candidate).map(record) };
+    const entry = {
+      file: nameOf(path),
+      rule,
+      messageId,
+      code,
+      expression,
+      key,
+      within,
+      callers,
+      ...references,
+    };
     const id = JSON.stringify(entry);
     entries.set(id, { ...entry, count: (entries.get(id)?.count ?? 0) + 1 });
   }
   const sorted = [...entries.keys()].sort().map((id) => entries.get(id));
   return `${JSON.stringify({ version: VERSION, findings: sorted }, null, 2)}\n`;
+}
+
+/**
+ * The text of a baseline without its unused records; null if it has none. All else stays as it is written, its version too.
+ * @param unused of the entries that `readBaseline` has returned
+ */
+export function pruneBaseline(file: string, unused: Unused): string | null {
+  const entries = readBaseline(file);
+  const text = parsed.get(resolve(file))?.text;
+  if (!entries || !text) return null;
+  const stored = JSON.parse(text) as { findings: Entry[] };
+  const countUnused = (record: Caller | Entry | undefined): number => (record && unused.get(record)) ?? 0;
+  const findings = stored.findings.flatMap((written, index) => {
+    const keep = (list: 'callers' | 'references'): Caller[] | undefined =>
+      written[list]?.filter((_, at) => countUnused(entries[index]?.[list]?.[at]) === 0);
+    const count = written.count - countUnused(entries[index]);
+    return count > 0 ? { ...written, callers: keep('callers'), references: keep('references'), count } : [];
+  });
+  if (JSON.stringify(findings) === JSON.stringify(stored.findings)) return null;
+  const pruned = `${JSON.stringify({ ...stored, findings }, null, /^[\t ]+/m.exec(text)?.[0] ?? 2)}\n`;
+  return text.includes('\r\n') ? pruned.replaceAll('\n', '\r\n') : pruned;
 }

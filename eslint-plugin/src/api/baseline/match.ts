@@ -2,6 +2,7 @@
 import { groupBy } from '../../support/groups.js';
 import { overlaps } from '../../support/spans.js';
 import {
+  acquires,
   listCandidates,
   normalize,
   type Candidate,
@@ -38,37 +39,35 @@ const MATCHERS: readonly ((entry: Entry, finding: Candidate) => boolean)[] = [
   isSameCommand,
 ];
 
-interface Assignment {
-  readonly matched: ReadonlyMap<Candidate, Entry>;
-  /** All entries, each with the `count` that no finding has claimed. */
-  readonly left: readonly Entry[];
-}
-
-export function matchEntries(result: Findings, entries: readonly Entry[]): Assignment {
-  const left = entries.map((entry) => ({ ...entry, code: normalize(entry.code) }));
+/** An entry is claimed at most `count` times. */
+export function matchEntries(result: Findings, entries: readonly Entry[]): Map<Candidate, Entry> {
+  const left = entries.map((entry) => ({ ...entry, code: normalize(entry.code), entry }));
   const groups = groupBy(left, ({ rule, file }) => rule + file);
   const matched = new Map<Candidate, Entry>();
   const claim = (candidate: Candidate, rules: readonly string[], fits: (entry: Entry) => boolean): void => {
-    const entry = rules
+    const found = rules
       .flatMap((rule) => groups.get(rule + candidate.finding.path) ?? [])
       .find((each) => each.count > 0 && fits(each));
-    if (!entry) return;
-    entry.count -= 1;
-    matched.set(candidate, entry);
+    if (!found) return;
+    found.count -= 1;
+    matched.set(candidate, found.entry);
   };
+  const hasStayed = ({ within }: Entry, { finding }: Candidate): boolean => within === finding.within;
+  // If both functions acquire the key, the finding is that of a second lock, even if the first has been repaired.
+  const mayHaveMoved = ({ file, key = null, within = null }: Entry, { finding }: Candidate): boolean =>
+    ![within, finding.within].every((name) => acquires(result, { file, key, within: name }));
   const candidates = listCandidates(result);
-  for (const matches of MATCHERS)
-    for (const byFormerRule of [false, true])
-      for (const candidate of candidates.filter((each) => !matched.has(each))) {
-        const { rule, formerRules = [] } = candidate.finding;
-        claim(
-          candidate,
-          byFormerRule ? formerRules : [rule],
-          (entry) => isSameLock(entry, candidate) && matches(entry, candidate),
-        );
-      }
+  for (const isAtPlace of [hasStayed, mayHaveMoved])
+    for (const matches of MATCHERS)
+      for (const byFormerRule of [false, true])
+        for (const candidate of candidates.filter((each) => !matched.has(each))) {
+          const { rule, formerRules = [] } = candidate.finding;
+          claim(candidate, byFormerRule ? formerRules : [rule], (entry) =>
+            [isSameLock, matches, isAtPlace].every((test) => test(entry, candidate)),
+          );
+        }
   for (const helper of listUnreportedHelpers(result)) claim(helper, [helper.finding.rule], () => true);
-  return { matched, left };
+  return matched;
 }
 
 /** After a fix, a helper's fallback may be reported only at its callers. These stand for the finding that the helper had. */

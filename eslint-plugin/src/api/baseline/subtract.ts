@@ -1,41 +1,125 @@
-/** Decides which findings a baseline leaves, and how many of its entries are repaired. */
-import type { HelperCall } from '../../project/records/index.js';
+/** Decides which findings a baseline leaves, and which of its records are of no further use. */
+import type { HelperReference } from '../../project/records/index.js';
 import { RULE_PREFIX } from '../../rules/prefix.js';
 import { groupBy } from '../../support/groups.js';
 import { overlaps } from '../../support/spans.js';
-import { listNewCalls } from './callers.js';
-import type { Candidate, Findings, QuotedFinding } from './candidates.js';
-import type { Entry } from './format.js';
+import { claimCallers, isInSameFunction, isRecordOf, type Caller } from './callers.js';
+import {
+  acquires,
+  isSamePlace,
+  listCandidates,
+  listReferences,
+  type Candidate,
+  type Findings,
+  type QuotedFinding,
+} from './candidates.js';
+import type { Entry, Unused } from './format.js';
 import { matchEntries } from './match.js';
 
 /** The findings that the baseline lacks, each with no call, and a helper's recorded ones with the calls that it lacks. */
-type Fresh = ReadonlyMap<QuotedFinding, readonly HelperCall[]>;
+type Fresh = ReadonlyMap<QuotedFinding, readonly HelperReference[]>;
 
 /** A finding that has claimed an entry. */
 interface Accepted extends Candidate {
   readonly entry: Entry;
-  readonly newCalls: readonly HelperCall[];
+  /** The callers and references of the entry that still occur. */
+  readonly claimed: readonly Caller[];
+  readonly newCalls: readonly HelperReference[];
 }
 
 /** Only entries of the analysed files, and of the `rules` that ran, can count as repaired. */
 export function subtractBaseline(
-  result: Findings & { readonly analysed: readonly string[] },
+  result: Findings & { readonly analysed: readonly string[]; readonly isChecked?: (entry: Entry) => boolean },
   entries: readonly Entry[],
   rules?: readonly string[],
-): { fresh: Fresh; repaired: number } {
-  const { matched, left } = matchEntries(result, entries);
-  const accepted = Array.from(matched, ([candidate, entry]) => ({
+): { fresh: Fresh; repaired: number; unused: Unused } {
+  const accepted = Array.from(matchEntries(result, entries), ([candidate, entry]) => ({
     ...candidate,
     entry,
-    newCalls: entry.callers ? listNewCalls(candidate.calls, entry.callers) : [],
+    ...compareCallers(result, candidate, entry, entries),
   }));
+  accepted.push(...acceptByCallers(result, entries, accepted));
   const analysed = new Set(result.analysed);
-  const repaired = left
-    .filter(
-      (entry) => analysed.has(entry.file) && (rules?.includes(entry.rule.replace(RULE_PREFIX, '')) ?? true),
-    )
-    .reduce((sum, { count }) => sum + count, 0);
-  return { fresh: findFresh(result.findings, accepted, entries), repaired };
+  const claims = groupBy(accepted, ({ entry }) => entry);
+  const unused = new Map<Caller | Entry, number>();
+  let repaired = 0;
+  for (const entry of entries) {
+    if (!analysed.has(entry.file) || rules?.includes(entry.rule.replace(RULE_PREFIX, '')) === false) continue;
+    if (result.isChecked?.(entry) === false) continue;
+    const own = claims.get(entry) ?? [];
+    const callers = [...(entry.callers ?? []), ...(entry.references ?? [])];
+    repaired += entry.count - own.length;
+    // The entry of a helper may stand for findings at callers that this run has not seen.
+    if (callers.every(({ file }) => analysed.has(file))) unused.set(entry, entry.count - own.length);
+    for (const caller of callers)
+      if (analysed.has(caller.file) && !own.some(({ claimed }) => claimed.includes(caller)))
+        unused.set(caller, 1);
+  }
+  return { fresh: findFresh(result.findings, accepted, entries), repaired, unused };
+}
+
+/** Up to 0.6.0, a helper that returns without its lock was reported at each of its callers. */
+export const mayStandForHelper = ({ messageId = 'uncheckedAcquire', rule, references }: Entry): boolean =>
+  !references && rule === `${RULE_PREFIX}no-unchecked-acquire` && messageId === 'uncheckedAcquire';
+
+/** Lets the finding of such a helper claim the entries of its callers. Its other calls are new. */
+function acceptByCallers(
+  result: Findings,
+  entries: readonly Entry[],
+  accepted: readonly Accepted[],
+): Accepted[] {
+  const free = entries
+    .filter(mayStandForHelper)
+    .flatMap((entry) =>
+      Array.from(
+        { length: entry.count - accepted.filter((each) => each.entry === entry).length },
+        () => entry,
+      ),
+    );
+  const findings = result.findings.filter(
+    (finding) =>
+      finding.messageId === 'uncheckedAcquire' && !accepted.some((each) => each.finding === finding),
+  );
+  return listCandidates({ ...result, findings }).flatMap((candidate) => {
+    const claims = candidate.calls.map((call) => {
+      const index = free.findIndex(
+        ({ file, within = call.within }) => file === call.path && within === call.within,
+      );
+      return index < 0 ? [] : free.splice(index, 1);
+    });
+    const newCalls = candidate.calls.filter((_, index) => claims[index]?.length === 0);
+    return claims.flat().map((entry) => ({ ...candidate, entry, claimed: entry.callers ?? [], newCalls }));
+  });
+}
+
+/** Which calls a run follows depends on the release, so unchanged code must pass whichever list its call was recorded in. */
+function compareCallers(
+  result: Findings,
+  candidate: Candidate,
+  { file, callers, references }: Entry,
+  entries: readonly Entry[],
+): Pick<Accepted, 'claimed' | 'newCalls'> {
+  if (!callers) return { claimed: [], newCalls: [] };
+  const stillAcquires = (caller: Caller): boolean => acquires(result, caller);
+  const present = references ? listReferences(result, candidate) : [];
+  const followed = claimCallers(candidate.calls, callers, stillAcquires);
+  const written = claimCallers(present, references ?? [], stillAcquires);
+  const wasUnfollowed = (call: HelperReference): boolean => {
+    if (callers.some((caller) => isInSameFunction(caller, call))) return false;
+    // An entry without references knows such a lock only by its call of another helper of the file.
+    return references
+      ? present.some((each) => isSamePlace(each, call) && !written.newCalls.includes(each))
+      : entries.some(
+          (other) => other.file === file && other.callers?.some((caller) => isRecordOf(caller, call)),
+        );
+  };
+  return {
+    claimed: [...followed.claimed, ...written.claimed],
+    newCalls: [
+      ...followed.newCalls.filter((call) => !wasUnfollowed(call)),
+      ...written.newCalls.filter((each) => !candidate.calls.some((call) => isSamePlace(each, call))),
+    ],
+  };
 }
 
 function findFresh(
@@ -47,7 +131,7 @@ function findFresh(
   const reported = groupBy(findings, ({ rule, path }) => rule + path);
   const isCovered = createHelperCover(accepted, entries);
   const fresh = findings.flatMap((finding) => {
-    const hasOwnFinding = (call: HelperCall): boolean =>
+    const hasOwnFinding = (call: HelperReference): boolean =>
       !!reported.get(finding.rule + call.path)?.some((other) => overlaps(call, other));
     const newCalls = newCallsOf.get(finding)?.filter((call) => !hasOwnFinding(call));
     const isFresh = newCalls ? newCalls.length > 0 : !isCovered(finding);

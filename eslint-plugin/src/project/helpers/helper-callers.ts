@@ -2,9 +2,10 @@
 import { hasTrait, isTokenDefect, localSite, type Command } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock, TracedCommand } from '../../locks/index.js';
+import { activationOf } from '../../semantic/syntax/functions.js';
 import { placeOf } from '../../semantic/syntax/place.js';
-import { locate } from '../../semantic/sources.js';
-import { distinct } from '../../support/groups.js';
+import { locate, spanOf } from '../../semantic/sources.js';
+import { distinct, getOrInsert } from '../../support/groups.js';
 import type { Node } from '../../support/types.js';
 import { sparesFallback } from './fallback-users.js';
 import type { OpenFile } from '../interfaces.js';
@@ -22,6 +23,12 @@ export function describeHelperCalls(
 ): HelperCall[] {
   if (lock.confidence === 'undecided') return [];
   const wrongTokens = lock.sightings.filter(({ defect }) => isTokenDefect(defect));
+  const anchors = new Map<Node, Node>();
+  const anchorOf = (site: Node, { effect }: TracedCommand): Node => {
+    const request = activationOf(site);
+    const acquire = effect.keyState?.acquire.callStack.find((call) => contains(request, call));
+    return acquire ?? getOrInsert(anchors, request, () => site);
+  };
   const calls = distinctByStack(lock.commands)
     .filter(({ effect }) => effect.kind !== 'read')
     .flatMap((traced) => {
@@ -34,7 +41,8 @@ export function describeHelperCalls(
           const reaches = callStack.slice(0, callStack.indexOf(site)).flatMap((call) => locate(call) ?? []);
           const hasWrongToken = wrongTokens.some(({ keyState }) => keyState.acquire.callStack.includes(site));
           const within = placeOf(site).names[0] ?? null;
-          return location ? [{ ...location, keyPattern, within, reaches, hasWrongToken }] : [];
+          const anchor = spanOf(anchorOf(site, traced));
+          return location ? [{ ...location, keyPattern, within, anchor, reaches, hasWrongToken }] : [];
         },
       );
     });

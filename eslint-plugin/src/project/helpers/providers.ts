@@ -94,7 +94,7 @@ const listHelpersBeside = (model: Model, path: string, method: string): Helper[]
   });
 
 /** The providers with a helper of this name. Nearly every lock file mentions `set`, so the answer must not depend on their texts. */
-const askExporters = defineRepositoryQuery('exporters', (model, from, method: string) => {
+export const askExporters = defineRepositoryQuery('exporters', (model, from, method: string) => {
   const lacksHelper = (other: string): boolean =>
     untracked(() => model.files.isApplicationCode(other)) && !model.helpers.hasHelper(other, method);
   return model.files

@@ -192,11 +192,17 @@ export interface Use extends Location {
   readonly callStack: readonly Location[];
 }
 
-/** A call through which a lock sends a command in another function. */
-export interface HelperCall extends Location {
+/** A place where a lock uses a helper. */
+export interface HelperReference extends Location {
   readonly keyPattern: string | null;
   /** The name of the enclosing function. */
   readonly within: string | null;
+  /** The same for all places of one lock in a function, such as its two releases. */
+  readonly anchor: Pick<Location, 'path' | 'range'>;
+}
+
+/** A call through which a lock sends a command in another function. */
+export interface HelperCall extends HelperReference {
   /** The call that sends the command, then its callers below this one. */
   readonly reaches: readonly Location[];
   /** True for an acquire whose value does not tell two requests apart. */

@@ -109,7 +109,7 @@ function findUncheckedUses(model: Model, lock: LockFragment, summaryOf: SummaryO
 
 /** A helper's findings and gaps are recorded in its own file, and affect the locks whose own calls lead to them. */
 function inheritFromHelpers(
-  { uses, confidence, defects }: LockFragment,
+  { uses, confidence, defects, refutations }: LockFragment,
   summaryOf: SummaryOf,
 ): Pick<Lock, 'findings' | 'gaps' | 'suppressed'> {
   // A cooldown or a marker may use a lock helper too, and is not harmed by its defects.
@@ -132,6 +132,9 @@ function inheritFromHelpers(
   const harms = (finding: Finding): boolean => {
     const { messageId } = finding;
     if (finding.isAtShutdown) return true;
+    // The release of another key is no use of this lock, so only its runs tell whether it gets there.
+    if (messageId === 'otherKeyReleased' && refutations.some(({ defect }) => defect === messageId))
+      return true;
     if (hasTrait(messageId, 'ofCommand')) return isReached(finding);
     if (defects && isTokenDefect(messageId)) return isReached(finding) && defects.some(isTokenDefect);
     const isFromRun = helpers.some((helper) => helper.defects?.includes(messageId));

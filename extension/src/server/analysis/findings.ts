@@ -30,7 +30,7 @@ export interface Described {
   readonly racingAtCall?: Finding | undefined;
 }
 
-interface HelperCall extends Use {
+interface HelperCall extends Pick<Use, 'path' | 'range' | 'within'> {
   /** The race of the helper's finding, from the runs of this caller. */
   readonly own: Pick<Finding, 'outline' | 'race'> | null;
 }
@@ -38,9 +38,12 @@ interface HelperCall extends Use {
 /** @param target an open file is analysed even if it looks generated */
 export async function analyze(projects: Projects, target: Target & { isOpen: boolean }): Promise<Analysis> {
   const context = projects.open(target.scope);
-  const { summary, locks, described } = await describeFile(context, target.path, target.isOpen);
+  const { summary, locks, described, conflict } = await describeFile(context, target.path, target.isOpen);
   return {
     outcome: summary.outcome,
+    ...(conflict && {
+      mistake: { path: conflict.path, message: conflict.text[context.scope.language], isTolerated: true },
+    }),
     findings: described.map(({ finding }) => finding),
     hasLocks: summary.locks.length > 0,
     dependencies: summary.dependencies,
@@ -55,7 +58,12 @@ export async function describeFile(
   context: Context,
   path: string,
   isOpen = true,
-): Promise<{ summary: FileSummary; locks: Lock[]; described: Described[] }> {
+): Promise<{
+  summary: FileSummary;
+  locks: Lock[];
+  described: Described[];
+  conflict: Acceptance['conflict'];
+}> {
   const { project, options } = context;
   const summary = await project.summarize(path, { ...options, explicit: isOpen });
   const isJoined = isOpen && (summary.findings.length === 0 || callsHelper(summary));
@@ -88,7 +96,14 @@ export async function describeFile(
     described.push(
       describe(record, { ...call, own: await project.callerRace(call, record.messageId, options) }),
     );
-  return { summary, locks, described };
+  // No run has followed these uses of a recorded helper, so no lock of the file leads to its finding.
+  for (const { call, finding } of isOpen ? baseline.newCalls : []) {
+    if (described.some((each) => overlaps(each.call ?? each.record, call)) || finding.path === path) continue;
+    const { findings } = await project.summarize(finding.path, options);
+    const record = findings.find((each) => each.messageId === finding.messageId && overlaps(each, finding));
+    if (record) described.push(describe(record, { ...call, own: null }));
+  }
+  return { summary, locks, described, conflict: baseline.conflict };
 }
 
 /** A helper's finding keeps its level while its own file has a new call of it, because such a call is not underlined. */

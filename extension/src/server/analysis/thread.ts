@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { Worker } from 'node:worker_threads';
 import { LSPErrorCodes, ResponseError, type CancellationToken } from 'vscode-languageserver/node';
 import type { Progress } from './progress.js';
-import type { Changes, ConfigMistake, OpenBuffer } from './types.js';
+import type { Analysis, Changes, ConfigMistake, OpenBuffer } from './types.js';
 import type { Reply, Request, Tasks } from './worker.js';
 
 /** CPU time, which a busy machine does not stretch. */
@@ -217,7 +217,10 @@ export class AnalysisThread {
     clearTimeout(this.#timer);
     this.#running = null;
     if (reply !== 'interrupted' && job.task === 'analyze')
-      this.#hooks.onConfigRead(pathOf(job), 'error' in reply ? reply.mistake : undefined);
+      this.#hooks.onConfigRead(
+        pathOf(job),
+        'error' in reply ? reply.mistake : (reply.result as Analysis).mistake,
+      );
     if (reply === 'interrupted' || this.#changes.buffers.size > 0) this.#queue.push(job);
     else if ('error' in reply) job.reject(new Error(reply.error));
     else job.resolve(reply.result as never);

@@ -69,6 +69,7 @@ export interface EditorFinding {
 }
 
 export interface Analysis {
+  readonly mistake?: ConfigMistake;
   readonly outcome: Outcome;
   readonly findings: readonly EditorFinding[];
   readonly hasLocks: boolean;
@@ -107,6 +108,8 @@ export interface CommandOffer {
 
 /** An invalid `lockproof.config.json`. */
 export interface ConfigMistake {
+  /** True if locks are checked all the same, as with a merge conflict in the baseline. */
+  readonly isTolerated?: boolean;
   readonly path: string;
   readonly message: string;
 }

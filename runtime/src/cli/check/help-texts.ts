@@ -58,6 +58,10 @@ export const help = {
       en: 'also report the findings in the baseline that lockproof.config.json names',
       zh: '同时报告 lockproof.config.json 所指基线中的问题',
     },
+    'prune-baseline': {
+      en: 'remove from the baseline what no longer occurs; never add to it',
+      zh: '从基线中删除已不再出现的记录，不会添加任何记录',
+    },
     sarif: {
       en: 'also write a SARIF 2.1.0 report for code scanning',
       zh: '同时生成供代码扫描使用的 SARIF 2.1.0 报告',

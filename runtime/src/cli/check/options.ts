@@ -28,6 +28,7 @@ export const FLAGS = {
   baseline: { type: 'string', value: 'FILE' },
   'require-baseline': { type: 'boolean' },
   'no-baseline': { type: 'boolean' },
+  'prune-baseline': { type: 'boolean' },
   sarif: { type: 'string', value: 'FILE' },
   gitlab: { type: 'string', value: 'FILE' },
   'no-cache': { type: 'boolean' },
@@ -54,6 +55,7 @@ export interface CheckOptions extends Trust, Pick<Flags, 'baseline' | 'gitlab' |
   readonly usesCache: boolean;
   readonly listsLocks: boolean;
   readonly requiresBaseline: boolean;
+  readonly prunesBaseline: boolean;
   /** True if the baselines that the configuration names apply. A flag's baseline replaces them. */
   readonly usesConfiguredBaseline: boolean;
   readonly threads: { readonly count: number; readonly isForced: boolean };
@@ -72,6 +74,8 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
   if (flags['require-baseline'] && !baseline) {
     throw new Problem(texts.check.needsFlag('--require-baseline', '--baseline FILE'));
   }
+  const rival = (['no-baseline', 'fix-dry-run'] as const).find((flag) => flags[flag]);
+  if (flags['prune-baseline'] && rival) throw new Problem(texts.check.cannotPruneWith(`--${rival}`));
   const rules = flags.rule?.map((rule) => ruleName({ rule }));
   return {
     ...flags,
@@ -90,6 +94,7 @@ export function readOptions(paths: readonly string[], flags: Flags, texts: Texts
     listsLocks: flags.locks ?? false,
     trustsProject: !flags['no-eslint-config'],
     requiresBaseline: flags['require-baseline'] ?? false,
+    prunesBaseline: flags['prune-baseline'] ?? false,
     usesConfiguredBaseline: baseline === undefined && !flags['no-baseline'],
     threads: readThreads(flags.threads, texts),
   };

@@ -8,7 +8,7 @@ import { findingId, type ReportedFinding } from './result.js';
 import type { RunContext } from './run.js';
 import type { Selection } from './select.js';
 
-const toSourceFile = (path: string): SourceFile => ({ path, language: null, explicit: false });
+export const toSourceFile = (path: string): SourceFile => ({ path, language: null, explicit: false });
 
 /** The unselected files whose result depends on a named or changed file. */
 export async function findDependents(

@@ -1,5 +1,13 @@
 /** What a run of `check` produces, and the exit code that follows from it. */
-import type { Finding, Gap, Lock, LockFragment, Outcome, quoteCode } from 'eslint-plugin-lockproof/project';
+import type {
+  Finding,
+  Gap,
+  HelperReference,
+  Lock,
+  LockFragment,
+  Outcome,
+  quoteCode,
+} from 'eslint-plugin-lockproof/project';
 import { EXIT, type Exit } from '../command.js';
 import type { Replacement } from '../replace-files.js';
 import type { CheckOptions } from './options.js';
@@ -56,6 +64,8 @@ export interface BaselineSummary {
   readonly written: number | null;
   readonly old: number;
   readonly repaired: number;
+  /** Present if this run has removed records from the file. */
+  readonly pruned?: true;
 }
 
 export interface CheckResult {
@@ -64,6 +74,8 @@ export interface CheckResult {
   readonly locks: readonly Lock[];
   /** Each file's share of its locks, including the helpers that `locks` leaves out. */
   readonly fragments: readonly LockFragment[];
+  /** The references in the selected files to the helper that has a finding. Only a baseline asks for them. */
+  readonly referencesTo: (finding: Pick<Finding, 'messageId' | 'path' | 'range'>) => readonly HelperReference[];
   /** The gaps that belong to no lock. */
   readonly gaps: readonly Gap[];
   readonly analysed: readonly string[];

@@ -7,7 +7,7 @@ import { Problem } from '../command.js';
 import { ancestorsOf, relativePath } from '../paths.js';
 import type { Model } from '../plugin.js';
 import { Analyzer, type AnalyzerSetup, type FileReport } from './analyzer.js';
-import { applyBaseline, findConfiguredBaseline, writeBaseline } from './baseline.js';
+import { applyBaseline, findBaseline, pruneBaselines, writeBaseline } from './baseline.js';
 import type { SourceFile } from './discover.js';
 import { listSettingMistakes, readEslintConfigs } from './eslint-config.js';
 import { writeReplacements } from './fix-plan.js';
@@ -46,7 +46,8 @@ export async function runCheck(check: CheckContext): Promise<Run> {
   const entries = baseline === undefined ? null : model.readBaseline(baseline);
   if (baseline !== undefined && !entries) {
     const partial = options.since === undefined ? options.rules && '--rule' : '--since';
-    const obstacle = options.requiresBaseline ? '--require-baseline' : partial;
+    const pruning = options.prunesBaseline ? '--prune-baseline' : partial;
+    const obstacle = options.requiresBaseline ? '--require-baseline' : pruning;
     if (obstacle) throw new Problem(texts.check.missingBaseline(baseline, obstacle));
   }
 
@@ -60,18 +61,31 @@ export async function runCheck(check: CheckContext): Promise<Run> {
   if (fix && failures[0]) throw new Problem(`${relativePath(failures[0].path)}: ${failures[0].message}`);
 
   const context = { ...check, analyzer, progress };
-  const plan = fix && (await fixInMemory(selection, context));
-  const result = { ...(await analyzeSelection({ ...selection, files }, failures, context)), plan };
+  const analyze = async (plan: CheckResult['plan']): Promise<CheckResult> => ({
+    ...(await analyzeSelection({ ...selection, files }, failures, context)),
+    plan,
+  });
+  const prunesRepaired =
+    fix === 'write' &&
+    !options.prunesBaseline &&
+    findBaseline(
+      files.map(({ path }) => path),
+      context,
+    );
+  const beforeFix = prunesRepaired ? await applyBaseline(await analyze(null), selection, context) : null;
+  const result = await analyze(fix && (await fixInMemory(selection, context)));
+  const { plan } = result;
 
-  const accepted = options.usesConfiguredBaseline
-    ? findConfiguredBaseline(result, context)
-    : baseline && entries && { file: baseline, entries };
-  const fresh = accepted ? applyBaseline(result, accepted, context) : result;
+  const compared = await applyBaseline(result, selection, context);
+  if (options.prunesBaseline) assertPrunable(result, compared !== null, check);
+  const fresh = compared?.result ?? result;
   // A mistyped path would leave an incomplete baseline that later runs never replace.
   const writesBaseline = baseline && !entries && result.unmatched.length === 0;
   const shown = writesBaseline ? fresh : await planShownFixes(fresh, context);
   await progress.throwIfStopped();
   if (plan && fix === 'write') writeReplacements([...plan.sources, ...plan.manifests], texts);
+  const prunes = compared && (options.prunesBaseline || beforeFix);
+  const summary = prunes ? pruneBaselines(compared, beforeFix, model) : shown.baseline;
   const advisesRenewal = fix === 'write' && !options.rules && !terminal.json;
   const failsOnUndecided =
     options.isDefaultFailOn && analyzer.project.isRuleChosen('no-undecided-lock', process.cwd());
@@ -81,8 +95,16 @@ export async function runCheck(check: CheckContext): Promise<Run> {
     unrenewed: advisesRenewal ? await countUnrenewed(result.locks, context) : 0,
     result: writesBaseline
       ? { ...shown, findings: [], baseline: writeBaseline(baseline, shown, model) }
-      : shown,
+      : { ...shown, baseline: summary },
   };
+}
+
+/** A file that was not read takes the findings of its callers with it, which would then look repaired. */
+function assertPrunable({ outcomes }: CheckResult, hasBaseline: boolean, { texts }: CheckContext): void {
+  const failed = outcomes.find(({ status }) => status === 'failed');
+  if (failed)
+    throw new Problem(`${texts.check.cannotPruneAfter(relativePath(failed.path))} (${failed.message})`);
+  if (!hasBaseline) throw new Problem(texts.check.needsFlag('--prune-baseline', '--baseline FILE'));
 }
 
 function assertKnownRules({ model: { RULES }, options, texts }: CheckContext): void {
@@ -153,8 +175,10 @@ async function analyzeSelection(
   );
   const own = reports.flatMap(({ findings }) => findings).filter((finding) => !isHidden(finding, selection));
   const outside = await findOutsideFindings(locks, reports, context);
+  const selected = new Set(reports.map(({ path }) => path));
   return {
     locks,
+    referencesTo: (finding) => context.analyzer.project.baselines.listReferences(finding, selected),
     fragments: reports.flatMap((report) => report.locks),
     findings: assignLocks([...own, ...outside], locks).sort(byPath),
     gaps: reports.flatMap(({ gaps }) => gaps),

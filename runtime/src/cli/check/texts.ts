@@ -239,11 +239,22 @@ export const catalog = {
       ` The baseline has this finding, but not its use at ${places.join(', ')}.`,
     zh: (places) => `基线记录了这个问题，但没有记录 ${places.join('、')} 处的调用。`,
   }),
+  baselinePruned: message({
+    en: (file: string) => `Removed from ${file} what no longer occurs. Commit the file.`,
+    zh: (file) => `已从 ${file} 中删除不再出现的记录，请提交该文件。`,
+  }),
+  cannotPruneWith: message({
+    en: (flag: string) => `--prune-baseline cannot be combined with ${flag}`,
+    zh: (flag) => `--prune-baseline 不能与 ${flag} 同时使用`,
+  }),
+  cannotPruneAfter: message({
+    en: (file: string) => `the baseline was not pruned, because ${file} could not be checked`,
+    zh: (file) => `无法检查 ${file}，因此没有清理基线`,
+  }),
   baselineFixed: message({
     en: (file: string, count: number) =>
-      `${plural(count, 'known problem')} no longer ${count === 1 ? 'occurs' : 'occur'}: delete ${file} and record it again with --baseline.`,
-    zh: (file, count) =>
-      `基线中的 ${count} 个问题已不再出现：删除 ${file} 后用 --baseline 重新记录，即可更新基线。`,
+      `${plural(count, 'known problem')} no longer ${count === 1 ? 'occurs' : 'occur'}: add --prune-baseline to remove ${count === 1 ? 'it' : 'them'} from ${file}.`,
+    zh: (file, count) => `基线中的 ${count} 个问题已不再出现：加上 --prune-baseline 即可从 ${file} 中删除。`,
   }),
 
   fixKinds: {

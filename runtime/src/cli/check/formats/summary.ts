@@ -78,8 +78,9 @@ function printIncomplete({ model, result, terminal, texts: { check } }: Run): vo
 
 function printBaseline({ result: { baseline }, terminal, texts: { check } }: Run): void {
   if (!baseline) return;
-  const { file, written, old, repaired } = baseline;
+  const { file, written, old, repaired, pruned } = baseline;
   if (written !== null) terminal.say(check.baselineWritten(file, written));
   else if (old > 0) terminal.say(check.baselineKnows(file, old));
-  if (repaired > 0) terminal.say(check.baselineFixed(file, repaired));
+  if (pruned) terminal.say(check.baselinePruned(file));
+  else if (repaired > 0) terminal.say(check.baselineFixed(file, repaired));
 }

@@ -1,0 +1,231 @@
+/**
+ * Follows the uses of a helper outwards, through each function that locks on behalf of its callers, whether or not a run does:
+ *
+ *     withLock(name, work)    ←    Locked(name), which wraps a method in it    ←    @Locked('refund') refund() {}
+ *
+ * `refund` has its own key and its own work, so the search ends there. Its callers add no lock.
+ */
+import { hasTrait, linkFile, type Helper } from 'lockproof-engine';
+import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
+import { findForwardedInput, findOptionalToken } from '../../semantic/redis/optional-token.js';
+import { moduleNameOf } from '../../semantic/resolution/references.js';
+import { mayName, mayRunNamesake } from '../../semantic/resolution/targets.js';
+import { resolve } from '../../semantic/resolution/values.js';
+import { fileOf, nodesIn, spanOf, trySearch } from '../../semantic/sources.js';
+import { evaluateString, keyPatternOf } from '../../semantic/strings/evaluate.js';
+import { findAnnotation } from '../../semantic/syntax/annotations.js';
+import {
+  calledOn,
+  calleeName,
+  classOf,
+  functionOf,
+  functionsAround,
+  isCallback,
+  propertyValuesOf,
+  unwrap,
+} from '../../semantic/syntax/ast.js';
+import {
+  activationOf,
+  asParameter,
+  isInvocation,
+  isResult,
+  resultsOf,
+} from '../../semantic/syntax/functions.js';
+import { argumentFor, inputOf, type Input } from '../../semantic/syntax/inputs.js';
+import { calledAs, placeOf } from '../../semantic/syntax/place.js';
+import { getOrInsert } from '../../support/groups.js';
+import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
+import { isScript } from '../../workspace/languages.js';
+import { defineQuery } from '../cache/queries.js';
+import type { Model } from '../interfaces.js';
+import type { Finding, HelperReference } from '../records/index.js';
+import { askExporters, helpersReceivedBy } from './providers.js';
+import { findNode, findRun, listNamed, nodesOf, usesOf } from './uses.js';
+
+/**
+ * The references whose locks may get two holders through a finding.
+ * @param among the files to list them in. Each that has one is analysed, since a run may show that its key is no lock.
+ */
+export function listLockReferences(
+  model: Model,
+  { path, range, messageId }: Pick<Finding, 'messageId' | 'path' | 'range'>,
+  among: ReadonlySet<string>,
+): HelperReference[] {
+  if (hasTrait(messageId, 'keepsExclusion') || !isSearched(model, path)) return [];
+  const all = model.derive('lock references', `${range.join()} ${path}`, () => {
+    const file = model.parse(path);
+    if (file instanceof Error) return [];
+    const site = findNode(file.sourceCode.ast, range);
+    return describeReferences(
+      model,
+      followOutwards(
+        model,
+        [site],
+        trySearch(() => findOptionalToken(site)),
+      ).references,
+    );
+  });
+  return all.filter((reference) => {
+    if (!among.has(reference.path)) return false;
+    const run = findRun(model, reference);
+    return !run?.isEntered || run.isOnLock;
+  });
+}
+
+/** The files that may use a named function of a module or one of its helpers, and the names by which a new one would. It takes no run. */
+export const findReach = defineQuery('reach of helpers', (model, path: string, name: string) => {
+  const file = isSearched(model, path) ? model.parse(path) : null;
+  if (!file || file instanceof Error) return { files: [], names: [] };
+  const own = listPrescanned(model, file.sourceCode.ast)
+    .map(({ node }) => node)
+    .filter(isFunction);
+  const bodies = [...listNamed(model, path, name || null), ...own].map(({ body }) => body);
+  const { references, helpers } = followOutwards(model, bodies, null);
+  return {
+    files: [...new Set(Array.from(references.keys(), (node) => fileOf(node).path))],
+    names: Array.from(helpers, (helper) => calledAs(helper) ?? moduleNameOf(fileOf(helper).path)),
+  };
+});
+
+const isSearched = (model: Model, path: string): boolean => isScript(path) && model.settingsFor(path).imports;
+
+/** @param token the optional input with which a call escapes the defect */
+function followOutwards(model: Model, sites: readonly Node[], token: Input | null) {
+  const helpers = new Set<FunctionNode>();
+  const references = new Map<Node, FunctionNode>();
+  const visit = (site: Node, input: Input | null, isWrapper: boolean): void => {
+    for (const fn of functionsAround(site).filter(isCalledByName)) {
+      const makesWrapper =
+        handsOutFunction(fn) || (isWrapper && resultsOf(fn).some((result) => contains(result, site)));
+      if (helpers.has(fn) || !(makesWrapper || runsGivenWork(fn) || roleOf(model, fn))) continue;
+      helpers.add(fn);
+      for (const use of listUses(model, fn)) {
+        const takesToken = input?.fn === fn && isInvocation(use);
+        const forwarded = takesToken ? findForwardedInput(input, use) : null;
+        const lacksToken = !takesToken || argumentFor(input, use) === 'omitted';
+        if (lacksToken) references.set(use, fn);
+        if (lacksToken || forwarded) visit(use, forwarded, makesWrapper);
+      }
+    }
+  };
+  for (const site of sites) visit(site, token, false);
+  return { helpers, references };
+}
+
+function listUses(model: Model, helper: FunctionNode): Node[] {
+  const uses = usesOf(helper).uses.filter(({ kind }) => kind !== 'tableEntry');
+  return uses.flatMap((use) =>
+    nodesOf(helper, [use]).filter((node) =>
+      use.kind === 'namesake'
+        ? node.type === 'CallExpression' && trySearch(() => isLikelyCallOf(model, helper, node))
+        : !contains(helper, node) && node.parent?.type !== 'TSTypeQuery',
+    ),
+  );
+}
+
+/**
+ * Heuristic for a receiver that a framework supplies. `ctx.service.gate.take()` names the helper's module or class. `req.locks.take()`
+ * and `ctx.withLock()` name a lock, which is enough if no other module has such a helper. `door.lock()` does neither.
+ */
+function isLikelyCallOf(model: Model, helper: FunctionNode, call: CallExpression): boolean {
+  if (mayRunNamesake(call, helper)) return true;
+  if (!mayName(call.callee, helper)) return false;
+  const { path } = fileOf(helper);
+  const [receiver, name] = [calledOn(call), calleeName(call) ?? ''];
+  const written = (receiver ? [unwrap(receiver), resolve(receiver)] : []).flatMap(
+    (node) => propertyName(node.type === 'CallExpression' ? (node.arguments[0] ?? node.callee) : node) ?? [],
+  );
+  const owners = [moduleNameOf(path), classOf(helper)?.id?.name ?? ''].map(lettersOf);
+  if (written.some((word) => owners.includes(lettersOf(word)))) return true;
+  const namesLock = written.some(hasLockWord) || (hasLockWord(name) && name !== lettersOf(name));
+  const methods = model.helpers.exportedBy(path).map((each) => each.name);
+  const hasRival = [name, ...(roleOf(model, helper) === 'release' ? methods : [])].some((method) =>
+    askExporters(model, path, method).some((other) => other !== path),
+  );
+  return namesLock && !hasRival;
+}
+
+const lettersOf = (name: string): string => name.toLowerCase().replace(/[._-]/g, '');
+
+const isCalledByName = (fn: FunctionNode): boolean =>
+  fn.parent.type === 'ExportDefaultDeclaration' ||
+  (calledAs(fn) !== null && !isResult(fn) && !replacesMethod(fn));
+
+/** True for the function of `descriptor.value = function () {}`. */
+const replacesMethod = ({ parent }: Node): boolean =>
+  parent?.type === 'AssignmentExpression' &&
+  parent.left.type === 'MemberExpression' &&
+  (parent.left.computed || propertyName(parent.left) === 'value') &&
+  !!asParameter(parent.left.object);
+
+/** True for a decorator, and for a factory of decorators, middleware or route handlers. */
+const handsOutFunction = (fn: FunctionNode): boolean =>
+  resultsOf(fn).some((result) => isFunction(resolve(result))) ||
+  nodesIn(fn.body).some(
+    (node) => replacesMethod(node) && functionOf(node) === fn && isFunction(resolve(node)),
+  );
+
+/** True if a function calls one of its inputs. A handler's `next(error)` and a callback's `done(null, result)` only end its own work. */
+const runsGivenWork = (fn: FunctionNode): boolean =>
+  nodesIn(fn.body).some((call) => {
+    if (call.type !== 'CallExpression') return false;
+    const isIndirect = ['apply', 'call'].includes(calleeName(call) ?? '');
+    const work = isIndirect ? calledOn(call) : call.callee;
+    return (
+      work?.type === 'Identifier' &&
+      inputOf(work)?.fn === fn &&
+      (!isCallback(work) || call.arguments.length === 0)
+    );
+  });
+
+function listPrescanned(model: Model, node: Node): ReturnType<typeof linkFile>['helpers'] {
+  const file = fileOf(node);
+  return linkFile(
+    { path: file.path, program: file.sourceCode.ast },
+    {
+      helpersOf(from, specifier) {
+        const module = model.workspace.resolver.resolve(from, specifier);
+        return module === null ? [] : model.helpers.exportedBy(module);
+      },
+      helpersReceivedBy: () => helpersReceivedBy(model, file),
+      names: file.settings,
+      annotationAt: findAnnotation,
+    },
+  ).helpers;
+}
+
+/** The prescan knows a release only in a file that also has an acquire. */
+const roleOf = (model: Model, fn: FunctionNode): Helper['role'] | null =>
+  listPrescanned(model, fn).find(({ node }) => node === fn)?.role ??
+  (isReleaseName(calledAs(fn)) ? 'release' : null);
+
+function describeReferences(model: Model, references: ReadonlyMap<Node, FunctionNode>): HelperReference[] {
+  const firstReleases = new Map<Node, Node>();
+  return Array.from(references, ([node, helper]) => {
+    const { path, lines } = fileOf(node);
+    const isRelease = roleOf(model, helper) === 'release';
+    return {
+      ...lines.locate(path, node.range),
+      keyPattern: findGivenKey(node),
+      within: placeOf(node).names[0] ?? findDeclaredName(node),
+      anchor: spanOf(isRelease ? getOrInsert(firstReleases, activationOf(node), () => node) : node),
+    };
+  });
+}
+
+/** The pattern of the first string that a call passes, as an argument or as an option. */
+function findGivenKey(node: Node): string | null {
+  const [first] = isInvocation(node) ? node.arguments : [];
+  const operands = first ? [first, ...propertyValuesOf(first)] : [];
+  return (
+    operands.map((each) => keyPatternOf(evaluateString(each))).find((pattern) => /\p{L}/u.test(pattern)) ??
+    null
+  );
+}
+
+/** The decorated method, or the `POST` of `const POST = locked(…)`. */
+function findDeclaredName(node: Node): string | null {
+  const holder = functionOf(node) ? null : ancestorsOf(node).find((each) => 'key' in each || 'id' in each);
+  return holder ? propertyName('id' in holder && holder.id ? holder.id : holder) : null;
+}

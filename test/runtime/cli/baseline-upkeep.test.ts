@@ -1,0 +1,198 @@
+/** A baseline accepts the locks that it has recorded and no others, however the project changes afterwards. */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { ESLint, type Linter } from 'eslint';
+import lockproof from 'eslint-plugin-lockproof';
+import fc from 'fast-check';
+import { format } from 'prettier';
+import { describe, expect, test } from 'vitest';
+import { CLIENT, GATE, GATE_IMPORT, inline, USES } from './gate-project.js';
+import { CALLERS, IMPORT, OPTIONAL, PLAIN, section } from './helper-project.js';
+import { check, checkJson } from './lockproof.js';
+import { LINTER, project } from './project.js';
+
+const FILE = 'known.json';
+
+async function record(files: Record<string, string>, ...flags: string[]) {
+  const cwd = project([...LINTER, 'lockproof'], {
+    ...files,
+    'lockproof.config.json': `{ "baseline": "${FILE}" }`,
+  });
+  await check(cwd, '--baseline', FILE, ...flags);
+  const overrideConfig = [lockproof.configs.typescript, lockproof.configs.ci] as Linter.Config[];
+  return {
+    cwd,
+    read: (name: string): string => readFileSync(join(cwd, name), 'utf8'),
+    write: (name: string, text: string): void => {
+      writeFileSync(join(cwd, name), text);
+    },
+    async lint(path = '.') {
+      const results = await new ESLint({ cwd, overrideConfigFile: true, overrideConfig }).lintFiles(path);
+      return results.flatMap(({ filePath, messages }) =>
+        messages.map((each) => ({ ...each, file: basename(filePath) })),
+      );
+    },
+  };
+}
+
+describe('a recorded helper', () => {
+  test.each(Object.entries(USES))('fails on a new %s, with one message', async (kind, use) => {
+    const head = kind === 'service' ? '' : GATE_IMPORT;
+    const { cwd, write, lint } = await record({ 'gate.ts': GATE, 'ship.ts': head + use('ship') });
+    expect(await check(cwd)).toMatchObject({ code: 0 });
+    write('bill.ts', head + use('bill'));
+    for (const path of ['.', 'bill.ts']) {
+      const { code, findings } = await checkJson(cwd, path);
+      expect(code).toBe(1);
+      for (const { message } of findings) expect(message).toMatch(/its use at bill\.ts:\d+\.$/);
+    }
+    const message = expect.stringMatching(
+      /gate\.ts:9`, which has a defect: .*delete.*lockproof check/i,
+    ) as string;
+    expect(await lint()).toMatchObject([{ file: 'bill.ts', messageId: 'callsRecordedHelper', message }]);
+  });
+
+  test('accepts namesakes, and unresolved calls that pass a token', async () => {
+    const { cwd, write } = await record({ 'locks.js': OPTIONAL });
+    write('car.js', 'export const park = (door, side) => door.lock(side);\n');
+    write('bill.js', "export const end = (ctx, pass) => ctx.service.locks.unlock('lock:bill', pass);\n");
+    expect((await checkJson(cwd)).findings).toEqual([]);
+  });
+
+  test.each(['with', 'without'])('accepts a further release of a known lock, %s references', async (kind) => {
+    const { cwd, read, write } = await record({ 'locks.js': PLAIN, ...CALLERS });
+    if (kind === 'without') write(FILE, read(FILE).replaceAll(/"references": \[[^\]]*\],/g, ''));
+    const early = section('ship').replace('try', 'if (db.isClosed) return unlock(key);\n  try');
+    write('ship.js', IMPORT + early);
+    expect((await checkJson(cwd)).findings).toEqual([]);
+    write('ship.js', IMPORT + early + section('again', 'ship'));
+    expect(await check(cwd)).toMatchObject({ code: 1 });
+  });
+
+  test('accepts the uses that an entry without references could not record', async () => {
+    const { cwd, read, write, lint } = await record({
+      'gate.ts': GATE,
+      'ship.ts': GATE_IMPORT + USES.decorator('ship'),
+    });
+    write(FILE, read(FILE).replaceAll(/"references": \[[^\]]*\],/g, ''));
+    expect([(await checkJson(cwd)).findings, await lint()]).toEqual([[], []]);
+  });
+});
+
+test('a copy above a recorded lock is blamed, and not the original', async () => {
+  const { cwd, write } = await record({ 'a.js': CLIENT + inline('ship') });
+  write('a.js', CLIENT + inline('copy', 'ship') + inline('ship'));
+  expect((await checkJson(cwd)).findings).toMatchObject([{ line: 5 }, { line: 9 }]);
+});
+
+test('the entry of a lock that was repaired without pruning accepts no other', async () => {
+  const { cwd, read, write } = await record({ 'a.js': CLIENT + inline('ship') });
+  await check(cwd, '--fix', '--no-baseline');
+  expect((await check(cwd)).stdout).toContain('--prune-baseline');
+  write('a.js', read('a.js') + inline('copy', 'ship'));
+  expect(await checkJson(cwd)).toMatchObject({ code: 1, baseline: { old: 0 } });
+});
+
+test('--fix removes the entries and callers that it repairs, and no others', async () => {
+  const { cwd, read, write } = await record({
+    'locks.js': PLAIN,
+    ...CALLERS,
+    'a.js': CLIENT + inline('pack'),
+    'b.js': CLIENT + inline('bill'),
+  });
+  const recorded = read(FILE);
+  await check(cwd, '--fix-dry-run', 'a.js');
+  expect(read(FILE)).toBe(recorded);
+  write('b.js', '');
+  expect(await checkJson(cwd, '--fix')).toMatchObject({ code: 0, baseline: { pruned: true } });
+  expect(new Set(read(FILE).match(/\w+\.js/g))).toEqual(new Set(['b.js', 'jobs.js', 'locks.js']));
+  expect(await check(cwd)).toMatchObject({ code: 0 });
+  write('ship.js', CALLERS['ship.js']);
+  expect(await check(cwd)).toMatchObject({ code: 1 });
+});
+
+describe('--prune-baseline', () => {
+  const FILES = Object.fromEntries(['a', 'b', 'c'].map((name) => [`${name}.js`, CLIENT + inline(name)]));
+
+  test('removes what is gone from the checked and the deleted files, and adds nothing', async () => {
+    const { cwd, read, write } = await record(FILES);
+    write('a.js', CLIENT + inline('other'));
+    rmSync(join(cwd, 'b.js'));
+    expect(await check(cwd, '--prune-baseline', 'a.js')).toMatchObject({ code: 1 });
+    expect(read(FILE).match(/\w+\.js/g)).toEqual(['c.js', 'c.js']);
+  });
+
+  test('keeps the entries of rules that do not run', async () => {
+    const { cwd, read } = await record(FILES, '--preset', 'all');
+    const recorded = read(FILE);
+    await check(cwd, '--prune-baseline', '--rule', 'no-blind-release');
+    expect(read(FILE)).toBe(recorded);
+    await check(cwd, '--prune-baseline');
+    expect(read(FILE).match(/require-renewal/g)).toHaveLength(3);
+  });
+
+  test.each([
+    [[], 'a.js could not be checked'],
+    [['--no-baseline'], 'cannot be combined with --no-baseline'],
+    [['--baseline', 'other.json'], 'other.json does not exist'],
+  ])('refuses to run with %j and a syntax error', async (flags, reason) => {
+    const { cwd, read, write } = await record(FILES);
+    const recorded = read(FILE);
+    write('a.js', `${read('a.js')}}`);
+    expect(await check(cwd, '--prune-baseline', ...flags)).toMatchObject({
+      code: 2,
+      stderr: expect.stringContaining(reason) as string,
+    });
+    expect(read(FILE)).toBe(recorded);
+  });
+});
+
+test('a merge conflict is named, and ESLint goes on to report the locks', async () => {
+  const { cwd, read, write, lint } = await record({ 'a.js': CLIENT + inline('ship') });
+  write(FILE, `<<<<<<< ours\n${read(FILE)}=======\n>>>>>>> theirs\n`);
+  const named = expect.stringContaining('has a merge conflict') as string;
+  expect(await check(cwd)).toMatchObject({ code: 2, stderr: named });
+  expect(await lint()).toMatchObject([{ message: named }, { line: 5 }, { line: 9 }]);
+});
+
+const FIRST_SEED = Number(process.env.SEED ?? 1);
+const SEEDS = Array.from({ length: process.env.FULL ? 12 : 1 }, (_, index) => FIRST_SEED + index);
+
+test.each(SEEDS)('check and ESLint fail exactly when a racing lock was added (seed %i)', async (seed) => {
+  const draws = fc.sample(fc.nat(999), { seed, numRuns: 500, unbiased: true });
+  const random = (): number => (draws.pop() ?? 0) / 1000;
+  const shuffle = <T>(items: readonly T[]): T[] =>
+    items
+      .map((item) => ({ item, rank: random() }))
+      .sort((a, b) => a.rank - b.rank)
+      .map(({ item }) => item);
+  let count = 0;
+  const writeLock = (kinds: readonly (typeof inline)[]): string =>
+    `\n// part\n${(shuffle(kinds)[0] ?? inline)(`job${count++}`, random() < 0.5 ? 'stock' : 'seat')}`;
+  const uses = Object.values(USES);
+  const writeFile = (): string =>
+    GATE_IMPORT + CLIENT + writeLock([inline]) + writeLock(uses) + writeLock(uses);
+  const { cwd, read, write, lint } = await record({
+    'gate.ts': GATE,
+    'a.ts': writeFile(),
+    'b.ts': writeFile(),
+  });
+  const history: string[] = [];
+  for (const step of shuffle(['move', 'format', 'fix', 'prune', 'add', 'use', 'use'] as const)) {
+    const file = random() < 0.5 ? 'a.ts' : 'b.ts';
+    const before = read(file);
+    const [head, ...parts] = before.split('// part\n');
+    if (step === 'move') write(file, [head, ...shuffle(parts)].join('\n// part\n'));
+    else if (step === 'format') write(file, await format(before, { parser: 'typescript', printWidth: 30 }));
+    else if (step === 'fix') await check(cwd, '--fix', random() < 0.5 ? file : '.');
+    else if (step === 'prune') await check(cwd, '--prune-baseline', file);
+    else write(file, before + writeLock(step === 'add' ? [inline] : uses));
+    history.push(`${step} ${file}`);
+    const races = step === 'add' || (step === 'use' && read('gate.ts').includes('redis.del'));
+    // ESLint may not have looked at the disk again so soon, but it takes the text of a linted file.
+    expect(await lint('gate.ts')).toEqual([]);
+    const fails = { check: (await check(cwd)).code !== 0, eslint: (await lint()).length > 0 };
+    expect(fails, `${history.join(', ')}\n${read(file)}`).toEqual({ check: races, eslint: races });
+    if (races) write(file, before);
+  }
+});
