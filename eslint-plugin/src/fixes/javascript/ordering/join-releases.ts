@@ -37,15 +37,26 @@ import {
   replaceRange,
 } from '../text/edits.js';
 import { Names } from '../text/names.js';
-import { findStartOfWork, listCallsTo, mayKeepForLaterRequest, referencesTo } from './work.js';
+import {
+  canRunInFinally,
+  endOfRelease,
+  findStartOfWork,
+  listCallsTo,
+  mayKeepForLaterRequest,
+  referencesTo,
+} from './work.js';
+
+const partsOf = (release: Node): Node[] => [...new Set([release, endOfRelease(release)])];
+const codeOf = (release: Node): string =>
+  lines(...partsOf(release).map((part) => asCode(textOf(part), part)));
 
 export function joinReleases({ file, finding, lock }: FixRequest): DraftEdit[] | null {
   const model = finding?.details?.release && statementOf(finding.details.release);
   const fn = model && functionOf(model);
-  if (!finding || !lock || !fn || model.type !== 'ExpressionStatement') return null;
+  if (!finding || !lock || !fn || !canRunInFinally(model)) return null;
   const acquire = finding.keyState.acquire.callStack.find((call) => functionOf(call) === fn);
   const releases = nodesIn(fn.body).filter(
-    (node) => node.type === model.type && textOf(node) === textOf(model),
+    (node) => node.type === model.type && codeOf(node) === codeOf(model),
   );
   const areAlike = listCallsTo('delete', lock).every(
     (call) => !contains(fn.body, call) || releases.some((one) => contains(one, call)),
@@ -59,12 +70,12 @@ export function joinReleases({ file, finding, lock }: FixRequest): DraftEdit[] |
   const acquiresAgain = listCallsTo('acquire', lock).some(isInWork);
   if (!kept.every(isInWork) || (kept.length > 0 && acquiresAgain)) return null;
   if (mayKeepForLaterRequest(work, file, lock)) return null;
-  const removals = releases.filter((release) => !kept.includes(release)).map(removeRelease);
+  const removals = releases.filter((release) => !kept.includes(release)).flatMap(removeRelease);
   if (!removals.every((edit) => edit !== null)) return null;
   const isKept = ({ range: [at] }: DraftEdit): boolean =>
     !removals.some(({ range }) => range[0] <= at && at < range[1]);
   const flag = kept.length > 0 && new Names().declare(first.parent, 'isReleased', 'hasReleased');
-  const release = asCode(textOf(model), model);
+  const release = codeOf(model);
   const finalizer = block('finally', flag ? ifStatement(model, `!${flag}`, release) : release);
   const marks = flag
     ? [
@@ -100,16 +111,19 @@ function findWork(acquire: CallExpression, release: Node, releases: readonly Nod
   const body = statementsIn(branch ?? own) ?? [];
   const rest = body.slice(branch ? 0 : findStartOfWork(body, [acquire]));
   const end = rest.findLastIndex((statement) => releases.some((one) => contains(statement, one)));
-  const [closing, tail] = [rest[end], rest.slice(end + 1)];
+  const closing = rest[end];
   if (!closing || !alwaysReleases(closing, releases)) return [];
-  const work = rest.slice(0, end + 1);
+  const tail = rest.slice(end + partsOf(closing).length);
+  const work = rest.slice(0, rest.length - tail.length);
   const isUsedOutside = (statements: readonly Node[]): boolean =>
     referencesTo(statements).some((name) => !statements.some((one) => contains(one, name)));
   // The code after the release moves into the `try` if it reads the work's variables.
   const wrapped = isUsedOutside(work) ? [...work, ...tail] : work;
-  const isDeclaredInside = referencesTo(wrapped).some((name) => contains(release, name));
+  const isDeclaredInside = referencesTo(wrapped.filter((one) => one !== release)).some((name) =>
+    partsOf(release).some((part) => contains(part, name)),
+  );
   if (isUsedOutside(wrapped) || isDeclaredInside) return [];
-  return releases.includes(closing) && wrapped === work ? work.slice(0, -1) : wrapped;
+  return releases.includes(closing) && wrapped === work ? work.slice(0, end) : wrapped;
 }
 
 function alwaysReleases(statement: Node | null | undefined, releases: readonly Node[]): boolean {
@@ -152,10 +166,10 @@ function mayBeJoined(release: Node, work: readonly Node[]): boolean {
 const NAMES_RELEASE = /releas|unlock|释放|解锁/i;
 
 /** Null if it would leave an empty block. */
-function removeRelease(release: Node): DraftEdit | null {
+function removeRelease(release: Node): DraftEdit | DraftEdit[] | null {
   const { parent } = release;
-  if (statementsIn(parent)?.length !== 1)
-    return removeWithNote(release, NAMES_RELEASE) ?? removeWithComments(release);
+  if (statementsIn(parent)?.length !== partsOf(release).length)
+    return partsOf(release).map((part) => removeWithNote(part, NAMES_RELEASE) ?? removeWithComments(part));
   const region = parent?.parent;
   return region?.type === 'TryStatement' && region.finalizer === parent && region.handler
     ? replaceRange(region, [region.handler.range[1], region.range[1]], '')

@@ -9,11 +9,27 @@ import type { Draft, DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import { indentRange, lines, prepend, replaceRange } from '../text/edits.js';
 import { joinReleases } from './join-releases.js';
-import { findStartOfWork, listCallsTo, mayKeepForLaterRequest, referencesTo } from './work.js';
+import {
+  canRunInFinally,
+  endOfRelease,
+  findStartOfWork,
+  listCallsTo,
+  mayKeepForLaterRequest,
+  referencesTo,
+} from './work.js';
 
 export function releaseInFinally(request: FixRequest): Draft | null {
   const edits = wrapOnlyRelease(request) ?? joinReleases(request);
-  return edits && { title: 'releaseInFinally', edits, caveats: [{ change: 'releasesOnError' }] };
+  if (!edits) return null;
+  const release = request.finding?.details?.release;
+  const block = release && statementOf(release)?.parent;
+  // A `finally` shows that the lock is meant to be released after an error.
+  const isMeant = block?.parent?.type === 'TryStatement' && block.parent.finalizer === block;
+  return {
+    title: 'releaseInFinally',
+    edits,
+    ...(isMeant ? { isCorrection: true } : { caveats: [{ change: 'releasesOnError' }] }),
+  };
 }
 
 function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | null {
@@ -30,9 +46,9 @@ function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | nul
   if (work.some((statement) => releases.some((call) => contains(statement, call)))) return null;
   if (mayKeepForLaterRequest(work, file, lock)) return null;
   if (existing) return moveIntoTry(first, work, existing);
-  const last = body.at(-1);
+  const [last, closing] = [body.at(-1), endOfRelease(release)];
   // `return result` after the release moves into the block that declares `result`.
-  const moved = last && body.at(-2) === release && isBareReturn(last) ? last : null;
+  const moved = last && body.at(-2) === closing && isBareReturn(last) ? last : null;
   const escaping = referencesTo(work).filter(
     ({ range }) => range[0] >= release.range[0] || range[0] < first.range[0],
   );
@@ -42,8 +58,8 @@ function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | nul
     prepend(first, lines('try {', '\t')),
     ...indentRange(release.parent, [first.range[0], release.range[0]]),
     prepend(release, lines(...(movesReturn ? [`\t${textOf(moved)}`] : []), '} finally {', '\t')),
-    ...indentRange(release, release.range),
-    replaceRange(release, [release.range[1], (movesReturn ? moved : release).range[1]], lines('', '}')),
+    ...indentRange(release.parent, [release.range[0], closing.range[1]]),
+    replaceRange(release, [closing.range[1], (movesReturn ? moved : closing).range[1]], lines('', '}')),
   ];
 }
 
@@ -90,7 +106,3 @@ const isBareReturn = (statement: Node): boolean =>
   statement.type === 'ReturnStatement' &&
   statement.argument?.type === 'Identifier' &&
   sourceOf(statement).getCommentsBefore(statement).length === 0;
-
-/** A jump out of `finally` would discard the work's result or error. */
-const canRunInFinally = (statement: Node): boolean =>
-  /^(?:Expression|If)Statement$/.test(statement.type) && !nodesIn(statement).some(isJump);

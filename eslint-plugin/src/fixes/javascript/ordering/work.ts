@@ -1,13 +1,15 @@
 /** Finds where the work of a request begins, and whether a `finally` may end its lock. */
-import { alwaysExits, contains } from 'lockproof-engine/syntax';
+import { alwaysExits, contains, isJump, isLoop } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
 import { descriptionOf } from '../../../project/description/lock.js';
 import { isPaired, withCallers } from '../../../project/description/sites/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
+import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { PROJECT } from '../../../semantic/reach.js';
-import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
-import type { Node } from '../../../support/types.js';
+import { nodesIn, nodesOfType, sourceOf } from '../../../semantic/sources.js';
+import { statementsAfter } from '../../../semantic/syntax/statements.js';
+import type { CallExpression, Node } from '../../../support/types.js';
 import { catchObstacle, Obstacle } from '../../plan/draft.js';
 
 /** The names that refer to the variables which these statements declare. */
@@ -16,11 +18,33 @@ export const referencesTo = (statements: readonly Node[]): Node[] =>
     .flatMap((node) => sourceOf(node).getDeclaredVariables(node))
     .flatMap(({ references }) => references.map(({ identifier }) => identifier));
 
+/** The last statement of a release: the one that sends it, or an `if` below that which alone reads its reply. */
+export function endOfRelease(statement: Node): Node {
+  const [next] = statementsAfter(statement);
+  const reads = referencesTo([statement]).filter((name) => !contains(statement, name));
+  const isTested =
+    next?.type === 'IfStatement' && reads.length > 0 && reads.every((name) => contains(next, name));
+  return isTested ? next : statement;
+}
+
+/** A jump out of `finally` would discard the work's result or error. */
+export function canRunInFinally(release: Node): boolean {
+  const end = endOfRelease(release);
+  return (
+    (end.type === 'ExpressionStatement' || end.type === 'IfStatement') &&
+    ![release, end].flatMap(nodesIn).some(isJump)
+  );
+}
+
 /** The index after the acquire and after the test of its result; past the end if the `finally` could run without the lock. */
 export function findStartOfWork(body: readonly Node[], acquires: readonly Node[]): number {
   const start = body.findIndex((statement) => acquires.some((call) => contains(statement, call)));
   const acquire = body[start];
   if (!acquire) return body.length;
+  const call = acquires.find(
+    (one) => one.type === 'CallExpression' && functionOf(one) === functionOf(acquire),
+  );
+  if (isLoop(acquire) && call?.type === 'CallExpression') return findEndOfRetries(body, start, call);
   const results = referencesTo([acquire]);
   const isTest = (node: Node): boolean =>
     node.type === 'IfStatement' &&
@@ -38,6 +62,19 @@ export function findStartOfWork(body: readonly Node[], acquires: readonly Node[]
     )
     ? start + 1
     : body.length;
+}
+
+/** The index of the first statement behind a loop of attempts that only the holder reaches. */
+function findEndOfRetries(body: readonly Node[], start: number, acquire: CallExpression): number {
+  const loop = body[start];
+  const endsOnlyWithLock =
+    loop?.type === 'WhileStatement' &&
+    testsOf(acquire).some(({ node, isPositive }) => node === loop.test && !isPositive) &&
+    nodesOfType(loop, 'BreakStatement').length === 0;
+  const index = body.findIndex(
+    (one, at) => at > start && (endsOnlyWithLock || outcomeAt(one, acquire) === true),
+  );
+  return index < 0 ? body.length : index;
 }
 
 /** A `return` may keep the lock for a later request, as a booking does until it is paid. A `finally` would end the lock at once. */
