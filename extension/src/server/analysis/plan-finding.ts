@@ -78,10 +78,7 @@ function planForCall({ project, options }: Context, { record, call }: Described)
 export async function listChoices(context: Context, planned: Planned): Promise<Choices> {
   const { described, record, step, alternatives } = planned;
   const isAtCaller = !!(described.call ?? record.cause);
-  if (step.kind === 'declined') {
-    const locksToMove = isAtCaller ? 0 : await countMovableLocks(context, record);
-    return { fixes: [step], ...(locksToMove > 1 && { locksToMove }) };
-  }
+  if (step.kind === 'declined') return { fixes: [step] };
   const isLocal = step.files.length === 1 && !movesOneLock(step);
   const count = isLocal ? 1 : await countLocks(context, record);
   const complete = async (first: Rewrite, options: CompletionOptions = {}): Promise<Rewrite> =>
@@ -107,13 +104,4 @@ async function countLocks({ project, options }: Context, record: Finding): Promi
     ? (await project.summarize(cause.path, options)).findings.find((finding) => overlaps(finding, cause))
     : record;
   return ofHelper ? (await project.affectedLocks(ofHelper, options)).count : 1;
-}
-
-/** A helper that already takes a token has no fix of its own, but its callers may have. */
-async function countMovableLocks({ project, options }: Context, record: Finding): Promise<number> {
-  const { count, paths } = await project.affectedLocks(record, options);
-  for (const path of paths)
-    if ((await project.summarize(path, options)).findings.some(({ cause }) => cause?.path === record.path))
-      return count;
-  return 0;
 }

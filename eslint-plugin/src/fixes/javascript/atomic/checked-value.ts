@@ -30,6 +30,7 @@ import {
   widenTest,
 } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
+import { evaluateString } from '../../../semantic/strings/evaluate.js';
 import { logCallAround } from '../../../semantic/flow/trace.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { bindingOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
@@ -130,12 +131,20 @@ function nameReply(check: Check, plan: TokenPlan): CheckedValue | null {
   // The analysis can follow a plain owner to its origin, and so tell whether the next holder shares it.
   if (use.guard?.owner && nameOwner(check)) return null;
   if (!repliesWithText(read.command) || !returnsRawValue(read)) decline('convertedReply', read.call);
-  const isParsed = dialectOf(channelOf(read.command).library).converts === 'json';
+  const isText = acquires.length > 0 && acquires.every(storesNoJson);
+  const isParsed = dialectOf(channelOf(read.command).library).converts === 'json' && !isText;
   // Upstash parses the reply and serialises the script's argument, which restores the text of a record.
   if (isParsed && (acquires.length === 0 || use.wrappers.length > 0 || !acquires.every(storesRecord)))
     decline('convertedReply', read.call);
   const token = nameValueRead(plan, use.call, read);
   return { source: isParsed ? 'parsedReply' : 'reply', token: { ...token, isString: !isParsed } };
+}
+
+/** True for a text such as `${id}@${time}`. It is neither a number nor in quotes or brackets, so a client that parses JSON leaves it as it is. */
+function storesNoJson({ value, wrappers }: JavaScriptUse): boolean {
+  const parts = value && wrappers.length === 0 ? evaluateString(value) : [];
+  const fixed = parts.map((part) => ('text' in part ? part.text : '')).join('');
+  return parts.length > 1 && /[^\d\s.e+-]/i.test(fixed) && !/["[{]/.test(fixed);
 }
 
 function storesRecord({ value }: JavaScriptUse): boolean {

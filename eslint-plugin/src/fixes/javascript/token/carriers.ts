@@ -7,7 +7,8 @@ import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
 import { isErrorHandled } from '../../../semantic/syntax/functions.js';
 import { findOptionalToken, findTokenBranch } from '../../../semantic/redis/optional-token.js';
-import { fileOf } from '../../../semantic/sources.js';
+import { fileOf, spanOf } from '../../../semantic/sources.js';
+import { overlaps } from '../../../support/spans.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
@@ -40,9 +41,10 @@ export function assertTakesCarrier({ sites, reported }: SelectedLock): void {
   if (fallback) decline('optionalToken', fallback.call);
 }
 
-function inExistingValue({ sites, leader, isUnique }: SelectedLock): TokenPlan | null {
+function inExistingValue(lock: SelectedLock): TokenPlan | null {
+  const { sites, leader } = lock;
   if (leader && !sites.every(({ use }) => !use.value || isValueOfInstance(use.value, leader))) return null;
-  return carryExisting(sites, isUnique, leader ?? perAcquisitionClass(sites));
+  return carryExisting(lock, leader ?? perAcquisitionClass(sites));
 }
 
 function inOwnField(lock: SelectedLock): TokenPlan | null {
@@ -64,8 +66,13 @@ function inNewVariable(lock: SelectedLock): TokenPlan | null {
     isAcquire(site) && !!site.use.value && isRecord(site.use.value);
   if (!isInline(lock) && move.steps.some(storesRecord)) return null;
   // The field or map in which the helper keeps its own token would go on deciding about the release.
-  if (value.isMisplaced && replaced[0]) decline('sharedState', replaced[0]);
+  if (value.isMisplaced && !move.slot && replaced[0]) decline('sharedState', replaced[0]);
   const plan = writeMove(move);
+  // The search for readers may take a slot of an unknown type for a store.
+  const lookups = (move.slot?.tokens ?? []).flatMap(({ constant, reads }) => constant?.declaration ?? reads);
+  plan.unaffected = lookups.flatMap((node) =>
+    lock.listOtherUses().filter((use) => overlaps(use, spanOf(node))),
+  );
   // The value also changes where no caller in sight makes a token.
   plan.changesValue ||= replaced.length > 0;
   plan.signatures.push(...listSignatureChanges(move));

@@ -14,9 +14,10 @@ import { findTestDoubts } from '../tests/index.js';
 import type { TokenPlan } from './plan.js';
 
 /** Declines a plan that would silence the findings and keep a race. */
-export function assertRaceRemoved({ changesValue, refs }: TokenPlan, sites: readonly Site[]): void {
+export function assertRaceRemoved({ changesValue, refs, move }: TokenPlan, sites: readonly Site[]): void {
   const plain = changesValue && sites.find(({ use }) => overwritesHolder(use));
   if (plain) decline('withoutNx', plain.call);
+  if (move?.slot) return;
   for (const [use, { text }] of refs)
     if (use.value && textOf(use.value) === text && needsToken(use) && isKeptPerProcess(use.value, use.key))
       decline('sharedState', use.value);

@@ -18,14 +18,15 @@ import { bindingOf, variableNamed } from '../../../semantic/syntax/variables.js'
 import type { Node } from '../../../support/types.js';
 import { existingRef, type TokenRef } from '../command/token-ref.js';
 import { replace } from '../text/edits.js';
-import { isNeverEmpty, TokenPlan, writeToken } from './plan.js';
+import { isNeverEmpty, joinToken, TokenPlan, writeToken } from './plan.js';
+import type { SelectedLock } from './selection.js';
+import { findSeparator } from './split-readers.js';
 
 /**
  * @param owner the class, function or module whose instance serves one holder
  */
 export function carryExisting(
-  sites: readonly Site[],
-  isUnique: boolean,
+  { sites, isUnique, listOtherUses }: SelectedLock,
   owner: Node | null,
 ): TokenPlan | null {
   if (sites.some(sharesValue)) return null;
@@ -47,7 +48,12 @@ export function carryExisting(
   if (isUnique) return plan;
   if (!origin || !acquires[0] || !mayReplace(origin, sites)) return null;
   plan.changesValue = true;
-  plan.edits.push(replace(origin, writeToken(plan, origin, acquires[0].key)));
+  const [separator] = listOtherUses().flatMap((use) => findSeparator(use, origin) ?? []);
+  plan.unaffected = listOtherUses().filter((use) => findSeparator(use, origin) === separator);
+  const token = separator
+    ? joinToken(origin, plan.names.randomToken(origin), separator)
+    : writeToken(plan, origin, acquires[0].key);
+  plan.edits.push(replace(origin, token));
   return plan;
 }
 

@@ -16,7 +16,7 @@ import type { OpenFile } from '../../../project/open-file.js';
 import type { RedisCommand } from '../../../semantic/redis/commands.js';
 import { memoize } from '../../../semantic/memoize.js';
 import { PROJECT, WITH_TESTS } from '../../../semantic/reach.js';
-import { fileOf, spanOf } from '../../../semantic/sources.js';
+import { spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { mayImportRuntime } from '../../manifest.js';
 import { weighUses } from '../../plan/concerns.js';
@@ -46,7 +46,7 @@ import { listMovedCalls } from './move/single.js';
 import { writeMove } from './move/write.js';
 import type { TokenPlan } from './plan.js';
 import { releaseOnce } from './release-once.js';
-import { asMoved, hasOwnFinding, selectEachRequest } from './requests.js';
+import { asMoved, selectEachRequest } from './requests.js';
 import { selectLock, type SelectedLock } from './selection.js';
 import { writePlan } from './write.js';
 
@@ -73,17 +73,11 @@ export function* fixOwnership(file: OpenFile, lock: FileLock, reported: Node): G
 
 /** Lazily, a draft for each request that reaches the finding without a token. */
 export function* fixEachRequest(reported: FixRequest): Generator<Candidate> {
-  const { file, cause, caller, fallbackCaller } = reported;
   const draft = (lock: SelectedLock): Candidate => {
     publishSelection(lock);
-    const move = planMove(lock);
-    const isOfOtherFinding =
-      !(cause ?? caller ?? fallbackCaller) &&
-      move.steps.every(({ site }) => fileOf(site.call).path !== file.path) &&
-      lock.request &&
-      hasOwnFinding(lock.request);
-    if (isOfOtherFinding) return null;
-    return draftOnce(lock.reported, () => draftLock(lock, writeMove(move, { leavesOldValue: true })));
+    return draftOnce(lock.reported, () =>
+      draftLock(lock, writeMove(planMove(lock), { leavesOldValue: true })),
+    );
   };
   for (const lock of selectEachRequest(reported))
     yield lock instanceof Obstacle ? lock : catchObstacle(() => draft(lock));
@@ -127,7 +121,9 @@ function findDeadEnd({ sites, reported, listOtherUses }: SelectedLock): Obstacle
 function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false): Draft {
   const { file, sites, request, value, leader, reports } = lock;
   const { move } = plan;
-  const others = lock.listOtherUses().filter((use) => !(request && move?.extendsRecord && readsFields(use)));
+  const others = lock
+    .listOtherUses()
+    .filter((use) => !plan.unaffected.includes(use) && !(request && move?.extendsRecord && readsFields(use)));
   const doubts = weighUses(others, readersSeeChange(lock, plan));
   const written = writePlan(plan, lock, keepsRedisErrors);
   if (plan.changesValue) plan.caveats.push(...reports.map((at) => ({ change: 'showsToken' as const, at })));

@@ -2,6 +2,7 @@
 import { ID_FUNCTIONS } from 'lockproof-engine/generators';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
+import type { LockUse } from '../../../project/records/index.js';
 import { calledOn, calleeName, functionOf, objectProperty, unwrap } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/effects/built-ins.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
@@ -32,6 +33,10 @@ export class TokenPlan {
   changesValue = false;
   /** True if the value is a record that gains a field for the token. */
   extendsRecord = false;
+  /** The readers that get the same from the new value as from the old one. */
+  unaffected: readonly LockUse[] = [];
+  /** The statements and members that have only kept the old token. */
+  removed: readonly Node[] = [];
   /** True if the token is the text that a GET has just returned. */
   comparesReply = false;
   /** Set if the token goes through the parameters of helpers. */
@@ -129,15 +134,15 @@ export function readsClockOrChance(node: Node): boolean {
   );
 }
 
-function joinToken(value: Node, random: string): string {
+export function joinToken(value: Node, random: string, separator = ':'): string {
   const node = unwrap(value);
   const converted = node.type === 'CallExpression' ? convertedBy(node) : null;
   // A template cannot convert a symbol, and may convert an object otherwise than its `toString` does.
   const label = converted && hasType(converted, 'string', 'number') ? converted : node;
   const text =
     label.type === 'Literal' && /^[\w .:-]*$/.test(String(label.value)) ? String(label.value) : null;
-  if (text !== null) return `\`${text}:\${${random}}\``;
-  return `${label.type === 'TemplateLiteral' ? textOf(label).slice(0, -1) : `\`\${${textOf(label)}}`}:\${${random}}\``;
+  if (text !== null) return `\`${text}${separator}\${${random}}\``;
+  return `${label.type === 'TemplateLiteral' ? textOf(label).slice(0, -1) : `\`\${${textOf(label)}}`}${separator}\${${random}}\``;
 }
 
 /** True for a name that holds the whole result of a function such as `randomUUID`, also in a template, or all digits of a random number. */

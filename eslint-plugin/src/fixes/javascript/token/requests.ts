@@ -1,5 +1,5 @@
 /** Selects one request of a shared helper at a time, for a lock whose requests cannot all move. */
-import { isTokenDefect, TOKEN_DEFECTS, type Sighting } from 'lockproof-engine';
+import { isTokenDefect, type Sighting } from 'lockproof-engine';
 import { ancestorsOf, contains } from 'lockproof-engine/syntax';
 import { describeFromUses } from '../../../project/description/lock.js';
 import { listOtherUsesOfKey } from '../../../project/description/other-uses.js';
@@ -97,12 +97,6 @@ function keepCallers(site: Site, route: readonly Site[]): Site {
   const callers = route.filter(({ inner }) => inner === site).map((caller) => keepCallers(caller, route));
   return { ...site, helper: { ...site.helper, callers, escape: null } };
 }
-
-export const hasOwnFinding = ({ file, lock }: SelectedRequest): boolean =>
-  file
-    .locks()
-    .findingsOf('blindDelete', 'blindRenew', ...TOKEN_DEFECTS)
-    .some((one) => one.lock === lock && one.cause);
 
 export const asMoved = ({ file, lock, sites }: SelectedRequest): MovedRequest => ({
   file,

@@ -15,7 +15,11 @@ import {
 } from '../../../project/description/sites/index.js';
 import { findHoldingInstance } from '../../../project/description/sites/instance.js';
 import { expectsStoredValue } from '../../../project/description/sites/same-key.js';
-import { isSharedState, sharesValue } from '../../../project/description/sites/shared-state.js';
+import {
+  isKeptPerProcess,
+  isSharedState,
+  sharesValue,
+} from '../../../project/description/sites/shared-state.js';
 import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
 import { asUse, type JavaScriptUse, type KeyUses } from '../../../project/description/uses/index.js';
 import { withReaderFact } from '../../../project/description/uses/readers.js';
@@ -126,7 +130,10 @@ function selectRequests(all: readonly Site[], reported: Node): Site[] {
     const isHelper = isAcquire(root) && root.partners.length === 0;
     const unused = (isHelper ? neighbours : []).filter(
       ({ use, helper }) =>
-        needsToken(use) && use.value && asParameter(use.value) && helper?.callers.length === 0,
+        needsToken(use) &&
+        use.value &&
+        (asParameter(use.value) ?? isKeptPerProcess(use.value, use.key)) &&
+        helper?.callers.length === 0,
     );
     const partners = pairedSitesOf(root).flatMap((site) => site.partners);
     return [...partners.flatMap((partner) => chainOf(partner).slice(-1)), ...unused];

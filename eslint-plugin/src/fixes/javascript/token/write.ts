@@ -7,6 +7,7 @@ import type { LockContext } from '../command/match/plain.js';
 import { asStored } from '../command/stored-value.js';
 import { checkScriptReply } from '../command/write/loss.js';
 import { writeTokenAsValue } from '../command/write/plain.js';
+import { removeSlot } from './move/slots.js';
 import { branchOnToken } from './move/token-branch.js';
 import { TokenPlan } from './plan.js';
 import type { SelectedLock } from './selection.js';
@@ -22,7 +23,7 @@ export function writePlan(
     const context = request ? contextInSharedHelper(site, plan) : { all, keepsRedisErrors };
     return writeUse(plan, site.use, sites, context);
   });
-  return plan.finish(commands);
+  return plan.finish([...commands, ...removeSlot(plan.removed, commands)]);
 }
 
 /** The helper's other callers do not move. So its errors stay, and a renewal can neither end their work nor change its result. */

@@ -1,5 +1,5 @@
 /** Follows the value that a reader gets from the lock, to tell whether a token in its place would matter. */
-import { isFunction, propertyName } from 'lockproof-engine/syntax';
+import { contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import type { RedisCommand } from '../../../semantic/redis/commands.js';
@@ -10,6 +10,10 @@ import type { CallStack } from '../../../semantic/strings/evaluate.js';
 import { logCallAround, traceValue, type Flow } from '../../../semantic/flow/trace.js';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
+import { WITH_TESTS } from '../../../semantic/reach.js';
+import { fileOf } from '../../../semantic/sources.js';
+import { isPublished } from '../../../workspace/manifests.js';
+import { isInApplication } from '../sites/callers.js';
 import type { LockUse, UseFact } from '../../records/index.js';
 import type { JavaScriptUse } from './index.js';
 
@@ -34,7 +38,17 @@ export function describeReader(
   );
   const items = ends.flatMap((end) => listItemReads(end, { node: call, stack }));
   if ([...ends, ...traceValue(items, () => true, dependsOnValue)].some(dependsOnValue)) return 'readValue';
-  return ends.length > 0 ? 'handsValueOn' : 'logsValue';
+  return ends.every(isReturnedToNobody) ? 'logsValue' : 'handsValueOn';
+}
+
+/** True in the result of a function that nothing calls, and that no framework or other package can. */
+function isReturnedToNobody({ node }: Flow): boolean {
+  const fn = functionOf(node);
+  if (!fn || !resultsOf(fn).some((result) => contains(result, node)) || isPublished(fileOf(fn).path))
+    return false;
+  const { calls, escape } = callersOf(fn, WITH_TESTS);
+  const isDecorated = 'decorators' in fn.parent && fn.parent.decorators.length > 0;
+  return calls.length === 0 && !escape && !isDecorated && isInApplication(fn);
 }
 
 /** Data flow ends at `const [a, b] = await Promise.all([…])`. Returns the reads of the items that may be the reply. */

@@ -3,14 +3,14 @@ import { findForceTest } from 'lockproof-engine';
 import { isPaired } from '../../../../project/description/sites/index.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { deletesAmongOtherWork } from '../../../../project/description/uses/roles.js';
-import { functionOf, isCallback } from '../../../../semantic/syntax/ast.js';
+import { functionOf } from '../../../../semantic/syntax/ast.js';
 import { isPresenceAt } from '../../../../semantic/flow/reply-uses.js';
 import { textOf } from '../../../../semantic/sources.js';
 import { decline } from '../../../plan/draft.js';
-import { findCallback } from '../channel.js';
 import { mayBeList } from '../operands.js';
 import type { TokenRef } from '../token-ref.js';
 import { answersCallback, matchCallback, matchQueued, type ScriptInPlace } from './in-place.js';
+import { matchOtherKeys, type OtherKeys } from './other-keys.js';
 import { matchPlainCommand, type LockContext, type PlainCommand } from './plain.js';
 import { isFallbackOfScript } from './script-fallback.js';
 
@@ -19,7 +19,7 @@ export function matchCommand(
   use: JavaScriptUse,
   token: TokenRef,
   context: LockContext,
-): PlainCommand | ScriptInPlace {
+): (PlainCommand & { readonly otherKeys?: OtherKeys }) | ScriptInPlace {
   const { call, command, key } = use;
   if (findForceTest(call)) decline('forcedByHolder', call);
   if (use.tokenCheck || runsWithoutToken(use, token, context)) decline('optionalToken', call);
@@ -34,9 +34,13 @@ export function matchCommand(
   if (command.op === 'del' && site && mayBeList(key)) decline('severalKeys', call);
   if ((isInRequest || keepsCheck) && answersCallback(use))
     return matchCallback(use, token, keepsCheck) ?? decline('answersCallback', call);
-  if (command.op === 'del' && command.keys.length > 1 && !command.queued)
-    decline(findCallback(call) || command.keys.some(isCallback) ? 'answersCallback' : 'severalKeys', call);
-  return matchPlainCommand(use, token, context);
+  if (command.op !== 'del' || command.keys.length === 1 || command.queued)
+    return matchPlainCommand(use, token, context);
+  const otherKeys = matchOtherKeys(use, site, context.read);
+  return {
+    ...matchPlainCommand({ ...use, command: { ...command, keys: [key] } }, token, context),
+    otherKeys,
+  };
 }
 
 /** True in the branch for a missing token. */

@@ -9,12 +9,14 @@ import { listEffects } from '../../../../semantic/effects/index.js';
 import { listChain } from '../../../../semantic/syntax/functions.js';
 import { isDropped, withEmptyFallback } from '../../../../semantic/flow/reply-uses.js';
 import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
+import { statementOf, statementStartingWith } from '../../../../semantic/syntax/statements.js';
 import { hasType, mayHaveType } from '../../../../semantic/types/infer.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { mayImportRuntime } from '../../../manifest.js';
 import { decline, type Caveat } from '../../../plan/draft.js';
 import { channelOf, type ArgumentForm, type Channel } from '../channel.js';
 import { clientText } from '../client.js';
+import { Names } from '../../text/names.js';
 import { mayBeList, suitsRuntime, ttlOf, type Ttl } from '../operands.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
 import { isFloating, mayRejectUnhandled } from '../unhandled.js';
@@ -33,6 +35,8 @@ export interface Script {
 export type DirectSender = {
   /** An expression for the client. */
   readonly client: string;
+  /** Set if `client` is a new constant, which gets this value above this statement. */
+  readonly lookup?: { readonly value: Node; readonly statement: Node };
   /** The client or the token, if it may be missing, in which case nothing is sent. */
   readonly requires: readonly string[];
   readonly doubts: readonly Caveat[];
@@ -66,10 +70,10 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   const [{ library }, doubts] = [channel, [...channel.doubts]];
   if (channel.reply === 'callback') decline('answersCallback', call);
   if (!isPerKey && mayBeList(key)) decline('severalKeys', call);
-  const client = command.receiver ? matchClient(use) : '';
+  const receiver = command.receiver ? matchClient(use, command.receiver, all) : { client: '' };
   const newValue = role === 'overwrite' ? matchNewValue(use, library) : null;
   const ttl = role === 'release' ? null : (ttlOf(use) ?? decline('unreadTtl', call));
-  const requires = isOptionalChain(call) ? [client] : [];
+  const requires = isOptionalChain(call) ? [receiver.client] : [];
   // The runtime rejects when Redis stalls, where the client would have waited.
   const mayCrash = (): boolean => (!!ttl || throws) && mayRejectUnhandled(call);
   // The runtime would refuse a stub, which can be given an `eval`.
@@ -91,8 +95,8 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
     const helper =
       keepsReply && takesToken && !within && !servesFollowers && matchLocalHelper(use, script, all);
     return helper
-      ? { kind: 'local', helper, client, requires, doubts }
-      : { kind: 'script', script, client, requires, doubts };
+      ? { kind: 'local', helper, ...receiver, requires, doubts }
+      : { kind: 'script', script, ...receiver, requires, doubts };
   }
   // The old command may have answered without a promise, and nothing would handle that of the runtime.
   if (mayCrash() && isFloating(call)) decline('otherClient', call);
@@ -101,7 +105,7 @@ export function matchSender(use: JavaScriptUse, token: TokenRef, needs: Needs): 
   const isExact = !!ttl && !(hasOneTtl(all) && ttl.suitsLease);
   const option = isExact ? 'exact' : !ttl && throws ? 'throws' : null;
   const convertsToken = needsConversion(use, token, library);
-  return { kind: 'runtime', ttl, option, convertsToken, emptyCatch, client, requires, doubts };
+  return { kind: 'runtime', ttl, option, convertsToken, emptyCatch, ...receiver, requires, doubts };
 }
 
 /**
@@ -130,16 +134,29 @@ export const matchScript = (channel: Channel, at: Node): Script => ({
   newValue: null,
 });
 
-/** The client of `client?.del(key)` is tested and then used, so one that a call or an index yields would be evaluated twice. */
-function matchClient(use: JavaScriptUse): string {
-  const { call, command } = use;
+/** The client of `client?.del(key)` is tested and then used, so one that a call or an index yields goes into a constant first. */
+function matchClient(
+  use: JavaScriptUse,
+  value: Node,
+  all: readonly Site[],
+): Pick<DirectSender, 'client' | 'lookup'> {
+  const { call, guard } = use;
   const isComputed = (node: Node): boolean =>
     node.type === 'CallExpression' ||
     node.type === 'AwaitExpression' ||
     (node.type === 'MemberExpression' && node.computed);
-  const isRepeated =
-    isOptionalChain(call) && !!command.receiver && nodesIn(command.receiver).some(isComputed);
-  return isRepeated ? decline('computedClient', call) : clientText(use);
+  if (!isOptionalChain(call) || !nodesIn(value).some(isComputed)) return { client: clientText(use) };
+  const statement = statementStartingWith(replyNode(call));
+  // Two such commands of one block would declare the same name.
+  const isNeighbour = (other: Site): boolean =>
+    other.call !== call &&
+    other.use.role !== 'acquire' &&
+    statementOf(other.call)?.parent === statement?.parent;
+  if (!statement?.parent || guard || all.some(isNeighbour)) decline('computedClient', call);
+  return {
+    client: new Names().declare(statement.parent, 'client', 'lockClient'),
+    lookup: { value, statement },
+  };
 }
 
 function matchNewValue(

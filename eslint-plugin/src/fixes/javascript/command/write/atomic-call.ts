@@ -31,6 +31,8 @@ export interface Target {
   readonly token: TokenRef;
   /** The name for one key, if the command acts on a list of them. */
   readonly element?: string | undefined;
+  /** The statements that the same fix removes. */
+  readonly removed?: readonly Node[];
 }
 
 export interface AtomicCall {

@@ -37,14 +37,24 @@ import type { MergedCheck } from '../match/check.js';
 import type { JoinedCheck } from '../match/kept-check.js';
 import { declareOutcome, writeLossCheck, writeOutcome, writeStatements, type Rewriting } from './reply.js';
 
-export function mergeCheck(form: MergedCheck, rewriting: Rewriting): DraftEdit[] {
-  if (form.kind === 'decidesCheck') return branchOnOutcome(rewriting, form.guard, form.statement);
-  const { guard, whole, condition } = form;
+/** @param removed the statements that the same fix removes, and for which the check need not stay */
+export function mergeCheck(form: MergedCheck, rewriting: Rewriting, removed: readonly Node[]): DraftEdit[] {
+  const { guard } = form;
+  if (form.kind === 'decidesCheck' && !isLeftEmpty(guard, replyNode(rewriting.call), removed))
+    return branchOnOutcome(rewriting, guard, form.statement);
+  const { whole, condition } =
+    form.kind === 'decidesCheck' ? { whole: [guard.branch] as [Node], condition: null } : form;
   const code = writeStatements(rewriting, whole[0]);
   return [
     ...(guard.removable ?? []).map(removeRead),
     ...replaceKeepingComments(whole, condition ? block(`if (${textOf(condition)})`, code) : code),
   ];
+}
+
+function isLeftEmpty({ branch, test }: Guard, reply: Node, removed: readonly Node[]): boolean {
+  if (branch.type !== 'IfStatement' || branch.alternate || branch.test !== test.node) return false;
+  const [first, ...others] = statementsIn(branch.consequent) ?? [];
+  return first === reply.parent && others.length > 0 && others.every((one) => removed.includes(one));
 }
 
 function branchOnOutcome(rewriting: Rewriting, guard: Guard, statement: Node): DraftEdit[] {

@@ -3,7 +3,15 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.j
 import { textOf } from '../../../../semantic/sources.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { removeNotesOfRace, requoteValue } from '../../text/comments.js';
-import { asCode, editRange, lines, replace, replaceOperand, stringLiteral } from '../../text/edits.js';
+import {
+  asCode,
+  editRange,
+  insertBefore,
+  lines,
+  replace,
+  replaceOperand,
+  stringLiteral,
+} from '../../text/edits.js';
 import type { PlainCommand } from '../match/plain.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
 import { callRuntime, callScript, type AtomicCall, type Target } from './atomic-call.js';
@@ -34,6 +42,7 @@ export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit
     replies: form.replies,
   };
   return [
+    ...declareClient(form),
     ...atomic.edits,
     ...(held?.edits ?? []),
     ...skipped,
@@ -42,6 +51,11 @@ export function writePlainCommand(form: PlainCommand, target: Target): DraftEdit
     ...writePlace(form, target, rewriting, warning),
   ];
 }
+
+const declareClient = ({ sender }: PlainCommand): DraftEdit[] =>
+  'lookup' in sender
+    ? [insertBefore(sender.lookup.statement, `const ${sender.client} = ${textOf(sender.lookup.value)};`)]
+    : [];
 
 function writeSender({ sender }: PlainCommand, target: Target): AtomicCall {
   if (sender.kind === 'own') return callOwnRelease(sender.release, target);
@@ -85,11 +99,11 @@ function writeLoss(
 
 function writePlace(
   { place }: PlainCommand,
-  { use, token }: Target,
+  { use, token, removed = [] }: Target,
   rewriting: Rewriting,
   warning: string,
 ): DraftEdit[] {
-  if ('guard' in place) return mergeCheck(place, rewriting);
+  if ('guard' in place) return mergeCheck(place, rewriting, removed);
   const { guard } = use;
   const compared = guard?.owner ? writeTokenAsValue(use, token) : [];
   if (place.kind === 'joinsCheck') return [...compared, ...joinCheck(place, rewriting)];

@@ -28,7 +28,7 @@ export function draftFirstStep(
   keepsRedisErrors: boolean,
   path: string,
 ): Draft | null {
-  if (whole.steps.some(({ from }) => isNullable(from, whole))) return null;
+  if (whole.slot || whole.steps.some(({ from }) => isNullable(from, whole))) return null;
   const move = lock.request ? whole : planWith('optional', lock);
   const helpers = [...move.widenings, ...(move.deferred ?? [])];
   if (!helpers.every(isDeclaredInOneFile)) return null;

@@ -3,7 +3,13 @@
  * none, its helpers require the token. Otherwise it is optional. An inline lock is the simplest case: one request and no helper.
  */
 import { propertyName } from 'lockproof-engine/syntax';
-import { chainOf, isAcquire, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
+import {
+  chainOf,
+  isAcquire,
+  pairedSitesOf,
+  usesOf,
+  type Site,
+} from '../../../../project/description/sites/index.js';
 import { inputOf } from '../../../../semantic/syntax/inputs.js';
 import { outcomeAt } from '../../../../semantic/flow/reply-uses.js';
 import { spanOf } from '../../../../semantic/sources.js';
@@ -22,6 +28,7 @@ import { findInput, findOperand, findTokenRead, type InputFinder } from './input
 import { matchMove, type Move, type MovePolicy, type Step, type TokenSource } from './match.js';
 import { findGivenInput, findTokenInput, matchRequiredInput, matchRequiredWidening } from './required.js';
 import { checkSingleMove, matchSharedOperand } from './single.js';
+import { matchSlot } from './slots.js';
 import { matchStarts, returnsStoredValue, type Needs } from './starts.js';
 import { matchWidening } from './widening.js';
 import { isNullable } from './write.js';
@@ -70,7 +77,14 @@ export function planWith(parameter: Parameter, lock: SelectedLock): Move {
   );
   if (parameter === 'optional') return { ...move, steps, deferred: tightenings };
   const doubts = checkSignatures([...move.widenings, ...tightenings], lock.search);
-  return { ...move, steps, tightenings, doubts: [...listReturnedValues(move), ...doubts] };
+  const slot = matchSlot(usesOf(commands));
+  return {
+    ...move,
+    steps,
+    tightenings,
+    slot,
+    doubts: [...(slot ? [] : listReturnedValues(move)), ...doubts],
+  };
 }
 
 function describeNeeds(lock: SelectedLock): Needs {

@@ -16,6 +16,7 @@ import type { TokenDeclaration } from '../declaration.js';
 import { findMarkedInput } from '../tighten/marker.js';
 import type { Tightening } from '../tighten/match.js';
 import type { ExistingInput, InputFinder } from './inputs.js';
+import type { SlotChange } from './slots.js';
 import type { ReturnedToken } from './starts.js';
 import { listRetries, type Widening } from './widening.js';
 
@@ -46,6 +47,8 @@ export interface Move {
   readonly refused?: readonly RefusedCaller[];
   /** True if the token goes into a field that the stored record has for it. */
   readonly extendsRecord?: boolean;
+  /** Set if the helpers have kept the token in a field or a map. */
+  readonly slot?: SlotChange | null;
   readonly doubts?: readonly Caveat[];
 }
 

@@ -40,6 +40,7 @@ import { bindResult } from '../result-binding.js';
 import { addMarker } from '../tighten/marker.js';
 import { writeTightening } from '../tighten/write.js';
 import type { Move, Step, TokenSource } from './match.js';
+import { findFreedName, writeSlotChange } from './slots.js';
 import type { TokenBinding } from './starts.js';
 import { OPTION, type Widening } from './widening.js';
 
@@ -51,7 +52,7 @@ export function writeMove(move: Move, { leavesOldValue = false } = {}): TokenPla
   const plan = new TokenPlan();
   if (move.steps.some(({ site }) => site.inner ?? site.partners.length === 0)) plan.move = move;
   const { steps, widenings, tightenings = [], deferred = [], refused = [], doubts = [] } = move;
-  const nameToken = createNamer(plan, leavesOldValue);
+  const nameToken = createNamer(plan, move, leavesOldValue);
   // The requests choose their names first, so that a helper inside one does not hide it.
   for (const { from } of steps) if (from.kind !== 'widening') nameToken(from);
   const declared = new Set<Declaration>();
@@ -64,17 +65,23 @@ export function writeMove(move: Move, { leavesOldValue = false } = {}): TokenPla
     else plan.refs.set(step.site.use, referTo(step, token, move));
   }
   plan.edits.push(
+    ...(move.slot ? writeSlotChange(move.slot, plan, steps) : []),
     ...tightenings.flatMap(writeTightening),
     ...deferred.flatMap(({ fn, name }) => addMarker(fn, name)),
     ...skipRefusedCallers(refused, plan.names),
   );
+  plan.removed = move.slot?.removed ?? [];
   plan.caveats.push(...doubts);
   plan.extendsRecord ||= !!move.extendsRecord;
   return plan;
 }
 
 /** The returned function gives the code that reads a token. Its first call for a source writes the declaration. */
-function createNamer(plan: TokenPlan, leavesOldValue: boolean): (source: TokenSource) => string {
+function createNamer(
+  plan: TokenPlan,
+  { slot }: Move,
+  leavesOldValue: boolean,
+): (source: TokenSource) => string {
   const bind = once((binding: TokenBinding) => binding.holder?.name ?? bindResult(plan, binding));
   return once((source: TokenSource): string => {
     switch (source.kind) {
@@ -90,7 +97,9 @@ function createNamer(plan: TokenPlan, leavesOldValue: boolean): (source: TokenSo
       case 'widening':
         return source.options?.pattern.type === 'Identifier'
           ? `${source.options.pattern.name}.${OPTION}`
-          : (source.option ?? plan.names.declare(source.fn, ...namesOf(source)));
+          : (source.option ??
+              (slot && findFreedName(slot, source.fn)) ??
+              plan.names.declare(source.fn, ...namesOf(source)));
     }
   });
 }

@@ -9,6 +9,7 @@
 import type { TokenCheck } from '../../../../project/description/uses/token-check.js';
 import { parametersOf } from '../../../../semantic/syntax/functions.js';
 import { sourceOf, textOf } from '../../../../semantic/sources.js';
+import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { removeDefault, removeQuestionMark, requireParameter } from '../../signature/write.js';
 import { documentAsRequired, dropComments, removeDocumentedDefault } from '../../text/comments.js';
@@ -42,18 +43,22 @@ function requireInput({ fn, index, option, signatures, member, defaultValue }: T
 }
 
 function removeFallback({ check, fallback, kept }: TokenCheck): DraftEdit[] {
-  if (!kept) return [removeStatement(check)];
-  const source = sourceOf(check);
+  const end = Math.max(check.range[1], fallback.at(-1)?.range[1] ?? 0);
+  return kept ? replaceByPart(check, kept, end) : [removeStatement(check)];
+}
+
+/** Leaves only one part of a statement or an expression, without its braces. */
+export function replaceByPart(whole: Node, kept: Node, end = whole.range[1]): DraftEdit[] {
+  const source = sourceOf(whole);
   const isBlock = kept.type === 'BlockStatement';
   const options = { includeComments: true, skip: 1 };
   const first = (isBlock ? source.getFirstToken(kept, options) : null) ?? kept;
   const last = (isBlock ? source.getLastToken(kept, options) : null) ?? kept;
-  const end = Math.max(check.range[1], fallback.at(-1)?.range[1] ?? 0);
   return [
-    replaceRange(check, [check.range[0], first.range[0]], ''),
-    ...(first.loc.start.line > check.loc.start.line
-      ? unindentRange(check, [first.range[0], last.range[1]])
+    replaceRange(whole, [whole.range[0], first.range[0]], ''),
+    ...(first.loc.start.line > whole.loc.start.line
+      ? unindentRange(whole, [first.range[0], last.range[1]])
       : []),
-    replaceRange(check, [last.range[1], end], ''),
+    replaceRange(whole, [last.range[1], end], ''),
   ];
 }

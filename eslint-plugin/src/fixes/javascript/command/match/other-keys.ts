@@ -1,0 +1,54 @@
+/** Matches a DEL of the lock together with other keys. */
+import { isPaired, pairedSitesOf, type Site } from '../../../../project/description/sites/index.js';
+import { hasSameKey } from '../../../../project/description/sites/same-key.js';
+import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
+import { isPure } from '../../../../semantic/effects/purity.js';
+import { replyNode } from '../../../../semantic/redis/commands.js';
+import { evaluateString, identityOf, keyPatternOf } from '../../../../semantic/strings/evaluate.js';
+import { isCallback, isOptionalChain } from '../../../../semantic/syntax/ast.js';
+import { statementsIn } from '../../../../semantic/syntax/statements.js';
+import type { CallExpression, Node } from '../../../../support/types.js';
+import { decline } from '../../../plan/draft.js';
+import { findCallback } from '../channel.js';
+
+/** The keys that get a DEL of their own, above this statement. */
+export interface OtherKeys {
+  readonly statement: Node;
+  readonly keys: readonly Node[];
+  readonly isArray: boolean;
+}
+
+const patternOf = (key: Node): string => keyPatternOf(evaluateString(key));
+
+/** @param read the GET of a check that stays in front of the command */
+export function matchOtherKeys(
+  { call, command, key, guard, wrappers }: JavaScriptUse,
+  site: Site | undefined,
+  read: CallExpression | undefined,
+): OtherKeys {
+  if (findCallback(call) || command.keys.some(isCallback)) decline('answersCallback', call);
+  const statement = replyNode(call).parent;
+  const [first, second] = call.arguments;
+  const list = first?.type === 'ArrayExpression' && !second ? first.elements : call.arguments;
+  const keys = command.keys.filter((one) => one !== key);
+  const isHeldKey = site
+    ? isPaired(site) && pairedSitesOf(site).every((own) => own.partners.some((one) => hasSameKey(one, own)))
+    : !!read?.arguments[0] &&
+      identityOf(evaluateString(read.arguments[0])) === identityOf(evaluateString(key));
+  // A second key of this lock needs a release of its own, and the call counts as one use.
+  const isOnlyLock = isHeldKey && keys.every((one) => patternOf(one) !== patternOf(key));
+  const maySplit =
+    isPure(call.callee) && !isOptionalChain(call) && list.every((one) => one && mayReorder(one));
+  const standsAlone =
+    replyNode(call) !== call && statement?.type === 'ExpressionStatement' && !!statementsIn(statement.parent);
+  return isOnlyLock && maySplit && standsAlone && !guard && wrappers.length === 0
+    ? { statement, keys, isArray: list !== call.arguments }
+    : decline('severalKeys', call);
+}
+
+/** Each key is still evaluated once, so a function of the project may build it with calls that are unknown, such as a hash. */
+const mayReorder = (key: Node): boolean =>
+  key.type !== 'SpreadElement' &&
+  (isPure(key) ||
+    evaluateString(key).every((part) => 'text' in part || isPure(part.node)) ||
+    (key.type === 'CallExpression' && patternOf(key) !== '*' && key.arguments.every(isPure)));
