@@ -1,4 +1,5 @@
 /** All folders of a window, and the repositories around them, are one project. */
+import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import {
@@ -7,7 +8,7 @@ import {
   type ScanUpdate,
 } from '../../extension/src/protocol/messages.js';
 import { LanguageServer } from './support/language-server.js';
-import { FINISH, REDIS, START } from './support/samples.js';
+import { FINISH, MUTEX, mutexCaller, REDIS, START } from './support/samples.js';
 import { createProject } from './support/project.js';
 import { createWorkspace } from './support/workspace.js';
 
@@ -59,5 +60,31 @@ it('joins the halves of a lock in two folders with different settings', async ()
   ]);
   expect(await (await open('web/finish.js')).diagnostics()).toMatchObject([
     { code: 'lockproof/no-blind-release' },
+  ]);
+});
+
+it('fixes every caller in a folder that was opened through a link, and edits each under that link', async () => {
+  const project = createProject();
+  project.write('real/.git/HEAD', '');
+  symlinkSync(join(project.folder, 'real'), join(project.folder, 'link'), 'junction');
+  const server = await LanguageServer.start(join(project.folder, 'link'), { isExtension: true });
+  onTestFinished(async () => {
+    await server.stop();
+  });
+  const files = {
+    'real/locks/package.json': '{ "name": "locks", "private": true, "type": "module" }',
+    'real/locks/mutex.js': MUTEX,
+    'real/locks/backup.js': mutexCaller('backup'),
+    'real/jobs/digest.js': mutexCaller('digest').replace('./mutex', 'locks/mutex'),
+  };
+  const { open, apply } = createWorkspace(server, files, project);
+  symlinkSync(join(project.folder, 'real/locks'), join(project.folder, 'node_modules/locks'), 'junction');
+  const mutex = await open('link/locks/mutex.js');
+  const [fix] = await mutex.codeActions(mutex.rangeOf('redis.del('));
+  expect(apply(fix?.edit)).toEqual([
+    'link/jobs/digest.js',
+    'link/locks/backup.js',
+    'link/locks/mutex.js',
+    'link/locks/mutex.race.test.js',
   ]);
 });

@@ -113,3 +113,15 @@ test('a safe fix that leaves a caller behind is taken back, and the others stay'
   const previews = await Promise.all(findings.map((finding) => model.previewFix(finding)));
   expect(previews.map(({ kind }) => kind)).toEqual(['unsafe', 'unsafe']);
 });
+
+test('the fix of a helper never edits a caller whose fixes are off', async () => {
+  const old = caller('old', '../lib/locks.js');
+  const { at, listMoved } = createApp(
+    './lib/locks.js',
+    {},
+    { 'app/old/job.js': old, 'app/old/lockproof.config.json': '{ "fixes": "none" }' },
+  );
+  await check(at('app'), '--fix', '--unsafe-fixes');
+  expect(readFileSync(at('app/old/job.js'), 'utf8')).toBe(old);
+  expect(listMoved()).toEqual(['bill', 'ship']);
+});
