@@ -84,6 +84,16 @@ const movesCaller = ({ finding, fix }: AppliedRewrite): boolean =>
 const isCheck = ({ messageId }: Finding): boolean =>
   messageId === 'compareInClient' || messageId === 'compareThenRenew';
 
-/** The fix of a client-side check may pass on the value that it read, which rules out a new token. So checks go last. */
-const inFixOrder = (findings: readonly Finding[]): Finding[] =>
-  findings.toSorted((a, b) => Number(isCheck(a)) - Number(isCheck(b)));
+const isLeak = ({ messageId }: Finding): boolean =>
+  messageId === 'leavesLocked' || messageId === 'throwsLocked';
+
+/**
+ * The fix of a client-side check may pass on the value that it read, which rules out a new token. A new TTL may end the finding of a
+ * leak, which would then not get its `finally`. So these two go last.
+ */
+function inFixOrder(findings: readonly Finding[]): Finding[] {
+  const leaking = new Set(findings.filter(isLeak).map(({ lockId }) => lockId));
+  const goesLast = (finding: Finding): boolean =>
+    isCheck(finding) || (finding.messageId === 'missingExpiry' && leaking.has(finding.lockId));
+  return findings.toSorted((a, b) => Number(goesLast(a)) - Number(goesLast(b)));
+}
