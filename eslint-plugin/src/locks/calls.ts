@@ -17,7 +17,7 @@ import type { RedisCommand } from '../semantic/redis/commands.js';
 import type { FileFacts } from '../semantic/redis/file.js';
 import { libraryOfPackage, type ClientLibrary } from 'lockproof-engine/clients';
 import type { CallExpression, Node } from '../support/types.js';
-import { importsReach } from '../semantic/sources.js';
+import { importsReach, textOf } from '../semantic/sources.js';
 
 /** One call that acts on a lock. */
 export interface LockCall extends KeyNames {
@@ -26,7 +26,7 @@ export interface LockCall extends KeyNames {
   readonly command: RedisCommand | null;
   /** The argument that is the key, or that it is built from. */
   readonly keyNode: Node | null;
-  /** The key as written. */
+  /** The key as this call spells it; otherwise its pattern, or the expression of the helper that makes it. */
   readonly key: string;
   /** True if it compares the owner atomically. */
   readonly compares: boolean;
@@ -56,13 +56,11 @@ export class CallDescriber {
     const command = this.file.commandOf.get(site) ?? null;
     const isCall = site.type === 'CallExpression';
     const keyNode = isCall ? this.findKeyNode(site, command) : null;
-    // `mutex.unlock()` has no key argument, so the lock is named after its object.
-    const named = keyNode ?? (isCall ? calledOn(site) : null) ?? site;
     return {
       call: site as CallExpression,
       command,
       keyNode,
-      key: this.file.sourceCode.getText(unwrap(named)).replaceAll(/\s+/g, ' '),
+      key: command?.keys[0] && keyNode ? spell(keyNode) : '',
       compares: false,
       isSentElsewhere: false,
       pattern: null,
@@ -78,6 +76,7 @@ export class CallDescriber {
   describeCommand(command: Command, site: Node = localSite(command), effects = command.effects): LockCall {
     const call = this.describeSite(site);
     if (call.names.length === 0) Object.assign(call, keyNamesOf({ ...command, effects }));
+    call.key ||= nameKey({ ...command, effects }, call);
     call.compares ||= comparesToken(command);
     call.isSentElsewhere = command.site !== site;
     return call;
@@ -113,6 +112,21 @@ export class CallDescriber {
     if (sent.some((command) => argumentsOf(command, call).value === argument)) return null;
     return propertyValue(argument, 'key') ?? argument;
   }
+}
+
+const spell = (node: Node): string => textOf(unwrap(node)).replaceAll(/\s+/g, ' ');
+
+/** Only an expression whose value the run has seen to be the key may name it. */
+function nameKey(command: Command, { call, pattern }: LockCall): string {
+  const { callStack, site, library } = command;
+  const below = callStack.slice(0, Math.max(callStack.indexOf(call), 0)).reverse();
+  const [own, ...inner] = [call, ...below].map((each) => argumentsOf(command, each).key);
+  if (own) return spell(own);
+  // A library's `mutex.lock()` has no key argument, so its object stands for the key.
+  const object =
+    library && site.type === 'CallExpression' && isConstructedWithKey(library) ? calledOn(site) : null;
+  const named = inner.find(Boolean) ?? (object?.type === 'ThisExpression' ? null : object);
+  return pattern ?? (named ? spell(named) : '*');
 }
 
 /** The lock among the keys of a DEL, which has one effect for each of them. */

@@ -2,9 +2,17 @@ import type { OpenFile } from '../project/open-file.js';
 import { defineRule } from './define-rule.js';
 import { releaseIn } from '../locks/race.js';
 import { describePlace, describeSite, quote } from './messages.js';
-import { findFile } from '../semantic/sources.js';
+import { findFile, textOf } from '../semantic/sources.js';
 import { unwrap } from '../semantic/syntax/ast.js';
-import { localSite, TOKEN_DEFECTS, isTokenAdvice, tokenOf, type Finding, type Token } from 'lockproof-engine';
+import {
+  argumentsOf,
+  localSite,
+  TOKEN_DEFECTS,
+  isTokenAdvice,
+  tokenOf,
+  type Finding,
+  type Token,
+} from 'lockproof-engine';
 import type { Text, Texts } from '../support/text.js';
 
 const SOURCE: Texts<NonNullable<Token['weak']>> = {
@@ -16,10 +24,15 @@ const SOURCE: Texts<NonNullable<Token['weak']>> = {
 };
 
 /** A constant is named by what Redis stores. A value that a script or a counter stores has no argument to quote. */
-function describeValue({ keyState: { value } }: Finding, written: string | null | undefined): string | Text {
+function describeValue(
+  { defect, keyState: { value } }: Finding,
+  written: string | null | undefined,
+): string | Text {
   if (value.kind === 'constant' && typeof value.value === 'string') return quote(`'${value.value}'`);
   if (value.kind === 'constant' && typeof value.value === 'number') return quote(String(value.value));
-  return written ? quote(written) : { en: 'The token', zh: '令牌' };
+  if (written) return quote(written);
+  // The other messages start with the value.
+  return defect === 'fixedValue' ? { en: 'as its token', zh: '作为令牌' } : { en: 'The token', zh: '令牌' };
 }
 
 /** A token defect that does not depend on the caller is reported in the helper's file. */
@@ -75,6 +88,7 @@ export default defineRule({
       const { node, lock, finding, cause } = problem;
       if (!cause && isReportedInHelper(file, finding)) continue;
       const value = finding.part ?? file.facts().commandOf.get(node)?.value;
+      const written = value ?? argumentsOf(finding.keyState.acquire).value;
       const release = lock.releases.find(({ call }) => call === releaseIn(finding)) ?? lock.releases[0];
       // On another path, the lock may store something else.
       const { weak } = tokenOf(finding.keyState);
@@ -82,7 +96,7 @@ export default defineRule({
         ...problem,
         data: {
           release: describePlace(release, lock) ?? { en: 'in another file', zh: '其他文件中' },
-          value: describeValue(finding, value && sourceCode.getText(unwrap(value))),
+          value: describeValue(finding, written && textOf(unwrap(written))),
           origin: describeSite(finding.origin ?? value ?? node, sourceCode),
           source: weak ? SOURCE[weak] : '',
         },

@@ -7,6 +7,7 @@ import { fixProject, isScript, type Fixed } from '../fix-project.js';
 import { expectRightAdvice } from './advice.js';
 import { readCase, type Outcome } from './case-file.js';
 import { printResult, printVerdict } from './print-result.js';
+import { listUnreadable } from './readable.js';
 import { renameLocals } from './rename-locals.js';
 import { listNewTypeErrors, type Versions } from './type-errors.js';
 
@@ -46,6 +47,10 @@ const listOpenGaps = ({ locks }: Fixed): string[] =>
       gaps.filter(({ path }) => isScript(path)).map(({ kind, line }) => `${kind} on line ${line}`),
     );
 
+/** Such a fix changes no value, so it is right even if the rest of the lock cannot be followed. */
+const onlyMakesChecksAtomic = ({ applied }: Fixed): boolean =>
+  applied.every(({ messageId, fix }) => messageId.startsWith('compare') && fix.id.endsWith('ByToken'));
+
 export function testGoldenCases(part: 1 | 2 | 3 | 4): void {
   const changed = new Map<string, Versions>();
 
@@ -68,8 +73,13 @@ async function testCase(name: string, changed: Map<string, Versions>): Promise<v
   if (fixed.applied.length > 0) changed.set(name, { before: files, after: fixed.files });
   // An update cannot change the header, so it never turns a refusal into a fix unnoticed.
   expect(outcomeOf(fixed), result).toBe(outcome);
-  if (outcome === 'fixed' && fixed.applied.every(({ fix }) => fix.kind === 'safe'))
+  if (
+    outcome === 'fixed' &&
+    fixed.applied.every(({ fix }) => fix.kind === 'safe') &&
+    !onlyMakesChecksAtomic(fixed)
+  )
     expect(listOpenGaps(fixed), 'A safe fix leaves no lock undecided').toEqual([]);
+  expect.soft(listUnreadable(files, fixed), 'Keys and messages are readable').toEqual([]);
   await expect(input + result).toMatchFileSnapshot(path);
   if (isSameInSteps || spansFiles(fixed)) {
     const inSteps = await fixProject(files, { ...options, singleFile: true });
