@@ -4,6 +4,7 @@ import { refineInText } from './approximations.js';
 import { typeError } from './built-in/errors.js';
 import { callValue } from './calls.js';
 import { raise } from './flow.js';
+import { recordOperands } from './folded-numbers.js';
 import { nameOfKey } from './keys.js';
 import { propertyOf } from './members.js';
 import type { Scope } from './scope.js';
@@ -102,7 +103,9 @@ const known = (result: boolean | null, a: Value, operator: string, b: Value): Va
 function calculate(compute: Compute, left: Constant, right: Constant, scope: Scope): Value {
   try {
     const result = compute(left.value as never, right.value as never);
-    return typeof result === 'string' ? concat([constant(result)]) : constant(result);
+    return typeof result === 'string'
+      ? concat([constant(result)])
+      : recordOperands(constant(result), [left, right]);
   } catch (error) {
     return raise(typeError((error as Error).message, scope));
   }

@@ -9,6 +9,8 @@ type Trait =
   | 'ofCommand'
   /** It is about the code around the commands, and most correct locks have it. */
   | 'ofSection'
+  /** The code may show that its author has decided on it. The finding is then only likely, which leaves it to `strict`. */
+  | 'mayBeDeliberate'
   /** The lock still has one holder at a time. */
   | 'keepsExclusion'
   /** The fix of another defect may uncover it, or it depends on which paths were explored. It fails no fix. */
@@ -67,7 +69,7 @@ const DEFECTS = {
   rejectingRelease: { refutes: null, traits: ['ofSection', 'followUp'] },
   releaseBeforeCommit: { refutes: null, traits: ['followUp'] },
   releaseByNonHolder: { refutes: 'sparesSuccessor', traits: [] },
-  releasedOnTimeout: { refutes: 'excludes', traits: ['followUp'] },
+  releasedOnTimeout: { refutes: 'excludes', traits: ['mayBeDeliberate', 'followUp'] },
   releasedTwice: { refutes: 'sparesSuccessor', traits: [] },
   releaseOfNothing: { refutes: null, traits: [] },
   releaseWithoutAcquire: { refutes: 'sparesSuccessor', traits: [] },
@@ -80,7 +82,7 @@ const DEFECTS = {
   throwsLocked: { refutes: 'exits', traits: ['keepsExclusion', 'followUp'] },
   timestampTtl: { refutes: 'ends', traits: ['keepsExclusion', 'followUp'] },
   unawaitedWork: { refutes: 'excludes', traits: [] },
-  uncheckedAcquire: { refutes: 'excludes', traits: [] },
+  uncheckedAcquire: { refutes: 'excludes', traits: ['mayBeDeliberate'] },
   uncheckedRelease: { refutes: null, traits: ['ofCommand', 'keepsExclusion', 'followUp'] },
   unguardedScript: { refutes: 'sparesSuccessor', traits: [] },
   unguardedWrite: { refutes: null, traits: ['ofSection', 'keepsExclusion', 'followUp'] },

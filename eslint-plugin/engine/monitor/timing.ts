@@ -4,14 +4,18 @@ import { isAwaitedChange } from '../checkers/excludes/refusal.js';
 import { isRenewed } from '../checkers/protection/long-wait.js';
 import { combinatorAround } from '../checkers/section/async-calls.js';
 import { isDetached, promiseUseOf } from '../checkers/section/promise-use.js';
+import { areRelated } from '../checkers/section/related-durations.js';
 import { replayHolder } from '../checkers/section/replays.js';
 import {
+  callsBelow,
+  commonCall,
   describeOrder,
   isUnderLock,
   locateEvent,
   openSection,
   siteIn,
   sitesBelow,
+  siteWithin,
   type Section,
 } from '../checkers/section/section.js';
 import { isInHelper, listWork, mayChangeData, selectChanges, type Work } from '../checkers/section/work.js';
@@ -58,6 +62,9 @@ function listChanges(path: Section): Work[] {
   return selectChanges(own);
 }
 
+const isAwaited = (call: Node): boolean =>
+  call.type !== 'NewExpression' && ['awaited', 'returned'].includes(promiseUseOf(call));
+
 const isRace = (call: Node): boolean => ['any', 'race'].includes(lastName(call));
 
 /** True if the work competes with another promise, or with a timer that runs beside it. */
@@ -74,8 +81,6 @@ function findRace(work: Work, { baselineTrace, owner, release }: Section): Node 
     ({ site, eventIndex }) => eventIndex <= work.start && release?.callStack.includes(site),
   );
   if (timer) return timer.site;
-  const isAwaited = (call: Node): boolean =>
-    call.type !== 'NewExpression' && ['awaited', 'returned'].includes(promiseUseOf(call));
   return sitesBelow(owner, work)
     .map((call) => (isAwaited(call) ? call : (combinatorAround(call) ?? call)))
     .findLast((call) => !isAwaited(call) || isRace(call));
@@ -83,20 +88,38 @@ function findRace(work: Work, { baselineTrace, owner, release }: Section): Node 
 
 /** @param slow the section in the run in which `work` is stalled */
 function judgeStalled(work: Work, race: Node, slow: Section, path: Section): Outcome[] {
-  const { baselineTrace: trace, release, owner, end } = slow;
+  const { baselineTrace: trace, release, end } = slow;
   if (!release || trace.stopped || (work.end ?? 0) <= end) return [];
-  const timer = trace.run.delays.findLast(
-    ({ endedAt }) => endedAt !== null && work.start < endedAt && endedAt <= end,
-  );
+  const timer = findTimeout(work, slow);
   const site = localSite(work);
   // Without a timer or a race, nothing has waited for the work at all. `workEndsUnderLock` judges that.
   if (timer ? outlastsTtl(timer, path) : race.type !== 'NewExpression' && !isRace(race)) return [];
   if (timer && isSleepBesideTask(timer, race, path)) return [];
   if (mayBeCancelled(work, slow)) return [{ basis: 'sideTask', path, site }];
-  const counterpart = timer && mayChangeData(work) ? siteIn(owner, locateEvent(timer)) : undefined;
-  const report = counterpart && describeOrder(slow, { defect: 'releasedOnTimeout', site }, { counterpart });
-  return [{ gap: 'workNotAwaited', path, site, report }];
+  const setting = timer && locateEvent(timer);
+  const counterpart = setting && mayChangeData(work) ? siteIn(commonCall(setting, work), setting) : undefined;
+  const isDeliberate = !!timer && followsTtl(timer, slow);
+  const finding = { defect: 'releasedOnTimeout', site, isLikely: isDeliberate } as const;
+  const report = counterpart && describeOrder(slow, finding, { counterpart });
+  const violation: Violation = { gap: 'workNotAwaited', path, site, report };
+  return isDeliberate ? [{ basis: 'sideTask', path, site }, ...(report ? [violation] : [])] : [violation];
 }
+
+/** The timer that has won against stalled work. One that a wrapper's callback sets around its own work comes before the wrapper's. */
+function findTimeout(work: Work, { baselineTrace, owner, end }: Section): Delay | undefined {
+  const fired = baselineTrace.run.delays.filter(
+    ({ endedAt }) => endedAt !== null && work.start < endedAt && endedAt <= end,
+  );
+  const isOfCallback = (delay: Delay): boolean => {
+    const call = commonCall(locateEvent(delay), work);
+    return !!call && callsBelow(owner, work).includes(call) && !isAwaited(siteWithin(call, work));
+  };
+  return fired.findLast(isOfCallback) ?? fired.at(-1);
+}
+
+/** A timeout that is computed from the TTL shows a decision: the author gives the work up when the lock is about to end anyway. */
+const followsTtl = ({ ms }: Delay, { keyState: { ttl } }: Section): boolean =>
+  !!ttl && areRelated(ms, ttl.value);
 
 /** True if the holder sits the delay out however fast the task is, and has other work. A timeout matters only to slow work. */
 function isSleepBesideTask({ site }: Delay, race: Node, path: Section): boolean {

@@ -1,6 +1,6 @@
 /** Runs the rules on one file without ESLint, and gives the file its outcome. */
 import { isDeepStrictEqual } from 'node:util';
-import { isTokenAdvice, obligationRefutedBy } from 'lockproof-engine';
+import { hasTrait, isTokenAdvice, obligationRefutedBy } from 'lockproof-engine';
 import { track, type Read } from 'lockproof-engine/reads';
 import { findSwallowingHandler, quoteFinding } from '../fixes/repairs/quote.js';
 import type { FileLock } from '../locks/index.js';
@@ -277,7 +277,9 @@ function analyzeCode(request: SummaryRequest, file: OpenFile): StoredResult {
 
 /** Advice on a confirmed lock leaves no doubt about it. */
 const isAdvice = ({ finding, lock }: Report): boolean =>
-  !!finding && lock?.confidence === 'confirmed' && isTokenAdvice(finding.defect, finding.keyState);
+  !!finding &&
+  lock?.confidence === 'confirmed' &&
+  (isTokenAdvice(finding.defect, finding.keyState) || hasTrait(finding.defect, 'mayBeDeliberate'));
 
 /** The names by which a baseline knows the lock of a report. */
 export function nameLock(file: OpenFile, report: Report): Pick<Finding, 'keyPattern' | 'within'> {

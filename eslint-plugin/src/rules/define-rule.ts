@@ -9,9 +9,10 @@ import { describeKey, describeUnnamedKey } from './messages.js';
 import type { ProjectModel } from '../project/model.js';
 import type { OpenFile } from '../project/open-file.js';
 import type { FileSummary, Location, Lock } from '../project/records/index.js';
+import { repeatsHelper } from '../project/verdict/one-cause.js';
 import type { LockRace } from '../locks/race-diagram.js';
 import type { Text, TextData, Texts } from '../support/text.js';
-import type { Node, Range, SourceCode } from '../support/types.js';
+import type { Node, Range, SourceCode, Span } from '../support/types.js';
 import type { Preset } from '../workspace/settings.js';
 import { directivesIn } from '../frontends/parse/observed.js';
 import { listProblems, type DefectProblem } from './problems.js';
@@ -76,6 +77,8 @@ interface Problem<MessageId extends string> extends Omit<Message<MessageId>, 'ra
   finding?: Finding;
   /** The command of another file that this report follows from. What silences that one silences this one too. */
   cause?: Node | undefined;
+  /** The calls at which earlier releases reported this fault of a helper. Comments on all of them disable it. */
+  callers?: readonly Span[];
   /** A cause in a `.lua` file, which has no nodes. */
   luaCause?: Location | null;
   /** The other place that the fault needs, where the engine's finding does not name it. */
@@ -132,7 +135,19 @@ export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptio
     report: (problem) =>
       reports.push({ range: problem.node.range, ...problem, data: withKey(problem, rule, file.locks()) }),
   });
-  return reports.filter((report) => !isCauseDisabled(rule.name, report, file));
+  const isDisabledAt = ({ path, range }: Span): boolean => {
+    const home = path === file.path ? file : file.open(path);
+    return !!home && directivesOf(home.sourceCode).isDisabled(rule.name, [...range]);
+  };
+  // A repeated report stays where a comment disables it, or ESLint would call that comment unused.
+  const isRepeated = ({ finding, cause, range }: Report): boolean =>
+    !!finding && repeatsHelper(file, finding, cause) && !isDisabledAt({ path: file.path, range });
+  return reports.filter(
+    (report) =>
+      !isCauseDisabled(rule.name, report, file) &&
+      !isRepeated(report) &&
+      !report.callers?.every(isDisabledAt),
+  );
 }
 
 type Caused = Pick<Report, 'cause' | 'luaCause' | 'range'>;

@@ -1,5 +1,6 @@
 import { defineRule, strictCheck } from './define-rule.js';
 import { lineOf } from './messages.js';
+import { isDeliberateForCallers } from '../project/verdict/one-cause.js';
 import { workLeftBehind } from '../semantic/effects/unawaited.js';
 import type { Node } from '../support/types.js';
 
@@ -61,11 +62,16 @@ export default defineRule({
       zh: '这个循环在锁内写数据，却从不检查 `signal` 或 `throwIfLost()`：锁丢失之后，它会和下一个持有者同时写入。',
     },
   },
-  check({ locks, options, problemsOf, report }) {
+  check({ file, locks, options, problemsOf, report }) {
     const ignored = problemsOf('droppedRenewal', 'swallowedLoss');
     ignored.forEach(report);
     problemsOf('endlessRenewal').forEach(report);
-    problemsOf('lostHoldWorks', 'releasedOnTimeout').forEach(report);
+    problemsOf('lostHoldWorks').forEach(report);
+    for (const { finding, ...problem } of problemsOf('releasedOnTimeout')) {
+      const isDeliberate =
+        finding.confidence === 'confirmed' && isDeliberateForCallers(file, problem.lock, finding);
+      report({ ...problem, finding: isDeliberate ? { ...finding, confidence: 'likely' } : finding });
+    }
     // A dropped reply is the reason why the work goes on, and has its own report.
     if (ignored.length === 0) problemsOf('deposedLeaderWorks').forEach(report);
     const unawaited = problemsOf('unawaitedWork')

@@ -1,5 +1,6 @@
 import type { Finding, ReplyComparison, Trace } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
+import { listHiddenRefusals } from '../project/verdict/one-cause.js';
 import { findFile } from '../semantic/sources.js';
 import type { Node } from '../support/types.js';
 import { defineRule, strictCheck } from './define-rule.js';
@@ -61,9 +62,11 @@ export default defineRule({
       zh: '这条 SET 没有带 NX，总是会成功：A 还在执行时，请求 B 也能拿到 {{key}}。',
     },
   },
-  check({ language, options, problemsOf, report }) {
+  check({ file, language, options, problemsOf, report }) {
     if (options.checkRedisError) problemsOf('errorCountsAsAcquired').forEach(report);
     problemsOf('followerWorks').forEach(report);
+    for (const hidden of listHiddenRefusals(file))
+      report({ ...hidden, messageId: 'uncheckedAcquire', data: { harm: '' } });
     for (const problem of problemsOf(...DEFECTS)) {
       const { node, lock, finding } = problem;
       const isUnchecked = finding.defect === 'uncheckedAcquire';

@@ -5,6 +5,7 @@ import { callStack, comparesToken, type LockContext } from '../../explore/key-co
 import type { TraceEvent } from '../../interpreter/run.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains, listFinalizedTries } from '../../syntax.js';
+import { commonCall } from '../section/section.js';
 import { findReplyConsumer } from './refusal.js';
 
 /**
@@ -21,13 +22,14 @@ export function failsOpen(lock: LockContext): boolean {
   const confirmsLock = commandsWith(uses, 'extend').some(
     (renewal) => comparesToken(renewal) && !renewal.activation.background,
   );
-  return (
-    releases.length > 0 &&
-    !confirmsLock &&
-    !contended.trace.commands.some(touchesKey) &&
-    !releases.some((release) => alsoFollowsEarlyExit(release, acquire)) &&
-    logsRefusal(lock)
+  if (releases.length === 0 || confirmsLock || contended.trace.commands.some(touchesKey)) return false;
+  const work = findWorkAfterLog(lock);
+  if (!work) return false;
+  // No missing `return` explains a second call of the work, which only a refused request reaches.
+  const isOwnCall = !lock.baselineTrace.events.some(
+    ({ site, scope }) => site === work.site && scope.activation.callPath === work.scope.activation.callPath,
   );
+  return isOwnCall || !releases.some((release) => alsoFollowsEarlyExit(release, acquire));
 }
 
 /** A `finally` around the acquire needs its condition even if a refused request returns. */
@@ -36,19 +38,38 @@ const alsoFollowsEarlyExit = (release: Command, acquire: Command): boolean =>
     .flatMap(listFinalizedTries)
     .some(({ block }) => acquire.callStack.some((call) => contains(block, call)));
 
-/** A log line of the acquiring helper does not count, nor does one in a `catch`: neither shows that the result was tested. */
-function logsRefusal({ baselineTrace, keyState: { acquire }, contended: { trace } }: LockContext): boolean {
-  const consumer = findReplyConsumer(acquire, trace).callPath;
+/**
+ * The last work of a refused request, if it has logged the refusal before.
+ * A log line of the acquiring helper does not count, nor does one in a `catch`: neither shows that the result was tested.
+ */
+function findWorkAfterLog({
+  baselineTrace,
+  uses,
+  keyState: { acquire },
+  contended: { trace },
+}: LockContext): TraceEvent | undefined {
+  // A `withLock` acts on the reply itself, although its result may differ after a refusal.
+  const owners = commandsWith(uses, 'delete').flatMap((release) => commonCall(acquire, release) ?? []);
+  const consumers = [findReplyConsumer(acquire, trace), ...owners];
   const callPaths = callStack(acquire).map(({ callPath }) => callPath);
-  const isInConsumer = ({ scope }: TraceEvent): boolean =>
-    callStack(scope).find(({ callPath }) => callPaths.includes(callPath))?.callPath === consumer;
+  const isInConsumer = ({ scope }: TraceEvent): boolean => {
+    const call = callStack(scope).find(({ callPath }) => callPaths.includes(callPath));
+    return consumers.some(({ callPath }) => callPath === call?.callPath);
+  };
   const isInHandler = ({ site, scope }: TraceEvent): boolean =>
     isInCatch(site) ||
     callStack(scope).some((call) => !callPaths.includes(call.callPath) && call.site && isInCatch(call.site));
   const usual = new Set(baselineTrace.events.map(({ site }) => site));
-  const events = trace.events.slice(acquire.eventIndex + 1).filter(isInConsumer);
-  const work = events.findLastIndex(({ kind, site }) => kind !== 'log' && usual.has(site));
-  return events.some(
-    (event, index) => index < work && event.kind === 'log' && !usual.has(event.site) && !isInHandler(event),
+  const callees = new Set(
+    baselineTrace.events.slice(acquire.eventIndex + 1).flatMap(({ callee }) => callee?.id ?? []),
   );
+  const events = trace.events.slice(acquire.eventIndex + 1);
+  const isWork = ({ kind, site, callee }: TraceEvent): boolean =>
+    kind !== 'log' && (usual.has(site) || callees.has(callee?.id ?? ''));
+  const logged = events.findIndex(
+    (event) => event.kind === 'log' && isInConsumer(event) && !usual.has(event.site) && !isInHandler(event),
+  );
+  const work = logged < 0 ? [] : events.slice(logged).filter(isWork);
+  // A helper that returns a release which does nothing leaves the work to its caller.
+  return work.findLast(isInConsumer) ?? work.at(-1);
 }

@@ -1,4 +1,5 @@
 /** The global functions and constructors of the language, by their names. */
+import { recordOperands } from '../folded-numbers.js';
 import { itemsOf } from '../iteration.js';
 import { ownEntries, propertyOf, setProperty } from '../members.js';
 import { asString, not } from '../operators.js';
@@ -266,6 +267,6 @@ export function callGlobal(callSite: ExternalCall): Value | undefined {
   const native = isNew ? PURE[name] : nativeOf(callee.path);
   if (native === undefined && !Object.hasOwn(CALLS, name)) return undefined;
   const returned = typeof native === 'function' && callHost(native as () => unknown, null, args, callSite);
-  if (returned) return returned;
+  if (returned) return recordOperands(returned, args);
   return computedBy(`${name}(${args.map((arg) => fingerprint(arg, 5)).join()})`, name, args);
 }

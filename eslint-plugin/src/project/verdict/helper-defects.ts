@@ -1,7 +1,7 @@
 /**
  * A defect inside another file's helper is normally reported by that file's own analysis. But that analysis lacks the caller: it
  * does not see the work that a hidden refusal lets through, and it may take `deleteIfOwner` for a deliberate delete. What only the
- * caller's run shows is reported at the caller.
+ * caller's run shows is reported at the caller, unless `one-cause.ts` gives it back to the helper.
  */
 import { localSite, obligationRefutedBy, type Command, type Sighting } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
@@ -14,6 +14,7 @@ import { lazy } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import type { OpenFile } from '../interfaces.js';
+import { idOfNode } from './one-cause.js';
 
 /** The other defects are placed in the caller's file from the start. */
 const INSIDE_HELPERS: ReadonlySet<Sighting['defect']> = new Set([
@@ -89,16 +90,14 @@ function findCommand({ site, keyState, baselineTrace, faultTrace }: Sighting): C
   return sent.find(isOnLock) ?? sent[0];
 }
 
-const idOf = (node: Node): string => `${findFile(node)?.path ?? ''} ${node.range.join()}`;
-
 /** True if the helper's file reports the fault, or a file between the two sights it and so reports it at its own call. */
 function isSeenBelow({ defect, site }: Sighting, { callStack }: Command, file: OpenFile): boolean {
-  const calls = new Set(callStack.map(idOf));
+  const calls = new Set(callStack.map(idOfNode));
   const paths = new Set(callStack.flatMap((call) => findFile(call)?.path ?? []));
   paths.delete(file.path);
   const isAlike = (other: Sighting): boolean =>
     other.confidence === 'confirmed' &&
-    calls.has(idOf(other.site)) &&
+    calls.has(idOfNode(other.site)) &&
     (obligationRefutedBy(other.defect) === obligationRefutedBy(defect) || other.defect === 'blindRenew');
   return [...paths].some((path) => {
     const helper = file.open(path);
@@ -108,7 +107,7 @@ function isSeenBelow({ defect, site }: Sighting, { callStack }: Command, file: O
     const own = withoutAdded.get(locks) ?? locks;
     // The rule for scripts also reads their text, and so reports some without a run.
     if (defect === 'unguardedScript')
-      return unguardedEffects(helper.facts(), own).some(({ command }) => calls.has(idOf(command.call)));
+      return unguardedEffects(helper.facts(), own).some(({ command }) => calls.has(idOfNode(command.call)));
     const { analysis, findingsOf } = own;
     return findingsOf(...analysis.findings.map((one) => one.defect)).some(({ finding }) => isAlike(finding));
   });

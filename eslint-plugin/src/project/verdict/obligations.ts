@@ -111,8 +111,9 @@ function judgeObligation(
   );
 }
 
-/** The defects that only an option reports, each with what is assumed while that option is off. */
+/** The defects that may be left to an option or to `strict`, each with what is assumed meanwhile. */
 const OPTIONAL_DEFECTS: Readonly<Record<string, BasisName>> = {
+  releasedOnTimeout: 'sideTask',
   throwsLocked: 'retryDelay',
   unawaitedWork: 'sideTask',
 };

@@ -1,0 +1,177 @@
+/** A fault that lies wholly in a helper is reported there, once. One that its author has decided on is left to `strict`. */
+import { describe, expect, test } from 'vitest';
+import { check } from '../../runtime/cli/lockproof.js';
+import { lint } from '../lint.js';
+import { CLIENT, setUp } from './support.js';
+
+const SET = "redis.set(key, token, 'PX', ttl, 'NX')";
+const ACQUIRE = `if (!(await ${SET})) return;`;
+const RELEASE = `if (!(await redis.eval("if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) end return 0", 1, key, token))) console.warn('lost');`;
+
+const pause = (ms: number): string => `await new Promise((done) => setTimeout(done, ${ms}));`;
+const limit = (work: string, ms: string): string =>
+  `await Promise.race([${work}, new Promise((_, fail) => setTimeout(fail, ${ms}))]);`;
+
+/** Acquires on its line 4 and works on its line 5. */
+const wrapper = ({ acquire = ACQUIRE, work = 'await work();' }): string =>
+  `${CLIENT}export async function withLock(key, ttl, work, options = {}) {
+  const token = crypto.randomUUID();
+  ${acquire}
+  try { ${work} } finally { ${RELEASE} }
+}
+`;
+
+const section = (name: string, work = 'await db.orders.update({ id });'): string =>
+  `export const ${name} = (id, db) => withLock('lock:${name}:' + id, 30000, async () => {\n${work}\n});\n`;
+
+const IMPORT = "import { withLock } from './locks.js';\n";
+const CALLERS = { 'bill.js': IMPORT + section('bill'), 'ship.js': IMPORT + section('ship') };
+
+async function judge(...[files, options]: Parameters<typeof setUp>) {
+  const { summarize, place, locks } = setUp(files, options);
+  const summaries = await Promise.all(Object.keys(files).map(summarize));
+  return {
+    findings: summaries.flatMap(({ findings }) => findings.map((one) => `${place(one)} ${one.messageId}`)),
+    verdicts: [...new Set((await locks()).map(({ verdict }) => verdict))],
+  };
+}
+
+test.each([
+  ['5 releasedOnTimeout', { work: limit('work()', '5000') }],
+  ['5 earlyRelease', { work: 'return work();' }],
+  ['5 exitsLocked', { work: 'await work(); process.exit();' }],
+  ['4 privateKey', { acquire: `key += ':' + token; ${ACQUIRE}` }],
+  ['4 wrongUnit', { acquire: `const ttlMs = ttl; ${ACQUIRE.replace("'PX', ttl", "'EX', ttlMs")}` }],
+  ['4 waitExceedsTtl', { acquire: `ttl = 1000; ${ACQUIRE} ${pause(60_000)}` }],
+  [
+    '4 abandonedWait',
+    {
+      acquire: `const spin = async () => { while (!(await ${SET})) ${pause(50)} }; ${limit('spin()', '100')}`,
+    },
+  ],
+])('only the helper is reported for line %s', async (finding, parts) => {
+  const expected = { findings: [`locks.js:${finding}`], verdicts: ['wrong'] };
+  expect(await judge({ 'locks.js': wrapper(parts), ...CALLERS })).toEqual(expected);
+  expect(await judge({ 'locks.js': wrapper(parts) + section('bill') + section('ship') })).toEqual(expected);
+});
+
+describe('beside a timeout in the helper', () => {
+  const helper = wrapper({ work: limit('work()', '5000') });
+
+  test('a caller is reported for a timeout of its own', async () => {
+    const bill = IMPORT + section('bill', limit('db.orders.update({ id })', '100'));
+    const { findings } = await judge({ 'locks.js': helper, ...CALLERS, 'bill.js': bill });
+    expect(findings).toEqual(['locks.js:5 releasedOnTimeout', 'bill.js:3 releasedOnTimeout']);
+  });
+
+  test.each(['', '// eslint-disable-next-line lockproof/no-ignored-lease-loss\n'])(
+    'ESLint has nothing to say of a caller with the comment %j',
+    async (comment) => {
+      const bill = IMPORT + section('bill', `${comment}await db.orders.update({ id });`);
+      const { at, root } = setUp({ 'locks.js': helper, 'bill.js': bill });
+      expect((await lint(bill, at('bill.js'), { cwd: root, config: 'recommended' })).messages).toEqual([]);
+    },
+  );
+});
+
+describe('a helper that gives up and returns as if it held the lock', () => {
+  const helper = `${CLIENT}export async function lock(key, ttl) {
+  const token = crypto.randomUUID();
+  for (let left = 3; left > 0; left--) { if (await ${SET}) break; ${pause(50)} }
+  return token;
+}
+export async function unlock(key, token) { ${RELEASE} }`;
+  const caller = (name: string, comment = ''): string => `import { lock, unlock } from './locks.js';
+export async function ${name}(db) {
+  const token = await lock('lock:${name}', 30000); ${comment}
+  try { await db.orders.update({}); } finally { await unlock('lock:${name}', token); }
+}`;
+  const DISABLED = '// lockproof-disable-line no-unchecked-acquire';
+
+  test('a baseline that has it at the callers accepts it until another caller comes', async () => {
+    const findings = ['bill', 'ship'].map((name) => ({
+      file: `${name}.js`,
+      rule: 'lockproof/no-unchecked-acquire',
+      messageId: 'uncheckedAcquire',
+      code: `const token = await lock('lock:${name}', 30000);`,
+      key: `lock:${name}`,
+      within: name,
+      callers: [],
+      count: 1,
+    }));
+    const { root, at, write } = setUp({
+      'package.json': '{}',
+      'lockproof.config.json': '{ "baseline": "baseline.json" }',
+      'baseline.json': JSON.stringify({ version: 2, findings }),
+      'locks.js': helper,
+      'bill.js': caller('bill'),
+      'ship.js': caller('ship'),
+    });
+    expect((await lint(helper, at('locks.js'), { cwd: root, config: 'recommended' })).messages).toEqual([]);
+    expect(await check(root)).toMatchObject({ code: 0 });
+    write('pack.js', caller('pack'));
+    expect(await check(root)).toMatchObject({ code: 1 });
+  });
+
+  test.each([
+    ['no', '', '', ['locks.js:4 uncheckedAcquire']],
+    ['one', DISABLED, '', ['locks.js:4 uncheckedAcquire']],
+    ['each', DISABLED, DISABLED, []],
+  ])('with a comment at %s caller', async (_, first, second, expected) => {
+    const files = { 'locks.js': helper, 'bill.js': caller('bill', first), 'ship.js': caller('ship', second) };
+    expect((await judge(files)).findings).toEqual(expected);
+  });
+});
+
+describe('a decision', () => {
+  const timed = (ms: string, before = '') => ({
+    'locks.js': wrapper({ acquire: before + ACQUIRE, work: limit('work()', ms) }),
+    ...CALLERS,
+  });
+
+  test.each([
+    ['ttl - 500', ''],
+    ['Math.floor(ttl * 0.9)', ''],
+    ['options.timeout ?? ttl / 2', ''],
+    ['LIMIT', 'const LIMIT = 60000; ttl = LIMIT + 500;'],
+    ['SECONDS * 900', 'const SECONDS = 20; ttl = SECONDS * 1000;'],
+  ])('the timeout %s is left to strict', async (ms, before) => {
+    expect(await judge(timed(ms, before))).toEqual({ findings: [], verdicts: ['pass'] });
+    const { findings } = await judge(timed(ms, before), {
+      preset: 'strict',
+      onlyRules: ['no-ignored-lease-loss'],
+    });
+    expect(findings).toEqual(['locks.js:5 releasedOnTimeout']);
+  });
+
+  test('a timeout that shares only its unit with the TTL is none', async () => {
+    const { findings } = await judge(timed('5 * SECOND', 'const SECOND = 1000; ttl = 30 * SECOND;'));
+    expect(findings).toEqual(['locks.js:5 releasedOnTimeout']);
+  });
+
+  const refused = (reaction: string) => ({
+    'locks.js': wrapper({ acquire: `if (!(await ${SET})) { ${reaction} }` }),
+    ...CALLERS,
+  });
+
+  test('a logged fallback is left to strict', async () => {
+    const files = refused("console.warn('working without the lock'); return work();");
+    expect(await judge(files)).toEqual({ findings: [], verdicts: ['undecided'] });
+  });
+
+  test('a log line without its return is none', async () => {
+    expect((await judge(refused("console.warn('busy');"))).findings).toEqual(['locks.js:4 uncheckedAcquire']);
+  });
+});
+
+test.each(['this', 'user', '{ user }'])(
+  'the argument %s of an outer call does not name the key',
+  async (argument) => {
+    const { summarize } = setUp({
+      'locks.js': `${wrapper({})}export const withUserLock = (owner, work) => withLock(nameOf(owner), 9000, work);`,
+      'bill.js': `import { withUserLock } from './locks.js';
+export class Billing { bill(user, db) { return withUserLock(${argument}, () => db.orders.update({})); } }`,
+    });
+    expect((await summarize('bill.js')).locks).toMatchObject([{ key: 'nameOf(owner)' }]);
+  },
+);
