@@ -9,7 +9,7 @@ import { hasTrait, linkFile, type Helper } from 'lockproof-engine';
 import { ancestorsOf, contains, isFunction, propertyName } from 'lockproof-engine/syntax';
 import { hasLockWord, isReleaseName } from 'lockproof-engine/vocabulary';
 import { findForwardedInput, findOptionalToken } from '../../semantic/redis/optional-token.js';
-import { moduleNameOf } from '../../semantic/resolution/references.js';
+import { moduleNameOf, referencesTo } from '../../semantic/resolution/references.js';
 import { mayName, mayRunNamesake } from '../../semantic/resolution/targets.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import { fileOf, nodesIn, spanOf, trySearch } from '../../semantic/sources.js';
@@ -28,12 +28,15 @@ import {
 import {
   activationOf,
   asParameter,
+  chainedCall,
+  invocationOf,
   isInvocation,
   isResult,
   resultsOf,
 } from '../../semantic/syntax/functions.js';
 import { argumentFor, inputOf, type Input } from '../../semantic/syntax/inputs.js';
 import { calledAs, placeOf } from '../../semantic/syntax/place.js';
+import { bindingOf } from '../../semantic/syntax/variables.js';
 import { getOrInsert } from '../../support/groups.js';
 import type { CallExpression, FunctionNode, Node } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
@@ -96,11 +99,13 @@ function followOutwards(model: Model, sites: readonly Node[], token: Input | nul
   const references = new Map<Node, FunctionNode>();
   const visit = (site: Node, input: Input | null, isWrapper: boolean): void => {
     for (const fn of functionsAround(site).filter(isCalledByName)) {
-      const makesWrapper =
-        handsOutFunction(fn) || (isWrapper && resultsOf(fn).some((result) => contains(result, site)));
+      const isReturned = resultsOf(fn).some((result) =>
+        isWrapper ? contains(result, site) : wrapsMiddleware(result, site),
+      );
+      const makesWrapper = isReturned || handsOutFunction(fn) || isNestHook(fn);
       if (helpers.has(fn) || !(makesWrapper || runsGivenWork(fn) || roleOf(model, fn))) continue;
       helpers.add(fn);
-      for (const use of listUses(model, fn)) {
+      for (const use of listUses(model, fn).flatMap((each) => [each, ...listUsesOfProduct(fn, each)])) {
         const takesToken = input?.fn === fn && isInvocation(use);
         const forwarded = takesToken ? findForwardedInput(input, use) : null;
         const lacksToken = !takesToken || argumentFor(input, use) === 'omitted';
@@ -114,15 +119,49 @@ function followOutwards(model: Model, sites: readonly Node[], token: Input | nul
 }
 
 function listUses(model: Model, helper: FunctionNode): Node[] {
+  const owner = isNestHook(helper) && classOf(helper);
+  if (owner) return (trySearch(() => referencesTo(owner)) ?? []).filter(isAppliedByNest);
   const uses = usesOf(helper).uses.filter(({ kind }) => kind !== 'tableEntry');
   return uses.flatMap((use) =>
-    nodesOf(helper, [use]).filter((node) =>
-      use.kind === 'namesake'
-        ? node.type === 'CallExpression' && trySearch(() => isLikelyCallOf(model, helper, node))
-        : !contains(helper, node) && node.parent?.type !== 'TSTypeQuery',
-    ),
+    nodesOf(helper, [use])
+      .filter((node) =>
+        use.kind === 'namesake'
+          ? node.type === 'CallExpression' && trySearch(() => isLikelyCallOf(model, helper, node))
+          : !contains(helper, node) && node.parent?.type !== 'TSTypeQuery',
+      )
+      // A run knows `withLock.call(…)` by the whole call.
+      .map((node) => (use.kind === 'value' ? (chainedCall(node) ?? node) : node)),
   );
 }
+
+/** After `const locked = createWrapper(options)`, each use of `locked` takes a lock. */
+function listUsesOfProduct(factory: FunctionNode, call: Node): Node[] {
+  const isHelper = (made: Node): boolean =>
+    isFunction(made) && (handsOutFunction(made) || runsGivenWork(made));
+  if (
+    call.parent?.type !== 'VariableDeclarator' ||
+    !resultsOf(factory).some((result) => isHelper(resolve(result)))
+  )
+    return [];
+  return (trySearch(() => referencesTo(call)) ?? []).map((node) => invocationOf(node) ?? node);
+}
+
+/** NestJS calls these methods itself, for each handler that names their class in a decorator. */
+const isNestHook = (fn: FunctionNode): boolean => ['canActivate', 'intercept'].includes(calledAs(fn) ?? '');
+
+const isAppliedByNest = (node: Node): boolean =>
+  ancestorsOf(node).some(
+    (call) =>
+      call.type === 'CallExpression' && ['UseGuards', 'UseInterceptors'].includes(calleeName(call) ?? ''),
+  );
+
+/** True for `asyncHandler(async (request, response, next) => …)` around a site. */
+const wrapsMiddleware = (call: Node, site: Node): boolean =>
+  call.type === 'CallExpression' &&
+  call.arguments.some(
+    (each) =>
+      isFunction(each) && (contains(each, site) || site === functionOf(call)?.body) && runsGivenWork(each),
+  );
 
 /**
  * Heuristic for a receiver that a framework supplies. `ctx.service.gate.take()` names the helper's module or class. `req.locks.take()`
@@ -133,7 +172,10 @@ function isLikelyCallOf(model: Model, helper: FunctionNode, call: CallExpression
   if (!mayName(call.callee, helper)) return false;
   const { path } = fileOf(helper);
   const [receiver, name] = [calledOn(call), calleeName(call) ?? ''];
-  const written = (receiver ? [unwrap(receiver), resolve(receiver)] : []).flatMap(
+  const field = receiver && bindingOf(receiver)?.identifiers[0]?.parent;
+  const written = (
+    receiver ? [unwrap(receiver), field?.type === 'Property' ? field : resolve(receiver)] : []
+  ).flatMap(
     (node) => propertyName(node.type === 'CallExpression' ? (node.arguments[0] ?? node.callee) : node) ?? [],
   );
   const owners = [moduleNameOf(path), classOf(helper)?.id?.name ?? ''].map(lettersOf);

@@ -52,6 +52,37 @@ describe('a recorded helper', () => {
     expect(await lint()).toMatchObject([{ file: 'bill.ts', messageId: 'callsRecordedHelper', message }]);
   });
 
+  test.each([
+    [
+      1,
+      'a wrapper from a factory',
+      "const make = (prefix) => (name, work) => () => withGate(prefix + name, work);\nexport const it = make('api:');",
+      "export const POST = it('bill', save);",
+    ],
+    [
+      1,
+      'wrapped middleware',
+      'export const it = (name) => caught(async (request, next) => { await withGate(name, () => next()); });',
+      "router.post('/', it('bill'), save);",
+    ],
+    [
+      1,
+      'an interceptor',
+      "export class it { intercept(context, next) { return withGate('api', () => next.handle()); } }",
+      '@UseInterceptors(it)\nexport class Bills {}',
+    ],
+    [
+      0,
+      'a wrapped handler',
+      "export const it = gated('ship', ({ db }) => db.save());",
+      "router.post('/', it);",
+    ],
+  ])('makes check exit with %i on a new use of %s', async (code, _, declaration, use) => {
+    const { cwd, write } = await record({ 'gate.ts': GATE + declaration });
+    write('bill.ts', `import { it } from './gate.js';\n${use}`);
+    expect(await check(cwd)).toMatchObject({ code });
+  });
+
   test('accepts namesakes, and unresolved calls that pass a token', async () => {
     const { cwd, write } = await record({ 'locks.js': OPTIONAL });
     write('car.js', 'export const park = (door, side) => door.lock(side);\n');
