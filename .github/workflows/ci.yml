@@ -17,7 +17,8 @@ jobs:
     runs-on: ubuntu-latest
     # The set-up installs Redis, PostgreSQL and a browser from Debian's packages, as root.
     container: node:20-bookworm
-    timeout-minutes: 30
+    # .ci/run stops each of its two test runs after 40 minutes.
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
         with:
@@ -25,3 +26,21 @@ jobs:
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: bash .ci/run
+
+  # The README's commands, as a user without root, on the oldest and the newest supported Node.
+  test:
+    runs-on: ubuntu-latest
+    timeout-minutes: 40
+    strategy:
+      fail-fast: false
+      matrix:
+        node: ['20.19.0', '26']
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: ${{ matrix.node }}
+      - run: npm ci && npm run setup && npm test
+      - run: npm run demo
