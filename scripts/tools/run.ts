@@ -5,6 +5,6 @@ import { findTool } from './find-tool.js';
 const [name, ...args] = process.argv.slice(2);
 if (name === undefined) throw new Error('Name the tool to run, such as knip.');
 
-const { status, error } = spawnSync(await findTool(name), args, { stdio: 'inherit' });
+const { status, error } = spawnSync('node', [await findTool(name), ...args], { stdio: 'inherit' });
 if (error) throw error;
 process.exitCode = status ?? 1;

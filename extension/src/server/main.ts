@@ -1,6 +1,6 @@
 /** Entry point of the language server. */
-import { languageOf } from 'eslint-plugin-lockproof/text';
 import { createConnection, ProposedFeatures } from 'vscode-languageserver/node';
+import { findLanguage } from './cli.js';
 import { serve } from './serve.js';
 import { textsIn } from './texts.js';
 import { VERSION } from './version.js';
@@ -10,9 +10,7 @@ const TRANSPORT = /^--(?:stdio$|node-ipc$|(?:socket|pipe)(?:=|$))/;
 const args = process.argv.slice(2);
 const hasTransport = args.some((arg) => TRANSPORT.test(arg));
 const unknown = hasTransport ? undefined : args.find((arg) => !/^--clientProcessId|^\d+$/.test(arg));
-const texts = textsIn(
-  languageOf([process.env.LC_ALL, process.env.LC_MESSAGES, process.env.LANG].find(Boolean)),
-);
+const texts = textsIn(findLanguage(process.env));
 
 if (args.includes('--help') || args.includes('-h')) process.stdout.write(`${texts.usage}\n`);
 else if (args.includes('--version') || args.includes('-v')) process.stdout.write(`${VERSION}\n`);

@@ -22,4 +22,4 @@ export {
 } from './manifest.js';
 export { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
 export { findInstallRoot, installingAll, listLockFiles } from './project.js';
-export { TEXTS as CLI_TEXTS } from './texts/index.js';
+export { findLanguage, TEXTS as CLI_TEXTS } from './texts/index.js';

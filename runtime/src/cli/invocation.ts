@@ -6,10 +6,13 @@ import { packageFolder } from './installation.js';
 
 const SCRIPT = join(packageFolder, 'bin/lockproof.js');
 
-/** Quotes a word for a POSIX shell. */
+/** Quotes a word for a POSIX shell, or on Windows for cmd.exe and PowerShell. */
 export function quote(word: string): string {
   // A line break or an escape in a file's name must not reach the terminal, or a CI runner.
   if (/\p{Cc}/u.test(word)) return `$'${word.replaceAll(/[\p{Cc}'\\]/gu, escapeBytes)}'`;
+  // cmd.exe knows no single quotes. A backslash before a double quote would escape it.
+  if (process.platform === 'win32')
+    return /^[\w+=:./-]+$/.test(word) ? word : `"${word.replaceAll(/\\+(?="|$)|"/g, '$&$&')}"`;
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 

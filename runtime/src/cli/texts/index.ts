@@ -26,5 +26,10 @@ export const TEXTS = { en: localize(catalog, 'en'), zh: localize(catalog, 'zh') 
 /** By the values of `--lang`. */
 export const LANGUAGES: Readonly<Record<string, Texts>> = { en: TEXTS.en, 'zh-CN': TEXTS.zh };
 
-export const textsFor = (env: NodeJS.ProcessEnv): Texts =>
-  TEXTS[languageOf([env.LC_ALL, env.LC_MESSAGES, env.LANG].find(Boolean))];
+/** Windows sets none of these variables, so there the system's locale decides. */
+export const findLanguage = (env: NodeJS.ProcessEnv): keyof typeof TEXTS =>
+  languageOf(
+    [env.LC_ALL, env.LC_MESSAGES, env.LANG].find(Boolean) ?? new Intl.NumberFormat().resolvedOptions().locale,
+  );
+
+export const textsFor = (env: NodeJS.ProcessEnv): Texts => TEXTS[findLanguage(env)];

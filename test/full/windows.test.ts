@@ -1,0 +1,78 @@
+/** The packed command and plugin under Windows Node, in Wine. `LOCKPROOF_WINDOWS_NODE` may name a `node.exe` to use. */
+import { spawnSync } from 'node:child_process';
+import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { requireTools } from '../../scripts/setup/tools.mjs';
+import { WRONG } from '../runtime/cli/project.js';
+import { install, pack, run, writeProject } from './support.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'lockproof-windows-'));
+const cwd = join(folder, '我的 shop');
+const CLI = 'node_modules/lockproof/bin/lockproof.js';
+const env: NodeJS.ProcessEnv = {
+  PATH: process.env.PATH,
+  HOME: folder,
+  LC_ALL: 'C.UTF-8',
+  WINEPREFIX: join(folder, 'wine'),
+  WINEDEBUG: '-all',
+  // Wine would otherwise offer to download Mono and Gecko.
+  WINEDLLOVERRIDES: 'mscoree,mshtml=',
+};
+
+/** Node cannot write to a Linux pipe from Wine, so its output goes through a file. */
+function wine(...args: string[]): { status: number | null; output: string } {
+  const log = join(folder, 'output');
+  const [input, output] = [openSync('/dev/null', 'r'), openSync(log, 'w')];
+  const { status } = spawnSync('wine', args, { cwd, env, stdio: [input, output, output] });
+  for (const file of [input, output]) closeSync(file);
+  return { status, output: readFileSync(log, 'utf8') };
+}
+
+async function fetchNode(): Promise<string> {
+  const home = join(folder, 'node');
+  const options = '--yes --platform win-64 --override-channels --channel conda-forge'.split(' ');
+  await run('micromamba', ['create', '--prefix', home, ...options, 'nodejs=22.22.2']).catch(
+    (cause: unknown) => {
+      throw new Error('Install micromamba, or set LOCKPROOF_WINDOWS_NODE to a node.exe.', { cause });
+    },
+  );
+  return join(home, 'node.exe');
+}
+
+beforeAll(async () => {
+  requireTools({ commands: ['wine'], apt: ['wine', 'wine64'], brew: [] });
+  const node = process.env.LOCKPROOF_WINDOWS_NODE ?? (await fetchNode());
+  env.WINEPATH = `Z:${dirname(node)}`.replaceAll('/', '\\');
+  writeProject(cwd, 'module', {});
+  const tarballs = [await pack('runtime', folder), await pack('eslint-plugin', folder)];
+  // Without the links in `.bin`, hints show the command's whole path, as they do for a clone.
+  await install(cwd, ['--os=win32', '--cpu=x64', '--no-bin-links', 'eslint@10', ...tarballs]);
+  wine('winecfg', '-v', 'win10');
+}, 900_000);
+afterAll(() => {
+  spawnSync('wineserver', ['--wait'], { env });
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test("ESLint fails after init, and passes after cmd.exe has run the fix from check's hint", () => {
+  const file = join(cwd, '订单 lock.js');
+  writeFileSync(file, WRONG.replaceAll('\n', '\r\n'));
+  const lint = () => wine('node', 'node_modules/eslint/bin/eslint.js', '.');
+  expect(wine('node', CLI, 'init', '--yes')).toMatchObject({ status: 0 });
+  expect(lint().output).toContain('lockproof/no-blind-release');
+
+  const [hint = ''] = /node "Z:.* --fix$/m.exec(wine('node', CLI, 'check', '订单 lock.js').output) ?? [];
+  expect(wine('node', '-e', 'child_process.execSync(process.argv[1])', hint)).toMatchObject({ status: 0 });
+  expect(readFileSync(file, 'utf8')).toContain('await releaseLease(lease)');
+  expect(readFileSync(file, 'utf8')).not.toMatch(/[^\r]\n/);
+  expect(lint()).toMatchObject({ status: 0 });
+});
+
+test('a Chinese Windows gets Chinese without LANG', () => {
+  // Wine takes its locale from this variable, which Windows itself would not have.
+  env.LC_ALL = 'zh_CN.UTF-8';
+  writeFileSync(join(cwd, 'no-locale.cjs'), 'delete process.env.LC_ALL;');
+  expect(wine('node', '-r', './no-locale.cjs', CLI, '--help').output).toContain('配置');
+});
