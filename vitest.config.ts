@@ -34,7 +34,8 @@ const BEYOND_SAMPLE = ['test/eslint-plugin/fixes/golden/part-[2-4].test.ts'];
 /** Folders with a configuration of their own. */
 const ELSEWHERE = ['test/{e2e,full}/**'];
 
-const { LONG: withLong, FULL: withAll, SAMPLE: isSample } = process.env;
+const { LONG: withLong, FULL: withAll } = process.env;
+const isSample = process.env.npm_lifecycle_event === 'test';
 const exclude = [
   ...configDefaults.exclude,
   '**/fixtures/**',

@@ -8,9 +8,11 @@ const run = promisify(execFile);
 const cache = join(import.meta.dirname, '../node_modules/.cache/npm-packages');
 const LARGEST = 1_000_000;
 
+export const folderOf = (spec) => join(cache, spec.replaceAll('/', '+'), 'package');
+
 /** The folders of packages, each named as `name@version`. Those that are missing come together: npm takes a second to start. */
 export async function unpackedAll(specs) {
-  const folders = specs.map((spec) => join(cache, spec.replaceAll('/', '+'), 'package'));
+  const folders = specs.map(folderOf);
   const missing = specs.flatMap((spec, i) => (existsSync(folders[i]) ? [] : [[spec, dirname(folders[i])]]));
   if (missing.length > 0) {
     mkdirSync(cache, { recursive: true });

@@ -1,12 +1,12 @@
 /**
- * Gets what the demo needs: a Redis. What a test needs beside it is downloaded the first time that the test runs, or all at
- * once by this. Takes only what is missing, and says what it takes, and how much that is, before it does.
+ * Gets the programs that the demo and `npm test` start. Takes only what is missing, and says so before it does. This part needs no
+ * `npm ci`; `npm run setup` goes on with `setup/test-packages.ts`.
  *
- *   npm run setup            Redis
- *   npm run setup -- --all   also Redis 8 and Valkey 9, PostgreSQL, and for the end-to-end flow a browser and VS Code
+ *   npm run setup            Redis, PostgreSQL, Git and ps
+ *   npm run setup -- --all   also Redis 8 and Valkey 9, and for the end-to-end flow a browser and VS Code
  */
 import { prepareServers } from './setup/servers.mjs';
-import { POSTGRES, REDIS, requireBrowser, requireTools } from './setup/tools.mjs';
+import { FOR_TESTS, requireBrowser, requireTools } from './setup/tools.mjs';
 import { prepareVscode } from './setup/vscode.mjs';
 import { say } from './setup/run.mjs';
 
@@ -18,16 +18,15 @@ if (unknown) {
 }
 
 try {
+  requireTools(...FOR_TESTS);
   if (flags.includes('--all')) prepareAll();
-  else requireTools(REDIS);
-  say('everything is there');
+  say('the programs are there');
 } catch (error) {
   say(error.message);
   process.exitCode = 1;
 }
 
 function prepareAll() {
-  requireTools(REDIS, POSTGRES);
   prepareServers();
   if (process.platform === 'linux') {
     requireBrowser();

@@ -1,9 +1,8 @@
 /** Every JavaScript or TypeScript example of the manual, and so of `explain`, parses on the oldest supported Node.js. */
-import { execFileSync } from 'node:child_process';
 import { Linter } from 'eslint';
 import ts from 'typescript';
 import { expect, test } from 'vitest';
-import { readPage, root, type Block } from './runtime/pages/page.js';
+import { listMarkdownFiles, readPage, type Block } from './runtime/pages/page.js';
 
 /** The last edition whose whole syntax Node.js 20 has. */
 const NODE_20 = 2024;
@@ -35,9 +34,7 @@ function listPrograms({ language, code }: Omit<Block, 'name'>): string[] {
 const listErrors = (block: Omit<Block, 'name'>): string[] =>
   listPrograms(block).flatMap((code) => findSyntaxError(code, NODE_20) ?? []);
 
-const blocks = execFileSync('git', ['ls-files', '*.md'], { cwd: root, encoding: 'utf8' })
-  .trim()
-  .split('\n')
+const blocks = listMarkdownFiles()
   .flatMap((file) => readPage(file).blocks)
   .filter(({ language }) => ['js', 'ts', 'diff'].includes(language));
 

@@ -1,12 +1,10 @@
 /** Every relative link in the manual leads to a file, and to a heading in it. */
-import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readPage, root } from './runtime/pages/page.js';
+import { listMarkdownFiles, readPage, root } from './runtime/pages/page.js';
 
-const files = execFileSync('git', ['ls-files', '*.md'], { cwd: root, encoding: 'utf8' }).trim().split('\n');
-const pages = new Map(files.map((file) => [file, readPage(file)]));
+const pages = new Map(listMarkdownFiles().map((file) => [file, readPage(file)]));
 
 function isBroken(file: string, link: string): boolean {
   const [path, anchor] = link.split('#');

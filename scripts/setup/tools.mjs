@@ -8,8 +8,24 @@ import { run } from './run.mjs';
 /** Ubuntu's own name for the package; it holds a snap, which is why Chrome does as well. */
 const chromiumPackage = isUbuntu() ? 'chromium-browser' : 'chromium';
 
-export const REDIS = { commands: ['redis-server'], apt: ['redis-server'], brew: ['redis'] };
-export const POSTGRES = { commands: ['postgres'], apt: ['postgresql'], brew: ['postgresql@17'] };
+// `unpacked` lists the programs of a tool that also works without being installed.
+const POSTGRES = {
+  commands: ['postgres'],
+  apt: ['postgresql'],
+  brew: ['postgresql@17'],
+  unpacked: ['postgres', 'initdb'],
+};
+export const FOR_TESTS = [
+  {
+    commands: ['redis-server'],
+    apt: ['redis-server', 'redis-tools'],
+    brew: ['redis'],
+    unpacked: ['redis-server'],
+  },
+  POSTGRES,
+  { commands: ['git'], apt: ['git'], brew: ['git'], unpacked: ['git'] },
+  { commands: ['ps'], apt: ['procps'], brew: [], unpacked: ['ps'] },
+];
 // Without fonts of its own a slim machine draws screenshots with empty boxes for letters, Latin and Chinese.
 const BROWSER = {
   commands: ['chromium', 'chromium-browser', 'google-chrome'],
@@ -32,13 +48,11 @@ export function requireTools(...tools) {
   if (missing.length > 0) installPackages(missing);
 }
 
-/**
- * The folder that holds `postgres` and `initdb`; they are installed where missing.
- * @throws when that takes a person; the message says what to type
- */
+/** The folder that holds `postgres` and `initdb`. */
 export function requirePostgres() {
-  requireTools(POSTGRES);
-  return findPostgres();
+  const folder = findPostgres();
+  if (!folder) throw new Error('PostgreSQL is missing. Run: npm run setup');
+  return folder;
 }
 
 /**

@@ -6,11 +6,11 @@ import { join, resolve } from 'node:path';
 import { RULES } from 'eslint-plugin-lockproof/project';
 import { expect, it } from 'vitest';
 import { EDITOR_LANGUAGES } from '../../extension/src/protocol/languages.js';
-import { findTool } from '../../scripts/tools/find-tool.js';
+import { findInstalledTool } from '../../scripts/tools/find-tool.js';
 
 const root = resolve(import.meta.dirname, '../..');
 const cwd = join(root, 'extension');
-const VSCE = await findTool('vsce');
+const VSCE = findInstalledTool('vsce');
 const vsce = (...options: string[]) =>
   execFileSync(VSCE, [...options, '--no-dependencies'], { cwd, encoding: 'utf8' });
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import Ajv from 'ajv';
 import draft04 from 'ajv/lib/refs/json-schema-draft-04.json' with { type: 'json' };
 import { expect, test } from 'vitest';
-import { unpacked } from '../../../scripts/npm-package.mjs';
+import { readSarifSchema } from '../../../scripts/setup/sarif-schema.js';
 import { check, lockproof, lockproofHere, type CheckJson } from './lockproof.js';
 import { LINTER, project, WRONG } from './project.js';
 
@@ -185,10 +185,8 @@ test('SARIF fits its schema, with paths from the root of the repository', async 
     runs: { tool: object; results: { ruleId: string; locations: unknown[] }[] }[];
   };
 
-  const schemas = join(await unpacked('@microsoft/jest-sarif@1.0.0-beta.0'), 'lib/schemas');
-  const schema = JSON.parse(readFileSync(join(schemas, 'sarif-2.1.0-rtm.5.json'), 'utf8')) as object;
   const ajv = new Ajv({ schemaId: 'id', meta: false }).addMetaSchema(draft04);
-  expect(ajv.validate(schema, sarif) || ajv.errors).toBe(true);
+  expect(ajv.validate(readSarifSchema(), sarif) || ajv.errors).toBe(true);
 
   expect(JSON.stringify(sarif.runs[0]?.tool)).not.toMatch(/file:|\]\(/);
   expect(sarif.runs[0]?.results).toMatchObject([

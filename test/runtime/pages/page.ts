@@ -10,6 +10,18 @@ const EXAMPLES = readdirSync(join(root, 'examples'), { withFileTypes: true })
 const FOLDERS = ['docs', 'runtime', 'runtime/docs', 'examples', ...EXAMPLES];
 const CHINESE = '.zh-CN.md';
 
+/** Installed, built or hidden. A download has no `.git` that could list the project's own files. */
+const FOREIGN_FOLDER = /^(?:node_modules|dist|artifacts|\.(?!github$).*)$/;
+
+/** The paths of all Markdown files below the root. */
+export function listMarkdownFiles(folder = ''): string[] {
+  return readdirSync(join(root, folder), { withFileTypes: true }).flatMap((entry) => {
+    const path = folder + entry.name;
+    if (entry.isDirectory()) return FOREIGN_FOLDER.test(entry.name) ? [] : listMarkdownFiles(`${path}/`);
+    return path.endsWith('.md') ? path : [];
+  });
+}
+
 export interface Block {
   /** `runtime/README.md:16`. */
   name: string;
