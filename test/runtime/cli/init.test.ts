@@ -118,18 +118,23 @@ test('a project without a configuration gets one, and its first check', async ()
   const manifest = JSON.stringify({ type: 'module', devDependencies: { eslint: '10' } });
   const folder = project(PACKAGES, { 'package.json': manifest, 'src/a.js': WRONG });
   const { code, stdout } = await lockproof(['init', '--yes'], { cwd: folder });
-  expect(stdout).toContain(
-    '  + export default [lockproof.configs.typescript, lockproof.configs.recommended];',
-  );
+  expect(stdout).toContain('  + export default [lockproof.configs.typescript, lockproof.configs.ci];');
   expect(stdout).toContain('Checked 2 files: 2 problems');
   expect(code).toBe(0);
   const again = await lockproofHere(['init', '--json'], { cwd: folder });
   expect(JSON.parse(again.stdout)).toMatchObject({ config: 'eslint.config.mjs', changed: false });
+  expect(stdout).not.toContain('no-blind-release');
+  expect(stdout.match(/init --ci$/gm)).toHaveLength(1);
+});
 
-  expect(stdout).toMatch(/run: node \S+lockproof\.js init --ci$/m);
-  await lockproofHere(['init', '--ci', '--yes'], { cwd: folder });
-  const presets = readFileSync(join(folder, 'eslint.config.mjs'), 'utf8').match(/configs\.\w+/g);
-  expect(presets).toEqual(['configs.typescript', 'configs.ci']);
+test.each([
+  [[], 'recommended'],
+  [['--ci'], 'ci'],
+])('with the flags %j, a configuration with the preset recommended ends with %s', async (flags, preset) => {
+  const config = (name: string) => `${PLUGIN}export default [lockproof.configs.${name}];\n`;
+  const cwd = project(PACKAGES, { 'eslint.config.js': config('recommended') });
+  await lockproofHere(['init', '--yes', ...flags], { cwd });
+  expect(readFileSync(join(cwd, 'eslint.config.js'), 'utf8')).toBe(config(preset));
 });
 
 describe('in a project with a Dockerfile', () => {

@@ -4,7 +4,7 @@ import { dirname, join, resolve } from 'node:path';
 import { Discovery } from '../check/discover.js';
 import { planManifests, writeReplacements } from '../check/fix-plan.js';
 import { toJson } from '../check/formats/json.js';
-import { printText } from '../check/formats/text.js';
+import { printSummary } from '../check/formats/summary.js';
 import { readOptions } from '../check/options.js';
 import type { Session } from '../check/progress.js';
 import { exitCodeOf } from '../check/result.js';
@@ -22,7 +22,7 @@ import type { Texts } from '../texts/index.js';
 import { NO_CI_SETUP, setUpCi } from './ci.js';
 import { showChanges } from './edits.js';
 import { listIgnoredByGit } from './ignored.js';
-import { planConfig, type ConfigPlan } from './plan.js';
+import { planConfig, PRESET, type ConfigPlan } from './plan.js';
 
 const FLAGS = { yes: { type: 'boolean', short: 'y' }, ci: { type: 'boolean' } } as const;
 
@@ -33,9 +33,8 @@ export const command = defineCommand(FLAGS, async (call) => {
   const manifests = planManifests([resolve('package.json')], texts);
   const discovery = new Discovery(model, () => false, texts);
   discovery.add('.');
-  const plan = await planConfig(model, process.cwd(), values.ci ? 'ci' : 'recommended', [
-    ...discovery.files.keys(),
-  ]);
+  const sources = [...discovery.files.keys()];
+  const plan = await planConfig(model, process.cwd(), sources, { replacesPreset: values.ci ?? false });
   let problem = await findObstacle(plan, texts);
   const editsConfig = problem === null && plan.after !== plan.before;
   if (!(await confirm([...(editsConfig ? [plan] : []), ...manifests], values, call))) {
@@ -49,17 +48,15 @@ export const command = defineCommand(FLAGS, async (call) => {
   const changed = editsConfig && problem === null;
   const { unconfigured, written, configured } = texts.init;
   if (problem !== null) terminal.aside(`lockproof: ${problem}\n`);
-  if (changed && plan.eslint?.preset === 'recommended')
-    terminal.say(texts.init.offerCi(formatCommand('init', '--ci')));
-  terminal.say(`${problem === null ? (changed ? written : configured)(config) : unconfigured}\n`);
+  terminal.say(problem === null ? (changed ? written : configured)(config) : unconfigured);
   const options = readOptions([], { 'no-eslint-config': problem !== null }, texts);
   const run = await runCheck({ ...call, model, options });
   // The findings of the first check are no failure of the set-up.
   const isSetUp = problem === null && exitCodeOf(run.result, run.options) !== EXIT.failed;
-  if (!terminal.json) await printText(run);
+  printSummary(run);
   const ci = values.ci && isSetUp ? await setUpCi(run, values.yes ?? false) : NO_CI_SETUP;
   if (!values.ci && run.result.findings.length > 0)
-    terminal.say(`\n${texts.init.offerBaseline(formatCommand('init', '--ci'))}`);
+    terminal.say(`\n${texts.init.offerBaseline(formatCommand('check'), formatCommand('init', '--ci'))}`);
   if (!plan.eslint && ci.jobs.length === 0) terminal.say(`\n${texts.init.runInCi(formatCommand('check'))}`);
   const { docker, ignored } = await checkTarballs();
   if (terminal.json)
@@ -121,7 +118,7 @@ async function findObstacle(
   const file = relativePath(path);
   const error = await findLoadError(eslint.kind, texts);
   if (error !== null) return texts.init.broken(file, error);
-  return after === null ? texts.init.byHand[eslint.kind](file, eslint.plugin, eslint.preset) : null;
+  return after === null ? texts.init.byHand[eslint.kind](file, eslint.plugin, PRESET) : null;
 }
 
 /** If ESLint rejects the new configuration, restores the old one and returns the reason. */
@@ -135,7 +132,7 @@ async function writeConfig(
   if (error === null) return null;
   if (before === null) rmSync(path);
   else writeWithLaterTime(path, before);
-  return `${texts.init.rejected(error)} ${texts.init.byHand[eslint.kind](relativePath(path), eslint.plugin, eslint.preset)}`;
+  return `${texts.init.rejected(error)} ${texts.init.byHand[eslint.kind](relativePath(path), eslint.plugin, PRESET)}`;
 }
 
 /** The coarsest step in which a common file system, FAT, counts modification times. */

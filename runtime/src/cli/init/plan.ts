@@ -17,7 +17,8 @@ const SCHEMAS = PLUGIN_SPECIFIERS.map((name) => `./node_modules/${name}/dist/con
 
 export const findSchema = (): string | undefined => SCHEMAS.find(existsSync);
 
-type EslintPreset = 'ci' | 'recommended';
+/** The preset with which ESLint fails wherever `check` does. */
+export const PRESET = 'ci';
 
 export interface ConfigPlan {
   readonly path: string;
@@ -25,7 +26,6 @@ export interface ConfigPlan {
   readonly eslint: {
     readonly kind: ConfigKind;
     readonly plugin: string;
-    readonly preset: EslintPreset;
   } | null;
   /** Null for a new file. */
   readonly before: string | null;
@@ -33,12 +33,15 @@ export interface ConfigPlan {
   readonly after: string | null;
 }
 
-/** @param sources the project's source files */
+/**
+ * @param sources the project's source files
+ * @param replacesPreset whether a configuration that uses `recommended` is switched
+ */
 export async function planConfig(
   model: Model,
   folder: string,
-  preset: EslintPreset,
   sources: readonly string[],
+  { replacesPreset }: { replacesPreset: boolean },
 ): Promise<ConfigPlan> {
   const plugin = PLUGIN_SPECIFIERS.find((name) => findPackage(name) !== null);
   const folders = ancestorsOf(folder, findRepository(folder) ?? folder);
@@ -50,28 +53,29 @@ export async function planConfig(
     findPackage('eslint') !== null && (declaresEslint || !!find('flat') || !!find('eslintrc'));
   if (plugin === undefined || !usesEslint) return planOwnConfig(join(folder, model.CONFIG_FILE));
   const parse = (path: string, text: string): Node[] => model.parse(path, text).body as unknown as Node[];
+  const update = (text: string): Edit[] | null => (replacesPreset ? switchPreset(text) : []);
 
-  const eslint = { kind: 'flat', plugin, preset } as const;
+  const eslint = { kind: 'flat', plugin } as const;
   const flat = find('flat');
   if (flat) {
     const missing = (await skipsTypeScript(folder, sources)) ? ['typescript'] : [];
     return planEdit(flat, eslint, (text) => {
       const add = (names: string[]): Edit[] | null => addToFlat(text, parse(flat, text), plugin, ...names);
-      if (!text.includes(plugin)) return add([...missing, preset]);
-      const switched = switchPreset(text, preset);
+      if (!text.includes(plugin)) return add([...missing, PRESET]);
+      const switched = update(text);
       const added = missing.length > 0 ? add(missing) : [];
       return switched && added && [...switched, ...added];
     });
   }
   const eslintrc = readsEslintrc(folder) && find('eslintrc');
   if (eslintrc) {
-    return planEdit(eslintrc, { kind: 'eslintrc', plugin: PLUGIN, preset }, (text) =>
+    return planEdit(eslintrc, { kind: 'eslintrc', plugin: PLUGIN }, (text) =>
       text.includes('plugin:lockproof/')
-        ? switchPreset(text, preset)
-        : editEslintrc(eslintrc, text, preset, (code) => parse('eslintrc.cjs', code)),
+        ? update(text)
+        : editEslintrc(eslintrc, text, (code) => parse('eslintrc.cjs', code)),
     );
   }
-  return { path: join(folder, 'eslint.config.mjs'), eslint, before: null, after: newConfig(plugin, preset) };
+  return { path: join(folder, 'eslint.config.mjs'), eslint, before: null, after: newConfig(plugin, PRESET) };
 }
 
 /** True if the project has TypeScript, and ESLint lints none of it although it would with `configs.typescript`. */
@@ -90,12 +94,11 @@ async function skipsTypeScript(folder: string, sources: readonly string[]): Prom
   }
 }
 
-/** For a file that already uses the plugin. Null if `ci` is wanted, and the file names no preset that it can replace. */
-function switchPreset(text: string, preset: EslintPreset): Edit[] | null {
-  if (preset === 'recommended') return [];
+/** For a file that already uses the plugin. Null if it names no preset that can be replaced. */
+function switchPreset(text: string): Edit[] | null {
   const names = [...text.matchAll(/(?<=lockproof(?:\.configs\.|\/legacy-))(?:recommended|ci)\b/g)];
   return names.length > 0
-    ? names.map(({ 0: name, index }) => ({ range: [index, index + name.length], text: preset }))
+    ? names.map(({ 0: name, index }) => ({ range: [index, index + name.length], text: PRESET }))
     : null;
 }
 
@@ -118,21 +121,16 @@ function planEdit(
   return { path, eslint, before, after: converted ? apply(before, converted) : null };
 }
 
-function editEslintrc(
-  path: string,
-  text: string,
-  preset: EslintPreset,
-  parse: (code: string) => Node[],
-): Edit[] | null {
+function editEslintrc(path: string, text: string, parse: (code: string) => Node[]): Edit[] | null {
   if (/\.c?js$/.test(path)) {
     const config = exported(parse(text));
-    return config?.type === 'ObjectExpression' ? addToEslintrc(text, config, false, preset) : null;
+    return config?.type === 'ObjectExpression' ? addToEslintrc(text, config, false, PRESET) : null;
   }
   // In parentheses, JSON with comments parses as an expression; the edits then move back by one character.
   const code = `(${text}\n)`;
   const json = parse(code)[0]?.expression as Node;
   const config = basename(path) === 'package.json' ? propertyOf(json, 'eslintConfig') : json;
-  const edits = config && addToEslintrc(code, config, true, preset);
+  const edits = config && addToEslintrc(code, config, true, PRESET);
   return (
     edits?.map(({ range: [start, end], text: added }) => ({ range: [start - 1, end - 1], text: added })) ??
     null

@@ -12,8 +12,8 @@ export const catalog = {
   options: {
     yes: { en: 'write without asking', zh: '不询问，直接写入' },
     ci: {
-      en: 'use the ESLint preset ci, and offer a baseline and a CI job',
-      zh: '使用 ESLint 预设 ci，并询问是否记录基线、添加 CI 作业',
+      en: 'offer a baseline and a CI job, and replace the ESLint preset recommended with ci',
+      zh: '询问是否记录基线、添加 CI 作业，并把 ESLint 预设 recommended 换成 ci',
     },
   },
   examples: ['lockproof init', 'lockproof init --yes', 'lockproof init --ci'],
@@ -27,21 +27,16 @@ export const catalog = {
       `nothing was written, because this is not an interactive terminal. Run ${command} to skip the confirmation`,
     zh: (command) => `当前不是交互式终端，没有写入任何内容；${command} 可跳过确认`,
   }),
-  offerCi: message({
-    en: (command: string) =>
-      `ESLint only warns of some findings that fail check. To fail on them too, run: ${command}`,
-    zh: (command) =>
-      `有些会让 check 失败的问题，在 ESLint 中只是警告。要让 ESLint 同样失败，请运行：${command}`,
-  }),
   runInCi: message({
     en: (command: string) =>
       `This project does not use ESLint. To fail CI on a wrong lock, run there: ${command}`,
     zh: (command) => `此项目没有使用 ESLint。要让 CI 在锁有错误时失败，请在 CI 中运行：${command}`,
   }),
   offerBaseline: message({
-    en: (command: string) =>
-      `Fix what you can. Then let CI accept the rest and fail on new problems: ${command}`,
-    zh: (command) => `请先尽量修复，再让 CI 接受剩余的问题、只对新问题报错：${command}`,
+    en: (check: string, command: string) =>
+      `To see them, run: ${check}\nFix what you can. Then let CI accept the rest and fail on new problems: ${command}`,
+    zh: (check, command) =>
+      `要查看这些问题，请运行：${check}\n请先尽量修复，再让 CI 接受剩余的问题、只对新问题报错：${command}`,
   }),
   recordBaseline: message({
     en: (file: string, count: number) =>
@@ -54,9 +49,9 @@ export const catalog = {
   }),
   baselineNamed: message({
     en: (file: string, command: string) =>
-      `check, ESLint and the editor now accept the problems in ${file}. Commit it with the configuration. To see them again, run: ${command}`,
+      `check, ESLint and the editor now accept the problems in ${file}. Commit it with the configuration. To see them, run: ${command}`,
     zh: (file, command) =>
-      `check、ESLint 和编辑器现在会接受 ${file} 中的问题。请把它和配置一起提交。要再次查看这些问题，请运行：${command}`,
+      `check、ESLint 和编辑器现在会接受 ${file} 中的问题。请把它和配置一起提交。要查看这些问题，请运行：${command}`,
   }),
   notAsked: message({
     en: (question: string, command: string) => `${question} To agree in a script, run: ${command}`,
