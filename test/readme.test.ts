@@ -47,8 +47,8 @@ function lintProject(cwd: string, ...flags: string[]): Record<string, string[]> 
 describe('the ESLint configuration', () => {
   const config = configIn('README.md');
 
-  test.each(READMES)("is what init writes in %s, and what init --ci writes in the plugin's", (name) => {
-    expect(configIn(name)).toBe(newConfig('eslint-plugin-lockproof', 'recommended'));
+  test.each(READMES)("is what init writes, in %s and in the plugin's", (name) => {
+    expect(configIn(name)).toBe(newConfig('eslint-plugin-lockproof', 'ci'));
     expect(configIn(`eslint-plugin/${name}`)).toBe(newConfig('eslint-plugin-lockproof', 'ci'));
   });
 

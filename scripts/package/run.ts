@@ -1,6 +1,6 @@
 /** `npm run package [FOLDER]`: packs the built npm packages and the VS Code extension, and prints how to install them. */
 import { mkdirSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { npm } from './npm.js';
 import { packTarball } from './tarball.js';
 
@@ -10,10 +10,8 @@ const destination = resolve(process.env.INIT_CWD ?? '.', process.argv[2] ?? join
 mkdirSync(destination, { recursive: true });
 const runtime = await packTarball('runtime', destination);
 const plugin = await packTarball('eslint-plugin', destination);
-// An install from this folder would record a path that no colleague and no CI runner has.
-console.log(`Packed the runtime and the ESLint plugin. Run in your project, and commit vendor/:
-  mkdir -p vendor && cp "${runtime}" "${plugin}" vendor/
-  npm install ./vendor/${basename(runtime)} && npm install --save-dev eslint ./vendor/${basename(plugin)}
+console.log(`Packed ${runtime} and ${plugin}.
+To install them into a project, run: npm run init -- PROJECT
 `);
 
 console.log('Packing the editor extension. The first time, this downloads its tools and can take minutes.');

@@ -7,7 +7,7 @@ import { afterAll, expect, it } from 'vitest';
 import { CancellationTokenSource } from 'vscode-languageserver/node';
 import { AddRuntimeRequest, FixRequest, type FindingParams } from '../../extension/src/protocol/messages.js';
 import { ADD_RUNTIME } from '../../extension/src/protocol/names.js';
-import { isUncPath, listProgramPaths } from '../../extension/src/server/install/manager.js';
+import { isUncPath, listProgramPaths } from '../../runtime/src/cli/install/manager.js';
 import { until } from '../support/until.js';
 import { repairedLock, wrongLock } from './support/project.js';
 import { createWorkspace, shareServer } from './support/workspace.js';

@@ -1,7 +1,7 @@
 /** The commands that the pages show. */
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { listMarkdownFiles } from '../runtime/pages/page.js';
 import { readMarkdown } from '../support/markdown.js';
 import { root } from './support.js';
 
@@ -16,9 +16,10 @@ const NO_PAGES = ['CONTRIBUTING.md', 'CHANGELOG.md'];
 
 /** The commands of all pages, each once, in their order. */
 function shownCommands(): Shown[] {
-  const pages = execFileSync('git', ['ls-files', '*.md'], { cwd: root, encoding: 'utf8' }).trim().split('\n');
   const shown = new Map<string, Shown>();
-  for (const page of pages.filter((name) => !NO_PAGES.includes(name))) {
+  for (const page of listMarkdownFiles()
+    .sort()
+    .filter((name) => !NO_PAGES.includes(name))) {
     const { fences } = readMarkdown(page, readFileSync(join(root, page), 'utf8'));
     for (const [index, { language, code }] of fences.entries()) {
       if (language !== 'sh') continue;
@@ -39,11 +40,7 @@ const startingWith = (text: string): Shown[] => shown.filter(({ command }) => co
 /** What users type in projects of their own. */
 export const installs = startingWith('npm install');
 export const commands = startingWith('npx');
-/** The copy of the tarballs into a project, which runtime/cli/install.long.test.ts runs. */
-const copies = startingWith('mkdir -p vendor');
 /** What makes the clone in which the other commands are typed. */
 export const clones = startingWith('git clone');
 /** What is typed in this repository. */
-export const ofRepository = shown.filter(
-  (each) => ![...installs, ...commands, ...copies, ...clones].includes(each),
-);
+export const ofRepository = shown.filter((each) => ![...installs, ...commands, ...clones].includes(each));

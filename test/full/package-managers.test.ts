@@ -1,5 +1,5 @@
 /** Install, lint and fix with each package manager, in a workspace. The editor's action installs the runtime, also for a teammate's clone. */
-import { mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
@@ -8,7 +8,7 @@ import { ADD_RUNTIME } from '../../extension/src/protocol/names.js';
 import { LanguageServer } from '../extension/support/language-server.js';
 import { MUTEX, mutexCaller, REDIS } from '../extension/support/samples.js';
 import { ownRedis } from '../support/redis.js';
-import { install, pack, run, writeProject } from './support.js';
+import { INIT, install, pack, root as lockproofClone, run, writeProject } from './support.js';
 
 const LOCK = `${REDIS}export async function ship(id, work) {
   if (!(await redis.set(\`ship:lock:\${id}\`, 'locked', 'PX', 8000, 'NX'))) return;
@@ -142,5 +142,68 @@ test.each([
     rmSync(root, { recursive: true });
     await shell(frozen, clone);
     expect((await shell(`${node} --input-type=module --eval "$RACE"`, clone)).stdout).toBe('B\n');
+  },
+);
+
+test.each([
+  ['npm', 'npx --no --', 'npm ci', {}],
+  ['pnpm', 'pnpm exec', 'pnpm install --frozen-lockfile', { 'pnpm-workspace.yaml': 'packages:\n  - api\n' }],
+  ['yarn', 'yarn', 'yarn install --immutable', { 'yarn.lock': '' }],
+])(
+  '%s: npm run init sets up a monorepo, and replaces another build',
+  { timeout: 900_000 },
+  async (manager, exec, frozen, files) => {
+    const [root, clone] = [join(folder, `我的 ${manager}`), join(folder, `同事的 ${manager}`)];
+    const shell = async (command: string, cwd = root) =>
+      (await run('sh', ['-ec', command], { cwd, env })).stdout;
+    const init = () => run(process.execPath, [...INIT, root, '--yes'], { cwd: lockproofClone, env });
+    const commit = () =>
+      shell('git add --all && git -c user.name=A -c user.email=a@example.com commit --quiet -m Step');
+    const readRuntime = () =>
+      shell(
+        `${manager === 'yarn' ? 'yarn ' : ''}node -p "typeof require('lockproof').releaseLease"`,
+        join(root, 'api'),
+      );
+
+    const { version } = JSON.parse(readFileSync(join(lockproofClone, 'package.json'), 'utf8')) as {
+      version: string;
+    };
+    const old = `vendor/lockproof-${version}.tgz`;
+    writeProject(root, 'module', {
+      ...files,
+      '.gitignore': `${GITIGNORE}broken\n`,
+      'package/package.json': JSON.stringify({ name: 'lockproof', version }),
+      'package/index.js': '',
+      'api/package.json': JSON.stringify({
+        name: 'api',
+        type: 'module',
+        dependencies: { lockproof: `file:../${old}` },
+      }),
+      'api/ship.js': LOCK,
+    });
+    writeFileSync(
+      join(root, 'package.json'),
+      JSON.stringify({ private: true, workspaces: ['api'], scripts: { postinstall: 'test ! -e broken' } }),
+    );
+    await shell(
+      `git init --quiet; mkdir vendor; tar -czf ${old} package; rm -r package; ${manager} install; touch broken`,
+    );
+    await commit();
+
+    await expect(init()).rejects.toThrow('taken back');
+    expect([await shell('git status --porcelain'), await readRuntime()]).toEqual(['', 'undefined\n']);
+
+    rmSync(join(root, 'broken'));
+    await init();
+    expect([await readRuntime(), existsSync(join(root, old))]).toEqual(['function\n', false]);
+    await commit();
+    await init();
+    expect(await shell('git status --porcelain')).toBe('');
+
+    await run('git', ['clone', '--quiet', root, clone]);
+    rmSync(root, { recursive: true });
+    await shell(`${frozen}; ${exec} eslint .; ${exec} lockproof check`, clone);
+    writeFileSync(join(clone, 'api/bill.js'), LOCK.replaceAll('ship', 'bill'));
+    await expect(shell(`${exec} eslint .`, clone)).rejects.toMatchObject({ code: 1 });
   },
 );

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { clones, ofRepository } from './commands.js';
-import { root, run } from './support.js';
+import { root, run, writeProject } from './support.js';
 
 /** These run with every change. */
 const continuous = readFileSync(join(root, '.ci/run'), 'utf8').split('\n');
@@ -25,6 +25,7 @@ const SERVES = /http:\/\/(?:localhost|127\.0\.0\.1):\d+/;
 /** Outside of `test/`, whose files `check` would skip. */
 const yourProject = mkdtempSync(join(tmpdir(), 'lockproof-shop-'));
 cpSync(join(root, 'test/full/fixtures/shop'), yourProject, { recursive: true });
+writeProject(yourProject, 'module', {});
 afterAll(() => {
   rmSync(yourProject, { recursive: true });
 });
@@ -46,6 +47,8 @@ test.each(commands.filter((command) => !isForEditor(command)))(
     const [program = '', ...args] = command
       .split(' ')
       .map((word) => (word === '../your-project' ? yourProject : word));
+    // The test has no terminal to answer in.
+    if (command.startsWith('npm run init')) args.push('--yes');
     const child = spawn(program, args, { cwd: root, env: { ...process.env, VITEST: undefined } });
     const said = { stdout: '', stderr: '' };
     const ended = once(child, 'close').then(([code]: unknown[]) => code);

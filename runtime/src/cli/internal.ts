@@ -11,15 +11,13 @@ export {
 export { messageOf, tryOrNull } from './errors.js';
 export { createEslint } from './eslint.js';
 export { planTest } from './init-test/plan.js';
+export { Changes } from './install/changes.js';
+export { findInstallObstacle, listsRuntime } from './install/manager.js';
+export { runInstall, type InstallOptions } from './install/run-install.js';
+export { placeTarball, type Tarball } from './install/tarball.js';
+export { INSTALL_TEXTS } from './install/texts.js';
 export { hunksBetween } from './lines.js';
-export {
-  addRuntime,
-  findRuntimeSpec,
-  listManifests,
-  manifestFor,
-  parseManifest,
-  removeRuntime,
-} from './manifest.js';
+export { addRuntime, findRuntimeSpec, listManifests, manifestFor } from './manifest.js';
 export { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
 export { findInstallRoot, installingAll, listLockFiles } from './project.js';
 export { findLanguage, TEXTS as CLI_TEXTS } from './texts/index.js';

@@ -3,7 +3,7 @@ import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { tryOrNull } from './errors.js';
 import { ancestorsOf, readOrEmpty, relativePath } from './paths.js';
 
-const RUNTIME = 'lockproof';
+export const RUNTIME = 'lockproof';
 const PRODUCTION = ['dependencies', 'optionalDependencies', 'peerDependencies'] as const;
 const SECTIONS = ['devDependencies', ...PRODUCTION] as const;
 
@@ -41,7 +41,7 @@ export function findRuntimeSpec(manifest: string): string | null {
   return null;
 }
 
-function readSpec(path: string, name: string): string | undefined {
+export function readSpec(path: string, name: string): string | undefined {
   const manifest = tryOrNull(() => parseManifest(readOrEmpty(path) || '{}'));
   return SECTIONS.map((section) => manifest?.[section]?.[name]).find(Boolean);
 }
@@ -63,11 +63,24 @@ export function addRuntime(text: string, spec: string): string | null {
   const manifest = parseManifest(text);
   if (PRODUCTION.some((section) => manifest[section]?.[RUNTIME] !== undefined)) return null;
   const { [RUNTIME]: devSpec, ...devDependencies } = manifest.devDependencies ?? {};
-  const entries = Object.entries(manifest.dependencies ?? {});
-  const next = entries.findIndex(([name]) => name > RUNTIME);
-  entries.splice(next < 0 ? entries.length : next, 0, [RUNTIME, devSpec ?? spec]);
   const moved = devSpec === undefined ? text : withField(text, 'devDependencies', devDependencies);
-  return withField(moved, 'dependencies', Object.fromEntries(entries));
+  return setDependency(moved, RUNTIME, devSpec ?? spec, 'dependencies');
+}
+
+/** Changes a package's entry where it stands, or else adds it to `section` in alphabetical order. */
+export function setDependency(
+  text: string,
+  name: string,
+  spec: string,
+  section: (typeof SECTIONS)[number],
+): string {
+  const manifest = parseManifest(text);
+  const current = SECTIONS.find((each) => manifest[each]?.[name] !== undefined);
+  if (current) return withField(text, current, { ...manifest[current], [name]: spec });
+  const entries = Object.entries(manifest[section] ?? {});
+  const next = entries.findIndex(([other]) => other > name);
+  entries.splice(next < 0 ? entries.length : next, 0, [name, spec]);
+  return withField(text, section, Object.fromEntries(entries));
 }
 
 /**

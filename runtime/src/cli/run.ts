@@ -67,7 +67,7 @@ function describeError(error: unknown, texts: Texts): string {
   return isKnown ? error.message : (error.stack ?? error.message);
 }
 
-function selectTexts(args: readonly string[], usual: Texts): Texts {
+export function selectTexts(args: readonly string[], usual: Texts): Texts {
   const at = args.findIndex((arg) => arg === '--lang' || arg.startsWith('--lang='));
   if (at < 0) return usual;
   const name = args[at]?.split('=')[1] ?? args[at + 1] ?? '';

@@ -1,10 +1,9 @@
 /** Installs from the tarballs. test/full/install-git.test.ts does the same from a git URL. */
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, test } from 'vitest';
-import { pack, root, run } from '../../full/support.js';
+import { INIT, root, run } from '../../full/support.js';
 import { createService, expectRepairInProduction, npx } from './installed-service.js';
-import { project } from './project.js';
 
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
@@ -21,11 +20,8 @@ function findDeadLinks(folder: string): string[] {
 
 test('after the documented install, a repaired service runs without development dependencies', async () => {
   const cwd = createService();
-  const clone = project([], {});
-  mkdirSync(join(clone, 'artifacts'));
-  for (const workspace of ['runtime', 'eslint-plugin']) await pack(workspace, join(clone, 'artifacts'));
-  const install = /^mkdir -p vendor.*\nnpm install .*/m.exec(read('README.md'))?.[0] ?? 'false';
-  await run('sh', ['-ec', install.replace('../lockproof', clone)], { cwd });
+  await run(process.execPath, [...INIT, cwd, '--yes'], { cwd: root });
+  await npx(cwd, 'eslint', '.');
   for (const name of ['lockproof', 'eslint-plugin-lockproof']) {
     const installed = join(cwd, 'node_modules', name);
     expect(readFileSync(join(installed, 'LICENSE'), 'utf8')).toBe(read('LICENSE'));

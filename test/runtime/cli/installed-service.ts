@@ -56,7 +56,10 @@ export async function expectRepairInProduction(cwd: string): Promise<void> {
   const race = () =>
     run(process.execPath, ['--input-type=module', '-e', RACE], { cwd, env: { REDIS_URL: server.url } });
   expect((await race()).stdout).toBe('0,0\n');
-  await expect(npx(cwd, 'lockproof', 'check')).rejects.toMatchObject({ code: 1, stderr: '' });
+  await expect(npx(cwd, 'lockproof', 'check', '--no-baseline')).rejects.toMatchObject({
+    code: 1,
+    stderr: '',
+  });
   await npx(cwd, 'lockproof', 'check', '--fix');
   for (const file of ['service.js', 'typed.ts'])
     expect(readFileSync(join(cwd, file), 'utf8')).toContain("from 'lockproof'");

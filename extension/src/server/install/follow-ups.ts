@@ -3,11 +3,10 @@ import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Explanation } from '../analysis/types.js';
 import { linkTo, MAX_PLACES } from '../answers/explanations.js';
-import { findDockerFaults, listLockFiles, readOrEmpty } from '../cli.js';
+import { findDockerFaults, listLockFiles, listsRuntime, readOrEmpty } from '../cli.js';
 import { uriOf } from '../folders.js';
 import type { Window } from '../window.js';
 import type { Vendored } from './install.js';
-import { listsRuntime } from './manager.js';
 
 /** VS Code cuts a message off after one line unless it has a button. */
 export const linkToFile = (path: string, { texts, folders }: Window): Explanation['links'][number] => ({

@@ -4,14 +4,12 @@ import { SaveRequest, type FindingParams } from '../../protocol/messages.js';
 import { isCancellation } from '../analysis/thread.js';
 import { selectFinding } from '../answers/diagnostics.js';
 import { explainUnparsed } from '../answers/explanations.js';
-import { relativePath } from '../cli.js';
+import { Changes, findInstallObstacle, relativePath } from '../cli.js';
 import { folderOf, uriOf } from '../folders.js';
 import { showMessage, withProgress, type Running } from '../notices.js';
 import { reportOf, type Session } from '../session.js';
-import { Changes } from './changes.js';
 import { linkToFile, listFollowUps } from './follow-ups.js';
 import { installRuntime, type Vendored } from './install.js';
-import { findInstallObstacle } from './manager.js';
 
 /** The failure of one install would take back the dependency that another has added. */
 let isInstalling = false;

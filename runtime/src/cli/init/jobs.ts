@@ -5,13 +5,20 @@ import { findRepository, readOrEmpty, relativePath } from '../paths.js';
 import { findInstallRoot, managerOf } from '../project.js';
 import type { TextChange } from './edits.js';
 
+interface Commands {
+  readonly install: readonly string[];
+  readonly run: string;
+}
+
 /** By package manager: the commands that install the locked dependencies, and the start of one that runs a package's program. */
-const COMMANDS: Readonly<Record<string, { readonly install: readonly string[]; readonly run: string }>> = {
+const COMMANDS: Readonly<Record<string, Commands>> = {
   pnpm: { install: ['corepack enable', 'pnpm install --frozen-lockfile'], run: 'pnpm exec' },
   yarn: { install: ['corepack enable', 'yarn install --frozen-lockfile'], run: 'yarn run' },
   bun: { install: ['npm install --global bun', 'bun install --frozen-lockfile'], run: 'npx --no' },
 };
 const NPM = { install: ['npm ci'], run: 'npx --no' };
+
+export const commandsOf = (folder: string): Commands => COMMANDS[managerOf(folder)] ?? NPM;
 
 const RUNS_CHECK = /^[^#\n]*lockproof\S* check/m;
 
@@ -27,7 +34,7 @@ export function planJobs(folder: string): TextChange[] {
   if (!existsSync(join(findInstallRoot(folder).root, 'package.json'))) return [];
   // The remote decides only for a repository that has no CI yet.
   const remotes = existing.length > 0 || existsSync(gitlab) ? '' : readOrEmpty(join(root, '.git/config'));
-  const { install, run } = COMMANDS[managerOf(folder)] ?? NPM;
+  const { install, run } = commandsOf(folder);
   const job = { install, check: `${run} lockproof check`, folder: relativePath(folder, root) };
   return [
     ...(existing.length > 0 || /url = .*github/.test(remotes)

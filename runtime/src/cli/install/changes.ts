@@ -1,7 +1,7 @@
 /** The files that an install writes. It takes minutes, so taking them back has to keep what the user has saved meanwhile. */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { addRuntime, removeRuntime } from '../cli.js';
+import { addRuntime, removeRuntime } from '../manifest.js';
 import { listsRuntime } from './manager.js';
 
 interface Change {

@@ -1,13 +1,11 @@
-/** Puts the bundled tarball where Git sees it, because a teammate's install from the lock file needs it too. */
+/** Puts a tarball where Git sees it, because a teammate's install from the lock file needs it too. */
 import { execFile } from 'node:child_process';
-import { existsSync, lstatSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { createHash } from 'node:crypto';
+import { existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { VERSION } from '../version.js';
+import { readOrEmpty } from '../paths.js';
 import type { Changes } from './changes.js';
-
-const TARBALL = `lockproof-${VERSION}.tgz`;
-const PATTERN = 'lockproof-*.tgz';
 
 export interface Tarball {
   readonly path: string;
@@ -27,27 +25,29 @@ const isSeenByGit = async (root: string, file: string): Promise<boolean> =>
   !!(await git(root, 'ls-files', '--cached', '--others', '--exclude-standard', '--', file));
 
 /** The packages of a workspace share one copy. No pattern can include a file of an ignored folder again, so the next folder is tried. */
-export async function placeTarball(root: string, changes: Changes): Promise<Tarball> {
-  const folders = listFolders(root);
+export async function placeTarball(source: string, root: string, changes: Changes): Promise<Tarball> {
+  const folders = listTarballFolders(root);
+  const pattern = basename(source).replace(/-\d.*/, '-*.tgz');
   const hasGit = (await git(root, 'rev-parse', '--is-inside-work-tree')) !== null;
   const { count } = changes;
   for (const folder of folders) {
-    const path = copyTarball(join(root, folder), changes);
-    const file = `${folder}/${TARBALL}`;
+    const path = copyTarball(source, join(root, folder), changes);
+    const file = `${folder}/${basename(path)}`;
+    const gitignore = join(root, folder, '.gitignore');
     // GitHub's template for Node ignores `*.tgz`. A project that is not in Git yet may get that template later.
-    if (!hasGit || !(await isSeenByGit(root, file)))
-      changes.appendLine(join(root, folder, '.gitignore'), `!${PATTERN}`);
+    if (hasGit ? !(await isSeenByGit(root, file)) : !readOrEmpty(gitignore).includes(`!${pattern}`))
+      changes.appendLine(gitignore, `!${pattern}`);
     if (!hasGit || (await isSeenByGit(root, file))) {
       if (await isConvertedAsText(root, file))
-        changes.appendLine(join(root, folder, '.gitattributes'), `${PATTERN} binary`);
+        changes.appendLine(join(root, folder, '.gitattributes'), `${pattern} binary`);
       return { path, isIgnored: false };
     }
     changes.undo(count);
   }
-  return { path: copyTarball(join(root, folders[0] ?? ''), changes), isIgnored: true };
+  return { path: copyTarball(source, join(root, folders[0] ?? ''), changes), isIgnored: true };
 }
 
-function listFolders(root: string): string[] {
+export function listTarballFolders(root: string): string[] {
   // Go and Composer manage a folder named `vendor` themselves.
   const isTaken = ['go.mod', 'composer.json'].some((name) => existsSync(join(root, name)));
   return [...(isTaken ? [] : ['vendor']), 'third_party', 'lockproof-runtime'].filter(
@@ -55,9 +55,16 @@ function listFolders(root: string): string[] {
   );
 }
 
-function copyTarball(folder: string, changes: Changes): string {
-  const path = join(folder, TARBALL);
-  if (!existsSync(path)) changes.write(path, readFileSync(join(__dirname, TARBALL)));
+/** Another build of the same version gets a name of its own, because lock files and caches know a tarball by its path. */
+function copyTarball(source: string, folder: string, changes: Changes): string {
+  const [content, stem] = [readFileSync(source), basename(source, '.tgz')];
+  const builds = (existsSync(folder) ? readdirSync(folder) : []).filter(
+    (name) => name.startsWith(stem) && name.endsWith('.tgz'),
+  );
+  const same = builds.find((name) => content.equals(readFileSync(join(folder, name))));
+  const hash = createHash('sha256').update(content).digest('hex').slice(0, 8);
+  const path = join(folder, same ?? (builds.length > 0 ? `${stem}-${hash}.tgz` : `${stem}.tgz`));
+  if (!same) changes.write(path, content);
   return path;
 }
 

@@ -1,0 +1,75 @@
+/** Installs the packed tarballs into a project, or leaves it as it was. */
+import { existsSync, rmSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { Problem } from '../../runtime/src/cli/command.js';
+import { messageOf } from '../../runtime/src/cli/errors.js';
+import { Changes } from '../../runtime/src/cli/install/changes.js';
+import { runCommand } from '../../runtime/src/cli/install/command.js';
+import { runInstall, type InstallOptions } from '../../runtime/src/cli/install/run-install.js';
+import { placeTarball } from '../../runtime/src/cli/install/tarball.js';
+import { version } from '../../runtime/src/cli/installation.js';
+import { listTarballs, RUNTIME } from '../../runtime/src/cli/manifest.js';
+import { findRepository } from '../../runtime/src/cli/paths.js';
+import { PLUGIN } from '../../runtime/src/cli/plugin.js';
+import { installingAll, listLockFiles } from '../../runtime/src/cli/project.js';
+import { listManifestsBelow, planManifests, type Tarballs, type Target } from './manifests.js';
+import type { Texts } from './texts.js';
+
+interface Options extends Pick<InstallOptions, 'signal' | 'onLine'> {
+  readonly texts: Texts;
+}
+
+/** @returns the folder of the tarballs */
+export async function installTarballs(target: Target, packed: Tarballs, options: Options): Promise<string> {
+  const { manifest, root, workspace } = target;
+  const { texts } = options;
+  const former = workspace.flatMap(listTarballs);
+  const restorePackages = rememberPackages(target, options);
+  const changes = new Changes();
+  const place = async (source: string): Promise<string> => (await placeTarball(source, root, changes)).path;
+  let placed: Tarballs;
+  try {
+    placed = { [RUNTIME]: await place(packed[RUNTIME]), [PLUGIN]: await place(packed[PLUGIN]) };
+    for (const { path, after } of planManifests(target, placed)) changes.write(path, after);
+    await runInstall(manifest, version, { ...options, changes, cwd: root });
+  } catch (error) {
+    const stuck = changes.undo();
+    await restorePackages();
+    const cause = messageOf(error);
+    throw new Problem(stuck.length > 0 ? texts.notRestored(cause, stuck.join(', ')) : texts.failed(cause));
+  }
+  const folder = dirname(placed[RUNTIME]);
+  // A package with a lock file of its own may still need an older tarball.
+  const used = listManifestsBelow(findRepository(root) ?? root)
+    .concat(workspace)
+    .flatMap(listTarballs);
+  for (const path of former)
+    if (dirname(path) === folder && !used.includes(path)) rmSync(path, { force: true });
+  return folder;
+}
+
+/** A package manager may fail after it has installed, as in a `postinstall` script. The result undoes that, once the manifests are restored. */
+function rememberPackages({ manifest, root, workspace }: Target, options: Options): () => Promise<void> {
+  const modules = workspace.map((path) => join(dirname(path), 'node_modules'));
+  const ofYarn = ['.pnp.cjs', '.pnp.loader.mjs', '.yarn'].map((name) => join(root, name));
+  const absent = [...modules, ...ofYarn, ...listLockFiles(manifest)].filter((path) => !existsSync(path));
+  const removeCreated = (): void => {
+    for (const path of absent) rmSync(path, { recursive: true, force: true });
+  };
+  const ours = [
+    join(root, '.pnp.cjs'),
+    ...modules.flatMap((folder) => [join(folder, RUNTIME), join(folder, PLUGIN)]),
+  ];
+  const readTimes = (): string =>
+    ours.map((path) => statSync(path, { throwIfNoEntry: false })?.mtimeMs).join();
+  const before = readTimes();
+  return async () => {
+    removeCreated();
+    if (readTimes() === before) return;
+    const command = installingAll(root);
+    options.onLine(command);
+    if (!(await runCommand(command, { ...options, cwd: root })))
+      options.onLine(options.texts.reinstall(command));
+    removeCreated();
+  };
+}
