@@ -93,6 +93,7 @@ test.each(commands)('$command', async ({ command, output }) => {
   // The baseline of `init --ci` would hide the findings from later commands.
   for (const name of ['lockproof.config.json', 'lockproof-baseline.json'])
     rmSync(join(shop, name), { force: true });
+  if (command.includes('--prune-baseline')) await run(shop, 'npx --no lockproof init --ci --yes');
   const { code, stdout, stderr } = await run(shop, answered(command));
   expect(stderr).toMatch(command.includes(' report ') ? /false-alarm issue/ : /^$/);
   expect([0, 1]).toContain(code);

@@ -42,7 +42,7 @@ async function fetchNode(): Promise<string> {
 }
 
 beforeAll(async () => {
-  requireTools({ commands: ['wine'], apt: ['wine', 'wine64'], brew: [] });
+  requireTools({ commands: ['wine'], apt: ['wine', 'wine64', 'locales'], brew: [] });
   const node = process.env.LOCKPROOF_WINDOWS_NODE ?? (await fetchNode());
   env.WINEPATH = `Z:${dirname(node)}`.replaceAll('/', '\\');
   writeProject(cwd, 'module', {});
@@ -70,7 +70,10 @@ test("ESLint fails after init, and passes after cmd.exe has run the fix from che
   expect(lint()).toMatchObject({ status: 0 });
 });
 
-test('a Chinese Windows gets Chinese without LANG', () => {
+test('a Chinese Windows gets Chinese without LANG', async () => {
+  // The definition comes with Debian's package `locales`.
+  await run('localedef', ['-i', 'zh_CN', '-f', 'UTF-8', join(folder, 'zh_CN.UTF-8')]);
+  env.LOCPATH = folder;
   // Wine takes its locale from this variable, which Windows itself would not have.
   env.LC_ALL = 'zh_CN.UTF-8';
   writeFileSync(join(cwd, 'no-locale.cjs'), 'delete process.env.LC_ALL;');
