@@ -43,10 +43,11 @@ export function createProject(options: ProjectOptions): Project {
   }
 
   return new Proxy(new Project(translate(options, 'project') as ProjectOptions), {
-    get(project, name: keyof Project) {
-      const member = project[name];
+    get(project, name: string) {
+      const member: unknown = Reflect.get(project, name);
       if (typeof member !== 'function') return member;
-      return OPAQUE.has(name) ? member.bind(project) : translate(member.bind(project), 'host');
+      const method: unknown = member.bind(project);
+      return OPAQUE.has(name) ? method : translate(method, 'host');
     },
   });
 }

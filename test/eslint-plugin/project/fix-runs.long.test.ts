@@ -8,7 +8,8 @@ import { LINTER, project } from '../../runtime/cli/project.js';
 import { fixProject, manifest } from '../fixes/fix-project.js';
 import { readCase } from '../fixes/golden/case-file.js';
 
-const CONFIG = "import plugin from 'eslint-plugin-lockproof';\nexport default [plugin.configs.recommended];";
+const CONFIG =
+  "import plugin from 'eslint-plugin-lockproof';\nexport default [plugin.configs.typescript, plugin.configs.recommended];";
 
 /** Each script comes with a step of its own, and ESLint may take two such steps in either order. */
 function sortScripts(text = ''): string {
@@ -23,8 +24,8 @@ const env = { ...process.env, UV_THREADPOOL_SIZE: '1' };
 test.each([
   ['steps/helper-that-retries-another', 2, 'the same'],
   ['steps/helper-that-retries-another', 3, 'alternating'],
-  ['checks/check-that-cannot-be-merged-logs-the-loss', 2, 'the same'],
-  ['moves/json-token-is-not-passed-twice', 3, 'the same'],
+  ['steps/helper-that-retries-by-recursion', 3, 'the same'],
+  ['steps/class-with-a-private-attempt', 3, 'the same'],
 ])('%s is repaired as its golden case expects after %i runs in %s order', async (name, runs, order) => {
   const path = join(import.meta.dirname, `../fixtures/fixes/${name}.txtar`);
   const { files } = readCase(readFileSync(path, 'utf8'));
@@ -39,4 +40,18 @@ test.each([
   expect(expected.left).toEqual([]);
   for (const file of Object.keys(files))
     expect(sortScripts(readFileSync(join(cwd, file), 'utf8'))).toBe(sortScripts(expected.files[file]));
+});
+
+test.each([
+  'steps/attempt-in-a-file-without-a-finding',
+  'checks/check-that-cannot-be-merged-logs-the-loss',
+  'moves/json-token-is-not-passed-twice',
+])('%s needs a step in a file without a finding, so its message names the command', (name) => {
+  const { files } = readCase(
+    readFileSync(join(import.meta.dirname, `../fixtures/fixes/${name}.txtar`), 'utf8'),
+  );
+  const cwd = project(LINTER, { 'package.json': manifest(true), ...files, 'eslint.config.mjs': CONFIG });
+  const { stdout } = spawnSync(process.execPath, [...ESLINT, '--fix', '.'], { cwd, encoding: 'utf8' });
+  expect(stdout).toContain('lockproof check --fix`');
+  for (const [file, text] of Object.entries(files)) expect(readFileSync(join(cwd, file), 'utf8')).toBe(text);
 });
