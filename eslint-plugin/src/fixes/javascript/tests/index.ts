@@ -45,12 +45,13 @@ export function findTestDoubts(change: LockChange): Caveat[] {
     values: acquires.flatMap(({ value }) => (value && constantTextOf(value)) ?? []),
     targets: callers.length > 0 ? callers : [...scripts, ...acquires].flatMap(callsOf),
   };
-  const doubts = examineSuites(wanted, (suite) => {
+  return examineSuites(wanted, (suite) => {
     const runs = (call: Node, beside?: Node): boolean =>
       (callers.length === 0 || callers.some((caller) => mayRun(suite, caller, beside))) &&
       mayRun(suite, call, beside);
     return [
       ...scripts.flatMap((use) => listScriptDoubts(suite, use, scripts, once(runs))),
+      ...scripts.flatMap((use) => listUnusedMockDoubts(use, scripts).filter(() => runs(use.call))),
       ...acquires.flatMap((use) => listValueDoubts(suite, use, runs)),
       ...moved.flatMap((call) => listArgumentDoubts(suite, call)),
       ...suite.mocks
@@ -61,7 +62,6 @@ export function findTestDoubts(change: LockChange): Caveat[] {
         .map(({ call }): Caveat => ({ change: 'testMocksCrypto', at: spanOf(call) })),
     ];
   });
-  return [...doubts, ...scripts.flatMap((use) => listUnusedMockDoubts(use, scripts))];
 }
 
 /** For a fix that passes no token: adds a caveat for each test that depends on a command which it replaces or respells. */

@@ -1,13 +1,22 @@
 /** Decides whether a suite may run a piece of the application, by climbing from that code to its callers. */
 import { ancestorsOf, functionName, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { classOf, functionsAround, isWriteTarget, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
+import {
+  calleeName,
+  classOf,
+  functionOf,
+  functionsAround,
+  isWriteTarget,
+  parentOf,
+  stringValue,
+  wrapped,
+} from '../../../semantic/syntax/ast.js';
 import { select, valuesOf } from '../../../semantic/resolution/definitions.js';
 import { chainedCall, invocationOf } from '../../../semantic/syntax/functions.js';
 import { IMPORTS, WITH_TESTS } from '../../../semantic/reach.js';
 import { callersOf, referencesTo } from '../../../semantic/resolution/references.js';
 import { fileOf, nodesIn, projectOf, SearchTooLarge, sourceOf } from '../../../semantic/sources.js';
-import type { ClassNode, FunctionNode, Node } from '../../../support/types.js';
-import { isCallOf, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.js';
+import type { CallExpression, ClassNode, FunctionNode, Node } from '../../../support/types.js';
+import { callsIn, isCallOf, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.js';
 import { listSpies, membersNamed, nodesNamed } from './stubs.js';
 import type { Suite } from './suite.js';
 import { listLoadedByCall } from './test-files.js';
@@ -19,7 +28,7 @@ const MAX_FUNCTIONS = 60;
 export function mayRun(suite: Suite, target: Node, beside?: Node): boolean {
   const ownCase = beside && ancestorsOf(beside).findLast(isTestCase);
   const isInScope = (node: Node): boolean =>
-    !ownCase || (ancestorsOf(node).findLast(isTestCase) ?? ownCase) === ownCase;
+    !isOnlyInspected(node) && (!ownCase || (ancestorsOf(node).findLast(isTestCase) ?? ownCase) === ownCase);
   const [nodes, functions] = [new Set([target]), new Set<FunctionNode>()];
   try {
     for (const node of nodes) {
@@ -29,6 +38,7 @@ export function mayRun(suite: Suite, target: Node, beside?: Node): boolean {
       }
       if (!suite.loads(fileOf(node).path) || functionsAround(node).some((fn) => isReplaced(suite, fn)))
         continue;
+      if (isBehindOtherRoute(suite, node)) continue;
       const fn = functionsAround(node).at(-1);
       const holder = fn ? null : findWrappingCall(suite, node);
       if (holder) {
@@ -53,6 +63,24 @@ export function mayRun(suite: Suite, target: Node, beside?: Node): boolean {
     if (error instanceof SearchTooLarge) return true;
     throw error;
   }
+}
+
+/** True for the function in `expect(ship).toBeDefined()` and `typeof ship`. */
+const isOnlyInspected = ({ parent }: Node): boolean =>
+  parent?.type === 'UnaryExpression' ||
+  (!!parent && isCallOf(parent, ['expect']) && isCallOf(chainedCall(parent) ?? undefined, ['toBeDefined']));
+
+/** True in the handler of `app.post('/orders', …)`, if the suite spells out the path of each request, and never that one. */
+function isBehindOtherRoute(suite: Suite, node: Node): boolean {
+  const isRequest = (call: Node): call is CallExpression =>
+    isCallOf(call, ['delete', 'get', 'patch', 'post', 'put']);
+  const route = [node, ...functionsAround(node)].flatMap(({ parent }) => parent ?? []).find(isRequest);
+  const path = route?.arguments[0] && !functionOf(route) ? stringValue(route.arguments[0]) : null;
+  if (!route || !path?.startsWith('/') || nodesNamed(suite, 'supertest').length === 0) return false;
+  const sent = suite.programs.flatMap(callsIn).filter((call) => calleeName(call) === calleeName(route));
+  const isUnmentioned = (segment: string): boolean =>
+    /^[\w-]+$/.test(segment) && !suite.programs.some((program) => sourceOf(program).text.includes(segment));
+  return sent.every(({ arguments: [url] }) => url?.type === 'Literal') && path.split('/').some(isUnmentioned);
 }
 
 /** For the function in `const handler = traced(async () => …)`, that call: other files reach the function through its result. */

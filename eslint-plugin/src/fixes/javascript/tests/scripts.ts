@@ -126,7 +126,7 @@ function repliesAlike(suite: Suite, member: Member, use: ChangedUse): boolean {
   );
 }
 
-/** A manual mock that no test asks for by name is applied by the runner's configuration, to tests that are not known. */
+/** A manual mock that no test asks for by name may be applied to any of them by the runner's configuration. */
 export function listUnusedMockDoubts(use: ChangedUse, scripts: readonly ChangedUse[]): Caveat[] {
   const { call } = use.command;
   const project = projectOf(call);
