@@ -56,6 +56,33 @@ it('tells files of one name apart by their folders', async () => {
   expect(new Set(names)).toEqual(new Set(['sweep/route.js', 'done/route.js']));
 });
 
+it("offers the unsafe fix of a helper's last caller, and no repair", async () => {
+  const workspace = createWorkspace(server, {
+    'gate.js': `${REDIS}import { releaseLease } from 'lockproof';
+export const lock = (key, token = '1') => redis.set(key, token, 'EX', 30, 'NX');
+export async function unlock(key, token) {
+  if (token === undefined) await redis.del(key);
+  else await releaseLease(redis, key, token);
+}`,
+    'bill.js': `import { lock, unlock } from './gate.js';
+export async function bill(work) {
+  if (!(await lock('bill:lock'))) return;
+  try { await work(); } finally { await unlock('bill:lock'); }
+}`,
+    'bill.test.js': `import { bill } from './bill.js';
+import { unlock } from './gate.js';
+vi.mock('./gate.js', () => ({ lock: vi.fn(() => true), unlock: vi.fn() }));
+test('releases', async () => {
+  await bill(() => {});
+  expect(unlock).toHaveBeenCalledWith('bill:lock');
+});`,
+  });
+  const document = await workspace.open('gate.js');
+  const actions = await document.codeActions(document.rangeOf('redis.del'));
+  expect(actions.map(({ title }) => title).join()).not.toMatch(/Repair by hand|Fix all/);
+  expect(workspace.apply(actions[0]?.edit)).toContain('bill.test.js');
+});
+
 it('has a panel for a repair without a race and without steps', async () => {
   const script = "-- KEYS[1]: lock of the order\nreturn redis.call('DEL', KEYS[1])\n";
   const document = await createWorkspace(server, { 'release.lua': script }).open('release.lua');

@@ -1,6 +1,7 @@
 import { keyNamesOf } from 'lockproof-engine';
 import { idOfLock } from '../project/verdict/fragments.js';
 import { listRacingRuns } from '../project/description/racing-runs.js';
+import { findFile } from '../semantic/sources.js';
 import type { FixRequest } from './request.js';
 
 export interface AffectedLocks {
@@ -12,8 +13,11 @@ export interface AffectedLocks {
 /** The locks that race because of a helper's finding. */
 export function findAffectedLocks({ file, node }: FixRequest): AffectedLocks {
   const runs = file.language ? [] : [...listRacingRuns(file, node)];
-  // The helper's own run has no caller to name its key.
-  const called = runs.filter((run) => run.sighting.keyState.acquire.callStack.length > 1);
+  // The helper's own run has no caller to name its key, even if it goes through an imported wrapper.
+  const called = runs.filter((run) => {
+    const below = run.sighting.keyState.acquire.callStack.at(-2);
+    return !!below && (run.file.path !== file.path || findFile(below)?.path === file.path);
+  });
   const ids = called.map(
     (run) => keyNamesOf(run.sighting.keyState.acquire).pattern ?? idOfLock(run.file, run.lock),
   );
