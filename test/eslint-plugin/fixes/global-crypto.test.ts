@@ -39,6 +39,7 @@ test.each<[string, Files]>([
   ['Node.js 20', onNode('>=20')],
   ['a recent Jest', installing({ jest: '^29' })],
   ['the types of the DOM', withOldTypes({ compilerOptions: { lib: ['DOM', 'ES2022'] } })],
+  ['recent types', { ...withOldTypes({ extends: './base' }), ...installing({ '@types/node': '^20.14.2' }) }],
   ['the default libraries', withOldTypes({})],
   ['an edge route', inNext('route.ts', "export const runtime = 'edge';")],
   ['an edge function', inNext('api.ts', "export const config = {\n  runtime: 'edge',\n};")],

@@ -3,16 +3,24 @@ import { defineSearch } from '../../../semantic/searches.js';
 import type { SourceFile } from '../../../semantic/sources.js';
 import { foldersAbove, join } from '../../../workspace/files.js';
 import { isObject, parseJsonObject } from '../../../workspace/json.js';
-import { dependsOn, installedMajor } from '../../../workspace/packages.js';
+import { dependsOn, findVersion } from '../../../workspace/packages.js';
 import { definePathFilter, matching } from '../../../workspace/text-facts.js';
 import { mayLackRandomUuid, needsModernNode, targetsEdge } from '../../manifest.js';
-import { followImports } from '../tests/test-files.js';
+import { followImports, packageFolderOf } from '../tests/test-files.js';
 
-/** The first major version of each package whose releases all provide or declare the global `crypto.randomUUID`. */
-const FIRST_MAJOR = { jest: 28, 'jest-environment-jsdom': 30, '@types/node': 22, typescript: 5 };
+/** From these versions on, each package provides or declares the global `crypto.randomUUID`. */
+const FIRST_VERSION = {
+  jest: '28',
+  'jest-environment-jsdom': '30',
+  '@types/node': '20.12',
+  typescript: '4.6',
+};
 
-const isTooOld = (path: string, name: keyof typeof FIRST_MAJOR): boolean =>
-  dependsOn(path, name) && (installedMajor(path, name) ?? 0) < FIRST_MAJOR[name];
+/** For a package that is not installed, the start of its range counts. */
+function isTooOld(path: string, name: keyof typeof FIRST_VERSION): boolean {
+  const version = findVersion(path, name)?.replace(/^\D*/, '');
+  return version !== undefined && version.localeCompare(FIRST_VERSION[name], 'en', { numeric: true }) < 0;
+}
 
 export const prefersGlobalCrypto = (file: SourceFile): boolean =>
   (needsModernNode(file) && !mayLackRandomUuid(file) && isInTypes(file) && isInTests(file)) ||
@@ -33,15 +41,18 @@ function isInTypes({ path, project: { files } }: SourceFile): boolean {
 }
 
 const isInTests = ({ path, project }: SourceFile): boolean =>
-  !isTooOld(path, 'jest') && !isTooOld(path, 'jest-environment-jsdom') && !isGlobalReplaced(project);
+  !isTooOld(path, 'jest') &&
+  !isTooOld(path, 'jest-environment-jsdom') &&
+  !isGlobalReplaced(project, packageFolderOf(project, path));
 
 const REPLACES_GLOBAL = matching(
   /(?:stubGlobal\(|\(\s*(?:global|window|self)[\w. ]*,)\s*['"]crypto['"]|\b(?:global|window|self)[\w ]*\)?\.crypto\s*=[^=]/,
 );
 
-const isGlobalReplaced = defineSearch(
-  'replaces the global crypto',
-  (project) => project.filesContaining('crypto', REPLACES_GLOBAL).length > 0,
+const isGlobalReplaced = defineSearch('replaces the global crypto', (project, folder: string) =>
+  project
+    .filesContaining('crypto', REPLACES_GLOBAL)
+    .some((path) => packageFolderOf(project, path) === folder),
 );
 
 const SELECTS_EDGE = matching(/^export const (?:config\b[^;]*?)?runtime\b.*['"](?:experimental-)?edge['"]/m);
