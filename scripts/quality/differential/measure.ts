@@ -46,8 +46,11 @@ function countVerdicts(all: readonly Comparison[]): object {
     for (const title of mutant
       ? [seed.lifetime, 'all'].map((part) => `${behaviour.kind}: ${part}`)
       : ['seeds']) {
-      const row = rows.get(title) ?? { reported: 0, undecided: 0, pass: 0, unlisted: 0 };
-      rows.set(title, { ...row, [verdict.kind]: (row[verdict.kind] ?? 0) + 1 });
+      const row = rows.get(title) ?? { reported: 0, 'exit code 0': 0, undecided: 0, pass: 0, unlisted: 0 };
+      // Only a finding fails `check`, so an undecided lock gets through just as one that passes.
+      for (const column of verdict.kind === 'reported' ? [verdict.kind] : [verdict.kind, 'exit code 0'])
+        row[column] = (row[column] ?? 0) + 1;
+      rows.set(title, row);
     }
   }
   return Object.fromEntries([...rows].sort(([a], [b]) => a.localeCompare(b)));

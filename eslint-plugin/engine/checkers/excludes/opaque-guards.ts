@@ -4,7 +4,6 @@ import { runContended, type ContendedRun } from '../../explore/contended-run.js'
 import { callStack, type KeyContext, type LockContext } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Branch, TraceEvent } from '../../interpreter/run.js';
-import type { Constant, Value } from '../../interpreter/values.js';
 import { isAcquireName } from '../../knowledge/vocabulary.js';
 import type { Command } from '../../models/redis/server.js';
 import { contains, functionName } from '../../syntax.js';
@@ -13,14 +12,8 @@ import { contains, functionName } from '../../syntax.js';
 export const hasOpaqueTest = (command: Command, trace: Trace): boolean =>
   listOpaqueTests(command, trace).length > 0;
 
-/** True for the answer of a script such as `return 'released'`. */
-export const isWord = (reply: Value | null): reply is Constant =>
-  reply?.kind === 'constant' && typeof reply.value === 'string';
-
 export const listOpaqueTests = ({ reply, eventIndex }: Command, trace: Trace): Branch[] =>
-  reply?.kind === 'reply' || isWord(reply)
-    ? listTestsOf(reply, trace).filter((test) => test.eventIndex > eventIndex)
-    : [];
+  reply?.kind === 'reply' ? listTestsOf(reply, trace).filter((test) => test.eventIndex > eventIndex) : [];
 
 /** The branches of a refused request on a value that external code made for it alone, as in `(reply ? ok() : err()).isErr()`. */
 function listTestsOfWrappedOutcome({ trace, eventsIfAcquired, eventsIfRefused }: ContendedRun): Branch[] {

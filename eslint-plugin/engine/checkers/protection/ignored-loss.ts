@@ -17,7 +17,7 @@ import {
   type KeyContext,
 } from '../../explore/key-context.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
-import { callsReturningReply, replySites } from '../../explore/reply-flow.js';
+import { callsReturningReply, constantsIn, replySites } from '../../explore/reply-flow.js';
 import { localSite } from '../../explore/sites.js';
 import { flipBranch, type Trace } from '../../explore/trace.js';
 import type { TraceEvent } from '../../interpreter/run.js';
@@ -27,7 +27,7 @@ import { LIBRARIES } from '../../knowledge/libraries.js';
 import { outlineScript } from '../../lua/standalone/outline.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { contains, lastName } from '../../syntax.js';
-import { isWord, listOpaqueTests } from '../excludes/opaque-guards.js';
+import { listOpaqueTests } from '../excludes/opaque-guards.js';
 import { findGuess } from '../guesses/index.js';
 import { followCalls } from '../section/replays.js';
 import { locateEvent } from '../section/section.js';
@@ -90,7 +90,7 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     if (
       mayStopWork(command, baselineTrace) ||
       mayStopWork(refused, lost) ||
-      (!renews && isWordCompared(refused, lost))
+      (!renews && isWordCompared(command, baselineTrace))
     )
       lock.restOn('lossHandled', localSite(command));
     else if (renews) {
@@ -108,7 +108,8 @@ const reactsToLoss = (lost: Trace, renewal: Command, { baselineTrace, keyState }
 
 /** A script may have a word for each kind of loss, and the run tries only one kind. */
 const isWordCompared = ({ reply, eventIndex }: Command, { run }: Trace): boolean =>
-  isWord(reply) &&
+  !!reply &&
+  constantsIn(reply).some((variant) => typeof variant === 'string') &&
   run.equalityTests.some(
     (test) => test.eventIndex > eventIndex && test.operands.some(({ id }) => id === reply.id),
   );

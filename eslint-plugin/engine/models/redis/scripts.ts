@@ -2,7 +2,7 @@
 import type { SourceFile } from '../../interpreter/files.js';
 import { Module } from '../../interpreter/module.js';
 import type { Activation, Scope } from '../../interpreter/scope.js';
-import { constant, isListItem, unknown, type Value } from '../../interpreter/values.js';
+import { constant, isListItem, unknown, type Unknown, type Value } from '../../interpreter/values.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import {
@@ -14,7 +14,7 @@ import {
   isRenewName,
 } from '../../knowledge/vocabulary.js';
 import { runScript } from '../../lua/run.js';
-import type { Node, Program } from '../../syntax.js';
+import { lastName, type Node, type Program } from '../../syntax.js';
 import type { ScriptCall } from './arguments.js';
 import { packageOf } from './begin.js';
 import { executeCommand } from './commands.js';
@@ -189,16 +189,29 @@ export function changeIfOwner(
   return executeCommand('set', words, context).id === '"OK"';
 }
 
-/** True if a call may pass more keys or arguments than the run saw: through a spread, or an array that is unknown. */
-const hasUnknownArity = ({ written, callStack, activation }: Command): boolean =>
+/** True for a parameter such as `extra = []`. A client spreads it. */
+const defaultsToList = ({ name }: Unknown, { fn }: Activation): boolean =>
+  !!fn?.params.some(
+    (param) =>
+      param.type === 'AssignmentPattern' &&
+      param.right.type === 'ArrayExpression' &&
+      lastName(param.left) === name,
+  );
+
+/** True if a call may pass more keys or arguments than the run saw: through a spread, an unknown array, or a value that it took for a callback. */
+const hasUnknownArity = ({ args, written, callStack, activation }: Command): boolean =>
   callStack.some((call) => activation.run.openSpreads.has(call)) ||
   written.some((value, index) => {
     if (value.kind === 'list') return value.open || written[index + 1]?.kind === 'unknown';
     // The Go frontend appends the command's context as an abort signal.
     if (value.kind === 'object' && !value.properties.has('aborted'))
       return value.open || [...value.properties.values()].some((list) => list.kind !== 'list' || list.open);
+    const isDropped = index > 1 && index === written.length - 1 && !args.includes(value);
     return (
       value.kind === 'unknown' &&
-      (isListItem(value) || /(?:arg[sv]|arguments|keys|params|values)$/i.test(value.name))
+      (isListItem(value) ||
+        isDropped ||
+        defaultsToList(value, activation) ||
+        /(?:arg[sv]|arguments|keys|params|values)$/i.test(value.name))
     );
   });
