@@ -21,7 +21,7 @@ describe.each(readSeeds())('$name', (seed) => {
   });
 
   test('gets no further finding with fewer steps', () => {
-    const sources = Object.entries(withClients(seed.files)).filter(([name]) => /\.[jt]s$/.test(name));
+    const sources = Object.entries(withClients(seed.files)).filter(([name]) => /\.c?[jt]s$/.test(name));
     const files = Object.fromEntries(sources.map(([name, text]) => [name.replace(/\.ts$/, '.js'), text]));
     const find = (limit = {}) =>
       sources

@@ -17,6 +17,7 @@ import { checkContendedAcquire } from './excludes/contended-acquire.js';
 import { checkErrorAsAcquired } from './excludes/error-as-acquired.js';
 import { checkIgnoredFailure } from './excludes/ignored-failure.js';
 import { checkNonAtomicAcquire } from './excludes/non-atomic-acquire.js';
+import { checkRetakenKey } from './excludes/retaken-key.js';
 import { checkIgnoredLoss } from './protection/ignored-loss.js';
 import { checkLoopIgnoresLoss } from './protection/loop-ignores-loss.js';
 import { checkUnguardedWrite } from './protection/unguarded-write.js';
@@ -45,6 +46,7 @@ const CHECKERS: readonly ((found: LockContext) => void)[] = [
   checkNonAtomicAcquire,
   checkExpiry,
   checkIgnoredLoss,
+  checkRetakenKey,
   checkKeptKey,
   checkLoggedToken,
   checkMissingMethod,

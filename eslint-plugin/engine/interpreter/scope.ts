@@ -13,6 +13,8 @@ export class Activation {
   /** Counted by start offset, which the calls of `list.filter(…).map(…)` share. Allocated lazily, since many calls create no value. */
   private visits: Map<number, number> | null = null;
   args: readonly Value[] = [];
+  /** The scopes of its body and its blocks. */
+  readonly scopes: Scope[] = [];
   /** Undefined until the call returns. */
   result: Value | undefined;
   /** What an async function has thrown. */
@@ -121,6 +123,7 @@ export class Scope {
   constructor(parent: Scope | null, activation: Activation) {
     this.parent = parent;
     this.activation = activation;
+    activation.scopes.push(this);
   }
 
   get run(): Run {

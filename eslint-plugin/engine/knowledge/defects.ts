@@ -73,6 +73,8 @@ const DEFECTS = {
   releasedTwice: { refutes: 'sparesSuccessor', traits: [] },
   releaseOfNothing: { refutes: null, traits: [] },
   releaseWithoutAcquire: { refutes: 'sparesSuccessor', traits: [] },
+  retakenKey: { refutes: 'excludes', traits: ['followUp'] },
+  returnedWork: { refutes: 'excludes', traits: ['followUp'] },
   setWithoutNx: { refutes: 'excludes', traits: [] },
   sharedSlot: { refutes: 'sparesSuccessor', traits: ['token'] },
   sharedToken: { refutes: 'sparesSuccessor', traits: ['token'] },
@@ -139,6 +141,8 @@ export interface DefectDetails {
   readonly isOfProcess?: boolean;
   /** True if a later request of a hold has the defect. */
   readonly isLater?: boolean;
+  /** Why a release leaves its key. */
+  readonly fault?: ReleaseFault;
   /** The duration of a wait. */
   readonly ms?: number;
   readonly ttlMs?: number;
@@ -152,4 +156,11 @@ export interface DefectDetails {
 export interface ComparedValues {
   readonly stored: Node | null;
   readonly compared: Node | null;
+}
+
+export interface ReleaseFault {
+  readonly kind:
+    'deletesNothing' | 'getsOtherKey' | 'getsOtherValue' | 'getsTokenAsKey' | 'namesOtherKey' | 'skipsDelete';
+  /** For `namesOtherKey`, the script's command that does so. */
+  readonly code?: string;
 }

@@ -25,6 +25,7 @@ const RESTING_ON = {
     'droppedRenewal',
     'lateOwnerWorks',
     'lostHoldWorks',
+    'retakenKey',
     'swallowedLoss',
   ],
   /** Nothing looks at the reply of a release. */
@@ -43,7 +44,13 @@ const RESTING_ON = {
   /** The stored value is what the run has seen being made. */
   valueKnown: ['businessValue', 'fixedValue', 'sharedToken', 'weakToken'],
   /** The release is sent before the work has ended. */
-  releasedEarly: ['releaseBeforeCommit', 'releasedOnTimeout', 'unawaitedWork', 'workOutsideLock'],
+  releasedEarly: [
+    'releaseBeforeCommit',
+    'releasedOnTimeout',
+    'returnedWork',
+    'unawaitedWork',
+    'workOutsideLock',
+  ],
 } satisfies Record<string, readonly ViolationName[]>;
 
 export type Fact = keyof typeof RESTING_ON;

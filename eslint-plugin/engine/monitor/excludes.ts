@@ -31,13 +31,21 @@ import { meetsCompetitor, stepOf } from '../classify/trace-queries.js';
 import { runContended } from '../explore/contended-run.js';
 import { callStack, comparesToken, hasSameCalls, type LockContext } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';
-import { flipBranch } from '../explore/trace.js';
+import { flipBranch, type Trace } from '../explore/trace.js';
 import { truth } from '../interpreter/values.js';
 import type { AssumptionName } from '../knowledge/basis.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import type { Command } from '../models/redis/server.js';
-import { alwaysExits, childrenOf, contains, type Node, type TSESTree } from '../syntax.js';
+import {
+  alwaysExits,
+  ancestorsInFunction,
+  childrenOf,
+  contains,
+  type Node,
+  type TSESTree,
+} from '../syntax.js';
 import { isRepeated, type Invariant, type Outcome, type Violation } from './invariant.js';
+import { isResponse, queryOf } from './scenarios/changes.js';
 import { findDeferredWork } from './timing.js';
 
 /** A flipped branch may skip the work or back out, so one path that works under the lock, or keeps it, is enough. */
@@ -97,8 +105,11 @@ function findWorkOutside(path: Section): Violation | null {
     outside.find(isUnderLock) ?? started[0] ?? outside.find((work) => work.start > end) ?? outside[0];
   if (!late) return null;
   // Only an `await` shows that a call is asynchronous.
-  if (isUnderLock(late) && promiseUseOf(late.site) !== 'awaited')
-    return { gap: 'workNotAwaited', path, site: localSite(late) };
+  if (isUnderLock(late) && promiseUseOf(late.site) !== 'awaited') {
+    const isOnlyWork = done.length === 0 && isReturnedPastRelease(late, release, trace);
+    const report = isOnlyWork ? describeOrder(path, { defect: 'returnedWork', site: late.site }) : undefined;
+    return { gap: 'workNotAwaited', path, site: localSite(late), report };
+  }
   const isOfOwner = !!owner && callStack(late).includes(owner);
   const isSectionEmpty = !all.some(isUnderLock) && !hasStatementUnderLock(path);
   const isCertain =
@@ -108,6 +119,22 @@ function findWorkOutside(path: Section): Violation | null {
   const site = isOfOwner && !isUnderLock(late) ? siteWithin(owner, late) : localSite(late);
   const report = isCertain ? describeOrder(path, { defect: 'workOutsideLock', site }) : undefined;
   return { gap: 'workOutsideLock', path, site: localSite(late), report };
+}
+
+/** True for `try { return work(); } finally { await release(); }`. Whether or not the work is asynchronous, an `await` is right there. */
+function isReturnedPastRelease(work: Work, release: Command, trace: Trace): boolean {
+  const { site, activation } = work;
+  const query = queryOf(work, trace);
+  const isCovered = (node: Node): boolean =>
+    node.type === 'TryStatement' &&
+    contains(node.block, site) &&
+    release.callStack.some((call) => !!node.finalizer && contains(node.finalizer, call));
+  return (
+    !!activation.fn?.async &&
+    site.parent?.type === 'ReturnStatement' &&
+    !(query && isResponse(query)) &&
+    ancestorsInFunction(site).some(isCovered)
+  );
 }
 
 /** True if the release is sent from a callback of the work, as in `save(order, () => release())`. */

@@ -240,6 +240,22 @@ const SCENARIOS = {
     step('writes', 'site', 'starts the work, and stops waiting at the timeout', '启动任务，超时后不再等待'),
   ),
   releasedTwice: failsAfterWork(RELEASE),
+  retakenKey: {
+    steps: [
+      ACQUIRE,
+      OUTLIVES,
+      byB('takes', 'acquire', 'acquires the lock, works and releases it', '加锁、执行业务并释放锁'),
+      harm('writes', 'site', 'renews, gets the free key, and works on', '续期时拿到了空闲的键，继续执行'),
+    ],
+    ...costs(
+      'overwritten',
+      "A overwrites B's result with what it had read before.",
+      'A 按之前读到的旧值写入，覆盖了 B 的结果。',
+    ),
+  },
+  returnedWork: releasedAtWork(
+    step('writes', 'site', 'returns the work without awaiting it', '直接返回任务，没有等待'),
+  ),
   unawaitedWork: releasedAtWork(
     step('writes', 'site', 'starts the work without awaiting it', '启动任务，但没有等待'),
   ),

@@ -53,6 +53,10 @@ export default defineRule({
       en: 'The timeout on line {{counterpart}} does not stop this work, but {{key}} is then released: B can acquire the lock while it still runs. Await the work before the release.',
       zh: '第 {{counterpart}} 行的超时不会停止这项任务，{{key}} 却随即被释放：任务还在执行时，请求 B 就能加锁。请在释放之前等待任务结束。',
     },
+    retakenKey: {
+      en: 'This renewal takes {{key}} again if it is free: request B may have held it meanwhile, and A works on as if it had never lost the lock.',
+      zh: '{{key}} 空闲时，这次续期会重新占有它：请求 B 可能在此期间持有过锁，而 A 会当作从未丢锁继续执行。',
+    },
     swallowedLoss: {
       en: 'The error that reports the loss of {{key}} is only logged: request A keeps working while B holds the lock.',
       zh: '{{key}} 丢失的错误只写进了日志：请求 A 继续执行，而锁已被请求 B 持有。',
@@ -65,7 +69,7 @@ export default defineRule({
   check({ file, locks, options, problemsOf, report }) {
     const ignored = problemsOf('droppedRenewal', 'swallowedLoss');
     ignored.forEach(report);
-    problemsOf('endlessRenewal').forEach(report);
+    problemsOf('endlessRenewal', 'retakenKey').forEach(report);
     problemsOf('lostHoldWorks').forEach(report);
     for (const { finding, ...problem } of problemsOf('releasedOnTimeout')) {
       const isDeliberate =

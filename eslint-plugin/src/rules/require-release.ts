@@ -1,4 +1,5 @@
 import { isInErrorHandler, type Finding } from 'lockproof-engine';
+import { workLeftBehind } from '../semantic/effects/unawaited.js';
 import { defineRule, strictCheck } from './define-rule.js';
 import type { Text } from '../support/text.js';
 import { textOf } from '../semantic/sources.js';
@@ -40,8 +41,8 @@ export default defineRule({
       zh: '这里在持有 {{key}} 时结束进程，释放锁的代码不会执行：{{consequence}}。请先释放锁，再退出。',
     },
     failedRelease: {
-      en: 'When the holder of {{key}} gives it up, the release on line {{counterpart}} does not delete the key: {{consequence}}.',
-      zh: '{{key}} 的持有者放弃它时，第 {{counterpart}} 行的释放并没有删除该键：{{consequence}}。',
+      en: 'The release on line {{counterpart}} leaves {{key}} in place, because {{fault}}: {{consequence}}.',
+      zh: '第 {{counterpart}} 行的释放没有删除 {{key}}，因为{{fault}}：{{consequence}}。',
     },
     floatingRelease: {
       en: 'Nothing awaits or catches this release of {{key}}: if it fails, the unhandled rejection can end the process.',
@@ -52,8 +53,8 @@ export default defineRule({
       zh: '从这里退出会跳过第 {{line}} 行对 {{key}} 的释放：{{consequence}}。',
     },
     neverReleased: {
-      en: 'This function waits for {{key}} but never releases it, as line {{line}} does: {{consequence}}. Release it when its work has ended.',
-      zh: '这个函数等待 {{key}}，却不像第 {{line}} 行那样释放它：{{consequence}}。请在它的工作结束后释放锁。',
+      en: 'Nothing releases {{key}} after this acquire: {{consequence}}. If the key is meant to expire, write `// lockproof: not-a-lock` above it.',
+      zh: '这次加锁之后，没有代码释放 {{key}}：{{consequence}}。如果该键本来就要自然过期，请在上一行写 `// lockproof: not-a-lock`。',
     },
     neverSent: {
       en: 'This release of {{key}} never reaches Redis, because its context has ended by then: {{consequence}}.',
@@ -66,6 +67,10 @@ export default defineRule({
     otherValueCompared: {
       en: 'This release of {{key}} can never succeed: it compares {{compared}}, but the acquire stored {{stored}}, so {{consequence}}.',
       zh: '对 {{key}} 的这次释放永远不会成功：它比较的是{{compared}}，而加锁时写入的是{{stored}}，因此{{consequence}}。',
+    },
+    returnedWork: {
+      en: 'If this call is asynchronous, line {{line}} releases {{key}} while it still runs. Write `return await`, which is right either way.',
+      zh: '如果这次调用是异步的，第 {{line}} 行会在它结束之前释放 {{key}}。请写成 `return await`，无论是否异步都正确。',
     },
     throwsLocked: {
       en: 'If line {{counterpart}} throws, the release of {{key}} on line {{line}} is skipped: {{consequence}}. Release after an error too.',
@@ -87,17 +92,41 @@ export default defineRule({
     // A leak is this file's own finding, also if the release that fails is a helper's.
     for (const { node, messageId, lock, finding, data } of leaks)
       if (options.checkBackOff || !mayBeBackOff(finding))
-        report({ node, messageId, lock, finding, data: { ...data, consequence: describeLeak(finding) } });
+        report({
+          node,
+          messageId,
+          lock,
+          finding,
+          data: { ...data, fault: describeFault(finding), consequence: describeLeak(finding) },
+        });
     for (const { finding, ...problem } of problemsOf('otherValueCompared'))
       report({
         ...problem,
         finding,
         data: { ...describeValues(finding), consequence: describeLeak(finding) },
       });
+    // Where the work is known to be asynchronous, `no-ignored-lease-loss` reports it.
+    for (const problem of problemsOf('returnedWork'))
+      if (
+        !problem.lock.releases.some(({ call }) => workLeftBehind(call).some((work) => work === problem.node))
+      )
+        report(problem);
     // Only JavaScript has unhandled rejections.
     if (!language && options.checkFloatingRelease) problemsOf('floatingRelease').forEach(report);
   },
 });
+
+function describeFault({ details }: Finding): Text {
+  const { kind = 'skipsDelete', code = '' } = details?.fault ?? {};
+  return {
+    deletesNothing: { en: 'its script deletes nothing', zh: '它的脚本不会删除任何键' },
+    getsOtherKey: { en: 'it is given another key', zh: '传给它的是另一个键' },
+    getsOtherValue: { en: 'it is not given the stored value', zh: '传给它的不是加锁时写入的值' },
+    getsTokenAsKey: { en: 'it is given the token in place of the key', zh: '本该传键的位置传入了令牌' },
+    namesOtherKey: { en: `${quote(code)} names another key`, zh: ` ${quote(code)} 操作的是另一个键` },
+    skipsDelete: { en: "its script's comparison fails for the holder", zh: '脚本中的比较对持有者不成立' },
+  }[kind];
+}
 
 /** Names the two values as the code spells them. */
 function describeValues({ values }: Finding): Record<'compared' | 'stored', Text> {

@@ -41,7 +41,7 @@ export interface Variant {
 /** @param sample chooses the places, `count` for each way of hiding */
 export function hideCode({ name: seed, files }: Seed, sample: string, count: number): Variant[] {
   const sources = Object.entries(files)
-    .filter(([name]) => /\.[jt]s$/.test(name))
+    .filter(([name]) => /\.c?[jt]s$/.test(name))
     .map(([name, text]) => new Source(name, text));
   const rankOf = ({ title }: Variant): number => drawWith(sample, seed, title);
   return Object.entries(DISGUISES).flatMap(([way, disguise]) =>
@@ -50,7 +50,10 @@ export function hideCode({ name: seed, files }: Seed, sample: string, count: num
         source.nodes.flatMap((node): Variant[] => {
           const code = disguise(node, (part) => source.textOf(part));
           if (!code) return [];
-          const text = `import * as kit from 'unread-kit'; ${applyEdit(source.text, [replace(node, code)])}`;
+          const header = source.name.endsWith('.cjs')
+            ? "const kit = require('unread-kit');"
+            : "import * as kit from 'unread-kit';";
+          const text = `${header} ${applyEdit(source.text, [replace(node, code)])}`;
           return [
             {
               title: `${source.name}:${node.loc.start.line} ${way}: ${code}`,

@@ -2,6 +2,7 @@
  * Decides whether a violation is exact. Every report of a checker and of the monitor passes through `findGuess`: an exact violation is
  * a finding, and any other leaves the lock undecided, with the place of the guess.
  */
+import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import type { KeyOnPath } from '../../classify/key-on-path.js';
 import type { Witness } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
@@ -47,7 +48,7 @@ export function findGuess(
     const runs = completeWitness(fact, lock, witness);
     const guess = find(runs);
     if (guess) return { name: hasThreads ? 'refusalHandled' : caveat, site: localSite(guess) };
-    const cut = needsWholeRun && !hasThreads && findCut(runs);
+    const cut = needsWholeRun && !hasThreads && (findCut(runs) ?? findCutAcquire(lock));
     if (cut) return { name: BASES[caveat].kind === 'gap' ? 'restNotFollowed' : caveat, site: localSite(cut) };
   }
   return null;
@@ -59,4 +60,13 @@ function findCut({ faulted: { run, events }, offence, lock }: Runs): Located | u
   if (!run.isTruncated || offence < cutAt) return undefined;
   const last = events[cutAt - 1];
   return last ? locateEvent(last) : lock.keyState.acquire;
+}
+
+/** A release is judged without its acquire if that lies elsewhere. But the runs of this file may only have been cut before it. */
+function findCutAcquire({ keyState, traces }: KeyOnPath): Located | undefined {
+  const isCut =
+    isAcquiredElsewhere(keyState) &&
+    traces.some(({ run }) => run.isTruncated) &&
+    traces.every(({ server }) => server.acquired.length === 0);
+  return isCut ? keyState.acquire : undefined;
 }

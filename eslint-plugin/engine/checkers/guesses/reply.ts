@@ -58,7 +58,7 @@ const listSites = (inner: Located): Node[] => [
   ...callStack(inner).flatMap(({ site }) => site ?? []),
 ];
 
-/** True for a call that ends a branch. A function that was followed for this question may leave the `throw` to another one. */
+/** True for a call that ends a branch or a function. A function that was followed for this question may leave the `throw` to another one. */
 function standsForThrow(guess: Guess, { plan }: Trace): boolean {
   const followed = callStack(guess).filter(({ fn }) => fn && plan.follows?.(fn));
   return [guess, ...followed].some(({ site }) => site && endsBranch(site));
@@ -71,7 +71,7 @@ function endsBranch(node: Node): boolean {
     case 'ExpressionStatement':
       return endsBranch(parent);
     case 'BlockStatement':
-      return parent.body.at(-1) === node && endsBranch(parent);
+      return parent.body.at(-1) === node;
     case 'ConditionalExpression':
     case 'IfStatement':
     case 'SwitchCase':

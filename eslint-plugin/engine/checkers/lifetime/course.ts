@@ -52,9 +52,9 @@ export function describeCourse(path: KeyOnPath): Course {
 const missesWithToken = (command: Command, { value }: KeyState): boolean =>
   containsFreshRandom(value) &&
   comparesToken(command) &&
-  command.args.some(({ id }) => id === value.id) &&
-  command.effects.length > 0 &&
-  command.effects.every(({ keyState }) => !keyState);
+  command.args.some((arg) => derivesFrom(arg, value)) &&
+  command.effects.some(({ keyState }) => !keyState) &&
+  command.effects.every(({ kind, keyState }) => !keyState || kind === 'read');
 
 /** True for a delete whose key has gone through code that was not run: `context = await stage(context); release(context.key)`. */
 export function deletesRelayedKey({ effects }: Command, { key, pattern }: KeyState): boolean {

@@ -91,7 +91,11 @@ function judgeCheck(check: OwnerCheck, release: Command, trace: Trace): boolean 
   if (isSame) return true;
   if (!isOneRequest && (mayComeFromCaller(offered, release) || isCapturedAnew(check, release))) return null;
   // A constant could only match a lock whose value is fixed, which is as wrong.
-  if (isSame === false || (offered.kind === 'constant' && stored.kind !== 'constant')) return false;
+  if (
+    isSame === false ||
+    ((offered.kind === 'constant' || offered.kind === 'function') && stored.kind !== offered.kind)
+  )
+    return false;
   const isUnrelated = (made: Value, other: Value): boolean =>
     listCertainlyRandom(made).some((part) => !derivesFrom(other, part) && !isHandedOut(part, trace));
   if (isUnrelated(offered, stored)) return false;

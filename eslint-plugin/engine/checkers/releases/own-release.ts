@@ -1,4 +1,4 @@
-/** Reports a release that cannot succeed, because it names another key or compares another value than the acquire has stored. */
+/** Reports a lock that its own request cannot free: the release names another key, compares another value, deletes nothing or is never sent. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { isOfHolder } from '../../classify/behaviour.js';
 import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../../classify/index.js';
@@ -9,6 +9,7 @@ import {
   comparesToken,
   creationKind,
   hasEffect,
+  readsKey,
   type KeyContext,
   type KeyUse,
   type Report,
@@ -20,6 +21,9 @@ import type { Value } from '../../interpreter/values.js';
 import { hasLockWord } from '../../knowledge/vocabulary.js';
 import { patternOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
+import { findUnusedToken } from '../exits/unused-token.js';
+import { idOfCaller } from '../lifetime/index.js';
+import { describeIdleRelease, findIdleRelease } from './idle-release.js';
 import { describeOtherKey, findMisdirectedRelease } from './other-key.js';
 import {
   describeOtherValue,
@@ -43,9 +47,7 @@ export function checkOwnReleases(
     .filter(({ context }) => !context.hasThreads)
     .flatMap((trace) =>
       trace.server.acquired
-        .filter(
-          (held) => locks.has(held) || (creationKind(held) === 'acquire' && !isDeclaredNoLock(held, trace)),
-        )
+        .filter((held) => locks.has(held) || (isSetIfFree(held) && !isDeclaredNoLock(held, trace)))
         .flatMap((held) => (isAcquiredElsewhere(held) ? [] : keyOnPath(trace, held, traces))),
     );
   const succeeding = new Set(
@@ -54,14 +56,24 @@ export function checkOwnReleases(
     ),
   );
   const patterns = new Set(holds.map(({ keyState }) => keyState.pattern));
+  const rejected = new Set(
+    keys.flatMap(({ verdict, evidence, keyState }) =>
+      verdict === 'notALock' && evidence[0]?.name !== 'leftToExpire' ? idOfCaller(keyState) : [],
+    ),
+  );
   const added = new Map<string, ClassifiedKey>();
   const misdirected: Command[] = [];
   for (const hold of holds) {
     const held = hold.keyState;
     const otherValue = findOtherValue(hold, succeeding, locks.has(held));
-    const release = otherValue ? undefined : findMisdirectedRelease(hold, patterns);
+    const otherKey = otherValue ? undefined : findMisdirectedRelease(hold, patterns);
+    const idle = (otherValue ?? otherKey) ? undefined : findIdleRelease(hold);
+    const release = otherKey ?? (idle && !succeeding.has(idOfRelease(hold, idle)) ? idle : undefined);
     if (release) misdirected.push(release);
-    const report = release ? describeOtherKey(release, held) : otherValue;
+    const describe = otherKey ? describeOtherKey : describeIdleRelease;
+    const report = release
+      ? describe(release, held)
+      : (otherValue ?? (rejected.has(idOfCaller(held)) ? null : findUnusedToken(hold)));
     const known = locks.get(held);
     if (!report) continue;
     const id = `${localSite(held.acquire).range[0]} ${held.pattern}`;
@@ -73,6 +85,10 @@ export function checkOwnReleases(
   }
   return [...keys.filter((key) => !isNamedByMistake(key, misdirected)), ...added.values()];
 }
+
+/** True for SET NX, and for a script that looks at the key before it stores a token there. */
+const isSetIfFree = (held: KeyState): boolean =>
+  creationKind(held) === 'acquire' || (readsKey(held.acquire, held) && containsFreshRandom(held.value));
 
 const pairOperands = ({ command, checks }: GuardedRelease, held: KeyState): [Value, Value][] => [
   ...command.effects.map(({ key }): [Value, Value] => [held.key, key]),

@@ -22,9 +22,11 @@ const SUBSUMED_BY: Partial<Record<Defect, readonly Defect[]>> = {
   blindRenew: ['compareThenRenew'],
   businessValue: ['sharedToken'],
   compareThenRenew: ['checkThenSet'],
+  failedRelease: ['otherKeyReleased', 'otherValueCompared'],
   failingRelease: ['blindDelete', 'compareInClient', 'deleteAfterLost', 'uncheckedRelease'],
   missingExpiry: ['nonAtomicExpiry'],
   releaseWithoutAcquire: ['compareInClient'],
+  returnedWork: ['unawaitedWork'],
   setWithoutNx: ['blindRenew', 'checkThenSet'],
   weakToken: ['lostRelease', 'sharedSlot', 'sharedToken'],
 };

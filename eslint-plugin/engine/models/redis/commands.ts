@@ -5,8 +5,8 @@ import {
   constant,
   fresh,
   hasFresh,
-  NULL,
   listOf,
+  NULL,
   plainObject,
   unknown,
   unwrapTemplate,
@@ -207,7 +207,9 @@ const get: Handler = ([key = NULL], context) => {
   if (keyState) return server.valueSeenBy(command, keyState);
   // While seeking a goal, lock keys are assumed to be free.
   const isFree = command.activation.run.seeksGoal && hasLockWord(patternOf(key));
-  return isFree || server.isAbsent(key, command) ? NULL : found(key, context);
+  // A script that mixes up its operands looks for a key under a lock's value.
+  const isValue = !!range && server.keyStates.some(({ value }) => value.id === key.id);
+  return isFree || server.isAbsent(key, command) || server.releasedAt(key) || isValue ? NULL : found(key, context);
 };
 
 /** The value that follows a keyword of SCAN. */

@@ -16,6 +16,7 @@ export interface Interleaving {
    * - `heldBriefly`: the same, and B releases it right afterwards.
    * - `heldWithoutTtl`: the same, and B crashed before setting a TTL.
    * - `expiredAndTaken`: just before the command, A's keys expire and B acquires them.
+   * - `expiredAndFreed`: the same, and B has released them again.
    * - `takenAfterRelease`: just before the command, B acquires the keys that A released.
    * - `reportedLost`: no key changes, but every command from this site sees B's token.
    */
@@ -24,6 +25,7 @@ export interface Interleaving {
     | 'heldBriefly'
     | 'heldWithoutTtl'
     | 'expiredAndTaken'
+    | 'expiredAndFreed'
     | 'takenAfterRelease'
     | 'reportedLost';
   /** If the command is a read, the value that A would store. B's value derives from it. */
@@ -221,6 +223,7 @@ export class Server {
     const { interleaving } = this.plan;
     if (!interleaving || interleaving.at < first || interleaving.at >= next) return;
     if (interleaving.when === 'expiredAndTaken') this.expireAll();
+    if (interleaving.when === 'expiredAndFreed') for (const held of [...this.keyStates]) this.remove(held);
     if (interleaving.when === 'takenAfterRelease')
       for (const keyState of this.released.splice(0)) this.takeNext(keyState);
   }

@@ -14,7 +14,7 @@ export function isChange(work: Work, trace: Trace): boolean {
   return !!query && isWritingQuery(query) && !isResponse(query);
 }
 
-const isResponse = ({ calls }: Query): boolean =>
+export const isResponse = ({ calls }: Query): boolean =>
   calls.some((call) => isResponseName(nameOfReceiver(call)) || isResponseName(call.name));
 
 /** The same call in another run, or an equal one in another place. */

@@ -1,15 +1,16 @@
 /** Finds the release by which an owner means to give a key up, if it leaves that key in place. */
+import { explainFailure } from '../../checkers/releases/idle-release.js';
 import type { Section } from '../../checkers/section/section.js';
 import { findIdleScript, isBlankKey, isSameKey, type LaterRequest } from '../../classify/later-requests.js';
 import { comparesToken, hasEffect, triesToRelease } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
-import type { Trace } from '../../explore/trace.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
 import { isSpecificPattern, patternOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import type { Node } from '../../syntax.js';
 import type { Violation } from '../invariant.js';
+import type { Ending } from './hold-work.js';
 
 /** True if the request has removed the key. The run lets any value pass for the unknown token, even a missing one. */
 export const isReleased = ({ uses }: LaterRequest): boolean =>
@@ -49,16 +50,17 @@ function isMisdirected(command: Command, { keyState, commands }: LaterRequest): 
 
 /** A script that cannot delete is wrong where it is sent. Any other release is wrong where it gets its operands. */
 export function describeFailedRelease(
-  release: Command,
-  trace: Trace,
+  { release, trace, keyState }: Pick<Ending, 'keyState' | 'release' | 'trace'>,
   path: Section,
   counterpart?: Node,
 ): Violation {
-  const isOfScript = release.effects.every(({ keyState }) => keyState) && !offersNoToken(release);
+  const fault = explainFailure(release, keyState);
+  const isOfScript = ['deletesNothing', 'namesOtherKey', 'skipsDelete'].includes(fault.kind);
   const local = localSite(release);
   const acquire = localSite(path.keyState.acquire);
-  const details = { acquire, release: local, counterpart: counterpart ?? local };
+  const details = { acquire, release: local, counterpart: counterpart ?? local, fault };
   const site = isOfScript && !counterpart ? release.site : local;
   const report = { defect: 'failedRelease', site, details, faultTrace: trace } as const;
-  return { gap: 'releaseFailed', path, site: local, report };
+  const operands = release.args.slice(0, 1).map((key) => [keyState.key, key] as const);
+  return { gap: 'releaseFailed', path, site: local, report, witness: { operands } };
 }

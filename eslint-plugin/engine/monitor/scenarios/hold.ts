@@ -12,7 +12,7 @@ import type { Outcome } from '../invariant.js';
 import { judgeSuccessor } from '../spares-successor.js';
 import { describeFailedRelease, findAttempt, isReleased } from './failed-release.js';
 import { judgeWork, type Ending } from './hold-work.js';
-import { listStrayReleases, offersFieldAsRecord, offersOtherValue } from './offered-owner.js';
+import { listStrayReleases, offersConstant, offersFieldAsRecord, offersOtherValue } from './offered-owner.js';
 
 export interface Hold {
   readonly path: Section;
@@ -74,7 +74,7 @@ export function ownerEndsHold({ path, endings }: Hold): Outcome[] {
   const outcomes = endings.map((ending): Outcome => {
     const { release, caller, trace } = ending;
     const site = localSite(release);
-    if (isReleased(ending) && !offersFieldAsRecord(ending, path))
+    if (isReleased(ending) && !offersFieldAsRecord(ending, path) && !offersConstant(release, path))
       return offersOtherValue(release, path)
         ? { gap: 'releaseNotFollowed', path, site }
         : { basis: 'endedLater', path, site };
@@ -83,7 +83,7 @@ export function ownerEndsHold({ path, endings }: Hold): Outcome[] {
       caller && scanOf({ files, program: caller.file.program }).lockFunctions.has(caller.entry.node);
     return isReportedThere
       ? { gap: 'releaseFailed', path, site }
-      : describeFailedRelease(release, trace, path, caller?.use);
+      : describeFailedRelease(ending, path, caller?.use);
   });
   return [...outcomes, ...strays];
 }

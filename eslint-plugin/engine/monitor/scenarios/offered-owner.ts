@@ -6,12 +6,12 @@ import type { Section } from '../../checkers/section/section.js';
 import { fileWithPattern, isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
 import { isCalledByOther, isSameKey } from '../../classify/later-requests.js';
 import { isRecord, leavesRequest } from '../../classify/stored-value.js';
-import { failsToDelete } from '../../classify/trace-queries.js';
+import { entryCallOf, failsToDelete } from '../../classify/trace-queries.js';
 import { comparesToken, initialValue } from '../../explore/key-context.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import { isSameText } from '../../interpreter/spelling.js';
-import { derivesFrom, leavesOf, unwrapTemplate, type Value } from '../../interpreter/values.js';
-import { patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
+import { derivesFrom, hasFresh, leavesOf, unwrapTemplate, type Value } from '../../interpreter/values.js';
+import { dependsOnInput, patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
 import type { Ending } from './hold-work.js';
 
@@ -80,4 +80,18 @@ export function listStrayReleases(path: Section): Command[] {
         command.effects.every(({ key }) => isStray(key)) &&
         !isCalledByOther(command, traces),
     );
+}
+
+/** True if the release compares a literal, although each owner stores another value. */
+export function offersConstant(release: Command, { keyState }: Section): boolean {
+  const offers = isAcquiredElsewhere(keyState) ? [] : listOffers(release);
+  const stored = initialValue(keyState);
+  // An entry gets the default of a parameter in place of its caller's argument.
+  const hasDefault = entryCallOf(release)?.fn?.params.some(({ type }) => type !== 'Identifier');
+  return (
+    offers.length > 0 &&
+    !hasDefault &&
+    offers.every(({ kind }) => kind === 'constant') &&
+    (dependsOnInput(stored) || hasFresh(stored))
+  );
 }

@@ -1,15 +1,14 @@
 /** The last scenario of a leadership: the leader resigns. The key is gone, unless it has become B's. */
-import type { Section } from '../../checkers/section/section.js';
+import { findUnsentRelease, isNeverMentioned } from '../../checkers/releases/scripts.js';
+import { describeOrder, type Section } from '../../checkers/section/section.js';
 import { runsAtExit } from '../../classify/behaviour.js';
 import { causes } from '../../classify/trace-queries.js';
 import { comparesToken, hasSameCalls } from '../../explore/key-context.js';
 import { localSite } from '../../explore/sites.js';
 import { derivesFrom, leavesOf, type Value } from '../../interpreter/values.js';
-import { commandSpec } from '../../knowledge/commands.js';
-import { analyzeScript } from '../../lua/standalone/analyze.js';
 import { dependsOnInput } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
-import { isFunction, type Node } from '../../syntax.js';
+import { isFunction } from '../../syntax.js';
 import type { Outcome } from '../invariant.js';
 import { judgeSuccessor } from '../spares-successor.js';
 import { listOnKey, MIDTERM, replay, tickOf, type Candidate, type Leadership } from './candidate.js';
@@ -24,8 +23,13 @@ export function resignationFreesKey({ path, own, stops }: Leadership): Outcome[]
   );
   if (outcomes.length > 0) return outcomes;
   if (path.release) return [{ basis: 'keptOnPurpose', path }];
-  const unsent = stops.length > 0 && findUnsentRelease(path);
-  return [unsent ? { gap: 'releaseNotSent', path, site: unsent } : { basis: 'callerReleases', path }];
+  const { program } = path.baselineTrace.context;
+  const unsent = stops.length > 0 && findUnsentRelease(program, path.traces);
+  if (!unsent) return [{ basis: 'callerReleases', path }];
+  const report = isNeverMentioned(unsent, program)
+    ? describeOrder(path, { defect: 'neverReleased', site: localSite(path.keyState.acquire) })
+    : undefined;
+  return [{ gap: 'releaseNotSent', path, site: unsent, report }];
 }
 
 /** @param stop null for the exit hooks alone */
@@ -68,23 +72,5 @@ function judgeResignation(stop: Part | null, own: Candidate, path: Section): Out
     stop.node.params.length > 0 &&
     !!attempt?.args.some((arg) => dependsOnInput(arg));
   if (!attempt || !isHeld || isGuessed || trace.stopped || isOpen) return [];
-  return [describeFailedRelease(attempt, trace, path)];
-}
-
-/** A script at the top of the file that deletes a key, and that no run has sent. */
-function findUnsentRelease({ traces, baselineTrace: { context } }: Section): Node | undefined {
-  const sent = new Set(traces.flatMap(({ commands }) => commands.map(({ script }) => script)));
-  const deletes = (script: string): boolean =>
-    analyzeScript(script).effects.some(
-      ({ command }) => commandSpec(command.toLowerCase())?.kind === 'delete',
-    );
-  return context.program.body
-    .flatMap((statement) => (statement.type === 'VariableDeclaration' ? statement.declarations : []))
-    .find(({ init }) => {
-      const text =
-        init?.type === 'TemplateLiteral' && init.expressions.length === 0
-          ? init.quasis[0]?.value.cooked
-          : init?.type === 'Literal' && init.value;
-      return typeof text === 'string' && text.includes('redis.') && !sent.has(text) && deletes(text);
-    });
+  return [describeFailedRelease({ release: attempt, trace, keyState }, path)];
 }

@@ -154,6 +154,8 @@ const FIXERS: Readonly<Record<Defect | RuleMessage, Fixer | null>> = {
   },
   nestedAcquire: null,
   neverReleased: null,
+  retakenKey: null,
+  returnedWork: { write: ({ node }) => ({ ...awaitWork(node), caveats: [] }) },
   neverSent: null,
   nonAtomicExpiry: { write: fixExpiry, otherwise: 'expiryApart' },
   onlyFirstKey: { write: atCommand(passKeysAsArray) },

@@ -198,6 +198,12 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
     '把内层的工作移到一个不加锁的函数里，持有锁时改为调用它',
   ),
   neverReleased: FINALLY,
+  retakenKey: row(
+    'renewOwnKeyOnly',
+    'renew only a key that still holds the token, and stop the work otherwise',
+    '只在键的值仍是该令牌时续期，否则停止业务',
+  ),
+  returnedWork: AWAIT_WORK,
   neverSent: OPEN_CONTEXT,
   nonAtomicExpiry: 'commands',
   onlyFirstKey: DIALECT,

@@ -27,6 +27,7 @@ const INSIDE_HELPERS: ReadonlySet<Sighting['defect']> = new Set([
   'invertedReply',
   'missingExpiry',
   'otherValueCompared',
+  'retakenKey',
   'setWithoutNx',
   'uncheckedAcquire',
   'unguardedScript',

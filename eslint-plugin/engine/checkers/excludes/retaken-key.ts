@@ -1,0 +1,39 @@
+/**
+ * Reports a section's renewal that takes the key if it is free. Request B may have held the lock meanwhile, so what A has read under it
+ * is stale. A leader may take a free key again, and so may the owner of a hold.
+ */
+import { hasCall } from '../../classify/behaviour.js';
+import { commandsWith } from '../../classify/trace-queries.js';
+import { eventIds } from '../../explore/contended-run.js';
+import { hasSameCalls, initialValue, type KeyContext } from '../../explore/key-context.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import { outlineScript } from '../../lua/standalone/outline.js';
+import { describeOrder, findReleaseInStep, openSection } from '../section/section.js';
+
+export function checkRetakenKey(lock: KeyContext): void {
+  const { baselineTrace, keyState, uses, lifetime, replay, report } = lock;
+  if (lifetime !== 'section' || baselineTrace.context.hasThreads) return;
+  const release = findReleaseInStep(baselineTrace, keyState, uses);
+  const renewal = commandsWith(uses, 'extend', 'write').find(
+    ({ script, number }) => release && number < release.number && script !== undefined && maySet(script),
+  );
+  if (
+    !renewal ||
+    hasSameCalls(renewal, keyState.acquire) ||
+    !hasCall(baselineTrace.events.slice(keyState.acquire.eventIndex, renewal.eventIndex))
+  )
+    return;
+  const faultTrace = replay({ interleaving: { at: renewal.number, when: 'expiredAndFreed' } });
+  const isRetaken = faultTrace.server.acquired.some(
+    ({ acquire, symbolicKey, value }) =>
+      acquire.number === renewal.number &&
+      symbolicKey === keyState.symbolicKey &&
+      value.id === initialValue(keyState).id,
+  );
+  if (isRetaken && eventIds(faultTrace.events).join() === eventIds(baselineTrace.events).join())
+    report(describeOrder(openSection(lock), { defect: 'retakenKey', site: renewal.site, faultTrace }));
+}
+
+/** Spares the replay for a script that names no command which creates a key. */
+const maySet = (script: string): boolean =>
+  !!outlineScript(script)?.strings.some((text) => commandSpec(text.toLowerCase())?.valueAt !== undefined);

@@ -1,0 +1,174 @@
+/**
+ * Finds a request that gets a token or a handle, works, and lets that value die. Nothing can release the lock after that:
+ *
+ *     const token = await lock(id);
+ *     if (!token) return;
+ *     await fulfil(id);
+ *
+ * A cool-down does not keep the value, and a marker that is undone after a failure uses it in its `catch`.
+ */
+import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
+import { isHeartbeat } from '../../classify/behaviour.js';
+import { commandsOn, type KeyOnPath } from '../../classify/key-on-path.js';
+import { isSameKey } from '../../classify/later-requests.js';
+import { collectNames } from '../../classify/names.js';
+import { containsFreshRandom, isGivenAway, listRandomParts } from '../../classify/stored-value.js';
+import { isSettled } from '../../classify/trace-queries.js';
+import {
+  callStack,
+  comparesToken,
+  isPartOfAcquire,
+  stepIndexOf,
+  type Report,
+} from '../../explore/key-context.js';
+import { scanOf } from '../../explore/prescan/scanned-files.js';
+import type { TraceEvent } from '../../interpreter/run.js';
+import type { Activation } from '../../interpreter/scope.js';
+import { hasFresh, UNDEFINED } from '../../interpreter/values.js';
+import { isLogMethod } from '../../knowledge/logging.js';
+import { isAcquireName } from '../../knowledge/vocabulary.js';
+import type { Command } from '../../models/redis/server.js';
+import {
+  alwaysExits,
+  ancestorsOf,
+  childrenOf,
+  contains,
+  functionName,
+  isFunction,
+  lastName,
+  nodesWithin,
+  type FunctionNode,
+  type Node,
+} from '../../syntax.js';
+import { findUnsentRelease, listReleaseScripts } from '../releases/scripts.js';
+import { callsBelow, commonCall, locateEvent, siteIn, siteWithin } from '../section/section.js';
+import { carriesLock } from './handover.js';
+
+export function findUnusedToken(path: KeyOnPath): Report | null {
+  const { baselineTrace: trace, keyState: held, uses } = path;
+  const { acquire } = held;
+  const { plan, stopped, stepResults, server, run } = trace;
+  if (
+    !server.keyStates.includes(held) ||
+    stepIndexOf(trace, acquire) < plan.steps.length - 1 ||
+    plan.failingCall
+  )
+    return null;
+  if (stopped || stepResults.some(({ threw }) => threw) || run.activeIntervals.size > 0) return null;
+  if (
+    !containsFreshRandom(held.value) ||
+    uses.some((use) => !isPartOfAcquire(use, held) && !isHeartbeat(use))
+  )
+    return null;
+  if (collectNames(path, []).marker || hasFresh(held.key) || isHandedOn(path)) return null;
+  const work = trace.events.slice(acquire.eventIndex).findLast(isSettled);
+  const keeper = work && findKeeper(work, path);
+  if (!keeper || mayReleaseOnOtherPath(keeper, path) || !hasRelease(keeper, path)) return null;
+  const site = siteWithin(keeper.call, acquire);
+  return { defect: 'neverReleased', site, details: { acquire: siteIn(keeper.call, acquire), release: null } };
+}
+
+/** True if the token leaves the request, or other code can delete the key without it. */
+function isHandedOn(path: KeyOnPath): boolean {
+  const { baselineTrace: trace, keyState: held, traces } = path;
+  const { events, context } = trace;
+  const own = commandsOn(path).map(({ eventIndex }) => events[eventIndex]);
+  const getsLock = (event: TraceEvent): boolean =>
+    event.kind !== 'log' &&
+    !own.includes(event) &&
+    [...event.values, event.self ?? UNDEFINED].some((value) => carriesLock(value, held, trace));
+  const releaser = fileWithPattern(context.crossFile?.released, held.pattern);
+  const deletesBlindly = (command: Command): boolean =>
+    !comparesToken(command) &&
+    command.effects.some(({ attempted, key }) => attempted === 'delete' && isSameKey(key, held));
+  return (
+    isGivenAway(listRandomParts(held.value), trace, commandsOn(path)) ||
+    events.slice(held.acquire.eventIndex).some(getsLock) ||
+    (releaser !== null && callStack(held.acquire).every(({ module }) => module.path !== releaser)) ||
+    traces.some(({ commands }) => commands.some(deletesBlindly))
+  );
+}
+
+/** The call that both acquires and works. */
+interface Keeper {
+  readonly call: Activation;
+  readonly fn: FunctionNode;
+  /** Its variables that hold the token or the handle. */
+  readonly names: readonly string[];
+}
+
+function findKeeper(work: TraceEvent, { baselineTrace, keyState }: KeyOnPath): Keeper | null {
+  const call = commonCall(keyState.acquire, locateEvent(work));
+  const names = (call?.scopes ?? [])
+    .flatMap((scope) => [...scope.names])
+    .flatMap(([name, value]) =>
+      carriesLock(value, keyState, baselineTrace) && !call?.args.includes(value) ? name : [],
+    );
+  return call?.fn && names.length > 0 ? { call, fn: call.fn, names } : null;
+}
+
+/** True if code that this run has not taken may use the value, or if a function that has been given it had a choice. */
+function mayReleaseOnOtherPath(
+  { fn, names }: Keeper,
+  { baselineTrace: { run }, keyState: { acquire } }: KeyOnPath,
+): boolean {
+  const isOpen = (call: Node): boolean => !run.reachedCalls.has(call) && !isDeadCode(call);
+  const hasChoice = run.branches.some(
+    ({ site, eventIndex }) => eventIndex > acquire.eventIndex && site && !contains(fn, site),
+  );
+  const mayUse = (node: Node): boolean => {
+    if (node.type !== 'Identifier') return childrenOf(node).some(mayUse);
+    const user = names.includes(node.name) && findUser(node);
+    if (!user || isDeadCode(user)) return false;
+    if (user.type !== 'CallExpression') return true;
+    return !isLogMethod(lastName(user)) && !acquire.callStack.includes(user) && (isOpen(user) || hasChoice);
+  };
+  const calls = callStack(acquire);
+  const callers = calls.slice(calls.findIndex((call) => call.fn === fn));
+  return (
+    mayUse(fn.body) ||
+    callers.some((call) => call.fn && nodesWithin(call.fn, scanOf(call.module).releaseCalls).some(isOpen))
+  );
+}
+
+const USERS: ReadonlySet<string> = new Set<`${Node['type']}`>([
+  'CallExpression',
+  'NewExpression',
+  'ReturnStatement',
+  'ThrowStatement',
+  'YieldExpression',
+]);
+
+/** The call, assignment or jump that takes the value of an expression; null if the value is only declared or tested. */
+function findUser(node: Node): Node | null {
+  const { parent } = node;
+  if (!parent || ('test' in parent && parent.test === node)) return null;
+  if (parent.type === 'AssignmentExpression') return parent.left === node ? null : parent;
+  if (parent.type === 'VariableDeclarator')
+    return parent.id === node || parent.id.type === 'Identifier' ? null : parent;
+  if (parent.type === 'ExpressionStatement') return null;
+  return USERS.has(parent.type) || isFunction(parent) ? parent : findUser(parent);
+}
+
+/** True behind a statement that always leaves. */
+const isDeadCode = (node: Node): boolean =>
+  [node, ...ancestorsOf(node)].some(
+    (inner) =>
+      inner.type !== 'FunctionDeclaration' &&
+      inner.parent?.type === 'BlockStatement' &&
+      inner.parent.body.some((earlier) => earlier.range[1] <= inner.range[0] && alwaysExits(earlier)),
+  );
+
+/** True if the library or the helper offers a release, or the keeper's own file has one that nothing sends. */
+function hasRelease({ call, fn }: Keeper, path: KeyOnPath): boolean {
+  const { acquire } = path.keyState;
+  const offersRelease = ({ module }: Activation): boolean => listReleaseScripts(module.program).length > 0;
+  const isLockHelper = ({ fn: helper, module }: Activation): boolean =>
+    isAcquireName(helper && functionName(helper)) && scanOf(module).releaseCalls.length > 0;
+  return (
+    acquire.library !== null ||
+    callsBelow(call, acquire).some((helper) => offersRelease(helper) || isLockHelper(helper)) ||
+    nodesWithin(fn, scanOf(call.module).releaseCalls).some(isDeadCode) ||
+    !!findUnsentRelease(call.module.program, path.traces)
+  );
+}

@@ -1,0 +1,109 @@
+/** Finds a release that is sent and leaves its key in place, although the run knows the key, the token and the whole script. */
+import { enclosingHandler, isOfHolder } from '../../classify/behaviour.js';
+import type { KeyOnPath } from '../../classify/key-on-path.js';
+import { isBlankKey } from '../../classify/later-requests.js';
+import { containsFreshRandom, listRandomParts } from '../../classify/stored-value.js';
+import { actsOn, causes, failsToDelete, isSettled } from '../../classify/trace-queries.js';
+import { comparesToken, type Report } from '../../explore/key-context.js';
+import { callerNames } from '../../explore/names.js';
+import { isSameText } from '../../interpreter/spelling.js';
+import { derivesFrom, type Value } from '../../interpreter/values.js';
+import type { ReleaseFault } from '../../knowledge/defects.js';
+import { isReleaseName } from '../../knowledge/vocabulary.js';
+import { analyzeScript } from '../../lua/standalone/analyze.js';
+import { OPAQUE_WRAPPER } from '../../models/opaque-wrapper.js';
+import { symbolicKeyOf } from '../../models/redis/keys.js';
+import type { Command, KeyState } from '../../models/redis/server.js';
+import { isInFinally } from '../../syntax.js';
+import { isOwnershipPassedOn } from '../exits/handover.js';
+import { commonCall, siteIn, siteWithin } from '../section/section.js';
+import { isDelete, mayDelete } from './scripts.js';
+
+/** The last command that the holder sends with its token, if it is meant as the release and cannot be one. */
+export function findIdleRelease(path: KeyOnPath): Command | undefined {
+  const { baselineTrace: trace, keyState: held } = path;
+  if (!trace.server.keyStates.includes(held) || held.acquire.library === OPAQUE_WRAPPER) return undefined;
+  const generated = [held.key, held.value].flatMap(listRandomParts);
+  const isOfLock = (arg: Value): boolean =>
+    isBlankKey(arg) || generated.some((part) => derivesFrom(arg, part));
+  const release = trace.commands
+    .slice(held.acquire.number + 1)
+    .findLast(
+      (command) =>
+        comparesToken(command) &&
+        isOfHolder(command, path) &&
+        enclosingHandler(command) === enclosingHandler(held.acquire) &&
+        command.args.some(isOfLock),
+    );
+  if (
+    !release ||
+    generated.length === 0 ||
+    release.scriptErrors.length > 0 ||
+    !isMeantAsRelease(release, path)
+  )
+    return undefined;
+  // A script may keep the key for a reason of its own, such as a count of holds or the content of another key.
+  const hasOpenCondition = trace.run.branches.some(
+    ({ site, eventIndex }) => !site && eventIndex === release.eventIndex + 1,
+  );
+  if (
+    release.effects.some(
+      ({ kind, keyState }) => (kind !== 'read' && kind !== 'miss') || (keyState && keyState !== held),
+    )
+  )
+    return undefined;
+  return (getsKey(release, held) ? !hasOpenCondition : missesKey(release, path)) ? release : undefined;
+}
+
+/** A script that changes nothing may ask for the owner. It is a release only if the work is over and nothing else frees the key. */
+function isMeantAsRelease(command: Command, path: KeyOnPath): boolean {
+  if (command.script === undefined)
+    return command.library === null && command.name === 'eval' ? false : failsToDelete(command);
+  const { effects, acquisitions } = analyzeScript(command.script);
+  if (acquisitions.length > 0 || !effects.every(isDelete)) return false;
+  if (effects.length > 0 && actsOn(command, path.keyState)) return true;
+  const { events } = path.baselineTrace;
+  const endsWork = events.slice(path.keyState.acquire.eventIndex, command.eventIndex).some(isSettled);
+  const isCleanUp = command.callStack.some(isInFinally) || callerNames(command).some(isReleaseName);
+  return endsWork && (effects.length > 0 || isCleanUp);
+}
+
+const getsKey = (release: Command, held: KeyState): boolean =>
+  actsOn(release, held) || (!!release.args[0] && symbolicKeyOf(release.args[0]) === held.symbolicKey);
+
+/** Two keys that are merely unknown may be equal. These cannot be, and the request keeps its token from any other release. */
+function missesKey(
+  { args: [key], receiver }: Command,
+  { keyState: held, baselineTrace }: KeyOnPath,
+): boolean {
+  if (!key || isOwnershipPassedOn(baselineTrace, held)) return false;
+  if (isBlankKey(key) || containsFreshRandom(key) !== containsFreshRandom(held.key)) return true;
+  return receiver?.id === held.acquire.receiver?.id && isSameText(key, held.key, symbolicKeyOf) === false;
+}
+
+/** Says which operand of a release is wrong. */
+export function explainFailure(release: Command, held: KeyState): ReleaseFault {
+  const {
+    script,
+    effects,
+    args: [key],
+  } = release;
+  if (!getsKey(release, held))
+    return { kind: key && derivesFrom(key, held.value) ? 'getsTokenAsKey' : 'getsOtherKey' };
+  const stray = effects.find(({ keyState }) => !keyState)?.range;
+  if (script && stray) return { kind: 'namesOtherKey', code: script.slice(...stray) };
+  if (script === undefined || causes(release, 'delete')) return { kind: 'getsOtherValue' };
+  return { kind: mayDelete(script) ? 'skipsDelete' : 'deletesNothing' };
+}
+
+/** A wrong script is reported where it is sent, and a wrong operand where it is passed. */
+export function describeIdleRelease(release: Command, held: KeyState): Report {
+  const owner = commonCall(held.acquire, release);
+  const site = getsKey(release, held) ? release.site : siteWithin(owner, release);
+  const details = {
+    acquire: siteIn(owner, held.acquire),
+    release: siteIn(owner, release),
+    fault: explainFailure(release, held),
+  };
+  return { defect: 'failedRelease', site, details };
+}

@@ -1,0 +1,35 @@
+/** The release scripts that a file spells out, whether or not it sends them. */
+import type { Trace } from '../../explore/trace.js';
+import { identifiersIn } from '../../interpreter/facts.js';
+import { commandSpec } from '../../knowledge/commands.js';
+import { analyzeScript, type ScriptEffect } from '../../lua/standalone/analyze.js';
+import { childrenOf, contains, isFunction, lastName, type Node, type Program } from '../../syntax.js';
+
+export const isDelete = ({ command }: ScriptEffect): boolean =>
+  commandSpec(command.toLowerCase())?.kind === 'delete';
+
+export const mayDelete = (script: string): boolean => analyzeScript(script).effects.some(isDelete);
+
+function textOf(node: Node): string {
+  if (node.type === 'TemplateLiteral' && node.expressions.length === 0)
+    return node.quasis[0]?.value.cooked ?? '';
+  return node.type === 'Literal' ? String(node.value) : '';
+}
+
+/** The scripts outside of functions that delete a key. */
+export function listReleaseScripts(node: Node): Node[] {
+  if (textOf(node).includes('redis.')) return mayDelete(textOf(node)) ? [node] : [];
+  return isFunction(node) ? [] : childrenOf(node).flatMap(listReleaseScripts);
+}
+
+export const findUnsentRelease = (program: Program, traces: readonly Trace[]): Node | undefined =>
+  listReleaseScripts(program).find((node) =>
+    traces.every(({ commands }) => commands.every(({ script }) => script !== textOf(node))),
+  );
+
+/** True for the script of a constant that is neither exported nor mentioned again. No path can send it. */
+export function isNeverMentioned({ parent }: Node, program: Program): boolean {
+  if (parent?.type !== 'VariableDeclarator' || parent.parent.parent !== program) return false;
+  const others = [...program.body, ...parent.parent.declarations].filter((other) => !contains(other, parent));
+  return others.every((other) => !identifiersIn(other).has(lastName(parent.id)));
+}
