@@ -29,7 +29,7 @@ export type { ReplyComparison } from './explore/reply-flow.js';
 export { blameSite, localSite } from './explore/sites.js';
 export type { CrossFileFacts, Host, Trace } from './explore/trace.js';
 export type { SourceFile } from './interpreter/files.js';
-export { BASES, type Basis, type BasisName } from './knowledge/basis.js';
+export { BASES, type Basis, type BasisName, type GapName } from './knowledge/basis.js';
 export { OBLIGATION_NAMES, OBLIGATIONS, type Obligation } from './knowledge/obligations.js';
 export { isWrittenAsRaw } from './knowledge/command-aliases.js';
 export {

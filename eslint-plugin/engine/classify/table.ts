@@ -78,7 +78,7 @@ import {
 import { hasLockingCaller, isSetNxWrapper } from './names.js';
 import { worksWhenRedisFails } from './redis-failure.js';
 import { isResetWithState } from './state-claim.js';
-import { storesFlag, storesHeartbeat } from './stored-value.js';
+import { containsFreshRandom, storesFlag, storesHeartbeat } from './stored-value.js';
 import {
   hasOnlyFailingPaths,
   isCutShortAfterWork,
@@ -226,7 +226,13 @@ const ACQUIRE_ONLY: Section = {
     ['confirmed', 'excludesCompetitor', ignoresRespectedAcquire],
     ['confirmed', 'conditionalAcquire', (f) => isSetNxWrapper(f.keyState) && hasSeparateExpiry(f.keyState)],
     ['notALock', 'markerName', (f) => f.names.marker && !f.names.lockKey],
-    ['confirmed', 'ownerCompared', (f) => isHold(f.keyState) && hasIdleRelease(f)],
+    [
+      'confirmed',
+      'ownerCompared',
+      (f) =>
+        (isHold(f.keyState) || (f.names.lockKey && containsFreshRandom(f.keyState.value))) &&
+        hasIdleRelease(f),
+    ],
     ['undecided', 'noReleaseFound', hasSignOfRelease],
     ['notALock', 'leftToExpire', isCooldownThroughHelper],
     ['likely', 'excludesCompetitor', worksWhenRedisFails],

@@ -70,6 +70,8 @@ export interface Report {
   /** Where a shared token is made or kept, in any file. */
   readonly origin?: Node | undefined;
   readonly range?: Effect['range'];
+  /** True if the run shows that the script's comparison does not protect the command at `range`. */
+  readonly passesGuard?: boolean;
   readonly related?: Command | null;
   readonly compared?: ReplyComparison | null;
   readonly details?: DefectDetails;

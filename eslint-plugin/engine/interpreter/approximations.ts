@@ -154,3 +154,19 @@ export function refineInText(value: Value, { run }: Scope): Value {
 
 export const isArgument = (value: Value | undefined): boolean =>
   isParameter(value) || (value?.kind === 'unknown' && value.origin === 'member' && isArgument(value.from[0]));
+
+/** A promise cannot be called. So in `const owns = traced(async () => …)`, the unread code has returned a wrapper of its function. */
+export function findWrappedFunction({ kind, guess }: Value): Value | undefined {
+  const [fn, another] =
+    kind === 'promise' && guess ? guess.inputs.filter((input) => input.kind === 'function') : [];
+  return another ? undefined : fn;
+}
+
+/** As `relay`, for a result that may still be pending. */
+export function relayResult(result: Value, call: CallSite): Value {
+  if (result.kind !== 'promise') return relay(result, call);
+  const record = (): void => void recordGuess('relay', call, [result.value]);
+  if (result.state === 'pending') result.waiting.push(record);
+  else record();
+  return result;
+}

@@ -1,5 +1,6 @@
 /** Calls of functions, methods and constructors. */
 import type { Node } from '../syntax.js';
+import { findWrappedFunction, relayResult } from './approximations.js';
 import { builtInMethod } from './built-in/index.js';
 import { callWithinBudget } from './call-budget.js';
 import { instantiate } from './classes.js';
@@ -154,6 +155,8 @@ export function callValue(
   options?: CallOptions,
 ): Value {
   if (callee.kind === 'native') return callee.call(args, site, self ?? UNDEFINED, scope);
+  const wrapped = findWrappedFunction(callee);
+  if (wrapped) return relayResult(callValue(wrapped, self, args, site, scope, options), { site, scope });
   const skip = (): Value => {
     const external = callee.kind === 'function' ? asExternal(callee) : callee;
     const name = external.kind === 'unknown' ? external.name : '';
@@ -193,7 +196,7 @@ export function callMethod(
   // Only objects, classes and unknown values can override a built-in method.
   const own = builtIn && isBuiltIn(known) ? undefined : propertyOf(self, name, scope);
   if (own && isRenamed(own, known, name)) return callValue(own, null, args, site, scope);
-  if (own && isCallable(own)) return callValue(own, self, args, site, scope);
+  if (own && (isCallable(own) || findWrappedFunction(own))) return callValue(own, self, args, site, scope);
   const created = builtIn?.(known, args, { site, scope });
   if (created) return created;
   return callExternal({ scope, site, callee: own ?? UNDEFINED, self, name, args, isNew: false });

@@ -89,7 +89,7 @@ export function callExternal(call: ExternalCall): Value {
   const result = scope.activation.receive(output);
   const returned = results[0] ?? promiseIn(call);
   if (!returned || isUndefined(returned)) return result;
-  if (returned.kind === 'promise') return orElse(call, returned, result);
+  if (returned.kind === 'promise') return Object.assign(orElse(call, returned, result), { guess });
   // In `ask(desk, isValid).then(…)` the result is a promise, not the result of `isValid`.
   return isChained(site) ? result : passOn(returned, call);
 }

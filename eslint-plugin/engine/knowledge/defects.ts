@@ -160,7 +160,13 @@ export interface ComparedValues {
 
 export interface ReleaseFault {
   readonly kind:
-    'deletesNothing' | 'getsOtherKey' | 'getsOtherValue' | 'getsTokenAsKey' | 'namesOtherKey' | 'skipsDelete';
+    | 'deletesNothing'
+    | 'getsOtherKey'
+    | 'getsOtherValue'
+    | 'getsTokenAsKey'
+    | 'namesOtherKey'
+    | 'sharesKeyVariable'
+    | 'skipsDelete';
   /** For `namesOtherKey`, the script's command that does so. */
   readonly code?: string;
 }

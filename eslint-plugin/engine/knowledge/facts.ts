@@ -28,6 +28,8 @@ const RESTING_ON = {
     'retakenKey',
     'swallowedLoss',
   ],
+  /** The later request of a hold does not ask who owns the key. */
+  ownerUnchecked: ['lateOwnerWorks', 'lostHoldWorks'],
   /** Nothing looks at the reply of a release. */
   releaseUnchecked: ['uncheckedRelease'],
   /** Nothing releases the lock. */

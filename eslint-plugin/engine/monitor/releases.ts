@@ -1,11 +1,16 @@
 /** Its own release succeeds: without faults it removes the key that the acquire has set, also while other requests run. */
 import { listGuardedReleases, offersStoredValue } from '../checkers/releases/other-value.js';
-import type { Section } from '../checkers/section/section.js';
-import { findRepeatedCall } from '../checkers/spares-successor/two-requests/repeated-call.js';
+import { describeOrder, siteWithin, type Section } from '../checkers/section/section.js';
+import { findReasonNotToOverlap } from '../checkers/spares-successor/two-requests/overlap-rules.js';
+import {
+  findRepeatedCall,
+  type RepeatedCall,
+} from '../checkers/spares-successor/two-requests/repeated-call.js';
+import { deferToCallers } from '../checkers/spares-successor/two-requests/verdict.js';
 import { isOfHolder, isSameRequest, runsAtExit } from '../classify/behaviour.js';
 import { containsFreshRandom } from '../classify/stored-value.js';
-import { failsToDelete, stepOf } from '../classify/trace-queries.js';
-import { hasEffect, initialValue } from '../explore/key-context.js';
+import { failsToDelete, namesKey, stepOf } from '../classify/trace-queries.js';
+import { hasEffect, initialValue, type Report } from '../explore/key-context.js';
 import { keyOfRequest } from '../explore/overlap.js';
 import { localSite } from '../explore/sites.js';
 import { execute, flipBranch, type Trace } from '../explore/trace.js';
@@ -67,21 +72,60 @@ export const releaseSurvivesNeighbour: Invariant = (request) => {
   const repeated = release && writesState && !isRepeated(request) && findRepeatedCall(main, release);
   if (!repeated || !('depth' in repeated.repeats)) return [];
   const inputs = leavesOf(key).filter(({ kind }) => kind === 'unknown');
-  const staysHeld = (distinct: readonly Value[]): boolean => {
+  const findLeak = (distinct: readonly Value[]): Trace | null => {
     const arrival = { after: acquire.eventIndex + 1, expires: false, finishes: true };
     const overlap = {
       acquire: acquire.number,
       repeats: { ...repeated.repeats, arrival },
       distinct: new Set(distinct.map(({ id }) => id)),
     };
-    const { server, stopped } = followSameBranches(replay({ overlap }), main);
-    const held = keyOfRequest(server, overlap, 'A');
-    return !stopped && !!held && server.keyStates.includes(held);
+    const trace = followSameBranches(replay({ overlap }), main);
+    const held = keyOfRequest(trace.server, overlap, 'A');
+    return !trace.stopped && held && trace.server.keyStates.includes(held) ? trace : null;
   };
-  const isDisturbed = staysHeld([]) || (inputs.length > 0 && staysHeld(inputs));
+  const trace = findLeak([]) ?? (inputs.length > 0 ? findLeak(inputs) : null);
+  if (!trace) return [];
   const excuses = ['objectPerRequest', 'overlapNotFollowed', 'singleHolder'] as const;
-  return isDisturbed ? [{ gap: 'releaseDisturbed', path: main, site: localSite(release), excuses }] : [];
+  return [
+    {
+      gap: 'releaseDisturbed',
+      path: main,
+      site: localSite(release),
+      excuses,
+      report: describeOverwrittenKey(trace, repeated, release, main),
+    },
+  ];
 };
+
+/** The finding, if A's release has named B's key and nothing keeps the two calls apart. */
+function describeOverwrittenKey(
+  trace: Trace,
+  repeated: RepeatedCall,
+  release: Command,
+  path: Section,
+): Report | undefined {
+  const keyOfB = trace.server.acquiredByB.find(({ acquire }) => acquire.site === path.keyState.acquire.site);
+  const isMisled = (command: Command): boolean =>
+    command.site === release.site &&
+    command.activation.request === 'A' &&
+    !!keyOfB &&
+    namesKey(command, keyOfB);
+  if (!keyOfB || !trace.commands.some(isMisled)) return undefined;
+  const outcome = { kind: 'lostRelease', trace, keyOfB } as const;
+  const reason = findReasonNotToOverlap({
+    ...repeated,
+    lock: path,
+    acquire: path.keyState.acquire,
+    release,
+    outcome,
+  });
+  if (deferToCallers(path, repeated, reason)) return undefined;
+  return describeOrder(
+    path,
+    { defect: 'failedRelease', site: siteWithin(path.owner, release) },
+    { fault: { kind: 'sharesKeyVariable' } },
+  );
+}
 
 /** With another id, B's conditions are new guesses. One that goes the other way, such as a cache hit, would keep B from its lock. */
 function followSameBranches(trace: Trace, path: Section, flipsLeft = 3): Trace {

@@ -65,7 +65,7 @@ export function unguardedEffects(file: FileFacts, locks: Locks): ScriptFinding[]
     const effects = findUnguardedLockEffects(script.text, {
       hasLockName: hasLockWord(words),
       isReleaseOrRenewal: lock !== null && !place.names.some(isForcedName),
-      hits: traced.flatMap(({ finding: { site, range } }) => (site === call && range ? [range] : [])),
+      hits: traced.flatMap(({ finding }) => (finding.site === call ? finding : [])),
     });
     return effects.map((effect) => ({
       effect,

@@ -124,6 +124,10 @@ function describeFault({ details }: Finding): Text {
     getsOtherValue: { en: 'it is not given the stored value', zh: '传给它的不是加锁时写入的值' },
     getsTokenAsKey: { en: 'it is given the token in place of the key', zh: '本该传键的位置传入了令牌' },
     namesOtherKey: { en: `${quote(code)} names another key`, zh: ` ${quote(code)} 操作的是另一个键` },
+    sharesKeyVariable: {
+      en: 'a second request overwrites the variable with the key',
+      zh: '第二个请求会覆盖保存键的变量',
+    },
     skipsDelete: { en: "its script's comparison fails for the holder", zh: '脚本中的比较对持有者不成立' },
   }[kind];
 }

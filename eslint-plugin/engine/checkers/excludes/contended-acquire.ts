@@ -57,6 +57,14 @@ function describeMissingNx({ keyState: { acquire, key }, contended }: LockContex
   return { defect: 'setWithoutNx', site: blameSite(acquire, key), faultTrace: contended.trace };
 }
 
+function describeUncheckedAcquire({ keyState: { acquire, key }, contended: { trace } }: LockContext): Report {
+  const refused = trace.commands[acquire.number];
+  // A helper may return the refusal to a caller that ignores it.
+  const calls = refused ? replySites(acquire, refused).slice(1) : [];
+  const site = calls.findLast(({ type }) => type === 'CallExpression') ?? blameSite(acquire, key);
+  return { defect: 'uncheckedAcquire', site, faultTrace: trace };
+}
+
 function checkRefusedRequest(lock: LockContext): void {
   const { baselineTrace: usual, keyState, contended, report, restOn } = lock;
   const { acquire } = keyState;
@@ -72,6 +80,9 @@ function checkRefusedRequest(lock: LockContext): void {
     lock.clear({ defect: 'uncheckedAcquire', site: blameSite(acquire, keyState.key) });
   const excuse = works ? findExcuseForWork(lock) : null;
   if (excuse) restOn(excuse);
+  // The log line shows a decision, which only `strict` reports.
+  if (excuse === 'refusalOnlyLogged')
+    report({ ...describeUncheckedAcquire(lock), isLikely: true }, { usual });
   const isWorking = works && !excuse;
   const throwingRelease = findThrowingRelease(lock);
   if (!isWorking && damage.length === 0 && !throwingRelease) return;
@@ -81,13 +92,7 @@ function checkRefusedRequest(lock: LockContext): void {
   }
   const faultTrace = contended.trace;
   if (isWorking) {
-    const refused = faultTrace.commands[acquire.number];
-    // A helper may return the refusal to a caller that ignores it.
-    const calls = refused ? replySites(acquire, refused).slice(1) : [];
-    const site = calls.findLast(({ type }) => type === 'CallExpression') ?? blameSite(acquire, keyState.key);
-    report(isPlainSet(lock) ? describeMissingNx(lock) : { defect: 'uncheckedAcquire', site, faultTrace }, {
-      usual,
-    });
+    report(isPlainSet(lock) ? describeMissingNx(lock) : describeUncheckedAcquire(lock), { usual });
     return;
   }
   if (throwingRelease)

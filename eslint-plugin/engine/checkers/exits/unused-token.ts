@@ -159,7 +159,7 @@ const isDeadCode = (node: Node): boolean =>
       inner.parent.body.some((earlier) => earlier.range[1] <= inner.range[0] && alwaysExits(earlier)),
   );
 
-/** True if the library or the helper offers a release, or the keeper's own file has one that nothing sends. */
+/** True if the library or the helper offers a release, or the keeper's own file has one that no holder sends. */
 function hasRelease({ call, fn }: Keeper, path: KeyOnPath): boolean {
   const { acquire } = path.keyState;
   const offersRelease = ({ module }: Activation): boolean => listReleaseScripts(module.program).length > 0;
@@ -169,6 +169,9 @@ function hasRelease({ call, fn }: Keeper, path: KeyOnPath): boolean {
     acquire.library !== null ||
     callsBelow(call, acquire).some((helper) => offersRelease(helper) || isLockHelper(helper)) ||
     nodesWithin(fn, scanOf(call.module).releaseCalls).some(isDeadCode) ||
-    !!findUnsentRelease(call.module.program, path.traces)
+    !!findUnsentRelease(
+      call.module.program,
+      path.traces.filter(({ server }) => server.acquired.length > 0),
+    )
   );
 }

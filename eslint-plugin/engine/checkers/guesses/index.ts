@@ -11,7 +11,7 @@ import { listFactsOf, type Fact, type ViolationName } from '../../knowledge/fact
 import type { Node } from '../../syntax.js';
 import { locateEvent, type Located } from '../section/section.js';
 import { findUnreadReleaser, findUnreadScheduler } from './release.js';
-import { findUnreadGuard } from './reply.js';
+import { findUnreadGuard, findUnreadOwnerCheck } from './reply.js';
 import { completeWitness, type Runs } from './runs.js';
 import { findRelayedValue, findUnreadOperand } from './values.js';
 
@@ -26,6 +26,7 @@ interface FactCheck {
 const CHECKS: Readonly<Record<Fact, FactCheck>> = {
   refusalIgnored: { find: findUnreadGuard, caveat: 'refusalNotFollowed', needsWholeRun: true },
   lossIgnored: { find: findUnreadGuard, caveat: 'lossNotFollowed', needsWholeRun: true },
+  ownerUnchecked: { find: findUnreadOwnerCheck, caveat: 'lossNotFollowed', needsWholeRun: false },
   // The work is over by then, so no obligation depends on it.
   releaseUnchecked: { find: findUnreadGuard, caveat: 'lossHandled', needsWholeRun: true },
   neverReleased: { find: findUnreadReleaser, caveat: 'handoverNotFollowed', needsWholeRun: true },

@@ -1,9 +1,11 @@
 /** "The reply is ignored" is a guess if the reply reaches unread code that may throw, or whose result decides a branch. */
+import { isSameKey } from '../../classify/later-requests.js';
 import { callStack } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
-import type { Guess } from '../../interpreter/values.js';
+import type { Guess, Value } from '../../interpreter/values.js';
 import { returnsNormally } from '../../knowledge/logging.js';
-import { ancestorsOf, contains, type Node } from '../../syntax.js';
+import { ancestorsOf, contains, lastName, type Node } from '../../syntax.js';
+import { isDiscarded } from '../section/promise-use.js';
 import { locateEvent, type Located } from '../section/section.js';
 import { findUnreadCaller, listBranchesOn, listInformed, type Runs } from './runs.js';
 
@@ -33,6 +35,19 @@ export function findUnreadGuard(runs: Runs): Guess | undefined {
   const getsPendingReply = ({ kind, inputs }: Guess): boolean =>
     kind === 'relay' || inputs.some((input) => input.kind === 'promise');
   return isInCallback ? informed.find(getsPendingReply) : undefined;
+}
+
+/** Unread code that is given the key before the work can ask Redis for the owner by itself. */
+export function findUnreadOwnerCheck({ faulted, offence, lock }: Runs): Guess | undefined {
+  const isKey = (value: Value): boolean => value.kind === 'template' && isSameKey(value, lock.keyState);
+  return faulted.run.guesses.find(
+    (guess) =>
+      guess.kind === 'call' &&
+      guess.eventIndex < offence &&
+      guess.inputs.flatMap((input) => (input.kind === 'list' ? input.items : input)).some(isKey) &&
+      (isDiscarded(guess.site) || listBranchesOn(guess, faulted).length > 0) &&
+      !returnsNormally(lastName(guess.site)),
+  );
 }
 
 /** True if a throw of the unread code would skip the offence. One in a `finally` or `catch` around it happens all the same. */

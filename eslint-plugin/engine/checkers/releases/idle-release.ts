@@ -17,7 +17,7 @@ import type { Command, KeyState } from '../../models/redis/server.js';
 import { isInFinally } from '../../syntax.js';
 import { isOwnershipPassedOn } from '../exits/handover.js';
 import { commonCall, siteIn, siteWithin } from '../section/section.js';
-import { isDelete, mayDelete } from './scripts.js';
+import { isDelete, listScriptBranches, mayDelete } from './scripts.js';
 
 /** The last command that the holder sends with its token, if it is meant as the release and cannot be one. */
 export function findIdleRelease(path: KeyOnPath): Command | undefined {
@@ -43,9 +43,7 @@ export function findIdleRelease(path: KeyOnPath): Command | undefined {
   )
     return undefined;
   // A script may keep the key for a reason of its own, such as a count of holds or the content of another key.
-  const hasOpenCondition = trace.run.branches.some(
-    ({ site, eventIndex }) => !site && eventIndex === release.eventIndex + 1,
-  );
+  const hasOpenCondition = listScriptBranches(release, trace.run).length > 0;
   if (
     release.effects.some(
       ({ kind, keyState }) => (kind !== 'read' && kind !== 'miss') || (keyState && keyState !== held),

@@ -1,8 +1,10 @@
-/** The release scripts that a file spells out, whether or not it sends them. */
+/** Queries on the Lua scripts that a file spells out or sends. */
 import type { Trace } from '../../explore/trace.js';
 import { identifiersIn } from '../../interpreter/facts.js';
+import type { Branch, Run } from '../../interpreter/run.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { analyzeScript, type ScriptEffect } from '../../lua/standalone/analyze.js';
+import type { Command } from '../../models/redis/server.js';
 import { childrenOf, contains, isFunction, lastName, type Node, type Program } from '../../syntax.js';
 
 export const isDelete = ({ command }: ScriptEffect): boolean =>
@@ -33,3 +35,7 @@ export function isNeverMentioned({ parent }: Node, program: Program): boolean {
   const others = [...program.body, ...parent.parent.declarations].filter((other) => !contains(other, parent));
   return others.every((other) => !identifiersIn(other).has(lastName(parent.id)));
 }
+
+/** The unknown conditions that a script has met. */
+export const listScriptBranches = (command: Command, { branches }: Run): Branch[] =>
+  branches.filter(({ site, eventIndex }) => !site && eventIndex === command.eventIndex + 1);

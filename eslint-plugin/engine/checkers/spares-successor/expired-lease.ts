@@ -17,7 +17,9 @@ import {
   earlierRefusedRelease,
   entryOf,
   hasEffect,
+  initialValue,
   isPartOfAcquire,
+  readsKey,
   recordsResult,
   stepIndexOf,
   usesOf,
@@ -28,15 +30,19 @@ import {
 import { callerNames, findForceTest } from '../../explore/names.js';
 import { blameSite, localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
+import type { Branch } from '../../interpreter/run.js';
+import { unwrapTemplate } from '../../interpreter/values.js';
 import type { Caveat } from '../../knowledge/basis.js';
 import { commandSpec } from '../../knowledge/commands.js';
 import { isAcquireName, isTakeoverName } from '../../knowledge/vocabulary.js';
 import { analyzeScript } from '../../lua/standalone/analyze.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { ancestorsOf, isLoop, type Node } from '../../syntax.js';
+import { listScriptBranches } from '../releases/scripts.js';
 import { commonCall, siteIn } from '../section/section.js';
 import { isGuardedByDeadline } from './deadline-guard.js';
 import { describeNonHolder } from './non-holder.js';
+import { tokenSourcesOf } from './token-sources.js';
 
 export function checkExpiredLease(lock: KeyContext): void {
   const { keyState, uses, traces, replay, report, restOn } = lock;
@@ -163,8 +169,9 @@ export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock:
   const site = acquire ? siteIn(commonCall(acquire, command), command) : blameSite(command, effect.key);
   // A script that compares with the value just read checks no ownership.
   if (effect.range && !comparesWithOwnRead(command, faultTrace)) {
-    report({ defect: 'unguardedScript', site, range: effect.range, faultTrace });
-    if (looksGuarded(use)) lock.restOn('guardNotFollowed', localSite(command));
+    const passesGuard = getsPastGuard(use, faultTrace, lock);
+    report({ defect: 'unguardedScript', site, range: effect.range, faultTrace, passesGuard });
+    if (looksGuarded(use) && !passesGuard) lock.restOn('guardNotFollowed', localSite(command));
     return;
   }
   const read = commandsOfStep(faultTrace, command).find(
@@ -188,7 +195,27 @@ export function reportDamage(use: KeyUse, faultTrace: Trace, from: number, lock:
   else report(describeNonHolder(use, lock) ?? { defect: 'blindDelete', site, faultTrace });
 }
 
-/** No rule reports a command behind a comparison or an unknown condition, since that may never hold. */
+/**
+ * True if a script that is given the holder's value has read B's, and no unknown condition has led it on to change the key. An order
+ * of the two values, as in `owner >= ARGV[1]`, is none: either may be the greater one.
+ */
+function getsPastGuard(
+  { command, effect }: KeyUse,
+  { run, context }: Trace,
+  { keyState }: KeyContext,
+): boolean {
+  const own = unwrapTemplate(initialValue(keyState));
+  const isOwnerValue = own.kind !== 'constant' && !tokenSourcesOf(keyState).has('clock');
+  if (context.hasThreads || !isOwnerValue || effect.kind === 'write' || !readsKey(command, keyState))
+    return false;
+  const ordersValues = ({ condition }: Branch): boolean =>
+    condition.kind === 'unknown' &&
+    !condition.predicate &&
+    [own, effect.keyState?.value].every((value) => condition.from.some(({ id }) => id === value?.id));
+  return command.args.some(({ id }) => id === own.id) && listScriptBranches(command, run).every(ordersValues);
+}
+
+/** True behind a comparison or an unknown condition, which may never hold. */
 const looksGuarded = ({ command: { script }, effect }: KeyUse): boolean =>
   script !== undefined &&
   analyzeScript(script).effects.some(

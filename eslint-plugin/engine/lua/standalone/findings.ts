@@ -10,7 +10,7 @@ interface ScriptContext {
   /** True if the script is known or named as a release or renewal. */
   readonly isReleaseOrRenewal: boolean;
   /** The commands that damaged a competitor's lock in a replay of the calling program. */
-  readonly hits?: readonly Range[];
+  readonly hits?: readonly { readonly range: Range | null; readonly passesGuard?: boolean }[];
 }
 
 export function findUnguardedLockEffects(
@@ -23,8 +23,9 @@ export function findUnguardedLockEffects(
   const acquired = new Set(acquisitions.map(({ key }) => JSON.stringify(key)));
   const namesSomeKey = effects.some(isNamedAsLock);
   return effects.filter((effect) => {
-    if (effect.guard !== 'unguarded') return false;
-    if (hits.some(([start]) => start === effect.range[0])) return true;
+    const own = hits.filter(({ range }) => range?.[0] === effect.range[0]);
+    if (effect.guard !== 'unguarded') return own.some(({ passesGuard }) => passesGuard);
+    if (own.length > 0) return true;
     if (acquired.has(JSON.stringify(effect.key))) return isAboutLock || isNamedAsLock(effect);
     if (hasLockPrefix(effect)) return true;
     // A write to a key called "lock" may just as well lock an account out.

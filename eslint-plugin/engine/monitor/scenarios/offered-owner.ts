@@ -13,6 +13,7 @@ import { isSameText } from '../../interpreter/spelling.js';
 import { derivesFrom, hasFresh, leavesOf, unwrapTemplate, type Value } from '../../interpreter/values.js';
 import { dependsOnInput, patternOf, symbolicKeyOf } from '../../models/redis/keys.js';
 import type { Command } from '../../models/redis/server.js';
+import { childrenOf, type Node } from '../../syntax.js';
 import type { Ending } from './hold-work.js';
 
 /** The values that a release compares with the whole stored text, and not with a field of it. */
@@ -87,7 +88,7 @@ export function offersConstant(release: Command, { keyState }: Section): boolean
   const offers = isAcquiredElsewhere(keyState) ? [] : listOffers(release);
   const stored = initialValue(keyState);
   // An entry gets the default of a parameter in place of its caller's argument.
-  const hasDefault = entryCallOf(release)?.fn?.params.some(({ type }) => type !== 'Identifier');
+  const hasDefault = entryCallOf(release)?.fn?.params.some(hasDefaultValue);
   return (
     offers.length > 0 &&
     !hasDefault &&
@@ -95,3 +96,6 @@ export function offersConstant(release: Command, { keyState }: Section): boolean
     (dependsOnInput(stored) || hasFresh(stored))
   );
 }
+
+const hasDefaultValue = (pattern: Node): boolean =>
+  pattern.type === 'AssignmentPattern' || childrenOf(pattern).some(hasDefaultValue);

@@ -61,6 +61,7 @@ const GAPS = {
     en: 'This file contains the key, but could not be analysed',
     zh: '该文件包含这个键，但无法分析',
   },
+  mayNotBeLock: { en: '{{detail}}', zh: '{{detail}}' },
   notShown: { en: '{{detail}}', zh: '{{detail}}' },
   scriptNotRead: {
     en: 'The text of this Lua script is not known here, so it was not checked',
@@ -85,6 +86,8 @@ const GAPS = {
   },
 } satisfies Texts<string>;
 
+export type ProjectGap = keyof typeof GAPS;
+
 /** The gaps that are about reaching the acquire. */
 const BEFORE_ACQUIRE: ReadonlySet<string> = new Set<keyof typeof GAPS>([
   'unconfirmed',
@@ -98,34 +101,6 @@ export function obligationsOfGap(kind: string): readonly Obligation[] {
   if (kind === 'scriptNotRead') return BASES.acceptedScript.obligations;
   return [BEFORE_ACQUIRE.has(kind) ? 'excludes' : 'sparesSuccessor'];
 }
-
-const COMPARE_OWNER: Text = {
-  en: "If that command releases or renews the lock, send it through the lock's own function that compares the token",
-  zh: '如果那条命令是在释放锁或续期，请让它改用这把锁自己的、会比较令牌的函数',
-};
-
-/** What settles a gap, where the remedy of its obligation would not. */
-export const GAP_REMEDIES: Readonly<Record<string, Text>> = {
-  budgetExhausted: {
-    en: 'Move the work into a function of its own, so that less code stands between the acquire and the release',
-    zh: '请把业务代码移到单独的函数里，让加锁和释放之间的代码少一些',
-  },
-  commandNotChecked: COMPARE_OWNER,
-  commandNotReached: COMPARE_OWNER,
-  defectNotReported: COMPARE_OWNER,
-  helperNotRead: {
-    en: 'Import the helper from a file of the project, or name it in the `wrappers` setting',
-    zh: '请从项目内的文件导入该函数，或在 `wrappers` 设置中列出它',
-  },
-  scriptNotRead: {
-    en: 'Keep the text of the script in a constant, or in a `.lua` file of the project',
-    zh: '请把脚本内容放在常量中，或放在项目内的 `.lua` 文件中',
-  },
-  unresolvedImport: {
-    en: 'Make that import resolve, by its path or by `paths` in tsconfig.json',
-    zh: '请让该导入可以解析：改正它的路径，或在 tsconfig.json 中配置 `paths`',
-  },
-} satisfies Partial<Texts<keyof typeof GAPS>>;
 
 export function createGap(kind: keyof typeof GAPS, place: Location, language: keyof Text, detail = ''): Gap {
   return { ...locationOf(place), kind, message: fill(GAPS[kind][language], { detail }) };

@@ -20,7 +20,8 @@ import type {
   ObligationRow,
   Refutation,
 } from '../records/index.js';
-import { createGap, GAP_REMEDIES, isAdvisory, obligationsOfGap } from '../records/texts.js';
+import { GAP_REMEDIES } from '../records/remedies.js';
+import { createGap, isAdvisory, obligationsOfGap } from '../records/texts.js';
 
 type Table = Pick<Lock, 'basis' | 'gaps' | 'obligations' | 'verdict'>;
 
@@ -53,7 +54,8 @@ export function judgeWithoutTable(
 }
 
 /** @param place where an obligation that nothing bears on is reported */
-export function judgeLock(lock: LockFragment, place: Location, reports: Reports): Table {
+export function judgeLock(fragment: LockFragment, place: Location, reports: Reports): Table {
+  const lock = withDoubtAsGap(fragment, place, reports);
   const obligations = OBLIGATION_NAMES.map((name) => judgeObligation(name, lock, place, reports));
   const isEarned =
     lock.confidence !== 'undecided' && obligations.every(({ status }) => status !== 'notShown');
@@ -68,6 +70,21 @@ export function judgeLock(lock: LockFragment, place: Location, reports: Reports)
   };
 }
 
+/** A key that may be no lock is not checked. Its gap gives the reason for that doubt. */
+function withDoubtAsGap(lock: LockFragment, place: Location, { language }: Reports): LockFragment {
+  const [reason] = lock.evidence;
+  if (lock.confidence !== 'undecided' || !reason || lock.gaps.some(({ kind }) => !isAdvisory(kind)))
+    return lock;
+  const gap = createGap('mayNotBeLock', place, language, reason.message.replace(/[.。]$/, ''));
+  return { ...lock, gaps: [...lock.gaps, { ...gap, obligation: 'releases' }] };
+}
+
+/** @param gap the obligation's own gap, or else the one that has kept the runs from it */
+function findRemedy(name: Obligation, gap: Gap | undefined): Text {
+  const open = gap ? obligationsOf(gap) : [];
+  return GAP_REMEDIES[gap?.kind ?? ''] ?? OBLIGATIONS[open.includes(name) ? name : (open[0] ?? name)].remedy;
+}
+
 function judgeObligation(
   name: Obligation,
   lock: LockFragment,
@@ -75,7 +92,7 @@ function judgeObligation(
   reports: Reports,
 ): ObligationRow {
   const { findings, language } = reports;
-  const { title, unseen, remedy } = OBLIGATIONS[name];
+  const { title, unseen } = OBLIGATIONS[name];
   const refuting = findings.filter(({ messageId }) => obligationRefutedBy(messageId) === name);
   const row = (
     status: ObligationRow['status'],
@@ -88,7 +105,10 @@ function judgeObligation(
     basis,
     gaps,
     findings: refuting,
-    remedy: status === 'notShown' ? (GAP_REMEDIES[gaps[0]?.kind ?? ''] ?? remedy)[language] : null,
+    remedy:
+      status === 'notShown'
+        ? findRemedy(name, gaps[0] ?? lock.gaps.find(({ kind }) => !isAdvisory(kind)))[language]
+        : null,
   });
   if (refuting.length > 0) return row('refuted');
   const unreported = explainUnreported(name, lock.refutations, reports);

@@ -184,7 +184,7 @@ function judgeRun(lock: KeyContext, { repeated, outcome }: TwoRequests): boolean
 }
 
 /** This file's run stands in for callers that it does not know. Where they have been run themselves, their verdict counts. */
-function deferToCallers(
+export function deferToCallers(
   lock: KeyContext,
   { isHandler, call, repeats }: RepeatedCall,
   reason: Caveat | null,

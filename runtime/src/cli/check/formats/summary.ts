@@ -42,8 +42,14 @@ function describeCounts({ result, options, texts: { check } }: Run): string {
   const { pass, wrong, undecided, suppressed } = countLocks(result, options);
   const hasNoLocks = locks.length + findings.length + incomplete.length === 0;
   const known = baseline?.written ?? baseline?.old ?? 0;
+  // An undecided lock may well have a problem, so only the count of locks speaks then.
+  const isOpen = findings.length + known === 0 && undecided > 0 && !options.rules;
   const problems =
-    known > 0 ? check.newProblemCount(findings.length, known) : check.problemCount(findings.length);
+    known > 0
+      ? check.newProblemCount(findings.length, known)
+      : isOpen
+        ? ''
+        : check.problemCount(findings.length);
   return check.checked(
     files,
     [

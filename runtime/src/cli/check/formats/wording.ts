@@ -71,7 +71,7 @@ export function explainDoubt(lock: Lock, { model, texts: { check } }: Run): stri
   const { gaps, confidence } = lock;
   const doubt = check.confidence[confidence];
   const evidence = confidence !== 'confirmed' && lock.evidence[0]?.message;
-  const gap = gaps.find(({ kind }) => !model.isAdvisory(kind));
+  const gap = gaps.find(({ kind }) => !model.isAdvisory(kind) && kind !== 'mayNotBeLock');
   const open = confidence !== 'undecided' && lock.obligations.find((row) => gap && row.gaps.includes(gap));
   return gap && open
     ? check.notShown(open.title, gap.message, formatPosition(gap))

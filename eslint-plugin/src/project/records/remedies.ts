@@ -1,0 +1,171 @@
+/** The change of the code that closes each kind of gap. */
+import type { GapName } from 'lockproof-engine';
+import type { Text } from '../../support/text.js';
+import type { ProjectGap } from './texts.js';
+
+const SHORTEN: Text = {
+  en: 'Move the work into a function of its own, so that less code stands between the acquire and the release',
+  zh: '请把业务代码移到单独的函数里，让加锁和释放之间的代码少一些',
+};
+
+const CALL_DIRECTLY: Text = {
+  en: "Import the lock's helper where it is used, and call it directly",
+  zh: '请在使用处导入加锁函数，并直接调用它',
+};
+
+const OWN_VARIABLES: Text = {
+  en: 'Keep the key and the token in local variables of the request, and pass both to the release',
+  zh: '请把键和令牌保存在请求自己的局部变量中，并一起传给释放操作',
+};
+
+const OWN_TOKEN: Text = {
+  en: 'Make the token with `crypto.randomUUID()` in the function that acquires',
+  zh: '请在加锁的函数中用 `crypto.randomUUID()` 生成令牌',
+};
+
+const STOP_ON_LOSS: Text = {
+  en: "Check the owner or the renewal's reply in your own code, and stop the work if the key is another's",
+  zh: '请在自己的代码中检查持有者或续期的返回值，该键已属于别人时停止业务',
+};
+
+const RELEASE_LAST: Text = {
+  en: 'Do this work between the acquire and the release, and send the release yourself after it',
+  zh: '请把这项业务放在加锁和释放之间，并在它结束之后自己发送释放命令',
+};
+
+const CLIENT_OPTIONS: Text = {
+  en: 'Write the arguments in the call itself, as the installed client documents them',
+  zh: '请按已安装客户端的文档，把参数直接写在调用中',
+};
+
+const COMPARE_OWNER: Text = {
+  en: "If that command releases or renews the lock, send it through the lock's own function that compares the token",
+  zh: '如果那条命令是在释放锁或续期，请让它改用这把锁自己的、会比较令牌的函数',
+};
+
+/** Null where the remedy of the gap's obligation fits. */
+export const GAP_REMEDIES: Readonly<Record<string, Text | null>> = {
+  budgetExhausted: SHORTEN,
+  commandNotChecked: COMPARE_OWNER,
+  commandNotReached: COMPARE_OWNER,
+  defectNotReported: COMPARE_OWNER,
+  helperNotRead: {
+    en: 'Import the helper from a file of the project, or name it in the `wrappers` setting',
+    zh: '请从项目内的文件导入该函数，或在 `wrappers` 设置中列出它',
+  },
+  scriptNotRead: {
+    en: 'Keep the text of the script in a constant, or in a `.lua` file of the project',
+    zh: '请把脚本内容放在常量中，或放在项目内的 `.lua` 文件中',
+  },
+  unresolvedImport: {
+    en: 'Make that import resolve, by its path or by `paths` in tsconfig.json',
+    zh: '请让该导入可以解析：改正它的路径，或在 tsconfig.json 中配置 `paths`',
+  },
+  callerNotFollowed: CALL_DIRECTLY,
+  clearedBeforeAcquire: {
+    en: 'Remove the DEL before the acquire, and let the TTL end a stale lock',
+    zh: '请删掉加锁之前的 DEL，让 TTL 来结束过期的锁',
+  },
+  deposedWorks: STOP_ON_LOSS,
+  endsHeld: {
+    en: 'Release the lock on that path too, or write `// lockproof: not-a-lock` above the acquire if the key is meant to expire',
+    zh: '请在那条路径上也释放锁；如果该键本来就要自然过期，请在加锁的上一行写 `// lockproof: not-a-lock`',
+  },
+  failureIgnored: {
+    en: 'Stop the request if the acquire fails with an error',
+    zh: '加锁出错时请停止该请求',
+  },
+  guardNotFollowed: {
+    en: "Change the key only where the script has found `redis.call('get', KEYS[1]) == ARGV[1]`",
+    zh: "请只在脚本确认 `redis.call('get', KEYS[1]) == ARGV[1]` 之后修改该键",
+  },
+  handleNotFollowed: {
+    en: 'Release the handle in the function that has acquired it',
+    zh: '请在加锁的函数中释放这个句柄',
+  },
+  handoverNotFollowed: {
+    en: 'Test the acquire and send the release in your own code, outside of that call',
+    zh: '请在那次调用之外，由自己的代码判断加锁结果并释放锁',
+  },
+  heldWithoutTtl: {
+    en: 'Set the TTL in this command, or keep it with KEEPTTL',
+    zh: '请在这条命令中设置 TTL，或用 KEEPTTL 保留它',
+  },
+  holderNotFollowed: CALL_DIRECTLY,
+  keyMentioned: {
+    en: 'Run `lockproof check` on that file to see why it cannot be analysed',
+    zh: '请对该文件运行 `lockproof check`，查看无法分析的原因',
+  },
+  lateOwnerWorks: STOP_ON_LOSS,
+  listNotFollowed: OWN_VARIABLES,
+  lossNotFollowed: STOP_ON_LOSS,
+  mayNotBeLock: {
+    en: 'Write `// lockproof: lock` or `// lockproof: not-a-lock` above this command',
+    zh: '请在这条命令的上一行写 `// lockproof: lock` 或 `// lockproof: not-a-lock`',
+  },
+  mixedDialects: CLIENT_OPTIONS,
+  mixinNotFollowed: {
+    en: 'Make sure that the base class does not acquire this key',
+    zh: '请确认基类不会再次获取这个键',
+  },
+  optionsNotRead: CLIENT_OPTIONS,
+  optionsUnsure: CLIENT_OPTIONS,
+  orderNotFollowed: RELEASE_LAST,
+  overlapNotFollowed: OWN_TOKEN,
+  refusalNotFollowed: {
+    en: 'Test the reply in your own code, before it goes to that call',
+    zh: '请先在自己的代码中判断返回值，再把它传给那次调用',
+  },
+  refusalOnlyLogged: {
+    en: 'Return after the log line, unless the work is right without the lock',
+    zh: '除非业务不持锁也正确，否则请在记录日志之后返回',
+  },
+  releaseDisturbed: OWN_VARIABLES,
+  releaseFailed: {
+    en: 'Check that this release gets the key and the token in the right order, and that its script deletes that key',
+    zh: '请检查这次释放的键和令牌顺序是否正确，以及脚本删除的是否就是该键',
+  },
+  releaseNotSent: {
+    en: 'Send this script when the leader stops',
+    zh: '请在主节点停止时发送这段脚本',
+  },
+  releaseSkipped: {
+    en: 'Release the lock on both sides of this condition',
+    zh: '请在这个条件的两个分支中都释放锁',
+  },
+  releasedAtExit: {
+    en: 'Release the lock when the work has ended',
+    zh: '请在业务结束时释放锁',
+  },
+  restNotFollowed: SHORTEN,
+  successorChanged: COMPARE_OWNER,
+  tokenIsData: OWN_TOKEN,
+  tokenNotFollowed: OWN_TOKEN,
+  tokensMayCollide: OWN_TOKEN,
+  ttlNotAccepted: {
+    en: 'Pass a positive integer as the TTL',
+    zh: '请传入正整数作为 TTL',
+  },
+  unconfirmed: {
+    en: 'Check with the `strict` preset to see the finding',
+    zh: '请用 `strict` 预设检查，查看这个问题',
+  },
+  unreachedAcquire: CALL_DIRECTLY,
+  unresolvedReceiver: CALL_DIRECTLY,
+  workNotAwaited: {
+    en: 'Await this call before the release',
+    zh: '请在释放锁之前 await 这次调用',
+  },
+  workOutsideLock: RELEASE_LAST,
+  acquireMissesKey: null,
+  annotationUnused: null,
+  exitNotFollowed: null,
+  indexIncomplete: null,
+  keyEscapes: null,
+  notShown: null,
+  operandNotFollowed: null,
+  refusalNotTested: null,
+  refusedRequestWorks: null,
+  releaseNotFollowed: null,
+  valueEscapes: null,
+} satisfies Record<GapName | ProjectGap, Text | null>;

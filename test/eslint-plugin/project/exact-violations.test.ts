@@ -1,0 +1,121 @@
+/** A lock whose violation rests on no guess is wrong, and not undecided. */
+import { describe, expect, test } from 'vitest';
+import { ACQUIRE, HELPERS, judgeEach, project, WORK, type Files } from './judge.js';
+import { setUp } from './support.js';
+
+async function listFindings(files: Files) {
+  const { locks, place } = setUp(files);
+  return [
+    ...new Set(
+      (await locks()).flatMap(({ findings }) => findings.map((one) => `${place(one)} ${one.message}`)),
+    ),
+  ];
+}
+
+const withScript = (text: string, replacement: string) => project(WORK, HELPERS.replace(text, replacement));
+
+describe('a release that cannot succeed', () => {
+  test.each([
+    ['the token in place of the key', project(WORK.replace('key, token', 'token, key'))],
+    ["`redis.call('del', ARGV[1])` names another key", withScript("'del', KEYS[1]", "'del', ARGV[1]")],
+    ["`redis.call('get', ARGV[1])` names another key", withScript("'get', KEYS[1]", "'get', ARGV[1]")],
+    ['its script deletes nothing', withScript("redis.call('del', KEYS[1])", '1')],
+    [
+      'a second request overwrites the variable',
+      {
+        'ship.js': `${HELPERS} let key; export async function ship(id) { ${ACQUIRE.replace('const key', 'key').replace(', token =', '; const token =')} ${WORK} }`,
+      },
+    ],
+  ])('says: %s', async (cause, files) => {
+    expect(await listFindings(files)).toEqual([expect.stringContaining(cause)]);
+  });
+
+  test('is reported once, in the helper whose script is wrong', async () => {
+    const files = withScript("redis.call('del', KEYS[1])", '1');
+    const second = files['ship.js']?.replace('dock:', 'crane:') ?? '';
+    expect(await listFindings({ ...files, 'lift.js': second })).toEqual([expect.stringMatching(/^locks.js/)]);
+  });
+
+  test.each([
+    ['its key is merely unknown', project(WORK.replace('free(key', 'free(order.key'))],
+    [
+      'its script depends on another key',
+      withScript(' then', " and redis.call('get', 'pending') == 'no' then"),
+    ],
+  ])('is not claimed if %s', async (_, files) => {
+    expect(await listFindings(files)).toEqual([]);
+  });
+});
+
+describe('a release that is never sent', () => {
+  test.each([
+    ['is forgotten', 'await save(id);'],
+    ['stands behind the return', 'return await save(id); await free(key, token);'],
+  ])('%s', async (_, rest) => {
+    expect(await listFindings(project(rest))).toEqual([
+      expect.stringMatching(/^ship.js:4 Nothing releases .*not-a-lock/),
+    ]);
+  });
+
+  const leasing = (rest: string) => ({
+    'ship.js': `import { tryAcquireLease } from 'lockproof';
+      export async function ship(redis, id) { const lease = await tryAcquireLease(redis, 'dock:' + id, { ttlMs: 8000 }); if (!lease) return; await save(id); ${rest} }`,
+  });
+
+  test('leaves a handle unused', async () => {
+    expect(await listFindings(leasing(''))).toEqual([expect.stringContaining('Nothing releases')]);
+  });
+
+  test.each([
+    ['a lease that is left to expire', leasing('lease.letExpire();')],
+    ['a token that is returned', project('await save(id); return { token };')],
+    ['a token that is stored', project('await save(id, token);')],
+    ['a token that another branch returns', project('await save(id); if (order.isOpen) return token;')],
+    ['a release after a failure', project('try { await save(id); } catch { await free(key, token); }')],
+    ['a cool-down', project('await save(id);', HELPERS, ACQUIRE.replace('lock:', 'cooldown:'))],
+    [
+      'a declared key',
+      project('await save(id);', HELPERS, ACQUIRE.replace('if (', '// lockproof: not-a-lock\nif (')),
+    ],
+  ])('is not claimed for %s', async (_, files) => {
+    expect(await listFindings(files)).toEqual([]);
+  });
+});
+
+describe('work and scripts', () => {
+  const renewing = (script: string) => ({
+    'ship.js': `${HELPERS} export async function ship(id) { ${ACQUIRE}
+      try { const row = await load(id); if (!(await redis.eval("${script}", 1, key, token))) return; await save(row); } finally { await free(key, token); } }`,
+  });
+  const EXTEND = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('expire', KEYS[1], 9) end";
+  judgeEach({
+    'the only work is returned past the release': [
+      project(WORK.replace('await load', 'return load')),
+      /^wrong; excludes refuted by returnedWork/,
+    ],
+    'a result is formatted after the work': [
+      project(WORK.replace('await load(id)', 'return render(await save(id))')),
+      'pass',
+    ],
+    'a script orders two tokens': [withScript('==', '>='), /sparesSuccessor refuted by unguardedScript/],
+    'a renewal takes a free key': [
+      renewing(`${EXTEND} return redis.call('set', KEYS[1], ARGV[1], 'NX', 'EX', 9)`),
+      /^wrong; excludes refuted by retakenKey/,
+    ],
+    'a renewal leaves a free key': [renewing(`${EXTEND} return 0`), 'pass'],
+  });
+});
+
+test.each([
+  ['Await this call', project(WORK.replace('await load', 'load'))],
+  [
+    'lockproof: not-a-lock',
+    project('await save(id);', HELPERS, ACQUIRE.replace('crypto.randomUUID()', "'1'")),
+  ],
+])('an undecided lock names its gap, and is advised: %s', async (advice, files) => {
+  const lock = (await setUp(files).locks()).find(({ verdict }) => verdict === 'undecided');
+  expect(lock?.gaps.map(({ line }) => line)).not.toEqual([]);
+  expect([...new Set(lock?.obligations.flatMap(({ remedy }) => remedy ?? []))]).toEqual([
+    expect.stringContaining(advice),
+  ]);
+});

@@ -1,0 +1,140 @@
+/** A violation that rests on a guess names that guess and its line. Its twin, in which every fact is exact, is a finding. */
+import { describe } from 'vitest';
+import { ACQUIRE, HELPERS, judgeEach, project, START, WORK } from './judge.js';
+
+const NAMES = "const key = 'dock:lock:' + id, token = crypto.randomUUID();";
+const IMPORTS = `import * as kit from 'kit'; import to from 'await-to-js'; import retry from 'p-retry'; import reflect from 'p-reflect';`;
+
+/** A caller whose acquire stands on line 4. */
+function ship(acquire: string, rest = WORK, helpers = HELPERS) {
+  const files = project(rest, helpers, `${NAMES}\n${acquire}`);
+  return { ...files, 'ship.js': `${IMPORTS} ${files['ship.js'] ?? ''}` };
+}
+
+const TAKE = 'take(key, token)';
+const GUARD = `if (!(await ${TAKE})) return;`;
+const UNREAD_GUARD = /^undecided; excludes notShown by refusalNotFollowed ship.js:4/;
+const UNCHECKED = /^wrong; excludes refuted by uncheckedAcquire/;
+
+describe('the reply of an acquire', () => {
+  const demand = (method: string) => {
+    const files = ship(`demand(await ${TAKE}).${method}();`);
+    return {
+      ...files,
+      'ship.js': `import { demand } from './demand.js'; ${files['ship.js']}`,
+      'demand.js': `export const demand = (holds) => ({ orStop() { if (!holds) throw new Error(); }, orNote() { if (!holds) console.info('busy'); } });`,
+    };
+  };
+  judgeEach({
+    'goes to a call that may throw': [ship(`kit.insist(await ${TAKE});`), UNREAD_GUARD],
+    'goes there in a record': [ship(`await kit.verify({ isMine: await ${TAKE} });`), UNREAD_GUARD],
+    'goes there as a status': [ship(`kit.insist((await ${TAKE}) ? 200 : 409);`), UNREAD_GUARD],
+    'is the result of a callback': [ship(`await kit.until(() => ${TAKE});`), UNREAD_GUARD],
+    'decides a branch through unread code': [ship(`if (kit.isNo(await ${TAKE})) return;`), UNREAD_GUARD],
+    'chooses a call': [ship(`(await ${TAKE}) || kit.conflict();`), UNREAD_GUARD],
+    'goes to a metric': [ship(`metrics.gauge('held', await ${TAKE});`), UNCHECKED],
+    'reaches unread code only after the work': [
+      ship(`const isMine = await ${TAKE};`, `${WORK.replace('load', 'save')} kit.insist(isMine);`),
+      UNCHECKED,
+    ],
+    'is dropped behind a known wrapper': [ship(`await retry(() => ${TAKE});`), UNCHECKED],
+    'is tested in a pair': [
+      ship(`const [error, isMine] = await to(${TAKE}); if (error || !isMine) return;`),
+      'pass',
+    ],
+    'is left in the pair': [ship(`const [error] = await to(${TAKE}); if (error) return;`), UNCHECKED],
+    'is tested in a settlement': [ship(`if (!(await reflect(${TAKE})).value) return;`), 'pass'],
+    'is tested in the envelope of unread code': [
+      ship(`const { error, data } = await kit.settle(${TAKE}); if (error || !data) return;`),
+      'pass',
+    ],
+    "goes to the project's closure that throws": [demand('orStop'), 'pass'],
+    "goes to the project's closure that logs": [demand('orNote'), UNCHECKED],
+    'is no excuse for a blind DEL': [
+      ship(`kit.insist(await ${TAKE});`, WORK, HELPERS.replace('eval(UNLOCK, 1, key, token)', 'del(key)')),
+      /sparesSuccessor refuted by .*blindDelete/,
+    ],
+  });
+});
+
+describe('an exit without a release', () => {
+  const leaving = (statement: string) => ship(GUARD, `if (order.isLarge) { ${statement} return; } ${WORK}`);
+  judgeEach({
+    'gives the token to unread code': [
+      leaving('kit.later({ key, token });'),
+      'undecided; exits notShown by handoverNotFollowed ship.js:5',
+    ],
+    'gives something else to it': [leaving('kit.later({ id });'), /^wrong; exits refuted by leavesLocked/],
+    'answers with the token by a callback': [leaving('const done = order; done(null, token);'), /^pass/],
+    'depends on a client that the acquire has used': [
+      project(
+        `try { if (await find(id)) return; await save(id); } finally { await free(key, token); }`,
+        `let link = null; export function close() { link = null; }\n${HELPERS.replace('return (await redis.set', 'if (!link) await open(); return (await link.set').replace('if (!(await redis.eval', 'if (!link) return; if (!(await link.eval')}`,
+      ),
+      /^pass/,
+    ],
+  });
+});
+
+describe('a release', () => {
+  const inWords = (test: string) =>
+    project(
+      WORK,
+      HELPERS.replace(
+        /export async function free.*/,
+        `const GIVE_BACK = "local v = redis.call('get', KEYS[1]) if not v then return 'gone' end if v ~= ARGV[1] then return 'taken' end redis.call('del', KEYS[1]) return 'freed'";
+     export async function free(key, token) { const answer = await redis.eval(GIVE_BACK, 1, key, token); ${test} }`,
+      ),
+    );
+  judgeEach({
+    'is registered with unread code': [
+      ship(GUARD, 'kit.defer(() => free(key, token)); await save(id);'),
+      /^undecided; excludes notShown by orderNotFollowed ship.js:5/,
+    ],
+    'is awaited through unread code before the work': [
+      ship(GUARD, 'await kit.perform(() => free(key, token)); await save(id);'),
+      /^wrong; excludes refuted by workOutsideLock/,
+    ],
+    'gets a token that has come out of unread code': [
+      ship(GUARD, WORK.replace('key, token', 'key, kit.same(token)')),
+      /^undecided/,
+    ],
+    'answers in words that are compared': [
+      inWords("switch (answer) { case 'gone': console.warn('late'); }"),
+      /^pass/,
+    ],
+    'answers in words that are dropped': [inWords(''), /^wrong/],
+  });
+});
+
+describe('a renewal', () => {
+  const PROLONG = `const PROLONG = "if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) end return 0";`;
+  const renewing = (reaction: string) => ({
+    'ship.js': `${HELPERS}${PROLONG} export async function ship(id, bus) { ${ACQUIRE}
+      try { await load(id); if (!(await redis.eval(PROLONG, 1, key, token, 8000))) ${reaction} await save(id); } finally { await free(key, token); } }`,
+  });
+  judgeEach({
+    'only emits its loss': [
+      renewing("bus.emit('lost');"),
+      /^undecided; excludes notShown by lossNotFollowed/,
+    ],
+    'emits its loss and leaves': [renewing("{ bus.emit('lost'); return; }"), /^pass/],
+    'takes its arguments from a parameter with a default': [
+      {
+        'ship.js': `${START}${PROLONG} export const renewLock = (id, rest = []) => redis.eval(PROLONG, 1, 'dock:lock:' + id, rest);`,
+      },
+      /^(?!wrong)/,
+    ],
+  });
+});
+
+describe('a helper that cannot be read', () => {
+  judgeEach({
+    'is not said to let a refused request work': [
+      {
+        'ship.js': `${START}export async function ship(id, { locks }) { if (!(await locks.lock('dock:' + id))) return; try { await save(id); } finally { await locks.unlock('dock:' + id); } }`,
+      },
+      /^undecided(?!.*refusedRequestWorks)/,
+    ],
+  });
+});
