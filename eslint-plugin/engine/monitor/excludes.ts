@@ -27,7 +27,7 @@ import {
   type Work,
 } from '../checkers/section/work.js';
 import { enclosingHandler, rejectsCompetitor } from '../classify/behaviour.js';
-import { meetsCompetitor, stepOf } from '../classify/trace-queries.js';
+import { isSettled, meetsCompetitor, stepOf } from '../classify/trace-queries.js';
 import { runContended } from '../explore/contended-run.js';
 import { callStack, comparesToken, hasSameCalls, type LockContext } from '../explore/key-context.js';
 import { blameSite, localSite } from '../explore/sites.js';
@@ -84,7 +84,7 @@ function findWorkOutside(path: Section): Violation | null {
   // A release in an event handler, such as that of a response's `finish`, waits for work that the run cannot see.
   if (!release || trace.stopped || enclosingHandler(release) !== enclosingHandler(acquire)) return null;
   const everything = listWork(trace, acquire, keyState);
-  const all = everything.filter(({ isInBackground }) => !isInBackground);
+  const all = everything.filter((work) => !work.isInBackground && !onlyRuns(release, work, trace));
   const own = all.filter((work) => !isInHelper(work, owner, [acquire, release]));
   const isUnderLock = (work: Work): boolean => start < work.start && work.start <= end;
   const isOver = (work: Work): boolean =>
@@ -135,6 +135,13 @@ function isReturnedPastRelease(work: Work, release: Command, trace: Trace): bool
     !(query && isResponse(query)) &&
     ancestorsInFunction(site).some(isCovered)
   );
+}
+
+/** True for `defer(() => release())`, which is given nothing to work on and comes before other work. */
+function onlyRuns(release: Command, work: Work, { events }: Trace): boolean {
+  const [fn, another] = events[work.start]?.values ?? [];
+  const isBare = !another && fn?.kind === 'function' && fn.node.params.length === 0;
+  return isBare && waitsFor(release, work) && events.slice(release.eventIndex).some(isSettled);
 }
 
 /** True if the release is sent from a callback of the work, as in `save(order, () => release())`. */

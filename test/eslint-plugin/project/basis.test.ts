@@ -140,7 +140,7 @@ prepare();`,
         'tonumber($1) == tonumber(ARGV[1])',
       ),
     },
-    'undecided guardNotFollowed',
+    'wrong unguardedScript',
   ],
   [
     'a client that is required, and work that fails',

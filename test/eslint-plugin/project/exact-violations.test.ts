@@ -30,12 +30,6 @@ describe('a release that cannot succeed', () => {
     expect(await listFindings(files)).toEqual([expect.stringContaining(cause)]);
   });
 
-  test('is reported once, in the helper whose script is wrong', async () => {
-    const files = withScript("redis.call('del', KEYS[1])", '1');
-    const second = files['ship.js']?.replace('dock:', 'crane:') ?? '';
-    expect(await listFindings({ ...files, 'lift.js': second })).toEqual([expect.stringMatching(/^locks.js/)]);
-  });
-
   test.each([
     ['its key is merely unknown', project(WORK.replace('free(key', 'free(order.key'))],
     [

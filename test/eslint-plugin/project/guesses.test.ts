@@ -18,7 +18,7 @@ const UNCHECKED = /^wrong; excludes refuted by uncheckedAcquire/;
 
 describe('the reply of an acquire', () => {
   const demand = (method: string) => {
-    const files = ship(`demand(await ${TAKE}).${method}();`);
+    const files = ship(`demand(await redis.set(key, token, 'EX', 8, 'NX')).${method}();`);
     return {
       ...files,
       'ship.js': `import { demand } from './demand.js'; ${files['ship.js']}`,

@@ -194,11 +194,11 @@ describe('the release removes the key', () => {
     'a script that deletes another key': [inline("'del', KEYS[1]", "'del', ARGV[1]"), /^(?:undecided|wrong)/],
     'a key that requests share': [
       inline('const key =', 'key =', 'let key;'),
-      'undecided; releases notShown by releaseDisturbed ship.js:6',
+      'wrong; releases refuted by failedRelease ship.js:6',
     ],
     'a key that requests share, behind a cache': [
       inline('const key =', "if (await redis.get('cargo:' + id)) return; key =", 'let key;'),
-      'undecided; releases notShown by releaseDisturbed ship.js:6',
+      'wrong; releases refuted by failedRelease ship.js:6',
     ],
     'a flag that requests share': [
       project(
@@ -229,7 +229,7 @@ describe('every exit releases, unless the lock has no release', () => {
         "finally { if (!(await redis.eval(UNLOCK, 1, key, token))) console.warn('lost'); }",
         "finally { await unlock; } } async function unlock(id, token) { return redis.eval(UNLOCK, 1, 'dock:lock:' + id, token);",
       ),
-      /^undecided;.* exits notShown by endsHeld/,
+      /^wrong; exits refuted by neverReleased/,
     ],
     'a failure whose release misses the key': [
       project(`try { await load(id); } catch (error) { await free(token, key); throw error; } ${FREE}`),

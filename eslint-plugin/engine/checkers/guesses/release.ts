@@ -1,14 +1,15 @@
 /** The guesses behind "nothing releases the lock" and "the release comes too early". */
 import { isCallResult } from '../../classify/stored-value.js';
 import { runContended } from '../../explore/contended-run.js';
-import { hasSameCalls } from '../../explore/key-context.js';
+import { callStack, hasSameCalls } from '../../explore/key-context.js';
 import { isArgument } from '../../interpreter/approximations.js';
 import type { Branch } from '../../interpreter/run.js';
 import { hasFresh, leavesOf, type Guess, type Value } from '../../interpreter/values.js';
+import type { Command } from '../../models/redis/server.js';
 import { carriesLock } from '../exits/handover.js';
 import { promiseUseOf } from '../section/promise-use.js';
-import { findReleaseInStep } from '../section/section.js';
-import { findUnreadCaller, listBranchesOn, listInformed, type Runs } from './runs.js';
+import { findReleaseInStep, type Located } from '../section/section.js';
+import { listBranchesOn, listInformed, type Runs } from './runs.js';
 
 /** Unread code may release a lock that it is given. It may also be what has made the run take the holder for a refused request. */
 export const findUnreadReleaser = (runs: Runs): Guess | undefined =>
@@ -52,4 +53,13 @@ export function findUnreadScheduler({ faulted, lock: { keyState, uses } }: Runs)
     .flatMap(leavesOf)
     .filter((input) => input.kind === 'function' || isCallResult(input));
   return promiseUseOf(caller.site) === 'awaited' && tasks.length === 1 ? undefined : caller;
+}
+
+/** The call of unread code in whose callback something runs, unless the acquire runs in that callback too. */
+function findUnreadCaller(inner: Pick<Located, 'activation'>, acquire: Command): Guess | undefined {
+  const shared = callStack(acquire).map(({ fn }) => fn);
+  const callbacks = callStack(inner).filter(({ repeat, fn }) => repeat && !shared.includes(fn));
+  return inner.activation.run.guesses.find(
+    ({ kind, site }) => kind === 'call' && callbacks.some((call) => call.site === site),
+  );
 }

@@ -4,10 +4,11 @@ import { callStack } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Guess, Value } from '../../interpreter/values.js';
 import { returnsNormally } from '../../knowledge/logging.js';
+import { dependsOnInput } from '../../models/redis/keys.js';
 import { ancestorsOf, contains, lastName, type Node } from '../../syntax.js';
 import { isDiscarded } from '../section/promise-use.js';
 import { locateEvent, type Located } from '../section/section.js';
-import { findUnreadCaller, listBranchesOn, listInformed, type Runs } from './runs.js';
+import { listBranchesOn, listInformed, type Runs } from './runs.js';
 
 export function findUnreadGuard(runs: Runs): Guess | undefined {
   const { usual, faulted, offence, lock } = runs;
@@ -29,9 +30,17 @@ export function findUnreadGuard(runs: Runs): Guess | undefined {
   const guard = [...informed, ...exclusive].find((guess) => decides(guess) || mayStop(guess));
   if (guard) return guard;
   // The run calls all callbacks at once, whereas `from(acquire()).pipe(switchMap(work))` waits for the reply.
-  const isInCallback = faulted.events
-    .slice(lock.keyState.acquire.eventIndex, offence + 1)
-    .some(({ scope }) => findUnreadCaller(scope, lock.keyState.acquire));
+  const callbacks = faulted.run.guesses
+    .filter(({ eventIndex }) => eventIndex > lock.keyState.acquire.eventIndex)
+    .flatMap(({ inputs }) => inputs);
+  const isInCallback = [faulted, ...lock.traces].some(({ run }) =>
+    run.branches.some(
+      ({ site, condition }) =>
+        site &&
+        callbacks.some((fn) => fn.kind === 'function' && contains(fn.node, site)) &&
+        dependsOnInput(condition),
+    ),
+  );
   const getsPendingReply = ({ kind, inputs }: Guess): boolean =>
     kind === 'relay' || inputs.some((input) => input.kind === 'promise');
   return isInCallback ? informed.find(getsPendingReply) : undefined;

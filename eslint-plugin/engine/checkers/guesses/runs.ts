@@ -1,15 +1,13 @@
 /** The two runs behind a violation, and the unread code that can tell them apart. */
 import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { runContended } from '../../explore/contended-run.js';
-import { callStack, type Witness } from '../../explore/key-context.js';
+import type { Witness } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Branch } from '../../interpreter/run.js';
 import { restsOn, somePart, type Guess, type Value } from '../../interpreter/values.js';
 import type { Fact } from '../../knowledge/facts.js';
 import { once } from '../../memoize.js';
-import type { Command } from '../../models/redis/server.js';
 import { isAwaitedChange } from '../excludes/refusal.js';
-import type { Located } from '../section/section.js';
 import { listWork, mayChangeData } from '../section/work.js';
 
 export interface Runs extends Required<Omit<Witness, 'facts'>> {
@@ -95,12 +93,3 @@ function listContents(value: Value): Iterable<Value> | null {
 
 export const listBranchesOn = (guess: Guess, { run }: Trace): Branch[] =>
   run.branches.filter(({ condition }) => restsOn(condition, guess));
-
-/** The call of unread code in whose callback something runs, unless the acquire runs in that callback too. */
-export function findUnreadCaller(inner: Pick<Located, 'activation'>, acquire: Command): Guess | undefined {
-  const shared = callStack(acquire).map(({ fn }) => fn);
-  const callbacks = callStack(inner).filter(({ repeat, fn }) => repeat && !shared.includes(fn));
-  return inner.activation.run.guesses.find(
-    ({ kind, site }) => kind === 'call' && callbacks.some((call) => call.site === site),
-  );
-}

@@ -54,11 +54,12 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     const sites = replySites(command, refused);
     const announcement = renews && !isIgnored && findSoleAnnouncement(lost, command, lock);
     if (announcement) lock.restOnInTable('lossNotFollowed', localSite(locateEvent(announcement)));
-    // Another path may leave before it tests the reply, as that of a holder which is stopping does.
-    if (!isIgnored || (renews && findGuess('droppedRenewal', lock, { faulted: lost })))
+    const clearSites = (): void => {
       for (const site of sites) clear({ defect: 'droppedRenewal', site });
+    };
     if (!isIgnored) {
       noticed.add(place);
+      clearSites();
       continue;
     }
     // The result is dropped at the outermost call that still returns it.
@@ -94,6 +95,8 @@ export function checkIgnoredLoss(lock: KeyContext): void {
     )
       lock.restOn('lossHandled', localSite(command));
     else if (renews) {
+      // Another path may leave before the unread test, as that of a holder which is stopping does.
+      if (findGuess('droppedRenewal', lock, { faulted: lost })) clearSites();
       const defect = isLogged(baselineTrace, lost, command) ? 'swallowedLoss' : 'droppedRenewal';
       report({ defect, site, faultTrace: lost });
     } else if (!isNoticedByRenewal(lock)) {

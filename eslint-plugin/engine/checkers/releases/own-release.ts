@@ -10,6 +10,7 @@ import {
   creationKind,
   hasEffect,
   readsKey,
+  triesToRelease,
   type KeyContext,
   type KeyUse,
   type Report,
@@ -61,6 +62,11 @@ export function checkOwnReleases(
       verdict === 'notALock' && evidence[0]?.name !== 'leftToExpire' ? idOfCaller(keyState) : [],
     ),
   );
+  const released = new Set(
+    holds
+      .filter((hold) => hold.uses.some((use) => triesToRelease(use) && isOfHolder(use.command, hold)))
+      .map(idOfCalls),
+  );
   const added = new Map<string, ClassifiedKey>();
   const misdirected: Command[] = [];
   for (const hold of holds) {
@@ -73,7 +79,8 @@ export function checkOwnReleases(
     const describe = otherKey ? describeOtherKey : describeIdleRelease;
     const report = release
       ? describe(release, held)
-      : (otherValue ?? (rejected.has(idOfCaller(held)) ? null : findUnusedToken(hold)));
+      : (otherValue ??
+        (rejected.has(idOfCaller(held)) || released.has(idOfCalls(hold)) ? null : findUnusedToken(hold)));
     const known = locks.get(held);
     if (!report) continue;
     const id = `${localSite(held.acquire).range[0]} ${held.pattern}`;
@@ -109,6 +116,9 @@ const confirm = (hold: KeyOnPath): ClassifiedKey => ({
   verdict: 'confirmed',
   evidence: [{ name: 'conditionalAcquire', site: localSite(hold.keyState.acquire) }],
 });
+
+const idOfCalls = ({ keyState }: KeyOnPath): string =>
+  keyState.acquire.callStack.map(({ range }) => range[0]).join();
 
 const idOfAcquire = ({ keyState }: KeyOnPath): string => String(keyState.acquire.site.range[0]);
 

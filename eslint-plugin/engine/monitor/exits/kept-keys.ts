@@ -2,15 +2,18 @@
 import { takesRefusedSide } from '../../checkers/excludes/opaque-guards.js';
 import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
 import { callsBelow, type Section } from '../../checkers/section/section.js';
+import { isCallResult, listVariableParts } from '../../classify/stored-value.js';
 import { commandsWith, isFlippedIn, listTestsOf } from '../../classify/trace-queries.js';
 import { runContended } from '../../explore/contended-run.js';
+import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Trace } from '../../explore/trace.js';
 import { withoutConversions } from '../../interpreter/operators.js';
-import { concat, isUndefined, truth } from '../../interpreter/values.js';
+import { concat, isUndefined, leavesOf, truth, type Value } from '../../interpreter/values.js';
 import type { AssumptionName } from '../../knowledge/basis.js';
+import { someInput } from '../../models/databases/queries.js';
 import type { Effect, KeyState } from '../../models/redis/server.js';
-import type { Node } from '../../syntax.js';
+import { contains, type Node } from '../../syntax.js';
 
 /** True if a flipped branch makes the holder behave as a refused request, or as one without a token. */
 export const contradictsAcquire = (trace: Trace, held: KeyState, section: Section): boolean =>
@@ -100,5 +103,23 @@ function isLeftToCaller(trace: Trace, left: KeyState, section: Section): boolean
     truth(held.result) === true &&
     !isUndefined(refused.result) &&
     released?.result.id === refused.result.id;
-  return signalsOwnership || isOwnershipPassedOn(trace, left, section.release);
+  return (
+    signalsOwnership ||
+    (!!held && returnsChosenKey(held.result, left, section)) ||
+    isOwnershipPassedOn(trace, left, section.release)
+  );
+}
+
+/** True for a function that picks an item, locks it and returns it, if other code of its file releases. Its own release is a rollback. */
+function returnsChosenKey(result: Value, { key }: KeyState, section: Section): boolean {
+  const { owner } = section;
+  const chosen = listVariableParts(key).filter((part) => someInput(part, isCallResult));
+  const isOfOtherCode = (call: Node): boolean =>
+    !!owner?.fn && !contains(owner.fn, call) && !section.release?.callStack.includes(call);
+  return (
+    !!owner &&
+    chosen.length > 0 &&
+    chosen.every((part) => leavesOf(result).some(({ id }) => id === part.id)) &&
+    scanOf(owner.module).releaseCalls.some(isOfOtherCode)
+  );
 }
