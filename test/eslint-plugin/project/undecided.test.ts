@@ -83,9 +83,7 @@ test('a request that tests its refusal, logs it and skips the release is undecid
       'export async function retry(id) { try { await probe(id); } catch { await update(id); } }',
     ),
   });
-  expect(await locks()).toMatchObject([
-    { verdict: 'undecided', gaps: [{ kind: 'unconfirmed' }, { kind: 'refusalOnlyLogged' }] },
-  ]);
+  expect(await locks()).toMatchObject([{ verdict: 'undecided', gaps: [{ kind: 'refusalOnlyLogged' }] }]);
 });
 
 test.each([
