@@ -39,6 +39,21 @@ export function isSameRequest(a: Command, b: Command, baselineTrace: Trace): boo
 export const isOfHolder = (command: Command, { keyState, baselineTrace }: KeyOnPath): boolean =>
   isSameRequest(command, keyState.acquire, baselineTrace);
 
+/** True if the command comes from a further call that was refused this key, as when a loop starts one for each message. */
+export function isOfRefusedCall(command: Command, held: KeyState, { commands }: Trace): boolean {
+  const own = callStack(command).filter((call) => !callStack(held.acquire).includes(call));
+  return commands
+    .slice(0, command.number)
+    .some(
+      (attempt) =>
+        attempt.site === held.acquire.site &&
+        attempt.effects.some(
+          ({ kind, keyState }) => kind === 'refused' && keyState?.symbolicKey === held.symbolicKey,
+        ) &&
+        callStack(attempt).some((call) => own.includes(call)),
+    );
+}
+
 /** The timer, innermost event handler or route handler on the call stack; undefined for the request itself. */
 export const enclosingHandler = (inside: Pick<Command, 'activation'>): Activation | undefined =>
   callStack(inside).find(

@@ -25,7 +25,7 @@ import {
 import { patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { contains } from '../syntax.js';
-import { hasCall } from './behaviour.js';
+import { hasCall, isOfRefusedCall } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { listAcquisitions, type KeyOnPath } from './key-on-path.js';
 import { releaserName } from './names.js';
@@ -99,7 +99,7 @@ export function isClearedByNonHolder(facts: Facts): boolean {
 /** True if the request that acquired the key sends the command, or a closure of the acquiring function does. */
 const isSentByHolder = (command: Command, trace: Trace): boolean =>
   command.effects.some(({ keyState }) => {
-    if (!keyState || keyState.acquire.number < 0) return false;
+    if (!keyState || keyState.acquire.number < 0 || isOfRefusedCall(command, keyState, trace)) return false;
     const { acquire } = keyState;
     const { fn } = acquire.activation;
     return (

@@ -1,4 +1,5 @@
 /** Recognises a hold, as on a seat: one request stores its owner, and a later one compares that and deletes the key. It needs no lock word. */
+import { argumentNode } from '../explore/arguments.js';
 import { creationKind, isCompareAndDelete } from '../explore/key-context.js';
 import { wordsOf } from '../explore/names.js';
 import { roleOf } from '../explore/roles.js';
@@ -7,25 +8,43 @@ import { derivesFrom, leavesOf, unwrapTemplate, type Value } from '../interprete
 import { isMarkerWord, isPartyName, isSecretName } from '../knowledge/vocabulary.js';
 import { isSpecificPattern } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
-import { rejectsCompetitor } from './behaviour.js';
+import { lastName } from '../syntax.js';
+import { hasGuardedMutation, rejectsCompetitor } from './behaviour.js';
 import type { Facts } from './facts.js';
 import type { KeyOnPath } from './key-on-path.js';
 import { findIdleScript, findKey, listLaterRequests } from './later-requests.js';
 import { isRecord } from './stored-value.js';
 
-/** The input of the request that is stored, or those in the fields of a JSON record. One of them may name the owner. */
-function listInputs({ key, value }: KeyState): Value[] {
-  const parts = isRecord(value)
+/** The stored value, or the fields of a JSON record apart from the key's own parts. One of them may be the owner. */
+function listParts({ key, value }: KeyState): Value[] {
+  return isRecord(value)
     ? leavesOf(value).filter((leaf) => !derivesFrom(key, leaf))
     : [unwrapTemplate(value)];
-  return parts.filter(isArgument);
+}
+
+/** True if the value, its variable or a field of its record is named as somebody. It may come from anywhere: a session, a body or a header. */
+function namesOwner(keyState: KeyState): boolean {
+  const { acquire, key, value } = keyState;
+  const unknowns = listParts(keyState).filter((part) => part.kind === 'unknown');
+  const written = unknowns.length > 0 && argumentNode(acquire, value);
+  const [record] = value.kind === 'unknown' && isRecord(value) ? value.from : [];
+  const fields =
+    record?.kind === 'object'
+      ? [...record.properties].flatMap(([name, field]) => (derivesFrom(key, field) ? [] : name))
+      : // A record without a variable part has already become text.
+        (wordsOf({ key: value }).match(/(?<=[{,]")\w+(?=":)/g) ?? []);
+  return [
+    ...unknowns.map((part) => wordsOf({ key: part })),
+    written ? lastName(written) : '',
+    ...fields,
+  ].some(isPartyName);
 }
 
 export const isHold = (keyState: KeyState): boolean =>
   creationKind(keyState) === 'acquire' &&
   !!keyState.expiry &&
   isSpecificPattern(keyState.pattern) &&
-  listInputs(keyState).length > 0 &&
+  (listParts(keyState).some(isArgument) || namesOwner(keyState)) &&
   // A one-time secret is stored, compared and deleted in the same way.
   ![isMarkerWord, isSecretName].some((test) => test(wordsOf(keyState)));
 
@@ -35,10 +54,13 @@ export const isHold = (keyState: KeyState): boolean =>
  */
 export function isOwnedHold(facts: Facts): boolean {
   const { keyState, mutations } = facts;
-  const isOwner = isHold(keyState) && listInputs(keyState).some((key) => isPartyName(wordsOf({ key })));
   return (
-    isOwner &&
-    facts.comparesOwner &&
+    isHold(keyState) &&
+    namesOwner(keyState) &&
+    // A fixed owner is compared too, although that stops no request.
+    (facts.comparesOwner ||
+      facts.uses.some(({ command }) => isOwnerCheck(command, keyState.key)) ||
+      hasGuardedMutation(facts)) &&
     (mutations.some(isCompareAndDelete) || rejectsCompetitor(facts.contended))
   );
 }

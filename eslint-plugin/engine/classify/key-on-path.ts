@@ -1,5 +1,12 @@
 /** The unit of classification: one key on one explored path. */
-import { hasEffect, isPartOfAcquire, usesOf, type KeyContext, type KeyUse } from '../explore/key-context.js';
+import {
+  hasEffect,
+  isCompareAndSet,
+  isPartOfAcquire,
+  usesOf,
+  type KeyContext,
+  type KeyUse,
+} from '../explore/key-context.js';
 import { execute, type Trace } from '../explore/trace.js';
 import type { Command, KeyState } from '../models/redis/server.js';
 import { tracesWithKey } from './trace-index.js';
@@ -14,10 +21,12 @@ export const keyOnPath = (baselineTrace: Trace, keyState: KeyState, traces: read
   replay: (change) => execute(baselineTrace.context, { ...baselineTrace.plan, ...change }),
 });
 
-/** The commands that delete or renew the key, or try to. */
+/** The commands that delete or renew the key, or try to, and those by which its owner replaces the token. */
 export const mutationsOf = ({ uses, keyState }: Pick<KeyOnPath, 'uses' | 'keyState'>): KeyUse[] =>
   uses.filter(
-    (use) => hasEffect(use, 'delete', 'extend', 'miss', 'missingMethod') && !isPartOfAcquire(use, keyState),
+    (use) =>
+      (hasEffect(use, 'delete', 'extend', 'miss', 'missingMethod') || isCompareAndSet(use)) &&
+      !isPartOfAcquire(use, keyState),
   );
 
 /** The acquire, and the later commands on its key. */

@@ -13,12 +13,12 @@ import {
   valueArgument,
   type KeyUse,
 } from '../explore/key-context.js';
-import { isCalledLockKey, wordsOf } from '../explore/names.js';
+import { callerNames, isCalledLockKey, wordsOf } from '../explore/names.js';
 import { lastSegment } from '../explore/path.js';
 import type { Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
 import { derivesFrom, leavesOf, type Value } from '../interpreter/values.js';
-import { hasLockWord, isLockedState, isSendName, isTokenName } from '../knowledge/vocabulary.js';
+import { hasLockWord, isLockedState, isSendName, isTimeName, isTokenName } from '../knowledge/vocabulary.js';
 import { isImmediate } from '../models/redis/commands.js';
 import { isSpecificPattern, patternOf } from '../models/redis/keys.js';
 import type { Command, KeyState } from '../models/redis/server.js';
@@ -241,11 +241,23 @@ export function isDocument({ keyState, names }: Facts): boolean {
 /** A SET NX whose reply is discarded gives a record, a counter or a setting its first value. So does a script that sets a version. */
 export function isInitialValue(facts: Facts): boolean {
   const { keyState, creation, names } = facts;
+  if (isUntestedTimestamp(facts)) return true;
   const isLasting = !keyState.expiry && !names.lock;
   if (isLasting && isStoredNumber(keyState)) return true;
   if (creation !== 'acquire' || storesOwner(keyState)) return false;
   const isDiscarded = isLasting && isResultDiscarded(keyState.acquire.site);
   return (isDiscarded && !storesFlag(keyState)) || isReadBackByScript(facts);
+}
+
+/** `SETNX dirty-since now` keeps the time of the first change. Its reply reaches no caller, so a caller's name says nothing about it. */
+function isUntestedTimestamp({ keyState, creation, names }: Facts): boolean {
+  const { acquire, expiry, key, token } = keyState;
+  const parts = listVariableParts(token);
+  const isTime =
+    parts.length > 0 && parts.every((part) => isClockReading(part) || isTimeName(wordsOf({ key: part })));
+  const isUntested = isResultDiscarded(acquire.site) && acquire.written.at(-1)?.kind !== 'function';
+  const isNamed = names.busyKey || hasLockWord(`${wordsOf({ key })} ${callerNames(acquire)[0] ?? ''}`);
+  return creation === 'acquire' && !expiry && isTime && isUntested && !isNamed;
 }
 
 /** True if a script stores a number that it has computed. A token stays the text that its caller has sent. */

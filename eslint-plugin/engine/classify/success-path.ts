@@ -1,5 +1,5 @@
 /** Separates a lock, which is released after successful work, from a marker that is deleted only to allow a retry. */
-import { callStack } from '../explore/key-context.js';
+import { callStack, hasSameCalls } from '../explore/key-context.js';
 import { blameSite } from '../explore/sites.js';
 import { flipBranch, type Trace } from '../explore/trace.js';
 import type { TraceEvent } from '../interpreter/run.js';
@@ -20,7 +20,7 @@ import {
 import { isOfHolder } from './behaviour.js';
 import type { Facts } from './facts.js';
 import { tracesWithKey } from './trace-index.js';
-import { actsOn, commandsWith } from './trace-queries.js';
+import { actsOn, commandsWith, isSettled } from './trace-queries.js';
 
 export const isInCatch = (site: Node): boolean =>
   ancestorsOf(site).some((node) => protectedBlockOf(node) !== null);
@@ -40,14 +40,15 @@ export function isReleasedAfterWork(facts: Facts): boolean {
       (read) => read.eventIndex === command.eventIndex - 1,
     );
     const mayKeep = workIfKept.length > 0 && !testsKey;
-    if (work.length === 0 || (mayKeep && dependsOnOutcome(command, work, baselineTrace))) return false;
+    if (work.length === 0 || (mayKeep && dependsOnOutcome(command, work, facts))) return false;
     if (command.callStack.some(isInFinally)) return true;
     const isDefaultPath = !baselineTrace.plan.branchOverrides && !baselineTrace.plan.goal;
-    // A side path that keeps the key and does less work is an early return that leaks the lock.
-    return (
-      !endsWithError(baselineTrace) &&
-      workIfKept.every((kept) => isDefaultPath && countAwaited(kept) < countAwaited(work))
-    );
+    // A path that keeps the key and leaves work undone leaks the lock. Without a lock's name, it has to be a side path that does less.
+    const isLeak = (kept: readonly TraceEvent[]): boolean =>
+      facts.names.lockKey && !command.callStack.some(isInCatch)
+        ? listAwaited(work).some((site) => !listAwaited(kept).includes(site))
+        : isDefaultPath && listAwaited(kept).length < listAwaited(work).length;
+    return !endsWithError(baselineTrace) && workIfKept.every(isLeak);
   });
 }
 
@@ -90,17 +91,22 @@ export const hasOnlyFailingPaths = (facts: Facts): boolean =>
       endsWithError(trace) || !trace.commands.some(({ site }) => site === facts.keyState.acquire.site),
   );
 
-/** The external calls and the commands on other keys between the acquire and the release. */
+/** The external calls and the commands on other keys between the acquire and the release, or else the acquire of a loop's next item. */
 function workUnder(keyState: KeyState, { events, commands }: Trace, release?: Command): TraceEvent[] {
   const own = commands.flatMap((command) => (actsOn(command, keyState) ? events[command.eventIndex] : []));
+  const { acquire } = keyState;
+  const next = commands.find((command) => command.number > acquire.number && hasSameCalls(command, acquire));
+  // A loop may also take all of its keys first, and work afterwards.
+  const isPerItem = next && events.slice(acquire.eventIndex, next.eventIndex).some(isSettled);
   return events
-    .slice(keyState.acquire.eventIndex + 1, release?.eventIndex)
+    .slice(acquire.eventIndex + 1, (release ?? (isPerItem ? next : undefined))?.eventIndex)
     .filter((event) => event.kind === 'call' || (event.kind === 'command' && !own.includes(event)));
 }
 
-/** Counts call sites, so that the retries of a failing call are not more work. */
-const countAwaited = (work: readonly TraceEvent[]): number =>
-  new Set(work.flatMap(({ site }) => (site.parent?.type === 'AwaitExpression' ? site : []))).size;
+/** Lists call sites, so that the retries of a failing call are not more work. */
+const listAwaited = (work: readonly TraceEvent[]): Node[] => [
+  ...new Set(work.flatMap(({ site }) => (site.parent?.type === 'AwaitExpression' ? site : []))),
+];
 
 /** For each successful path that leaves the key set, the work that it does. */
 function workOnKeepingPaths(facts: Facts): TraceEvent[][] {
@@ -149,12 +155,22 @@ function haveSameCallers(a: Command, b: Command): boolean {
 }
 
 /** True for `if (!receipt.ok) await redis.del(key)`: the release is under a condition that the first work is not. */
-function dependsOnOutcome(release: Command, [first]: readonly TraceEvent[], trace: Trace): boolean {
+function dependsOnOutcome(
+  release: Command,
+  work: readonly TraceEvent[],
+  { baselineTrace: trace, names }: Facts,
+): boolean {
+  const [first] = work;
+  // A named lock may look something up, and do most of its work and its release under `if (found)`.
+  const holdsWork = (node: Node): boolean =>
+    names.lockKey &&
+    2 * listAwaited(work).filter((site) => contains(node, site)).length > listAwaited(work).length;
   const workSites = first ? [first.site, ...callStack(first.scope).flatMap(({ site }) => site ?? [])] : [];
   return release.callStack.some((call) =>
     ancestorsOf(call).some(
       (node) =>
         node.type === 'IfStatement' &&
+        !holdsWork(node.consequent) &&
         !definesReleaseAhead(node, call, workSites) &&
         !ignoresWork(node, release, trace) &&
         !workSites.some((site) => contains(node, site) && !contains(node.test, site)),

@@ -125,6 +125,10 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
       const instance = proto ? self(module) : UNDEFINED;
       const methods = [proto, instance].flatMap((of) => (of?.kind === 'object' ? [...of.properties] : []));
       addMethods(name, methods, self);
+      // `this.promises = { acquire: (id) => … }`
+      for (const [key, member] of methods)
+        if (member.kind === 'object' && !member.proto)
+          addMethods(name, member.properties, findMember(self, key));
       addMethods(name, listSpecialisedMethods(value), self, true);
       addMethods(name, value.kind === 'class' ? value.statics : value.properties, find);
       if (value.kind === 'class') addConstructor(name, value, find);

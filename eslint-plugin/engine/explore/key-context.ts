@@ -95,6 +95,7 @@ export function usesOf(trace: Trace, keyState: KeyState): KeyUse[] {
 /** True for the SET by which the holder of an idempotency key replaces its claim with the result of its work. That ends the lock. */
 export function recordsResult({ command, effect }: KeyUse, keyState: KeyState, trace: Trace): boolean {
   const { acquire } = keyState;
+  if (marksAsDone({ command, effect }, keyState)) return true;
   const value = effect.kind === 'write' && !effect.range && valueArgument(command);
   if (!value || !effect.ttl || creationKind(keyState) !== 'acquire' || command.activation.background)
     return false;
@@ -114,6 +115,15 @@ export function recordsResult({ command, effect }: KeyUse, keyState: KeyState, t
   );
 }
 
+/** True if a script checks the owner, and replaces the token by a word such as `'sent'`. */
+export const marksAsDone = (use: KeyUse, { token, value }: KeyState): boolean =>
+  isCompareAndSet(use) &&
+  !!use.effect.ttl &&
+  !use.command.activation.background &&
+  token.kind !== 'constant' &&
+  value.kind === 'constant' &&
+  Number.isNaN(Number(value.value));
+
 /** The step that a command belongs to. */
 export const stepIndexOf = ({ stepResults }: Trace, { number }: Command): number =>
   stepResults.findIndex(({ commands: [start, end] }) => number >= start && number < end);
@@ -126,6 +136,9 @@ export const hasEffect = ({ effect }: KeyUse, ...kinds: readonly EffectKind[]): 
 
 export const isCompareAndDelete = (use: KeyUse): boolean =>
   hasEffect(use, 'delete') && use.command.ownerChecks.length > 0;
+
+export const isCompareAndSet = (use: KeyUse): boolean =>
+  hasEffect(use, 'write') && use.command.ownerChecks.length > 0;
 
 /** True for a release, whether or not it has removed the key. */
 export const triesToRelease = ({ effect }: KeyUse): boolean =>

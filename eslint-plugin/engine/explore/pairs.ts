@@ -16,7 +16,7 @@ import {
   symbolicKeyOf,
 } from '../models/redis/keys.js';
 import type { Command, Effect, KeyState } from '../models/redis/server.js';
-import { isFunction, nodesWithin, type Node } from '../syntax.js';
+import { calledName, isFunction, lastName, nodesWithin, type Node } from '../syntax.js';
 import { withLockBudget } from './budget.js';
 import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire } from './candidates.js';
 import { readsValue } from './control-dependence.js';
@@ -107,7 +107,8 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
       const follows = namesFormPair(name, partner.name);
       // A release that reads its key from the object's state sends nothing useful until an acquire has run.
       const usesState =
-        (partner.shares || follows) && effects.every(({ key }) => follows && writesState && isFromState(key));
+        (follows || (partner.shares && !forwardsKey(partner))) &&
+        effects.every(({ key }) => follows && writesState && isFromState(key));
       if (
         !usesState &&
         !heldKeys.some(
@@ -135,6 +136,18 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
     }
   }
   return [...pairs.values()].sort((a, b) => b.score - a.score);
+}
+
+/** True for `evict(key) { if (this.client) this.client.del(key) }`. It may send nothing by itself, but needs no state of a lock. */
+function forwardsKey({ name, step, trace }: Partner): boolean {
+  if (!('entry' in step) || hasLockWord(lastSegment(name)) || isReleaseName(lastSegment(name))) return false;
+  const { node, parameters } = step.entry;
+  return nodesWithin(node, scanOf(trace.context).releaseCalls).some((call) => {
+    const [key] = call.type === 'CallExpression' && isPassThrough(calledName(call)) ? call.arguments : [];
+    return (
+      !!key && parameters.some((parameter) => isPassThrough(lastSegment(name)) || lastName(key) === parameter)
+    );
+  });
 }
 
 /** True if a key comes from state that an earlier call left, such as `this.held.key`. */

@@ -30,6 +30,8 @@ import {
 /** The recursion depth, counted across unknown conditions, at which a call returns an unknown value. */
 const MAX_SELF_CALLS = 4;
 const MAX_CALL_DEPTH = 60;
+/** A chain of callbacks grows deeper than that without any recursion. */
+const MAX_CHAIN_DEPTH = 100;
 
 export interface CallOptions {
   /** The caller is external, so missing arguments are unknown rather than undefined. */
@@ -132,13 +134,17 @@ function parameter(pattern: Node, isFirstOfMany: boolean, scope: Scope): Value {
 }
 
 function isTooDeep(caller: Activation, fn: Function): boolean {
-  if (caller.depth > MAX_CALL_DEPTH) return true;
+  if (caller.depth > MAX_CHAIN_DEPTH) return true;
+  let running = 0;
   let same = 0;
   let branchCount = caller.run.branches.length;
   for (let at: Activation | null = caller; at; at = at.caller) {
+    if (at.fn === fn.node && ++running > 2 * MAX_SELF_CALLS && caller.depth > MAX_CALL_DEPTH) return true;
     if (at.fn !== fn.node || at.branchCount === branchCount) continue;
     branchCount = at.branchCount;
     same++;
+    // An entry that starts over from a long chain of callbacks would reach the limit in the middle of a later round.
+    if (!at.caller?.fn && caller.depth > MAX_CALL_DEPTH / 3) return true;
   }
   return same >= MAX_SELF_CALLS;
 }

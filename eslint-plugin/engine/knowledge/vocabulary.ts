@@ -84,6 +84,8 @@ export const isPartyName: NameTest = words(
   'u?id$',
 );
 
+export const isTimeName: NameTest = words('(?:time(?:stamp)?|now|date)$');
+
 export const isDurationName: NameTest = words('(?:time ?out|ttl|get property|to millis)$');
 
 export const isBusyWord: NameTest = words(

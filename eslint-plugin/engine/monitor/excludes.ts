@@ -26,7 +26,7 @@ import {
   selectChanges,
   type Work,
 } from '../checkers/section/work.js';
-import { enclosingHandler, rejectsCompetitor } from '../classify/behaviour.js';
+import { enclosingHandler, isOfRefusedCall, rejectsCompetitor } from '../classify/behaviour.js';
 import { isSettled, meetsCompetitor, stepOf } from '../classify/trace-queries.js';
 import { runContended } from '../explore/contended-run.js';
 import { callStack, comparesToken, hasSameCalls, type LockContext } from '../explore/key-context.js';
@@ -83,6 +83,7 @@ function findWorkOutside(path: Section): Violation | null {
   const { acquire } = keyState;
   // A release in an event handler, such as that of a response's `finish`, waits for work that the run cannot see.
   if (!release || trace.stopped || enclosingHandler(release) !== enclosingHandler(acquire)) return null;
+  if (isOfRefusedCall(release, keyState, trace)) return null;
   const everything = listWork(trace, acquire, keyState);
   const all = everything.filter((work) => !work.isInBackground && !onlyRuns(release, work, trace));
   const own = all.filter((work) => !isInHelper(work, owner, [acquire, release]));

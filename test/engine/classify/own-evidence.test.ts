@@ -29,6 +29,10 @@ const store = (prefix: string, method: string): string => `${START}
 
 expectMarked(['blindDelete', 'blindRenew', 'compareInClient', 'businessValue'], {
   'a general DEL beside a lock': store('', 'del(key) { return redis.del(key); }'),
+  'a general DEL with a fallback': store(
+    '',
+    'del(key) { if (!this.isRemote) return this.local.drop(key); return redis.del(key); }',
+  ),
   'a general EXPIRE beside a lock': store('', 'expire(key, ttl) { return redis.expire(key, ttl); }'),
   'a cache with the same prefix': store(
     "'app:' + ",

@@ -3,7 +3,7 @@ import { isSameRequest, runsAtExit } from '../../classify/behaviour.js';
 import type { KeyOnPath } from '../../classify/key-on-path.js';
 import { containsFreshRandom, inputsOf, listVariableParts } from '../../classify/stored-value.js';
 import { namesKey, stepOf } from '../../classify/trace-queries.js';
-import { comparesToken, triesToRelease } from '../../explore/key-context.js';
+import { comparesToken, marksAsDone, triesToRelease } from '../../explore/key-context.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { derivesFrom, somePart, type Value } from '../../interpreter/values.js';
 import { patternOf, sharedPattern } from '../../models/redis/keys.js';
@@ -31,7 +31,7 @@ export function describeCourse(path: KeyOnPath): Course {
   const release = commands.find(
     (command) =>
       command.number > acquire.number &&
-      (uses.some((use) => use.command === command && triesToRelease(use)) ||
+      (uses.some((use) => use.command === command && (triesToRelease(use) || marksAsDone(use, keyState))) ||
         missesWithToken(command, keyState) ||
         deletesRelayedKey(command, keyState)) &&
       isSameRequest(command, acquire, baselineTrace) &&

@@ -2,11 +2,12 @@
 import { isOfHolder } from '../../classify/behaviour.js';
 import { isDeliberateTakeover } from '../../classify/deliberate-release.js';
 import { keyOnPath } from '../../classify/key-on-path.js';
-import { isGivenAway } from '../../classify/stored-value.js';
+import { isGivenAway, isRecord } from '../../classify/stored-value.js';
 import {
   comparesToken,
   creationKind,
   hasEffect,
+  isCompareAndDelete,
   isPartOfAcquire,
   valueArgument,
   type KeyContext,
@@ -30,8 +31,16 @@ import { makerOf, tokenOf, valueDefectOf } from './token-sources.js';
 
 export function checkUniqueToken(lock: KeyContext): void {
   const defect = valueDefectOf(lock.keyState);
-  if (!defect || defect === 'sharedToken' || findTokenExemption(lock)) return;
-  reportToken(lock, { defect });
+  if (defect && defect !== 'sharedToken' && !findTokenExemption(lock)) reportToken(lock, { defect });
+  else if (comparesFixedField(lock)) reportToken(lock, { defect: 'fixedValue' });
+}
+
+/** The other fields of a record may differ for each request, but do not count if the release compares only a fixed one. */
+function comparesFixedField({ keyState, uses }: KeyContext): boolean {
+  const checks = uses.filter(isCompareAndDelete).flatMap(({ command }) => command.ownerChecks);
+  return (
+    isRecord(keyState.token) && checks.length > 0 && checks.every(({ stored }) => stored.kind === 'constant')
+  );
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Records what a script does with a key that its own request holds: what it compares, and that it failed to release it. */
 import { derivesFrom, type Value } from '../../interpreter/values.js';
 import { commandSpec } from '../../knowledge/commands.js';
+import { isOwnerName, isPartyName } from '../../knowledge/vocabulary.js';
 import { analyzeScript } from '../../lua/standalone/analyze.js';
 import type { Command, Effect, KeyState, Server } from './server.js';
 
@@ -16,10 +17,21 @@ export function noteOwnerCheck(server: Server, command: Command, left: Value, ri
   for (const { keyState } of listOwnReads(server, command)) {
     const { value } = keyState;
     const isPart = (side: Value): boolean =>
-      side.kind !== 'constant' && (derivesFrom(value, side) || derivesFrom(side, value));
+      side.kind === 'constant'
+        ? isOwnerField(side, value)
+        : derivesFrom(value, side) || derivesFrom(side, value);
     const stored = [left, right].find(({ id }) => id === value.id) ?? [left, right].find(isPart);
     if (stored) command.ownerChecks.push({ keyState, stored, offered: stored === left ? right : left });
   }
+}
+
+/** True for the `'web'` of a stored `{ owner: 'web', since }`. Another fixed field, such as a state, identifies nobody. */
+function isOwnerField(part: Value, stored: Value): boolean {
+  const [record] = stored.kind === 'unknown' ? stored.from : [];
+  return (
+    record?.kind === 'object' &&
+    [...record.properties].some(([name, field]) => field === part && (isPartyName(name) || isOwnerName(name)))
+  );
 }
 
 /** A script that can only delete is a release even if it never gets past its comparison. Without a `miss`, it would count as a read. */

@@ -7,7 +7,7 @@ import { keyOfRequest, type Overlap } from '../../../explore/overlap.js';
 import type { Trace } from '../../../explore/trace.js';
 import { derivesFrom, leavesOf, somePart, type Fresh, type Value } from '../../../interpreter/values.js';
 import type { Command, KeyState } from '../../../models/redis/server.js';
-import type { Node } from '../../../syntax.js';
+import { isResultDiscarded, type Node } from '../../../syntax.js';
 import { commandsOf, presentsToken } from './late-commands.js';
 import { comparesSharedPart, findDoubtfulCheck, scriptIgnoresOwnPart } from './partial-checks.js';
 
@@ -70,7 +70,10 @@ export function runTwoRequests(key: KeyOnPath, repeats: Overlap['repeats']): Ove
     ofB.every((command) => command.eventIndex < parkedAt || causes(command, 'extend'));
   if (!isLeftHeld)
     return { kind: 'separate', ...result, doubtfulCheck: findDoubtfulCheck(keyOfA, keyOfB, trace) };
-  const [flag] = writes;
+  // `id = count++` hands out a number, and records nothing about the key.
+  const flag = writes.find(
+    ({ site }) => site.parent?.type !== 'UpdateExpression' || isResultDiscarded(site.parent),
+  );
   return flag && isSameEntry(flag.entry, keyOfB) ? { kind: 'lostRelease', ...result, slot: flag.site } : null;
 }
 
