@@ -1,7 +1,11 @@
 /** Finds the locks that a run only passes through: a callee acquires, works and releases, and its caller has no part in that. */
 import type { Activation } from '../interpreter/scope.js';
-import type { KeyState } from '../models/redis/server.js';
+import { leavesOf, type Value } from '../interpreter/values.js';
+import { queriesOf, someInput } from '../models/databases/queries.js';
+import { sharedPattern } from '../models/redis/keys.js';
+import type { Command, KeyState } from '../models/redis/server.js';
 import { callStack, hasEffect, usesOf } from './key-context.js';
+import { isLockCandidate } from './path.js';
 import { scanOf } from './prescan/scanned-files.js';
 import type { Trace } from './trace.js';
 
@@ -17,4 +21,64 @@ export function findSectionCall(trace: Trace, keyState: KeyState): Activation | 
 function isSection({ fn, module }: Activation): boolean {
   const { criticalSections, helpers } = scanOf(module);
   return !!fn && criticalSections.has(fn) && !helpers.some(({ node }) => node === fn);
+}
+
+/** True if the caller passes what it has read from a database. On another branch, the callee may write that without reading again. */
+export const passesRecordTo = ({ args }: Activation, { run }: Trace): boolean =>
+  queriesOf(run)
+    .flatMap(({ operation, results }) => (operation === 'read' ? results : []))
+    .some((record) => args.some((arg) => someInput(arg, ({ id }) => id === record.id)));
+
+/** The calls in other files that lead to a command, innermost first. The last one is made by the analysed file. */
+function listForeignCalls(command: Command): Activation[] {
+  const calls = callStack(command);
+  return calls.slice(
+    0,
+    Math.max(
+      0,
+      calls.findIndex(({ module }) => module.tag === ''),
+    ),
+  );
+}
+
+const isWork = ({ kind }: Value): boolean => kind === 'function' || kind === 'promise';
+
+/**
+ * True if another file spells a lock's key and has its whole section, work included, as behind `settle(order.id)`. That file's analysis
+ * runs the section's exits and its refusal, and what it shows joins this lock by the key.
+ */
+export function isSectionOfOtherFile(trace: Trace, keyState: KeyState): boolean {
+  const calls = listForeignCalls(keyState.acquire);
+  const [call, pattern] = [calls.at(-1), sharedPattern(keyState.pattern)];
+  if (!call || pattern === null || trace.context.hasThreads) return false;
+  const uses = usesOf(trace, keyState);
+  const isInKey = (value: Value): boolean =>
+    value.kind === 'constant' && value.value !== '' && pattern.includes(String(value.value));
+  const given = [...call.args, ...call.args.flatMap(leavesOf)];
+  const hasWork = (inner: Activation): boolean =>
+    (!!inner.fn && scanOf(inner.module).criticalSections.has(inner.fn)) || inner.args.some(isWork);
+  return (
+    calls.some(hasWork) &&
+    !given.some(isWork) &&
+    ![...given, ...leavesOf(call.self)].some(isInKey) &&
+    uses.every(({ command }) => listForeignCalls(command).includes(call)) &&
+    (trace.run.isTruncated || uses.some((use) => hasEffect(use, 'delete')))
+  );
+}
+
+/** True for a run such as that of `startWorkers(io)`, which reaches only such sections, and gives them no part of a key, token or TTL. */
+export function onlyStartsSections(trace: Trace): boolean {
+  const locks = trace.server.acquired.filter(isLockCandidate);
+  const getsNothing = (command: Command): boolean => {
+    const call = listForeignCalls(command).at(-1);
+    if (!call || call.self.kind === 'object' || passesRecordTo(call, trace)) return false;
+    const isSent = ({ id }: Value): boolean =>
+      command.args.some((arg) => someInput(arg, (input) => input.id === id));
+    return call.args.every((arg) => arg.kind === 'unknown' && !isSent(arg));
+  };
+  return (
+    locks.length > 0 &&
+    locks.every((lock) => isSectionOfOtherFile(trace, lock)) &&
+    trace.commands.every(getsNothing)
+  );
 }

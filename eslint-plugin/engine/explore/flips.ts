@@ -1,8 +1,6 @@
 /** Explores the other side of single branches, where that can change what happens to a lock. */
 import type { Branch } from '../interpreter/run.js';
-import type { Activation } from '../interpreter/scope.js';
 import { derivesFrom } from '../interpreter/values.js';
-import { queriesOf, someInput } from '../models/databases/queries.js';
 import type { KeyState } from '../models/redis/server.js';
 import {
   ancestorsOf,
@@ -13,7 +11,7 @@ import {
   nodesWithin,
   type Node,
 } from '../syntax.js';
-import { findSectionCall } from './called-sections.js';
+import { findSectionCall, passesRecordTo } from './called-sections.js';
 import { mayBeLock } from './candidates.js';
 import type { Entry } from './entries.js';
 import { comparesToken, creationKind } from './key-context.js';
@@ -68,12 +66,6 @@ function isWorthFlipping(path: Path, sections: ReadonlySet<Node | null>): boolea
   if (calls.length === 0) return !listHeldLocks(trace).every(isOfCallee);
   return !forwardsCommand(path, acquireCalls) && !onlyCaches(path, calls);
 }
-
-/** True if the caller passes what it has read from a database. On another branch, the callee may write that without reading again. */
-const passesRecordTo = ({ args }: Activation, { run }: Trace): boolean =>
-  queriesOf(run)
-    .flatMap(({ operation, results }) => (operation === 'read' ? results : []))
-    .some((record) => args.some((arg) => someInput(arg, ({ id }) => id === record.id)));
 
 /** The keys that the run acquires and releases, whatever its helpers are called. */
 const listHeldLocks = ({ server }: Trace): KeyState[] =>

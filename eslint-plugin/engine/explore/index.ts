@@ -1,6 +1,7 @@
 /** Explores a file: each entry on its default path, with single branches flipped, towards unreached calls, and in pairs. */
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { nodesBetween, nodesWithin, type Node } from '../syntax.js';
+import { onlyStartsSections } from './called-sections.js';
 import { enclosingHandlers, findEntries, topLevelEntry, type Entry } from './entries.js';
 import { flippedPaths } from './flips.js';
 import { pathsThroughHelpers, pathsToExits, pathsToUnreached } from './goals.js';
@@ -53,7 +54,7 @@ export function explore(context: AnalysisContext): Paths {
     blockEntries(unreachedBy(finished, acquireCalls), releaseCalls),
     (node) => nodesWithin(node, lockCalls).length > 0,
   );
-  const completed = supplyOmittedTokens(single, context);
+  const completed = supplyOmittedTokens(single, context).filter(({ trace }) => !onlyStartsSections(trace));
   return { single: completed, pairs: () => explorePairs(context, completed) };
 }
 

@@ -13,6 +13,7 @@ import { isAcquiredElsewhere } from '../classify/acquired-elsewhere.js';
 import { isLock, type ClassifiedKey } from '../classify/index.js';
 import { isSameKey } from '../classify/later-requests.js';
 import { withLockBudget } from '../explore/budget.js';
+import { isSectionOfOtherFile } from '../explore/called-sections.js';
 import { creationKind } from '../explore/key-context.js';
 import { localSite } from '../explore/sites.js';
 import { BASES, type Basis } from '../knowledge/basis.js';
@@ -133,7 +134,9 @@ function groupByRequest(keys: readonly ClassifiedKey[], collector: FindingCollec
       paths,
       overlaps: paths.flatMap(({ keyState }) => collector.overlaps.get(keyState) ?? []),
       isOverlapped: overlapped.has(localSite(paths[0].keyState.acquire)),
-      distinctSections: usual.filter(isNew),
+      distinctSections: usual
+        .filter((path) => !isSectionOfOtherFile(path.baselineTrace, path.keyState))
+        .filter(isNew),
       neighbours,
     };
   });
