@@ -26,7 +26,7 @@ async function record(files: Record<string, string>, ...flags: string[]) {
     write: (name: string, text: string): void => {
       writeFileSync(join(cwd, name), text);
     },
-    async lint(path = '.') {
+    lint: async (path = '.') => {
       const results = await new ESLint({ cwd, overrideConfigFile: true, overrideConfig }).lintFiles(path);
       return results.flatMap(({ filePath, messages }) =>
         messages.map((each) => ({ ...each, file: basename(filePath) })),
@@ -190,7 +190,7 @@ const FIRST_SEED = Number(process.env.SEED ?? 1);
 const SEEDS = Array.from({ length: process.env.FULL ? 12 : 1 }, (_, index) => FIRST_SEED + index);
 
 test.each(SEEDS)('check and ESLint fail exactly when a racing lock was added (seed %i)', async (seed) => {
-  const draws = fc.sample(fc.nat(999), { seed, numRuns: 500, unbiased: true });
+  const draws = fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: 500 });
   const random = (): number => (draws.pop() ?? 0) / 1000;
   const shuffle = <T>(items: readonly T[]): T[] =>
     items
