@@ -107,7 +107,7 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
       const follows = namesFormPair(name, partner.name);
       // A release that reads its key from the object's state sends nothing useful until an acquire has run.
       const usesState =
-        (follows || (partner.shares && !forwardsKey(partner))) &&
+        (follows || (partner.shares && !forwardsKey(partner.step, trace.context))) &&
         effects.every(({ key }) => follows && writesState && isFromState(key));
       if (
         !usesState &&
@@ -139,14 +139,14 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
 }
 
 /** True for `evict(key) { if (this.client) this.client.del(key) }`. It may send nothing by itself, but needs no state of a lock. */
-function forwardsKey({ name, step, trace }: Partner): boolean {
-  if (!('entry' in step) || hasLockWord(lastSegment(name)) || isReleaseName(lastSegment(name))) return false;
+export function forwardsKey(step: Step, context: AnalysisContext): boolean {
+  if (!('entry' in step)) return false;
   const { node, parameters } = step.entry;
-  return nodesWithin(node, scanOf(trace.context).releaseCalls).some((call) => {
+  const name = lastSegment(step.entry.name);
+  if (hasLockWord(name) || isReleaseName(name)) return false;
+  return nodesWithin(node, scanOf(context).releaseCalls).some((call) => {
     const [key] = call.type === 'CallExpression' && isPassThrough(calledName(call)) ? call.arguments : [];
-    return (
-      !!key && parameters.some((parameter) => isPassThrough(lastSegment(name)) || lastName(key) === parameter)
-    );
+    return !!key && parameters.some((parameter) => isPassThrough(name) || lastName(key) === parameter);
   });
 }
 

@@ -7,6 +7,7 @@ import { readsValue } from '../../explore/control-dependence.js';
 import { damageToCompetitor, entryOf, usesOf, type LockContext } from '../../explore/key-context.js';
 import { callerNames } from '../../explore/names.js';
 import { keyOfRequest } from '../../explore/overlap.js';
+import { forwardsKey } from '../../explore/pairs.js';
 import { scanOf } from '../../explore/prescan/scanned-files.js';
 import { localSite } from '../../explore/sites.js';
 import type { Step, Trace } from '../../explore/trace.js';
@@ -44,7 +45,7 @@ function mayTakeKeyFromState(trace: Trace): boolean {
     return false;
   const releases = nodesWithin(first.entry.node, scanOf(context).releaseCalls);
   return (
-    listUnreached([trace], releases).length > 0 ||
+    (listUnreached([trace], releases).length > 0 && !forwardsKey(first, context)) ||
     commands.some(({ effects }) => effects.some(({ key }) => key.kind === 'unknown' && !dependsOnInput(key)))
   );
 }
