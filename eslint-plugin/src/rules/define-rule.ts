@@ -140,8 +140,8 @@ export function runRule(rule: RuleDefinition, file: OpenFile, options: RuleOptio
     return !!home && directivesOf(home.sourceCode).isDisabled(rule.name, [...range]);
   };
   // A repeated report stays where a comment disables it, or ESLint would call that comment unused.
-  const isRepeated = ({ finding, cause, range }: Report): boolean =>
-    !!finding && repeatsHelper(file, finding, cause) && !isDisabledAt({ path: file.path, range });
+  const isRepeated = ({ finding, range }: Report): boolean =>
+    !!finding && repeatsHelper(file, finding) && !isDisabledAt({ path: file.path, range });
   return reports.filter(
     (report) =>
       !isCauseDisabled(rule.name, report, file) &&

@@ -3,7 +3,8 @@ import { workLeftBehind } from '../semantic/effects/unawaited.js';
 import { defineRule, strictCheck } from './define-rule.js';
 import type { Text } from '../support/text.js';
 import { textOf } from '../semantic/sources.js';
-import { quote } from './messages.js';
+import { listIdleScripts } from '../project/verdict/one-cause.js';
+import { lineOf, quote } from './messages.js';
 
 export default defineRule({
   name: 'require-release',
@@ -77,7 +78,7 @@ export default defineRule({
       zh: '如果第 {{counterpart}} 行抛出异常，第 {{line}} 行对 {{key}} 的释放就不会执行：{{consequence}}。请在出错时也释放锁。',
     },
   },
-  check({ language, options, problemsOf, report }) {
+  check({ file, language, locks, options, problemsOf, report }) {
     const leaks = problemsOf(
       'abandonedWait',
       'cancellableRelease',
@@ -97,8 +98,16 @@ export default defineRule({
           messageId,
           lock,
           finding,
-          data: { ...data, fault: describeFault(finding), consequence: describeLeak(finding) },
+          data: { ...data, fault: describeFault(finding.details?.fault), consequence: describeLeak(finding) },
         });
+    for (const { node, fault, expires } of listIdleScripts(file)) {
+      const data = {
+        counterpart: lineOf(node),
+        fault: describeFault(fault),
+        consequence: describeWait(expires),
+      };
+      report({ node, messageId: 'failedRelease', lock: locks.at(node) ?? undefined, data });
+    }
     for (const { finding, ...problem } of problemsOf('otherValueCompared'))
       report({
         ...problem,
@@ -116,8 +125,8 @@ export default defineRule({
   },
 });
 
-function describeFault({ details }: Finding): Text {
-  const { kind = 'skipsDelete', code = '' } = details?.fault ?? {};
+function describeFault(fault: NonNullable<Finding['details']>['fault']): Text {
+  const { kind = 'skipsDelete', code = '' } = fault ?? {};
   return {
     deletesNothing: { en: 'its script deletes nothing', zh: '它的脚本不会删除任何键' },
     getsOtherKey: { en: 'it is given another key', zh: '传给它的是另一个键' },
@@ -152,7 +161,11 @@ function describeLeak({ defect, keyState }: Finding): Text {
       en: 'the lock stays held for as long as it is renewed',
       zh: '只要自动续期不停止，锁就会一直被占用',
     };
-  return keyState.expiry
+  return describeWait(!!keyState.expiry);
+}
+
+function describeWait(expires: boolean): Text {
+  return expires
     ? { en: 'other requests have to wait for the TTL', zh: '其他请求要等到 TTL 到期才能加锁' }
     : { en: 'the lock stays held', zh: '锁会一直被占用' };
 }

@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { check } from '../../runtime/cli/lockproof.js';
 import { lint } from '../lint.js';
+import { HELPERS, project, WORK } from './judge.js';
 import { CLIENT, setUp } from './support.js';
 
 const SET = "redis.set(key, token, 'PX', ttl, 'NX')";
@@ -123,6 +124,17 @@ export async function ${name}(db) {
   });
 });
 
+test.each(['1', "redis.call('del', ARGV[1])"])(
+  'a release script that returns %s is reported in its helper',
+  async (result) => {
+    const files = project(WORK, HELPERS.replace("redis.call('del', KEYS[1])", result));
+    const second = files['ship.js']?.replace('dock:', 'crane:') ?? '';
+    const { findings, verdicts } = await judge({ ...files, 'lift.js': second });
+    expect(findings).toEqual([expect.stringMatching(/^locks.js:\d+ failedRelease/)]);
+    expect(verdicts).toEqual(['wrong']);
+  },
+);
+
 describe('a decision', () => {
   const timed = (ms: string, before = '') => ({
     'locks.js': wrapper({ acquire: before + ACQUIRE, work: limit('work()', ms) }),
@@ -157,6 +169,8 @@ describe('a decision', () => {
   test('a logged fallback is left to strict', async () => {
     const files = refused("console.warn('working without the lock'); return work();");
     expect(await judge(files)).toEqual({ findings: [], verdicts: ['undecided'] });
+    const { findings } = await judge(files, { preset: 'strict', onlyRules: ['no-unchecked-acquire'] });
+    expect(findings).toEqual(['locks.js:4 uncheckedAcquire']);
   });
 
   test('a log line without its return is none', async () => {

@@ -52,9 +52,17 @@ export function joinLock(
   const lock = mergeFragments({ ...merged, basis, gaps });
   const collect = (kind: 'findings' | 'suppressed'): Finding[] => {
     const own = files.flatMap((file) => file[kind].get(lock.id) ?? []);
-    return [...new Set([...own, ...inherited[kind], ...findAtSharedCalls(lock, kind, summaryOf)])].sort(
-      compareLocations,
-    );
+    // A release that misses the key is no use of the lock, so only the lock's runs lead to its finding.
+    const sighted = lock.refutations
+      .filter(({ defect }) => defect === 'failedRelease')
+      .flatMap((place) =>
+        summaryOf(place.path, false)[kind].filter(
+          (one) => one.messageId === place.defect && overlaps(one, place),
+        ),
+      );
+    return [
+      ...new Set([...own, ...inherited[kind], ...sighted, ...findAtSharedCalls(lock, kind, summaryOf)]),
+    ].sort(compareLocations);
   };
   const [findings, suppressed] = [collect('findings'), collect('suppressed')];
   const uses = nearestFirst(lock.uses);

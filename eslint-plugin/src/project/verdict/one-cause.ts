@@ -3,6 +3,7 @@
  * wrong, but a caller gets a finding only for what it adds.
  */
 import { BASES, obligationRefutedBy, type Defect, type Finding } from 'lockproof-engine';
+import { analyzeScript, effectName, keyName, type ScriptEffect } from 'lockproof-engine/lua';
 import { contains } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../locks/index.js';
 import { findFile, locate, spanOf } from '../../semantic/sources.js';
@@ -38,8 +39,8 @@ function findFaultyPlace({ defect, site, details }: Finding): Node | null | unde
 /** The same for the nodes of two parses of a file. */
 export const idOfNode = (node: Node): string => `${findFile(node)?.path ?? ''} ${node.range.join()}`;
 
-/** @param cause the command of a helper at which the caller's run has sighted the defect */
-export function repeatsHelper(file: OpenFile, finding: Finding, cause: Node | undefined): boolean {
+/** True if a helper has the report of this fault. */
+export function repeatsHelper(file: OpenFile, finding: Finding): boolean {
   if (file.language) return false;
   const { defect, keyState, details, baselineTrace } = finding;
   const someHelper = (calls: readonly Node[], test: (helper: OpenFile) => boolean): boolean =>
@@ -47,9 +48,16 @@ export function repeatsHelper(file: OpenFile, finding: Finding, cause: Node | un
       const helper = path === file.path ? file : file.project.isChecked(path) && file.open(path);
       return !!helper && attempt(() => test(helper)) === true;
     });
-  if (cause && defect === 'uncheckedAcquire')
+  const listAdopted = SHOWN_BY_CALLERS[defect];
+  const cause =
+    listAdopted &&
+    file
+      .locks()
+      .findingsOf(defect)
+      .find((each) => each.finding === finding)?.cause;
+  if (cause)
     return someHelper([cause], (helper) =>
-      listHiddenRefusals(helper).some(({ node }) => idOfNode(node) === idOfNode(cause)),
+      listAdopted(helper).some(({ node }) => idOfNode(node) === idOfNode(cause)),
     );
   const place = findFaultyPlace(finding);
   if (!place) return false;
@@ -111,6 +119,42 @@ export const listHiddenRefusals = (file: OpenFile): HiddenRefusal[] =>
     return node ? { lock, node, callers: callers.map(({ call }) => call) } : [];
   });
 
+interface IdleScript extends Pick<Sighted, 'fault' | 'expires'> {
+  readonly node: Node;
+}
+
+/** Only a caller shows that a script which changes no lock is meant as the release. The fault lies in the helper that has its text. */
+export function listIdleScripts(file: OpenFile): IdleScript[] {
+  const reported = file
+    .locks()
+    .findingsOf('failedRelease')
+    .map(({ finding }) => finding.site);
+  return (file.language ? [] : file.facts().commands).flatMap(({ call: node, script }) => {
+    if (!script || reported.includes(node) || !mayBeIdleRelease(script.text)) return [];
+    const sighted = listAcquiresOfUsers(file, [node]).flatMap(({ sightings }) =>
+      sightings.filter(
+        ({ defect, confidence, site, isOfUsualRun }) =>
+          defect === 'failedRelease' && confidence === 'confirmed' && isOfUsualRun && isAt(site, node),
+      ),
+    );
+    return sighted.slice(0, 1).map(({ fault, expires }) => ({ node, fault, expires }));
+  });
+}
+
+/** Spares the analysis of the callers for a script that writes, and for one that is a plain compare-and-delete. */
+function mayBeIdleRelease(script: string): boolean {
+  const { effects, acquisitions } = analyzeScript(script);
+  const isDoubtfulDelete = (effect: ScriptEffect): boolean =>
+    effectName(effect) === 'deletes' && (effect.guard === 'unguarded' || !keyName(effect).startsWith('KEYS'));
+  return acquisitions.length === 0 && effects.every(isDoubtfulDelete);
+}
+
+/** The defects that a helper reports although only the runs of its callers show them. */
+const SHOWN_BY_CALLERS: Partial<Record<Defect, (helper: OpenFile) => readonly { node: Node }[]>> = {
+  failedRelease: listIdleScripts,
+  uncheckedAcquire: listHiddenRefusals,
+};
+
 /** A helper's own run does not know a timeout that its callers pass, or leave to a default. Their runs may all show a decision. */
 export function isDeliberateForCallers(file: OpenFile, lock: FileLock, finding: Finding): boolean {
   const ofCallers = [
@@ -129,21 +173,37 @@ const listAcquireCalls = ({ path }: OpenFile, { acquire, commands }: FileLock): 
 /** The acquires of other files that go through that of a lock. */
 function listCallers(file: OpenFile, lock: FileLock): Acquire[] {
   const own = lock.acquire?.call;
-  if (!own || !file.settings.imports) return [];
-  const names = new Set(listAcquireCalls(file, lock).flatMap((call) => placeOf(call).names));
-  return [...new Set([...names].flatMap((name) => listUserFiles(own, name)))]
+  return listAcquiresOfUsers(file, listAcquireCalls(file, lock)).filter(
+    ({ through }) => own && through.some((call) => isAt(call, own)),
+  );
+}
+
+/** The acquires of the other files that name a function around one of the calls. */
+function listAcquiresOfUsers(file: OpenFile, calls: readonly Node[]): Acquire[] {
+  const users = [...new Set(file.settings.imports ? calls : [])].flatMap((call) =>
+    placeOf(call).names.flatMap((name) => listUserFiles(call, name)),
+  );
+  return [...new Set(users)]
     .filter(file.project.isChecked)
-    .flatMap((path) => listAcquires(modelOf(file), path))
-    .filter(({ through }) => through.some((call) => isAt(call, own)));
+    .flatMap((path) => listAcquires(modelOf(file), path));
 }
 
 const isAt = ({ path, range }: Span, node: Node): boolean => `${path} ${range.join()}` === idOfNode(node);
+
+interface Sighted extends Pick<Finding, 'confidence' | 'defect'> {
+  readonly site: Span;
+  readonly fault: NonNullable<Finding['details']>['fault'] | undefined;
+  /** True if the key has a TTL. */
+  readonly expires: boolean;
+  /** False if it takes a fault or a later request to show the defect. */
+  readonly isOfUsualRun: boolean;
+}
 
 interface Acquire {
   readonly call: Span;
   /** The calls that lead to its command, in all files. */
   readonly through: readonly Span[];
-  readonly sightings: readonly (Pick<Finding, 'confidence' | 'defect'> & { readonly site: Span })[];
+  readonly sightings: readonly Sighted[];
 }
 
 const listAcquires = defineQuery('acquires', (model, path: string): Acquire[] => {
@@ -155,10 +215,13 @@ const listAcquires = defineQuery('acquires', (model, path: string): Acquire[] =>
       ? {
           call: spanOf(acquire.call),
           through: first.command.callStack.flatMap((call) => locate(call) ?? []),
-          sightings: sightings.map(({ defect, confidence, site }) => ({
+          sightings: sightings.map(({ defect, confidence, site, details, keyState, faultTrace }) => ({
             defect,
             confidence,
             site: spanOf(site),
+            fault: details?.fault,
+            expires: !!keyState.expiry,
+            isOfUsualRun: !faultTrace,
           })),
         }
       : [],
