@@ -10,6 +10,7 @@ import {
   unwrapExpression,
   type Node,
 } from '../syntax.js';
+import { onlyStartsSections } from './called-sections.js';
 import { callerNames } from './names.js';
 import { isLockCandidate } from './path.js';
 import { scanOf } from './prescan/scanned-files.js';
@@ -34,7 +35,7 @@ export function findGaps(context: AnalysisContext): Gap[] {
   const traces = [...context.runs.values()].flat();
   const unfinished = [
     ...context.budget.exhausted.filter(isLockCandidate),
-    ...findTruncatedLocks(traces),
+    ...findTruncatedLocks(traces.filter((trace) => !onlyStartsSections(trace))),
   ].filter((keyState) => {
     const { fn, module } = keyState.acquire.activation;
     return !isImportedInitialisation(keyState) && !isCheckedInOwnFile(fn, module);
