@@ -178,7 +178,7 @@ export function callValue(
 }
 
 /** The values that a closure takes from the calls around it. */
-function listCaptured({ node, scope }: Function): Value[] {
+export function listCaptured({ node, scope }: Function): Value[] {
   const captured: Value[] = [];
   for (let at: Scope | null = scope; at?.activation.fn; at = at.parent)
     for (const [name, value] of at.names) if (identifiersIn(node).has(name)) captured.push(value);

@@ -14,7 +14,7 @@ import {
   type FunctionNode,
   type Node,
 } from '../syntax.js';
-import { recordGuess, relay } from './approximations.js';
+import { recordGuess, relay, relayResult } from './approximations.js';
 import { typeError } from './built-in/errors.js';
 import { callGlobal } from './built-in/globals.js';
 import { gatherAll } from './built-in/promises.js';
@@ -88,6 +88,9 @@ export function callExternal(call: ExternalCall): Value {
   if (isNew) return scope.activation.receive({ ...output, origin: 'member' });
   const result = scope.activation.receive(output);
   const returned = results[0] ?? promiseIn(call);
+  // The unread code learns every outcome, also those that it is not taken to return.
+  for (const outcome of [...args.filter(({ kind }) => kind === 'promise'), ...results])
+    if (outcome !== returned) relayResult(outcome, call);
   if (!returned || isUndefined(returned)) return result;
   if (returned.kind === 'promise') return Object.assign(orElse(call, returned, result), { guess });
   // In `ask(desk, isValid).then(…)` the result is a promise, not the result of `isValid`.

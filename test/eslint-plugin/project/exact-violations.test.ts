@@ -63,6 +63,10 @@ describe('a release that is never sent', () => {
   test.each([
     ['a lease that is left to expire', leasing('lease.letExpire();')],
     ['a token that is returned', project('await save(id); return { token };')],
+    [
+      'a token in a list of the module',
+      project('open.push(token); await save(id); } export const open = []; {'),
+    ],
     ['a token that is stored', project('await save(id, token);')],
     ['a token that another branch returns', project('await save(id); if (order.isOpen) return token;')],
     ['a release after a failure', project('try { await save(id); } catch { await free(key, token); }')],

@@ -17,20 +17,40 @@ const UNREAD_GUARD = /^undecided; excludes notShown by refusalNotFollowed ship.j
 const UNCHECKED = /^wrong; excludes refuted by uncheckedAcquire/;
 
 describe('the reply of an acquire', () => {
-  const demand = (method: string) => {
-    const files = ship(`demand(await redis.set(key, token, 'EX', 8, 'NX')).${method}();`);
+  const withUtility = (acquire: string, utility: string) => {
+    const files = ship(acquire);
     return {
       ...files,
-      'ship.js': `import { demand } from './demand.js'; ${files['ship.js']}`,
-      'demand.js': `export const demand = (holds) => ({ orStop() { if (!holds) throw new Error(); }, orNote() { if (!holds) console.info('busy'); } });`,
+      'ship.js': `import { utility } from './utility.js'; ${files['ship.js']}`,
+      'utility.js': `export ${utility}`,
     };
   };
+  const demand = (method: string) =>
+    withUtility(
+      `utility(await ${TAKE}).${method}();`,
+      `const utility = (holds) => ({ orStop() { if (!holds) throw new Error(); }, orNote() { if (!holds) console.info('busy'); } });`,
+    );
   judgeEach({
     'goes to a call that may throw': [ship(`kit.insist(await ${TAKE});`), UNREAD_GUARD],
     'goes there in a record': [ship(`await kit.verify({ isMine: await ${TAKE} });`), UNREAD_GUARD],
     'goes there as a status': [ship(`kit.insist((await ${TAKE}) ? 200 : 409);`), UNREAD_GUARD],
     'is the result of a callback': [ship(`await kit.until(() => ${TAKE});`), UNREAD_GUARD],
     'decides a branch through unread code': [ship(`if (kit.isNo(await ${TAKE})) return;`), UNREAD_GUARD],
+    'goes there beside a callback': [
+      ship(`if ((await kit.outcomeOf(${TAKE}, (error) => error)).isNo()) return;`),
+      UNREAD_GUARD,
+    ],
+    "goes to the project's guard": [
+      withUtility(`utility(await ${TAKE});`, 'function utility(holds) { if (!holds) throw new Error(); }'),
+      'pass',
+    ],
+    "is left in the project's pair": [
+      withUtility(
+        `if ((await utility(${TAKE}))[0]) return;`,
+        'async function utility(work) { try { return [null, await work]; } catch (error) { return [error]; } }',
+      ),
+      UNCHECKED,
+    ],
     'chooses a call': [ship(`(await ${TAKE}) || kit.conflict();`), UNREAD_GUARD],
     'goes to a metric': [ship(`metrics.gauge('held', await ${TAKE});`), UNCHECKED],
     'reaches unread code only after the work': [

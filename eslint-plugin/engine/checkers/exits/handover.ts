@@ -1,6 +1,7 @@
 /** Recognises a request that leaves the release of its lock to other code. */
 import { listRandomParts } from '../../classify/stored-value.js';
 import type { Trace } from '../../explore/trace.js';
+import { listCaptured } from '../../interpreter/calls.js';
 import type { TraceEvent } from '../../interpreter/run.js';
 import { isNullish, isParameter, leavesOf, type Value } from '../../interpreter/values.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
@@ -32,3 +33,32 @@ export const carriesLock = (given: Value, { value }: KeyState, { run }: Trace): 
       : (value.kind !== 'constant' && leaf.id === value.id) ||
         listRandomParts(value).some(({ id }) => id === leaf.id),
   );
+
+/** True if a module or a singleton still leads to the token when the run ends. Not each such store is an event. */
+export function isKeptInProcess({ value }: KeyState, { run }: Trace): boolean {
+  const token = listRandomParts(value).map(({ id }) => id);
+  const variables = [...run.modules.values()].flatMap(({ scope }) => [...scope.names.values()]);
+  const reached = new Set([...variables, ...run.services.values(), ...run.expandos.values()]);
+  for (const part of reached) {
+    if (token.includes(part.id)) return true;
+    for (const inner of listReferents(part)) reached.add(inner);
+  }
+  return false;
+}
+
+function listReferents(value: Value): Iterable<Value> {
+  switch (value.kind) {
+    case 'class':
+      return value.statics.values();
+    case 'collection':
+      return [...value.entries.values()].flat();
+    case 'function':
+      return listCaptured(value);
+    case 'list':
+      return value.items;
+    case 'object':
+      return value.properties.values();
+    default:
+      return leavesOf(value);
+  }
+}

@@ -42,7 +42,7 @@ import {
 } from '../../syntax.js';
 import { findUnsentRelease, listReleaseScripts } from '../releases/scripts.js';
 import { callsBelow, commonCall, locateEvent, siteIn, siteWithin } from '../section/section.js';
-import { carriesLock } from './handover.js';
+import { carriesLock, isKeptInProcess } from './handover.js';
 
 export function findUnusedToken(path: KeyOnPath): Report | null {
   const { baselineTrace: trace, keyState: held, uses } = path;
@@ -84,6 +84,7 @@ function isHandedOn(path: KeyOnPath): boolean {
   return (
     isGivenAway(listRandomParts(held.value), trace, commandsOn(path)) ||
     events.slice(held.acquire.eventIndex).some(getsLock) ||
+    isKeptInProcess(held, trace) ||
     (releaser !== null && callStack(held.acquire).every(({ module }) => module.path !== releaser)) ||
     traces.some(({ commands }) => commands.some(deletesBlindly))
   );
