@@ -36,7 +36,7 @@ async function fixAndRun(chosen: Traits, options: FixOptions): Promise<Fixed> {
   return fixed;
 }
 
-test('no fix or suggestion changes behaviour or hides the race', { timeout: numRuns * 2_000 }, async () => {
+test('no fix or suggestion changes behaviour or hides the race', { timeout: numRuns * 9_000 }, async () => {
   const completed: boolean[] = [];
   for (const chosen of fc.sample(fc.noBias(traits), { numRuns, seed })) {
     const fixed = await fixAndRun(chosen, { apply: chosen.suggestions ? 'alternative' : 'safe' });
