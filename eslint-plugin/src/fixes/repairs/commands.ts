@@ -9,7 +9,14 @@ import { overlaps } from '../../support/spans.js';
 import { isScript } from '../../workspace/languages.js';
 import { rewriteAcquire } from './acquire.js';
 import { writeGuard } from './guard.js';
-import { describeLock, listCommands, placeOf, type RepairedLock, type ReportedSite } from './lock.js';
+import {
+  describeLock,
+  listCommands,
+  placeOf,
+  type Commands,
+  type RepairedLock,
+  type ReportedSite,
+} from './lock.js';
 import { declareToken, quoteOwner, quoteStoredOwner, type Owner } from './owner.js';
 import { writePreviewSteps } from './previews.js';
 import { findChecked, type Read } from './readers.js';
@@ -34,7 +41,7 @@ export function writeCommandSteps(writer: StepWriter): void {
   const { findings, style } = subject;
   const commands = listCommands(subject);
   const { acquires, blind } = commands;
-  const closing = listClosingSteps(subject, acquires, blind);
+  const closing = listClosingSteps(subject, commands);
   const storesObject = ({ path, operands: { value } }: WrittenCommand): boolean =>
     !!value && isScript(path) && resolve(writer.nodeAt(value)).type === 'ObjectExpression';
   if (
@@ -43,7 +50,9 @@ export function writeCommandSteps(writer: StepWriter): void {
     (style.library !== 'upstash' && acquires.some(storesObject))
   ) {
     writer.add({ text: STEPS.changeStore, places: [...acquires, ...blind].map(placeOf) });
-    writer.add({ text: STEPS.useMutex, places: findings, code: writeDisableComment(subject) });
+    // A mutex gives the lock no TTL.
+    const races = findings.filter(({ rule }) => !rule.endsWith('/require-expiry'));
+    writer.add({ text: STEPS.useMutex, places: races, code: writeDisableComment(races) });
   } else if (isScript(findings[0].path)) {
     const lock = describeLock(writer, commands);
     writer.fallback.push(...listStepsInWords(subject, lock), ...closing);
@@ -53,11 +62,7 @@ export function writeCommandSteps(writer: StepWriter): void {
   for (const step of closing) writer.add(step);
 }
 
-function listClosingSteps(
-  subject: Subject,
-  acquires: readonly WrittenCommand[],
-  blind: readonly WrittenCommand[],
-): Step[] {
+function listClosingSteps(subject: Subject, { acquires, blind, unreported }: Commands): Step[] {
   const { findings, uses } = subject;
   const isRewritten = (call: Location): boolean =>
     [...acquires, ...blind].some((one) => idOfLocation(one) === idOfLocation(call));
@@ -66,7 +71,9 @@ function listClosingSteps(
   return [
     { text: STEPS.moveData, places: changesOwner(subject) ? overwrites : [] },
     { text: STEPS.skipRelease, places: findings.filter(({ messageId }) => WITHOUT_LOCK.has(messageId)) },
-    ...(blind.length > 0 ? [{ text: STEPS.findOthers }] : []),
+    ...(blind.length > 0
+      ? [{ text: STEPS.changeOthers, places: unreported.map(placeOf) }, { text: STEPS.findOthers }]
+      : []),
   ];
 }
 

@@ -9,6 +9,7 @@ import { firstCommonStatement, statementOf } from '../../semantic/syntax/stateme
 import type { CallExpression, Node } from '../../support/types.js';
 import { isScript } from '../../workspace/languages.js';
 import { RUNTIME } from '../manifest.js';
+import { EXAMPLES } from './examples.js';
 import { writeStop } from './guard.js';
 import { listReads } from './readers.js';
 import { checkReply, findCallback, testAwaited } from './replace-command.js';
@@ -70,7 +71,7 @@ export function releaseOnEveryExit(writer: StepWriter): void {
     const [place, offset] = branch ? [branch, branch.range[0] + 1] : [statement, statement.range[1]];
     writer.write(insertFinally(call, place, offset), STEPS.guardWork);
   } else writer.say(STEPS.guardInWords, [acquire]);
-  writer.add({ text: STEPS.removeReleases, places: [release], code: writeDisableComment(writer.subject) });
+  writer.add({ text: STEPS.removeReleases, places: [release], code: writeDisableComment(findings) });
 }
 
 export function releaseAfterCommit(writer: StepWriter): void {
@@ -83,6 +84,11 @@ export function releaseAfterCommit(writer: StepWriter): void {
   if (release && isAcquiredBefore && contains(statement, release) && isInScopeAt(release, statement))
     writer.write(insertFinally(release, statement), STEPS.wrapTransaction);
   else writer.say(STEPS.moveTransaction, [counterpart, finding]);
+}
+
+export function checkHoldFirst(writer: StepWriter): void {
+  const { findings, style } = writer.subject;
+  if (isScript(findings[0].path) && style.hasScripts) writer.example = EXAMPLES.renew;
 }
 
 export function stopOnLoss(writer: StepWriter): void {

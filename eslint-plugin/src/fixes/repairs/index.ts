@@ -106,9 +106,11 @@ export function writeRepair(
     if (languageOfFile(findings[0].path) !== 'lua') row.steps?.(writer);
     return writer.finish();
   });
-  const isInWords = written instanceof Error;
-  const steps = (isInWords ? writer.fallback : written).filter(({ places }) => places?.length !== 0);
-  const examples = isInWords && writer.example ? [{ text: STEPS.example, code: writer.example }] : [];
+  const steps = (written instanceof Error ? writer.fallback : written).filter(
+    ({ places }) => places?.length !== 0,
+  );
+  const examples =
+    writer.example && steps.every(({ code }) => !code) ? [{ text: STEPS.example, code: writer.example }] : [];
   const [example = null] = wordSteps(examples, language);
   const [unless = null] = wordSteps(listAlternatives(subject), language);
   return { id: row.id, summary: row.summary[language], steps: wordSteps(steps, language), example, unless };
@@ -150,7 +152,7 @@ function listAlternatives(subject: Subject): Step[] {
   const { findings, locks } = subject;
   const [{ path, messageId }] = findings;
   if (messageId === 'uncheckedAcquire')
-    return [{ text: STEPS.unlessOptional, places: findings, code: writeDisableComment(subject) }];
+    return [{ text: STEPS.unlessOptional, places: findings, code: writeDisableComment(findings) }];
   if (locks.length === 0 || !locks.every((lock) => mayBeNoLock(lock, subject))) return [];
   const places = locks.map(({ uses }) => uses.find(({ role }) => role === 'acquire'));
   return [{ text: STEPS.unlessNoLock, places, code: annotationFor(path, 'not-a-lock') }];

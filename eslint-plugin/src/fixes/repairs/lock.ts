@@ -14,12 +14,14 @@ import type { StepWriter } from './writer.js';
 export const placeOf = (command: WrittenCommand): Location => command.wrapperCall ?? command;
 const idOf = (command: WrittenCommand): string => [command, placeOf(command)].map(idOfLocation).join();
 
-interface Commands {
+export interface Commands {
   readonly acquires: readonly WrittenCommand[];
   /** The releases and renewals that have to compare the owner. */
   readonly blind: readonly WrittenCommand[];
   /** Those that do so already. */
   readonly compared: readonly WrittenCommand[];
+  /** Those that do not, and have no finding. */
+  readonly unreported: readonly WrittenCommand[];
 }
 
 export function listCommands(subject: Subject): Commands {
@@ -33,11 +35,11 @@ export function listCommands(subject: Subject): Commands {
   const all = distinct(own, idOf);
   const later = all.filter(({ role, stored }) => role !== 'acquire' && !stored);
   const accepted = new Set(locks.flatMap(({ suppressed = [] }) => suppressed.map(idOfLocation)));
+  const isOpen = (command: WrittenCommand): boolean =>
+    !command.isCompared && !accepted.has(idOfLocation(placeOf(command)));
   // These are reported only once the lock has an owner.
   const isReportedLater = (command: WrittenCommand): boolean =>
-    !command.isCompared &&
-    !accepted.has(idOfLocation(placeOf(command))) &&
-    (commandSpec(command.name ?? '')?.kind === 'expire' || lacksNx(subject));
+    isOpen(command) && (commandSpec(command.name ?? '')?.kind === 'expire' || lacksNx(subject));
   const blind = changesOwner(subject)
     ? later.filter((one) => reported.includes(one) || isReportedLater(one))
     : [];
@@ -45,6 +47,7 @@ export function listCommands(subject: Subject): Commands {
     acquires: all.filter(({ stored }) => stored),
     blind,
     compared: later.filter((one) => one.isCompared && !blind.includes(one)),
+    unreported: later.filter((one) => isOpen(one) && !blind.includes(one)),
   };
 }
 
@@ -54,7 +57,7 @@ export interface ReportedSite extends Site {
   readonly isFallback: boolean;
 }
 
-export interface RepairedLock extends Record<keyof Commands, readonly ReportedSite[]> {
+export interface RepairedLock extends Record<'acquires' | 'blind' | 'compared', readonly ReportedSite[]> {
   /** The reads that look whether the key is free, before a SET without NX. */
   readonly checks: readonly Read[];
   readonly otherReads: readonly Read[];

@@ -55,9 +55,9 @@ export function sentences(...parts: readonly (Text | false | null | undefined)[]
 }
 
 /** The comment that turns the findings' rules off for the next line. */
-export function writeDisableComment({ findings }: Subject): string {
+export function writeDisableComment(findings: readonly Finding[]): string {
   const rules = [...new Set(findings.map(({ rule }) => rule))].join(', ');
-  return `${languageOfFile(findings[0].path) === 'python' ? '#' : '//'} eslint-disable-next-line ${rules}`;
+  return `${languageOfFile(findings[0]?.path ?? '') === 'python' ? '#' : '//'} eslint-disable-next-line ${rules}`;
 }
 
 /** For where a step would be wrong. The repair then has no code. */

@@ -6,6 +6,7 @@ import type { Defect } from 'lockproof-engine';
 import type { Text } from '../../support/text.js';
 import { WITHOUT_LOCK, writeCommandSteps } from './commands.js';
 import {
+  checkHoldFirst,
   releaseAfterCommit,
   releaseOnEveryExit,
   renewDuringWork,
@@ -182,6 +183,7 @@ const REPAIRS: Readonly<Record<Defect | RuleMessage, Row | 'commands'>> = {
     'checkHoldFirst',
     'before this work, renew the hold if its owner matches, and stop if it does not',
     '执行这项业务之前，先在持有者一致时为占位续期，不一致则停止',
+    checkHoldFirst,
   ),
   lostRelease: 'commands',
   missingArgument: row(

@@ -51,8 +51,8 @@ export const STEPS = {
     zh: '这里存入的值必须每次加锁都不同，因此请给它加上随机部分。如果值由调用方提供，请在调用方加上这一部分，释放时也必须传入同一个值。',
   },
   storeId: {
-    en: 'The value that is stored here has to differ between all candidates, so give it a random part, once for each candidate. If two requests of one process can compete for the key, each acquire needs its own value.',
-    zh: '这里存入的值必须因候选者而异，因此请给它加上随机部分，每个候选者生成一次。如果同一进程内的两个请求会争用这个键，则每次加锁都需要单独的值。',
+    en: 'The value that is stored here has to differ between all candidates, so give it a random part, once for each candidate. If two requests of one process can compete for the key, each acquire needs its own value. If another process releases the key, send the value along with the job.',
+    zh: '这里存入的值必须因候选者而异，因此请给它加上随机部分，每个候选者生成一次。如果同一进程内的两个请求会争用这个键，则每次加锁都需要单独的值。如果键由其他进程释放，请把这个值随任务一起传过去。',
   },
   addField: {
     en: 'Keep the fields of the record, and add one for that part.',
@@ -109,8 +109,8 @@ export const STEPS = {
     zh: '只有键仍保存着自己加锁时存入的值，这条命令才可以生效。',
   },
   compareRead: {
-    en: 'Keep the check. Where it has passed, this command may act only while the key still has the whole text that the GET has read.',
-    zh: '请保留这项检查。检查通过后，只有键仍保存着 GET 读到的完整文本，这条命令才可以生效。',
+    en: 'Keep the check. Where it has passed, this command may act only while the key still has the whole text that the check has read or stored.',
+    zh: '请保留这项检查。检查通过后，只有键仍保存着这项检查读到或存入的完整文本，这条命令才可以生效。',
   },
   byScript: {
     en: 'Compare and act in one script, and test its reply.',
@@ -162,9 +162,13 @@ export const STEPS = {
     en: 'A request that has not acquired the lock must not reach this release. After a refusal, return or throw before the block that releases.',
     zh: '没有拿到锁的请求不能执行到这次释放。加锁被拒绝后，请在进入负责释放的代码块之前返回或抛出异常。',
   },
+  changeOthers: {
+    en: 'These commands compare no owner either. Change them too, unless they are meant for any holder.',
+    zh: '这些命令同样没有比较持有者。除非它们有意作用于任何持有者，否则也请一并修改。',
+  },
   findOthers: {
-    en: 'Search for other releases and renewals of this key, as in a `catch`, and change them too. Only those that the analysis reached are listed.',
-    zh: '请搜索这个键的其他释放和续期（例如 `catch` 里的），并同样修改。这里只列出了分析执行到的位置。',
+    en: 'Search for other releases and renewals of this key, as in a `catch`, and change them too. If the value changes, search for its readers as well. Only those that the analysis reached are listed.',
+    zh: '请搜索这个键的其他释放和续期（例如 `catch` 里的），并同样修改。如果锁的值有变化，还要搜索读取它的代码。这里只列出了分析执行到的位置。',
   },
   moveData: {
     en: "This code writes to the lock's key too. Let it store the same value, or move its data to a key of its own.",

@@ -28,7 +28,7 @@ export class StepWriter {
   private header: string[] = [];
   /** Steps in words, which are printed in place of the others if those give up. */
   readonly fallback: Step[] = [];
-  /** The code that is shown below those. */
+  /** The code that is shown if no step has any. */
   example = '';
 
   constructor(model: ProjectModel, subject: Subject) {
