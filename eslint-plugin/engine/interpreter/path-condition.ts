@@ -79,6 +79,8 @@ export class PathCondition {
           : [predicate.right, predicate.left];
       // A search of one list for the items of another would make all of those items equal.
       if (derivesFromListItem(open) && derivesFromListItem(other)) return;
+      // What equals a truthy value is truthy too.
+      if (this.truths.get(open.id) === true && !this.truths.has(other.id)) this.assume(other);
       // Code does not compare data with a promise: that is the `get` of an unresolved map, taken for a command.
       if (open.kind === 'unknown' && other.kind !== 'promise') this.equals.set(open.id, other);
     }
