@@ -26,7 +26,7 @@ describe('it excludes', () => {
           "await redis.set(key, token, 'PX', 8000, 'NX'); return true;",
         ),
       ),
-      /^wrong; excludes refuted by uncheckedAcquire ship\.js:4/,
+      /^wrong; excludes refuted by uncheckedAcquire locks\.js:3/,
     ],
     'a helper without NX': [
       project(WORK, HELPERS.replace(", 'NX'", '')),

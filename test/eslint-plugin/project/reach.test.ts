@@ -387,7 +387,7 @@ test('a script call whose arguments are one list is not named after its callback
     'main.ts': `${CLIENT}const send = (args, done) => redis.eval(${COMPARE}, args, (error, reply) => done(error, reply));
       export function unlock(lockKey, token, done) { send([1, lockKey, token], done); }`,
   });
-  expect((await locks()).map(({ key }) => key)).toEqual(['redis']);
+  expect((await locks()).map(({ key }) => key)).toEqual(['*']);
 });
 
 describe.each([
