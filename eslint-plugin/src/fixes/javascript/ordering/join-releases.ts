@@ -51,9 +51,10 @@ const codeOf = (release: Node): string =>
   lines(...partsOf(release).map((part) => asCode(textOf(part), part)));
 
 export function joinReleases({ file, finding, lock }: FixRequest): DraftEdit[] | null {
-  const model = finding?.details?.release && statementOf(finding.details.release);
+  const sent = finding?.details?.release;
+  const model = sent && statementOf(sent);
   const fn = model && functionOf(model);
-  if (!finding || !lock || !fn || !canRunInFinally(model)) return null;
+  if (!finding || !lock || !fn || !canRunInFinally(sent)) return null;
   const acquire = finding.keyState.acquire.callStack.find((call) => functionOf(call) === fn);
   const releases = nodesIn(fn.body).filter(
     (node) => node.type === model.type && codeOf(node) === codeOf(model),

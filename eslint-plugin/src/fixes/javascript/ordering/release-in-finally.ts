@@ -15,6 +15,7 @@ import {
   findStartOfWork,
   listCallsTo,
   mayKeepForLaterRequest,
+  onlyReleases,
   referencesTo,
 } from './work.js';
 
@@ -24,7 +25,11 @@ export function releaseInFinally(request: FixRequest): Draft | null {
   const release = request.finding?.details?.release;
   const block = release && statementOf(release)?.parent;
   // A `finally` shows that the lock is meant to be released after an error.
-  const isMeant = block?.parent?.type === 'TryStatement' && block.parent.finalizer === block;
+  const isMeant =
+    !!release &&
+    onlyReleases(release) &&
+    block?.parent?.type === 'TryStatement' &&
+    block.parent.finalizer === block;
   return {
     title: 'releaseInFinally',
     edits,
@@ -33,10 +38,11 @@ export function releaseInFinally(request: FixRequest): Draft | null {
 }
 
 function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | null {
-  const release = finding?.details?.release && statementOf(finding.details.release);
-  if (!finding || !lock || !release?.parent) return null;
+  const sent = finding?.details?.release;
+  const release = sent && statementOf(sent);
+  if (!finding || !lock || !sent || !release?.parent) return null;
   const existing = tryThatOnlyRuns(release);
-  if (!existing && !canRunInFinally(release)) return null;
+  if (!existing && !canRunInFinally(sent)) return null;
   const end = existing ?? release;
   const body = statementsIn(end.parent) ?? [];
   const work = body.slice(findStartOfWork(body, finding.keyState.acquire.callStack), body.indexOf(end));
@@ -69,8 +75,8 @@ function tryThatOnlyRuns(release: Node): TSESTree.TryStatement | null {
   const statement = block?.parent;
   if (!block || statement?.type !== 'TryStatement' || statement.handler || statement.finalizer !== block)
     return null;
-  const onlyReleases = statement.finalizer.body.every((other) => other === release || onlyLogs(other));
-  return onlyReleases && !nodesIn(block).some(isJump) ? statement : null;
+  const isAlone = statement.finalizer.body.every((other) => other === release || onlyLogs(other));
+  return isAlone && !nodesIn(block).some(isJump) ? statement : null;
 }
 
 function onlyLogs(statement: Node): boolean {

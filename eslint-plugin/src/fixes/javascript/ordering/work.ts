@@ -4,11 +4,14 @@ import type { FileLock } from '../../../locks/index.js';
 import { descriptionOf } from '../../../project/description/lock.js';
 import { isPaired, withCallers } from '../../../project/description/sites/index.js';
 import type { OpenFile } from '../../../project/open-file.js';
+import { isLogCall } from '../../../semantic/effects/logging.js';
+import { isPure } from '../../../semantic/effects/purity.js';
+import { isInvocation } from '../../../semantic/syntax/functions.js';
 import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { PROJECT } from '../../../semantic/reach.js';
 import { nodesIn, nodesOfType, sourceOf } from '../../../semantic/sources.js';
-import { statementsAfter } from '../../../semantic/syntax/statements.js';
+import { statementOf, statementsAfter } from '../../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { catchObstacle, Obstacle } from '../../plan/draft.js';
 
@@ -27,13 +30,24 @@ export function endOfRelease(statement: Node): Node {
   return isTested ? next : statement;
 }
 
+/** True if the statements of a release do nothing else but log. Any other work in them would run at each exit that gets the release. */
+export function onlyReleases(call: Node): boolean {
+  const statement = statementOf(call) ?? call;
+  const isOtherWork = (node: Node): boolean =>
+    isInvocation(node)
+      ? !contains(node.callee, call) && !isLogCall(node) && !isPure(node)
+      : node.type === 'AssignmentExpression' || node.type === 'UpdateExpression';
+  return [statement, endOfRelease(statement)]
+    .flatMap(nodesIn)
+    .every((node) => contains(call, node) || !isOtherWork(node));
+}
+
 /** A jump out of `finally` would discard the work's result or error. */
-export function canRunInFinally(release: Node): boolean {
-  const end = endOfRelease(release);
-  return (
-    (end.type === 'ExpressionStatement' || end.type === 'IfStatement') &&
-    ![release, end].flatMap(nodesIn).some(isJump)
-  );
+export function canRunInFinally(call: Node): boolean {
+  const statement = statementOf(call) ?? call;
+  const end = endOfRelease(statement);
+  const isPlain = end.type === 'ExpressionStatement' || (end.type === 'IfStatement' && onlyReleases(call));
+  return isPlain && ![statement, end].flatMap(nodesIn).some(isJump);
 }
 
 /** The index after the acquire and after the test of its result; past the end if the `finally` could run without the lock. */
