@@ -23,6 +23,8 @@ export function failsOpen(lock: LockContext): boolean {
     (renewal) => comparesToken(renewal) && !renewal.activation.background,
   );
   if (releases.length === 0 || confirmsLock || contended.trace.commands.some(touchesKey)) return false;
+  // A request that goes on to use its missing handle was not meant to get that far.
+  if (contended.trace.run.nullReads.length > lock.baselineTrace.run.nullReads.length) return false;
   const work = findWorkAfterLog(lock);
   if (!work) return false;
   // No missing `return` explains a second call of the work, which only a refused request reaches.
