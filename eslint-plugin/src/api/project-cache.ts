@@ -1,5 +1,5 @@
 /** Stores a project's results between runs, and passes them between threads. The host's configuration of each file is an input too. */
-import type { ProjectModel } from '../project/model.js';
+import type { Model } from '../project/interfaces.js';
 import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.js';
 import { groupBy } from '../support/groups.js';
 import type { CacheFile } from '../workspace/cache-file.js';
@@ -13,7 +13,7 @@ const testsIn = (config: string): unknown =>
   (JSON.parse(config) as { settings?: { tests?: unknown } } | null)?.settings?.tests;
 
 export class ProjectCache {
-  private readonly model: ProjectModel;
+  private readonly model: Model;
   private readonly file: CacheFile | undefined;
   private readonly configFor: (path: string) => unknown;
   private readonly listConfigured: () => Iterable<string>;
@@ -23,7 +23,7 @@ export class ProjectCache {
    * @param listConfigured the paths that `configFor` has been asked about
    */
   constructor(
-    model: ProjectModel,
+    model: Model,
     files: readonly CacheFile[],
     configFor: (path: string) => unknown,
     listConfigured: () => Iterable<string>,

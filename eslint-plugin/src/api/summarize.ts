@@ -23,7 +23,7 @@ import { outlineOf } from '../locks/outline.js';
 import { raceOf } from '../locks/race.js';
 import { luaLanguage } from '../frontends/lua/language.js';
 import { soleKeyPatternOf } from '../rules/messages.js';
-import type { OpenFile } from '../project/open-file.js';
+import type { Model, OpenFile } from '../project/interfaces.js';
 import { resolveRule } from '../rules/presets.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { listUnreportedIds } from '../rules/unreported.js';
@@ -50,7 +50,7 @@ import { once } from '../support/once.js';
 import { lazyUntilChanged } from '../workspace/cache.js';
 import { listInputs, pathOfInput } from '../workspace/inputs.js';
 import { defineFact } from '../workspace/text-facts.js';
-import { MAX_FILE_BYTES, type ProjectModel } from '../project/model.js';
+import { MAX_FILE_BYTES } from '../project/model.js';
 import { LineMap } from '../frontends/parse/lines.js';
 import type { FailureReason, FileSummary, Finding, Gap, SkipReason } from '../project/records/index.js';
 import { createGap, OUTCOMES, UNKNOWN_SYNTAX } from '../project/records/texts.js';
@@ -59,7 +59,7 @@ import { wordResult, type StoredFinding, type StoredResult, type Worded } from '
 import { codeOf } from '../frontends/parse/components.js';
 
 export interface SummaryRequest {
-  readonly model: ProjectModel;
+  readonly model: Model;
   readonly path: string;
   /** The layers of rule configuration, weakest first. */
   readonly rules: () => readonly RuleEntries[];
@@ -112,7 +112,7 @@ type CallerGaps = readonly (readonly Gap[])[] | Error;
 
 /** The last summary of each file, so that an unchanged one is the same object. */
 const summariesOf = once<
-  ProjectModel,
+  Model,
   Map<string, { own: StoredResult; callerGaps: CallerGaps | null; summary: FileSummary }>
 >(() => new Map());
 

@@ -9,7 +9,7 @@ import { subtractBaseline } from '../api/baseline/subtract.js';
 import { listLocks } from '../api/summarize.js';
 import { LineMap } from '../frontends/parse/lines.js';
 import { describeLock } from '../project/verdict/fragments.js';
-import type { ProjectModel } from '../project/model.js';
+import type { Model } from '../project/interfaces.js';
 import { runRule, type Message, type RuleDefinition } from '../rules/define-rule.js';
 import { formerRulesOf } from '../rules/former-rules.js';
 import { RULE_PREFIX } from '../rules/prefix.js';
@@ -33,11 +33,11 @@ type Reported = Pick<ExaminedFinding, 'messageId' | 'path' | 'range' | 'rule'>;
 
 /** The baseline as it applies to the rules that run on one linted file. */
 export class Baseline {
-  readonly #model: ProjectModel;
+  readonly #model: Model;
   readonly #rules: EnabledRules;
   readonly #acceptances = new Map<string, Acceptance>();
 
-  constructor(model: ProjectModel, rules: EnabledRules) {
+  constructor(model: Model, rules: EnabledRules) {
     this.#model = model;
     this.#rules = rules;
   }

@@ -7,7 +7,7 @@ import { directivesIn } from '../frontends/parse/observed.js';
 import type { FileLock } from '../locks/index.js';
 import { listCauses, type Cause } from '../project/verdict/causes.js';
 import { listLockImporters } from '../project/helpers/lock-importers.js';
-import type { ProjectModel } from '../project/model.js';
+import type { Model } from '../project/interfaces.js';
 import type { Location } from '../project/records/index.js';
 import {
   hasExcludedCause,
@@ -93,7 +93,7 @@ interface Examined {
 }
 
 /** A file's findings with their causes. Its own lint asks too, so that a clean file is analysed once. */
-export function examineFile(model: ProjectModel, path: string, rules: EnabledRules): Examined {
+export function examineFile(model: Model, path: string, rules: EnabledRules): Examined {
   const variant = JSON.stringify(Array.from(rules, ([{ name }, options]) => [name, options]));
   return model.deriveMovable(`examined ${variant}`, path, () => {
     const config = model.workspace.configOf(path);
@@ -125,7 +125,7 @@ export function examineFile(model: ProjectModel, path: string, rules: EnabledRul
 }
 
 /** The findings of another file than the linted one. A failure is reported where that file itself is linted. */
-export function findingsIn(model: ProjectModel, path: string, rules: EnabledRules): Examined['findings'] {
+export function findingsIn(model: Model, path: string, rules: EnabledRules): Examined['findings'] {
   const examined = attempt(() => examineFile(model, path, rules));
   return examined instanceof Error ? [] : examined.findings;
 }
@@ -148,7 +148,7 @@ const describeBrokenLock = (
 
 /** One message for each rule and place of the file, however many locks it breaks. Drops the linter's tree from the model. */
 export function listBrokenLocks(
-  model: ProjectModel,
+  model: Model,
   path: string,
   rules: EnabledRules,
   suppressions: Suppressions,

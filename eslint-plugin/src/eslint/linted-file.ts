@@ -5,7 +5,7 @@ import type { Rule } from 'eslint';
 import { mayUseRecordedHelper } from '../api/baseline/configured.js';
 import { JAVASCRIPT, type Traits } from '../frontends/traits.js';
 import { lazy, once } from '../support/once.js';
-import type { OpenFile } from '../project/open-file.js';
+import type { OpenFile } from '../project/interfaces.js';
 import { presetSettings } from '../rules/presets.js';
 import type { ProjectConfig } from '../workspace/config.js';
 import { attempt } from '../workspace/errors.js';

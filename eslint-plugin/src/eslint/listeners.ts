@@ -1,7 +1,6 @@
 /** Runs a rule on the linted file, and passes its reports to ESLint. */
 import type { Rule } from 'eslint';
-import type { ProjectModel } from '../project/model.js';
-import type { OpenFile } from '../project/open-file.js';
+import type { Model, OpenFile } from '../project/interfaces.js';
 import { OUTCOMES } from '../project/records/texts.js';
 import {
   hasExcludedCause,
@@ -76,7 +75,7 @@ export function createListeners(rule: RuleDefinition, context: Rule.RuleContext)
 
 const enabledRulesOf = once<LintedFile, Map<RuleDefinition, RuleOptions>>(() => new Map());
 
-const baselineOf = once((model: ProjectModel) => once((rules: EnabledRules) => new Baseline(model, rules)));
+const baselineOf = once((model: Model) => once((rules: EnabledRules) => new Baseline(model, rules)));
 
 function reportAll(context: Rule.RuleContext, descriptors: readonly object[]): void {
   if (descriptors.some((descriptor) => 'fix' in descriptor))
@@ -139,7 +138,7 @@ const isEnabled = ({ rule, context }: RuleRun, message: Message): boolean =>
   !directivesOf(context.sourceCode).isDisabled(rule.name, message.range) &&
   !deferToFormerRule(rule, context, message);
 
-function checkCode(run: RuleRun, model: ProjectModel, file: OpenFile, options: RuleOptions): object[] {
+function checkCode(run: RuleRun, model: Model, file: OpenFile, options: RuleOptions): object[] {
   const { rule, context, linted } = run;
   const rules = enabledRulesOf(linted);
   const reports = runRule(rule, file, options).filter(

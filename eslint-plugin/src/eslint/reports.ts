@@ -7,7 +7,7 @@ import type { FileLock } from '../locks/index.js';
 import { outlineOf } from '../locks/outline.js';
 import { raceOf } from '../locks/race.js';
 import { once } from '../support/once.js';
-import type { OpenFile } from '../project/open-file.js';
+import type { OpenFile } from '../project/interfaces.js';
 import type { LockOutline, LockParts } from '../locks/outline-steps.js';
 import type { FileLocks } from '../locks/pairing.js';
 import type { LockRace } from '../locks/race-diagram.js';

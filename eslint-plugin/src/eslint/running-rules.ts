@@ -1,17 +1,17 @@
 /** Tells the analysis which rules ESLint runs, so that it leaves out the replays of the others. */
 import { isDeepStrictEqual } from 'node:util';
 import { markRead } from 'lockproof-engine/reads';
-import type { ProjectModel } from '../project/model.js';
+import type { Model } from '../project/interfaces.js';
 import { defineQuery } from '../project/cache/queries.js';
 import { RULE_DEFINITIONS } from '../rules/index.js';
 import { listUnreportedIds } from '../rules/unreported.js';
 
-const unreportedIn = new WeakMap<ProjectModel, ReadonlySet<string>>();
+const unreportedIn = new WeakMap<Model, ReadonlySet<string>>();
 
-const inputOfRules = ({ id }: ProjectModel): string => `<running rules> ${id}`;
+const inputOfRules = ({ id }: Model): string => `<running rules> ${id}`;
 
 /** ESLint names only the rules of the linted file, so they also apply to each file that is analysed on its behalf. */
-export function setRunningRules(model: ProjectModel, byName: ReadonlyMap<string, unknown>): void {
+export function setRunningRules(model: Model, byName: ReadonlyMap<string, unknown>): void {
   const running = RULE_DEFINITIONS.filter(({ name }) => byName.has(name));
   // A rule that judges whole locks takes the findings of the configuration file's rules, whatever ESLint runs.
   const needsAll = running.some(({ checkVerdicts }) => checkVerdicts);

@@ -1,7 +1,7 @@
 /** Keeps the reports of unchanged files between ESLint processes. Unlike `eslint --cache`, it notices changes in other files. */
 import { isAbsolute } from 'node:path';
 import { markRead } from 'lockproof-engine/reads';
-import type { ProjectModel } from '../project/model.js';
+import type { Model } from '../project/interfaces.js';
 import { isWorthSaving, restoreSnapshot, takeSnapshot } from '../project/cache/snapshot.js';
 import { lazy } from '../support/once.js';
 import type { Node } from '../support/types.js';
@@ -13,9 +13,9 @@ import { ignoresFixes } from './command-line.js';
 interface Storage {
   readonly workspace: Workspace;
   readonly file: CacheFile;
-  readonly restore: (model: ProjectModel) => void;
+  readonly restore: (model: Model) => void;
   /** By id. */
-  readonly models: Map<string, ProjectModel>;
+  readonly models: Map<string, Model>;
 }
 
 /** A long-lived process may see any number of settings. */
@@ -34,7 +34,7 @@ const saveAtExit = lazy(() =>
 );
 
 /** Gives a new model the results of earlier processes, and stores its own. Its id must name its parser and settings. */
-export function connectToCache(model: ProjectModel): void {
+export function connectToCache(model: Model): void {
   const { workspace } = model;
   if (storage?.workspace !== workspace) storage = openStorage(workspace);
   if (!storage || storage.models.size >= MAX_MODELS) return;
@@ -50,10 +50,10 @@ function openStorage(workspace: Workspace): Storage | undefined {
   return { workspace, file, restore: restoreSnapshot(workspace, file.read()), models: new Map() };
 }
 
-const isConnected = (model: ProjectModel): boolean => storage?.models.get(model.id) === model;
+const isConnected = (model: Model): boolean => storage?.models.get(model.id) === model;
 
 /** The prefilter's answer for a linted text, which may differ from the file on disk. */
-export function isRelevantText(model: ProjectModel, path: string, text: string): boolean {
+export function isRelevantText(model: Model, path: string, text: string): boolean {
   const { index, store } = model.workspace;
   // A component's text has its markup, which the linter's parser reads too.
   return isConnected(model) && isAbsolute(path) && !isComponent(path) && store.hasText(path, text)
@@ -73,7 +73,7 @@ interface Descriptor {
  * @returns `isStored` is true if `compute` was not called
  */
 export function recallReports(
-  model: ProjectModel,
+  model: Model,
   path: string,
   variant: unknown,
   compute: () => readonly Descriptor[],

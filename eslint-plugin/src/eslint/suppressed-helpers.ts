@@ -4,10 +4,10 @@
  * run sees from these spare counts that the calls are recorded, and repeats the reports, of which ESLint shows only the new ones.
  * Suppressions of earlier releases have no spare counts, and go on covering every call.
  */
-import { patternOfKey } from '../project/verdict/fragments.js';
+import { patternOfKey } from '../project/records/uses.js';
 import { describeHelperCalls, listHelperCallers } from '../project/helpers/helper-callers.js';
 import { listLockImporters } from '../project/helpers/lock-importers.js';
-import type { ProjectModel } from '../project/model.js';
+import type { Model } from '../project/interfaces.js';
 import type { HelperCall } from '../project/records/index.js';
 import type { Message } from '../rules/define-rule.js';
 import { distinct } from '../support/groups.js';
@@ -31,12 +31,12 @@ export const SUPPRESSED_HELPER: Texts<'callsSuppressedHelper' | 'hasSuppressedCa
 
 /** The suppressions of one rule. */
 export class SuppressedHelpers {
-  readonly #model: ProjectModel;
+  readonly #model: Model;
   readonly #rules: EnabledRules;
   readonly #rule: string;
   readonly #counts: ReadonlyMap<string, number>;
 
-  constructor(model: ProjectModel, rules: EnabledRules, rule: string, suppressions: Suppressions) {
+  constructor(model: Model, rules: EnabledRules, rule: string, suppressions: Suppressions) {
     this.#model = model;
     this.#rules = rules;
     this.#rule = rule;

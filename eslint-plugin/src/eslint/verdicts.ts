@@ -3,12 +3,12 @@ import { layerRules } from '../api/rule-layers.js';
 import { summarizeFile } from '../api/summarize.js';
 import { joinLock, omitHelpers } from '../project/verdict/join.js';
 import { listLockImporters } from '../project/helpers/lock-importers.js';
-import type { ProjectModel } from '../project/model.js';
+import type { Model } from '../project/interfaces.js';
 import type { FileSummary, Lock } from '../project/records/index.js';
 import type { Verdicts } from '../rules/define-rule.js';
 import { groupBy } from '../support/groups.js';
 
-export function judgeFile(model: ProjectModel, linted: string): Verdicts {
+export function judgeFile(model: Model, linted: string): Verdicts {
   const summaryOf = (path: string, asksCallers?: boolean): FileSummary => {
     const { preset, rules } = model.workspace.configOf(path);
     return summarizeFile(

@@ -1,6 +1,6 @@
 /** The edits that move a split lock to the runtime, for `plugin.partsBehind` and the deprecated `over-files` entry. */
 import type { LockCall, FileLock } from '../locks/index.js';
-import type { OpenFile } from '../project/open-file.js';
+import type { OpenFile } from '../project/interfaces.js';
 import type { LockParts } from '../locks/outline-steps.js';
 import { attempt } from '../workspace/errors.js';
 import { functionOf } from '../semantic/syntax/ast.js';

@@ -1,6 +1,6 @@
 import type { Finding } from 'lockproof-engine';
 import type { FileLock } from '../locks/index.js';
-import type { OpenFile } from '../project/open-file.js';
+import type { OpenFile } from '../project/interfaces.js';
 import type { Node, Span } from '../support/types.js';
 import type { Language } from '../frontends/traits.js';
 import type { Candidate } from './plan/draft.js';

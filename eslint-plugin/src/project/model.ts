@@ -64,7 +64,7 @@ const IS_IMPORTABLE = defineFact(
   (text, path) => codeOf(text, path).length <= MAX_IMPORTED_CHARS,
 );
 
-class CachingModel implements Model {
+export class ProjectModel implements Model {
   readonly id: string;
   hasUnsavedWork = false;
   hasFailed = false;
@@ -281,9 +281,6 @@ class CachingModel implements Model {
     return parsed;
   }
 }
-
-export type ProjectModel = Model;
-export const ProjectModel: new (workspace: Workspace, options: ModelOptions) => Model = CachingModel;
 
 /** True if results can depend on single parts of the file. A frontend reads other files to lower one, and a component has markup. */
 const isDivisible = ({ path, traits, sourceCode }: ParsedFile): boolean =>

@@ -24,8 +24,6 @@ import { listResolvedReferences } from './helpers/uses.js';
 import { createScriptFiles } from './host/script-files.js';
 import { maySupply } from './cache/source-file.js';
 
-export type { OpenFile };
-
 /** @param reads collects the inputs that the analysis depends on */
 export function createOpenFile(model: Model, source: SourceFile, reads: Set<Read>): OpenFile {
   const { path, facts, traits } = source;

@@ -6,8 +6,7 @@ import { locate, sourceOf } from '../semantic/sources.js';
 import { once } from '../support/once.js';
 import { readDirectives } from './directives.js';
 import { describeKey, describeUnnamedKey } from './messages.js';
-import type { ProjectModel } from '../project/model.js';
-import type { OpenFile } from '../project/open-file.js';
+import type { Model, OpenFile } from '../project/interfaces.js';
 import type { FileSummary, Location, Lock } from '../project/records/index.js';
 import { repeatsHelper } from '../project/verdict/one-cause.js';
 import type { LockRace } from '../locks/race-diagram.js';
@@ -156,7 +155,7 @@ export const locateCause = ({ cause, luaCause = null }: Caused): Location | null
   cause ? locate(cause) : luaCause;
 
 /** The exclusion of a helper's file covers its callers, as a comment at the helper does. */
-export function hasExcludedCause({ workspace }: ProjectModel, report: Caused): boolean {
+export function hasExcludedCause({ workspace }: Model, report: Caused): boolean {
   const cause = locateCause(report);
   return !!cause && workspace.configOf(cause.path).excludes(cause.path);
 }

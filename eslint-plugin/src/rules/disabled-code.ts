@@ -2,7 +2,7 @@
 import { runRule } from './define-rule.js';
 import type { Fix, Rewrite } from '../fixes/result.js';
 import { once } from '../support/once.js';
-import type { OpenFile } from '../project/open-file.js';
+import type { OpenFile } from '../project/interfaces.js';
 import { RULE_DEFINITIONS } from './index.js';
 import type { Text } from '../support/text.js';
 import type { Range } from '../support/types.js';

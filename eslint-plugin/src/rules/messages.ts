@@ -1,7 +1,7 @@
 /** The data that messages are filled with: names and lines of the user's own code. */
 import { keyNamesOf, type Finding } from 'lockproof-engine';
 import type { FileLock, LockCall } from '../locks/index.js';
-import { patternOfKey } from '../project/verdict/fragments.js';
+import { patternOfKey } from '../project/records/uses.js';
 import { literalPartsOf } from '../semantic/strings/key-patterns.js';
 import { FILE } from '../semantic/reach.js';
 import { callersOf } from '../semantic/resolution/references.js';

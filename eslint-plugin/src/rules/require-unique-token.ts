@@ -1,4 +1,4 @@
-import type { OpenFile } from '../project/open-file.js';
+import type { OpenFile } from '../project/interfaces.js';
 import { defineRule } from './define-rule.js';
 import { releaseIn } from '../locks/race.js';
 import { describePlace, describeSite, quote } from './messages.js';

@@ -3,7 +3,7 @@ import { relative } from 'node:path';
 import { mayUse } from '../../project/cache/source-file.js';
 import { listLockImporters } from '../../project/helpers/lock-importers.js';
 import { findReach, listLockReferences } from '../../project/helpers/lock-references.js';
-import type { ProjectModel } from '../../project/model.js';
+import type { Model } from '../../project/interfaces.js';
 import type { HelperReference } from '../../project/records/index.js';
 import type { ProjectConfig } from '../../workspace/config.js';
 import { ConfigError } from '../../workspace/errors.js';
@@ -43,14 +43,14 @@ export interface Acceptance {
   readonly conflict?: Pick<ConfigError, 'path' | 'text'>;
 }
 
-const listReaches = (model: ProjectModel, entries: readonly Entry[]) =>
+const listReaches = (model: Model, entries: readonly Entry[]) =>
   entries.flatMap(({ file, within, references }) =>
     references ? { file, ...findReach(model, file, within ?? '') } : [],
   );
 
 /** The recorded files with a helper that one of `users` refers to. No run needs to lead there. */
 export const listUsedHelpers = (
-  model: ProjectModel,
+  model: Model,
   entries: readonly Entry[],
   users: ReadonlySet<string>,
 ): string[] =>
@@ -59,7 +59,7 @@ export const listUsedHelpers = (
   );
 
 /** True if a file may use a recorded helper, although it shows no lock. @param text need not be saved */
-export function mayUseRecordedHelper(model: ProjectModel, path: string, text: string): boolean {
+export function mayUseRecordedHelper(model: Model, path: string, text: string): boolean {
   const config = model.workspace.configOf(path);
   try {
     return listReaches(model, readConfiguredBaseline(config)).some(
@@ -73,7 +73,7 @@ export function mayUseRecordedHelper(model: ProjectModel, path: string, text: st
 }
 
 /** @throws ConfigError */
-export function consultBaseline(model: ProjectModel, path: string, results: FileResults): Acceptance {
+export function consultBaseline(model: Model, path: string, results: FileResults): Acceptance {
   try {
     return findAccepted(model, path, results);
   } catch (error) {
@@ -82,7 +82,7 @@ export function consultBaseline(model: ProjectModel, path: string, results: File
   }
 }
 
-function findAccepted(model: ProjectModel, path: string, results: FileResults): Acceptance {
+function findAccepted(model: Model, path: string, results: FileResults): Acceptance {
   const { workspace } = model;
   const entriesOf = (file: string): readonly Entry[] =>
     readConfiguredBaseline(workspace.configOf(file)).filter((entry) => entry.file === file);

@@ -3,7 +3,7 @@ import type { Defect } from 'lockproof-engine';
 import { foreignScriptCall, mismatchOf } from '../../locks/dialects.js';
 import type { Locks } from '../../locks/index.js';
 import { recordOf } from '../../project/key-search/index.js';
-import type { OpenFile } from '../../project/open-file.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import type { RedisCommand } from '../../semantic/redis/commands.js';
 import { Obstacle, type Candidate } from '../plan/draft.js';
 import type { Reason } from '../reasons.js';

@@ -1,5 +1,5 @@
 /** Lists the candidates for a finding in JavaScript or TypeScript. */
-import type { OpenFile } from '../../project/open-file.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import { isTypeScript, spanOf } from '../../semantic/sources.js';
 import { groupBy } from '../../support/groups.js';
 import type { Span } from '../../support/types.js';

@@ -1,7 +1,7 @@
 /** Turns a draft into a safe, unsafe or declined fix. */
 import { markRead } from 'lockproof-engine/reads';
 import { openCallers } from '../../project/helpers/token-callers.js';
-import type { OpenFile } from '../../project/open-file.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import { spanOf } from '../../semantic/sources.js';
 import { distinct, groupBy } from '../../support/groups.js';
 import type { Text } from '../../support/text.js';

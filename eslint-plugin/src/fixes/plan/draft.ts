@@ -1,7 +1,7 @@
 /** What strategies hand to the planner: unverified edits, or the reason why there are none. */
 import type { FixVerifier, TokenRoute } from 'lockproof-engine';
 import type { FileLock } from '../../locks/index.js';
-import type { OpenFile } from '../../project/open-file.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import type { Text } from '../../support/text.js';
 import type { Node, Span } from '../../support/types.js';
 import { HeapError } from '../../workspace/errors.js';

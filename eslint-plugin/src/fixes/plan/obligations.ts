@@ -9,7 +9,7 @@ import {
 import { recall, remember, type Remembered } from 'lockproof-engine/reads';
 import type { Locks } from '../../locks/index.js';
 import { listUserFiles } from '../../project/helpers/user-files.js';
-import type { OpenFile } from '../../project/open-file.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import { placeOf } from '../../semantic/syntax/place.js';
 import { findFile } from '../../semantic/sources.js';
 import { once } from '../../support/once.js';

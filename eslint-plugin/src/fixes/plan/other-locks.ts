@@ -8,7 +8,7 @@
 import type { Trace } from 'lockproof-engine';
 import { contains, functionName } from 'lockproof-engine/syntax';
 import type { Locks } from '../../locks/index.js';
-import type { OpenFile } from '../../project/open-file.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import { functionsAround } from '../../semantic/syntax/ast.js';
 import { findFile, nodesIn, textOf } from '../../semantic/sources.js';
 import { bindingOf } from '../../semantic/syntax/variables.js';

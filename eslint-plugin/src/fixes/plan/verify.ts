@@ -2,7 +2,7 @@
 import { FixVerifier, type Host, type ReceiverHost } from 'lockproof-engine';
 import { ancestorsOf, childrenOf } from 'lockproof-engine/syntax';
 import { once } from '../../support/once.js';
-import type { OpenFile } from '../../project/open-file.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import { countRun } from '../../project/cache/work.js';
 import { findFile, nodesIn } from '../../semantic/sources.js';
 import { functionOf } from '../../semantic/syntax/ast.js';

@@ -3,7 +3,7 @@ import { joinLifetimes } from 'lockproof-engine/lifetimes';
 import { hasLockWord } from 'lockproof-engine/vocabulary';
 import type { FileLock } from '../../locks/index.js';
 import { idOfLocation } from '../../project/verdict/fragments.js';
-import type { ProjectModel } from '../../project/model.js';
+import type { Model } from '../../project/interfaces.js';
 import type { Location, StoredValue, WrittenCommand } from '../../project/records/index.js';
 import { listWritten } from '../../project/records/written.js';
 import { annotationFor } from '../../semantic/syntax/annotations.js';
@@ -84,7 +84,7 @@ function describeValue(commands: readonly WrittenCommand[]): Pick<Subject, 'mayB
 export type RepairedDefect = Pick<Subject, 'findings' | 'locks'>;
 
 export function writeRepair(
-  model: ProjectModel,
+  model: Model,
   { findings, locks }: RepairedDefect,
   language: keyof Text,
 ): Repair | null {

@@ -11,7 +11,7 @@ import {
 import { contains, endsWithThrow, protectedBlockOf } from 'lockproof-engine/syntax';
 import type { FileLock, TracedCommand } from '../../locks/index.js';
 import { isFallback } from '../../project/verdict/helper-defects.js';
-import type { OpenFile } from '../../project/open-file.js';
+import type { OpenFile } from '../../project/interfaces.js';
 import { quoteCode } from '../../project/records/quoted.js';
 import type { CodeStyle, WrittenFinding } from '../../project/records/index.js';
 import { describeWritten } from '../../project/records/written.js';

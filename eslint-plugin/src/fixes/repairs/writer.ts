@@ -1,5 +1,5 @@
 /** Collects the steps of one repair in JavaScript, gives their new names, and checks the files that result. */
-import type { ProjectModel } from '../../project/model.js';
+import type { Model } from '../../project/interfaces.js';
 import { fileOf, sourceOf, type SourceFile } from '../../semantic/sources.js';
 import { getOrInsert, groupBy } from '../../support/groups.js';
 import type { Text, TextData } from '../../support/text.js';
@@ -19,7 +19,7 @@ const MAX_CONTEXT = 120;
 
 export class StepWriter {
   readonly subject: Subject;
-  private readonly model: ProjectModel;
+  private readonly model: Model;
   private readonly steps: (Step & { readonly change?: Change })[] = [];
   private readonly changes: Change[] = [];
   readonly names = new Names();
@@ -31,7 +31,7 @@ export class StepWriter {
   /** The code that is shown if no step has any. */
   example = '';
 
-  constructor(model: ProjectModel, subject: Subject) {
+  constructor(model: Model, subject: Subject) {
     this.subject = subject;
     this.model = model;
   }

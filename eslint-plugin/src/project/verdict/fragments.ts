@@ -16,8 +16,6 @@ import { createGap } from '../records/texts.js';
 import { describeUses, patternOfKey } from '../records/uses.js';
 import { listWritten } from '../records/written.js';
 
-export { patternOfKey };
-
 /** The places where the engine gave up, each with the lock that it affects. */
 export const listEngineGaps = once(({ locks, settings }: OpenFile) =>
   locks().analysis.gaps.flatMap(({ kind, site, detail }) => {

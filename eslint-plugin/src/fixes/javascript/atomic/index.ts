@@ -19,7 +19,7 @@ import {
   type JavaScriptUse,
 } from '../../../project/description/uses/index.js';
 import { isParsedAsJson } from '../../../project/description/uses/roles.js';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { activationOf, isErrorHandled } from '../../../semantic/syntax/functions.js';
 import { readsOfReply } from '../../../semantic/flow/reply-uses.js';

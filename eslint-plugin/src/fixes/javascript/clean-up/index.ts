@@ -5,7 +5,7 @@
  *     await redis.set(key, owner, …);        await redis.set(key, token, …);
  */
 import { childrenOf, propertyName } from 'lockproof-engine/syntax';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import { functionOf, isClass } from '../../../semantic/syntax/ast.js';
 import { asParameter } from '../../../semantic/syntax/functions.js';
 import { nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';

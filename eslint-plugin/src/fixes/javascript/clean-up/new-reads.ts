@@ -1,6 +1,6 @@
 /** Asks the parsed result of a draft which of the file's old names its new code reads. */
 import { childrenOf, isFunction } from 'lockproof-engine/syntax';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';

@@ -3,7 +3,7 @@ import { alwaysExits, contains, isJump, isLoop } from 'lockproof-engine/syntax';
 import type { FileLock } from '../../../locks/index.js';
 import { descriptionOf } from '../../../project/description/lock.js';
 import { isPaired, withCallers } from '../../../project/description/sites/index.js';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { isInvocation } from '../../../semantic/syntax/functions.js';

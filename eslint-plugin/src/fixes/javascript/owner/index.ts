@@ -23,7 +23,7 @@ import { leadsBack } from '../../../project/description/sites/requests.js';
 import { isLoopItem, keyAt } from '../../../project/description/sites/same-key.js';
 import { mayConvertValue, serialisedOperandOf } from '../../../project/description/uses/generic-wrappers.js';
 import { findUses, type JavaScriptUse, type KeyUses } from '../../../project/description/uses/index.js';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import { lifetimeOf } from '../../../project/helpers/token-callers.js';
 import { rootOf } from '../../../semantic/syntax/ast.js';
 import { activationOf, asParameter } from '../../../semantic/syntax/functions.js';

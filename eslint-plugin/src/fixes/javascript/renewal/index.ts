@@ -1,7 +1,7 @@
 /** The renewal fix: a second pass over a lock that has its token. It renews the lease during the work, and checks it before the first write. */
 import { contains } from 'lockproof-engine/syntax';
 import { describeSection, listUnreportedSections, type WorkSection } from '../../../locks/work/index.js';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import { mayImportRuntime } from '../../manifest.js';
 import {
   catchObstacle,

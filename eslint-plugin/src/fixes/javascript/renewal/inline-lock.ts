@@ -8,7 +8,7 @@
  */
 import { contains } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import type { Draft } from '../../plan/draft.js';
 import { mayThrowUnhandled } from '../command/unhandled.js';
 import { mayReplaceClient } from '../tests/index.js';

@@ -6,7 +6,7 @@
  *                                                             token,
  *                                                           );
  */
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import { sourceOf } from '../../../semantic/sources.js';
 import type { Range } from '../../../support/types.js';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';

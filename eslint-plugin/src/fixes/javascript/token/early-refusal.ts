@@ -9,7 +9,7 @@ import {
 import { describeReader } from '../../../project/description/uses/readers.js';
 import { onlyShowsValue, readsOnlyFields } from '../../../project/description/uses/roles.js';
 import { isWrapper } from '../../../project/key-search/keys.js';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import { functionOf } from '../../../semantic/syntax/ast.js';
 import { fileOf, findFile, spanOf } from '../../../semantic/sources.js';
 import { implementationsOf } from '../../../semantic/resolution/targets.js';

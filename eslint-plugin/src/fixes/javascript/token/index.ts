@@ -12,7 +12,7 @@ import {
   usesOf,
 } from '../../../project/description/sites/index.js';
 import { readsOnlyFields, scriptTextOf } from '../../../project/description/uses/roles.js';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import type { RedisCommand } from '../../../semantic/redis/commands.js';
 import { memoize } from '../../../semantic/memoize.js';
 import { PROJECT, WITH_TESTS } from '../../../semantic/reach.js';

@@ -1,9 +1,9 @@
 /** After a safe fix, the race is gone or a finding remains. A blind command that no checker has seen would leave neither. */
 import type { FileLock, Locks, TracedCommand } from '../../../locks/index.js';
 import { findUses, type JavaScriptUse } from '../../../project/description/uses/index.js';
-import { patternOfKey } from '../../../project/verdict/fragments.js';
+import { patternOfKey } from '../../../project/records/uses.js';
 import { recordOf } from '../../../project/key-search/index.js';
-import type { OpenFile } from '../../../project/open-file.js';
+import type { OpenFile } from '../../../project/interfaces.js';
 import { spanOf } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import { overlaps } from '../../../support/spans.js';

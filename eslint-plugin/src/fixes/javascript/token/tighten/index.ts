@@ -2,7 +2,7 @@
 import { ancestorsOf, isFunction } from 'lockproof-engine/syntax';
 import { listCalls, type Search } from '../../../../project/description/sites/callers.js';
 import { RouteRecord } from '../../../../project/description/sites/record.js';
-import type { OpenFile } from '../../../../project/open-file.js';
+import type { OpenFile } from '../../../../project/interfaces.js';
 import { unwrap } from '../../../../semantic/syntax/ast.js';
 import { isOptional, parametersOf } from '../../../../semantic/syntax/functions.js';
 import { argumentFor, inputOf, type Input } from '../../../../semantic/syntax/inputs.js';
