@@ -144,10 +144,14 @@ export function forwardsKey(step: Step, context: AnalysisContext): boolean {
   const { node, parameters } = step.entry;
   const name = lastSegment(step.entry.name);
   if (hasLockWord(name) || isReleaseName(name)) return false;
-  return nodesWithin(node, scanOf(context).releaseCalls).some((call) => {
-    const [key] = call.type === 'CallExpression' && isPassThrough(calledName(call)) ? call.arguments : [];
-    return !!key && parameters.some((parameter) => isPassThrough(name) || lastName(key) === parameter);
-  });
+  const calls = nodesWithin(node, scanOf(context).releaseCalls);
+  return (
+    calls.length > 0 &&
+    calls.every((call) => {
+      const [key] = call.type === 'CallExpression' && isPassThrough(calledName(call)) ? call.arguments : [];
+      return !!key && parameters.some((parameter) => isPassThrough(name) || lastName(key) === parameter);
+    })
+  );
 }
 
 /** True if a key comes from state that an earlier call left, such as `this.held.key`. */

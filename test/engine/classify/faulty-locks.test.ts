@@ -88,3 +88,27 @@ test.each([
       1, 'berth:' + berth, holdId);`);
   expect(defects.includes('fixedValue')).toBe(isFixed);
 });
+
+const WEAK_HELPER = `async function acquireLock(key) {
+  const token = process.pid + '-' + Date.now();
+  if (!(await redis.set(key, token, 'EX', 10, 'NX'))) return null;
+  return () => redis.eval(UNLOCK, 1, key, token);
+}`;
+
+test('a weak token does not hide a release function that is never called', () => {
+  expect(
+    listDefects(`${WEAK_HELPER}
+    export async function rename(id) {
+      const lock = await acquireLock('crate:' + id);
+      if (!lock) throw new Error('taken');
+      await crates.save(id);
+    }`),
+  ).toContain('neverReleased');
+});
+
+test('an unread function that is given the acquire and the work may stop a refused request', () => {
+  const defects = listDefects(`import { bracket } from 'resources';
+    ${WEAK_HELPER}
+    export const rename = (id) => bracket(() => acquireLock('crate:' + id), async () => { await crates.save(id); });`);
+  expect(defects).not.toContain('uncheckedAcquire');
+});

@@ -170,3 +170,20 @@ describe('a lock with callbacks in another file', () => {
     expect(analyzeCaller('').sightings.map(({ defect }) => defect)).toContain('uncheckedAcquire');
   });
 });
+
+test('a hook that releases a kept handle is no general wrapper, although it also deletes by its argument', () => {
+  const { locks } = judged(`import Redlock from 'redlock';
+    export class Hooks {
+      held = new Map();
+      draftStore = new Map();
+      redlock = new Redlock([]);
+      async beforeSave(name) { this.held.set(name, await this.redlock.acquire(['page:' + name], 9000)); }
+      async afterSave(name) {
+        const lock = this.held.get(name);
+        if (!lock) return;
+        await lock.release();
+        this.draftStore.delete(name);
+      }
+    }`);
+  expect(locks.flatMap(({ uses }) => uses.map(({ command }) => command.name))).toContain('release');
+});

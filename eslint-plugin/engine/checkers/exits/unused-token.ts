@@ -56,7 +56,7 @@ export function findUnusedToken(path: KeyOnPath): Report | null {
     return null;
   if (stopped || stepResults.some(({ threw }) => threw) || run.activeIntervals.size > 0) return null;
   if (
-    !containsFreshRandom(held.value) ||
+    !(containsFreshRandom(held.value) || returnsRelease(path)) ||
     uses.some((use) => !isPartOfAcquire(use, held) && !isHeartbeat(use))
   )
     return null;
@@ -67,6 +67,12 @@ export function findUnusedToken(path: KeyOnPath): Report | null {
   const site = siteWithin(keeper.call, acquire);
   return { defect: 'neverReleased', site, details: { acquire: siteIn(keeper.call, acquire), release: null } };
 }
+
+/** A helper that returns its release function hands out a handle, however weak its token is. */
+const returnsRelease = ({ keyState, baselineTrace }: KeyOnPath): boolean =>
+  callStack(keyState.acquire).some(
+    ({ result }) => result?.kind === 'function' && carriesLock(result, keyState, baselineTrace),
+  );
 
 /** True if the token leaves the request, or other code can delete the key without it. */
 function isHandedOn(path: KeyOnPath): boolean {

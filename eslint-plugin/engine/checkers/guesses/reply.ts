@@ -1,6 +1,6 @@
 /** "The reply is ignored" is a guess if the reply reaches unread code that may throw, or whose result decides a branch. */
 import { isSameKey } from '../../classify/later-requests.js';
-import { callStack } from '../../explore/key-context.js';
+import { callStack, triesToRelease } from '../../explore/key-context.js';
 import type { Trace } from '../../explore/trace.js';
 import type { Guess, Value } from '../../interpreter/values.js';
 import { returnsNormally } from '../../knowledge/logging.js';
@@ -27,7 +27,9 @@ export function findUnreadGuard(runs: Runs): Guess | undefined {
     guess.eventIndex <= offence &&
     mayThrowPast(guess, runs) &&
     (informed.includes(guess) || standsForThrow(guess, faulted));
-  const guard = [...informed, ...exclusive].find((guess) => decides(guess) || mayStop(guess));
+  const guard =
+    [...informed, ...exclusive].find((guess) => decides(guess) || mayStop(guess)) ??
+    usual.run.guesses.find((guess) => startsAcquireAndWork(guess, runs));
   if (guard) return guard;
   // The run calls all callbacks at once, whereas `from(acquire()).pipe(switchMap(work))` waits for the reply.
   const callbacks = faulted.run.guesses
@@ -44,6 +46,22 @@ export function findUnreadGuard(runs: Runs): Guess | undefined {
   const getsPendingReply = ({ kind, inputs }: Guess): boolean =>
     kind === 'relay' || inputs.some((input) => input.kind === 'promise');
   return isInCallback ? informed.find(getsPendingReply) : undefined;
+}
+
+/** True for the unread `bracket(() => acquire(id), () => work(id))`, which may start the work only after a success. */
+function startsAcquireAndWork({ kind, inputs, site }: Guess, { lock }: Runs): boolean {
+  const [first, second] = inputs
+    .filter((input) => input.kind === 'function')
+    .filter(({ node }) => contains(site, node));
+  return (
+    kind === 'call' &&
+    !!second &&
+    first?.node.params.length === 0 &&
+    callStack(lock.keyState.acquire).some(({ fn }) => fn === first.node) &&
+    !lock.uses.some(
+      (use) => triesToRelease(use) && callStack(use.command).some(({ fn }) => fn === first.node),
+    )
+  );
 }
 
 /** Unread code that is given the key before the work can ask Redis for the owner by itself. */
