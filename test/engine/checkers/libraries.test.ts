@@ -59,6 +59,9 @@ expectMarked(
     ),
     'nor by its own object': renewing('await redlock.extend(lock, 8000); // ! outdatedLock'),
     'each extension brings the lock for the next one': renewing('lock = await lock.extend(8000);'),
+    'also the third extension has a valid lock': renewing(
+      'lock = await lock.extend(8000); lock = await lock.extend(8000);',
+    ),
     'one more step needs one extension': `${REDLOCK}
       export async function book(seat, pay, sell) {
         const lock = await redlock.acquire(['seat:' + seat], 8000);

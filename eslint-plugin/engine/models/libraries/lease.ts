@@ -140,7 +140,8 @@ export class Lease {
     if (used.properties.get('expiration') === ZERO)
       server.recordEffect(command, 'staleHandle', keyState.key, keyState, null);
     used.properties.set('expiration', ZERO);
-    return this.makeHandle();
+    // The id says which lease a handle belongs to.
+    return { ...this.makeHandle(), id: handle.id };
   }
 
   /** Any read of the signal counts as checking for loss. */
