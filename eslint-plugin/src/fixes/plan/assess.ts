@@ -3,7 +3,9 @@ import { markRead } from 'lockproof-engine/reads';
 import { openCallers } from '../../project/helpers/token-callers.js';
 import type { OpenFile } from '../../project/interfaces.js';
 import { spanOf } from '../../semantic/sources.js';
+import { statementOf } from '../../semantic/syntax/statements.js';
 import { distinct, groupBy } from '../../support/groups.js';
+import { overlaps } from '../../support/spans.js';
 import type { Text } from '../../support/text.js';
 import type { Span } from '../../support/types.js';
 import { basename } from '../../workspace/files.js';
@@ -162,9 +164,12 @@ function verifyOutcome(request: FixRequest, draft: Draft): Caveat[] {
   const mayChangeToken = isOfFinding && !keepsToken;
   const callers = mayChangeToken && request.lock ? openCallers(request.file, request.lock, files) : [];
   if (mayChangeToken) verifyCallers(request, verifiers, callers, own.reportsToken(finding));
+  // An atomic check leaves other gaps as they were. But a request that has its token may compare another value, and still race.
+  const isOfCheck = ({ at }: Caveat): boolean =>
+    !!request.lock?.token.isUnique && !!at && overlaps(at, spanOf(statementOf(request.node) ?? request.node));
   const caveats: Caveat[] = [
     ...(moved && moved.lock.confidence !== 'confirmed' ? [{ change: 'unconfirmed' as const }] : []),
-    ...(draft.onlyNarrows ? [] : findUndecidedRest(subject, files, judgement)),
+    ...findUndecidedRest(subject, files, judgement).filter((rest) => !draft.onlyNarrows || isOfCheck(rest)),
     ...(draft.onlyNarrows ? [] : verifyOtherLocks(subject, draft, verifiers, files)),
     ...(draft.isCorrection && !draft.onlyNarrows ? [] : compareBehaviour(subject.file, draft, verifiers)),
   ];
