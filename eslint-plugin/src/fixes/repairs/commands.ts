@@ -109,11 +109,8 @@ function repairAcquire(
   token: Owner | null,
 ): void {
   const { checks, otherReads } = lock;
-  const {
-    call,
-    value,
-    record: { expiry },
-  } = site;
+  const { call, value, record } = site;
+  const { expiry } = record;
   if (!token && !rewritesAcquire(site)) return;
   if (!isPlain(site) || !value) giveUp('no SET');
   if (token && !rewritesAcquire(site)) {

@@ -96,7 +96,8 @@ export function stopOnLoss(writer: StepWriter): void {
   const [finding] = subject.findings;
   const renewal = writer.callAt(finding);
   if (!findCallback(renewal) && !isDropped(renewal)) giveUp('a reply that is used');
-  const send = findCallback(renewal) ? withoutCallback(renewal) : copyOf(renewal);
+  const operands = renewal.arguments.slice(0, -1).map((one) => copyOf(one));
+  const send = findCallback(renewal) ? `${copyOf(renewal.callee)}(${operands.join(', ')})` : copyOf(renewal);
   const check = (onFailure: string[]) => checkReply(writer, renewal, send, { name: 'renewed', onFailure });
   if (subject.lifetime === 'leadership') {
     const records = subject.locks.flatMap(({ written }) => written.filter(({ stored }) => stored));
@@ -112,11 +113,6 @@ export function stopOnLoss(writer: StepWriter): void {
   writer.write(insert(statement, statement.range[0], declaration), STEPS.createSignal);
   writer.write(check([`${name}.abort();`]), STEPS.abortSignal);
   writer.add({ text: STEPS.testSignal, data: { call: `${name}.signal.throwIfAborted()` } });
-}
-
-function withoutCallback({ callee, arguments: args }: CallExpression): string {
-  const operands = args.slice(0, -1).map((one) => copyOf(one));
-  return `${copyOf(callee)}(${operands.join(', ')})`;
 }
 
 export function renewDuringWork(writer: StepWriter): void {

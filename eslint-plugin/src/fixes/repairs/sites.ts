@@ -15,7 +15,7 @@ import { valuesOf } from '../../semantic/resolution/definitions.js';
 import { fileOf, nodesIn, sourceOf } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import { bindingOf, variableNamesIn, writesOf } from '../../semantic/syntax/variables.js';
-import type { CallExpression, Node, TSESTree } from '../../support/types.js';
+import type { CallExpression, Node } from '../../support/types.js';
 import { listEvalArguments, methodFor } from '../javascript/command/channel.js';
 import { isBoundToPromiseClient } from '../javascript/command/client.js';
 import { writeCall } from '../javascript/text/edits.js';
@@ -35,29 +35,20 @@ export interface Site {
   readonly passed: Node | null;
 }
 
-const findJsonOperand = (expression: Node | null): Node | null | undefined =>
-  expression && argumentOfJson(resolve(expression), 'stringify');
-
 export function findSite(writer: StepWriter, record: WrittenCommand): Site {
   const find = (place: Location | null): Node | null => place && writer.nodeAt(place);
   const [call, own] = [writer.callAt(record), writer.callAt(record.wrapperCall ?? record)];
-  const { operands } = record;
-  const [key, value] = [find(operands.key), find(operands.value)];
-  return { record, call, own, key, value, passed: find(operands.passed) };
-}
-
-/** The object that an acquire stores as JSON. */
-function findRecord({ passed }: Site): TSESTree.ObjectExpression | null {
-  const record = passed && resolve(findJsonOperand(passed) ?? passed);
-  return record?.type === 'ObjectExpression' ? record : null;
+  const { key, value, passed } = record.operands;
+  return { record, call, own, key: find(key), value: find(value), passed: find(passed) };
 }
 
 /** The expression by which an acquire names its owner. */
-export function findStoredOwner(acquire: Site): Node | null {
-  const { isRecord, ownerField } = acquire.record.stored ?? {};
-  if (!isRecord) return acquire.passed;
-  const record = findRecord(acquire);
-  return record && ownerField ? (objectProperty(record, ownerField)?.value ?? null) : null;
+export function findStoredOwner({ record, passed }: Site): Node | null {
+  const { isRecord, ownerField } = record.stored ?? {};
+  if (!isRecord || !passed) return passed;
+  const object = resolve(argumentOfJson(resolve(passed), 'stringify') ?? passed);
+  const field = object.type === 'ObjectExpression' && ownerField ? objectProperty(object, ownerField) : null;
+  return field?.value ?? null;
 }
 
 export interface Ttl {

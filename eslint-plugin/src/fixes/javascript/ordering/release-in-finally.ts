@@ -22,19 +22,13 @@ import {
 export function releaseInFinally(request: FixRequest): Draft | null {
   const edits = wrapOnlyRelease(request) ?? joinReleases(request);
   if (!edits) return null;
+  const draft: Draft = { title: 'releaseInFinally', edits };
   const release = request.finding?.details?.release;
   const block = release && statementOf(release)?.parent;
   // A `finally` shows that the lock is meant to be released after an error.
-  const isMeant =
-    !!release &&
-    onlyReleases(release) &&
-    block?.parent?.type === 'TryStatement' &&
-    block.parent.finalizer === block;
-  return {
-    title: 'releaseInFinally',
-    edits,
-    ...(isMeant ? { isCorrection: true } : { caveats: [{ change: 'releasesOnError' }] }),
-  };
+  const isInFinally = block?.parent?.type === 'TryStatement' && block.parent.finalizer === block;
+  if (release && isInFinally && onlyReleases(release)) return { ...draft, isCorrection: true };
+  return { ...draft, caveats: [{ change: 'releasesOnError' }] };
 }
 
 function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | null {

@@ -121,9 +121,8 @@ function findDeadEnd({ sites, reported, listOtherUses }: SelectedLock): Obstacle
 function draftLock(lock: SelectedLock, plan: TokenPlan, keepsRedisErrors = false): Draft {
   const { file, sites, request, value, leader, reports } = lock;
   const { move } = plan;
-  const others = lock
-    .listOtherUses()
-    .filter((use) => !plan.unaffected.includes(use) && !(request && move?.extendsRecord && readsFields(use)));
+  const affected = lock.listOtherUses().filter((use) => !plan.unaffected.includes(use));
+  const others = affected.filter((use) => !(request && move?.extendsRecord && readsFields(use)));
   const doubts = weighUses(others, readersSeeChange(lock, plan));
   const written = writePlan(plan, lock, keepsRedisErrors);
   if (plan.changesValue) plan.caveats.push(...reports.map((at) => ({ change: 'showsToken' as const, at })));
