@@ -38,6 +38,9 @@ it('keeps the index of `map` out of the new parameter', async () => {
     "import { lockOrder } from './locks.js';\nexport const all = ['1', '2'].map(lockOrder);\n",
   );
   await fix();
+  // The new call shows that the reply is ignored, and a fix that adds a finding is not safe.
+  expect(shop.read('src/batch.ts')).toContain('.map(lockOrder)');
+  await fix('--unsafe-fixes');
   expect(shop.read('src/locks.ts')).toContain(
     "lockOrder(orderId: string, token = 'locked'): Promise<boolean>",
   );
