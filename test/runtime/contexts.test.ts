@@ -72,10 +72,12 @@ test('abort listeners run in the context of the work, not of the release', async
     return lease;
   };
   const released = await requests.run('first', () => listen('released:elsewhere'));
-  await requests.run('second', () => listen('closed:elsewhere'));
+  const closed = await requests.run('second', () => listen('closed:elsewhere'));
   await requests.run('third', () => released.release());
   await requests.run('shutdown', () => locks.close());
   expect(heard).toEqual(['first', 'second']);
+  // Otherwise its loss would be a warning in a later test.
+  await closed.release();
 });
 
 test('an acquire while a test fakes process.nextTick does not block the client', async () => {
