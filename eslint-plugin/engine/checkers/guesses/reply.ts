@@ -66,6 +66,9 @@ function startsAcquireAndWork({ kind, inputs, site }: Guess, { lock }: Runs): bo
 
 /** Unread code that is given the key before the work can ask Redis for the owner by itself. */
 export function findUnreadOwnerCheck({ faulted, offence, lock }: Runs): Guess | undefined {
+  // Each request spells the key from its own inputs. If unread code makes all of it, a caller's check is not recognised.
+  const { guess: maker } = lock.keyState.key;
+  if (maker?.kind === 'call') return maker;
   const isKey = (value: Value): boolean => value.kind === 'template' && isSameKey(value, lock.keyState);
   return faulted.run.guesses.find(
     (guess) =>
