@@ -151,7 +151,8 @@ function onlyWarns(consequent: Node): boolean {
 
 /** Matches the branch of `if (!done) done = () => {}`. A typical caller passes its callback. */
 function suppliesCallback(consequent: Node): boolean {
-  const [only, another] = consequent.type === 'BlockStatement' ? consequent.body : [consequent];
+  const statements: readonly Node[] = consequent.type === 'BlockStatement' ? consequent.body : [consequent];
+  const [only, another] = statements;
   const given = only?.type === 'ExpressionStatement' && !another ? only.expression : null;
   return (
     given?.type === 'AssignmentExpression' && isFunction(given.right) && isEmptyFallback(given.right.body)

@@ -2,6 +2,7 @@
  * Hides one expression of a right program behind a package that cannot be read. The package's functions change nothing, so each variant
  * is still right: it may pass or be undecided, but a finding is false.
  */
+import { AST_NODE_TYPES } from '@typescript-eslint/utils';
 import type { Node } from 'lockproof-engine/syntax';
 import { drawWith } from '../draw.js';
 import type { Files, Seed } from './seeds.js';
@@ -12,25 +13,29 @@ type Disguise = (node: Node, textOf: (part: Node) => string) => string | false;
 
 const DISGUISES: Readonly<Record<string, Disguise>> = {
   'in a callback': (node, textOf) =>
-    node.type === 'AwaitExpression' && `await kit.perform(async () => ${textOf(node)})`,
+    node.type === AST_NODE_TYPES.AwaitExpression && `await kit.perform(async () => ${textOf(node)})`,
   'first of a pair': (node, textOf) =>
-    node.type === 'AwaitExpression' && `(await kit.withCost(${textOf(node.argument)}))[0]`,
+    node.type === AST_NODE_TYPES.AwaitExpression && `(await kit.withCost(${textOf(node.argument)}))[0]`,
   'field of a record': (node, textOf) =>
-    node.type === 'AwaitExpression' && `(await kit.record(${textOf(node.argument)})).outcome`,
+    node.type === AST_NODE_TYPES.AwaitExpression && `(await kit.record(${textOf(node.argument)})).outcome`,
   condition: (node, textOf) =>
-    node.parent?.type === 'IfStatement' && node.parent.test === node && `kit.same(${textOf(node)})`,
+    node.parent?.type === AST_NODE_TYPES.IfStatement &&
+    node.parent.test === node &&
+    `kit.same(${textOf(node)})`,
   argument: (node, textOf) =>
-    node.type === 'Identifier' &&
-    node.parent.type === 'CallExpression' &&
+    node.type === AST_NODE_TYPES.Identifier &&
+    node.parent.type === AST_NODE_TYPES.CallExpression &&
     node.parent.callee !== node &&
     `kit.same(${textOf(node)})`,
-  'returned value': (node, textOf) => node.parent?.type === 'ReturnStatement' && `kit.same(${textOf(node)})`,
+  'returned value': (node, textOf) =>
+    node.parent?.type === AST_NODE_TYPES.ReturnStatement && `kit.same(${textOf(node)})`,
   guard: (node, textOf) =>
-    node.type === 'IfStatement' &&
+    node.type === AST_NODE_TYPES.IfStatement &&
     !node.alternate &&
-    node.consequent.type === 'ThrowStatement' &&
+    node.consequent.type === AST_NODE_TYPES.ThrowStatement &&
     `kit.failWhen(${textOf(node.test)});`,
-  throw: (node, textOf) => node.type === 'ThrowStatement' && `kit.raise(${textOf(node.argument)});`,
+  throw: (node, textOf) =>
+    node.type === AST_NODE_TYPES.ThrowStatement && `kit.raise(${textOf(node.argument)});`,
 };
 
 export interface Variant {

@@ -209,7 +209,9 @@ const get: Handler = ([key = NULL], context) => {
   const isFree = command.activation.run.seeksGoal && hasLockWord(patternOf(key));
   // A script that mixes up its operands looks for a key under a lock's value.
   const isValue = !!range && server.keyStates.some(({ value }) => value.id === key.id);
-  return isFree || server.isAbsent(key, command) || server.releasedAt(key) || isValue ? NULL : found(key, context);
+  return isFree || server.isAbsent(key, command) || server.releasedAt(key) || isValue
+    ? NULL
+    : found(key, context);
 };
 
 /** The value that follows a keyword of SCAN. */
