@@ -41,6 +41,7 @@ import {
   type Node,
 } from '../../syntax.js';
 import { findUnsentRelease, listReleaseScripts } from '../releases/scripts.js';
+import { isDiscarded } from '../section/promise-use.js';
 import { callsBelow, commonCall, locateEvent, siteIn, siteWithin } from '../section/section.js';
 import { carriesLock, isKeptInProcess } from './handover.js';
 
@@ -80,7 +81,7 @@ function isHandedOn(path: KeyOnPath): boolean {
   const { events, context } = trace;
   const own = commandsOn(path).map(({ eventIndex }) => events[eventIndex]);
   const getsLock = (event: TraceEvent): boolean =>
-    event.kind !== 'log' &&
+    (event.kind !== 'log' || !isDiscarded(event.site)) &&
     !own.includes(event) &&
     [...event.values, event.self ?? UNDEFINED].some((value) => carriesLock(value, held, trace));
   const releaser = fileWithPattern(context.crossFile?.released, held.pattern);

@@ -61,6 +61,8 @@ export function describeFailedRelease(
   const details = { acquire, release: local, counterpart: counterpart ?? local, fault };
   const site = isOfScript && !counterpart ? release.site : local;
   const report = { defect: 'failedRelease', site, details, faultTrace: trace } as const;
-  const operands = release.args.slice(0, 1).map((key) => [keyState.key, key] as const);
+  // What a script compares is a guess too, if its text has come out of unread code.
+  const script = release.name === 'eval' && release.script === undefined ? release.written.slice(0, 1) : [];
+  const operands = [...release.args.slice(0, 1), ...script].map((given) => [keyState.key, given] as const);
   return { gap: 'releaseFailed', path, site: local, report, witness: { operands } };
 }

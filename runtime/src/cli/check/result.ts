@@ -75,7 +75,9 @@ export interface CheckResult {
   /** Each file's share of its locks, including the helpers that `locks` leaves out. */
   readonly fragments: readonly LockFragment[];
   /** The references in the selected files to the helper that has a finding. Only a baseline asks for them. */
-  readonly referencesTo: (finding: Pick<Finding, 'messageId' | 'path' | 'range'>) => readonly HelperReference[];
+  readonly referencesTo: (
+    finding: Pick<Finding, 'messageId' | 'path' | 'range'>,
+  ) => readonly HelperReference[];
   /** The gaps that belong to no lock. */
   readonly gaps: readonly Gap[];
   readonly analysed: readonly string[];
