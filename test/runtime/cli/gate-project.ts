@@ -30,7 +30,8 @@ export const oneByOne = (name) => async (context, next) => {
 };
 `;
 
-export const GATE_IMPORT = "import { Alone, Gated, Nightly, gated as wrap, oneByOne, withGate } from './gate.js';\n";
+export const GATE_IMPORT =
+  "import { Alone, Gated, Nightly, gated as wrap, oneByOne, withGate } from './gate.js';\n";
 
 const decorate = (name: string, decorator: string): string =>
   `export class Job_${name} {\n  @${decorator}\n  async ${name}(db) {\n    await db.save();\n  }\n}\n`;
@@ -43,7 +44,8 @@ export const USES = {
   'route wrapper': (name, key = name) => `export const ${name} = wrap('${key}', ({ db }) => db.save());\n`,
   middleware: (name, key = name) => `router.post('/${name}', oneByOne('${key}'), save);\n`,
   'bound function': (name, key = name) => `export const ${name} = withGate.bind(null, '${key}');\n`,
-  service: (name, key = name) => `export async function ${name}(ctx) {\n  await ctx.service.gate.withGate('${key}', () => ctx.save());\n}\n`,
+  service: (name, key = name) =>
+    `export async function ${name}(ctx) {\n  await ctx.service.gate.withGate('${key}', () => ctx.save());\n}\n`,
 } satisfies Record<string, (name: string, key?: string) => string>;
 
 export const inline = (name: string, key = name): string => `export async function ${name}(id, db) {
