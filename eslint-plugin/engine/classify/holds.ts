@@ -22,7 +22,7 @@ function listParts({ key, value }: KeyState): Value[] {
     : [unwrapTemplate(value)];
 }
 
-/** True if the value, its variable or a field of its record is named as somebody. It may come from anywhere: a session, a body or a header. */
+/** True if the value, its variable or a field of its record is named as an owner. Its source may be a session, a body or a header. */
 function namesOwner(keyState: KeyState): boolean {
   const { acquire, key, value } = keyState;
   const unknowns = listParts(keyState).filter((part) => part.kind === 'unknown');

@@ -20,7 +20,7 @@ function findRecipient({ usual, faulted, lock: { keyState } }: Runs): Guess | un
   const held =
     faulted.server.acquired.find(({ acquire }) => hasSameCalls(acquire, keyState.acquire)) ?? keyState;
   const ofReleasingPath = usual === faulted ? [] : usual.run.guesses;
-  // Whoever knows the key can delete a lock that has no token.
+  // A lock without a token is released by its key alone, so unread code that gets the key may release it.
   const isKey = (value: Value): boolean =>
     !hasFresh(held.value) && !isArgument(value) && value.id === held.key.id;
   return faulted.run.guesses.find(

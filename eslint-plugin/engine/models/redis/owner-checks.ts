@@ -25,7 +25,7 @@ export function noteOwnerCheck(server: Server, command: Command, left: Value, ri
   }
 }
 
-/** True for the `'web'` of a stored `{ owner: 'web', since }`. Another fixed field, such as a state, identifies nobody. */
+/** True for the `'web'` of a stored `{ owner: 'web', since }`. Another fixed field, such as a state, is no owner id. */
 function isOwnerField(part: Value, stored: Value): boolean {
   const [record] = stored.kind === 'unknown' ? stored.from : [];
   return (

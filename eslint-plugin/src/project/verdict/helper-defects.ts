@@ -1,7 +1,7 @@
 /**
  * A defect inside another file's helper is normally reported by that file's own analysis. But that analysis lacks the caller: it
  * does not see the work that a hidden refusal lets through, and it may take `deleteIfOwner` for a deliberate delete. What only the
- * caller's run shows is reported at the caller, unless `one-cause.ts` gives it back to the helper.
+ * caller's run shows is reported at the caller, unless `one-cause.ts` reports it in the helper.
  */
 import { localSite, obligationRefutedBy, type Command, type Sighting } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
