@@ -5,6 +5,7 @@ import { findTestsOfValue } from '../../project/key-search/value-tests.js';
 import type { Caveat } from '../plan/draft.js';
 import type { Source } from './dialect.js';
 import { isLiteral } from './nodes.js';
+import { defineFact } from '../../workspace/text-facts.js';
 
 /** The spellings of unittest.mock, redismock and Mockito. */
 const EXPECTS_DELETE =
@@ -15,10 +16,10 @@ const lacksEval = (text: string): boolean =>
   /\bFake(?:Strict|Async)?Redis\b/.test(text) ||
   (/def (?:set|setnx)\(/.test(text) && text.includes('def delete(') && !text.includes('def eval('));
 
-const MOCKS_CLIENT = {
-  id: 'mocked client',
-  test: (text: string) => EXPECTS_DELETE.test(text) || lacksEval(text),
-};
+const MOCKS_CLIENT = defineFact(
+  'expects a DEL or lacks EVAL',
+  (text: string) => EXPECTS_DELETE.test(text) || lacksEval(text),
+);
 
 /** @param replaced the values that the fix no longer stores */
 export function listTestCaveats(source: Source, replaced: readonly Syntax[]): Caveat[] {

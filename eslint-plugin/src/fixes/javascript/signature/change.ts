@@ -34,6 +34,7 @@ import { weighReason } from '../../plan/concerns.js';
 import { catchObstacle, decline, Obstacle, type Caveat } from '../../plan/draft.js';
 import { findSignatureUse } from '../tests/assertions.js';
 import { findComputedCall, findOtherDeclaration, readsArguments, takesAnyCount } from './dependents.js';
+import { matching } from '../../../workspace/text-facts.js';
 
 /** A function, and the position of its token. */
 type SignatureChange = Omit<Input, 'option'>;
@@ -216,7 +217,7 @@ function listNamespaces(fn: FunctionNode): Node[] {
 
 const isRequire = (node: Node): boolean => node.type === 'CallExpression' && calleeName(node) === 'require';
 
-const BINDS_MODULE = { id: 'namespace', test: (text: string) => /\* as \w|\w\s*=\s*require\(/.test(text) };
+const BINDS_MODULE = matching(/\* as \w|\w\s*=\s*require\(/);
 
 /** True if the object's members are selected by a computed name, or handed to code outside the project. */
 function losesMembers(object: Node): boolean {

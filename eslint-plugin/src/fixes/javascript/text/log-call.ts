@@ -12,6 +12,8 @@ import { hasType } from '../../../semantic/types/infer.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
+import { matching } from '../../../workspace/text-facts.js';
+import { escapeRegExp } from '../../../support/regexp.js';
 
 export const PLAIN_LOGGERS = /^(?:pino|winston|bunyan|log4js|loglevel|consola|@nestjs\/common)$/;
 
@@ -38,9 +40,7 @@ export function findMethod(model: CallExpression): string | null {
 /** True if the project calls `warn` on a logger of this name. */
 function warnsElsewhere(logger: Node): boolean {
   const call = `${propertyName(logger) ?? textOf(logger)}.warn(`;
-  return (
-    projectOf(logger).filesContaining('warn', { id: call, test: (text) => text.includes(call) }).length > 0
-  );
+  return projectOf(logger).filesContaining('warn', matching(new RegExp(escapeRegExp(call)))).length > 0;
 }
 
 /** The arguments in the form of the model. Null if the logger may require a tag or fields of its own. */
