@@ -49,8 +49,8 @@ export const REASONS = {
     zh: '辅助函数另有类型、重载或装饰器声明：请在那里也加上令牌参数',
   },
   defectRemains: {
-    en: 'the rewritten lock still had a defect when it was run',
-    zh: '改写后的锁在运行时仍有缺陷',
+    en: 'the rewritten lock still had a finding when it was run',
+    zh: '改写后的锁在运行时仍有问题',
   },
   deferredOperand: {
     en: 'an operand of the deferred call changes later: copy it to a variable first',

@@ -3,20 +3,20 @@ import type { Texts } from '../../../support/text.js';
 
 export const TEST_CHANGES = {
   doubleHasEval: {
-    en: "A test's double of the client now has an `eval`, which calls its own methods",
-    zh: '测试中客户端的替身现在有了 `eval`，它会调用替身自己的方法',
+    en: "A test's mock of the client now has an `eval`, which calls its own methods",
+    zh: '测试中客户端的 mock 现在有了 `eval`，它会调用 mock 自己的方法',
   },
   doubleLacksEval: {
-    en: 'A test replaces the client with a double that does not run the new script; give it an `eval` that calls its own `del`',
-    zh: '有测试用替身代替了客户端，而它不会执行新的脚本；请给它加一个 `eval`，在其中调用它自己的 `del`',
+    en: 'A test replaces the client with a mock that does not run the new script; give it an `eval` that calls its own `del`',
+    zh: '有测试用 mock 代替了客户端，而它不会执行新的脚本；请给它加一个 `eval`，在其中调用它自己的 `del`',
   },
   doubleLacksScripts: {
-    en: 'A test replaces the client with a double that does not run the new script; pass it to `answerLockScripts` of `lockproof/testing`',
-    zh: '有测试用替身代替了客户端，而它不会执行新的脚本；请把它传给 `lockproof/testing` 的 `answerLockScripts`',
+    en: 'A test replaces the client with a mock that does not run the new script; pass it to `answerLockScripts` of `lockproof/testing`',
+    zh: '有测试用 mock 代替了客户端，而它不会执行新的脚本；请把它传给 `lockproof/testing` 的 `answerLockScripts`',
   },
   doubleUpdated: {
-    en: "A test's double of the client now answers the new script, through `answerLockScripts`",
-    zh: '测试中客户端的替身现在通过 `answerLockScripts` 应答新的脚本',
+    en: "A test's mock of the client now answers the new script, through `answerLockScripts`",
+    zh: '测试中客户端的 mock 现在通过 `answerLockScripts` 应答新的脚本',
   },
   stubUpdated: {
     en: "A test's stub of the wrapper now has the new method, which calls the old stub",
@@ -47,7 +47,7 @@ export const TEST_CHANGES = {
     zh: '测试中释放锁的桩可能触发新的警告，而它的日志对象没有预期这条警告；请让该桩返回成功',
   },
   testsNotRead: {
-    en: 'Too many tests share a double to read them all; run them after the fix',
-    zh: '共用同一个替身的测试太多，未能全部读取；请在修复后运行测试',
+    en: 'Too many tests share a mock to read them all; run them after the fix',
+    zh: '共用同一个 mock 的测试太多，未能全部读取；请在修复后运行测试',
   },
 } satisfies Texts<string>;
