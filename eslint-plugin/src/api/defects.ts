@@ -24,7 +24,8 @@ const OWNERSHIP_RULES = ['no-blind-release', 'no-get-then-del', 'no-blind-renew'
 const LOSS_MESSAGES = new Set(['droppedRenewal', 'swallowedLoss', 'uncheckedRelease']);
 
 /** One `finally` covers every exit that skips a release. */
-const EXIT_MESSAGES = new Set(['leavesLocked', 'throwsLocked']);
+export const isLeak = ({ messageId }: Finding): boolean =>
+  ['leavesLocked', 'throwsLocked'].includes(messageId);
 
 const rankOf = ({ rule }: Finding): number => OWNERSHIP_RULES.indexOf(rule);
 const isAboutToken = (finding: Finding): boolean => rankOf(finding) === OWNERSHIP_RULES.length - 1;
@@ -44,7 +45,7 @@ function groupOf(finding: Finding): string {
   const kind =
     (rankOf(finding) >= 0 && 'ownership') ||
     (LOSS_MESSAGES.has(messageId) && 'loss') ||
-    (EXIT_MESSAGES.has(messageId) && 'exits');
+    (isLeak(finding) && 'exits');
   if (lockId === null || !kind) return idOf(finding);
   return [kind, lockId, path, outline?.steps.find(({ role }) => role === 'acquire')?.range].join();
 }

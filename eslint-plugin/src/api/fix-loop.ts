@@ -2,6 +2,7 @@
 import { areIndependent, chainFixes } from '../fixes/index.js';
 import type { Rewrite } from '../fixes/result.js';
 import type { FileSummary, Finding } from '../project/records/index.js';
+import { isLeak } from './defects.js';
 
 /** A fix may uncover another finding. The bound ends two fixes that undo each other. */
 const MAX_FIXES_PER_FINDING = 4;
@@ -83,9 +84,6 @@ const movesCaller = ({ finding, fix }: AppliedRewrite): boolean =>
 
 const isCheck = ({ messageId }: Finding): boolean =>
   messageId === 'compareInClient' || messageId === 'compareThenRenew';
-
-const isLeak = ({ messageId }: Finding): boolean =>
-  messageId === 'leavesLocked' || messageId === 'throwsLocked';
 
 /**
  * The fix of a client-side check may pass on the value that it read, which rules out a new token. A new TTL may end the finding of a

@@ -5,7 +5,8 @@
 import { resolve, sep } from 'node:path';
 import { getOrInsert } from '../support/groups.js';
 import { canonicalPath } from '../workspace/canonical-path.js';
-import { Project, type ProjectOptions } from './project.js';
+import { Project } from './project.js';
+import type { ProjectOptions } from './options.js';
 
 type Side = 'host' | 'project';
 

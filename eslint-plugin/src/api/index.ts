@@ -42,7 +42,8 @@ export {
 export { listHelperCallers } from '../project/helpers/helper-callers.js';
 export { overlaps } from '../support/spans.js';
 export { MAX_FILE_BYTES } from '../project/model.js';
-export type { HostConfig, Project, ProjectOptions, RequestOptions } from './project.js';
+export type { HostConfig, ProjectOptions, RequestOptions } from './options.js';
+export type { Project };
 export type * from '../project/records/index.js';
 export { isAdvisory, isAssumption } from '../project/records/texts.js';
 export { compilePatterns, isIgnored, isInstalledFolder, type PathMatcher } from '../workspace/walk.js';

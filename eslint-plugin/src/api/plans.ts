@@ -71,8 +71,8 @@ export interface ApplyOptions extends PlanOptions, EditOptions {
 
 const hasDefaults = (options: PlanOptions): boolean =>
   options.verify !== false &&
-  !(options.singleFile ?? false) &&
-  !(options.keepsTests ?? false) &&
+  !options.singleFile &&
+  !options.keepsTests &&
   !(options.caller ?? options.fallbackCaller);
 
 /** The best fix within the files that the host may edit. A stored plan can show that there is none, but is never applied. */

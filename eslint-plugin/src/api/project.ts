@@ -43,8 +43,6 @@ import { Session } from './session.js';
 import { shareScripts, type Originals } from './shared-scripts.js';
 import { summarizeFile } from './summarize.js';
 
-export type { HostConfig, ProjectOptions, RequestOptions } from './options.js';
-
 /** Paths are absolute. Every request may reject with a `ConfigError`. */
 export class Project {
   readonly cache: ProjectCache;

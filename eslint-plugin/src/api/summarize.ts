@@ -289,24 +289,21 @@ export function nameLock(file: OpenFile, report: Report): Pick<Finding, 'keyPatt
 
 function attachLock(file: OpenFile, { report, finding }: Reported<Report>): StoredFinding {
   const lock = report.lock ?? file.locks().at(report.node);
-  const names = nameLock(file, report);
   const cause = locateCause(report);
   const other = report.counterpart ?? report.finding?.details?.counterpart;
   const counterpart = other && locate(other);
   const written = quoteFinding(file, { ...report, lock });
-  if (!lock) return { ...finding, ...names, ...(cause && { cause }), written, race: report.race ?? null };
+  const named = { ...finding, ...nameLock(file, report), ...(cause && { cause }), written };
+  if (!lock) return { ...named, race: report.race ?? null };
   const race = report.race ?? (report.finding ? raceOf(report.finding, lock) : null);
   const origin = report.finding?.origin ?? (file.language ? null : findSwallowingHandler(report));
   return {
-    ...finding,
-    ...names,
+    ...named,
     lockId: idOfLock(file, lock),
     outline: outlineOf(lock),
     ...(origin && { origin: locate(origin) }),
-    ...(cause && { cause }),
     ...(report.messageId === 'blindDelete' && isSentAtShutdown(file, report.node) && { isAtShutdown: true }),
     ...(counterpart && { counterpart }),
-    written,
     race,
   };
 }

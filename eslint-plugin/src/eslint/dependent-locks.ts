@@ -8,7 +8,7 @@ import type { FileLock } from '../locks/index.js';
 import { listCauses, type Cause } from '../project/verdict/causes.js';
 import { listLockImporters } from '../project/helpers/lock-importers.js';
 import type { Model } from '../project/interfaces.js';
-import type { Location } from '../project/records/index.js';
+import type { Finding, Location } from '../project/records/index.js';
 import {
   hasExcludedCause,
   locateCause,
@@ -74,11 +74,9 @@ const PARTS: Texts<Cause['part']> = {
 /** The rules that run on the linted file, with ESLint's options. ESLint does not tell those of other files. */
 export type EnabledRules = ReadonlyMap<RuleDefinition, RuleOptions>;
 
-export interface ExaminedFinding extends Location {
+export interface ExaminedFinding extends Location, Pick<Finding, 'keyPattern' | 'messageId' | 'within'> {
+  /** Without its prefix. */
   readonly rule: string;
-  readonly messageId: string;
-  readonly keyPattern: string | null;
-  readonly within: string | null;
   /** The command of a helper that has a finding of its own. */
   readonly cause: Location | null;
   readonly causes: readonly Cause[];
@@ -135,17 +133,6 @@ function listFilesOf({ commands }: FileLock): string[] {
   return [...new Set(calls.flatMap((call) => findFile(call)?.path ?? []))];
 }
 
-/** The message for a finding of another file. */
-const describeBrokenLock = (
-  root: string,
-  place: Location,
-  { range, part }: Pick<Cause, 'part' | 'range'>,
-): Message => ({
-  range,
-  messageId: 'breaksLock',
-  data: { place: quotePlace(root, place), part: PARTS[part] },
-});
-
 /** One message for each rule and place of the file, however many locks it breaks. Drops the linter's tree from the model. */
 export function listBrokenLocks(
   model: Model,
@@ -167,9 +154,9 @@ export function listBrokenLocks(
       (suppressions(rule).get(path) ?? 0) <= countOwn(rule);
     return findings.flatMap((finding) => {
       const cause = finding.causes.find((each) => each.path === path);
-      return cause && !isSuppressed(finding.rule) && !isInBaseline(finding)
-        ? { rule: finding.rule, ...describeBrokenLock(root, finding, cause) }
-        : [];
+      if (!cause || isSuppressed(finding.rule) || isInBaseline(finding)) return [];
+      const data = { place: quotePlace(root, finding), part: PARTS[cause.part] };
+      return { rule: finding.rule, range: cause.range, messageId: 'breaksLock', data };
     });
   });
   return distinct(messages, ({ rule, range }) => `${rule} ${range[0]}`);

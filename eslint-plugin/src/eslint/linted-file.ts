@@ -104,7 +104,8 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
   const config = workspace.configOf(path);
   if (config.excludes(path) || workspace.configOf(filename).excludes(filename)) return null;
   const settings = mergeSettings(config, context.settings.lockproof);
-  if ('isLua' in sourceCode) return { path, config, settings, open: null, listeners: {}, hasFailed: false };
+  const bare = { path, config, settings, open: null, listeners: {}, hasFailed: false };
+  if ('isLua' in sourceCode) return bare;
   // Other languages, such as JSON and CSS, have no scopes.
   if (!sourceCode.scopeManager || (!settings.tests && workspace.isTest(path))) return null;
   const traits = (context.sourceCode.parserServices as { lockproof?: Traits }).lockproof ?? JAVASCRIPT;
@@ -120,16 +121,7 @@ function prepareFile(context: Rule.RuleContext): LintedFile | null {
 
   setBuffer(session, path, text);
   if (context.settings[IS_CI] && model.files.isGenerated(path)) return null;
-  const linted = {
-    path,
-    config,
-    settings,
-    model,
-    suppliesLocks,
-    open: null,
-    listeners: {},
-    hasFailed: false,
-  };
+  const linted = { ...bare, model, suppliesLocks };
   model.refresh();
   if (!isRelevant) return linted;
   if (!needsLinterTree(model, path, context, traits))

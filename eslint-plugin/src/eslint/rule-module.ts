@@ -29,7 +29,7 @@ export function createRuleModule(rule: RuleDefinition): Rule.RuleModule {
       defaultOptions: rule.options ? [collectOptions(rule, 'default')] : [],
       messages: {
         ...Object.fromEntries(messages),
-        ...Object.fromEntries(Object.entries(SHARED_MESSAGES).map(([id, { en }]) => [id, en])),
+        ...localize(SHARED_MESSAGES, 'en'),
         ...localize(SUGGESTIONS, 'en'),
       },
     },

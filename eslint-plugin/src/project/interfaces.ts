@@ -1,7 +1,6 @@
 /** What can be asked of a project and of a file. `model.ts` and `open-file.ts` build both from the folders of this layer. */
 import type { Helper, Host, SourceFile as Module, Trace } from 'lockproof-engine';
 import type { Read } from 'lockproof-engine/reads';
-import type { ParsedFile } from '../frontends/parse/index.js';
 import type { Language } from '../frontends/traits.js';
 import type { FileLock, Locks } from '../locks/index.js';
 import type { SourceFile } from '../semantic/sources.js';
@@ -29,10 +28,6 @@ export interface Model {
   readonly withFindings: Set<string>;
   /** Finds out what the changes of files mean. Call it before each request, and after each change. */
   refresh(): void;
-  /** Uses the linter's tree in place of the model's own, until the next `trim`. Its analysis serves no other file. */
-  adopt(parsed: ParsedFile): OpenFile;
-  /** Frees all trees and traces. The stored results stay. */
-  dropTrees(): void;
   trim(): void;
   exportState(): object;
   /** @param revision at which the state was current */

@@ -94,9 +94,8 @@ export class ProjectModel implements Model {
     this.listUnreported = options.listUnreported;
     this.checkCancelled = options.checkCancelled ?? (() => undefined);
     if (options.ownsProcess) workspace.store.byteCapacity = OWN_BYTE_CAPACITY;
-    const share = options.ownsProcess ? 'own' : 'guest';
-    this.parsed = createTreeCache(inputs, share);
-    this.opened = createAnalysisCache(inputs, share);
+    this.parsed = createTreeCache(inputs, !!options.ownsProcess);
+    this.opened = createAnalysisCache(inputs, !!options.ownsProcess);
     this.edits = new Edits(workspace, (path, text) => this.parseText(path, text, 'compare'));
     this.results = new Results(inputs, {
       evaluate: (key) => evaluateQuery(this, key),
@@ -109,6 +108,7 @@ export class ProjectModel implements Model {
     this.helpers.refresh();
   }
 
+  /** Uses the linter's tree in place of the model's own, until the next `trim`. Its analysis serves no other file. */
   adopt(parsed: ParsedFile): OpenFile {
     this.edits.refresh();
     this.forgetRunsThrough(parsed.path);
@@ -237,6 +237,7 @@ export class ProjectModel implements Model {
     this.results.trim();
   }
 
+  /** Frees all trees and traces. The stored results stay. */
   dropTrees(): void {
     this.opened.clear();
     this.parsed.clear();

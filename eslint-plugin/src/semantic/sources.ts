@@ -153,26 +153,24 @@ export class SearchTooLarge extends Error {
   }
 }
 
-/** Null if the search is too large. */
-export function trySearch<Result>(search: () => Result): Result | null {
+function catchTooLarge<Result>(search: () => Result): Result | SearchTooLarge {
   try {
     return search();
   } catch (error) {
-    if (error instanceof SearchTooLarge) return null;
+    if (error instanceof SearchTooLarge) return error;
     throw error;
   }
 }
 
+/** Null if the search is too large. */
+export function trySearch<Result>(search: () => Result): Result | null {
+  const found = catchTooLarge(search);
+  return found instanceof SearchTooLarge ? null : found;
+}
+
 /** Runs a search on first use. One that is too large is not tried again, since it is the costliest of all. */
 export function lazySearch<Result>(search: () => Result): () => Result {
-  const outcome = lazy(() => {
-    try {
-      return search();
-    } catch (error) {
-      if (error instanceof SearchTooLarge) return error;
-      throw error;
-    }
-  });
+  const outcome = lazy(() => catchTooLarge(search));
   return () => {
     const found = outcome();
     if (found instanceof SearchTooLarge) throw found;

@@ -29,11 +29,8 @@ export const changedAt = (path: string): number | null => readStamp(path)?.[2] ?
 /** A file's ancestor folders, nearest first; empty for a name such as `<input>`. */
 export function foldersAbove(filename: string | null | undefined): string[] {
   if (!filename || !isAbsolute(filename)) return [];
-  const folders: string[] = [];
-  for (let folder = dirname(filename); ; folder = dirname(folder)) {
-    folders.push(folder);
-    if (dirname(folder) === folder) return folders;
-  }
+  const folder = dirname(filename);
+  return dirname(folder) === folder ? [folder] : [folder, ...foldersAbove(folder)];
 }
 
 /** The names of a folder's entries; empty if it cannot be read. */

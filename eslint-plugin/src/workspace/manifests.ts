@@ -1,6 +1,6 @@
 /** The `package.json` files around a source file. */
 import { basename, foldersAbove, join } from './files.js';
-import { jsonAt, type JsonFile } from './json.js';
+import { isObject, jsonAt, type JsonFile } from './json.js';
 
 /** Nearest first. A manifest such as `{ "type": "module" }` only sets the module format of a folder, and is skipped. */
 export const manifestsAbove = (path: string): JsonFile[] =>
@@ -12,7 +12,7 @@ export const manifestsAbove = (path: string): JsonFile[] =>
 export function isInsideApplication(path: string): boolean {
   const { main, scripts } = manifestsAbove(path)[0]?.json ?? {};
   const stemOf = (file: string): string => basename(file).replace(/\.\w+$/, '');
-  const isStarted = typeof scripts === 'object' && !!scripts && 'start' in scripts;
+  const isStarted = isObject(scripts) && 'start' in scripts;
   return (
     isStarted && !isPublished(path) && stemOf(path) !== stemOf(typeof main === 'string' ? main : 'index')
   );

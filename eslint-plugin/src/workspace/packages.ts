@@ -20,8 +20,7 @@ export function moduleTypeOf(filename: Filename): 'module' | 'commonjs' | null {
   const extension = /\.([cm])[jt]s$/.exec(filename ?? '')?.[1];
   if (extension) return extension === 'm' ? 'module' : 'commonjs';
   const manifest = findAbove(filename, 'package.json');
-  if (!manifest) return null;
-  return manifest.json.type === 'module' ? 'module' : 'commonjs';
+  return manifest && (manifest.json.type === 'module' ? 'module' : 'commonjs');
 }
 
 /** The range of a package's versions that a manifest asks for. */

@@ -11,10 +11,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { collect, markRead, untracked, type Read } from 'lockproof-engine/reads';
 import { attempt } from './errors.js';
 import { Answer, flatten, isPositions, type Inputs } from './inputs.js';
+import { getOrInsert } from '../support/groups.js';
 
 export type ResultKind = 'fixed' | 'movable' | 'query';
-
-type Reads = Answer['reads'];
 
 export interface ResultHost {
   /** Computes the query with this key. */
@@ -25,7 +24,6 @@ export interface ResultHost {
 
 export interface Moved {
   readonly value: unknown;
-  readonly reads: Reads;
 }
 
 /** Published on `lockproof:result` before a result is computed, and again with `isDone` afterwards. */
@@ -85,10 +83,9 @@ export class Results {
 
   /** Nothing is stored if `compute` throws. */
   get<T>(kind: ResultKind, key: string, compute: () => T): T {
-    let entry = this.entries.get(key);
+    const entry = getOrInsert(this.entries, key, () => new Entry(key, kind));
     // A query may be asked while its own old inputs are being checked.
-    if (entry?.isBusy) return compute();
-    if (!entry) this.entries.set(key, (entry = new Entry(key, kind)));
+    if (entry.isBusy) return compute();
     entry.usedAt = ++this.clock;
     if (entry.revision !== this.inputs.revision || entry.cause !== null) this.update(entry, compute);
     markRead(kind === 'query' ? entry : entry.reads);
@@ -107,15 +104,15 @@ export class Results {
     const inputs = new Map<Read, number>();
     const listed = new Map<Entry, number>();
     const indexIn = <Key>(table: Map<Key, number>, key: Key): number =>
-      table.get(key) ?? table.set(key, table.size).size - 1;
+      getOrInsert(table, key, () => table.size);
     for (const entry of this.entries.values())
       if (entry.revision >= 0 && entry.cause === null && this.findChangedInput(entry) === null)
         indexIn(listed, entry);
     const entries = Array.from(listed.keys(), (entry) => {
-      const moved = this.isShifted(entry) ? this.move(entry) : entry;
+      const moved = this.inputs.hasChanged(entry.reads, entry.revision) ? this.move(entry) : entry;
       const { key, kind } = entry;
       const cause = entry.cause ?? this.findChangedInput(entry) ?? (moved ? null : 'positions');
-      const reads = (moved ?? entry).reads.map((read) =>
+      const reads = entry.reads.map((read) =>
         read instanceof Entry ? ~indexIn(listed, read) : indexIn(inputs, read),
       );
       return [key, kind, moved?.value, reads, cause] as const;
@@ -174,7 +171,6 @@ export class Results {
     if (!moved) return shifted;
     if (moved.value !== entry.value) entry.movedAt = this.inputs.revision;
     entry.value = moved.value;
-    entry.reads = moved.reads;
     return null;
   }
 
@@ -198,11 +194,6 @@ export class Results {
     return null;
   }
 
-  /** True if a file behind the result has been edited. */
-  private isShifted({ reads, revision }: Entry): boolean {
-    return revision !== this.inputs.revision && this.inputs.hasChanged(reads, revision);
-  }
-
   private move(entry: Entry): Moved | null {
     return entry.kind === 'fixed' ? null : this.host.move(entry, entry.revision);
   }
@@ -211,8 +202,7 @@ export class Results {
     const { key, cause } = entry;
     const reads = new Set<Read>();
     let value: unknown;
-    if (COMPUTATIONS.hasSubscribers)
-      COMPUTATIONS.publish({ key, cause, isDone: false } satisfies Computation);
+    COMPUTATIONS.publish({ key, cause, isDone: false } satisfies Computation);
     try {
       value = collect(reads, compute);
     } catch (error) {
@@ -220,8 +210,7 @@ export class Results {
       markRead(reads);
       throw error;
     } finally {
-      if (COMPUTATIONS.hasSubscribers)
-        COMPUTATIONS.publish({ key, cause, isDone: true } satisfies Computation);
+      COMPUTATIONS.publish({ key, cause, isDone: true } satisfies Computation);
     }
     if (entry.kind === 'query' && entry.revision >= 0) {
       const before = this.move(entry);

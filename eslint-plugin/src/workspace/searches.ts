@@ -159,11 +159,10 @@ export class Searches {
   }
 
   private wordsOf(path: string): Words {
-    let words = this.words.get(path);
-    if (words) return words;
-    const bytes = this.store.peekBytes(path);
-    const isBundle = bytes.length > MAX_GENERATED_BYTES && isGenerated(path, bytes.toString('latin1'));
-    this.words.set(path, (words = isBundle ? NO_WORDS : readWords(bytes)));
-    return words;
+    return getOrInsert(this.words, path, () => {
+      const bytes = this.store.peekBytes(path);
+      const isBundle = bytes.length > MAX_GENERATED_BYTES && isGenerated(path, bytes.toString('latin1'));
+      return isBundle ? NO_WORDS : readWords(bytes);
+    });
   }
 }

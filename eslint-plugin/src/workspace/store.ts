@@ -20,9 +20,9 @@ import { getOrInsert } from '../support/groups.js';
 
 /** The input that stands for manifests and configuration, and for the existence of each path that was asked about, other than sources. */
 export const LAYOUT = '<layout>';
-/** Tells listeners that a source file has come or gone where an import may lead. No result reads it. */
+/** Tells the workspace that a source file has come or gone where an import may lead. No result reads it. */
 export const MODULES = '<modules>';
-/** Tells listeners that a folder may have gained or lost files. No result reads it. */
+/** Tells the workspace that a folder may have gained or lost files. No result reads it. */
 export const FOLDERS = '<folders>';
 
 /** The characters of decoded text that are kept. V8 grows a heap to several times its live size. */
@@ -80,12 +80,14 @@ export class FileStore {
   private readonly bytes = new Map<string, Buffer>();
   private readonly seen = new Map<string, SeenPath>();
   private readonly answers = new Map<string, Answer>();
-  private readonly listeners: ((path: string) => void)[] = [];
+  private readonly onChange: (input: string) => void;
   private cachedChars = 0;
   private cachedBytes = 0;
 
-  constructor(inputs: Inputs) {
+  /** @param onChange receives the path of each changed file, `LAYOUT`, `MODULES` and `FOLDERS` */
+  constructor(inputs: Inputs, onChange: FileStore['onChange']) {
     this.inputs = inputs;
+    this.onChange = onChange;
   }
 
   read(path: string): FileContent | ReadFailure {
@@ -242,11 +244,6 @@ export class FileStore {
     return true;
   }
 
-  /** @param listener receives the path of each changed file, `LAYOUT`, `MODULES` and `FOLDERS` */
-  onChange(listener: (input: string) => void): void {
-    this.listeners.push(listener);
-  }
-
   /** Adds the inputs that a path has changed. @param isForced compares the content even if the stamp is the same */
   private compare(path: string, isForced: boolean, changed: Set<string>): void {
     const seen = this.see(path);
@@ -285,7 +282,7 @@ export class FileStore {
     if (input === LAYOUT) this.forgetLayout();
     this.inputs.markChanged(input);
     if (!input.startsWith('<')) this.inputs.markChanged(positionsIn(input));
-    for (const listener of this.listeners) listener(input);
+    this.onChange(input);
   }
 
   /** No result depends on the old layout any more. */
@@ -357,9 +354,8 @@ export class FileStore {
   }
 
   private evict(path: string): void {
-    const text = this.contents.get(path)?.text;
+    this.cachedChars -= this.contents.get(path)?.text.length ?? 0;
     this.contents.delete(path);
-    this.cachedChars -= text?.length ?? 0;
   }
 }
 

@@ -59,7 +59,11 @@ export class Workspace {
   /** Innermost first. */
   private readonly folders: readonly string[];
   readonly inputs = new Inputs();
-  readonly store = new FileStore(this.inputs);
+  readonly store: FileStore = new FileStore(this.inputs, (input) => {
+    untracked(() => {
+      this.handleChange(input);
+    });
+  });
   readonly resolver = new ModuleResolver(this.store, this.inputs, (from) => this.list(from).packages);
   readonly index = new SourceIndex(this.store, this.inputs, this.resolver);
   readonly buildOutput = new BuildOutput(this.store, this.inputs);
@@ -83,11 +87,6 @@ export class Workspace {
     this.folders = folders
       .map((folder) => canonicalPath(resolve(folder)))
       .sort((a, b) => b.length - a.length);
-    this.store.onChange((input) => {
-      untracked(() => {
-        this.handleChange(input);
-      });
-    });
   }
 
   /** The canonical path of a file that a host names. A listed one has it already, which spares a system call for each file. */

@@ -5,9 +5,6 @@ import { Cache } from '../../workspace/cache.js';
 import type { Inputs } from '../../workspace/inputs.js';
 import type { OpenFile } from '../interfaces.js';
 
-/** Whether the process is ours alone, or that of a host such as ESLint. */
-type Share = 'own' | 'guest';
-
 /** In characters of source. A tree takes about 40 bytes per character. */
 const TREE_CAPACITY = 2_500_000;
 /** The scopes and facts that come with a tree, however short its file is. */
@@ -19,21 +16,21 @@ const ANALYSIS_OVERHEAD = 500;
 const HEAP_BYTES = { perCharacter: 400, perStep: 3_000 };
 
 /** Only in a process of our own may a cache grow to hold what one request needs. */
-const limitOf = (capacity: number, share: Share, bytesPerUnit: number): number =>
-  Math.min(share === 'own' ? Infinity : capacity, readHeapLimit() / bytesPerUnit);
+const limitOf = (capacity: number, ownsProcess: boolean, bytesPerUnit: number): number =>
+  Math.min(ownsProcess ? Infinity : capacity, readHeapLimit() / bytesPerUnit);
 
-export const createTreeCache = (inputs: Inputs, share: Share): Cache<SourceFile | Error> =>
+export const createTreeCache = (inputs: Inputs, ownsProcess: boolean): Cache<SourceFile | Error> =>
   new Cache(
     inputs,
     TREE_CAPACITY,
     (file) => (file instanceof Error ? 1 : file.sourceCode.ast.range[1] + TREE_OVERHEAD),
-    limitOf(TREE_CAPACITY, share, HEAP_BYTES.perCharacter),
+    limitOf(TREE_CAPACITY, ownsProcess, HEAP_BYTES.perCharacter),
   );
 
-export const createAnalysisCache = (inputs: Inputs, share: Share): Cache<OpenFile> =>
+export const createAnalysisCache = (inputs: Inputs, ownsProcess: boolean): Cache<OpenFile> =>
   new Cache<OpenFile>(
     inputs,
     ANALYSIS_CAPACITY,
     () => ANALYSIS_OVERHEAD,
-    limitOf(ANALYSIS_CAPACITY, share, HEAP_BYTES.perStep),
+    limitOf(ANALYSIS_CAPACITY, ownsProcess, HEAP_BYTES.perStep),
   );

@@ -231,15 +231,10 @@ export class HelperGraph implements Helpers {
   }
 
   private read(path: string): Module {
-    const { index, resolver } = this.model.workspace;
+    const { index } = this.model.workspace;
     const sendsAcquire = index.passes(path, SENDS_ACQUIRE);
     if (isScript(path)) return { imports: index.importsOf(path), sendsAcquire, helpers: [] };
-    // Only a frontend knows the imports of its language.
-    const body = (sendsAcquire ? this.model.parseModule(path)?.program.body : null) ?? [];
-    const imports = body.flatMap((node) =>
-      node.type === 'ImportDeclaration' ? (resolver.resolve(path, node.source.value) ?? []) : [],
-    );
-    return { imports, sendsAcquire, helpers: [] };
+    return { imports: sendsAcquire ? listLoweredImports(this.model, path) : [], sendsAcquire, helpers: [] };
   }
 
   private summarize(path: string, module: Module): Helper[] {
@@ -295,3 +290,11 @@ export class HelperGraph implements Helpers {
 /** An importer chooses its own name for a default export. */
 const mentions = (text: string, name: string): boolean =>
   name === 'default' || name === '*' || containsWords(text, name);
+
+/** The imports of a Go, Java or Python file, which only its frontend knows. */
+export const listLoweredImports = (model: Model, path: string): string[] =>
+  (model.parseModule(path)?.program.body ?? []).flatMap((node) =>
+    node.type === 'ImportDeclaration'
+      ? (model.workspace.resolver.resolve(path, node.source.value) ?? [])
+      : [],
+  );

@@ -11,6 +11,7 @@ import { listMentions } from './mentions.js';
 import { codeOf } from '../../frontends/parse/components.js';
 import { defineFacts, findFact } from '../../workspace/text-facts.js';
 import { defineQuery } from '../cache/queries.js';
+import { listLoweredImports } from '../helpers/graph.js';
 
 /** The files with a string that spells the key, whole or as a list of its segments. */
 export function findLiteralFiles(model: Model, pattern: string, from: string, filter?: TextFilter): string[] {
@@ -99,11 +100,9 @@ const readDefinitions = defineQuery('definitions', (model, path: string): Readon
 
 /** The files that a file imports, also through modules that re-export them. */
 function listImports(model: Model, path: string): string[] {
-  const { index, resolver } = model.workspace;
-  if (isScript(path))
-    return [...new Set(index.importsOf(path).flatMap((each) => [...index.modulesBehind(each)]))];
-  const imports = (model.parseModule(path)?.program.body ?? []).flatMap((node) =>
-    node.type === 'ImportDeclaration' ? (resolver.resolve(path, node.source.value) ?? []) : [],
-  );
+  const { index } = model.workspace;
+  const imports = isScript(path)
+    ? index.importsOf(path).flatMap((each) => [...index.modulesBehind(each)])
+    : listLoweredImports(model, path);
   return [...new Set(imports)];
 }

@@ -5,6 +5,7 @@ import { configuredMaxDuration } from '../../workspace/vercel.js';
 import { propertyValue } from '../syntax/ast.js';
 import { fileOf } from '../sources.js';
 import { resolve } from '../resolution/values.js';
+import { declaratorsOf } from '../syntax/statements.js';
 
 /** Reads `export const maxDuration`, `export const config = { maxDuration }`, or else `vercel.json`. Null if there is no limit. */
 export function maxDurationMsOf(program: Program): number | null {
@@ -16,10 +17,8 @@ export function maxDurationMsOf(program: Program): number | null {
 
 function exportedValue({ body }: Program, name: string): Node | null {
   const value = body
-    .flatMap((statement) =>
-      statement.type === 'ExportNamedDeclaration' ? (statement.declaration ?? []) : [],
-    )
-    .flatMap((declaration) => (declaration.type === 'VariableDeclaration' ? declaration.declarations : []))
+    .filter(({ type }) => type === 'ExportNamedDeclaration')
+    .flatMap(declaratorsOf)
     .find(({ id }) => boundNames(id).includes(name))?.init;
   return value ? resolve(value) : null;
 }

@@ -1,13 +1,13 @@
 /** How the code uses the reply of a command. */
 import type { CallExpression, Node } from '../../support/types.js';
 import { replyNode } from '../redis/commands.js';
-import { bindingOf, readsOf } from '../syntax/variables.js';
+import { readsOfName } from '../syntax/variables.js';
 
 /** True if the reply, or the variable that holds it, occurs in the condition of an `if`. */
 export function isReplyTested(call: CallExpression): boolean {
   const reply = replyNode(call);
-  const variable = reply.parent?.type === 'VariableDeclarator' ? bindingOf(reply.parent.id) : null;
-  return [reply, ...(variable ? readsOf(variable) : [])].some(isInTest);
+  const stored = reply.parent?.type === 'VariableDeclarator' ? readsOfName(reply.parent.id) : [];
+  return [reply, ...stored].some(isInTest);
 }
 
 function isInTest(node: Node): boolean {

@@ -14,7 +14,7 @@ import {
 } from '../syntax/ast.js';
 import { nodesIn, sourceOf, textOf } from '../sources.js';
 import { resolve } from '../resolution/values.js';
-import { bindingOf, readsOf } from '../syntax/variables.js';
+import { bindingOf, readsOfName } from '../syntax/variables.js';
 
 type Unit = 's' | 'ms' | 'unix';
 
@@ -99,7 +99,7 @@ function isHandedOut(name: Node): boolean {
   const isExported = variable?.defs[0]?.parent?.parent.type === 'ExportNamedDeclaration';
   const isStored = ({ parent }: Node): boolean =>
     /^(?:Property|ExportSpecifier|ExportDefaultDeclaration|AssignmentExpression)$/.test(parent?.type ?? '');
-  return isExported || (!!variable && readsOf(variable).some(isStored));
+  return isExported || readsOfName(name).some(isStored);
 }
 
 /** True if the file assigns or deletes a property of the object with this name. */

@@ -51,7 +51,7 @@ class ReferenceSearch {
   private readonly targets: ReadonlySet<Node>;
   private readonly visited = new Set<Node | string>();
 
-  constructor(value: Node, reach: Reach, extent: Extent = 'quick') {
+  constructor(value: Node, reach: Reach, extent: Extent) {
     this.reach = reach;
     this.extent = extent;
     this.targets = new Set([value, ...valuesOf(value, reach).flatMap(({ node }) => node ?? [])]);
@@ -242,11 +242,11 @@ function isConfined(node: Node | null): boolean {
   return sourceOf(node).getDeclaredVariables(declaration).flatMap(readsOf).every(isConfined);
 }
 
-export const referencesTo = (value: Node, reach = PROJECT): Node[] =>
-  [...new ReferenceSearch(value, reach).references].filter((node) => node !== wrapped(value));
+export const referencesTo = (value: Node, reach = PROJECT, extent: Extent = 'quick'): Node[] =>
+  [...new ReferenceSearch(value, reach, extent).references].filter((node) => node !== wrapped(value));
 
 export const referencesIn = (paths: readonly string[], value: Node): Node[] =>
-  [...new ReferenceSearch(value, IMPORTS, paths).references].filter((node) => node !== wrapped(value));
+  referencesTo(value, IMPORTS, paths);
 
 export interface Callers {
   readonly calls: readonly Invocation[];

@@ -93,8 +93,8 @@ export function listMixedOverrides(fn: FunctionNode, calls: readonly CallExpress
   if (!name || !calls.some((call) => calledOn(call)?.type === 'ThisExpression')) return [];
   return searchLiterals(fn, name, name)
     .filter(extendsAnother)
-    .flatMap((node) => select([{ kind: 'value', node }], name, PROJECT))
-    .flatMap(({ node }) => (node && node !== fn && isFunction(node) ? node : []));
+    .flatMap((node) => functionsAmong(select([{ kind: 'value', node }], name, PROJECT)))
+    .filter((other) => other !== fn);
 }
 
 const extendsAnother = (literal: Node): boolean =>

@@ -6,7 +6,7 @@ import { once } from '../../support/once.js';
 import type { CallExpression, FunctionNode, NewExpression, Node, Variable } from '../../support/types.js';
 import { targetOf, valuesOf } from '../resolution/definitions.js';
 import { memoize } from '../memoize.js';
-import { bindingOf, isReassigned, readsOf } from './variables.js';
+import { bindingOf, isReassigned, readsOf, readsOfName } from './variables.js';
 
 export type Invocation = CallExpression | NewExpression;
 
@@ -89,8 +89,9 @@ function awaitsCallback(call: CallExpression, callback: FunctionNode): boolean {
       valuesOf(call.callee).some((one) => one.kind === 'package' && RETRY_PACKAGES.has(one.name))
     );
   const parameter = parametersOf(target)[call.arguments.findIndex((argument) => argument === callback)];
-  const variable = parameter && bindingOf(patternOf(parameter));
-  return !!variable && readsOf(variable).some((read) => invocationOf(read) && activationOf(read) === target);
+  return readsOfName(parameter && patternOf(parameter)).some(
+    (read) => invocationOf(read) && activationOf(read) === target,
+  );
 }
 
 const runsInPlace: (fn: FunctionNode) => boolean = memoize<FunctionNode, boolean>((fn) => {

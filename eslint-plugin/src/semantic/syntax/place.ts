@@ -1,8 +1,8 @@
 /** The names of the functions, class and object that enclose a command. */
 import { once } from '../../support/once.js';
 import type { FunctionNode, Node } from '../../support/types.js';
-import { classOf, functionsAround, parentOf } from './ast.js';
-import { functionName, inferredName, isFunction, propertyName } from 'lockproof-engine/syntax';
+import { classOf, functionsAround } from './ast.js';
+import { ancestorsInFunction, functionName, inferredName, propertyName } from 'lockproof-engine/syntax';
 
 export interface Place {
   /** The enclosing functions' names, innermost first. */
@@ -27,8 +27,7 @@ const wrapperName = ({ parent: call }: FunctionNode): string | null =>
 
 /** The name of the object or prototype that holds a function: `const locks = { acquire() {} }`, `Lock.prototype.free = …`. */
 function holderName(node: Node): string | null {
-  for (let up = parentOf(node); up; up = parentOf(up)) {
-    if (isFunction(up)) return null;
+  for (const up of ancestorsInFunction(node)) {
     if (up.type === 'VariableDeclarator') return up.id.type === 'Identifier' ? up.id.name : null;
     if (up.type === 'AssignmentExpression' && up.left.type === 'MemberExpression') {
       const object = up.left.object;

@@ -9,6 +9,7 @@ import { moduleNameOf } from '../resolution/references.js';
 import { fileOf, nodesByName, nodesOfType, searchPrograms, sourceOf } from '../sources.js';
 import { memoize } from '../memoize.js';
 import { matching } from '../../workspace/text-facts.js';
+import { isPromiseType } from './type-annotations.js';
 
 export type Contract = ClassNode | TSESTree.TSInterfaceDeclaration;
 
@@ -37,8 +38,7 @@ export function declaredTypeOf(literal: Node): Node | undefined {
   if (holder?.type === 'VariableDeclarator') return holder.id.typeAnnotation?.typeAnnotation;
   if (holder?.type !== 'ReturnStatement' && holder?.type !== 'ArrowFunctionExpression') return undefined;
   const result = functionOf(literal)?.returnType?.typeAnnotation;
-  const isPromise = result?.type === 'TSTypeReference' && propertyName(result.typeName) === 'Promise';
-  return isPromise ? result.typeArguments?.params[0] : result;
+  return isPromiseType(result) ? result.typeArguments?.params[0] : result;
 }
 
 /** Nearest first. An interface or a type alias is given as its body, like the values that `valuesOf` knows only by their shape. */

@@ -70,3 +70,6 @@ function typeOfField(type: TypeNode | null, field: string): TypeNode | null {
   }
   return null;
 }
+
+export const isPromiseType = (type: Node | undefined): type is TSESTree.TSTypeReference =>
+  type?.type === 'TSTypeReference' && propertyName(type.typeName) === 'Promise';

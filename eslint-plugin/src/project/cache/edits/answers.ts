@@ -1,4 +1,5 @@
 /** Runs the scans that results have asked on the old and the new tree of a file, and compares the answers. */
+import { ancestorsOf } from 'lockproof-engine/syntax';
 import { collect, type Read } from 'lockproof-engine/reads';
 import { findScan } from 'lockproof-engine/scans';
 import type { Lookup } from '../../../frontends/parse/observed.js';
@@ -53,7 +54,7 @@ export function compareAnswers(
       old.type === fresh.type &&
       range?.[0] === fresh.range[0] &&
       range[1] === fresh.range[1] &&
-      rootOf(old) === before.program
+      (ancestorsOf(old).at(-1) ?? old) === before.program
     );
   };
   const isSame = (old: unknown, fresh: unknown): boolean => {
@@ -74,8 +75,6 @@ const valueAt = (index: unknown, key: string): unknown =>
   index instanceof Map ? [index.has(key), index.get(key)] : (index as Set<unknown>).has(key);
 
 const isNode = (value: object): value is Node => 'type' in value && 'range' in value && 'parent' in value;
-
-const rootOf = (node: Node): Node => (node.parent ? rootOf(node.parent) : node);
 
 const listContents = (value: object): unknown[] =>
   Symbol.iterator in value ? [...(value as Iterable<unknown>)] : Object.entries(value).flat();

@@ -47,7 +47,7 @@ export function shiftResult(result: Moved, home: string, path: string, shift: Sh
     return changed.length > 0 ? { ...fields, ...Object.fromEntries(changed) } : value;
   };
   try {
-    return { ...result, value: move(result.value, home) };
+    return { value: move(result.value, home) };
   } catch (error) {
     if (error instanceof LostPosition) return null;
     throw error;
