@@ -185,3 +185,8 @@ export function limitSearch(paths: readonly string[]): readonly string[] {
   if (paths.length > MAX_PARSED_FILES) throw new SearchTooLarge();
   return paths;
 }
+
+export const hasNodeOfType = (root: Node, ...types: `${Node['type']}`[]): boolean =>
+  nodesIn(root).some(({ type }) => types.includes(type));
+
+export const commandAt = (call: Node): RedisCommand | undefined => fileOf(call).facts().commandOf.get(call);

@@ -116,3 +116,10 @@ export function isWriteTarget(node: Node): boolean {
     (parent?.type === 'UnaryExpression' && parent.operator === 'delete')
   );
 }
+
+/** True for a call of a function or method with one of the names. */
+export const isCallOf = (node: Node | null | undefined, names: readonly string[]): boolean =>
+  node?.type === 'CallExpression' && names.includes(calleeName(node) ?? '');
+
+export const isOfThis = (node: Node): boolean =>
+  node.type === 'MemberExpression' && node.object.type === 'ThisExpression';

@@ -69,3 +69,9 @@ export function declaratorsOf(statement: Node): TSESTree.VariableDeclarator[] {
   const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
   return declaration?.type === 'VariableDeclaration' ? declaration.declarations : [];
 }
+
+/** The statement that directly follows in the same list. */
+export function nextStatement(statement: Node): Node | undefined {
+  const siblings = statementsIn(statement.parent);
+  return siblings?.[siblings.indexOf(statement) + 1];
+}

@@ -1,6 +1,6 @@
 /** Variables, with their reads and writes. */
 import { once } from '../../support/once.js';
-import type { Node, Variable } from '../../support/types.js';
+import type { Node, TSESTree, Variable } from '../../support/types.js';
 import { unwrap } from './ast.js';
 import { findFile, nodesIn } from '../sources.js';
 import { listWrites } from '../../frontends/parse/observed.js';
@@ -46,3 +46,15 @@ function isPropertyName(node: Node): boolean {
 /** The identifiers within a node, apart from the names of members and properties. */
 export const variableNamesIn = (root: Node): Node[] =>
   nodesIn(root).filter((node) => node.type === 'Identifier' && !isPropertyName(node));
+
+/** Null for a variable that is written again. */
+export const asConstant = (variable: Variable | null | undefined): Variable | null =>
+  variable && !isReassigned(variable) ? variable : null;
+
+/** Null also for a parameter, a function and an import. */
+export function declaratorOf(variable: Variable | null): TSESTree.VariableDeclarator | null {
+  const node: Node | undefined = variable?.defs[0]?.node;
+  return node?.type === 'VariableDeclarator' ? node : null;
+}
+
+export const variablesIn = (root: Node): Variable[] => nodesIn(root).flatMap((node) => bindingOf(node) ?? []);
