@@ -10,6 +10,14 @@ export type FunctionNode =
   TSESTree.ArrowFunctionExpression | TSESTree.FunctionDeclaration | TSESTree.FunctionExpression;
 export type ClassNode = TSESTree.ClassDeclaration | TSESTree.ClassExpression;
 
+type NodeType = `${Node['type']}`;
+type NodeOfType<Type extends NodeType> = Extract<Node, { type: Type }>;
+
+export const isOfType = <Type extends NodeType>(
+  node: Node | null | undefined,
+  ...types: Type[]
+): node is NodeOfType<Type> => types.includes(node?.type as Type);
+
 const WRAPPERS: ReadonlySet<string> = new Set([
   'ChainExpression',
   'ParenthesizedExpression',
@@ -35,24 +43,11 @@ export const isFunction = (node: Node): node is FunctionNode =>
   node.type === 'FunctionExpression' ||
   node.type === 'ArrowFunctionExpression';
 
-const LOOPS: ReadonlySet<string> = new Set([
-  'DoWhileStatement',
-  'ForInStatement',
-  'ForOfStatement',
-  'ForStatement',
-  'WhileStatement',
-]);
+export const isLoop = (node: Node): boolean =>
+  isOfType(node, 'DoWhileStatement', 'ForInStatement', 'ForOfStatement', 'ForStatement', 'WhileStatement');
 
-export const isLoop = ({ type }: Node): boolean => LOOPS.has(type);
-
-const JUMPS: ReadonlySet<string> = new Set([
-  'BreakStatement',
-  'ContinueStatement',
-  'ReturnStatement',
-  'ThrowStatement',
-]);
-
-export const isJump = ({ type }: Node): boolean => JUMPS.has(type);
+export const isJump = (node: Node): boolean =>
+  isOfType(node, 'BreakStatement', 'ContinueStatement', 'ReturnStatement', 'ThrowStatement');
 
 /** Innermost first. */
 export function ancestorsOf(node: Node): Node[] {
@@ -62,6 +57,9 @@ export function ancestorsOf(node: Node): Node[] {
 }
 
 export const functionAround = (node: Node): FunctionNode | undefined => ancestorsOf(node).find(isFunction);
+
+export const outermostFunction = (node: Node): FunctionNode | undefined =>
+  ancestorsOf(node).findLast(isFunction);
 
 /** Innermost first, within the node's own function. */
 export const ancestorsInFunction = ({ parent }: Node): Node[] =>
@@ -74,6 +72,17 @@ export const someNode = (root: Node, test: (node: Node) => boolean): boolean =>
 /** As `someNode`, but does not enter functions. */
 export const someOwnNode = (root: Node, test: (node: Node) => boolean): boolean =>
   test(root) || (!isFunction(root) && childrenOf(root).some((child) => someOwnNode(child, test)));
+
+/** The nodes of some types in a subtree, parents first. */
+export function nodesOfType<Type extends NodeType>(root: Node, ...types: Type[]): NodeOfType<Type>[] {
+  const found: NodeOfType<Type>[] = [];
+  const visit = (node: Node): void => {
+    if (types.includes(node.type as Type)) found.push(node as NodeOfType<Type>);
+    for (const child of childrenOf(node)) visit(child);
+  };
+  visit(root);
+  return found;
+}
 
 /** The node that receives the result of an expression, after any `await` or type assertion. */
 export const consumerOf = (node: Node): Node | undefined =>
@@ -229,9 +238,14 @@ export const parameterNames = (node: Node): string[] =>
   isFunction(node) ? node.params.flatMap(boundNames) : [];
 
 export const endsWithThrow = (statement: Node): boolean =>
-  statement.type === 'BlockStatement'
-    ? statement.body.at(-1)?.type === 'ThrowStatement'
-    : statement.type === 'ThrowStatement';
+  statementsOf(statement).at(-1)?.type === 'ThrowStatement';
+
+/** The statements of a block, or a single one that stands in its place. */
+export const statementsOf = (node: Node): Node[] => (node.type === 'BlockStatement' ? node.body : [node]);
+
+/** The text of a literal, or of a fixed part of a template; empty for any other node. */
+export const literalTextOf = (node: Node): string =>
+  node.type === 'TemplateElement' ? node.value.raw : node.type === 'Literal' ? String(node.value) : '';
 
 /**
  * True if a statement always ends in a return, throw, continue or break.
@@ -298,18 +312,19 @@ export function contains(root: Node, node: Node): boolean {
   return untracked(() => childrenOf(root).some((child) => contains(child, node)));
 }
 
-/** The name of the function or method that is called. */
-export function calledName({ callee }: TSESTree.CallExpression): string {
-  const called = unwrapExpression(callee);
+/** The name of the function or method that is called; empty if the node is no call. */
+export function calledName(call: Node | null | undefined): string {
+  if (call?.type !== 'CallExpression') return '';
+  const called = unwrapExpression(call.callee);
   // The Go frontend lowers a package member such as `lock.Acquire` to one identifier.
   if (called.type === 'Identifier') return called.name.slice(called.name.lastIndexOf('.') + 1);
   return called.type === 'MemberExpression' ? (propertyName(called) ?? '') : '';
 }
 
 /** The name of the object whose method is called. */
-export function receiverName({ callee }: TSESTree.CallExpression): string {
-  const object = callee.type === 'MemberExpression' ? unwrapExpression(callee.object) : null;
-  return object ? lastName(object) : '';
+export function receiverName(call: Node): string {
+  const callee = call.type === 'CallExpression' ? call.callee : null;
+  return callee?.type === 'MemberExpression' ? lastName(unwrapExpression(callee.object)) : '';
 }
 
 /** `redis` of `redis`, of `this.redis` and of `app.redis()`. */

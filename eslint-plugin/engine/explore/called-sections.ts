@@ -32,13 +32,8 @@ export const passesRecordTo = ({ args }: Activation, { run }: Trace): boolean =>
 /** The calls in other files that lead to a command, innermost first. The last one is made by the analysed file. */
 function listForeignCalls(command: Command): Activation[] {
   const calls = callStack(command);
-  return calls.slice(
-    0,
-    Math.max(
-      0,
-      calls.findIndex(({ module }) => module.tag === ''),
-    ),
-  );
+  const home = calls.findIndex(({ module }) => module.tag === '');
+  return home < 0 ? [] : calls.slice(0, home);
 }
 
 const isWork = ({ kind }: Value): boolean => kind === 'function' || kind === 'promise';

@@ -11,15 +11,16 @@ import {
   ancestorsOf,
   childrenOf,
   contains,
+  functionAround,
   functionName,
   isFunction,
   listResults,
-  propertyName,
+  nodesOfType,
   type FunctionNode,
   type Node,
   type Statement,
 } from '../syntax.js';
-import { findEntries, type Entry } from './entries.js';
+import { createEntry, findEntries, type Entry } from './entries.js';
 import { lastSegment } from './path.js';
 import { startRun, type AnalysisContext } from './trace.js';
 
@@ -53,7 +54,7 @@ export function findCallers(context: AnalysisContext, { name, file }: Subject): 
 /** The functions of its own file through which a variable is read, such as a getter or a method of a factory's result. */
 export const listAccessors = ({ name, file }: Subject): Subject[] =>
   listUses(file.program, name).flatMap((use) => {
-    const fn = ancestorsOf(use).find(isFunction);
+    const fn = functionAround(use);
     const isMember =
       fn?.parent.type === 'Property' || (fn?.parent.type === 'MethodDefinition' && fn.parent.kind === 'get');
     const isNested =
@@ -94,13 +95,10 @@ const isOfOtherObject = ({ parent }: Node): boolean =>
 const isCall = ({ type }: Node): boolean => type === 'CallExpression' || type === 'NewExpression';
 
 /** An entry that runs one top-level statement, and does not wait for it. */
-const entryAt = (statement: Statement): Entry => ({
-  name: `line ${statement.loc.start.line}`,
-  owner: '',
-  node: statement,
-  parameters: [],
-  enter: (module) => start(module.run, runTopLevel(statement, module.scope), `line ${statement.range[0]}`),
-});
+const entryAt = (statement: Statement): Entry =>
+  createEntry(`line ${statement.loc.start.line}`, statement, ({ run, scope }) =>
+    start(run, runTopLevel(statement, scope), `line ${statement.range[0]}`),
+  );
 
 function* runTopLevel(statement: Statement, scope: Scope): Flow {
   const declaration = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;
@@ -111,14 +109,11 @@ function* runTopLevel(statement: Statement, scope: Scope): Flow {
 }
 
 /** The places that read a name. */
-const listUses = defineScan('uses of a name', (program: Node, name: string) => {
-  const visit = (node: Node): Node[] => {
-    if (node.type !== 'Identifier' && node.type !== 'PrivateIdentifier')
-      return childrenOf(node).flatMap(visit);
-    return propertyName(node) === name && isRead(node) ? [node] : [];
-  };
-  return visit(program);
-});
+const listUses = defineScan('uses of a name', (program: Node, name: string): Node[] =>
+  nodesOfType(program, 'Identifier', 'PrivateIdentifier').filter(
+    (node) => node.name === name && isRead(node),
+  ),
+);
 
 function isRead(name: Node): boolean {
   const node = name.parent?.type === 'MemberExpression' && name.parent.property === name ? name.parent : name;

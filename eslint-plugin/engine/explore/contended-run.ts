@@ -8,6 +8,7 @@ import {
   countOccurrences,
   initialValue,
   readBeforeAcquire,
+  stepIndexOf,
   type LockContext,
 } from './key-context.js';
 import type { Trace } from './trace.js';
@@ -86,7 +87,7 @@ export function contentionPoint(baselineTrace: Trace, keyState: KeyState): numbe
 function eventsAfter(trace: Trace, number: number): TraceEvent[] {
   const command = trace.commands[number];
   if (!command) return [];
-  const step = trace.stepResults.find(({ commands: [start, end] }) => number >= start && number < end);
+  const step = trace.stepResults[stepIndexOf(trace, command)];
   return trace.events.slice(command.eventIndex + 1, step?.events[1]).filter(({ kind }) => kind !== 'log');
 }
 

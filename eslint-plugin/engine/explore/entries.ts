@@ -18,7 +18,9 @@ import {
   contains,
   functionName,
   isFunction,
+  isOfType,
   nodesWithin,
+  outermostFunction,
   routeOf,
   unwrapExpression,
   type FunctionNode,
@@ -46,20 +48,29 @@ function findMember(self: Find, key: string): Find {
   return (module) => propertyOf(self(module), key, module.scope);
 }
 
-export const parametersOf = (fn: FunctionNode): string[] =>
-  fn.params.map((param) => boundNames(param)[0] ?? '');
+const parametersOf = (fn: FunctionNode): string[] => fn.params.map((param) => boundNames(param)[0] ?? '');
 
 const FROM_OUTSIDE = { fromOutside: true };
+
+/** An entry without an owner or parameters. */
+export function createEntry(name: string, node: Node, enter: Entry['enter']): Entry {
+  return { name, owner: '', node, parameters: [], enter };
+}
+
+/** An entry that calls a function which no top-level name leads to. */
+export const innerFunctionEntry = (name: string, node: FunctionNode, find: Find): Entry => ({
+  name,
+  owner: '',
+  node,
+  parameters: parametersOf(node),
+  enter: (inside, args) => callValue(find(inside), UNDEFINED, args, node, inside.scope, FROM_OUTSIDE),
+});
 
 /** @param module loaded in a scratch run, only to inspect its values */
 export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): Entry[] {
   const entries: Entry[] = [];
   const seen = new Set<Node>();
-  const bindings = new Set(
-    [...scanOf(module).relevantCalls].filter(
-      (call) => call.type === 'CallExpression' && boundName(call) !== null,
-    ),
-  );
+  const bindings = new Set([...scanOf(module).relevantCalls].filter((call) => boundName(call) !== null));
 
   const addFunction = (
     name: string,
@@ -99,17 +110,12 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
     const fn = layoutOf(node).constructorNode?.value;
     if (!fn || !scanOf(module).acquireCalls.some((call) => contains(fn, call))) return;
     seen.add(fn);
-    entries.push({
-      name: `${name}.constructor`,
-      owner: name,
-      node: fn,
-      parameters: [],
-      enter: (inside) => {
-        const owner = find(inside);
-        if (owner.kind !== 'class') return UNDEFINED;
-        return instantiate(owner, [], fn, inside.scope.activation, SERVICE + owner.id);
-      },
-    });
+    const enter: Find = (inside) => {
+      const owner = find(inside);
+      if (owner.kind !== 'class') return UNDEFINED;
+      return instantiate(owner, [], fn, inside.scope.activation, SERVICE + owner.id);
+    };
+    entries.push({ ...createEntry(`${name}.constructor`, fn, enter), owner: name });
   };
 
   const visit = (name: string, value: Value, find: Find, depth = 0): void => {
@@ -147,13 +153,7 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
     if (seen.has(node) || ![lockFunctions, bindings].some((code) => hasUncoveredCode(node, code, seen)))
       return;
     seen.add(node);
-    entries.push({
-      name,
-      owner: '',
-      node,
-      parameters: [],
-      enter: (inside) => finish(inside.run, evaluate(node, inside.scope)),
-    });
+    entries.push(createEntry(name, node, (inside) => finish(inside.run, evaluate(node, inside.scope))));
   };
 
   for (const statement of module.program.body) {
@@ -192,21 +192,17 @@ export function findEntries(module: Module, lockFunctions: ReadonlySet<Node>): E
  */
 export function enclosingHandlers(calls: readonly Node[]): Entry[] {
   const handlers = new Set(calls.flatMap((call) => outermostCallback(call) ?? []));
-  return [...handlers].map((fn) => ({
-    name: functionName(fn) ?? `line ${fn.loc.start.line}`,
-    owner: '',
-    node: fn,
-    parameters: parametersOf(fn),
-    enter: (inside, args) => callValue(inside.evaluate(fn), UNDEFINED, args, fn, inside.scope, FROM_OUTSIDE),
-  }));
+  return [...handlers].map((fn) =>
+    innerFunctionEntry(functionName(fn) ?? `line ${fn.loc.start.line}`, fn, (inside) => inside.evaluate(fn)),
+  );
 }
 
 /** The outermost function around a call, if it is an argument or part of one. */
 function outermostCallback(call: Node): FunctionNode | null {
-  const last = ancestorsOf(call).findLast(isFunction);
+  const last = outermostFunction(call);
   const holder =
     last &&
-    ancestorsOf(last).find(({ type }) => !/^(?:Property|ObjectExpression|ArrayExpression)$/.test(type));
+    ancestorsOf(last).find((node) => !isOfType(node, 'Property', 'ObjectExpression', 'ArrayExpression'));
   return holder && 'callee' in holder && holder.callee !== last ? last : null;
 }
 
@@ -244,12 +240,8 @@ function withOpenProperties(value: Value): Value {
 }
 
 /** An entry that runs the file's top-level statements in order. */
-export const topLevelEntry = (program: Program): Entry => ({
-  name: 'top level',
-  owner: '',
-  node: program,
-  parameters: [],
-  enter: (inside) => {
+export const topLevelEntry = (program: Program): Entry =>
+  createEntry('top level', program, (inside) => {
     for (const statement of program.body) {
       if (statement.type === 'VariableDeclaration')
         for (const name of declaredBy(statement)) inside.read(name);
@@ -257,8 +249,7 @@ export const topLevelEntry = (program: Program): Entry => ({
         finish(inside.run, runStatement(statement, inside.scope));
     }
     return UNDEFINED;
-  },
-});
+  });
 
 /** `export default …` and `export = …` */
 function defaultOf(statement: Node): Node | null {
@@ -268,11 +259,8 @@ function defaultOf(statement: Node): Node | null {
 
 /** The names that a statement declares. */
 function namesOf(statement: Node): string[] {
-  const node =
-    statement.type === 'ExportNamedDeclaration' || statement.type === 'ExportDefaultDeclaration'
-      ? statement.declaration
-      : statement;
-  return node?.type.endsWith('Declaration') && !('id' in node && !node.id) ? declaredBy(node) : [];
+  const node = 'declaration' in statement ? statement.declaration : statement;
+  return node?.type.endsWith('Declaration') ? declaredBy(node) : [];
 }
 
 /** `exports.acquire = …`, `module.exports = { … }`, `Lock.prototype.acquire = …` */
@@ -300,16 +288,11 @@ function expressionsOf(statement: Node): { name: string; node: Node }[] {
   if (node?.type !== 'VariableDeclaration') return [];
   return node.declarations.flatMap(({ id, init }) => {
     const initializer = init && unwrapExpression(init);
-    const runs =
-      initializer?.type === 'CallExpression' ||
-      initializer?.type === 'NewExpression' ||
-      initializer?.type === 'AwaitExpression';
+    const runs = isOfType(initializer, 'CallExpression', 'NewExpression', 'AwaitExpression');
     return runs ? [{ name: boundNames(id)[0] ?? line, node: initializer }] : [];
   });
 }
 
 /** True if a node contains lock code that no other entry covers. */
 const hasUncoveredCode = (node: Node, code: ReadonlySet<Node>, seen: ReadonlySet<Node>): boolean =>
-  nodesWithin(node, code).some(
-    (each) => !seen.has(each) && ![...seen].some((entered) => contains(entered, each)),
-  );
+  nodesWithin(node, code).some((each) => ![...seen].some((entered) => contains(entered, each)));

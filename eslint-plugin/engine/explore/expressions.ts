@@ -35,7 +35,7 @@ const PLAIN: ReadonlySet<string> = new Set([
 ]);
 
 /** True if an expression can be evaluated again without side effects. */
-const isPlain = (node: Node): boolean => PLAIN.has(node.type) && [...childrenOf(node)].every(isPlain);
+const isPlain = (node: Node): boolean => PLAIN.has(node.type) && childrenOf(node).every(isPlain);
 
 const valueOf = (node: Node, scope: Scope): Value | undefined =>
   ignoreAborts(() => finish(scope.run, evaluate(node, scope)));

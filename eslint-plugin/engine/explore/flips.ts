@@ -1,4 +1,5 @@
 /** Explores the other side of single branches, where that can change what happens to a lock. */
+import { constructedIn } from '../interpreter/facts.js';
 import type { Branch } from '../interpreter/run.js';
 import { derivesFrom } from '../interpreter/values.js';
 import type { KeyState } from '../models/redis/server.js';
@@ -16,7 +17,6 @@ import { mayBeLock } from './candidates.js';
 import type { Entry } from './entries.js';
 import { comparesToken, creationKind } from './key-context.js';
 import { forwardsCommand, unreachedBy, withEntryBudget, type Path } from './path.js';
-import { constructedIn } from './prescan/constructed.js';
 import type { Prescan } from './prescan/index.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { execute, flipBranch, type AnalysisContext, type Trace } from './trace.js';
@@ -77,13 +77,8 @@ const listHeldLocks = ({ server }: Trace): KeyState[] =>
 function onlyCaches(path: Path, calls: readonly Node[]): boolean {
   const { trace } = path;
   const { acquired } = trace.server;
-  if (
-    acquired.length === 0 ||
-    acquired.some((keyState) => mayBeLock(trace, keyState)) ||
-    trace.commands.some(comparesToken)
-  )
-    return false;
-  return unreachedBy([path], calls).length === 0;
+  if (acquired.length === 0 || acquired.some((keyState) => mayBeLock(trace, keyState))) return false;
+  return !trace.commands.some(comparesToken) && unreachedBy([path], calls).length === 0;
 }
 
 /** False for a branch in a function that has nothing to do with Redis, and for one that only selects data or skips work. */

@@ -2,9 +2,9 @@
 import { hasLockWord, isAcquireName } from '../knowledge/vocabulary.js';
 import type { KeyState } from '../models/redis/server.js';
 import {
-  ancestorsOf,
   calledName,
   contains,
+  functionAround,
   isFunction,
   nodesWithin,
   unwrapExpression,
@@ -84,9 +84,8 @@ function findTruncatedLocks(traces: readonly Trace[]): KeyState[] {
 }
 
 function findUnreachedAcquires(context: AnalysisContext, traces: readonly Trace[]): Gap[] {
-  const unreached = new Set(scanOf(context).lockCalls);
-  for (const { run } of traces) for (const call of run.reachedCalls) unreached.delete(call);
-  return [...unreached]
+  return [...scanOf(context).lockCalls]
+    .filter((site) => !traces.some(({ run }) => run.reachedCalls.has(site)))
     .filter((site) => showsLock(site, context) && !callsFunctionWithoutRedis(site, context))
     .map((site) => ({ kind: 'unreachedAcquire', site, pattern: null }));
 }
@@ -106,7 +105,7 @@ function findUnresolvedReceivers(context: AnalysisContext, traces: readonly Trac
 function showsLock(call: Node, context: AnalysisContext): boolean {
   if (call.type !== 'CallExpression') return true;
   const name = calledName(call);
-  const caller = ancestorsOf(call).find(isFunction) ?? context.program;
+  const caller = functionAround(call) ?? context.program;
   return (
     isVisibleAcquire(call, name) ||
     isAcquireName(name) ||

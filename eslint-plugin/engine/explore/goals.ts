@@ -1,14 +1,17 @@
 /** Goal-directed search for the calls that the default and flipped paths did not reach. */
 import { identifiersIn } from '../interpreter/facts.js';
 import type { Branch } from '../interpreter/run.js';
+import { causes } from '../models/redis/server.js';
 import {
   ancestorsOf,
   contains,
+  functionAround,
   functionName,
   isFunction,
   isJump,
   lastName,
   nodesWithin,
+  outermostFunction,
   type Node,
   type TSESTree,
 } from '../syntax.js';
@@ -30,11 +33,11 @@ export function* pathsToUnreached(known: readonly Path[], context: AnalysisConte
   const unreached = new Set(unreachedBy(known, [...acquireCalls, ...releaseCalls]));
   for (const path of known.filter(({ trace }) => !trace.plan.branchOverrides)) {
     const { entry, trace } = path;
-    const holdsLock = trace.commands.some(({ effects }) => effects.some(({ kind }) => kind === 'acquire'));
+    const holdsLock = trace.commands.some((command) => causes(command, 'acquire'));
     const acquires = nodesWithin(entry.node, acquireCalls);
     const calls = [...acquires, ...nodesWithin(entry.node, releaseCalls)];
     const preferred =
-      acquires.length > 0 ? calls.filter((call) => lockCalls.has(call) || namesLock(call)) : [];
+      acquires.length > 0 ? calls.filter((call) => lockCalls.has(call) || receivesLockKey(call)) : [];
     let tries = 0;
     for (const goal of new Set([...preferred, ...(holdsLock ? calls : acquires)])) {
       if (tries >= MAX_TRIES) break;
@@ -42,11 +45,9 @@ export function* pathsToUnreached(known: readonly Path[], context: AnalysisConte
       // A branch that deletes a key without having acquired it serves another purpose: `if (mode === 'reset') …`.
       const accept = (found: Trace | null): Trace | null =>
         found && (acquires.includes(goal) || releasesAt(found, goal)) ? found : null;
-      const found = withEntryBudget(
-        path,
-        'goals',
-        () => accept(failTo(goal, trace, context)) ?? accept(steerTo(goal, trace.plan, context)),
-      );
+      const search = (): Trace | null =>
+        accept(failTo(goal, trace)) ?? accept(steerTo(goal, trace.plan, context));
+      const found = withEntryBudget(path, 'goals', search);
       if (!found || !preferred.includes(goal)) tries++;
       if (!found) continue;
       for (const call of reachedBy(found)) unreached.delete(call);
@@ -97,7 +98,7 @@ function steerThrough(goal: Node, first: Trace): Trace | undefined {
 export function* pathsToExits(known: readonly Path[], context: AnalysisContext): Generator<Path> {
   const reached = new Set(known.map(({ trace }) => trace.run.exit?.site));
   for (const goal of scanOf(context).exitCalls.filter((call) => !reached.has(call))) {
-    const work = ancestorsOf(goal).findLast(isFunction);
+    const work = outermostFunction(goal);
     const path = work && known.find(({ trace }) => !trace.plan.branchOverrides && runsUnderLock(work, trace));
     const found =
       path && withEntryBudget(path, 'exits', () => steerToProcessExit(goal, path.trace.plan, context));
@@ -123,9 +124,7 @@ function steerToProcessExit(goal: Node, basePlan: Plan, context: AnalysisContext
   for (let attempt = 0; attempt <= MAX_DETOURS; attempt++) {
     const trace = execute(context, plan);
     if (trace.run.exit?.site === goal) return trace;
-    const end =
-      trace.commands.findLast(({ effects }) => effects.some(({ kind }) => kind === 'delete'))?.eventIndex ??
-      0;
+    const end = trace.commands.findLast((command) => causes(command, 'delete'))?.eventIndex ?? 0;
     const branch = trace.run.branches.findLast(
       ({ id, site, eventIndex }) =>
         eventIndex <= end && !!site && contains(context.program, site) && !plan.branchOverrides?.has(id),
@@ -135,8 +134,6 @@ function steerToProcessExit(goal: Node, basePlan: Plan, context: AnalysisContext
   }
   return null;
 }
-
-const namesLock = (call: Node): boolean => call.type === 'CallExpression' && receivesLockKey(call, new Set());
 
 /** Steers straight to a call, then retries with other choices at the branches that may have been in the way. */
 function steerTo(goal: Node, basePlan: Plan, context: AnalysisContext): Trace | null {
@@ -157,7 +154,7 @@ function* attemptsFor(goal: Node, basePlan: Plan, context: AnalysisContext): Gen
     !straight.run.branches.some(({ site }) => site && isInSameFunction(site, goal))
   )
     return;
-  const failing = failTo(goal, straight, context);
+  const failing = failTo(goal, straight);
   if (failing) yield failing;
   const detours = Math.min(MAX_DETOURS, Math.ceil(STEPS_FOR_DETOURS / straight.run.steps));
   const latest = straight.run.branches.filter(({ loading }) => !loading).slice(-detours);
@@ -192,8 +189,7 @@ const listGuessesAbout = (code: Node, guard: Node, { run }: Trace): Branch[] =>
     return !!test && [...identifiersIn(code)].some((name) => identifiersIn(test).has(name));
   });
 
-const isInSameFunction = (a: Node, b: Node): boolean =>
-  ancestorsOf(a).find(isFunction) === ancestorsOf(b).find(isFunction);
+const isInSameFunction = (a: Node, b: Node): boolean => functionAround(a) === functionAround(b);
 
 /** The statement after the outermost `if` around a call. A run that gets there has either made or missed the call. */
 function statementAfter(call: Node): Node | undefined {
@@ -208,11 +204,11 @@ const releasesAt = ({ commands }: Trace, call: Node): boolean =>
   commands.some((command) => localSite(command) === call && command.effects.some(({ keyState }) => keyState));
 
 /** Reaches a release in a `catch` by failing the work under the lock. */
-function failTo(goal: Node, trace: Trace, context: AnalysisContext): Trace | null {
-  const clause = scanOf(context).catches.find((each) => contains(each, goal));
+function failTo(goal: Node, trace: Trace): Trace | null {
+  const clause = scanOf(trace.context).catches.find((each) => contains(each, goal));
   const left =
     trace.server.keyStates.find(({ holder }) => holder === 'A') ??
     (trace.plan.goal && trace.server.acquired[0]);
   const failingCall = clause && left ? lastCallCaughtBy(clause, trace, [left.acquire]) : null;
-  return failingCall === null ? null : execute(context, { ...trace.plan, failingCall });
+  return failingCall === null ? null : execute(trace.context, { ...trace.plan, failingCall });
 }

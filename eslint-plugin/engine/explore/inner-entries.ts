@@ -1,5 +1,4 @@
 /** Fallback entries inside functions, for lock code that no path from an ordinary entry reaches. */
-import { callValue } from '../interpreter/calls.js';
 import { declaredBy } from '../interpreter/definitions.js';
 import { evaluate } from '../interpreter/expressions.js';
 import { containsAwait, identifiersIn } from '../interpreter/facts.js';
@@ -15,6 +14,7 @@ import { hasLockWord } from '../knowledge/vocabulary.js';
 import {
   ancestorsOf,
   contains,
+  functionAround,
   functionName,
   isFunction,
   parameterNames,
@@ -23,7 +23,7 @@ import {
   type Statement,
   type TSESTree,
 } from '../syntax.js';
-import { parametersOf, type Entry } from './entries.js';
+import { createEntry, innerFunctionEntry, type Entry } from './entries.js';
 
 /** Enters a long function at the block that contains both an acquire and a release. */
 export function blockEntries(acquireCalls: readonly Node[], releaseCalls: readonly Node[]): Entry[] {
@@ -31,32 +31,24 @@ export function blockEntries(acquireCalls: readonly Node[], releaseCalls: readon
   return [...starts].map((start) => {
     const [block = null] = blocksAround(start);
     const body = block?.body.slice(block.body.indexOf(start)) ?? [start];
-    const fn = ancestorsOf(start).find(isFunction) ?? null;
-    return {
-      name: (fn && functionName(fn)) ?? `line ${start.loc.start.line}`,
-      owner: '',
-      node: block ?? start,
-      parameters: [],
-      enter: (inside) =>
-        finish(inside.run, runAll([...declarationsFor(body, start), ...body], scopeAround(start, inside))),
-    };
+    const fn = functionAround(start) ?? null;
+    const name = (fn && functionName(fn)) ?? `line ${start.loc.start.line}`;
+    return createEntry(name, block ?? start, (inside) =>
+      finish(inside.run, runAll([...declarationsFor(body, start), ...body], scopeAround(start, inside))),
+    );
   });
 }
 
 /** Entries for lock methods that are created inside a function: `this.mutex = { lock(key) { … } }`. */
 export function enclosingLockMethods(calls: readonly Node[]): Entry[] {
   const methods = new Set(calls.flatMap((call) => ancestorsOf(call).filter(isFunction).filter(isLockMethod)));
-  return [...methods].map((fn) => ({
-    name: functionName(fn) ?? '',
-    owner: '',
-    node: fn,
-    parameters: parametersOf(fn),
-    enter: (inside, args) => {
+  return [...methods].map((fn) =>
+    innerFunctionEntry(functionName(fn) ?? '', fn, (inside) => {
       const scope = scopeAround(fn, inside);
       inside.run.whileLoading(() => finish(inside.run, runAll(declarationsFor([fn], fn), scope)));
-      return callValue(functionValue(fn, scope), UNDEFINED, args, fn, inside.scope, { fromOutside: true });
-    },
-  }));
+      return functionValue(fn, scope);
+    }),
+  );
 }
 
 /** The value of an object literal, wherever it stands. It is created once per run. */

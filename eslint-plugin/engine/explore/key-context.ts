@@ -8,7 +8,7 @@ import type { Fact } from '../knowledge/facts.js';
 import type { Lifetime } from '../knowledge/lifetimes.js';
 import { isForceFlag } from '../knowledge/vocabulary.js';
 import { symbolicKeyOf } from '../models/redis/keys.js';
-import type { Command, Effect, EffectKind, KeyState } from '../models/redis/server.js';
+import { causes, type Command, type Effect, type EffectKind, type KeyState } from '../models/redis/server.js';
 import { contains, type Node } from '../syntax.js';
 import type { ContendedRun } from './contended-run.js';
 import { findForceTest, rootOf, wordsOf } from './names.js';
@@ -210,7 +210,7 @@ export const damageToCompetitor = (trace: Trace, from: number, { symbolicKey }: 
 
 /** True if a command compared the token and left the key unchanged. */
 export const wasRefused = (command: Command): boolean =>
-  comparesToken(command) && !command.effects.some(({ kind }) => kind === 'delete' || kind === 'extend');
+  comparesToken(command) && !causes(command, 'delete', 'extend');
 
 /**
  * Finds an earlier release that reported the lock as lost.

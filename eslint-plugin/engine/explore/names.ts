@@ -5,7 +5,7 @@ import { leavesOf, type Value } from '../interpreter/values.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
 import { isModelledCommand } from '../knowledge/commands.js';
 import { isForceFlag, isGenericName, isLockKeyName, isLockKeyPart } from '../knowledge/vocabulary.js';
-import type { Command, KeyState } from '../models/redis/server.js';
+import { causes, type Command, type KeyState } from '../models/redis/server.js';
 import { functionName, isFunction, lastName, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import type { Trace } from './trace.js';
 
@@ -39,7 +39,7 @@ export function selectOwnNames(
   const takesOtherLock = (command: Command): boolean =>
     !onKey.includes(command) &&
     command.activation.fn !== own.acquire.activation.fn &&
-    command.effects.some(({ kind }) => kind === 'acquire' || kind === 'refused') &&
+    causes(command, 'acquire', 'refused') &&
     command.number <
       (onKey.find((use) => rootOf(use.activation) === rootOf(command.activation))?.number ?? 0);
   const foreign = new Set(commands.filter(takesOtherLock).flatMap(callerNames));

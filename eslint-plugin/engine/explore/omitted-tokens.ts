@@ -9,6 +9,7 @@
  */
 import { OMITTED } from '../interpreter/steering.js';
 import { derivesFrom } from '../interpreter/values.js';
+import { causes } from '../models/redis/server.js';
 import type { Node } from '../syntax.js';
 import { isLockCandidate, unreachedBy, withEntryBudget, type Path } from './path.js';
 import { execute, type AnalysisContext, type Trace } from './trace.js';
@@ -33,7 +34,7 @@ const listIncompleteCalls = (paths: readonly Path[]): Node[] => [
 ];
 
 const comparesOmitted = ({ commands, run }: Trace): boolean =>
-  commands.some(({ effects }) => effects.some(({ kind }) => kind === 'delete')) &&
+  commands.some((command) => causes(command, 'delete')) &&
   [
     ...commands.flatMap(({ ownerChecks }) => ownerChecks.map(({ offered }) => offered)),
     ...run.equalityTests.flatMap(({ operands }) => operands),

@@ -15,7 +15,7 @@ import {
   sharedPattern,
   symbolicKeyOf,
 } from '../models/redis/keys.js';
-import type { Command, Effect, KeyState } from '../models/redis/server.js';
+import { causes, type Command, type Effect, type KeyState } from '../models/redis/server.js';
 import { calledName, isFunction, lastName, nodesWithin, type Node } from '../syntax.js';
 import { withLockBudget } from './budget.js';
 import { isDeclaredLock, isToken, mayBeLock, mayStandForAcquire } from './candidates.js';
@@ -94,8 +94,7 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
     const name = nameOf(path);
     const held = heldKeys.map(({ acquire, value }) => `${acquire.site.range[0]}${value.kind}`).join();
     const lock = heldKeys.find(
-      ({ acquire, key }) =>
-        isDeclaredLock(acquire, key, trace) || acquire.effects.some(({ kind }) => kind === 'acquire'),
+      ({ acquire, key }) => isDeclaredLock(acquire, key, trace) || causes(acquire, 'acquire'),
     );
     const onlyWrites = !heldKeys.some((keyState) => mayBeLock(trace, keyState));
     const writesState = trace.events.some(({ kind }) => kind === 'write');
@@ -109,29 +108,17 @@ function rankPairs(single: readonly Path[], acquireCalls: readonly Node[]): Pair
       const usesState =
         (follows || (partner.shares && !forwardsKey(partner.step, trace.context))) &&
         effects.every(({ key }) => follows && writesState && isFromState(key));
-      if (
-        !usesState &&
-        !heldKeys.some(
-          (keyState) =>
-            (mayActOn(keyState, name, partner) || isReleased(keyState)) &&
-            !isForOtherKeys(keyState, effects, single) &&
-            !repeatsOtherDelete(keyState, trace, partner) &&
-            !servesOtherKeys(keyState, trace, partner, single) &&
-            !getsOtherKey(keyState, trace, partner),
-        )
-      )
-        continue;
-      const deletesKey = effects.some(
-        ({ kind, key }) => kind === 'miss' && heldKeys.some(({ pattern }) => pattern === patternOf(key)),
-      );
+      const isActedOn = (keyState: KeyState): boolean =>
+        (mayActOn(keyState, name, partner) || isReleased(keyState)) &&
+        !isForOtherKeys(keyState, effects, single) &&
+        !repeatsOtherDelete(keyState, trace, partner) &&
+        !servesOtherKeys(keyState, trace, partner, single) &&
+        !getsOtherKey(keyState, trace, partner);
+      if (!usesState && !heldKeys.some(isActedOn)) continue;
+      const missed = partner.trace.commands.flatMap(listMissed).map((key) => patternOf(key));
+      const deletesKey = heldKeys.some(({ pattern }) => missed.includes(pattern));
       // Rewriting or reading a cache entry shows nothing.
-      if (
-        !lock &&
-        !follows &&
-        !heldKeys.some(isLockCandidate) &&
-        !effects.some(({ kind }) => kind === 'miss')
-      )
-        continue;
+      if (!lock && !follows && !heldKeys.some(isLockCandidate) && missed.length === 0) continue;
       pairs.set(id, { trace, partner, lock, score: [lock, follows, deletesKey].filter(Boolean).length });
     }
   }
@@ -289,7 +276,7 @@ function getsOtherKey(keyState: KeyState, acquirer: Trace, { trace }: Partner): 
     !!own &&
     [own, ...others].some((source) => typeof source !== 'string') &&
     others.length > 0 &&
-    others.every((other) => other && trace.context.receivers.areDifferentKeys(own, other))
+    others.every((other) => other && trace.context.receivers.host?.areDifferentKeys(own, other))
   );
 }
 
@@ -305,8 +292,6 @@ function sourceOf(key: Value, { plan: { steps } }: Trace): KeySource | null {
 
 /** True if the partner only repeats the acquirer's own delete of another, unknown key. In a pair, that wildcard would match the held key. */
 function repeatsOtherDelete({ symbolicKey }: KeyState, acquirer: Trace, partner: Partner): boolean {
-  const listMissed = ({ effects }: Command): Value[] =>
-    effects.flatMap(({ kind, key }) => (kind === 'miss' ? key : []));
   const own = acquirer.commands.filter((command) =>
     listMissed(command).every((key) => symbolicKeyOf(key) !== symbolicKey),
   );
@@ -346,10 +331,7 @@ function mayActOn(keyState: KeyState, acquirerName: string, { name, trace }: Par
           ? isToken(keyState.value)
           : (pattern === keyState.pattern && isReleaseName(b)) ||
             (isCalledLockKey(command) && hasLockWord(keyState.pattern) && isKeyHandedOn(keyState)));
-      return (
-        namesFormPair(acquirerName, name) ||
-        (isRelease && keyState.acquire.effects.some((effect) => effect.kind === 'acquire'))
-      );
+      return namesFormPair(acquirerName, name) || (isRelease && causes(keyState.acquire, 'acquire'));
     }),
   );
 }
@@ -375,3 +357,6 @@ const namesFormPair = (acquirerName: string, name: string): boolean =>
   (isAcquireName(lastSegment(acquirerName)) &&
     !/(?:session|cache|token)$/i.test(name) &&
     (isReleaseName(lastSegment(name)) || isRenewName(lastSegment(name))));
+
+const listMissed = ({ effects }: Command): Value[] =>
+  effects.flatMap(({ kind, key }) => (kind === 'miss' ? key : []));

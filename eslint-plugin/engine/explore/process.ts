@@ -4,7 +4,7 @@
  */
 import { ignoreThrown, Stopped } from '../interpreter/flow.js';
 import type { Module } from '../interpreter/module.js';
-import { UNDEFINED, type Value } from '../interpreter/values.js';
+import { listOf, UNDEFINED, type Value } from '../interpreter/values.js';
 import type { Environment } from '../models/index.js';
 import { isFunction } from '../syntax.js';
 import { startStep, type StepResult } from './steps.js';
@@ -60,7 +60,7 @@ export function runProcess(
       results.push({
         events: [events, run.events.length],
         commands: [commands, server.commands.length],
-        result: { kind: 'list', id: `tick ${tick}`, items, open: false },
+        result: listOf(`tick ${tick}`, items),
         threw: false,
       });
     }

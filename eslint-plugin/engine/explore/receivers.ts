@@ -6,14 +6,12 @@ import type { Files, SourceFile } from '../interpreter/files.js';
 import type { Module } from '../interpreter/module.js';
 import { unknown, type Value } from '../interpreter/values.js';
 import { canonicalName } from '../knowledge/command-aliases.js';
-import { commandSpec, isModelledCommand } from '../knowledge/commands.js';
+import { isModelledCommand } from '../knowledge/commands.js';
 import { isLibrary } from '../knowledge/libraries.js';
 import { importsClient } from '../models/redis/packages.js';
 import {
-  ancestorsOf,
-  calledName,
   childrenOf,
-  isFunction,
+  functionAround,
   nodesWithin,
   propertyName,
   type FunctionNode,
@@ -21,7 +19,7 @@ import {
 } from '../syntax.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { bindingsIn, importsOf } from './prescan/module-bindings.js';
-import { mentionsNx } from './prescan/roles.js';
+import { setsIfAbsent } from './prescan/roles.js';
 import { defineScan } from '../scans.js';
 
 /** A top-level class, or without a name the file's object literal with the method. It holds no node, so it also fits an edited file. */
@@ -59,7 +57,7 @@ export class Receivers {
   /** The callees that a run could not follow. */
   readonly unresolved: Set<Node> = new Set<Node>();
   private readonly files: Files;
-  private readonly host: ReceiverHost | undefined;
+  readonly host: ReceiverHost | undefined;
   private readonly known = new Map<Node, readonly Receiver[]>();
 
   constructor(files: Files, host: ReceiverHost | undefined) {
@@ -82,11 +80,6 @@ export class Receivers {
   /** True for a callee that a run could not follow, and that may be a lock helper. */
   mayHideHelper(callee: Node): boolean {
     return this.unresolved.has(callee) && !!this.host?.resemblesHelper(callee);
-  }
-
-  /** True if two keys are known never to be the same. */
-  areDifferentKeys(one: KeySource, other: KeySource): boolean {
-    return !!this.host?.areDifferentKeys(one, other);
   }
 
   private resolve(file: SourceFile, expression: Node, method: string): Receiver[] {
@@ -157,7 +150,7 @@ function listCalls(files: Files, receiver: ProjectReceiver, kind: CallKind): rea
 
 /** The methods of `return { enter, leave }` stand beside the literal. */
 const codeOfLiteral = (object: Node): Node =>
-  (object.parent?.type === 'ReturnStatement' ? ancestorsOf(object).find(isFunction) : null) ?? object;
+  (object.parent?.type === 'ReturnStatement' ? functionAround(object) : null) ?? object;
 
 /** The client may come from another file or from a constructor's argument. An NX in the receiver's code then shows that it is Redis. */
 function reachesRedis(files: Files, receiver: ProjectReceiver): boolean {
@@ -165,10 +158,6 @@ function reachesRedis(files: Files, receiver: ProjectReceiver): boolean {
   return (
     importsClient(program) ||
     importsOf(program).some(({ source }) => isLibrary(source)) ||
-    listCalls(files, receiver, 'lockCalls').some(setsIfAbsent)
+    listCalls(files, receiver, 'lockCalls').some((call) => setsIfAbsent(call))
   );
 }
-
-const setsIfAbsent = (call: Node): boolean =>
-  call.type === 'CallExpression' &&
-  (call.arguments.some(mentionsNx) || commandSpec(canonicalName(calledName(call)))?.condition === 'absent');

@@ -1,44 +1,37 @@
 /** Uses the prescan to tell the interpreter which functions, files and branches are worth executing. */
 import { writesOnlyLocals } from '../interpreter/call-budget.js';
-import { callValue } from '../interpreter/calls.js';
-import { identifiersIn } from '../interpreter/facts.js';
+import { callValue, listCaptured } from '../interpreter/calls.js';
+import { constructedIn, identifiersIn } from '../interpreter/facts.js';
 import { propertyOf } from '../interpreter/members.js';
 import type { Module } from '../interpreter/module.js';
 import type { ExternalCall, Externals } from '../interpreter/run.js';
 import type { Scope } from '../interpreter/scope.js';
 import { serviceOf } from '../interpreter/services.js';
-import { addedExportIn, bindingsOf } from '../interpreter/top-level.js';
 import type { Class, Function, Value } from '../interpreter/values.js';
 import { hasLockWord, isLockKeyPart, isLockName, isOwnerName } from '../knowledge/vocabulary.js';
-import { once } from '../memoize.js';
 import { Environment } from '../models/index.js';
 import { OPAQUE_WRAPPER } from '../models/opaque-wrapper.js';
 import { createsClientIn, exportsClient, importsClient, isClientStub } from '../models/redis/packages.js';
 import { mayReadScriptFile } from '../models/redis/script-files.js';
 import type { Command } from '../models/redis/server.js';
 import {
-  ancestorsOf,
-  boundNames,
   calledName,
-  childrenOf,
   contains,
   endsWithThrow,
   functionName,
   isFunction,
-  lastName,
   nodesBetween,
   nodesWithin,
+  outermostFunction,
   unwrapExpression,
-  type ClassNode,
   type FunctionNode,
   type Node,
   type Program,
-  type TSESTree,
 } from '../syntax.js';
 import { singletonAt } from './inner-entries.js';
 import { callStack } from './key-context.js';
 import { isLockCandidate } from './path.js';
-import { constructedIn } from './prescan/constructed.js';
+import { isConstant } from './prescan/constant-exports.js';
 import { passesGlobFor, sendsScan } from './prescan/purges.js';
 import { scanOf } from './prescan/scanned-files.js';
 import { mayGenerateToken, mayReturnToken } from './prescan/token-sources.js';
@@ -147,9 +140,9 @@ export class GuidedEnvironment extends Environment implements Externals {
       mayReturnToken(fn.node, program, files.originalOf(path) ?? program) ||
       scan.holders.some((name) => constructedIn(fn.node).has(name)) ||
       this.wrapsRelevantCode(fn) ||
-      this.mayTimeOutWork(ancestorsOf(fn.node).findLast(isFunction) ?? fn.node) ||
+      this.mayTimeOutWork(outermostFunction(fn.node) ?? fn.node) ||
       // A stream's `end` listener may send the deletes that its function has queued.
-      this.mayPurgeLock(ancestorsOf(fn.node).findLast(isFunction) ?? fn.node)
+      this.mayPurgeLock(outermostFunction(fn.node) ?? fn.node)
     );
   }
 
@@ -173,16 +166,13 @@ export class GuidedEnvironment extends Environment implements Externals {
    * True for a closure over a function of the analysed file or one that leads to a lock: `(work) => withLock(key, () => timed(work))`. In a
    * chain of callbacks, further closures may lie in between.
    */
-  private wrapsRelevantCode({ node, scope }: Function, seen = new Set<Node>()): boolean {
+  private wrapsRelevantCode(closure: Function, seen = new Set<Node>()): boolean {
     const isRelevant = (fn: Function): boolean =>
       fn.scope.activation.module.tag === '' ||
       this.reachesLock(fn) ||
       (!seen.has(fn.node) && this.wrapsRelevantCode(fn, seen));
-    seen.add(node);
-    for (let at: Scope | null = scope; at?.activation.fn; at = at.parent)
-      for (const [name, value] of at.names)
-        if (value.kind === 'function' && identifiersIn(node).has(name) && isRelevant(value)) return true;
-    return false;
+    seen.add(closure.node);
+    return listCaptured(closure).some((value) => value.kind === 'function' && isRelevant(value));
   }
 
   canSkip(fn: Function): boolean {
@@ -212,10 +202,11 @@ export class GuidedEnvironment extends Environment implements Externals {
 
   /** Only a class that may acquire a lock, make its token or purge it is instantiated. */
   shouldInstantiate({ node, scope }: Class): boolean {
-    const [start, end] = node.range;
     const { acquireCalls } = scanOf(scope.activation.module);
     return (
-      nodesBetween(acquireCalls, start, end).length > 0 || mayGenerateToken(node) || this.mayPurgeLock(node)
+      nodesBetween(acquireCalls, ...node.range).length > 0 ||
+      mayGenerateToken(node) ||
+      this.mayPurgeLock(node)
     );
   }
 
@@ -258,7 +249,7 @@ function readsReplyOf(fn: FunctionNode, calls: ReadonlySet<Node>): boolean {
 
 /** True for the `encode` of `set(key, encode(value), 'NX')` if it makes JSON, and for the functions that it declares. */
 function serialisesStoredValue({ node }: Function, { activation }: Scope): boolean {
-  const outermost = ancestorsOf(node).findLast(isFunction) ?? node;
+  const outermost = outermostFunction(node) ?? node;
   if (!activation.fn || outermost.async || !identifiersIn(outermost).has('JSON')) return false;
   return outermost === node
     ? nodesWithin(activation.fn, scanOf(activation.module).acquireCalls).length > 0
@@ -275,96 +266,6 @@ const buildsKeyOrToken = (fn: FunctionNode): boolean =>
 const aliasesThis = (statement: Node): boolean =>
   statement.type === 'VariableDeclaration' &&
   statement.declarations.every(({ init }) => init?.type === 'ThisExpression');
-
-const constantsOf = once(
-  (program: Program) =>
-    new Set([...program.body.flatMap(constantsIn), ...(exportsNamedText(program) ? ['*'] : [])]),
-);
-
-/** True for `const SCRIPT = '…'; exports.SCRIPT = SCRIPT`. */
-const exportsNamedText = (program: Program): boolean =>
-  program.body.some((statement) => {
-    const value = addedExportIn(statement)?.value;
-    const declaration =
-      value?.type === 'Identifier' ? bindingsOf(program).get(value.name)?.declaration : null;
-    return (
-      declaration?.type === 'VariableDeclarator' &&
-      declaration.parent.kind === 'const' &&
-      !!declaration.init &&
-      isWrittenText(declaration.init)
-    );
-  });
-
-/** True if an export is initialised without a call. */
-function isConstant(program: Program, name: string): boolean {
-  const names = constantsOf(program);
-  return names.has(name) || names.has('*') || (name === '*' && program.body.some(exportsConstants));
-}
-
-const exportsConstants = (statement: Node): boolean =>
-  statement.type === 'ExportNamedDeclaration' && constantsIn(statement).length > 0;
-
-function constantsIn(statement: Node): string[] {
-  switch (statement.type) {
-    case 'ExportAllDeclaration':
-      return ['*'];
-    case 'ExportNamedDeclaration':
-      if (!statement.declaration) return ['*'];
-      return constantsIn(statement.declaration);
-    case 'ExportDefaultDeclaration':
-      return calls(statement.declaration) ? [] : ['default'];
-    case 'VariableDeclaration':
-      return statement.declarations.flatMap(({ id, init }) => (init && calls(init) ? [] : boundNames(id)));
-    case 'ExpressionStatement': {
-      const { expression } = statement;
-      const isExport =
-        expression.type === 'AssignmentExpression' && identifiersIn(expression.left).has('exports');
-      return isExport &&
-        (expression.right.type === 'ObjectExpression' || isWrittenText(expression.right)) &&
-        !calls(expression.right)
-        ? ['*']
-        : [];
-    }
-    case 'TSEnumDeclaration':
-      return [statement.id.name];
-    case 'FunctionDeclaration':
-      return statement.id ? [statement.id.name] : [];
-    case 'ClassDeclaration':
-      return statement.id && isNamespace(statement) ? [statement.id.name] : [];
-    default:
-      return [];
-  }
-}
-
-/** A class with static members only: `class Keys { static ORDER = 'order:lock:' }`. */
-const isNamespace = ({ body }: ClassNode): boolean =>
-  body.body.every(
-    (member) =>
-      ('static' in member && member.static && !calls(member)) ||
-      (member.type === 'MethodDefinition' && member.kind === 'constructor'),
-  );
-
-/** True if evaluating the node at load time makes a call. */
-const calls = (node: Node): boolean =>
-  (node.type === 'CallExpression' &&
-    !/^(?:freeze|require)$/.test(calledName(node)) &&
-    !isWrittenText(node)) ||
-  (node.type === 'NewExpression' && !isEmptyCollection(node)) ||
-  (!isFunction(node) && [...childrenOf(node)].some(calls));
-
-/** A literal, also one that is trimmed or put together from lines, as scripts are: `['…', '…'].join('\n')`. */
-function isWrittenText(node: Node): boolean {
-  if (node.type === 'BinaryExpression') return node.operator === '+' && isWrittenText(node.left);
-  if (node.type !== 'CallExpression') return node.type === 'Literal' || node.type === 'TemplateLiteral';
-  const text = node.callee.type === 'MemberExpression' ? node.callee.object : null;
-  return calledName(node) === 'join'
-    ? text?.type === 'ArrayExpression'
-    : calledName(node) === 'trim' && !!text && isWrittenText(text);
-}
-
-/** Such a table may hold the tokens of all requests. */
-const isEmptyCollection = ({ callee, arguments: given }: TSESTree.NewExpression): boolean =>
-  given.length === 0 && /^(?:Weak)?(?:Map|Set)$/.test(lastName(callee));
 
 /** The script or callee of a lock operation that the models could only guess at. */
 function opaquePartOf(

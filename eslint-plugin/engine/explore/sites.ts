@@ -1,7 +1,6 @@
 /** Maps a command to the place in the analysed file that is responsible for it. */
 import type { Activation } from '../interpreter/scope.js';
 import type { Value } from '../interpreter/values.js';
-import { canonicalName } from '../knowledge/command-aliases.js';
 import { commandSpec, isModelledCommand } from '../knowledge/commands.js';
 import {
   hasLockWord,
@@ -14,6 +13,7 @@ import { isSuffixOf, patternOf } from '../models/redis/keys.js';
 import type { Command } from '../models/redis/server.js';
 import { calledName, functionName, receiverName, type Node } from '../syntax.js';
 import { callStack, comparesToken } from './key-context.js';
+import { isPassThrough } from './names.js';
 import { scanOf } from './prescan/scanned-files.js';
 
 /**
@@ -33,9 +33,9 @@ export function blameSite(command: Command, key: Value, home = ''): Node {
     isHere ||= !isOutside;
   }
   if (!last?.site || ownsLock(last, command)) return site;
-  const name = last.site.type === 'CallExpression' ? calledName(last.site) : '';
+  const name = calledName(last.site);
   // `store.drop(key)` is no lock helper; `locks.release(key, token)` and `unlock(key)` are.
-  const owner = last.site.type === 'CallExpression' ? receiverName(last.site) : '';
+  const owner = receiverName(last.site);
   // A file that acquires nothing does not know that its `release(key)` is given a lock.
   const knowsLock =
     last.module.tag === home || comparesToken(command) || scanOf(last.module).lockCalls.size > 0;
@@ -43,11 +43,7 @@ export function blameSite(command: Command, key: Value, home = ''): Node {
     (isReleaseName(name) || isAcquireName(name)) &&
     (hasLockWord(`${owner} ${name}`) || (knowsLock && (owner === '' || last.args.length > 1)));
   if (isHelper) return last.module.tag === home ? site : blameSite(command, key, last.module.tag);
-  const isPlain =
-    isGenericName(name) ||
-    isModelledCommand(canonicalName(name)) ||
-    endsInCommand(name, command) ||
-    isStoringName(name);
+  const isPlain = isPassThrough(name) || endsInCommand(name, command) || isStoringName(name);
   const forwardsKey = last.args
     .flatMap((arg) => (arg.kind === 'object' ? [...arg.properties.values()] : [arg]))
     .some((arg) => arg.id === key.id || (isPlain && isSuffixOf(arg, key)));

@@ -3,6 +3,7 @@ import { callValue } from '../interpreter/calls.js';
 import { Stopped, Thrown } from '../interpreter/flow.js';
 import { propertyOf } from '../interpreter/members.js';
 import type { Module } from '../interpreter/module.js';
+import { waitFor } from '../interpreter/promises.js';
 import type { Run } from '../interpreter/run.js';
 import { SecondRequest } from '../interpreter/second-request.js';
 import { serviceOf, widenClosure } from '../interpreter/services.js';
@@ -119,8 +120,7 @@ function settle(start: () => Value, run: Run): { value: Value; threw: boolean } 
   try {
     const value = start();
     if (value.kind !== 'promise') return { value, threw: false };
-    run.scheduler.runUntil(() => value.state !== 'pending');
-    if (value.state === 'pending') throw new Stopped('waits for ever');
+    waitFor(run, value);
     return { value: value.value, threw: value.state === 'rejected' };
   } catch (error) {
     if (!(error instanceof Thrown)) throw error;

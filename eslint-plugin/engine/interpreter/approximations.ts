@@ -4,10 +4,10 @@ import { isErrorSlot, isValueSlot } from '../knowledge/result-wrappers.js';
 import { isOwnerName } from '../knowledge/vocabulary.js';
 import { once } from '../memoize.js';
 import {
-  ancestorsOf,
+  ancestorsInFunction,
   childrenOf,
   contains,
-  isFunction,
+  isOfType,
   lastName,
   type Node,
   type TSESTree,
@@ -18,6 +18,7 @@ import type { Branch, Run } from './run.js';
 import type { Scope } from './scope.js';
 import {
   isApproximate,
+  isClock,
   isNullish,
   isParameter,
   leavesOf,
@@ -82,13 +83,9 @@ export function approximate(value: Value, site: Node, scope: Scope): Value {
 export const approximateFallback = (first: Value, second: Value, at: CallSite): Value =>
   first.kind === 'unknown' ? markAsFallback(second, at) : second;
 
-const findChoiceAround = once((site: Node): Choice | null => {
-  const choice = ancestorsOf(site).find((node) => isFunction(node) || isChoice(node));
-  return choice && isChoice(choice) ? choice : null;
-});
+const findChoiceAround = once((site: Node) => ancestorsInFunction(site).find(isChoice));
 
-const isChoice = (node: Node): node is Choice =>
-  node.type === 'IfStatement' || node.type === 'ConditionalExpression';
+const isChoice = (node: Node): node is Choice => isOfType(node, 'IfStatement', 'ConditionalExpression');
 
 /** The choice around a site and, for a `return`, the `if` statements of its block, which may have returned earlier. */
 const listChoicesBefore = once((site: Node): Choice[] => {
@@ -129,8 +126,7 @@ function lacksId(condition: Value, holds: boolean): boolean {
   return !holds && isArgument(condition) && (name === 'id' || isOwnerName(name));
 }
 
-const hasTime = (value: Value): boolean =>
-  leavesOf(value).some((leaf) => leaf.kind === 'fresh' && leaf.source === 'clock');
+const hasTime = (value: Value): boolean => leavesOf(value).some(isClock);
 
 /** Marks each reading of the clock in a text or number. The ids stay, so the result equals the value. */
 function markAsFallback(value: Value, at: CallSite, depth = 4): Value {

@@ -1,7 +1,6 @@
 /** Saves step budget: in long runs, expensive functions unrelated to Redis return an unknown value. */
-import type { Node } from '../syntax.js';
+import type { CallSite } from './built-in/index.js';
 import { writtenIn } from './facts.js';
-import type { Scope } from './scope.js';
 import { unknown, type Function, type Value } from './values.js';
 
 /** The steps that one such function may use once the run is longer than `LONG_RUN`. */
@@ -31,7 +30,7 @@ export const writesOnlyLocals = ({ node, scope }: Function): boolean =>
 export function callWithinBudget(
   fn: Function,
   args: readonly Value[],
-  { site, scope }: { readonly site: Node; readonly scope: Scope },
+  { site, scope }: CallSite,
   call: () => Value,
   skip: () => Value,
 ): Value {

@@ -149,8 +149,7 @@ function isTooDeep(caller: Activation, fn: Function): boolean {
   return same >= MAX_SELF_CALLS;
 }
 
-const nameOf = ({ node }: Function): string =>
-  node.type === 'ArrowFunctionExpression' ? '' : (node.id?.name ?? '');
+const nameOf = ({ node }: Function): string => node.id?.name ?? '';
 
 export function callValue(
   callee: Value,

@@ -13,6 +13,7 @@ import { dependencyOf, widenFields } from './services.js';
 import { functionValue, runBlock } from './statements.js';
 import {
   isNullish,
+  nativeFunction,
   NULL,
   plainObject,
   UNDEFINED,
@@ -48,7 +49,7 @@ export function* defineClass(node: ClassNode, outer: Scope): Flow {
   inside.declare(PARENT, parent ?? UNDEFINED);
   for (const member of layoutOf(node).otherMembers) {
     if (member.type !== 'MethodDefinition' || member.kind === 'constructor') continue;
-    const name = yield* nameOf(member, inside);
+    const name = yield* nameOfMember(member, inside);
     const fn = functionOf(member, member.static ? inside : scope);
     const holder = member.static ? target.statics : target.prototype.properties;
     if (fn) defineMember(holder, name, fn, member.kind);
@@ -83,8 +84,8 @@ export function defineMember(
 const functionOf = ({ value }: TSESTree.MethodDefinition, scope: Scope): Function | null =>
   value.type === 'FunctionExpression' ? functionValue(value, scope) : null;
 
-function* nameOf(
-  { key, computed }: TSESTree.MethodDefinition | TSESTree.PropertyDefinition,
+export function* nameOfMember(
+  { key, computed }: { key: Node; computed: boolean },
   scope: Scope,
 ): Flow<string> {
   return computed ? nameOfKey(yield* evaluate(key, scope)) : keyName(key);
@@ -147,7 +148,7 @@ function initialise(owner: Class, args: readonly Value[], construction: Construc
   const fn = constructor && functionOf(constructor, scope);
   if (!fn || !parent) inherited(args);
   if (!fn) return;
-  scope.declare(PARENT_CONSTRUCTOR, { kind: 'native', id: PARENT_CONSTRUCTOR, call: inherited });
+  scope.declare(PARENT_CONSTRUCTOR, nativeFunction(PARENT_CONSTRUCTOR, inherited));
   callFunction(fn, target, args, site, caller, { fromOutside });
 }
 
@@ -171,7 +172,7 @@ function* setField(
   member: TSESTree.PropertyDefinition,
   scope: Scope,
 ): Flow {
-  const name = yield* nameOf(member, scope);
+  const name = yield* nameOfMember(member, scope);
   const first = member.value ? yield* evaluate(member.value, scope) : UNDEFINED;
   const isWritten = writtenIn(scope.activation.module.program).has(`.${name.replace(/^#/, '')}`);
   // Another file may assign `redis: RedisApi`, and an earlier request may have assigned `static client = null`.

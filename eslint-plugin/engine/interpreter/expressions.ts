@@ -1,6 +1,6 @@
 /** Expressions: one function for each kind of node. */
 import { once } from '../memoize.js';
-import { calledName, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
+import { calledName, isOfType, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import { approximate, approximateFallback, isArgument } from './approximations.js';
 import { REGEXP_PROTOTYPE } from './built-in/host.js';
 import { callMethod, callValue, construct } from './calls.js';
@@ -59,19 +59,12 @@ const EVALUATORS: Evaluators = {
   TSSatisfiesExpression: wrapped,
   TSTypeAssertion: wrapped,
 
-  Literal: (node, scope) =>
-    finished(
-      'regex' in node
-        ? plainObject(
-            `pattern:${scope.activation.idAt(node)}`,
-            [
-              ['source', constant(node.regex.pattern)],
-              ['flags', constant(node.regex.flags)],
-            ],
-            REGEXP_PROTOTYPE,
-          )
-        : literalValue(node),
-    ),
+  Literal(node, scope) {
+    if (!('regex' in node)) return finished(literalValue(node));
+    const regExp = plainObject(`pattern:${scope.activation.idAt(node)}`, [], REGEXP_PROTOTYPE);
+    regExp.properties.set('source', constant(node.regex.pattern)).set('flags', constant(node.regex.flags));
+    return finished(regExp);
+  },
   Identifier: ({ name }, scope) => finished(readVariable(name, scope)),
   ThisExpression: (_, scope) => finished(scope.activation.self),
   FunctionExpression(node, outer) {
@@ -286,7 +279,7 @@ const EVALUATORS: Evaluators = {
 const initialisesGlobal = (left: Value, right: Node): boolean =>
   left.kind === 'unknown' &&
   left.origin === 'global' &&
-  /^(?:New|Object)Expression$/.test(unwrapExpression(right).type);
+  isOfType(unwrapExpression(right), 'NewExpression', 'ObjectExpression');
 
 function needsRight(
   operator: '&&' | '||' | '??',

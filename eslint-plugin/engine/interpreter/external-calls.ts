@@ -66,7 +66,7 @@ export function callExternal(call: ExternalCall): Value {
   };
   const inputs = call.self ? [call.self, ...args] : args;
   const guess = recordGuess(isNew ? 'result' : 'call', call, [...inputs, ...(call.captured ?? [])]);
-  run.record(event);
+  run.events.push(event);
   const fails = run.callFails();
   // Callbacks given to a constructor are left to the platform model.
   const holders = isNew ? [] : args.filter(mayHoldFunctions);

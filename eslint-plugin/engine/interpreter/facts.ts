@@ -6,10 +6,14 @@ import {
   boundNames,
   childrenOf,
   endsWithThrow,
+  functionAround,
   functionName,
   isFunction,
+  isOfType,
   lastName,
+  nodesOfType,
   parameterNames,
+  someOwnNode,
   unwrapExpression,
   type Node,
   type TSESTree,
@@ -36,23 +40,16 @@ export const hoistedIn = once((body: Node): ReadonlySet<string> => {
 });
 
 /** True if the node awaits or yields outside nested functions. */
-export const containsAwait = once((inside: Node) => {
-  let waits = false;
-  walk(inside, (node) => {
-    waits ||= node.type === 'AwaitExpression' || node.type === 'YieldExpression';
-    return !isFunction(node);
-  });
-  return waits;
-});
+export const containsAwait = once((inside: Node) =>
+  childrenOf(inside).some((child) =>
+    someOwnNode(child, (node) => isOfType(node, 'AwaitExpression', 'YieldExpression')),
+  ),
+);
 
-export const identifiersIn = defineScan('identifiers', (inside: Node) => {
-  const names = new Set<string>(inside.type === 'Identifier' ? [inside.name] : []);
-  walk(inside, (node) => {
-    if (node.type === 'Identifier') names.add(node.name);
-    return true;
-  });
-  return names;
-});
+export const identifiersIn = defineScan(
+  'identifiers',
+  (inside: Node) => new Set(nodesOfType(inside, 'Identifier').map(({ name }) => name)),
+);
 
 /** True if the code names a parameter of a function around it. */
 export const usesParameter = (code: Node): boolean =>
@@ -90,22 +87,14 @@ export const exposedNamesIn = once((fn: Node) => {
   return names;
 });
 
-interface Write {
-  readonly target: Node;
-  /** Null for `count++`. */
-  readonly value: Node | null;
-}
-
-/** All assignments and updates in a subtree. */
-const writesIn = once((inside: Node) => {
-  const writes: Write[] = [];
-  walk(inside, (node) => {
-    if (node.type === 'AssignmentExpression') writes.push({ target: node.left, value: node.right });
-    if (node.type === 'UpdateExpression') writes.push({ target: node.argument, value: null });
-    return true;
-  });
-  return writes;
-});
+/** All assignments and updates below a node. The value is null for `count++`. */
+const writesIn = once((inside: Node): { target: Node; value: Node | null }[] =>
+  childrenOf(inside)
+    .flatMap((child) => nodesOfType(child, 'AssignmentExpression', 'UpdateExpression'))
+    .map((node) =>
+      'left' in node ? { target: node.left, value: node.right } : { target: node.argument, value: null },
+    ),
+);
 
 /** The name of a property that is written to; `*` for a computed one. */
 const propertyIn = ({ computed, property }: TSESTree.MemberExpression): string =>
@@ -132,20 +121,17 @@ export const assignmentsTo = (name: string, inside: Node): Node[] =>
 /** True for `this.name = …` in a constructor, which sets the initial value rather than changing it. */
 function isInitialization(target: Node, inside: Node): boolean {
   if (target.type !== 'MemberExpression' || target.object.type !== 'ThisExpression') return false;
-  const fn = ancestorsOf(target).find(isFunction);
+  const fn = functionAround(target);
   if (fn?.parent.type === 'MethodDefinition') return fn.parent.kind === 'constructor';
   return !!fn && prototypeOwnersIn(inside).has(functionName(fn) ?? '');
 }
 
 /** The constructor functions: the `Lock` of each `Lock.prototype`. */
 const prototypeOwnersIn = once((inside: Node) => {
-  const names = new Set<string>();
-  walk(inside, (node) => {
-    if (node.type === 'MemberExpression' && propertyIn(node) === 'prototype')
-      names.add(lastName(node.object));
-    return true;
-  });
-  return names;
+  const prototypes = nodesOfType(inside, 'MemberExpression').filter(
+    (node) => propertyIn(node) === 'prototype',
+  );
+  return new Set(prototypes.map(({ object }) => lastName(object)));
 });
 
 /** For each name that changes, whether it receives only string literals: `this.state = 'ready'`. */
@@ -232,3 +218,9 @@ export function typeNameOf(declared: Node): string | null {
   const type = (target as Partial<TSESTree.Identifier>).typeAnnotation?.typeAnnotation;
   return type?.type === 'TSTypeReference' && type.typeName.type === 'Identifier' ? type.typeName.name : null;
 }
+
+/** The names of the classes that a subtree instantiates. */
+export const constructedIn = defineScan(
+  'constructed',
+  (root: Node) => new Set(nodesOfType(root, 'NewExpression').map(({ callee }) => lastName(callee))),
+);

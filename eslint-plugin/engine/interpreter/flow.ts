@@ -27,14 +27,18 @@ export function rethrow(error: unknown): never {
   throw error;
 }
 
-/** Discards an error of the analysed program, as when a timer or handler throws. */
-export function ignoreThrown(action: () => void): void {
+/** Runs an action, and hands an error of the analysed program to `handle`. */
+export function catchThrown<Result>(action: () => Result, handle: (error: Value) => Result): Result {
   try {
-    action();
+    return action();
   } catch (error) {
     if (!(error instanceof Thrown)) throw error;
+    return handle(error.value);
   }
 }
+
+/** Discards an error of the analysed program, as when a timer or handler throws. */
+export const ignoreThrown = (action: () => unknown): unknown => catchThrown(action, () => undefined);
 
 /** Ends a run that exceeds a limit or waits forever. */
 export class Stopped extends Error {}

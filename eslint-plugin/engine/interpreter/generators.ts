@@ -4,7 +4,7 @@ import { iteratorResult } from './iteration.js';
 import { ASYNC_ITERATOR, ITERATOR } from './keys.js';
 import { start } from './promises.js';
 import type { Run } from './run.js';
-import { plainObject, UNDEFINED, type Instance, type Native, type Value } from './values.js';
+import { nativeFunction, plainObject, UNDEFINED, type Instance, type Native, type Value } from './values.js';
 
 type Step = IteratorResult<Value | Yielded, Value>;
 type Resume = () => Step;
@@ -18,14 +18,6 @@ export const bodyBehind = (value: Value): Flow | undefined => bodies.get(value);
 export function generatorObject(run: Run, flow: Flow, id: string, isAsync: boolean): Instance {
   let count = 0;
   let busy: Value | null = null;
-  const resumeWith = (resume: (sent: Value) => Resume): Native['call'] => {
-    return ([sent = UNDEFINED]) => {
-      const name = `${id}:${++count}`;
-      if (!isAsync) return result(resume(sent)(), name);
-      const before = busy;
-      return (busy = start(run, resumeAsync(before, resume(sent), name), name));
-    };
-  };
 
   /** Runs to the next `yield`, after the previous request has settled. */
   function* resumeAsync(before: Value | null, resume: Resume, name: string): Flow {
@@ -45,20 +37,21 @@ export function generatorObject(run: Run, flow: Flow, id: string, isAsync: boole
     return result(step, name);
   }
 
-  const method = (name: string, resume: (sent: Value) => Resume): [string, Native] => [
-    name,
-    { kind: 'native', id: `${id}.${name}`, call: resumeWith(resume) },
-  ];
-  const generator = plainObject(`generator:${id}`, [
-    method('next', (sent) => () => flow.next(sent)),
-    method('throw', (sent) => () => flow.throw(new Thrown(sent))),
-    method('return', (sent) => () => untilEnded(() => flow.throw(new GeneratorClosed()), sent)),
-  ]);
-  generator.properties.set(isAsync ? ASYNC_ITERATOR : ITERATOR, {
-    kind: 'native',
-    id: `${id}.iterator`,
-    call: () => generator,
-  });
+  const generator = plainObject(`generator:${id}`);
+  const define = (method: string, resume: (sent: Value) => Step): void => {
+    const call: Native['call'] = ([sent = UNDEFINED]) => {
+      const name = `${id}:${++count}`;
+      if (!isAsync) return result(resume(sent), name);
+      const request = resumeAsync(busy, () => resume(sent), name);
+      return (busy = start(run, request, name));
+    };
+    generator.properties.set(method, nativeFunction(`${id}.${method}`, call));
+  };
+  define('next', (sent) => flow.next(sent));
+  define('throw', (sent) => flow.throw(new Thrown(sent)));
+  define('return', (sent) => untilEnded(() => flow.throw(new GeneratorClosed()), sent));
+  const iterate = nativeFunction(`${id}.iterator`, () => generator);
+  generator.properties.set(isAsync ? ASYNC_ITERATOR : ITERATOR, iterate);
   bodies.set(generator, flow);
   return generator;
 }

@@ -59,9 +59,7 @@ export function* eachItem(
     });
 }
 
-export const itemsOf = (value: Value, site: Node, scope: Scope, many?: number): readonly Value[] => [
-  ...eachItem(value, site, scope, many),
-];
+export const itemsOf = (value: Value, site: Node, scope: Scope): Value[] => [...eachItem(value, site, scope)];
 
 export const has = (value: Value, name: string, scope: Scope): boolean =>
   value.kind === 'object' && propertyOf(value, name, scope).kind !== 'constant';

@@ -1,11 +1,11 @@
 /** Bounded loop unrolling. */
-import { childrenOf, isFunction, lastName, type Node, type TSESTree } from '../syntax.js';
+import { isJump, lastName, nodesOfType, someOwnNode, type Node, type TSESTree } from '../syntax.js';
 import { makeError } from './built-in/errors.js';
 import { evaluate } from './expressions.js';
 import { containsAwait, identifiersIn, writtenIn } from './facts.js';
 import { raise, type Flow } from './flow.js';
 import { eachAwaited, eachItem, ITEMS_OF_MANY } from './iteration.js';
-import { ownEntries } from './members.js';
+import { knownEntries } from './members.js';
 import { bind, readVariable } from './patterns.js';
 import { pending } from './promises.js';
 import type { TraceEvent } from './run.js';
@@ -139,20 +139,11 @@ const sentCommand = (events: readonly TraceEvent[], from: number): boolean =>
  */
 function testsReply({ body }: Loop, test: Node): boolean {
   if (test.type !== 'UnaryExpression' && test.type !== 'BinaryExpression') return false;
-  if (hasJump(body)) return false;
+  if (someOwnNode(body, (node) => isJump(node) && node.type !== 'ContinueStatement')) return false;
   const tested = identifiersIn(test);
-  const listAssigned = (node: Node): Node[] => [
-    ...(node.type === 'AssignmentExpression' && tested.has(lastName(node.left)) ? [node.right] : []),
-    ...childrenOf(node).flatMap(listAssigned),
-  ];
-  const assigned = listAssigned(body);
-  return containsAwait(test) || (assigned.length > 0 && assigned.every(containsAwait));
+  const assigned = nodesOfType(body, 'AssignmentExpression').filter(({ left }) => tested.has(lastName(left)));
+  return containsAwait(test) || (assigned.length > 0 && assigned.every(({ right }) => containsAwait(right)));
 }
-
-const JUMPS: ReadonlySet<string> = new Set(['BreakStatement', 'ReturnStatement', 'ThrowStatement']);
-
-const hasJump = (node: Node): boolean =>
-  JUMPS.has(node.type) || (!isFunction(node) && childrenOf(node).some(hasJump));
 
 /** True if the last iteration changed no variable of the condition. */
 function isInvariant(test: Node, last: ReadonlyMap<string, Value>, scope: Scope): boolean {
@@ -250,8 +241,6 @@ export function* forIn(
 
 function namesOf(value: Value, scope: Scope): Value[] {
   if (value.kind === 'constant') return [];
-  if (value.kind === 'object' && (!value.open || value.keys))
-    return ownEntries(value, scope).map(([key]) => key);
-  if (value.kind === 'list' && !value.open) return value.items.map((_, index) => constant(String(index)));
-  return [unknown(`key of ${value.id}`, 'member', { from: [value] })];
+  const keys = knownEntries(value, scope)?.map(([key]) => key);
+  return keys ?? [unknown(`key of ${value.id}`, 'member', { from: [value] })];
 }

@@ -78,7 +78,7 @@ const GLOBAL = new Set(['globalThis', 'global', 'window', 'self']);
 function memberOf(value: Unknown, name: string, scope: Scope): Value {
   // `require('redlock').default`
   if (name === 'default' && value.origin === 'import') return value;
-  const special = scope.run.externals.member(value, name, scope) ?? propertyOfGlobal(value, name, scope);
+  const special = scope.run.externals.member(value, name) ?? propertyOfGlobal(value, name, scope);
   if (special) return special;
   if (value.origin === 'global' && GLOBAL.has(value.name))
     return scope.run.expandos.get(`global.${name}`) ?? unknown(name, 'global', { name, path: [name] });
@@ -131,8 +131,7 @@ function intrinsicProperty(of: Holder, name: string): Value | undefined {
     of.properties.set(name, prototype);
     return prototype;
   }
-  if (name === 'name') return 'id' in of.node && of.node.id ? constant(of.node.id.name) : undefined;
-  return undefined;
+  return name === 'name' && of.node.id ? constant(of.node.id.name) : undefined;
 }
 
 /** Writes a property, and records an event if the target outlives the request. */
@@ -218,3 +217,9 @@ export const ownEntries = (object: Instance, scope: Scope): [key: Value, value: 
     lookUp(object, object, name, scope),
     name,
   ]);
+
+/** The keys and values of an object or a list; null if its keys are not known. */
+export function knownEntries(of: Value, scope: Scope): [key: Value, value: Value, name?: string][] | null {
+  if (of.kind === 'list' && !of.open) return of.items.map((item, index) => [constant(String(index)), item]);
+  return of.kind === 'object' && (!of.open || of.keys) ? ownEntries(of, scope) : null;
+}

@@ -12,6 +12,7 @@ import {
   bool,
   concat,
   constant,
+  isClock,
   isNullish,
   isOversized,
   leavesOf,
@@ -88,10 +89,9 @@ export function binary(operator: string, left: Value, right: Value, site: Node, 
 
 /** Timestamps and remaining TTLs are positive. */
 function isBefore(a: Value, b: Value): boolean | null {
-  const isPast = (value: Value): boolean => value.kind === 'fresh' && value.source === 'clock';
   const isZero = (value: Value): boolean => value.kind === 'constant' && Number(value.value) <= 0;
-  if (isPast(a) && isZero(b)) return false;
-  return isZero(a) && isPast(b) ? true : null;
+  if (isClock(a) && isZero(b)) return false;
+  return isZero(a) && isClock(b) ? true : null;
 }
 
 const known = (result: boolean | null, a: Value, operator: string, b: Value): Value =>
@@ -279,8 +279,7 @@ const isFromCompetitor = (value: Value): boolean =>
   );
 
 function sameText(a: Value, b: Value): boolean | null {
-  const [x, y] = [a, b].map((value) => (value.kind === 'template' ? value.parts : [value]));
-  if (!x || !y) return null;
+  const [x = [], y = []] = [a, b].map((value) => (value.kind === 'template' ? value.parts : [value]));
   const result = (parts: readonly Value[]): string[] =>
     parts.filter((part) => part.kind === 'fresh' && part.source === 'unique').map((part) => part.id);
   const [madeOfA, madeOfB] = [result(x), result(y)];

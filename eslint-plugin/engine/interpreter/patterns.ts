@@ -1,12 +1,11 @@
 /** Variable access, assignment and destructuring. */
 import { boundNames, unwrapExpression, type Node, type TSESTree } from '../syntax.js';
 import { readEnvelope } from './approximations.js';
-import { keyName } from './classes.js';
+import { nameOfMember } from './classes.js';
 import { evaluate, member } from './expressions.js';
 import { exposedNamesIn } from './facts.js';
 import type { Flow } from './flow.js';
 import { eachItem } from './iteration.js';
-import { nameOfKey } from './keys.js';
 import { ownEntries, propertyOf, setProperty } from './members.js';
 import type { Scope } from './scope.js';
 import {
@@ -42,9 +41,7 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
           yield* bind(property.argument, without(value, taken, property, scope), scope, how);
           continue;
         }
-        const name = property.computed
-          ? nameOfKey(yield* evaluate(property.key, scope))
-          : keyName(property.key);
+        const name = yield* nameOfMember(property, scope);
         taken.add(name);
         const item = propertyOf(value, name, scope);
         const isOption = isParameter(value) && item.kind === 'unknown';
@@ -60,8 +57,7 @@ export function* bind(pattern: Node, value: Value, scope: Scope, how: 'declare' 
       break;
     case 'TSParameterProperty': {
       yield* bind(target.parameter, value, scope, 'declare');
-      const { parameter } = target;
-      for (const name of boundNames(parameter))
+      for (const name of boundNames(target))
         setProperty(scope.activation.self, name, scope.names.get(name) ?? UNDEFINED, target, scope);
       break;
     }
@@ -107,13 +103,8 @@ function* bindItems(
   scope: Scope,
   how: 'declare' | 'assign',
 ): Flow<void> {
-  if (
-    (value.kind !== 'list' &&
-      value.kind !== 'object' &&
-      value.kind !== 'collection' &&
-      value.kind !== 'constant') ||
-    (value.kind !== 'collection' && readEnvelope(value, '0'))
-  ) {
+  const isIterated = ['list', 'object', 'constant'].includes(value.kind) && !readEnvelope(value, '0');
+  if (!isIterated && value.kind !== 'collection') {
     for (const [index, element] of elements.entries()) {
       if (element?.type === 'RestElement') yield* bind(element.argument, value, scope, how);
       else if (element) yield* bind(element, itemOf(value, index, scope), scope, how);
@@ -168,15 +159,12 @@ export function* referTo(node: Node, scope: Scope): Flow<Reference> {
   const name = target.type === 'Identifier' ? target.name : '';
   return {
     read: () => readVariable(name, scope),
-    write: (value) => {
-      assignName(name, value, target, scope);
-      return value;
-    },
+    write: (value) => assignName(name, value, target, scope),
   };
 }
 
 /** Assigns a variable, or a global if it is undeclared. Writes to module state are recorded as events. */
-function assignName(name: string, value: Value, site: Node, scope: Scope): void {
+function assignName(name: string, value: Value, site: Node, scope: Scope): Value {
   const owner = scope.declaringScope(name);
   const { run } = scope;
   scope.activation.noteWrite(owner?.activation.callPath ?? '', value, site);
@@ -188,6 +176,7 @@ function assignName(name: string, value: Value, site: Node, scope: Scope): void 
     scope.activation.background && owner?.activation.fn && exposedNamesIn(owner.activation.fn).has(name);
   if (!run.loading && (!owner?.parent || isObservable))
     scope.record('write', site, name, `${name}=${fingerprint(value)}`, [value]);
+  return value;
 }
 
 const CONSTANTS: Readonly<Record<string, Value>> = {

@@ -1,5 +1,5 @@
 /** Promises and async functions on the simulated event loop. */
-import { Stopped, Thrown, Yielded, type Flow } from './flow.js';
+import { catchThrown, Stopped, Thrown, Yielded, type Flow } from './flow.js';
 import { bodyBehind } from './generators.js';
 import { TOO_DEEP, type Run } from './run.js';
 import type { Activation } from './scope.js';
@@ -27,6 +27,13 @@ const isExternalResult = (value: Value): boolean => value.kind === 'unknown' && 
 
 export function reject(run: Run, promise: Promised, reason: Value): void {
   settle(run, promise, 'rejected', reason);
+}
+
+/** Runs an action, and rejects the promise with what the analysed program throws in it. */
+export function rejectOnThrow(run: Run, promise: Promised, action: () => unknown): void {
+  catchThrown(action, (error) => {
+    reject(run, promise, error);
+  });
 }
 
 /** Promises that have adopted another one, so nothing else may settle them. */
@@ -127,16 +134,10 @@ export function finish(run: Run, flow: Flow): Value {
     let step = flow.next(UNDEFINED);
     while (!step.done) {
       const promise = awaited(run, step.value);
-      if (promise.kind !== 'promise') {
-        run.markSettled(promise);
-        step = flow.next(promise);
-      } else {
-        run.scheduler.runUntil(() => promise.state !== 'pending');
-        if (promise.state === 'pending') throw new Stopped('waits for ever');
-        run.markSettled(promise);
-        step =
-          promise.state === 'rejected' ? flow.throw(new Thrown(promise.value)) : flow.next(promise.value);
-      }
+      if (promise.kind === 'promise') waitFor(run, promise);
+      run.markSettled(promise);
+      const { state, value } = promise.kind === 'promise' ? promise : { state: 'fulfilled', value: promise };
+      step = state === 'rejected' ? flow.throw(new Thrown(value)) : flow.next(value);
     }
     return step.value;
   } catch (error) {
@@ -146,3 +147,9 @@ export function finish(run: Run, flow: Flow): Value {
 
 /** A stack overflow ends the run, not the analysis. */
 const stopping = (error: unknown): unknown => (error instanceof RangeError ? new Stopped(TOO_DEEP) : error);
+
+/** Advances the scheduler until a promise has settled. */
+export function waitFor({ scheduler }: Run, promise: Promised): void {
+  scheduler.runUntil(() => promise.state !== 'pending');
+  if (promise.state === 'pending') throw new Stopped('waits for ever');
+}

@@ -1,5 +1,6 @@
 /** The state of one run: the branches that it took and the events that it produced. */
 import type { Node, Program } from '../syntax.js';
+import type { CallSite } from './built-in/index.js';
 import type { CallCost } from './call-budget.js';
 import { raise, Stopped } from './flow.js';
 import type { Module } from './module.js';
@@ -11,9 +12,7 @@ import { truthFromCompetitor, type Steering } from './steering.js';
 import { unknown, type Class, type Function, type Guess, type Unknown, type Value } from './values.js';
 
 /** A call of a function whose code is not available. */
-export interface ExternalCall {
-  readonly scope: Scope;
-  readonly site: Node;
+export interface ExternalCall extends CallSite {
   /** For a method call, the unknown value of the property. */
   readonly callee: Value;
   /** The receiver of a method call. */
@@ -33,7 +32,7 @@ export interface Externals {
   /** Returns undefined if no model handles the call. */
   call: (call: ExternalCall) => Value | undefined;
   /** Returns undefined if no model handles the property. */
-  member: (of: Unknown, name: string, scope: Scope) => Value | undefined;
+  member: (of: Unknown, name: string) => Value | undefined;
   /** True if the function may lead to a lock operation. Its timers then fire during external work. */
   reachesLock: (fn: Function) => boolean;
   /** If false, the function is treated as external. */
@@ -87,9 +86,7 @@ export interface Branch {
 }
 
 /** A call that is no event, and its position among the events. */
-interface Marker {
-  readonly site: Node;
-  readonly scope: Scope;
+interface Marker extends CallSite {
   readonly eventIndex: number;
 }
 
@@ -245,10 +242,6 @@ export class Run extends PathCondition {
   resetSteps(): void {
     this.steps = this.hiddenSteps = 0;
     this.stopped = this.cutAt = null;
-  }
-
-  record(event: TraceEvent): void {
-    this.events.push(event);
   }
 
   protected override recall({ id }: Value): void {

@@ -26,10 +26,6 @@ interface Task {
 
 const always = (): boolean => true;
 
-export interface Timer {
-  readonly cancel: () => void;
-}
-
 export class Scheduler {
   /** How many promises were settled by assumption, through `whenIdle`. */
   assumedWakeups = 0;
@@ -84,7 +80,7 @@ export class Scheduler {
   /** Schedules the completion of external work. */
   afterWork(action: () => void): void {
     const at = this.now + (this.isTicking ? 0 : WORK_MS);
-    this.schedule({ at, kind: 'work', interruptsWork: true, isDue: always, action });
+    this.tasks.add({ at, kind: 'work', interruptsWork: true, isDue: always, action });
   }
 
   /** Schedules the completion of work that outlasts every timer. */
@@ -105,14 +101,14 @@ export class Scheduler {
     this.idleTasks.length = 0;
   }
 
-  /** @param ms null for an unknown delay, which is assumed to be shorter than external work */
+  /** Returns a function that cancels the timer. An unknown delay is null, and assumed to be shorter than external work. */
   timer(
     ms: number | null,
     repeats: boolean,
     interruptsWork: boolean,
     action: () => void,
     isDue: () => boolean = always,
-  ): Timer {
+  ): () => void {
     let ticks = 0;
     let task: Task | null = null;
     const delay = this.isTicking ? 1 : Math.min(ms ?? WORK_MS / 4, interruptsWork ? WORK_MS / 4 : Infinity);
@@ -123,14 +119,13 @@ export class Scheduler {
         if (repeats && (this.isTicking || ++ticks < MAX_TICKS)) arm();
         action();
       };
-      task = this.schedule({ at: this.now + delay, kind: 'timer', interruptsWork, isDue, action: fire });
+      task = { at: this.now + delay, kind: 'timer', interruptsWork, isDue, action: fire };
+      this.tasks.add(task);
     };
     arm();
-    return {
-      cancel: () => {
-        ticks = MAX_TICKS;
-        if (task) this.tasks.delete(task);
-      },
+    return () => {
+      ticks = MAX_TICKS;
+      if (task) this.tasks.delete(task);
     };
   }
 
@@ -150,11 +145,6 @@ export class Scheduler {
       // The program cannot catch an error that a timer throws.
       ignoreThrown(action);
     }
-  }
-
-  private schedule(task: Task): Task {
-    this.tasks.add(task);
-    return task;
   }
 
   private takeInterrupt(): (() => void) | undefined {

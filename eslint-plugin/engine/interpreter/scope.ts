@@ -138,7 +138,7 @@ export class Scope {
 
   /** Records an event of this scope that has no receiver. */
   record(kind: TraceEvent['kind'], site: Node, name: string, id: string, values: readonly Value[]): void {
-    this.run.record({ kind, site, name, id, scope: this, values, self: null });
+    this.run.events.push({ kind, site, name, id, scope: this, values, self: null });
   }
 
   inner(): Scope {

@@ -21,13 +21,8 @@ export type Completion =
   | { readonly kind: 'break' | 'continue'; readonly label: string | null }
   | null;
 
-type Runners = {
-  readonly [Type in Node['type']]?: (
-    node: Extract<Node, { type: Type }>,
-    scope: Scope,
-    labels: readonly string[],
-  ) => Flow<Completion>;
-};
+type Runner<Statement> = (node: Statement, scope: Scope, labels: readonly string[]) => Flow<Completion>;
+type Runners = { readonly [Type in Node['type']]?: Runner<Extract<Node, { type: Type }>> };
 
 const NO_LABELS: readonly string[] = [];
 
@@ -45,8 +40,7 @@ export function executeStatement(node: Node, scope: Scope, labels = NO_LABELS): 
   if (node === run.steering.until) throw new Stopped('past the goal');
   if (!SEQUENTIAL.has(node.type) && !run.reachedStatements.has(node))
     run.reachedStatements.set(node, run.branches.length);
-  const runner = RUNNERS[node.type] as
-    ((node: Node, scope: Scope, labels: readonly string[]) => Flow<Completion>) | undefined;
+  const runner = RUNNERS[node.type] as Runner<Node> | undefined;
   return runner?.(node, scope, labels) ?? finished(null);
 }
 
@@ -144,10 +138,9 @@ const RUNNERS: Runners = {
   *SwitchStatement({ discriminant, cases }, scope) {
     const value = yield* evaluate(discriminant, scope);
     const inner = scope.inner();
-    declareAll(
-      cases.flatMap(({ consequent }) => consequent),
-      inner,
-    );
+    const statementsFrom = (index: number): Node[] =>
+      cases.slice(index).flatMap(({ consequent }) => consequent);
+    declareAll(statementsFrom(0), inner);
     const wanted = defaultCase(cases, scope);
     let start = -1;
     for (const [index, { test }] of cases.entries()) {
@@ -159,10 +152,7 @@ const RUNNERS: Runners = {
     }
     if (start < 0) start = cases.findIndex(({ test }) => !test);
     if (start < 0) return null;
-    const end = yield* runBody(
-      cases.slice(start).flatMap(({ consequent }) => consequent),
-      inner,
-    );
+    const end = yield* runBody(statementsFrom(start), inner);
     return end?.kind === 'break' && !end.label ? null : end;
   },
 

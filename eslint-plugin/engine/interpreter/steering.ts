@@ -10,6 +10,7 @@ import {
   exitsBlock,
   isFunction,
   isLoop,
+  statementsOf,
   unwrapExpression,
   type Node,
   type TSESTree,
@@ -72,7 +73,8 @@ export function defaultBranch(node: TSESTree.IfStatement, test: Value, scope: Sc
   const { fn } = scope.activation;
   if (exit && fn && node.range[0] < exit.range[0] && contains(fn, exit)) return leadsTo(exit, node);
   if (steering.goal && isAhead(steering.goal, node, scope)) return leadsTo(steering.goal, node);
-  if (scope.activation.prefersExit && exitsBlock(consequent)) return !endsWithContinue(consequent);
+  if (scope.activation.prefersExit && exitsBlock(consequent))
+    return statementsOf(consequent).at(-1)?.type !== 'ContinueStatement';
   if (testsForDelay(test, scope)) return false;
   // `if (client) return client; else throw …`
   if (
@@ -116,7 +118,7 @@ const returnsFalsy = (statement: Node | undefined): boolean =>
 /** Matches `if (found) return found` before `return null` or a final `throw`. Lookups are assumed to succeed. */
 function returnsResult(node: TSESTree.IfStatement): boolean {
   const { parent, consequent } = node;
-  const [last] = consequent.type === 'BlockStatement' ? consequent.body.slice(-1) : [consequent];
+  const last = statementsOf(consequent).at(-1);
   if (parent.type !== 'BlockStatement' || last?.type !== 'ReturnStatement' || returnsFalsy(last))
     return false;
   return (
@@ -139,20 +141,15 @@ function isFound({ consequent }: TSESTree.IfStatement): boolean {
 }
 
 /** A branch that only logs a warning handles an unusual case. */
-function onlyWarns(consequent: Node): boolean {
-  const statements = consequent.type === 'BlockStatement' ? consequent.body : [consequent];
-  return statements.every(
-    (statement) =>
-      statement.type === 'ExpressionStatement' &&
-      statement.expression.type === 'CallExpression' &&
-      /^(?:warn(?:ing)?|error)$/.test(calledName(statement.expression)),
+const onlyWarns = (consequent: Node): boolean =>
+  statementsOf(consequent).every(
+    (each) =>
+      each.type === 'ExpressionStatement' && /^(?:warn(?:ing)?|error)$/.test(calledName(each.expression)),
   );
-}
 
 /** Matches the branch of `if (!done) done = () => {}`. A typical caller passes its callback. */
 function suppliesCallback(consequent: Node): boolean {
-  const statements: readonly Node[] = consequent.type === 'BlockStatement' ? consequent.body : [consequent];
-  const [only, another] = statements;
+  const [only, another] = statementsOf(consequent);
   const given = only?.type === 'ExpressionStatement' && !another ? only.expression : null;
   return (
     given?.type === 'AssignmentExpression' && isFunction(given.right) && isEmptyFallback(given.right.body)
@@ -186,9 +183,6 @@ export function failsForGoal({ block, handler }: TSESTree.TryStatement, { run }:
     handler.body.body.some((one) => one.type === 'IfStatement' && contains(one, goal))
   );
 }
-
-const endsWithContinue = (consequent: Node): boolean =>
-  (consequent.type === 'BlockStatement' ? consequent.body.at(-1) : consequent)?.type === 'ContinueStatement';
 
 /** `AsyncLocalStorage` has no store outside a request, as in a scheduled job. */
 const isFromAsyncContext = (value: Value | undefined): boolean =>

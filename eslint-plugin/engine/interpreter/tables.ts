@@ -6,7 +6,7 @@ import { appliesSchema, isSchemaPackage } from '../knowledge/schemas.js';
 import { once } from '../memoize.js';
 import { ancestorsOf, calledName, isFunction, type Node, type TSESTree } from '../syntax.js';
 import { keyName } from './classes.js';
-import { bindingsOf } from './top-level.js';
+import { bindingsOf, requiredSource } from './top-level.js';
 import { constant, type Value } from './values.js';
 
 /** The entries of an object that holds nothing but strings and numbers; null for any other object. */
@@ -40,7 +40,7 @@ function findSpecifier(name: TSESTree.Identifier): string | null {
   const declaration =
     program && !around.some(isFunction) ? bindingsOf(program).get(name.name)?.declaration : null;
   if (declaration?.type === 'Import') return declaration.source;
-  const init = declaration?.type === 'VariableDeclarator' ? declaration.init : null;
-  const [source] = init?.type === 'CallExpression' && calledName(init) === 'require' ? init.arguments : [];
-  return source?.type === 'Literal' ? String(source.value) : null;
+  return declaration?.type === 'VariableDeclarator' && declaration.init
+    ? requiredSource(declaration.init)
+    : null;
 }

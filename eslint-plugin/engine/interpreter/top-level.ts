@@ -75,8 +75,11 @@ function declarationsIn(node: Node): (readonly [string, Declaration])[] {
 /** One declarator for each name of `const { a, b } = require('./c')`, so that reading `a` does not evaluate `b`. */
 function splitRequire(declarator: TSESTree.VariableDeclarator): TSESTree.VariableDeclarator[] {
   const { id, init } = declarator;
-  const isRequire = init?.type === 'CallExpression' && calledName(init) === 'require';
-  if (!isRequire || id.type !== 'ObjectPattern' || id.properties.some(({ type }) => type !== 'Property'))
+  if (
+    calledName(init) !== 'require' ||
+    id.type !== 'ObjectPattern' ||
+    id.properties.some(({ type }) => type !== 'Property')
+  )
     return [declarator];
   return id.properties.map(
     (property) => ({ ...declarator, id: { ...id, properties: [property] } }) as TSESTree.VariableDeclarator,
@@ -155,4 +158,10 @@ function rootsOf(node: Node): string[] {
     return [...rootsOf(target.left), ...(target.right.type === target.type ? rootsOf(target.right) : [])];
   if (target.type === 'MemberExpression') return rootsOf(target.object);
   return target.type === 'Identifier' ? [target.name] : [];
+}
+
+/** The specifier in `require('./locks')`; null for any other node. */
+export function requiredSource(value: Node): string | null {
+  const [source] = value.type === 'CallExpression' && calledName(value) === 'require' ? value.arguments : [];
+  return source?.type === 'Literal' ? String(source.value) : null;
 }

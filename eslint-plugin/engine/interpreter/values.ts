@@ -10,6 +10,7 @@ import type {
   Request,
   Unknown,
   Value,
+  Native,
 } from './value-kinds.js';
 import type { Guess } from './values.js';
 
@@ -94,6 +95,8 @@ export const plainObject = (
   proto: Value | null = null,
 ): Instance => ({ kind: 'object', id, properties: new Map(properties), proto, open: false });
 
+export const nativeFunction = (id: string, call: Native['call']): Native => ({ kind: 'native', id, call });
+
 export const MAX_LIST_LENGTH = 1_000;
 
 /** Cuts an overlong list; its remaining items then stand for the rest. */
@@ -114,7 +117,7 @@ export function concat(parts: readonly Value[]): Value {
   for (const value of parts)
     for (const part of value.kind === 'template' ? value.parts : [value]) {
       const last = joined.at(-1);
-      const string = literalOf(part);
+      const string = part.kind === 'constant' ? String(part.value) : null;
       if (string === null) joined.push(part);
       else if (last?.kind === 'constant') joined[joined.length - 1] = constant(String(last.value) + string);
       else if (string !== '') joined.push(constant(string));
@@ -131,8 +134,6 @@ export function concat(parts: readonly Value[]): Value {
 /** Reduces `${token}` to `token`, since Redis stores both as the same string. */
 export const unwrapTemplate = (value: Value): Value =>
   value.kind === 'template' && value.parts.length === 1 ? (value.parts[0] ?? value) : value;
-
-const literalOf = (value: Value): string | null => (value.kind === 'constant' ? String(value.value) : null);
 
 /** Values share their parts, so a walk without this limit can take exponential time. */
 const MAX_VISITS = 2_000;
@@ -226,11 +227,7 @@ export function truth(value: Value): boolean | null {
       return first !== undefined && others.every((other) => other === first) ? first : null;
     }
     case 'template':
-      return value.parts.some(
-        (part) => part.kind === 'fresh' || (part.kind === 'constant' && part.value !== ''),
-      )
-        ? true
-        : null;
+      return value.parts.some((part) => part.kind === 'fresh' || part.kind === 'constant') || null;
     case 'unknown':
       return (
         isTime(value) || isPieceOfRandom(value) || hasPositiveFloor(value) || isJsonOfObject(value) || null
@@ -258,9 +255,7 @@ const isPieceOfRandom = ({ origin, name, from: [whole, ...bounds] }: Unknown): b
 
 /** A `Date`, or a time after the clock's. */
 const isTime = ({ origin, name, from }: Unknown): boolean =>
-  origin === 'computed' &&
-  (name === 'new Date' ||
-    (name === '+' && from.some((part) => part.kind === 'fresh' && part.source === 'clock')));
+  origin === 'computed' && (name === 'new Date' || (name === '+' && from.some(isClock)));
 
 /** Null if unknown. */
 export function isNullish(value: Value): boolean | null {
@@ -323,3 +318,6 @@ export const fingerprintAll = (values: readonly Value[]): string =>
 /** The result of a pure function. Calls that are spelled alike give the same value. */
 export const computedBy = (call: string, name: string, from: readonly Value[]): Unknown =>
   unknown(boundedId(call), 'computed', { name, from });
+
+/** True for a reading of the clock. */
+export const isClock = (value: Value): boolean => value.kind === 'fresh' && value.source === 'clock';

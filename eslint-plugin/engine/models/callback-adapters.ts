@@ -1,9 +1,8 @@
 /** Models `util.promisify` and `util.callbackify` around a function of the project. The model of a client takes both styles by itself. */
 import { callValue } from '../interpreter/calls.js';
-import { Thrown } from '../interpreter/flow.js';
-import { pending, reject, resolve, whenReady } from '../interpreter/promises.js';
+import { pending, reject, rejectOnThrow, resolve, whenReady } from '../interpreter/promises.js';
 import type { Adapter } from '../interpreter/value-kinds.js';
-import { NULL, UNDEFINED, unknown, type Value } from '../interpreter/values.js';
+import { nativeFunction, NULL, UNDEFINED, unknown, type Value } from '../interpreter/values.js';
 
 const promisify: Adapter = (call, args, site, { run, activation }) => {
   const promise = pending(activation.idAt(site));
@@ -13,12 +12,7 @@ const promisify: Adapter = (call, args, site, { run, activation }) => {
     else reject(run, promise, error);
     return UNDEFINED;
   };
-  try {
-    call([...args, { kind: 'native', id: `callback:${promise.id}`, call: settle }]);
-  } catch (error) {
-    if (!(error instanceof Thrown)) throw error;
-    reject(run, promise, error.value);
-  }
+  rejectOnThrow(run, promise, () => call([...args, nativeFunction(`callback:${promise.id}`, settle)]));
   // The callback may have gone to code that was not read, which is assumed to call it eventually.
   run.scheduler.whenIdle(() => {
     resolve(run, promise, unknown(`answer:${promise.id}`, 'result'));

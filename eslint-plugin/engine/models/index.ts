@@ -46,12 +46,9 @@ export class Environment {
   constructor(faults: ServerFaults, { majors = {}, names }: ProjectSettings, scripts: ScriptDefinitions) {
     this.wrappers = names.wrappers;
     this.server = new Server(faults);
-    this.clients = new Clients(this.server, new Scripts(scripts), names.clients, majors);
+    this.clients = new Clients(this.server, new Scripts(scripts), { majors, names });
     this.libraries = new Libraries(this.server, majors);
-    this.platform = new Platform(
-      () => this.server.keyStates.length > 0,
-      () => this.server.commands.at(-1)?.effects.some(({ kind }) => kind === 'refused') ?? false,
-    );
+    this.platform = new Platform(this.server);
   }
 
   call(call: ExternalCall): Value | undefined {

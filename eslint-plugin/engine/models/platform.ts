@@ -9,7 +9,6 @@ import { setProperty } from '../interpreter/members.js';
 import { bind } from '../interpreter/patterns.js';
 import { finish, pending, resolve } from '../interpreter/promises.js';
 import type { ExternalCall, Run } from '../interpreter/run.js';
-import type { Timer } from '../interpreter/scheduler.js';
 import {
   computedBy,
   fingerprintAll,
@@ -35,6 +34,7 @@ import { contains, lastName, memberDefinedBy, type Node } from '../syntax.js';
 import { adaptCallStyle } from './callback-adapters.js';
 import { packageOf } from './redis/begin.js';
 import { dependsOnInput } from './redis/keys.js';
+import { causes, type Server } from './redis/server.js';
 import { Timeouts } from './timeouts.js';
 
 /** Generators of values that may collide. */
@@ -94,19 +94,14 @@ const classifyCallee = memoizeByName((path) => ({
 }));
 
 export class Platform {
-  private readonly timers = new Map<string, Timer>();
+  /** The function that cancels each timer, by the id of its handle. */
+  private readonly timers = new Map<string, () => void>();
   private readonly armed = new Map<Node, number>();
   private readonly timeouts = new Timeouts((call) => this.timer(call, 'setTimeout'));
-  private readonly isLocked: () => boolean;
-  private readonly isRefused: () => boolean;
+  private readonly server: Server;
 
-  /**
-   * @param isLocked returns true while any key is held
-   * @param isRefused returns true if the last command was a refused acquire
-   */
-  constructor(isLocked: () => boolean, isRefused: () => boolean) {
-    this.isRefused = isRefused;
-    this.isLocked = isLocked;
+  constructor(server: Server) {
+    this.server = server;
   }
 
   call(call: ExternalCall): Value | undefined {
@@ -209,7 +204,7 @@ export class Platform {
     const { run, activation } = scope;
     const [fn, delay] = args;
     if (name.startsWith('clear')) {
-      if (fn) this.timers.get(fn.id)?.cancel();
+      if (fn) this.timers.get(fn.id)?.();
       return UNDEFINED;
     }
     if (name === 'queueMicrotask' || name === 'process.nextTick') {
@@ -225,8 +220,9 @@ export class Platform {
       const armed = this.armed.get(site) ?? 0;
       this.armed.set(site, armed + 1);
       if (armed >= MAX_ARMED) {
-        if (reachesLock && this.isRefused()) run.scheduler.preventIdle();
-        this.timers.set(timer.id, { cancel: () => undefined });
+        const last = this.server.commands.at(-1);
+        if (reachesLock && last && causes(last, 'refused')) run.scheduler.preventIdle();
+        this.timers.set(timer.id, () => undefined);
         return timer;
       }
     }
@@ -237,16 +233,14 @@ export class Platform {
       ignoreThrown(() => callValue(fn, self, args.slice(2), site, scope, BACKGROUND));
     };
     // A timer started at load time matters only while there is a lock to renew.
-    const isDue = run.loading ? this.isLocked : undefined;
-    const { cancel } = isEarly
+    const isDue = run.loading ? (): boolean => this.server.keyStates.length > 0 : undefined;
+    const cancel = isEarly
       ? run.scheduler.timer(0, false, true, action)
       : run.scheduler.timer(ms, name === 'setInterval', reachesLock, action, isDue);
     if (name === 'setInterval') run.activeIntervals.add(site);
-    this.timers.set(timer.id, {
-      cancel: () => {
-        cancel();
-        run.activeIntervals.delete(site);
-      },
+    this.timers.set(timer.id, () => {
+      cancel();
+      run.activeIntervals.delete(site);
     });
     return timer;
   }

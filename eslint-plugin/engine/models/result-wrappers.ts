@@ -1,6 +1,6 @@
 /** Models the packages that turn a rejection into a value, as in `const [error, reply] = await to(redis.set(…))`. */
 import { callValue } from '../interpreter/calls.js';
-import { Thrown } from '../interpreter/flow.js';
+import { catchThrown } from '../interpreter/flow.js';
 import { pending, rejected, resolve, whenReady } from '../interpreter/promises.js';
 import type { ExternalCall } from '../interpreter/run.js';
 import { bool, constant, listOf, NULL, plainObject, UNDEFINED, type Value } from '../interpreter/values.js';
@@ -20,14 +20,9 @@ export function callResultWrapper(call: ExternalCall): Value | undefined {
 
 function startWork({ args: [work = UNDEFINED, ...rest], site, scope }: ExternalCall): Value {
   if (work.kind === 'promise' || (work.kind === 'unknown' && work.origin === 'result')) return work;
-  try {
-    return work.kind === 'function' || work.kind === 'native' || work.kind === 'unknown'
-      ? callValue(work, null, rest, site, scope)
-      : work;
-  } catch (error) {
-    if (!(error instanceof Thrown)) throw error;
-    return rejected(scope.activation.idAt(site), error.value);
-  }
+  if (work.kind !== 'function' && work.kind !== 'native' && work.kind !== 'unknown') return work;
+  const fail = (error: Value): Value => rejected(scope.activation.idAt(site), error);
+  return catchThrown(() => callValue(work, null, rest, site, scope), fail);
 }
 
 function wrapOutcome(shape: ResultShape, id: string, isFulfilled: boolean, value: Value): Value {

@@ -3,7 +3,14 @@ import { PROMISE_STATICS } from '../interpreter/built-in/promises.js';
 import { callValue } from '../interpreter/calls.js';
 import { pending, reject } from '../interpreter/promises.js';
 import type { ExternalCall } from '../interpreter/run.js';
-import { derivesFrom, listOf, UNDEFINED, unknown, type Value } from '../interpreter/values.js';
+import {
+  derivesFrom,
+  listOf,
+  nativeFunction,
+  UNDEFINED,
+  unknown,
+  type Value,
+} from '../interpreter/values.js';
 import { optionOf } from './libraries/lease.js';
 
 /** Their function takes a promise and a duration. */
@@ -37,7 +44,7 @@ export class Timeouts {
     };
     this.setTimer({
       ...call,
-      args: [{ kind: 'native', id: 'reject', call: fail }, optionOf('milliseconds', args) ?? limit],
+      args: [nativeFunction('reject', fail), optionOf('milliseconds', args) ?? limit],
     });
     return PROMISE_STATICS.race?.(listOf(timeout.id, [work, timeout]), call);
   }

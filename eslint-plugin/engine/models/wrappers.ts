@@ -42,16 +42,15 @@ export function callWrapper(
   return fulfilled(scope.activation.idAt(site), command.reply);
 }
 
-const word = (text: string): Value => constant(text);
-
 /** The equivalent command's name, and its arguments after the key. */
 function commandOf(
   { kind }: Wrapper,
   token: Value | undefined,
   siteId: string,
 ): readonly [string, ...Value[]] {
-  const ttl = [word('PX'), unknown(`ttl:${siteId}`, 'result')];
-  if (kind === 'acquire') return ['set', token ?? fresh('unique', siteId, 'perRequest'), word('NX'), ...ttl];
+  const ttl = [constant('PX'), unknown(`ttl:${siteId}`, 'result')];
+  if (kind === 'acquire')
+    return ['set', token ?? fresh('unique', siteId, 'perRequest'), constant('NX'), ...ttl];
   if (kind === 'release') return token ? ['delifeq', token] : ['del'];
-  return token ? ['eval', token, word('IFEQ'), token, ...ttl] : ['expire', ...ttl.slice(1)];
+  return token ? ['eval', token, constant('IFEQ'), token, ...ttl] : ['expire', ...ttl.slice(1)];
 }

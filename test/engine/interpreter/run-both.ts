@@ -15,7 +15,6 @@ import {
 } from '../../../eslint-plugin/engine/dist/interpreter/run.js';
 import type { Scope } from '../../../eslint-plugin/engine/dist/interpreter/scope.js';
 import type { Program } from '../../../eslint-plugin/engine/dist/syntax.js';
-import type { Timer } from '../../../eslint-plugin/engine/dist/interpreter/scheduler.js';
 import { constant, UNDEFINED, type Value } from '../../../eslint-plugin/engine/dist/interpreter/values.js';
 import { linkParents } from '../parents.js';
 
@@ -91,7 +90,7 @@ function runPath(program: Program, branchOverrides: Map<string, boolean>) {
 
 /** The world of these programs: a log and timers. */
 class LogAndTimers implements Externals {
-  private readonly timers = new Map<string, Timer>();
+  private readonly timers = new Map<string, () => void>();
   private readonly seen: string[];
 
   constructor(seen: string[]) {
@@ -116,7 +115,7 @@ class LogAndTimers implements Externals {
       }
       case 'clearTimeout':
       case 'clearInterval':
-        this.timers.get(first.id)?.cancel();
+        this.timers.get(first.id)?.();
         return UNDEFINED;
       default:
         return undefined;

@@ -136,10 +136,9 @@ function addScriptOptions({ scripts }: CallGraph, options: Node): void {
 }
 
 /** The function of `run.bind(null, token)`. Its first arguments are given here, as in a call. */
-export function boundName(call: TSESTree.CallExpression): string | null {
-  const { callee } = call;
-  const givesArguments = calledName(call) === 'bind' && call.arguments.length > 1;
-  return givesArguments && callee.type === 'MemberExpression' ? lastName(callee.object) : null;
+export function boundName(call: Node): string | null {
+  if (call.type !== 'CallExpression' || call.callee.type !== 'MemberExpression') return null;
+  return calledName(call) === 'bind' && call.arguments.length > 1 ? lastName(call.callee.object) : null;
 }
 
 /** Every Map has these with a key, so `cache.set(…)` is not taken for a call of this file's own `set`. */

@@ -1,5 +1,5 @@
 /** Finds the critical sections whose lock is the same for every caller. Their own file's analysis is all that they need. */
-import { boundNames, childrenOf, isFunction, parameterNames, type Node } from '../../syntax.js';
+import { boundNames, nodesOfType, parameterNames, someOwnNode, type Node } from '../../syntax.js';
 import type { Region, ScannedCall } from './call-graph.js';
 
 /**
@@ -33,18 +33,11 @@ export function findClosedSections(
 function takesInput({ node: { arguments: operands } }: ScannedCall, fn: Node): boolean {
   const inputs = new Set(parameterNames(fn));
   const isInput = (node: Node): boolean =>
-    node.type === 'ThisExpression' ||
-    (node.type === 'Identifier'
-      ? inputs.has(node.name)
-      : !isFunction(node) && childrenOf(node).some(isInput));
-  const visit = (node: Node): void => {
-    if (node.type === 'VariableDeclarator' || node.type === 'AssignmentExpression') {
-      const [target, value] = 'id' in node ? [node.id, node.init] : [node.left, node.right];
-      if (value && isInput(value)) for (const name of boundNames(target)) inputs.add(name);
-    }
-    childrenOf(node).forEach(visit);
-  };
-  visit(fn);
+    node.type === 'ThisExpression' || (node.type === 'Identifier' && inputs.has(node.name));
+  for (const node of nodesOfType(fn, 'VariableDeclarator', 'AssignmentExpression')) {
+    const [target, value] = 'id' in node ? [node.id, node.init] : [node.left, node.right];
+    if (value && someOwnNode(value, isInput)) for (const name of boundNames(target)) inputs.add(name);
+  }
   // Without operands after the key, the receiver has them.
-  return operands.length < 2 || operands.slice(1).some(isInput);
+  return operands.length < 2 || operands.slice(1).some((operand) => someOwnNode(operand, isInput));
 }

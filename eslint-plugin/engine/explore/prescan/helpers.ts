@@ -1,7 +1,5 @@
 /** Tells a file's lock helpers, whose callers can misuse the lock, from its critical sections, whose callers cannot. */
 import { hasIdentifierLike, identifiersIn } from '../../interpreter/facts.js';
-import { canonicalName } from '../../knowledge/command-aliases.js';
-import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName, isReleaseName } from '../../knowledge/vocabulary.js';
 import {
   ancestorsOf,
@@ -10,11 +8,14 @@ import {
   childrenOf,
   consumerOf,
   contains,
+  functionAround,
   isFunction,
   isInFinally,
+  isOfType,
   listResults,
   parameterNames,
   receiverName,
+  someNode,
   unwrapExpression,
   type Node,
   type TSESTree,
@@ -30,7 +31,7 @@ import {
 import { findClosedSections } from './closed-sections.js';
 import { findIndirectAcquires } from './indirect-acquires.js';
 import { isInitialisation } from './initialisations.js';
-import { isVisibleAcquire, type CallRole, type CallRoles } from './roles.js';
+import { isVisibleAcquire, specOfMethod, type CallRole, type CallRoles } from './roles.js';
 import { leavesTokenToCaller } from './token-sources.js';
 
 export interface OwnHelper {
@@ -109,11 +110,11 @@ function isNamedAsStore(name: string, { calls }: Region, lockCalls: ReadonlySet<
   const withRole = calls.filter(({ role }) => role !== null);
   const onlyAcquires = withRole.every(({ node }) => lockCalls.has(node));
   if (name === 'add' || (name === 'get' && onlyAcquires)) return false;
-  return !!commandSpec(canonicalName(name)) || MAP_METHODS.has(name);
+  return !!specOfMethod(name) || MAP_METHODS.has(name);
 }
 
 function isRelease({ node, name, role }: ScannedCall): boolean {
-  const kind = role && commandSpec(canonicalName(name))?.kind;
+  const kind = role && specOfMethod(name)?.kind;
   return kind
     ? kind === 'delete' || kind === 'script'
     : role === 'release' || (node.callee.type === 'Identifier' && isReleaseName(name));
@@ -124,7 +125,7 @@ function isRelease({ node, name, role }: ScannedCall): boolean {
  * then back out or clear a stale key.
  */
 function returnsHolding({ node: fn, name, calls }: Region, acquires: readonly ScannedCall[]): boolean {
-  const own = acquires.filter(({ node }) => ancestorsOf(node).find(isFunction) === fn && !receivesWork(node));
+  const own = acquires.filter(({ node }) => functionAround(node) === fn && !receivesWork(node));
   if (own.length === 0 || !isFunction(fn) || calls.some(isCleanUp)) return false;
   const operands = own.flatMap(({ node }) =>
     node.arguments.slice(1).flatMap((each) => (each.type === 'Identifier' ? each.name : [])),
@@ -143,7 +144,7 @@ const regionsServing = ({ enclosing }: ScannedCall): readonly Region[] =>
 
 function isRouteHandler({ node }: Region): boolean {
   const [property, , call] = ancestorsOf(node);
-  return property?.type === 'Property' && call?.type === 'CallExpression' && calledName(call) === 'route';
+  return property?.type === 'Property' && calledName(call) === 'route';
 }
 
 /** A function that only starts a timer, as for a renewal, still holds the lock when it returns. */
@@ -151,7 +152,7 @@ const regionsWaitingFor = ({ enclosing }: ScannedCall): readonly Region[] =>
   enclosing.slice(Math.max(enclosing.findLastIndex(isTimerCallback), 0));
 
 const isTimerCallback = ({ node: { parent } }: Region): boolean =>
-  parent?.type === 'CallExpression' && /^set(?:Interval|Timeout)$/.test(calledName(parent));
+  /^set(?:Interval|Timeout)$/.test(calledName(parent));
 
 /** The arguments, with the values of an options object in its place. */
 const operandsOf = (call: TSESTree.CallExpression): Node[] =>
@@ -207,10 +208,8 @@ function namesGivenTo(call: Node): string[] {
 function isHandedOut({ node: inner, name }: Region, fn: Node): boolean {
   const names = name ? [name] : namesGivenTo(inner);
   const isPublished = (node: Node): boolean =>
-    node.type === 'Identifier'
-      ? names.includes(node.name) && isResultOrMember(node)
-      : childrenOf(node).some(isPublished);
-  return isResultOrMember(inner) || (names.length > 0 && contains(fn, inner) && isPublished(fn));
+    node.type === 'Identifier' && names.includes(node.name) && isResultOrMember(node);
+  return isResultOrMember(inner) || (names.length > 0 && contains(fn, inner) && someNode(fn, isPublished));
 }
 
 function isResultOrMember(node: Node): boolean {
@@ -258,7 +257,7 @@ function handsLockOn(
 /** True if a function awaits or returns no other call. */
 function isOnlyWork(call: Node, fn: Node): boolean {
   const isWork = (node: Node): boolean =>
-    node.type === 'CallExpression' && /^(?:AwaitExpression|ReturnStatement)$/.test(node.parent.type);
+    node.type === 'CallExpression' && isOfType(node.parent, 'AwaitExpression', 'ReturnStatement');
   const hasOther = (node: Node): boolean =>
     node !== call && ((isWork(node) && !contains(node, call)) || childrenOf(node).some(hasOther));
   return !hasOther(fn);

@@ -2,7 +2,7 @@
  * Connects the prescan across files. Each module is summarised once, as the lock helpers that its exports lead to. A file that
  * imports one of these exports gives the helper's calls its role, whatever it is called.
  */
-import { identifiersIn } from '../../interpreter/facts.js';
+import { constructedIn, identifiersIn } from '../../interpreter/facts.js';
 import type { SourceFile } from '../../interpreter/files.js';
 import { isLibrary } from '../../knowledge/libraries.js';
 import {
@@ -15,7 +15,6 @@ import {
   type Node,
 } from '../../syntax.js';
 import type { Host } from '../trace.js';
-import { constructedIn } from './constructed.js';
 import { prescanWith, type Prescan } from './index.js';
 import { bindingsIn, exportsIn, importsOf, type Import } from './module-bindings.js';
 import { rolesOf, type CallRole } from './roles.js';

@@ -1,7 +1,6 @@
 /** A syntactic pass before any run: finds the calls and functions that can lead to a lock. */
 import { usesParameter } from '../../interpreter/facts.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
-import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isReleaseName } from '../../knowledge/vocabulary.js';
 import { isJobEvent } from '../../models/job-queues.js';
 import { defineScan } from '../../scans.js';
@@ -29,6 +28,7 @@ import {
   isBareRelease,
   isNamedLikeRedis,
   isVisibleAcquire,
+  specOfMethod,
   type CallRole,
   type Declarations,
 } from './roles.js';
@@ -165,10 +165,9 @@ const isOnArgument = (call: Node): boolean =>
 const isSuspect = ({ node, name, role, enclosing }: ScannedCall): boolean =>
   role !== null &&
   (role === 'receivesKey' ||
-    commandSpec(canonicalName(name))?.kind === 'script' ||
-    receivesLockKey(node, new Set()) ||
+    specOfMethod(name)?.kind === 'script' ||
+    receivesLockKey(node) ||
     enclosing.some((region) => hasLockWord(region.name)));
 
 const accessesKey = ({ name, node }: ScannedCall): boolean =>
-  isNamedLikeRedis(node) &&
-  (canonicalName(name) === 'set' || commandSpec(canonicalName(name))?.kind === 'read');
+  isNamedLikeRedis(node) && (canonicalName(name) === 'set' || specOfMethod(name)?.kind === 'read');

@@ -7,7 +7,6 @@
  */
 import { usesParameter } from '../../interpreter/facts.js';
 import { canonicalName } from '../../knowledge/command-aliases.js';
-import { commandSpec } from '../../knowledge/commands.js';
 import { hasLockWord, isAcquireName } from '../../knowledge/vocabulary.js';
 import {
   boundNames,
@@ -23,7 +22,7 @@ import {
 } from '../../syntax.js';
 import type { ScannedCall } from './call-graph.js';
 import { receivesLockKey } from './named-keys.js';
-import { firstWord } from './roles.js';
+import { firstWord, specOfMethod } from './roles.js';
 
 export function isInitialisation(call: ScannedCall): boolean {
   const { node, name, enclosing } = call;
@@ -31,7 +30,7 @@ export function isInitialisation(call: ScannedCall): boolean {
   const isNamedAsLock =
     enclosing.some((region) => isAcquireName(region.name) || hasLockWord(region.name)) ||
     hasLockWord(name) ||
-    receivesLockKey(node, new Set());
+    receivesLockKey(node);
   if (isNamedAsLock) return false;
   if (hidesWinner(call)) return true;
   const expires =
@@ -40,7 +39,7 @@ export function isInitialisation(call: ScannedCall): boolean {
   return !expires && (isField ? fillsRecord(node) : returnsStoredValue(call));
 }
 
-const kindOf = ({ name }: ScannedCall): string | undefined => commandSpec(canonicalName(name))?.kind;
+const kindOf = ({ name }: ScannedCall): string | undefined => specOfMethod(name)?.kind;
 
 /** True for an HSETNX that is chained to another, or awaited for no result. */
 function fillsRecord(call: ScannedCall['node']): boolean {
@@ -48,7 +47,7 @@ function fillsRecord(call: ScannedCall['node']): boolean {
   const next = call.parent.type === 'MemberExpression' ? call.parent.parent : undefined;
   return (
     (call.parent.type === 'AwaitExpression' && isResultDiscarded(call)) ||
-    [previous, next].some((link) => link?.type === 'CallExpression' && calledName(link) === calledName(call))
+    [previous, next].some((link) => calledName(link) === calledName(call))
   );
 }
 

@@ -1,24 +1,20 @@
 /** Rules out files that use Redis but plainly contain no lock. */
 import { identifiersIn, usesParameter } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
-import { commandSpec, type CommandSpec } from '../../knowledge/commands.js';
-import {
-  hasLockWord,
-  isAcquireName,
-  isBusyWord,
-  isReleaseName,
-  isWrapperAcquireName,
-} from '../../knowledge/vocabulary.js';
+import type { CommandSpec } from '../../knowledge/commands.js';
+import { isAcquireName, isReleaseName, isWrapperAcquireName } from '../../knowledge/vocabulary.js';
 import {
   ancestorsOf,
-  boundNames,
   calledName,
-  childrenOf,
+  functionAround,
   functionName,
   isFunction,
   isInFinally,
+  outermostFunction,
+  parameterNames,
   propertyName,
   receiverName,
+  someNode,
   type Node,
   type Program,
   type TSESTree,
@@ -26,7 +22,15 @@ import {
 import type { Host } from '../trace.js';
 import { linkFile } from './imported-helpers.js';
 import type { Prescan } from './index.js';
-import { firstWord, isBareRelease, LIBRARY_ACQUIRES, LIBRARY_RELEASES, mentionsNx } from './roles.js';
+import { suggestsLock } from './named-keys.js';
+import {
+  firstWord,
+  isBareRelease,
+  LIBRARY_ACQUIRES,
+  LIBRARY_RELEASES,
+  mentionsNx,
+  specOfMethod,
+} from './roles.js';
 
 /** True if every method only forwards a Redis command. Such adapters are analysed through their callers. */
 const isAdapter = ({ acquireCalls, releaseCalls, scripts }: Prescan): boolean =>
@@ -69,20 +73,15 @@ const isPlainWrite = (call: Node): boolean =>
 
 /** True if a call sends a matching command from a function that reads no key and has no lock word. */
 function sends(call: Node, matches: (spec: CommandSpec) => boolean): boolean {
-  const fn = ancestorsOf(call).findLast(isFunction);
-  const spec = call.type === 'CallExpression' && commandSpec(canonicalName(calledName(call)));
+  const fn = outermostFunction(call);
+  const spec = call.type === 'CallExpression' && specOfMethod(calledName(call));
   if (!fn || !spec || !matches(spec)) return false;
-  return !isAcquireName(functionName(fn)) && !isReleaseName(functionName(fn)) && !mayTestLock(fn);
+  return !isAcquireName(functionName(fn)) && !isReleaseName(functionName(fn)) && !someNode(fn, mayTestLock);
 }
 
 function mayTestLock(node: Node): boolean {
   const word = node.type === 'TemplateElement' ? node.value.raw : (propertyName(node) ?? '');
-  return (
-    /^(?:nx|get|exists|has)$/i.test(word) ||
-    hasLockWord(word) ||
-    isBusyWord(word) ||
-    childrenOf(node).some(mayTestLock)
-  );
+  return /^(?:nx|get|exists|has)$/i.test(word) || suggestsLock(word);
 }
 
 /** True if the file only adds the words of commands to lists that it is given, and sends none. Its callers are analysed instead. */
@@ -95,9 +94,7 @@ const isCommandBuilder = (
   ![...identifiersIn(program)].some(isRawMethod);
 
 const pushesToParameter = (call: Node): boolean =>
-  call.type === 'CallExpression' &&
-  calledName(call) === 'push' &&
-  !!ancestorsOf(call).find(isFunction)?.params.flatMap(boundNames).includes(receiverName(call));
+  calledName(call) === 'push' && parameterNames(functionAround(call) ?? call).includes(receiverName(call));
 
 /** True if the syntax alone shows that the file has no lock of its own. */
 export function isLockFree(program: Program, host: Host): boolean {

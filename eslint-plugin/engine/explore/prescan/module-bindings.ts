@@ -1,7 +1,7 @@
 /** The names that a file imports, declares at its top level and exports, in ES module and CommonJS syntax. */
 import { keyName } from '../../interpreter/classes.js';
 import { declaredBy } from '../../interpreter/definitions.js';
-import { importedName } from '../../interpreter/top-level.js';
+import { importedName, requiredSource } from '../../interpreter/top-level.js';
 import { once } from '../../memoize.js';
 import {
   boundNames,
@@ -68,11 +68,6 @@ function requiredAs(name: string | null, value: Node): Import[] {
   return source && exported && name
     ? [{ source, aliases: new Map([[exported, name]]), isReexport: false }]
     : [];
-}
-
-function requiredSource(value: Node): string | null {
-  const [source] = value.type === 'CallExpression' && calledName(value) === 'require' ? value.arguments : [];
-  return source?.type === 'Literal' ? String(source.value) : null;
 }
 
 /** The import of a whole module into a variable or a pattern. */

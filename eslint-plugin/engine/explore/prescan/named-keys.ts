@@ -1,8 +1,8 @@
 /** A name heuristic for lock keys. Any call that receives one may be a wrapper around Redis. */
 import { hasLockWord, isBusyWord } from '../../knowledge/vocabulary.js';
-import { propertyName, unwrapExpression, type Node, type TSESTree } from '../../syntax.js';
+import { propertyName, unwrapExpression, type Node } from '../../syntax.js';
 
-const suggestsLock = (text: string): boolean => hasLockWord(text) || isBusyWord(text);
+export const suggestsLock = (text: string): boolean => hasLockWord(text) || isBusyWord(text);
 
 /** Matches `lock:order:`, but neither a sentence nor a single word. */
 const isKeyText = (text: string): boolean => /^\S*[:_-]\S*$/.test(text) && suggestsLock(text);
@@ -41,7 +41,5 @@ function pathOf(node: Node): string {
   return node.type === 'Identifier' ? node.name : '';
 }
 
-export const receivesLockKey = (
-  { arguments: [first] }: TSESTree.CallExpression,
-  known: ReadonlySet<string>,
-): boolean => !!first && isNamedKey(first, known);
+export const receivesLockKey = (call: Node, known: ReadonlySet<string> = new Set()): boolean =>
+  call.type === 'CallExpression' && !!call.arguments[0] && isNamedKey(call.arguments[0], known);

@@ -9,6 +9,7 @@ import {
   childrenOf,
   functionName,
   isFunction,
+  nodesOfType,
   receiverName,
   type Node,
   type TSESTree,
@@ -80,8 +81,4 @@ function piecesOf(node: Node): string[] {
   return isSum ? [...piecesOf(node.left), ...piecesOf(node.right)] : [''];
 }
 
-function callsIn(node: Node, calls: TSESTree.CallExpression[] = []): TSESTree.CallExpression[] {
-  if (node.type === 'CallExpression') calls.push(node);
-  for (const child of childrenOf(node)) callsIn(child, calls);
-  return calls;
-}
+const callsIn = (code: Node): TSESTree.CallExpression[] => nodesOfType(code, 'CallExpression');

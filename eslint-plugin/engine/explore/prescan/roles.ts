@@ -1,7 +1,7 @@
 /** Guesses the role of a call from its name and the shape of its arguments. */
 import { hasIdentifierLike, identifiersIn } from '../../interpreter/facts.js';
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
-import { commandsOfKind, commandSpec } from '../../knowledge/commands.js';
+import { commandsOfKind, commandSpec, type CommandSpec } from '../../knowledge/commands.js';
 import { LIBRARIES } from '../../knowledge/libraries.js';
 import {
   hasLockWord,
@@ -18,9 +18,11 @@ import {
   childrenOf,
   inferredName,
   isFunction,
+  isOfType,
   lastName,
   propertyName,
   receiverName,
+  someOwnNode,
   unwrapExpression,
   type Node,
   type Program,
@@ -128,10 +130,7 @@ function roleOfCommand(call: TSESTree.CallExpression, name: string, own: CallRol
   switch (plain) {
     case 'set':
       // Two arguments suggest a Map; a further option or an EXPIRE suggests Redis.
-      return length > 2 ||
-        first?.type === 'ArrayExpression' ||
-        first?.type === 'SpreadElement' ||
-        precedesExpire(call)
+      return length > 2 || isOfType(first, 'ArrayExpression', 'SpreadElement') || precedesExpire(call)
         ? 'acquire'
         : null;
     case 'del':
@@ -148,7 +147,7 @@ function precedesExpire(call: Node): boolean {
   const next = statement && siblings[siblings.indexOf(statement) + 1];
   return (
     next?.type === 'ExpressionStatement' &&
-    [...identifiersIn(next)].some((name) => commandSpec(canonicalName(name))?.kind === 'expire')
+    [...identifiersIn(next)].some((name) => specOfMethod(name)?.kind === 'expire')
   );
 }
 
@@ -178,20 +177,20 @@ function roleOfMethod({ callee, arguments: [given] }: TSESTree.CallExpression): 
   const method = [given, callee.type === 'MemberExpression' ? callee.object : null]
     .map((node) => node && unwrapExpression(node))
     .find((node) => node?.type === 'MemberExpression');
-  if (method?.type !== 'MemberExpression') return null;
-  return roleOfName(lastName(method));
+  return method ? roleOfName(lastName(method)) : null;
 }
+
+/** The command that a client's method of this name sends. */
+export const specOfMethod = (name: string): CommandSpec | undefined => commandSpec(canonicalName(name));
 
 const roleOfName = (method: string): CallRole => COMMAND_ROLES.get(canonicalName(method)) ?? null;
 
 /** True for a conditional write, and for a call that is named as acquiring a lock and receives a key. */
 export function isVisibleAcquire(call: TSESTree.CallExpression, name: string): boolean {
-  if (commandSpec(canonicalName(firstWord(call) ?? ''))?.condition === 'absent') return true;
-  const spec = commandSpec(canonicalName(name));
-  if (spec?.condition === 'absent' || call.arguments.some(mentionsNx)) return true;
+  if (specOfMethod(firstWord(call) ?? '')?.condition === 'absent' || setsIfAbsent(call, name)) return true;
   const [key] = call.arguments;
   return (
-    !spec &&
+    !specOfMethod(name) &&
     call.parent.type !== 'Decorator' &&
     !!key &&
     !isFunction(key) &&
@@ -199,9 +198,12 @@ export function isVisibleAcquire(call: TSESTree.CallExpression, name: string): b
   );
 }
 
-export const mentionsNx = (node: Node): boolean =>
-  /^(?:nx|onlyIfDoesNotExist)$/i.test(propertyName(node) ?? '') ||
-  (!isFunction(node) && childrenOf(node).some(mentionsNx));
+export const mentionsNx = (code: Node): boolean =>
+  someOwnNode(code, (node) => /^(?:nx|onlyIfDoesNotExist)$/i.test(propertyName(node) ?? ''));
+
+export const setsIfAbsent = (call: Node, name = calledName(call)): boolean =>
+  call.type === 'CallExpression' &&
+  (specOfMethod(name)?.condition === 'absent' || call.arguments.some(mentionsNx));
 
 /** The file's top-level aliases of commands. */
 export function renamedIn({ body }: Program): CallRoles {

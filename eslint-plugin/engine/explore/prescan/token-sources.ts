@@ -7,11 +7,11 @@ import { once } from '../../memoize.js';
 import { defineScan } from '../../scans.js';
 import {
   ancestorsOf,
-  boundNames,
   calledName,
   childrenOf,
   inferredName,
   isFunction,
+  parameterNames,
   unwrapExpression,
   type FunctionNode,
   type Node,
@@ -69,7 +69,7 @@ function mayReadState(fn: FunctionNode, program: Program): boolean {
 /** True if a critical section stores one of its parameters, or is a method of an object that has a token and that its callers create. */
 export function leavesTokenToCaller(section: Node, acquires: readonly TSESTree.CallExpression[]): boolean {
   if (!isFunction(section)) return false;
-  const parameters = section.params.flatMap(boundNames);
+  const parameters = parameterNames(section);
   const storesParameter = acquires.some(({ arguments: [, value] }) => {
     // With `tokens.get(job)`, the caller chooses the token as well.
     const source =

@@ -1,21 +1,19 @@
 /** `Error` and its built-in subclasses. */
 import { propertyOf } from '../members.js';
 import type { Scope } from '../scope.js';
-import { concat, constant, plainObject, unknown, type Instance, type Value } from '../values.js';
+import {
+  concat,
+  constant,
+  isUndefined,
+  nativeFunction,
+  plainObject,
+  unknown,
+  type Instance,
+  type Value,
+} from '../values.js';
 
-/** The superclass of each error class. */
-const PARENTS: Readonly<Record<string, string | null>> = {
-  Error: null,
-  AggregateError: 'Error',
-  EvalError: 'Error',
-  RangeError: 'Error',
-  ReferenceError: 'Error',
-  SyntaxError: 'Error',
-  TypeError: 'Error',
-  URIError: 'Error',
-};
-
-export const isError = (name: string): boolean => Object.hasOwn(PARENTS, name);
+export const isError = (name: string): boolean =>
+  /^(?:Aggregate|Eval|Range|Reference|Syntax|Type|URI)?Error$/.test(name);
 
 /** `TypeError.prototype` and so on; each run has its own, as programs may change it. */
 export function errorPrototype(name: string, scope: Scope): Instance | undefined {
@@ -25,19 +23,15 @@ export function errorPrototype(name: string, scope: Scope): Instance | undefined
   const id = `${constructor.id}.prototype`;
   const known = expandos.get(id);
   if (known?.kind === 'object') return known;
-  const parent = PARENTS[name];
   const object = plainObject(
     id,
     [
       ['constructor', constructor],
       ['name', constant(name)],
       ['message', constant('')],
-      [
-        'toString',
-        { kind: 'native', id: 'Error.toString', call: (_args, _site, self) => errorToString(self, scope) },
-      ],
+      ['toString', nativeFunction('Error.toString', (_args, _site, self) => errorToString(self, scope))],
     ],
-    parent ? errorPrototype(parent, scope) : null,
+    name === 'Error' ? null : errorPrototype('Error', scope),
   );
   expandos.set(id, object);
   return object;
@@ -57,8 +51,7 @@ export function makeError(
   scope: Scope,
 ): Instance {
   const object = plainObject(`error:${id}`, [], errorPrototype(name, scope));
-  if (message && !(message.kind === 'constant' && message.value === undefined))
-    object.properties.set('message', concat([constant(''), message]));
+  if (message && !isUndefined(message)) object.properties.set('message', concat([constant(''), message]));
   if (options?.kind === 'object' && options.properties.has('cause'))
     object.properties.set('cause', propertyOf(options, 'cause', scope));
   return object;

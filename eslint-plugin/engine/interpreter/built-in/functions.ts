@@ -1,10 +1,10 @@
 /** Methods of functions. */
 import { callMethod, callValue } from '../calls.js';
 import { itemsOf } from '../iteration.js';
-import { UNDEFINED, type Unknown, type Value } from '../values.js';
+import { nativeFunction, UNDEFINED, type Unknown, type Value } from '../values.js';
 import type { CallSite, Methods } from './index.js';
 
-const itemsIn = (args: Value | undefined, { site, scope }: CallSite): readonly Value[] =>
+export const itemsIn = (args: Value | undefined, { site, scope }: CallSite): readonly Value[] =>
   args && args.kind !== 'constant' ? itemsOf(args, site, scope) : [];
 
 export const FUNCTION: Methods<Value> = {
@@ -14,11 +14,9 @@ export const FUNCTION: Methods<Value> = {
   bind: (fn, [self = UNDEFINED, ...first], { site, scope }) =>
     fn.kind === 'function'
       ? { ...fn, bound: { self: fn.bound?.self ?? self, args: [...(fn.bound?.args ?? []), ...first], site } }
-      : {
-          kind: 'native',
-          id: `bound:${scope.activation.idAt(site)}`,
-          call: (args, at) => callValue(fn, self, [...first, ...args], at, scope),
-        },
+      : nativeFunction(`bound:${scope.activation.idAt(site)}`, (args, at) =>
+          callValue(fn, self, [...first, ...args], at, scope),
+        ),
 };
 
 /** `Array.prototype.slice.call(arguments)`: a method of all values of a kind, on this one. */

@@ -1,7 +1,7 @@
 /** The global functions and constructors of the language, by their names. */
 import { recordOperands } from '../folded-numbers.js';
 import { itemsOf } from '../iteration.js';
-import { ownEntries, propertyOf, setProperty } from '../members.js';
+import { knownEntries, ownEntries, propertyOf, setProperty } from '../members.js';
 import { asString, not } from '../operators.js';
 import type { ExternalCall } from '../run.js';
 import type { Scope } from '../scope.js';
@@ -22,6 +22,7 @@ import {
 } from '../values.js';
 import { errorPrototype, isError, makeError } from './errors.js';
 import { FORMATS } from './formats.js';
+import { itemsIn } from './functions.js';
 import { callHost } from './host.js';
 import type { CallSite } from './index.js';
 import { LIST, newList } from './lists.js';
@@ -34,12 +35,10 @@ type Global = (args: readonly Value[], callSite: CallSite) => Value | undefined;
 /** The number of items that `new Array(n)` creates at most. A longer array is open. */
 const MAX_HOLES = 100;
 
-const sparseList = (length: number, callSite: CallSite): List =>
-  newList(
-    callSite,
-    Array.from({ length: Math.min(length, MAX_HOLES) }, () => UNDEFINED),
-    !(length <= MAX_HOLES),
-  );
+const sparseList = (length: number, callSite: CallSite): List => {
+  const holes = Array.from({ length: Math.min(length, MAX_HOLES) }, () => UNDEFINED);
+  return newList(callSite, holes, !(length <= MAX_HOLES));
+};
 
 const newArray: Global = (args, callSite) => {
   const [length] = args;
@@ -63,17 +62,8 @@ const arrayFrom: Global = ([of = UNDEFINED, map], callSite) => {
 const onEntries =
   (collect: (key: Value, value: Value, callSite: CallSite) => Value): Global =>
   ([of = UNDEFINED], callSite) => {
-    if (of.kind === 'list' && !of.open)
-      return newList(
-        callSite,
-        of.items.map((item, index) => collect(constant(String(index)), item, callSite)),
-      );
-    if (of.kind !== 'object' || (of.open && !of.keys)) return undefined;
-    return newList(
-      callSite,
-      ownEntries(of, callSite.scope).map(([key, value]) => collect(key, value, callSite)),
-      of.open,
-    );
+    const items = knownEntries(of, callSite.scope)?.map(([key, value]) => collect(key, value, callSite));
+    return items && newList(callSite, items, of.kind === 'object' && of.open);
   };
 
 const assign: Global = ([target = UNDEFINED, ...sources], { site, scope }) => {
@@ -109,41 +99,26 @@ const defineProperty: Global = ([target = UNDEFINED, name, how], { site, scope }
   return target;
 };
 
-function collection(
-  type: Collection['type'],
-  [from]: readonly Value[],
-  { site, scope }: CallSite,
-): Collection {
-  const items = from && from.kind !== 'constant' ? itemsOf(from, site, scope) : [];
-  return {
-    kind: 'collection',
-    id: `collection:${scope.activation.idAt(site)}`,
-    type,
-    entries: new Map(
-      items.map((item) => {
-        const [key = item, value = item] = type === 'Map' && item.kind === 'list' ? item.items : [item, item];
-        return [key.id, [key, value]];
-      }),
-    ),
-    open: from?.kind === 'unknown' || (from?.kind === 'list' && from.open),
+const newCollection =
+  (type: Collection['type']): Global =>
+  ([from], callSite) => {
+    const entries: Collection['entries'] = new Map();
+    for (const item of itemsIn(from, callSite)) {
+      const [key = item, value = item] = type === 'Map' && item.kind === 'list' ? item.items : [];
+      entries.set(key.id, [key, value]);
+    }
+    const id = `collection:${callSite.scope.activation.idAt(callSite.site)}`;
+    const open = from?.kind === 'unknown' || (from?.kind === 'list' && from.open);
+    return { kind: 'collection', id, type, entries, open };
   };
-}
-
-const newMap: Global = (args, callSite) => collection('Map', args, callSite);
-const newSet: Global = (args, callSite) => collection('Set', args, callSite);
 
 /** Converts a reply, which becomes a constant if all its variants convert alike. */
-const convert =
-  (how: (value: never) => string | number | boolean): Global =>
-  ([value], { scope }) => {
-    const known = value && scope.run.refine(value);
-    if (known?.kind !== 'reply') return undefined;
-    const [first, ...others] = new Set(known.variants.map((variant) => how(variant as never)));
-    return others.length === 0 ? constant(first) : known;
-  };
-
-const toText: Global = ([value = constant('')], { scope }) => asString(value, scope);
-const toNumber = convert(Number);
+const toNumber: Global = ([value], { scope }) => {
+  const known = value && scope.run.refine(value);
+  if (known?.kind !== 'reply') return undefined;
+  const [first, ...others] = new Set(known.variants.map(Number));
+  return others.length === 0 ? constant(first) : known;
+};
 
 /**
  * Truthiness for languages in which empty containers are false. An empty one is unknown, since external code may have
@@ -163,16 +138,16 @@ const CALLS: Readonly<Record<string, Global>> = {
   'Object.truth': truthOf,
   'Array.option': option,
   'new Promise': makePromise,
-  'new Map': newMap,
-  'new WeakMap': newMap,
-  'new Set': newSet,
-  'new WeakSet': newSet,
+  'new Map': newCollection('Map'),
+  'new WeakMap': newCollection('Map'),
+  'new Set': newCollection('Set'),
+  'new WeakSet': newCollection('Set'),
   Array: newArray,
   'new Array': newArray,
   'Array.from': arrayFrom,
   'Array.of': (args, callSite) => newList(callSite, args),
   'Array.isArray': ([of = UNDEFINED]) => (of.kind === 'unknown' ? undefined : bool(of.kind === 'list')),
-  String: toText,
+  String: ([value = constant('')], { scope }) => asString(value, scope),
   Number: toNumber,
   Boolean: ([value = UNDEFINED], { scope }) => scope.run.asBoolean(value),
   'Object.assign': assign,

@@ -20,26 +20,18 @@ import type { CallSite, Method, Methods } from './index.js';
 export const newList = ({ site, scope }: CallSite, items: Iterable<Value>, open = false): List =>
   listOf(`list:${scope.activation.idAt(site)}`, items, open);
 
-/** Calls a function for each item until `stop` returns true. */
-function visit(
-  self: List,
-  fn: Value,
-  { site, scope }: CallSite,
-  stop: (returned: Value, item: Value, index: number) => boolean,
-  fromEnd = false,
-): void {
+/** Calls a function for each item, for as long as the results are read. */
+function* visit(self: List, fn: Value, { site, scope }: CallSite, fromEnd = false) {
   const indexes = [...self.items.keys()];
   if (fromEnd) indexes.reverse();
   for (const index of indexes) {
     const item = self.items[index] ?? UNDEFINED;
-    if (stop(callValue(fn, null, [item, constant(index), self], site, scope), item, index)) return;
+    yield { item, index, returned: callValue(fn, null, [item, constant(index), self], site, scope) };
   }
 }
 
-const mapItems = (self: List, fn: Value, { site, scope }: CallSite): Value[] =>
-  [...self.items.keys()].map((index) =>
-    callValue(fn, null, [self.items[index] ?? UNDEFINED, constant(index), self], site, scope),
-  );
+const mapItems = (self: List, fn: Value, callSite: CallSite): Value[] =>
+  Array.from(visit(self, fn, callSite), ({ returned }) => returned);
 
 const isTruthy = (returned: Value, { scope, site }: CallSite): boolean =>
   scope.run.decide(returned, true, site);
@@ -47,14 +39,9 @@ const isTruthy = (returned: Value, { scope, site }: CallSite): boolean =>
 const find =
   (found: (item: Value, index: number) => Value, none: Value, fromEnd = false): Method<List> =>
   (self, [fn = UNDEFINED], callSite) => {
-    let result = none;
-    const test = (returned: Value, item: Value, index: number): boolean => {
-      const stops = isTruthy(returned, callSite);
-      if (stops) result = found(item, index);
-      return stops;
-    };
-    visit(self, fn, callSite, test, fromEnd);
-    return result;
+    for (const { returned, item, index } of visit(self, fn, callSite, fromEnd))
+      if (isTruthy(returned, callSite)) return found(item, index);
+    return none;
   };
 
 /** Implements `some` and `every`. Without a deciding item, the result is the first unknown one. */
@@ -62,12 +49,11 @@ const quantifier =
   (end: boolean): Method<List> =>
   (self, [fn = UNDEFINED], callSite) => {
     let result: Value = bool(!end);
-    visit(self, fn, callSite, (returned) => {
+    for (const { returned } of visit(self, fn, callSite)) {
       const known = callSite.scope.run.truthOf(returned);
-      if (known === end) result = bool(end);
-      else if (known === null && result.kind === 'constant') result = returned;
-      return known === end;
-    });
+      if (known === end) return bool(end);
+      if (known === null && result.kind === 'constant') result = returned;
+    }
     return result;
   };
 
@@ -169,10 +155,8 @@ export const LIST: Methods<List> = {
   }),
   filter: (self, [fn = UNDEFINED], callSite) => {
     const kept: Value[] = [];
-    visit(self, fn, callSite, (returned, item) => {
+    for (const { returned, item } of visit(self, fn, callSite))
       if (isTruthy(returned, callSite)) kept.push(item);
-      return false;
-    });
     // If every representative item is rejected, the result is empty.
     return newList(callSite, kept, self.open && (kept.length > 0 || self.items.length === 0));
   },
@@ -230,14 +214,11 @@ export const LIST: Methods<List> = {
 /** Applies an array method to representative items of an unknown value. */
 const onAny =
   (name: string): Method =>
-  (self, args, callSite) =>
-    args[0]?.kind === 'function'
-      ? LIST[name]?.(
-          listOf(`items of ${self.id}`, itemsOf(self, callSite.site, callSite.scope), true),
-          args,
-          callSite,
-        )
-      : undefined;
+  (self, args, callSite) => {
+    if (args[0]?.kind !== 'function') return undefined;
+    const items = itemsOf(self, callSite.site, callSite.scope);
+    return LIST[name]?.(listOf(`items of ${self.id}`, items, true), args, callSite);
+  };
 
 export const LIST_OF_ANYTHING: Methods<Value> = Object.fromEntries(
   ['every', 'filter', 'find', 'flatMap', 'forEach', 'map', 'some'].map((name) => [name, onAny(name)]),

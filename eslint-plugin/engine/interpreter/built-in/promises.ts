@@ -1,8 +1,16 @@
 /** Methods of promises, and `Promise` itself. */
 import { callValue } from '../calls.js';
-import { Thrown } from '../flow.js';
-import { fulfilled, pending, reject, rejected, resolve, whenReady } from '../promises.js';
-import { constant, listOf, plainObject, UNDEFINED, unknown, type Promised, type Value } from '../values.js';
+import { fulfilled, pending, reject, rejected, rejectOnThrow, resolve, whenReady } from '../promises.js';
+import {
+  constant,
+  listOf,
+  nativeFunction,
+  plainObject,
+  UNDEFINED,
+  unknown,
+  type Promised,
+  type Value,
+} from '../values.js';
 import { makeError } from './errors.js';
 import type { CallSite, Method, Methods } from './index.js';
 
@@ -17,31 +25,27 @@ function chain(
   const next = pending(scope.activation.idAt(site));
   whenReady(run, value, (state, result) => {
     const handler = state === 'fulfilled' ? then : otherwise;
-    if (!handler || handler.kind === 'constant') {
-      if (state === 'fulfilled') resolve(run, next, result);
-      else reject(run, next, result);
-      return;
-    }
-    try {
-      resolve(run, next, callValue(handler, null, [result], site, scope));
-    } catch (error) {
-      if (!(error instanceof Thrown)) throw error;
-      reject(run, next, error.value);
-    }
+    rejectOnThrow(run, next, () => {
+      if (!handler || handler.kind === 'constant')
+        (state === 'fulfilled' ? resolve : reject)(run, next, result);
+      else resolve(run, next, callValue(handler, null, [result], site, scope));
+    });
   });
   return next;
 }
 
 const after: Method = (self, [fn = UNDEFINED], callSite) => {
   const { site, scope } = callSite;
-  const call = (then: (value: Value) => Value): Value => ({
-    kind: 'native',
-    id: 'finally',
-    call: ([value = UNDEFINED]) => {
+  const call = (then: (value: Value) => Value): Value =>
+    nativeFunction('finally', ([value = UNDEFINED]) => {
       const done = callValue(fn, null, [], site, scope);
-      return chain(done, { kind: 'native', id: 'pass on', call: () => then(value) }, undefined, callSite);
-    },
-  });
+      return chain(
+        done,
+        nativeFunction('pass on', () => then(value)),
+        undefined,
+        callSite,
+      );
+    });
   return chain(
     self,
     call((value) => value),
@@ -117,20 +121,13 @@ export const PROMISE_STATICS: Readonly<Record<string, (argument: Value, callSite
 export function makePromise([executor = UNDEFINED]: readonly Value[], { site, scope }: CallSite): Value {
   const { run } = scope;
   const promise = pending(scope.activation.idAt(site));
-  const native = (id: string, settle: typeof resolve): Value => ({
-    kind: 'native',
-    id,
-    call: ([value = UNDEFINED]) => {
+  const native = (id: string, settle: typeof resolve): Value =>
+    nativeFunction(id, ([value = UNDEFINED]) => {
       settle(run, promise, value);
       return UNDEFINED;
-    },
-  });
-  try {
-    callValue(executor, null, [native('resolve', resolve), native('reject', reject)], site, scope);
-  } catch (error) {
-    if (!(error instanceof Thrown)) throw error;
-    reject(run, promise, error.value);
-  }
+    });
+  const args = [native('resolve', resolve), native('reject', reject)];
+  rejectOnThrow(run, promise, () => callValue(executor, null, args, site, scope));
   // External code may hold `resolve`, as after `waiting.set(id, resolve)`, so assume that it is called eventually.
   if (executor.kind === 'function' && executor.node.params.length > 0)
     run.scheduler.whenIdle(() => {

@@ -7,19 +7,15 @@ import { binary, unary } from './operators.js';
 import type { Scope } from './scope.js';
 import { at, isNil, NIL, read, table, write, type Lua } from './values.js';
 
-type Evaluators = {
-  readonly [Type in lua.Expression['type']]?: (
-    node: Extract<lua.Expression, { type: Type }>,
-    scope: Scope,
-  ) => Lua;
-};
+type Evaluator<Node> = (node: Node, scope: Scope) => Lua;
+type Evaluators = { readonly [Node in lua.Expression as Node['type']]?: Evaluator<Node> };
 
 /** Evaluates an expression to its first value. */
 export function evaluate(node: lua.Expression, scope: Scope): Lua {
   const { script } = scope;
   script.step();
   return script.nested(() => {
-    const evaluator = EVALUATORS[node.type] as ((node: lua.Expression, scope: Scope) => Lua) | undefined;
+    const evaluator = EVALUATORS[node.type] as Evaluator<lua.Expression> | undefined;
     return evaluator?.(node, scope) ?? unknown(script.name(node), 'computed');
   });
 }

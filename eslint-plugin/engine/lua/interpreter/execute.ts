@@ -1,4 +1,5 @@
 /** Statements: one function for each kind of node. */
+import { ITEMS_OF_MANY } from '../../interpreter/iteration.js';
 import { constant, unknown } from '../../interpreter/values.js';
 import { assignedNames, isCall, rangeOf, type lua } from '../ast.js';
 import { callValue, makeRoutine } from './calls.js';
@@ -10,26 +11,19 @@ import { asNumber, at, isNil, write, type Lua } from './values.js';
 /** An abrupt completion; null if the next statement runs. */
 export type Completion = readonly Lua[] | 'break' | null;
 
-type Runners = {
-  readonly [Type in lua.Statement['type']]?: (
-    node: Extract<lua.Statement, { type: Type }>,
-    scope: Scope,
-  ) => Completion;
-};
+type Runner<Node> = (node: Node, scope: Scope) => Completion;
+type Runners = { readonly [Node in lua.Statement as Node['type']]?: Runner<Node> };
 
 /** Iteration limits, with and without an unknown condition. */
 const MAX_OPEN_ROUNDS = 3;
 const MAX_ROUNDS = 100;
-/** The number of items that represent an unknown list. The second one sees the effects of the first. */
-export const ITEMS_OF_MANY = 2;
 
 export function runBody(body: readonly lua.Statement[], scope: Scope): Completion {
   return scope.script.nested(() => {
     for (const statement of body) {
       scope.script.step();
       scope.script.statement = statement;
-      const runner = RUNNERS[statement.type] as
-        ((node: lua.Statement, scope: Scope) => Completion) | undefined;
+      const runner = RUNNERS[statement.type] as Runner<lua.Statement> | undefined;
       const end = runner?.(statement, scope) ?? null;
       if (end) return end;
     }
@@ -92,36 +86,26 @@ const RUNNERS: Runners = {
     );
     const [first, last, by] = [limit(start), limit(end), limit(step)];
     const isCounted = first !== null && last !== null && by !== null;
-    return loop(
-      node,
-      scope,
-      (count) => {
-        const value = (first ?? 1) + (count - 1) * (by ?? 1);
-        if (isCounted ? (by > 0 ? value > last : value < last) : count > ITEMS_OF_MANY) return 'break';
-        const inner = scope.inner();
-        inner.declare(node.variable.name, first === null ? start : constant(value));
-        return runBody(node.body, inner);
-      },
-      true,
-    );
+    return loop(node, scope, (count) => {
+      const value = (first ?? 1) + (count - 1) * (by ?? 1);
+      if (isCounted ? (by > 0 ? value > last : value < last) : count > ITEMS_OF_MANY) return 'break';
+      const inner = scope.inner();
+      inner.declare(node.variable.name, first === null ? start : constant(value));
+      return runBody(node.body, inner);
+    });
   },
 
   ForGenericStatement(node, scope) {
     const values = evaluateAll(node.iterators, scope);
     let control = at(values, 2);
-    return loop(
-      node,
-      scope,
-      (count) => {
-        const items = callValue(at(values, 0), [at(values, 1), control], { script: scope.script, node });
-        control = at(items, 0);
-        if (isNil(control) || (control.kind === 'unknown' && count > ITEMS_OF_MANY)) return 'break';
-        const inner = scope.inner();
-        for (const [index, { name }] of node.variables.entries()) inner.declare(name, at(items, index));
-        return runBody(node.body, inner);
-      },
-      true,
-    );
+    return loop(node, scope, (count) => {
+      const items = callValue(at(values, 0), [at(values, 1), control], { script: scope.script, node });
+      control = at(items, 0);
+      if (isNil(control) || (control.kind === 'unknown' && count > ITEMS_OF_MANY)) return 'break';
+      const inner = scope.inner();
+      for (const [index, { name }] of node.variables.entries()) inner.declare(name, at(items, index));
+      return runBody(node.body, inner);
+    });
   },
 };
 
@@ -186,17 +170,17 @@ function defaultBranch(
 /**
  * Unrolls a loop. At the bound, the variables that it assigns become unknown.
  * @param round runs one iteration, numbered from 1
- * @param ends true if the loop terminates regardless of unknown conditions
  */
 function loop(
   node: lua.Statement & { body: lua.Statement[] },
   scope: Scope,
   round: (count: number) => Completion,
-  ends = false,
 ): Completion {
   const { frame, script } = scope;
   const { prefersExit } = frame;
   const { branchCount } = script;
+  // A `for` loop ends regardless of unknown conditions.
+  const ends = node.type === 'ForNumericStatement' || node.type === 'ForGenericStatement';
   try {
     for (let count = 1; ; count++) {
       const open = !ends && script.branchCount > branchCount;

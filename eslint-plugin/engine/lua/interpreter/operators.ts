@@ -1,9 +1,9 @@
 /** Operators, on known and unknown values. */
-import { equal, not } from '../../interpreter/operators.js';
+import { equal, not, ON_CONSTANTS } from '../../interpreter/operators.js';
 import { bool, concat, constant, type Value } from '../../interpreter/values.js';
 import { raise } from './errors.js';
 import { condition, isMissing, truthOf, type Script } from './script.js';
-import { asNumber, asString, derived, isNil, itemsOf, typeName, type Lua } from './values.js';
+import { asNumber, asString, derived, isLua, isNil, itemsOf, typeName, type Lua } from './values.js';
 
 const ARITHMETIC: Readonly<Record<string, (a: number, b: number) => number>> = {
   '+': (a, b) => a + b,
@@ -14,18 +14,11 @@ const ARITHMETIC: Readonly<Record<string, (a: number, b: number) => number>> = {
   '^': (a, b) => a ** b,
 };
 
-const ORDER: Readonly<Record<string, <T extends string | number>(a: T, b: T) => boolean>> = {
-  '<': (a, b) => a < b,
-  '<=': (a, b) => a <= b,
-  '>': (a, b) => a > b,
-  '>=': (a, b) => a >= b,
-};
-
 export function binary(operator: string, left: Lua, right: Lua, script: Script): Lua {
   if (operator === '==') return compared(left, right, script);
   if (operator === '~=') return negated(compared(left, right, script), script);
   if (operator === '..') return concatenated(left, right);
-  return operator in ORDER ? ordered(operator, left, right) : computed(operator, left, right);
+  return operator in ARITHMETIC ? computed(operator, left, right) : ordered(operator, left, right);
 }
 
 function compared(left: Lua, right: Lua, script: Script): Value {
@@ -54,9 +47,6 @@ function compared(left: Lua, right: Lua, script: Script): Value {
 const isNothing = (value: Lua): boolean =>
   isNil(value) || (value.kind === 'constant' && value.value === false);
 
-const isLua = (value: Lua): value is Exclude<Lua, Value> =>
-  value.kind === 'table' || value.kind === 'routine';
-
 function negated(value: Lua, script: Script): Value {
   const truth = script.truth(value);
   return truth === null ? not(truthOf(value as Value)) : bool(!truth);
@@ -69,14 +59,10 @@ function concatenated(left: Lua, right: Lua): Value {
 }
 
 function ordered(operator: string, left: Lua, right: Lua): Value {
-  const compare = ORDER[operator];
-  if (left.kind === 'constant' && right.kind === 'constant' && compare) {
-    const [a, b] = [left.value, right.value];
-    if (typeof a === 'number' && typeof b === 'number') return bool(compare(a, b));
-    if (typeof a === 'string' && typeof b === 'string') return bool(compare(a, b));
-  }
   const [a, b] = [typeName(left), typeName(right)];
   if (a && b && (a !== b || (a !== 'string' && a !== 'number'))) raise(`attempt to compare ${a} with ${b}`);
+  if (left.kind === 'constant' && right.kind === 'constant')
+    return bool(!!ON_CONSTANTS[operator]?.(left.value as never, right.value as never));
   return condition(
     `${left.id}${operator}${right.id}`,
     [left, right].filter((value): value is Value => !isLua(value)),

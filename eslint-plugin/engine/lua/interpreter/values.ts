@@ -143,3 +143,6 @@ export const derived = (name: string, from: readonly Lua[]): Value =>
     name,
     from: from.filter((value) => value.kind !== 'table' && value.kind !== 'routine'),
   });
+
+export const isLua = (value: Lua): value is Exclude<Lua, Value> =>
+  value.kind === 'table' || value.kind === 'routine';

@@ -37,10 +37,9 @@ type Chain = Pick<Query, 'calls' | 'event' | 'index'>;
 export const isWrite = ({ operation }: Query): boolean => operation === 'insert' || operation === 'update';
 
 export const methodOf = ({ site, name }: TraceEvent): string =>
-  (site.type === 'CallExpression' ? calledName(site) : '') || name.slice(name.lastIndexOf('.') + 1);
+  calledName(site) || name.slice(name.lastIndexOf('.') + 1);
 
-export const nameOfReceiver = ({ site }: TraceEvent): string =>
-  site.type === 'CallExpression' ? receiverName(site) : '';
+export const nameOfReceiver = ({ site }: TraceEvent): string => receiverName(site);
 
 export const queriesOf = once(({ events }: Run): Query[] => {
   const chains: Chain[] = [];

@@ -38,6 +38,9 @@ const UPDATES: Readonly<Record<string, (call: DatabaseCall) => Value | undefined
   findByIdAndUpdate: first,
 };
 
+const conditionOf = (call: DatabaseCall): Value | undefined =>
+  Object.hasOwn(UPDATES, call.name) ? UPDATES[call.name]?.(call) : undefined;
+
 const ID = /^_?id$|Id$|_id$/;
 
 /** True if a condition selects a row by id alone. */
@@ -54,7 +57,7 @@ function namesRowAlone(condition: Value): boolean {
 export function isUnconditionalUpdate(call: DatabaseCall): boolean {
   const sql = sqlIn(call.args[0]);
   if (sql !== null && isBareSql(sql)) return true;
-  const condition = Object.hasOwn(UPDATES, call.name) ? UPDATES[call.name]?.(call) : undefined;
+  const condition = conditionOf(call);
   return condition !== undefined && namesRowAlone(condition);
 }
 
@@ -62,10 +65,7 @@ export function isUnconditionalUpdate(call: DatabaseCall): boolean {
 export function isConditionalWrite({ calls, sql }: Pick<Query, 'calls' | 'sql'>): boolean {
   if (sql !== null) return /\bwhere\b[\s\S]*\b(?:and|exists)\b|\bon conflict\b/i.test(sql);
   return calls.some(({ name, values, self }) => {
-    const method = name.slice(name.lastIndexOf('.') + 1);
-    const condition = Object.hasOwn(UPDATES, method)
-      ? UPDATES[method]?.({ name: method, args: values, self })
-      : undefined;
+    const condition = conditionOf({ name: name.slice(name.lastIndexOf('.') + 1), args: values, self });
     return condition?.kind === 'object'
       ? [...condition.properties.keys()].some((key) => STATE.test(key))
       : condition?.kind === 'unknown' && condition.name === 'and';

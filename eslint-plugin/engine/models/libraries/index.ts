@@ -1,6 +1,6 @@
 /** Models the calls of lock libraries on the Redis model. */
 import { callValue } from '../../interpreter/calls.js';
-import { Thrown } from '../../interpreter/flow.js';
+import { catchThrown } from '../../interpreter/flow.js';
 import { fulfilled, pending, reject, rejected, resolve, whenReady } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import {
@@ -70,18 +70,16 @@ export class Libraries {
     const [first] = args;
     if (name === 'using' && first?.kind === 'promise' && this.disposers.has(first.id)) {
       const lease = this.leases.get(first.value.id);
-      return lease ? this.section(lease, call, 'disposer') : first;
+      return lease ? this.section(lease, call, { isDisposer: true }) : first;
     }
     const library = libraryOf(callee, self, name) ?? (first && this.libraryOfHandle(first, name));
     if (!library) return undefined;
     if (isNew || (library.factories.test(name) && !self))
-      return {
-        ...unknown(scope.activation.idAt(site), 'member', {
-          name: library.semaphores?.test(name) ? name : library.name,
-          from: args,
-        }),
+      return unknown(scope.activation.idAt(site), 'member', {
+        name: library.semaphores?.test(name) ? name : library.name,
+        from: args,
         module: callee.module,
-      };
+      });
     if (name === 'trackLease') return trackLease(call);
     if (name === 'keepLease') {
       const kept = keepLease(this.server, library, call);
@@ -89,28 +87,19 @@ export class Libraries {
       return kept?.handle ?? NULL;
     }
     const method = library.acquires[name];
-    const callback = args.at(-1);
-    if (method?.returns === 'disposer') {
-      const disposer = this.acquire(library, method, call);
-      this.disposers.add(disposer.id);
-      return disposer;
+    if (method) {
+      const callback = args.at(-1);
+      const callsBack =
+        callback?.kind === 'function' && !['callbackResult', 'disposer'].includes(method.returns);
+      const result = this.acquire(library, method, callsBack ? { ...call, args: args.slice(0, -1) } : call);
+      if (method.returns === 'disposer') this.disposers.add(result.id);
+      return callsBack ? invokeCallback(callback, result, call) : result;
     }
-    if (method && method.returns !== 'callbackResult' && callback?.kind === 'function')
-      return invokeCallback(
-        callback,
-        this.acquire(library, method, { ...call, args: args.slice(0, -1) }),
-        call,
-      );
-    if (method) return this.acquire(library, method, call);
     const query = library.queries[name];
     if (query) return bool(this.isHeld(library, query, call));
     if (library.forces.includes(name)) return this.force(library, call);
-    const operation = library.releases.includes(name)
-      ? 'delete'
-      : library.extends.includes(name)
-        ? 'extend'
-        : null;
-    if (!operation) return undefined;
+    if (!changesLease(library, name)) return undefined;
+    const operation = library.releases.includes(name) ? 'delete' : 'extend';
     const lease =
       [args[0], self].map((of) => of && this.leases.get(of.id)).find(Boolean) ??
       (library.isThreadOwned ? this.leaseAt(this.server.find(keyOf(library, call))) : undefined);
@@ -172,7 +161,7 @@ export class Libraries {
   /** The library of a handle that is passed to one of that library's methods, on whatever receiver. */
   private libraryOfHandle({ id }: Value, name: string): LockLibrary | undefined {
     const library = this.leases.get(id)?.library;
-    return library && [...library.releases, ...library.extends].includes(name) ? library : undefined;
+    return library && changesLease(library, name) ? library : undefined;
   }
 
   /** The holder's lease on a key. */
@@ -204,23 +193,15 @@ export class Libraries {
   }
 
   /** Runs the callback under the lock, then releases it. A disposer passes on the handle, and catches a failed release. */
-  private section(
-    lease: Lease,
-    call: ExternalCall,
-    kind: AcquireMethod['returns'] = 'callbackResult',
-  ): Value {
-    const isDisposer = kind === 'disposer';
+  private section(lease: Lease, call: ExternalCall, { isDisposer = false } = {}): Value {
     const { scope, site, args } = call;
     const { run } = scope;
     const end = pending(scope.activation.idAt(site));
-    let work: Value;
-    try {
-      const given = isDisposer ? lease.handle : lease.forWork;
-      work = callValue(args.at(-1) ?? UNDEFINED, null, [given], site, scope);
-    } catch (error) {
-      if (!(error instanceof Thrown)) throw error;
-      work = rejected('work', error.value);
-    }
+    const given = isDisposer ? lease.handle : lease.forWork;
+    const work = catchThrown(
+      () => callValue(args.at(-1) ?? UNDEFINED, null, [given], site, scope),
+      (error) => rejected('work', error),
+    );
     whenReady(run, work, (state, value) => {
       lease.noteListeners();
       // The last argument is the work, which must not be taken for a Node-style callback.
@@ -241,9 +222,8 @@ export class Libraries {
     const command = beginCommand(this.server, library, { ...call, args: [key, token] });
     if (this.server.isDown(command)) return outageResult(library, kind, call);
     const done = changeIfOwner(this.server, command, key, token, kind === 'delete' ? undefined : ttl);
-    if (!done) {
-      if (kind === 'delete' && library.reportsLoss) notifyLoss(call, 'log');
-    } else command.reply = TRUE;
+    if (done) command.reply = TRUE;
+    else if (kind === 'delete' && library.reportsLoss) notifyLoss(call, 'log');
     return operationResult(library, kind, done, call);
   }
 }
@@ -257,6 +237,9 @@ function libraryOf(callee: Unknown, self: Value | null, method: string): LockLib
       distinctiveMethod === method || receiverNames?.test(calleePath(self, self.name)),
   );
 }
+
+const changesLease = (library: LockLibrary, method: string): boolean =>
+  library.releases.includes(method) || library.extends.includes(method);
 
 const waitsForEver = ({ waitLimitAt }: AcquireMethod, { args }: ExternalCall): boolean =>
   waitLimitAt !== undefined && truth(args[waitLimitAt] ?? UNDEFINED) === false;

@@ -23,10 +23,7 @@ export function trackLease({ args: [, key = NULL, token = NULL], scope }: Extern
 }
 
 export function keepLease(server: Server, library: LockLibrary, call: ExternalCall): Lease | null {
-  const {
-    site,
-    scope: { run, activation },
-  } = call;
+  const { run, activation } = call.scope;
   const { tracked, started } = keptLeasesOf(run);
   const [token = NULL, given = UNDEFINED] = call.args;
   const named = given.id === UNDEFINED.id ? undefined : given;
@@ -38,7 +35,7 @@ export function keepLease(server: Server, library: LockLibrary, call: ExternalCa
   if (!named) tracked.delete(token.id);
   const found = server.find(named ?? key);
   const keyState = found?.value.id === token.id ? found : null;
-  started.push({ site, activation, keyState, eventIndex: run.events.length });
+  started.push({ site: call.site, activation, keyState, eventIndex: run.events.length });
   if (!keyState) return null;
   keyState.renews = true;
   return new Lease(server, library, keyState, call, undefined);

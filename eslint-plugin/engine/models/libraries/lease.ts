@@ -9,6 +9,7 @@ import {
   clientReply,
   constant,
   leavesOf,
+  nativeFunction,
   NULL,
   plainObject,
   TRUE,
@@ -21,6 +22,7 @@ import {
 import type { Failure, LockLibrary } from '../../knowledge/libraries.js';
 import { once } from '../../memoize.js';
 import type { Node } from '../../syntax.js';
+import { propertyIn } from '../databases/updates.js';
 import { beginCommand, UNREACHABLE } from '../redis/begin.js';
 import type { Command, KeyState, Server } from '../redis/server.js';
 
@@ -171,27 +173,20 @@ export class Lease {
   }
 
   private get throwIfLost(): Value {
-    return {
-      kind: 'native',
-      id: `throwIfLost of ${this.keyState.symbolicKey}`,
-      call: (_args, site, _self, { run }) => {
-        this.keyState.lossChecked = true;
-        leaseChecksOf(this.keyState).push({ site, eventIndex: run.events.length });
-        return this.isLost ? raise(errorAt(this.acquireCall.site)) : UNDEFINED;
-      },
-    };
+    return nativeFunction(`throwIfLost of ${this.keyState.symbolicKey}`, (_args, site, _self, { run }) => {
+      this.keyState.lossChecked = true;
+      leaseChecksOf(this.keyState).push({ site, eventIndex: run.events.length });
+      return this.isLost ? raise(errorAt(this.acquireCall.site)) : UNDEFINED;
+    });
   }
 
   private *properties(): Generator<readonly [string, Value]> {
     const { library, keyState, acquireCall, signal, major } = this;
     const method = (name: string, perform: (call: ExternalCall) => Value): readonly [string, Value] => [
       name,
-      {
-        kind: 'native',
-        id: `${name} of ${keyState.symbolicKey}`,
-        call: (args, site, self, scope) =>
-          perform({ ...acquireCall, scope, self, site, args, written: args, name }),
-      },
+      nativeFunction(`${name} of ${keyState.symbolicKey}`, (args, site, self, scope) =>
+        perform({ ...acquireCall, scope, self, site, args, written: args, name }),
+      ),
     ];
     const act = (name: string, kind: LeaseOperation): readonly [string, Value] =>
       method(name, (call) => this.perform(kind, call));
@@ -205,13 +200,9 @@ export class Lease {
       yield ['throwIfLost', this.throwIfLost];
       // After `keepLease`, this call only ends the renewal: the program releases the lock itself.
       if (acquireCall.site !== keyState.acquire.site)
-        yield ['letExpire', { kind: 'native', id: 'letExpire', call: () => UNDEFINED }];
+        yield ['letExpire', nativeFunction('letExpire', () => UNDEFINED)];
       yield act(ASYNC_DISPOSE, 'delete');
-      const held = {
-        kind: 'native',
-        id: 'held',
-        call: () => ((keyState.lossChecked = true), bool(!this.isLost)),
-      } as const;
+      const held = nativeFunction('held', () => ((keyState.lossChecked = true), bool(!this.isLost)));
       yield ['held', { kind: 'accessor', id: 'held', get: held, set: null }];
     }
     for (const name of major === undefined ? [] : (library.missing[major] ?? []))
@@ -266,9 +257,7 @@ const throws = ({ throwOption }: LockLibrary, { args }: ExternalCall): boolean =
 
 /** Reads an option from the first argument that has it. */
 export const optionOf = (name: string, args: readonly Value[]): Value | undefined =>
-  args
-    .map((arg) => (arg.kind === 'object' ? arg.properties.get(name) : undefined))
-    .find((value) => value !== undefined);
+  args.map((arg) => propertyIn(arg, name)).find(Boolean);
 
 export function fail(how: Failure, call: ExternalCall): Value {
   const id = call.scope.activation.idAt(call.site);

@@ -47,8 +47,6 @@ export const hasCustomNxOption = ([, , options]: readonly Value[]): boolean =>
 export const hasNxOption = (args: readonly Value[]): boolean =>
   flatten(args.slice(2)).some((arg) => arg.kind === 'constant' && /^nx$/i.test(String(arg.value)));
 
-const word = (text: string): Value => constant(text);
-
 const isOff = (value: Value): boolean => value.kind === 'constant' && !value.value;
 
 /** A wrapper may spell a client's option in its own case. */
@@ -65,15 +63,15 @@ function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
     const known = OPTIONS_IN_ANY_CASE.get(option);
     switch (known?.kind) {
       case 'flag':
-        return [word(known.keyword)];
+        return [constant(known.keyword)];
       case 'amount':
-        return [word(known.keyword), value];
+        return [constant(known.keyword), value];
       case 'condition':
-        return [keywordOfCondition(nameOfKey(value)) ?? []].flat().map(word);
+        return [keywordOfCondition(nameOfKey(value)) ?? []].flat().map(constant);
       case 'expiry':
         return expiryWords(value);
       default:
-        if (option === 'MATCH' || option === 'TYPE') return [word(option), value];
+        if (option === 'MATCH' || option === 'TYPE') return [constant(option), value];
         return /^(?:TTL|EXPIR)/.test(option) ? [keywordOfTtl(option), value] : [];
     }
   });
@@ -83,19 +81,19 @@ function optionWords(options: Extract<Value, { kind: 'object' }>): Value[] {
 }
 
 /** Stands for an option such as `ttl` or `expireIn`, which one store reads as seconds and another as milliseconds. */
-export const TTL_OF_UNKNOWN_UNIT: Value = word('TTL');
+export const TTL_OF_UNKNOWN_UNIT: Value = constant('TTL');
 
 const keywordOfTtl = (option: string): Value =>
-  /MS$|MILLI/.test(option) ? word('PX') : option.includes('SEC') ? word('EX') : TTL_OF_UNKNOWN_UNIT;
+  /MS$|MILLI/.test(option) ? constant('PX') : option.includes('SEC') ? constant('EX') : TTL_OF_UNKNOWN_UNIT;
 
 /** `{ type: 'PX', value: ms }`, `{ type: TimeUnit.Milliseconds, count: ms }` or a number. */
 function expiryWords(value: Value): Value[] {
   // Devvit takes the time at which the key expires.
-  if (value.kind === 'unknown' && value.name === 'new Date') return [word('PXAT'), value];
-  if (value.kind !== 'object') return [word('EX'), value];
+  if (value.kind === 'unknown' && value.name === 'new Date') return [constant('PXAT'), value];
+  if (value.kind !== 'object') return [constant('EX'), value];
   const type = value.properties.get('type');
-  const amount = value.properties.get('value') ?? value.properties.get('count') ?? word('?');
-  return [word(type && /^"?px|milli/i.test(type.id.replace(/^‹.*\./, '')) ? 'PX' : 'EX'), amount];
+  const amount = value.properties.get('value') ?? value.properties.get('count') ?? constant('?');
+  return [constant(type && /^"?px|milli/i.test(type.id.replace(/^‹.*\./, '')) ? 'PX' : 'EX'), amount];
 }
 
 export interface ScriptCall {

@@ -15,15 +15,8 @@ import {
 import { canonicalName, isRawMethod, namesCommand } from '../../knowledge/command-aliases.js';
 import { isModelledCommand } from '../../knowledge/commands.js';
 import { isClientName } from '../../knowledge/vocabulary.js';
-import {
-  ancestorsOf,
-  calledName,
-  childrenOf,
-  inferredName,
-  isFunction,
-  receiverName,
-  type Node,
-} from '../../syntax.js';
+import { calledName, functionAround, inferredName, receiverName, someNode, type Node } from '../../syntax.js';
+import type { ProjectSettings } from '../index.js';
 import { calleePath } from '../platform.js';
 import { deliverReply, endsWithCallback, type Send } from './delivery.js';
 import {
@@ -87,15 +80,9 @@ export class Clients {
 
   private readonly majors: Readonly<Record<string, number>>;
 
-  /** @param majors the installed major versions, by package */
-  constructor(
-    server: Server,
-    scripts: Scripts,
-    named: readonly string[],
-    majors: Readonly<Record<string, number>>,
-  ) {
+  constructor(server: Server, scripts: Scripts, { majors = {}, names }: ProjectSettings) {
     this.majors = majors;
-    this.named = named;
+    this.named = names.clients;
     this.server = server;
     this.scripts = scripts;
   }
@@ -308,17 +295,14 @@ export class Clients {
 function isUsedAsTransaction(watch: Node): boolean {
   const { parent } = watch;
   const name = parent?.type === 'AwaitExpression' && inferredName(parent.parent, parent);
-  const callsMulti = (node: Node): boolean =>
-    (node.type === 'CallExpression' && calledName(node) === 'multi' && receiverName(node) === name) ||
-    childrenOf(node).some(callsMulti);
-  const fn = name && ancestorsOf(watch).find(isFunction);
-  return !!fn && callsMulti(fn);
+  const fn = name && functionAround(watch);
+  return !!fn && someNode(fn, (node) => calledName(node) === 'multi' && receiverName(node) === name);
 }
 
 /** An unmodelled command in a batch counts as external work and keeps its position among the replies. */
 function otherCommand({ scope, site, name, args, self }: ExternalCall): Send {
   const id = `${site.range[0]}(${fingerprintAll(args)})`;
-  scope.run.record({ kind: 'call', site, name, id, scope, values: args, self });
+  scope.run.events.push({ kind: 'call', site, name, id, scope, values: args, self });
   const reply = unknown(scope.activation.idAt(site), 'result', { name, from: args });
   scope.run.assume(reply);
   const fails = scope.run.callFails();

@@ -44,28 +44,28 @@ const stored = (value: Value = NULL): Value =>
     : unwrapTemplate(value);
 
 interface SetOptions {
-  condition: 'nx' | 'xx' | null;
+  condition?: 'nx' | 'xx';
   /** IFEQ: only if this is stored. */
-  expected: Value | null;
+  expected?: Value | undefined;
   /** GET: return the old value. */
-  get: boolean;
-  /** EX, PX …; null for none. */
-  expiry: Ttl | null;
+  get?: boolean;
+  /** EX, PX … */
+  expiry?: Ttl | undefined;
 }
 
 function readOptions(words: readonly Value[]): SetOptions {
-  const options: SetOptions = { condition: null, expected: null, get: false, expiry: null };
+  const options: SetOptions = {};
   const [only] = words;
   // A wrapper's `cache.set(key, value, 30)` has a TTL of unknown unit.
   if (words.length === 1 && only?.kind === 'constant' && typeof only.value === 'number')
-    return { ...options, expiry: { unit: '', value: only } };
+    return { expiry: { unit: '', value: only } };
   for (let index = 0; index < words.length; index++) {
     const name = wordOf(words[index]);
     if (name === 'NX' || name === 'XX') {
       if (options.condition) raiseReplyError(constant('ERR syntax error'));
       options.condition = name === 'NX' ? 'nx' : 'xx';
     } else if (name === 'GET') options.get = true;
-    else if (name === 'IFEQ') options.expected = words[++index] ?? null;
+    else if (name === 'IFEQ') options.expected = words[++index];
     else if (words[index] === TTL_OF_UNKNOWN_UNIT)
       options.expiry = { unit: '', value: words[++index] ?? NULL };
     else if (TTL_OPTIONS.has(name) || name === 'KEEPTTL')
@@ -100,7 +100,7 @@ function set(key: Value, value: Value, options: SetOptions, context: CommandCont
       ? keyState !== null
       : options.condition === 'xx'
         ? keyState === null
-        : options.expected !== null && (!keyState || !holdsValue(keyState, options.expected, context));
+        : !!options.expected && (!keyState || !holdsValue(keyState, options.expected, context));
   if (refused) {
     server.recordEffect(command, keyState ? 'refused' : 'miss', key, keyState, range);
     return options.get ? old : NULL;
@@ -140,7 +140,7 @@ export const msOfTtl = (ttl: Ttl | null): number =>
 export const isImmediate = (ttl: Ttl): boolean => msOfTtl(ttl) <= IMMEDIATE_MS;
 
 /** Recognises `SET key 'free' PX 1`, which lets a lock that this run acquired expire at once. */
-function isReleaseByOverwrite({ ttl: held, value: token }: KeyState, value: Value, ttl: Ttl | null): boolean {
+function isReleaseByOverwrite({ ttl: held, value: token }: KeyState, value: Value, ttl?: Ttl): boolean {
   if (!ttl || !held || ttl.value.id === held.value.id) return false;
   const isOtherFlag = value.kind === 'constant' && stored(value).id !== token.id;
   return isImmediate(ttl) || (isOtherFlag && ttl.unit === 'EX' && stored(ttl.value).id === '"1"');
@@ -158,10 +158,8 @@ function remove(key: Value, context: CommandContext, expected?: Value): boolean 
   return true;
 }
 
-const removeIf: Handler = ([key = NULL, ...rest], context) => {
-  const expected = rest.at(-1);
-  return remove(key, context, expected) ? ONE : ZERO;
-};
+const removeIf: Handler = ([key = NULL, ...rest], context) =>
+  remove(key, context, rest.at(-1)) ? ONE : ZERO;
 
 const removeAll: Handler = (keys, context) =>
   constant(keys.map((key) => remove(key, context)).filter(Boolean).length);
@@ -200,15 +198,20 @@ const persist: Handler = ([key = NULL], { server, command, range }) => {
 const found = (key: Value, { command }: CommandContext): Value =>
   unknown(`stored(${key.id})#${command.number}`, 'result', { name: 'get', from: [key] });
 
-const get: Handler = ([key = NULL], context) => {
-  const { server, command, range } = context;
+function read(key: Value, { server, command, range }: CommandContext): KeyState | null {
   const keyState = server.findContended(command, key, ONE);
   server.recordEffect(command, 'read', key, keyState, range);
+  return keyState;
+}
+
+const get: Handler = ([key = NULL], context) => {
+  const { server, command } = context;
+  const keyState = read(key, context);
   if (keyState) return server.valueSeenBy(command, keyState);
   // While seeking a goal, lock keys are assumed to be free.
   const isFree = command.activation.run.seeksGoal && hasLockWord(patternOf(key));
   // A script that mixes up its operands looks for a key under a lock's value.
-  const isValue = !!range && server.keyStates.some(({ value }) => value.id === key.id);
+  const isValue = !!context.range && server.keyStates.some(({ value }) => value.id === key.id);
   return isFree || server.isAbsent(key, command) || server.releasedAt(key) || isValue
     ? NULL
     : found(key, context);
@@ -241,8 +244,7 @@ const keysLike = (pattern: Value, { server, command }: CommandContext, mayListLo
   return { kind: 'list', id: `keys#${number}`, items: [taken?.key ?? key], open: true };
 };
 
-const count: Handler = ([key = NULL], context) => {
-  const { server, command, range } = context;
+const count: Handler = ([key = NULL], { server, command, range }) => {
   const keyState = server.findContended(command, key, ONE);
   if (!keyState) {
     server.recordEffect(command, 'increment', key, server.put(command, key, constant('1')), range);
@@ -262,7 +264,7 @@ const pairsOf = (args: readonly Value[]): (readonly [key: Value, value: Value])[
   args.flatMap((key, index) => (index % 2 === 0 ? [[key, args[index + 1] ?? NULL] as const] : []));
 
 const setAll: Handler = (args, context) => {
-  for (const [key, value] of pairsOf(args)) set(key, value, readOptions([]), context);
+  for (const [key, value] of pairsOf(args)) set(key, value, {}, context);
   return OK;
 };
 
@@ -274,15 +276,14 @@ const setAllNew: Handler = (args, context) => {
     server.recordEffect(command, 'refused', key, keyState, range);
     return ZERO;
   }
-  for (const [key, value] of pairsOf(args)) set(key, value, { ...readOptions([]), condition: 'nx' }, context);
+  for (const [key, value] of pairsOf(args)) set(key, value, { ...{}, condition: 'nx' }, context);
   return ONE;
 };
 
 /** TTL and PTTL: -2 for no key, -1 for one that stays for ever. */
 const timeLeft: Handler = ([key = NULL], context) => {
-  const { server, command, range } = context;
-  const keyState = server.findContended(command, key, ONE);
-  server.recordEffect(command, 'read', key, keyState, range);
+  const { server, command } = context;
+  const keyState = read(key, context);
   if (keyState && !keyState.expires) return constant(-1);
   if (!keyState && server.isAbsent(key, command)) return constant(-2);
   // A clock value is unknown but positive.
@@ -294,7 +295,7 @@ const timeLeft: Handler = ([key = NULL], context) => {
 const withExpiry =
   (unit: string): Handler =>
   ([key = NULL, length = NULL, value = NULL], context) =>
-    set(key, value, { ...readOptions([]), expiry: { unit, value: length } }, context);
+    set(key, value, { ...{}, expiry: { unit, value: length } }, context);
 
 /**
  * GETSET, and SET with GET. With a fixed flag it is a test-and-set: every request stores the same, so only the first one changes the
@@ -310,9 +311,8 @@ function swap(key: Value, value: Value, options: SetOptions, context: CommandCon
 }
 
 function exists(key: Value, context: CommandContext): Value {
-  const { server, command, range } = context;
-  const keyState = server.findContended(command, key, ONE);
-  server.recordEffect(command, 'read', key, keyState, range);
+  const { server, command } = context;
+  const keyState = read(key, context);
   if (keyState) return ONE;
   return command.activation.run.seeksGoal || server.isAbsent(key, command) ? ZERO : found(key, context);
 }
@@ -326,14 +326,12 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   // A wrapper may take a TTL of unknown unit as a third argument. node-redis ignores it.
   setnx: ([key = NULL, value = NULL, ttl], context) => {
     const expiry =
-      ttl && ttl !== NULL && context.command.client !== 'redis' ? { unit: '', value: ttl } : null;
-    return set(key, value, { ...readOptions([]), condition: 'nx', expiry }, context).id === OK.id
-      ? ONE
-      : ZERO;
+      ttl && ttl !== NULL && context.command.client !== 'redis' ? { unit: '', value: ttl } : undefined;
+    return set(key, value, { ...{}, condition: 'nx', expiry }, context).id === OK.id ? ONE : ZERO;
   },
   setex: withExpiry('EX'),
   psetex: withExpiry('PX'),
-  getset: ([key = NULL, value = NULL], context) => swap(key, value, readOptions([]), context),
+  getset: ([key = NULL, value = NULL], context) => swap(key, value, {}, context),
   get,
   getex: ([key = NULL, ...words], context) => {
     const value = get([key], context);
@@ -354,9 +352,10 @@ const HANDLERS: Readonly<Record<ModelledCommand, Handler>> = {
   },
   exists: (keys, context) => {
     const replies = keys.map((key) => exists(key, context));
-    const numbers = replies.map((each) => (each.kind === 'constant' ? Number(each.value) : null));
-    if (numbers.includes(null)) return replies.find(({ kind }) => kind !== 'constant') ?? ZERO;
-    return constant(numbers.reduce<number>((sum, number) => sum + Number(number), 0));
+    return (
+      replies.find(({ kind }) => kind !== 'constant') ??
+      constant(replies.filter((each) => each === ONE).length)
+    );
   },
   keys: ([pattern = NULL], context) => keysLike(pattern, context),
   scan: (args, context) => {

@@ -1,5 +1,5 @@
 /** Derives the values of request B, which runs the same code for the same resource. */
-import { concat, fresh, leavesOf, unknown, type Unknown, type Value } from '../../interpreter/values.js';
+import { concat, fresh, leavesOf, unknown, type Value } from '../../interpreter/values.js';
 
 /**
  * A's value with B's own generated and caller-supplied parts. It always differs from A's: a fixed value is a separate
@@ -37,8 +37,7 @@ function forCompetitor(value: Value, shared: ReadonlySet<string>, depth: number)
       if (value.origin !== 'computed') return fresh('unique', `instead of ${value.id}`, 'perRequest', 'B');
       const from = value.from.map(next);
       if (from.every((part, index) => part.id === value.from[index]?.id)) return value;
-      const competing: Unknown = { ...value, id: `${value.id} of B`, from };
-      return competing;
+      return { ...value, id: `${value.id} of B`, from };
     }
     default:
       return value;

@@ -18,11 +18,13 @@ interface ClientBindings {
 const clientBindingsIn = once(findClientBindings);
 const stubsOf = once((program: Program) => new Set(program.body.flatMap(stubsIn)));
 
-/** True if an export is a client or library instance. `*` and `default` match any instance. */
-export function exportsClient(program: Program, name: string): boolean {
-  const { created } = clientBindingsIn(program);
-  return name === 'default' || name === '*' ? created.size > 0 : created.has(name);
-}
+/** `*` and `default` match any of the names. */
+const hasExport = (names: ReadonlySet<string>, name: string): boolean =>
+  name === 'default' || name === '*' ? names.size > 0 : names.has(name);
+
+/** True if an export is a client or library instance. */
+export const exportsClient = (program: Program, name: string): boolean =>
+  hasExport(clientBindingsIn(program).created, name);
 
 export const importsClient = (program: Program): boolean => clientBindingsIn(program).imported.size > 0;
 
@@ -31,10 +33,7 @@ export const createsClientIn = (program: Program, part: Node): boolean =>
   [...clientBindingsIn(program).imported].some((name) => identifiersIn(part).has(name));
 
 /** True for a placeholder that a real client replaces later: `let redis = { get: async () => null, … }`. */
-export function isClientStub(program: Program, name: string): boolean {
-  const names = stubsOf(program);
-  return name === 'default' || name === '*' ? names.size > 0 : names.has(name);
-}
+export const isClientStub = (program: Program, name: string): boolean => hasExport(stubsOf(program), name);
 
 function stubsIn(statement: Node): string[] {
   const node = statement.type === 'ExportNamedDeclaration' ? statement.declaration : statement;

@@ -38,7 +38,7 @@ export function isOtherReceiver(
   if (method === 'delete' && /\benv\.\w+$/.test(calleePath(self, self.name))) return true;
   // No client has a `has`, and a wrapper's would be awaited.
   if (method === 'has' && isUsedAtOnce(site)) return true;
-  const written = site.type === 'CallExpression' ? receiverName(site) : '';
+  const written = receiverName(site);
   const isLikeMap = /^(?:delete|remove|has)$/.test(method) || isUsedLikeMap(self, method, args, site);
   return isLikeMap && !isClientName(`${self.id} ${written}`);
 }

@@ -4,7 +4,7 @@ import { fulfilled } from '../../interpreter/promises.js';
 import type { ExternalCall } from '../../interpreter/run.js';
 import { constant, leavesOf, type Value } from '../../interpreter/values.js';
 import { defineScan } from '../../scans.js';
-import { childrenOf, type Node } from '../../syntax.js';
+import { literalTextOf, someNode, type Node } from '../../syntax.js';
 
 const READERS = ['readFile', 'readFileSync'];
 
@@ -24,16 +24,9 @@ export function readScriptFile({
   return name === 'readFile' ? fulfilled(activation.idAt(site), constant(text)) : constant(text);
 }
 
-const namesScriptFile = defineScan('names script file', (program: Node): boolean => {
-  const visit = (node: Node): boolean =>
-    (node.type === 'TemplateElement'
-      ? node.value.raw
-      : node.type === 'Literal'
-        ? String(node.value)
-        : ''
-    ).endsWith('.lua') || childrenOf(node).some(visit);
-  return visit(program);
-});
+const namesScriptFile = defineScan('names script file', (program: Node) =>
+  someNode(program, (node) => literalTextOf(node).endsWith('.lua')),
+);
 
 /** True for a module or function that reads a file, in a module that names a `.lua` file. */
 export const mayReadScriptFile = (code: Node, program: Node): boolean =>

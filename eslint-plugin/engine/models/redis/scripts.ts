@@ -15,6 +15,7 @@ import {
 } from '../../knowledge/vocabulary.js';
 import { runScript } from '../../lua/run.js';
 import { lastName, type Node, type Program } from '../../syntax.js';
+import { propertyIn } from '../databases/updates.js';
 import type { ScriptCall } from './arguments.js';
 import { packageOf } from './begin.js';
 import { executeCommand } from './commands.js';
@@ -55,12 +56,8 @@ export class Scripts {
       (packageOf(client) ? this.findBesideClient(method, activation) : undefined) ??
       (mayBeLockCommand(method, client) ? this.findInProject(method, activation) : undefined);
     if (!definition) return null;
-    const read = (...names: string[]): Value | undefined =>
-      definition.kind === 'object'
-        ? names.map((name) => definition.properties.get(name)).find(Boolean)
-        : undefined;
-    const text = read('lua', 'SCRIPT', 'script');
-    const keys = read('numberOfKeys', 'NUMBER_OF_KEYS');
+    const text = firstProperty(definition, 'lua', 'SCRIPT', 'script');
+    const keys = firstProperty(definition, 'numberOfKeys', 'NUMBER_OF_KEYS');
     if (!text) return null;
     return { text, keys: keys?.kind === 'constant' ? Number(keys.value) : null };
   }
@@ -76,21 +73,15 @@ export class Scripts {
 
   /** Looks in the imported files that use a client package. */
   private findBesideClient(method: string, { module }: Activation): Value | undefined {
-    return this.findOnlyDefinition(
-      method,
-      module,
-      [...module.files.imported.values()].filter(({ program }) => importsClient(program)),
-    );
+    const users = [...module.files.imported.values()].filter(({ program }) => importsClient(program));
+    return this.findOnlyDefinition(method, module, users);
   }
 
   private findInProject(method: string, { module }: Activation): Value | undefined {
     const { files, path } = module;
     const sources = files.scripts?.findDefiners(path, method) ?? [];
-    return this.findOnlyDefinition(
-      method,
-      module,
-      sources.flatMap((source) => files.find(path, source) ?? []),
-    );
+    const definers = sources.flatMap((source) => files.find(path, source) ?? []);
+    return this.findOnlyDefinition(method, module, definers);
   }
 
   /** If several files define the command, it stays unknown. */
@@ -119,18 +110,16 @@ export class Scripts {
 
   /** Resolves a hash or a script object to the script's text. */
   textOf(script: Value): Value {
-    const loaded = this.loaded.get(script.id);
-    if (loaded) return loaded;
-    if (script.kind === 'object') {
-      const text =
-        script.properties.get('SCRIPT') ?? script.properties.get('script') ?? script.properties.get('lua');
-      if (text) return text;
-    }
+    const text = this.loaded.get(script.id) ?? firstProperty(script, 'SCRIPT', 'script', 'lua');
+    if (text) return text;
     // `new Script(text)`, `createHash('sha1').update(text)`
     const [from] = script.kind === 'unknown' ? script.from.filter(isLua) : [];
     return from ?? script;
   }
 }
+
+const firstProperty = (value: Value, ...names: string[]): Value | undefined =>
+  names.map((name) => propertyIn(value, name)).find(Boolean);
 
 /** The names only decide whether the project is searched for a definition. */
 const mayBeLockCommand = (method: string, client: Value | null): boolean =>

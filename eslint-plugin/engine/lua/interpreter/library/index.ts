@@ -7,6 +7,7 @@ import {
   asString,
   at,
   derived,
+  isLua,
   isNil,
   NIL,
   parseNumber,
@@ -68,7 +69,7 @@ const BASIC: Readonly<Record<string, Routine['call']>> = {
 
 /** Implements `tonumber`. A symbolic value keeps its identity. */
 function numberOf(value: Lua, base: number | null): Lua {
-  if (value.kind === 'table' || value.kind === 'routine') return NIL;
+  if (isLua(value)) return NIL;
   if (value.kind !== 'constant')
     return (value.kind === 'template' ? value.parts : [value]).some(isText) ? NIL : value;
   if (typeof value.value === 'number') return value;

@@ -5,26 +5,14 @@ import {
   NULL,
   plainObject,
   unknown,
-  type List,
   type Value,
 } from '../../../interpreter/values.js';
 import { raise } from '../errors.js';
-import {
-  asNumber,
-  at,
-  derived,
-  isNil,
-  read,
-  sequence,
-  formatNumber,
-  table,
-  type Lua,
-  type Table,
-} from '../values.js';
+import { asNumber, at, derived, isNil, read, sequence, formatNumber, table, type Lua } from '../values.js';
 import { library } from './define.js';
 
 /** `cjson.null`: it counts as true. */
-const JSON_NULL = table('cjson.null', [], true);
+export const JSON_NULL = table('cjson.null', [], true);
 
 function toJavaScript(value: Lua): Value {
   if (value.kind === 'routine') raise('Cannot serialise function: type not supported');
@@ -34,13 +22,8 @@ function toJavaScript(value: Lua): Value {
   if (entries.length > 0 && entries.every(([key]) => isIndex(key))) {
     const length = Math.max(...entries.map(([key]) => asNumber(key) ?? 0));
     if (length > Math.max(10, entries.length * 2)) raise('Cannot serialise table: excessively sparse array');
-    const list: List = {
-      kind: 'list',
-      id: `list:${value.id}`,
-      items: Array.from({ length }, (_, index) => toJavaScript(read(value, constant(index + 1)))),
-      open: value.open,
-    };
-    return list;
+    const items = Array.from({ length }, (_, index) => toJavaScript(read(value, constant(index + 1))));
+    return { kind: 'list', id: `list:${value.id}`, items, open: value.open };
   }
   return plainObject(
     `object:${value.id}`,
@@ -55,12 +38,10 @@ function fromJavaScript(value: Value): Lua {
   if (isNil(value)) return JSON_NULL;
   if (value.kind === 'list') return sequence(`table:${value.id}`, value.items.map(fromJavaScript));
   if (value.kind !== 'object') return value;
-  const result = table(
-    `table:${value.id}`,
-    [...value.properties].map(([name, item]) => [constant(name), fromJavaScript(item)]),
+  const entries = [...value.properties].map(
+    ([name, item]) => [constant(name), fromJavaScript(item)] as const,
   );
-  result.open = value.open;
-  return result;
+  return { ...table(`table:${value.id}`, entries), open: value.open };
 }
 
 /** Serialises as `cjson` does; null if a part is unknown. */
@@ -146,5 +127,3 @@ export const CMSGPACK = library('cmsgpack', {
       : [derived('cmsgpack.unpack', args)];
   },
 });
-
-export const isJsonNull = (value: Table): boolean => value === JSON_NULL;

@@ -10,6 +10,7 @@ import {
   asString,
   at,
   derived,
+  isLua,
   itemsOf,
   NIL,
   read,
@@ -19,7 +20,7 @@ import {
   type Routine,
 } from '../values.js';
 import { library } from './define.js';
-import { isJsonNull } from './json.js';
+import { JSON_NULL } from './json.js';
 
 const status = (text: Lua): Lua => table(`status:${text.id}`, [[constant('ok'), text]]);
 const failure = (text: Lua): Lua => table(`error:${text.id}`, [[constant('err'), text]]);
@@ -47,12 +48,8 @@ function fromReply(reply: Value, id: string): Lua {
   if (reply.kind === 'constant' && (reply.value === null || reply.value === undefined))
     return constant(false);
   if (reply.kind !== 'list') return reply;
-  const result = sequence(
-    id,
-    reply.items.map((item, index) => fromReply(item, `${id}[${index}]`)),
-  );
-  result.open = reply.open;
-  return result;
+  const items = reply.items.map((item, index) => fromReply(item, `${id}[${index}]`));
+  return { ...sequence(id, items), open: reply.open };
 }
 
 /**
@@ -65,7 +62,7 @@ export function toReply(value: Lua): Value {
     if (value.entries.has('"err"')) raiseScriptError(value);
     const ok = value.entries.get('"ok"');
     if (ok) return toReply(ok[1]);
-    return isJsonNull(value)
+    return value === JSON_NULL
       ? NULL
       : { kind: 'list', id: `reply:${value.id}`, items: itemsOf(value).map(toReply), open: value.open };
   }
@@ -83,7 +80,7 @@ const contentOf = (error: Lua): Lua =>
 /** Raises a script's error in the client. */
 export function raiseScriptError(error: Lua): never {
   const message = contentOf(error);
-  const text = message.kind === 'table' || message.kind === 'routine' ? constant('ERR') : message;
+  const text = isLua(message) ? constant('ERR') : message;
   return raiseReplyError(text);
 }
 

@@ -3,7 +3,7 @@ import { concat, constant, type Primitive, type Value } from '../../../interpret
 import { callValue } from '../calls.js';
 import { raise } from '../errors.js';
 import type { Site } from '../script.js';
-import { asNumber, asString, at, derived, isNil, read, formatNumber, type Lua } from '../values.js';
+import { asNumber, asString, at, derived, isLua, isNil, read, formatNumber, type Lua } from '../values.js';
 import { library, pure, routine } from './define.js';
 import { patternToRegExp } from './patterns.js';
 
@@ -58,8 +58,7 @@ export const STRING = library('string', {
 });
 
 function eachMatch(args: readonly Lua[]): Lua {
-  const [from, pattern] = [at(args, 0), at(args, 1)];
-  const [subject, written] = [known(from), known(pattern)];
+  const [subject = null, written = null] = args.map(known);
   const expression = written === null ? null : patternToRegExp(written, 'g');
   if (subject === null || !expression) return routine('gmatch', () => [derived('gmatch', args)]);
   const matches = subject.matchAll(expression);
@@ -75,11 +74,8 @@ const known = (value: Lua): string | null => {
 };
 
 function substitute(args: readonly Lua[], site: Site): readonly Lua[] {
-  const [subject, pattern, most] = [
-    known(at(args, 0)),
-    known(at(args, 1)),
-    asNumber(at(args, 3)) ?? Infinity,
-  ];
+  const [subject = null, pattern = null] = args.map(known);
+  const most = asNumber(at(args, 3)) ?? Infinity;
   const expression = pattern === null ? null : patternToRegExp(pattern, 'g');
   if (subject === null || !expression) return [derived('string.gsub', args), derived('string.gsub#', args)];
   const by = at(args, 2);
@@ -96,7 +92,7 @@ function substitute(args: readonly Lua[], site: Site): readonly Lua[] {
 
 function replacement(match: RegExpExecArray, by: Lua, site: Site): Value {
   const found = captures(match).map((part) => constant(part));
-  if (by.kind === 'table' || by.kind === 'routine') {
+  if (isLua(by)) {
     const given = by.kind === 'table' ? read(by, at(found, 0)) : at(callValue(by, found, site), 0);
     if (isNil(given) || given.id === 'false') return constant(match[0]);
     return asString(given) ?? raise('invalid replacement value');
@@ -126,13 +122,9 @@ function format(args: readonly Lua[]): Value {
       continue;
     }
     const value = at(args, ++index);
-    if (isNil(value)) raise(`bad argument #${index + 1} to 'format'`);
+    if (isNil(value) || isLua(value)) raise(`bad argument #${index + 1} to 'format'`);
     if (value.kind !== 'constant') {
-      parts.push(
-        value.kind === 'table' || value.kind === 'routine'
-          ? raise(`bad argument #${index + 1} to 'format'`)
-          : value,
-      );
+      parts.push(value);
       continue;
     }
     const written = formatted(value.value, letter, precision === undefined ? null : Number(precision));

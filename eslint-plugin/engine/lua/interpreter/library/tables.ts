@@ -1,8 +1,8 @@
 /** The table `table`, and the functions that walk over tables. */
+import { ITEMS_OF_MANY } from '../../../interpreter/iteration.js';
 import { concat, constant, unknown, type Value } from '../../../interpreter/values.js';
 import { callValue } from '../calls.js';
 import { raise } from '../errors.js';
-import { ITEMS_OF_MANY } from '../execute.js';
 import { binary } from '../operators.js';
 import type { Site } from '../script.js';
 import {
@@ -119,9 +119,7 @@ export const WALKS: Readonly<Record<string, Routine['call']>> = {
     const items = itemsOf(of);
     const [first, last] = [asNumber(from), to ? asNumber(to) : items.length];
     if (first === null || last === null || last - first > 1_000) return items;
-    return Array.from({ length: Math.max(last - first + 1, 0) }, (_, index) => {
-      const entry = of.entries.get(String(first + index));
-      return entry ? entry[1] : NIL;
-    });
+    const length = last - first + 1;
+    return Array.from({ length }, (_, index) => of.entries.get(String(first + index))?.[1] ?? NIL);
   }),
 };
