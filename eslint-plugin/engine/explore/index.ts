@@ -60,11 +60,8 @@ export function explore(context: AnalysisContext): Paths {
 
 /** The default path through an entry, and through the functions that it returns. */
 function defaultPaths(entry: Entry, context: AnalysisContext): Path[] {
-  const { lockFunctions } = scanOf(context);
   const after = (trace: Trace): Trace[] =>
-    returnedBy(trace, lockFunctions).map((step) =>
-      execute(context, { ...trace.plan, steps: [...trace.plan.steps, step] }),
-    );
+    returnedBy(trace).map((step) => execute(context, { ...trace.plan, steps: [...trace.plan.steps, step] }));
   const first = firstRun(entry, context);
   return [first, ...after(first).flatMap((second) => [second, ...after(second)])].map((trace) => ({
     entry,

@@ -1,13 +1,11 @@
 /** Finds the functions that an entry returns for its caller to invoke later. */
 import type { Value } from '../interpreter/values.js';
-import type { Node } from '../syntax.js';
+import { scanOf } from './prescan/scanned-files.js';
 import type { ReturnedStep, Trace } from './trace.js';
 
 /** The lock functions in the last step's result: `const release = await acquire(key)`. */
-export function returnedBy(
-  { plan, stepResults, events, commands, run }: Trace,
-  lockFunctions: ReadonlySet<Node>,
-): ReturnedStep[] {
+export function returnedBy(trace: Trace): ReturnedStep[] {
+  const { plan, stepResults, commands, run } = trace;
   const result = stepResults[plan.steps.length - 1]?.result;
   // After `return this` or a factory that holds no lock, the methods are already entries of their own.
   const isServed = [...run.services.values()].some(
@@ -17,22 +15,18 @@ export function returnedBy(
   // `return [release, error]`
   if (result?.kind === 'list')
     return result.items.flatMap((value, item) =>
-      lockFunctionsIn(value, events, lockFunctions).map((step) => ({ ...step, item })),
+      lockFunctionsIn(value, trace).map((step) => ({ ...step, item })),
     );
-  return lockFunctionsIn(result, events, lockFunctions);
+  return lockFunctionsIn(result, trace);
 }
 
 /** True if both are instances of one class. */
 export const haveSameClass = (a: Value, b: Value | undefined): boolean =>
   a.kind === 'object' && b?.kind === 'object' && a.proto !== null && a.proto === b.proto;
 
-function lockFunctionsIn(
-  result: Value | undefined,
-  events: Trace['events'],
-  lockFunctions: ReadonlySet<Node>,
-): ReturnedStep[] {
+function lockFunctionsIn(result: Value | undefined, { events, context }: Trace): ReturnedStep[] {
   const isLockFunction = (value: Value | undefined): boolean =>
-    value?.kind === 'function' && lockFunctions.has(value.node);
+    value?.kind === 'function' && scanOf(context).lockFunctions.has(value.node);
   // `release.extend = () => …; return release`
   if (result?.kind === 'function')
     return [[null, result] as const, ...result.properties].flatMap(([returned, value]) =>

@@ -1,5 +1,5 @@
 /** Executes a plan (entry points, branch choices and injected faults) and returns its trace. */
-import type { Files, Resolve, SourceFile } from '../interpreter/files.js';
+import type { Files, MayExport, Resolve, SourceFile } from '../interpreter/files.js';
 import { Module } from '../interpreter/module.js';
 import { Run, type Branch, type TraceEvent } from '../interpreter/run.js';
 import type { Steering } from '../interpreter/steering.js';
@@ -85,7 +85,7 @@ export interface Host extends ProjectSettings {
   /** The lock helpers that an imported module exports; see `listExportedHelpers`. */
   readonly helpersOf?: (from: string, source: string) => readonly Helper[];
   /** False if an imported module surely lacks an export. It is then not parsed in the search for that name. */
-  readonly mayExport?: (from: string, source: string, name: string) => boolean;
+  readonly mayExport?: MayExport;
   /** The lock helpers that a file may call without importing them. */
   readonly helpersReceivedBy?: (program: Program) => readonly Helper[];
   readonly receivers?: ReceiverHost;

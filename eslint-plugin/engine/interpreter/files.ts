@@ -10,6 +10,8 @@ export interface SourceFile {
 /** Finds the file behind an import; null for packages, and where none can be read. */
 export type Resolve = (from: string, source: string) => SourceFile | null;
 
+export type MayExport = (from: string, source: string, name: string) => boolean;
+
 /** The project's Lua scripts that no JavaScript import leads to. */
 export interface ScriptFiles {
   /** The text of a `.lua` file, by an import specifier or a relative path; null if there is none. */
@@ -38,13 +40,9 @@ export class Files {
   /** How often an import has led into a module that was still initialising. */
   circularImports = 0;
   private readonly resolve: Resolve;
-  private readonly mayExport: (from: string, source: string, name: string) => boolean;
+  private readonly mayExport: MayExport;
 
-  constructor(
-    resolve: Resolve,
-    mayExport: (from: string, source: string, name: string) => boolean = () => true,
-    scripts?: ScriptFiles,
-  ) {
+  constructor(resolve: Resolve, mayExport: MayExport = () => true, scripts?: ScriptFiles) {
     this.scripts = scripts;
     this.resolve = resolve;
     this.mayExport = mayExport;
