@@ -26,8 +26,7 @@ export function lowerCatchClauses(clauses: readonly CatchClause[], tree: Tree): 
   const label = `catch@${last.at.startIndex}`;
   const others = clauses.slice(0, -1).map(({ at, name, body }) => {
     const named = name === last.name ? [] : [tree.declare(at, tree.name(at, name), error(at))];
-    const end = tree.make(at, 'BreakStatement', { label: tree.name(at, label) });
-    return tree.when(at, tree.unknown(at), tree.block(at, [...named, body, end]));
+    return tree.when(at, tree.unknown(at), tree.block(at, [...named, body, tree.breaks(at, label)]));
   });
   const { at, types } = last;
   if (CLIENT_ERROR.test(types) && !ANY_ERROR.test(types))

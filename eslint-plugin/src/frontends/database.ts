@@ -22,13 +22,10 @@ export function inTransaction(
   );
   // The space keeps a variable of the program from shadowing the name.
   const begin = tree.send(at, tree.name(at, 'the database'), 'transaction', [tree.object(at, flags)]);
+  const commit = tree.run(at, tree.send(at, transaction(), 'commit', []));
   return [
     tree.declare(at, transaction(), begin, 'const'),
-    tree.tryFinally(
-      at,
-      tree.block(at, body),
-      tree.block(at, [tree.run(at, tree.send(at, transaction(), 'commit', []))]),
-    ),
+    tree.tryFinally(at, tree.block(at, body), tree.block(at, [commit])),
   ];
 }
 

@@ -3,10 +3,18 @@ import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../support/types.js';
 import type { Tree } from './tree.js';
 
-export const field = (node: Syntax, name: string): Syntax | null => node.childForFieldName(name);
+/** A node of tree-sitter. A `Node` is one of the ESTree that it is lowered to. */
+export type { Syntax };
+
+export const field = (node: Syntax | null | undefined, name: string): Syntax | null =>
+  node?.childForFieldName(name) ?? null;
+
+/** The source text of a field; empty if the node lacks it. */
+export const fieldText = (node: Syntax | null | undefined, name: string): string =>
+  field(node, name)?.text ?? '';
 
 /** The named children, without comments. */
-export const childrenOf = (node: Syntax | null): Syntax[] =>
+export const childrenOf = (node: Syntax | null | undefined): Syntax[] =>
   (node?.namedChildren ?? []).filter(({ type }) => !type.endsWith('comment'));
 
 /** True if `part` is `node` or lies within it. */
@@ -45,5 +53,5 @@ export function callAt(root: Syntax, { range }: Pick<Node, 'range'>): Syntax | n
 export function lowerJump(node: Syntax, tree: Tree): Node {
   const [label] = childrenOf(node);
   const type = node.type === 'break_statement' ? 'BreakStatement' : 'ContinueStatement';
-  return tree.make(node, type, { label: label ? tree.name(label, label.text) : null });
+  return tree.make(node, type, { label: label ? tree.id(label) : null });
 }

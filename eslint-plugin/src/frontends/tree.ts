@@ -51,6 +51,8 @@ export function createTree(text: string, only?: Span) {
     make,
     idOf: createIds(text),
     name: (at: Span, text: string): Node => make(at, 'Identifier', { name: text }),
+    /** An identifier as the source spells it. */
+    id: (written: Span & { readonly text: string }): Node => tree.name(written, written.text),
     /** An unknown value. Its name is neutral, so that no name heuristic applies. */
     unknown: (at: Span): Node => tree.name(at, `value@${tree.idOf(at)}`),
     literal: (at: Span, value: string | number | boolean | null): Node =>
@@ -96,7 +98,7 @@ export function createTree(text: string, only?: Span) {
       }),
     /** @param places the placeholder style: `%s` or `{}` */
     format: (at: Span, places: '%' | '{}', values: readonly Node[]): Node =>
-      tree.call(at, tree.member(at, tree.name(at, 'String'), places === '%' ? 'format' : 'fill'), values),
+      tree.callGlobal(at, 'String', places === '%' ? 'format' : 'fill', values),
     block: (at: Span, body: readonly Node[]): Node => make(at, 'BlockStatement', { body }),
     run: (at: Span, expression: Node): Node => make(at, 'ExpressionStatement', { expression }),
     declare: (at: Span, id: Node, init: Node | null, kind = 'let'): Node =>
@@ -157,6 +159,8 @@ export function createTree(text: string, only?: Span) {
       tree.declare(at, tree.name(at, local), tree.self(at), 'const'),
     tryFinally: (at: Span, block: Node, finalizer: Node): Node =>
       make(at, 'TryStatement', { block, handler: null, finalizer }),
+    breaks: (at: Span, label?: string): Node =>
+      make(at, 'BreakStatement', { label: label === undefined ? null : tree.name(at, label) }),
     labelled: (at: Span, label: string, body: Node): Node =>
       make(at, 'LabeledStatement', { label: tree.name(at, label), body }),
   };

@@ -1,6 +1,5 @@
 /** Go import names. The models match packages by their default names, so aliases are resolved first. */
-import type { Node as Syntax } from 'web-tree-sitter';
-import { field } from '../syntax.js';
+import { field, type Syntax } from '../syntax.js';
 
 export interface ImportSpec {
   readonly at: Syntax;

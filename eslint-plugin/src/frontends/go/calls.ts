@@ -1,5 +1,4 @@
 /** Lowers Go calls: Redis commands first, then modelled functions, then ordinary calls. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import { canonicalName } from './aliases.js';
 import type { Node } from '../../support/types.js';
 import { asTarget } from '../tree.js';
@@ -12,7 +11,7 @@ import { isContext, type GoFile } from './file.js';
 import { lowerNewMutex } from './libraries.js';
 import { lowerKnownCall, PURE_CALL } from './known-functions.js';
 import { lowerTransaction } from './transactions.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, field, type Syntax } from '../syntax.js';
 
 export function lowerCall(node: Syntax, file: GoFile): Node {
   const { tree } = file;
@@ -27,7 +26,7 @@ export function lowerCall(node: Syntax, file: GoFile): Node {
   if (reply) return reply.accessor === 'error' ? lowerErrorAccessor(node, reply, file) : reply.value;
   const called = field(node, 'function') ?? node;
   const args = argumentsOf(node).filter((arg) => !isContext(arg, file));
-  const known = lowerScript(node, called, args, file) ?? lowerKnownCall(node, called, args, file);
+  const known = lowerScript(node, called, args, file) ?? lowerKnownCall(node, args, file);
   if (known) return known;
   const given = lowerAll(args, file);
   const made = tree.call(node, asTarget(lowerExpression(called, file)), given);

@@ -1,5 +1,4 @@
 /** Lowers client calls to the Redis commands that they send. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { definitionOf, resolveValue, fieldsIn } from './definitions.js';
 import {
@@ -19,7 +18,7 @@ import { isAnyContext, itemsOf, type GoFile } from './file.js';
 import { isProjectType } from './function.js';
 import { resolvePackage } from './module.js';
 import { lowerExec, lowerQueuedCommand } from './transactions.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
 
 interface Method {
   readonly name: string;
@@ -38,7 +37,7 @@ export function methodOf(call: Syntax, file: GoFile): Method | null {
   const on = called?.type === 'selector_expression' ? field(called, 'operand') : null;
   if (!called || !on) return null;
   const args = argumentsOf(call).filter((arg) => !isAnyContext(arg, file));
-  return { name: field(called, 'field')?.text ?? '', on, args };
+  return { name: fieldText(called, 'field'), on, args };
 }
 
 /** True for a method defined in this file, or a function of this module that is not named after a command. */
@@ -117,7 +116,7 @@ function lowerNamedCommand(
       failsOnNil: false,
     };
   const isScript = command.name === 'eval';
-  const sent = nameOf(command, args, on, call, file);
+  const sent = nameOf(command, { name, on, args }, call, file);
   // A wrapper's TTL has an unknown unit.
   const parts = sent === 'setnx' ? [0, 1, 2] : command.parts;
   const words = isScript
@@ -150,17 +149,11 @@ function lowerReceiver(on: Syntax, file: GoFile): Node {
 }
 
 /** SETNX without a TTL returns a number, and so may a wrapper's. */
-function nameOf(
-  { name, parts }: Command,
-  args: readonly Syntax[],
-  on: Syntax,
-  call: Syntax,
-  file: GoFile,
-): string {
+function nameOf({ name, parts }: Command, { on, args }: Method, call: Syntax, file: GoFile): string {
   if (name === 'pexpire' && !/\.PExpire/i.test(call.text) && countsSeconds(args[1], file)) return 'expire';
   if (name === 'delete' && /redis|rdb|cache|client|valkey/i.test(on.text)) return 'del';
   const holder = call.parent?.type === 'expression_list' ? call.parent.parent : null;
-  const isWrapper = !!holder && itemsOf(field(holder, 'left')).length > 1;
+  const isWrapper = itemsOf(field(holder, 'left')).length > 1;
   return parts.at(-1) === 'NX' && (args.length < 3 || (isWrapper && args[2]?.text !== '0')) ? 'setnx' : name;
 }
 
@@ -169,7 +162,7 @@ const isCommandName = ({ type, text }: Syntax): boolean =>
 
 /** Falls back on a name heuristic for scripts defined in other files. */
 const isScript = (on: Syntax, { scripts, typeOf }: GoFile): boolean => {
-  if (on.type === 'call_expression') return SCRIPT_CONSTRUCTOR.test(field(on, 'function')?.text ?? '');
+  if (on.type === 'call_expression') return SCRIPT_CONSTRUCTOR.test(fieldText(on, 'function'));
   const { text } = on;
   const name = text.split('.').at(-1) ?? '';
   return scripts.has(name) || /script|lua/i.test(name) || /Script$|Lua$/.test(typeOf.get(name) ?? '');

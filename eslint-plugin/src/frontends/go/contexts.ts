@@ -1,20 +1,19 @@
 /** Models context cancellation. A command on a cancelled context never reaches Redis. */
 import { isAcquireName, isReleaseName } from 'lockproof-engine/vocabulary';
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import type { Tree } from '../tree.js';
 import { definitionOf, resolveValue } from './definitions.js';
 import { isAnyContext, type GoFile } from './file.js';
 import { assignedValue, declares, enclosingFunction, walkScopes } from './scopes.js';
 import { sendOnChannel } from './values.js';
-import { argumentsOf, closest, field } from '../syntax.js';
+import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.js';
 
 const NEVER_CANCELLED = /^context\.(?:Background|TODO|WithoutCancel)\(/;
 const MAKES_CONTEXT = /^(?:context\.With(?:Cancel|Deadline|Timeout)(?:Cause)?|signal\.NotifyContext)$/;
 
 /** `ctx, cancel := context.WithTimeout(…)` */
 export const makesContext = (value: Syntax | undefined): boolean =>
-  value?.type === 'call_expression' && MAKES_CONTEXT.test(field(value, 'function')?.text ?? '');
+  value?.type === 'call_expression' && MAKES_CONTEXT.test(fieldText(value, 'function'));
 
 /** Signals are named after the creating call, because context variables are often shadowed. */
 const nameOf = (made: Syntax, tree: Tree): string => `context@${tree.idOf(made)}`;

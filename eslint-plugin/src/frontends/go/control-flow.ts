@@ -1,13 +1,12 @@
 /** Lowers `defer`, `goto` and labels to structured control flow. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { closest, childrenOf } from '../syntax.js';
+import { closest, childrenOf, type Syntax } from '../syntax.js';
 import { withCallerContext } from './contexts.js';
 import { lowerExpression } from './expressions.js';
 import type { GoFile } from './file.js';
 import { lowerStatement } from './statements.js';
 import { sendOnChannel } from './values.js';
-import { FUNCTIONS } from './scopes.js';
+import { enclosingFunction, FUNCTIONS } from './scopes.js';
 
 export function lowerSequence(nodes: readonly Syntax[], file: GoFile): Node[] {
   const done: Node[] = [];
@@ -67,9 +66,7 @@ const returnNamedResults = (deferred: Syntax, file: GoFile): Node[] =>
 
 /** A `return` assigns the named results before deferred functions read them. */
 export function assignResults(exit: Syntax, right: Node | null, file: GoFile): Node | null {
-  const deferred = file.results[0]?.name
-    ? closest(exit, FUNCTIONS)?.descendantsOfType('defer_statement')
-    : [];
+  const deferred = file.results[0]?.name ? enclosingFunction(exit)?.descendantsOfType('defer_statement') : [];
   const isRead = ({ text }: Syntax): boolean =>
     file.results.some(({ name }) => text.split(/\W/).includes(name ?? '_'));
   if (!right || !deferred?.some((each) => each.startIndex < exit.startIndex && isRead(each))) return right;
@@ -140,7 +137,7 @@ const lowerForwardGoto: SequenceLowering = (node, rest, file) => {
 const lowerBackwardGoto: SequenceLowering = (node, rest, file) => {
   const { tree } = file;
   if (node.type !== 'labeled_statement' || ![node, ...rest].some((each) => jumps(each, node))) return null;
-  const end = tree.make(node, 'BreakStatement', { label: null });
+  const end = tree.breaks(node);
   const body = tree.block(node, [...lowerSequence([...childrenOf(node).slice(1), ...rest], file), end]);
   const loop = tree.loop(node, tree.literal(node, true), body);
   return [file.tree.labelled(node, `to ${labelOf(node)}`, loop)];

@@ -14,11 +14,8 @@ export function lowerDatabaseCall(call: Syntax, file: GoFile): Node | null {
   const { tree } = file;
   const method = methodOf(call, file);
   if (!method) return null;
-  const {
-    name,
-    on,
-    args: [first, ...rest],
-  } = method;
+  const { name, on } = method;
+  const [first, ...rest] = method.args;
   const send = (sent: string, args: readonly Node[] = []): Node =>
     tree.send(call, lowerExpression(on, file), sent, args);
   if (name === 'Transaction' && first?.type === 'func_literal')

@@ -1,5 +1,4 @@
 /** Lowers the top level of a Go file. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { readNeighbours, type SourceContext } from '../files.js';
 import type { Tree } from '../tree.js';
@@ -11,7 +10,7 @@ import { packageOf } from './package.js';
 import { lowerDeclaration } from './statements.js';
 import { lowerClass } from './types.js';
 import { initialGlobalValue } from './values.js';
-import { field, childrenOf } from '../syntax.js';
+import { field, childrenOf, type Syntax } from '../syntax.js';
 import { groupBy } from '../../support/groups.js';
 import { exportNode } from '../declarations.js';
 

@@ -1,6 +1,5 @@
 /** Approximates reaching definitions of local variables by source order. */
-import type { Node as Syntax } from 'web-tree-sitter';
-import { field, childrenOf } from '../syntax.js';
+import { field, childrenOf, type Syntax } from '../syntax.js';
 import { itemsOf, plainType, type GoFile } from './file.js';
 import { addTo } from '../../support/groups.js';
 

@@ -1,5 +1,4 @@
 /** Lowers Go expressions. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import { canonicalName } from './aliases.js';
 import type { Node } from '../../support/types.js';
 import { isRadixNilTest } from './radix.js';
@@ -10,7 +9,7 @@ import { lowerFunction } from './function.js';
 import { plainType, type GoFile } from './file.js';
 import { resolvePackage } from './module.js';
 import { DURATIONS, lastSent, lowerStruct } from './values.js';
-import { childrenOf, field, unquote } from '../syntax.js';
+import { childrenOf, field, fieldText, unquote, type Syntax } from '../syntax.js';
 
 export const lowerAll = (nodes: readonly Syntax[], file: GoFile): Node[] =>
   nodes.map((node) => lowerExpression(node, file));
@@ -26,9 +25,7 @@ export function lowerExpression(node: Syntax, file: GoFile): Node {
     case 'package_identifier':
     case 'type_identifier':
     case 'blank_identifier':
-      return isError(node.text) && !definitionOf(node, file)
-        ? tree.literal(node, node.text)
-        : tree.name(node, node.text);
+      return isError(node.text) && !definitionOf(node, file) ? tree.literal(node, node.text) : tree.id(node);
     case 'nil':
       return tree.literal(node, null);
     case 'iota':
@@ -82,7 +79,7 @@ const ONLY_WAITS = /^<-\s*(?:[\w.]+\.Done\(\)|time\.After\()/;
 
 function lowerUnary(node: Syntax, operand: Node, file: GoFile): Node {
   const { tree } = file;
-  const operator = field(node, 'operator')?.text ?? '';
+  const operator = fieldText(node, 'operator');
   if (operator === '!') return tree.not(node, operand);
   if (operator === '-') return tree.unary(node, operator, operand);
   if (operator !== '<-') return operand;
@@ -96,7 +93,7 @@ function lowerUnary(node: Syntax, operand: Node, file: GoFile): Node {
 
 function lowerBinary(node: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const operator = field(node, 'operator')?.text ?? '';
+  const operator = fieldText(node, 'operator');
   const both = [field(node, 'left'), field(node, 'right')];
   // `nil != err`
   const [left, right] =
@@ -122,7 +119,7 @@ function lowerBinary(node: Syntax, file: GoFile): Node {
 function lowerSelector(node: Syntax, file: GoFile): Node {
   const { tree } = file;
   const { text } = node;
-  const name = field(node, 'field')?.text ?? '';
+  const name = fieldText(node, 'field');
   const ms = DURATIONS[canonicalName(node, file.imports)];
   if (ms !== undefined) return tree.literal(node, ms);
   const on = field(node, 'operand');
@@ -144,7 +141,7 @@ function lowerComposite(node: Syntax, type: string, body: Syntax | null, file: G
   const items = childrenOf(body);
   const keyed = items.filter((item) => item.type === 'keyed_element');
   if (keyed.length > 0 || items.length === 0) {
-    const isList = items.length === 0 && (field(node, 'type')?.text ?? '').startsWith('[');
+    const isList = items.length === 0 && fieldText(node, 'type').startsWith('[');
     if (isList) return tree.list(node, []);
     const fields = keyed.flatMap((item): [string, Node][] => {
       const [key, value] = childrenOf(item);
@@ -153,12 +150,7 @@ function lowerComposite(node: Syntax, type: string, body: Syntax | null, file: G
     return lowerStruct(node, type, fields, file);
   }
   const names = [...(types.get(type)?.fields.keys() ?? [])];
-  if (names.length > 0)
-    return lowerStruct(
-      node,
-      type,
-      items.map((item, index) => [names[index] ?? '', valueOf(item)]),
-      file,
-    );
-  return tree.list(node, items.map(valueOf));
+  if (names.length === 0) return tree.list(node, items.map(valueOf));
+  const fields = items.map((item, index) => [names[index] ?? '', valueOf(item)] as const);
+  return lowerStruct(node, type, fields, file);
 }

@@ -1,5 +1,4 @@
 /** The symbol tables of a Go file. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import { listImports, type ImportSpec } from './aliases.js';
 import { definitionOf, indexDefinitions, type Definitions } from './definitions.js';
 import type { Tree } from '../tree.js';
@@ -7,7 +6,7 @@ import { SCRIPT_CONSTRUCTOR } from './clients.js';
 import { addImpliedLibrary, libraryIn } from './libraries.js';
 import type { Packages } from './module.js';
 import { packageOf, type Package } from './package.js';
-import { field, childrenOf } from '../syntax.js';
+import { closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
 
 export interface GoFile {
   readonly tree: Tree;
@@ -64,11 +63,11 @@ export function indexFile(root: Syntax, tree: Tree, others: Package, packages: P
   const types = new Map<string, GoType>();
   for (const spec of root.descendantsOfType('type_spec'))
     if (field(spec, 'type')?.type === 'struct_type')
-      types.set(field(spec, 'name')?.text ?? '', { at: spec, fields: fieldsOf(spec) });
+      types.set(fieldText(spec, 'name'), { at: spec, fields: fieldsOf(spec) });
   const methods = new Map<string, Set<string>>();
   for (const method of root.descendantsOfType('method_declaration')) {
     const owner = receiverOf(method).type;
-    methods.set(owner, (methods.get(owner) ?? new Set()).add(field(method, 'name')?.text ?? ''));
+    methods.set(owner, (methods.get(owner) ?? new Set()).add(fieldText(method, 'name')));
     if (!types.has(owner)) types.set(owner, { at: method, fields: new Map() });
   }
   const implementations = findImplementations(root, methods);
@@ -100,24 +99,20 @@ export function indexFile(root: Syntax, tree: Tree, others: Package, packages: P
 const fieldsOf = (spec: Syntax): ReadonlyMap<string, string> =>
   new Map(
     spec.descendantsOfType('field_declaration').flatMap((each) => {
-      const type = field(each, 'type')?.text ?? '';
+      const type = fieldText(each, 'type');
       return each.childrenForFieldName('name').map(({ text }) => [text, type] as const);
     }),
   );
 
-const HOLDERS = new Set(['var_spec', 'short_var_declaration', 'assignment_statement', 'keyed_element']);
+const HOLDERS = ['var_spec', 'short_var_declaration', 'assignment_statement', 'keyed_element'];
 
 /** `var unlock = redis.NewScript(…)`, `&Locker{unlock: redis.NewScript(…)}` */
 function scriptsIn(root: Syntax): ReadonlySet<string> {
   const factories = root
     .descendantsOfType('call_expression')
-    .filter((call) => SCRIPT_CONSTRUCTOR.test(field(call, 'function')?.text ?? ''));
+    .filter((call) => SCRIPT_CONSTRUCTOR.test(fieldText(call, 'function')));
   return new Set(
-    factories.map((call) => {
-      let holder = call.parent;
-      while (holder && !HOLDERS.has(holder.type)) holder = holder.parent;
-      return holder?.firstNamedChild?.text.split('.').at(-1) ?? '';
-    }),
+    factories.map((call) => closest(call, HOLDERS)?.firstNamedChild?.text.split('.').at(-1) ?? ''),
   );
 }
 
@@ -127,10 +122,10 @@ function findImplementations(root: Syntax, methods: GoFile['methods']): Readonly
     root.descendantsOfType('type_spec').flatMap((spec): [string, string][] => {
       const wanted =
         field(spec, 'type')?.type === 'interface_type' ? spec.descendantsOfType('method_elem') : [];
-      const names = wanted.map((method) => field(method, 'name')?.text ?? '');
+      const names = wanted.map((method) => fieldText(method, 'name'));
       const [type] =
         [...methods].find(([, own]) => names.length > 0 && names.every((name) => own.has(name))) ?? [];
-      return type === undefined ? [] : [[field(spec, 'name')?.text ?? '', type]];
+      return type === undefined ? [] : [[fieldText(spec, 'name'), type]];
     }),
   );
 }
@@ -139,7 +134,7 @@ export function resultsOf(fn: Syntax): Result[] {
   const result = field(fn, 'result');
   if (result?.type !== 'parameter_list') return result ? [{ at: result, name: null, type: result.text }] : [];
   return childrenOf(result).flatMap((declaration): Result[] => {
-    const type = field(declaration, 'type')?.text ?? '';
+    const type = fieldText(declaration, 'type');
     const names = declaration.childrenForFieldName('name');
     if (names.length === 0) return [{ at: declaration, name: null, type }];
     return names.map((at) => ({ at, name: at.text, type }));
@@ -148,10 +143,7 @@ export function resultsOf(fn: Syntax): Result[] {
 
 export function receiverOf(method: Syntax): { name: string | null; type: string } {
   const [receiver] = childrenOf(field(method, 'receiver'));
-  return {
-    name: (receiver && field(receiver, 'name')?.text) ?? null,
-    type: plainType((receiver && field(receiver, 'type')) ?? null),
-  };
+  return { name: field(receiver, 'name')?.text ?? null, type: plainType(field(receiver, 'type')) };
 }
 
 /** Name heuristic for contexts. go-zero's `svcCtx` holds clients and is excluded. */

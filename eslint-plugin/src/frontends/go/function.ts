@@ -1,13 +1,12 @@
 /** Lowers Go functions. */
 import { hasLockWord } from 'lockproof-engine/vocabulary';
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { startOf } from '../tree.js';
 import { isCommand } from './commands.js';
 import { isContextType, plainType, receiverOf, resultsOf, type GoFile } from './file.js';
 import { lowerBlock } from './statements.js';
 import { zeroValue } from './values.js';
-import { field, childrenOf } from '../syntax.js';
+import { field, childrenOf, type Syntax } from '../syntax.js';
 import { typeNode } from '../declarations.js';
 
 /** True for a project type. An imported type with command methods and no lock methods counts as a client instead. */
@@ -35,7 +34,7 @@ export const lowerParameters = (node: Syntax, file: GoFile, list = 'parameters')
       .filter(() => !isContextType(plainType(field(declaration, 'type'))))
       .map((param) =>
         declaration.type === 'variadic_parameter_declaration'
-          ? file.tree.make(param, 'RestElement', { argument: file.tree.name(param, param.text) })
+          ? file.tree.make(param, 'RestElement', { argument: file.tree.id(param) })
           : typedIdentifier(param, param.text, file),
       ),
   );
@@ -53,5 +52,5 @@ export function lowerFunction(node: Syntax, kind: string, name: Syntax | null, f
     ),
   ];
   const block = body ? lowerBlock(body, { ...file, results }, before) : tree.block(node, []);
-  return tree.fn(node, kind, name && tree.name(name, name.text), lowerParameters(node, file), block);
+  return tree.fn(node, kind, name && tree.id(name), lowerParameters(node, file), block);
 }

@@ -1,5 +1,4 @@
 /** Models of Go's standard library and of common packages. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import { canonicalName } from './aliases.js';
 import { isErrorName } from './replies.js';
 import type { Node } from '../../support/types.js';
@@ -9,7 +8,7 @@ import { NIL } from './clients.js';
 import { lowerAll, lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';
 import { DURATIONS, externalValue, lowerStruct, sendOnChannel, zeroValue } from './values.js';
-import { field } from '../syntax.js';
+import { field, fieldText, type Syntax } from '../syntax.js';
 
 /** Conversions, lowered to their argument. */
 const CONVERSION =
@@ -114,8 +113,8 @@ const FUNCTIONS: Readonly<Record<string, CallModel>> = {
 
 /** True for `Lock()` promoted from an embedded `sync.Mutex`. */
 function isMutex(called: Syntax, args: readonly Syntax[], { types, methods, typeOf }: GoFile): boolean {
-  const name = field(called, 'field')?.text ?? '';
-  const type = typeOf.get(field(called, 'operand')?.text ?? '') ?? '';
+  const name = fieldText(called, 'field');
+  const type = typeOf.get(fieldText(called, 'operand')) ?? '';
   const isGuard = args.length === 0 && /^(?:R?(?:Unl|L)ock)$/.test(name) && !methods.get(type)?.has(name);
   return isGuard && /^\s*\*?sync\.(?:RW)?Mutex$/m.test(types.get(type)?.at.text ?? '');
 }
@@ -135,7 +134,7 @@ function lowerError(at: Syntax, path: string, args: readonly Syntax[], file: GoF
 
 /** `ttl.Seconds()`; null for anything else. */
 function lowerDuration(at: Syntax, called: Syntax, file: GoFile): Node | null {
-  const name = field(called, 'field')?.text ?? '';
+  const name = fieldText(called, 'field');
   const unit = name.endsWith('s') ? DURATIONS[`time.${name.slice(0, -1)}`] : undefined;
   const of = field(called, 'operand');
   if (!unit || !of) return null;
@@ -145,13 +144,9 @@ function lowerDuration(at: Syntax, called: Syntax, file: GoFile): Node | null {
 }
 
 /** Null if the function has no model. */
-export function lowerKnownCall(
-  at: Syntax,
-  called: Syntax,
-  args: readonly Syntax[],
-  file: GoFile,
-): Node | null {
+export function lowerKnownCall(at: Syntax, args: readonly Syntax[], file: GoFile): Node | null {
   const { tree, typeOf } = file;
+  const called = field(at, 'function') ?? at;
   const path = canonicalName(called, file.imports);
   const [first, ...rest] = args;
   // The `sync` package has no effect outside the process.

@@ -1,5 +1,4 @@
 /** Maps redsync and redislock calls to the engine's lock library table. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import { canonicalName, defaultPackageName, type ImportSpec } from './aliases.js';
 import type { Node } from '../../support/types.js';
 import { asTarget } from '../tree.js';
@@ -7,7 +6,7 @@ import { methodOf } from './commands.js';
 import { signalArgument } from './contexts.js';
 import { lowerAll, lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, field, type Syntax } from '../syntax.js';
 
 /** Captures the package name. */
 const LIBRARY = /^github\.com\/(?:go-redsync\/(redsync)|bsm\/(redislock))(?:\/v\d+)?$/;

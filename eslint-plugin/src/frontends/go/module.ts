@@ -1,8 +1,7 @@
 /** Resolves imports within the enclosing Go module through `go.mod`. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import { foldersAbove, join } from '../../workspace/files.js';
 import { readFolder, type Neighbours, type SourceLocation } from '../files.js';
-import { field } from '../syntax.js';
+import { field, type Syntax } from '../syntax.js';
 import { packageOf, type Package } from './package.js';
 import { declares, walkScopes } from './scopes.js';
 
@@ -23,12 +22,9 @@ export function findModule({ path, files }: SourceLocation): Module {
   const minor = Number(/^go 1\.(\d+)/m.exec(text)?.[1] ?? 0);
   const name = /^module\s+"?([^\s"]+)/m.exec(text)?.[1];
   // Local replacements: `replace example.com/common => ../common`
-  const places: [name: string, folder: string][] = [
-    ...(name === undefined ? [] : [[name, '.'] as [string, string]]),
-    ...[...text.matchAll(/^(?:replace)?\s+(\S+)(?:\s+v\S+)?\s+=>\s+(\.\S*)/gm)].map(
-      ([, other = '', folder = '']): [string, string] => [other, folder],
-    ),
-  ];
+  const replaced = text.matchAll(/^(?:replace)?\s+(\S+)(?:\s+v\S+)?\s+=>\s+(\.\S*)/gm);
+  const places = Array.from(replaced, ([, other = '', folder = '']) => [other, folder] as const);
+  if (name !== undefined) places.unshift([name, '.']);
   return {
     hasUuid: /google\/uuid v1\.(?:[2-9]|\d\d)\S*[ \t]*$/m.test(text),
     hasWithoutCancel: minor >= 21,

@@ -1,7 +1,6 @@
 /** radix writes the reply through a pointer: `pool.Do(radix.Cmd(&reply, "SET", key, token, "NX"))`. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, field, type Syntax } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { methodOf } from './commands.js';
 import { lowerAll, lowerExpression } from './expressions.js';

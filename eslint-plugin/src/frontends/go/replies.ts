@@ -2,7 +2,6 @@
  * Lowers Redis replies. go-redis returns a command object with accessors; other clients return a value and
  * an error.
  */
-import type { Node as Syntax } from 'web-tree-sitter';
 import { canonicalName } from './aliases.js';
 import type { Node } from '../../support/types.js';
 import { lowerRadixCall } from './radix.js';
@@ -12,7 +11,7 @@ import { isOwnCall, methodOf, lowerCommand } from './commands.js';
 import { lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';
 import { lowerLibraryCall } from './libraries.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, field, type Syntax } from '../syntax.js';
 
 /** A reply, and which part of it the code reads. */
 export interface Reply {

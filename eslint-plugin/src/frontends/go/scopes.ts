@@ -1,7 +1,6 @@
 /** Lexical scope lookup for Go. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import { itemsOf } from './file.js';
-import { childrenOf, closest, field } from '../syntax.js';
+import { childrenOf, closest, field, type Syntax } from '../syntax.js';
 
 /** Yields the preceding statements and enclosing nodes, nearest first. */
 export function* walkScopes(from: Syntax): Generator<Syntax> {

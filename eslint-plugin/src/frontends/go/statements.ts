@@ -1,5 +1,4 @@
 /** Lowers Go statements. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { lowerSwitch } from './switches.js';
 import { signalExit, assignResults, lowerGoto, lowerSequence, lowerLabelled } from './control-flow.js';
@@ -10,7 +9,7 @@ import { lowerAll, lowerExpression } from './expressions.js';
 import { type GoFile, isContext, itemsOf, statementsIn } from './file.js';
 import { lowerGo, lowerWait } from './goroutines.js';
 import { initialLocalValue, sendOnChannel } from './values.js';
-import { argumentsOf, field, lowerJump, childrenOf } from '../syntax.js';
+import { argumentsOf, field, fieldText, lowerJump, childrenOf, type Syntax } from '../syntax.js';
 
 /** @param before statements to prepend */
 export const lowerBlock = (node: Syntax, file: GoFile, before: readonly Node[] = []): Node =>
@@ -25,7 +24,7 @@ const ASSERTS = /(?:^|\.)(?:assert(?:True|Error|Nil)?|errIsNil|(?:check|panicIf|
 
 function lowerCallStatement(node: Syntax, call: Syntax, file: GoFile): Node {
   const { tree } = file;
-  const path = field(call, 'function')?.text ?? '';
+  const path = fieldText(call, 'function');
   const end = (): Node => tree.throws(node, tree.literal(node, call.text));
   if (EXITS.test(path)) return tree.run(node, tree.callGlobal(call, 'process', 'exit'));
   if (PANICS.test(path)) return end();
@@ -108,7 +107,7 @@ function bind(
   const [first, second] = targets;
   const [value] = values;
   const target = (each: Syntax): Node =>
-    each.type === 'identifier' ? tree.name(each, each.text) : asTarget(lowerExpression(each, file));
+    each.type === 'identifier' ? tree.id(each) : asTarget(lowerExpression(each, file));
   const pattern = (): Node =>
     tree.make(at, 'ArrayPattern', {
       elements: targets.map((each) => (each.text === '_' ? null : target(each))),
@@ -147,7 +146,7 @@ export function lowerDeclaration(node: Syntax, file: GoFile, unset = initialLoca
   const specs = node.descendantsOfType(['var_spec', 'const_spec']).filter((spec) => isDirect(spec, node));
   return specs.flatMap((spec) =>
     bind(spec, spec.childrenForFieldName('name'), itemsOf(field(spec, 'value')), file, (at, target, value) =>
-      file.tree.declare(at, target, value ?? unset(spec, field(spec, 'type')?.text ?? '', file.tree)),
+      file.tree.declare(at, target, value ?? unset(spec, fieldText(spec, 'type'), file.tree)),
     ),
   );
 }
@@ -200,12 +199,8 @@ function lowerIf(node: Syntax, file: GoFile): Node {
   const [initializer, alternative] = [field(node, 'initializer'), field(node, 'alternative')];
   const otherwise = alternative && tree.block(alternative, lowerStatement(alternative, file));
   const test = condition ? lowerExpression(condition, file) : tree.literal(node, true);
-  const found = tree.when(
-    node,
-    test,
-    consequence ? lowerBlock(consequence, file) : tree.block(node, []),
-    otherwise,
-  );
+  const then = consequence ? lowerBlock(consequence, file) : tree.block(node, []);
+  const found = tree.when(node, test, then, otherwise);
   return initializer ? tree.block(node, [...lowerStatement(initializer, file), found]) : found;
 }
 

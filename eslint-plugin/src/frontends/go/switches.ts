@@ -1,7 +1,6 @@
 /** Lowers `switch` and `select`. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { field, childrenOf } from '../syntax.js';
+import { field, childrenOf, type Syntax } from '../syntax.js';
 import type { Tree } from '../tree.js';
 import { lowerExpression } from './expressions.js';
 import { itemsOf, type GoFile } from './file.js';
@@ -21,9 +20,7 @@ export function lowerSwitch(node: Syntax, file: GoFile): Node {
     tree.name(subject ?? node, field(node, 'alias')?.text ?? `value@${node.startIndex}`);
   const cases = childrenOf(node).filter(({ type }) => type.endsWith('_case'));
   const bodyOf = (each: Syntax): Node => {
-    const body = childrenOf(each)
-      .filter(({ type }) => type === 'statement_list')
-      .flatMap(childrenOf);
+    const body = childrenOf(each).flatMap((part) => (part.type === 'statement_list' ? childrenOf(part) : []));
     const received = field(each, 'communication');
     return tree.block(each, [
       ...(received ? lowerStatement(received, file) : []),

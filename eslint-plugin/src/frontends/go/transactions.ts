@@ -1,7 +1,6 @@
 /** Lowers WATCH, MULTI and EXEC for go-redis and redigo. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { closest } from '../syntax.js';
+import { closest, type Syntax } from '../syntax.js';
 import { methodOf, type LoweredCommand } from './commands.js';
 import { lowerAll, lowerExpression } from './expressions.js';
 import { type GoFile } from './file.js';

@@ -1,11 +1,10 @@
 /** Lowers Go types with their methods to classes. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { isAcquireCall } from './contexts.js';
 import { receiverOf, resultsOf, type GoFile } from './file.js';
 import { lowerFunction, isProjectType, lowerParameters } from './function.js';
 import { partOf } from './imports.js';
-import { field, childrenOf } from '../syntax.js';
+import { childrenOf, fieldText, type Syntax } from '../syntax.js';
 import { classNode, fieldNode, methodNode, syncMethodNode, typeNode } from '../declarations.js';
 
 /** The type's `New…` function becomes the class constructor. */
@@ -30,7 +29,7 @@ export function lowerClass(type: string, methods: readonly Syntax[], root: Synta
     ),
     ...(factory ? [lowerConstructor(factory, file)] : []),
     ...methods.map((method) => {
-      const key = tree.name(method, field(method, 'name')?.text ?? '');
+      const key = tree.name(method, fieldText(method, 'name'));
       return methodNode(method, key, lowerFunction(method, 'FunctionExpression', null, file), tree);
     }),
   ];
@@ -45,7 +44,7 @@ function findFactory(type: string, root: Syntax): Syntax | undefined {
   const factories = childrenOf(root).filter(
     (node) =>
       (node.type === 'function_declaration' || receiverOf(node).name !== null) &&
-      /^new/i.test(field(node, 'name')?.text ?? '') &&
+      /^new/i.test(fieldText(node, 'name')) &&
       !acquires(node) &&
       // The declared result may be an interface.
       (resultsOf(node)[0]?.type.replace('*', '') === type || node.text.includes(`return &${type}{`)),
@@ -60,7 +59,7 @@ function lowerConstructor(factory: Syntax, file: GoFile): Node {
     ...lowerParameters(factory, file, 'receiver'),
     ...lowerParameters(factory, file),
   ];
-  const name = field(factory, 'name')?.text ?? '';
+  const name = fieldText(factory, 'name');
   const model = tree.member(factory, tree.name(factory, receiverOf(factory).type), 'prototype');
   const callee =
     factory.type === 'function_declaration'

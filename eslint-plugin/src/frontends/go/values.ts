@@ -1,7 +1,6 @@
 /** Go durations, zero values, struct literals and channels. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { closest, field, childrenOf } from '../syntax.js';
+import { closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
 import { isProjectType } from './function.js';
 import type { Tree } from '../tree.js';
 import type { GoFile } from './file.js';
@@ -65,13 +64,13 @@ export const sendOnChannel = (at: Syntax, channel: string, right: Node, tree: Tr
 /** A package variable without an initialiser is assumed to be set before use. */
 export function initialGlobalValue(at: Syntax, type: string, tree: Tree): Node {
   if (at.type === 'const_spec') return tree.literal(at, numberOf(at));
-  if (type === 'string') return externalValue(at, field(at, 'name')?.text ?? '', tree);
+  if (type === 'string') return externalValue(at, fieldText(at, 'name'), tree);
   return /^(?:\*|func\b)/.test(type) ? tree.name(at, `some ${type}`) : zeroValue(at, type, tree);
 }
 
 /** A local variable starts at its zero value, unless its address is taken. */
 export function initialLocalValue(at: Syntax, type: string, tree: Tree): Node {
-  const name = field(at, 'name')?.text ?? '';
+  const name = fieldText(at, 'name');
   const isAddressTaken = type === 'string' && new RegExp(`&${name}\\b`).test(at.parent?.parent?.text ?? '');
   return isAddressTaken || /^\[\w+\]byte$/.test(type)
     ? externalValue(at, name, tree)

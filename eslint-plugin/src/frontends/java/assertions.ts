@@ -1,7 +1,6 @@
 /** Lowers assertion helpers (Spring, Guava, Commons, Hutool and look-alikes) to `throw`. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import { declaredType, initializerOf, type JavaFile } from './file.js';
 
@@ -29,7 +28,7 @@ const throwIfNull = (call: Syntax, value: Node, file: JavaFile): Node =>
   file.tree.when(call, file.tree.compareNull(call, value, '=='), throwAt(call, file));
 
 const methodOf = (call: Syntax | null): string =>
-  call?.type === 'method_invocation' ? (field(call, 'name')?.text ?? '') : '';
+  call?.type === 'method_invocation' ? fieldText(call, 'name') : '';
 
 /** Spring refuses with `false`, which passes a null assertion, although its model replies null. */
 export const isBoolean = (value: Syntax, file: JavaFile): boolean =>

@@ -1,5 +1,4 @@
 /** Lowers Java calls: Redis commands first, then modelled methods, then ordinary calls. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { asTarget } from '../tree.js';
 import { SCRIPT_CONSTRUCTOR } from './clients.js';
@@ -10,13 +9,13 @@ import { isProjectMethod, nameOfCalled, type JavaFile } from './file.js';
 import { lowerLibraryCall } from './locks.js';
 import { lowerKnownCall, PURE_CALL } from './known-methods.js';
 import { lowerThreadStart } from './threads.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
 
 export function lowerCall(node: Syntax, file: JavaFile): Node {
   const { tree } = file;
   const args = argumentsOf(node);
   const on = field(node, 'object');
-  const name = field(node, 'name')?.text ?? '';
+  const name = fieldText(node, 'name');
   const path = on ? `${on.text}.${name}` : name;
   if (args[0] && SCRIPT_CONSTRUCTOR.test(path)) return lowerExpression(args[0], file);
   const known =
@@ -40,7 +39,7 @@ export function lowerCall(node: Syntax, file: JavaFile): Node {
 function isOwn(call: Syntax, file: JavaFile): boolean {
   const on = field(call, 'object');
   const holder = on ? ownerOf(on, file) : file.owner;
-  return holder?.methods.has(field(call, 'name')?.text ?? '') ?? false;
+  return holder?.methods.has(fieldText(call, 'name')) ?? false;
 }
 
 /** The receiver's class, if this file declares it. */

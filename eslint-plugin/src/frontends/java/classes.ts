@@ -1,5 +1,4 @@
 /** Lowers Java classes. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { startOf, type Span } from '../tree.js';
 import { applyTransactional } from './database.js';
@@ -18,7 +17,7 @@ import {
   type JavaFile,
 } from './file.js';
 import { lowerBlock, lowerStatements } from './statements.js';
-import { argumentsOf, field, childrenOf } from '../syntax.js';
+import { argumentsOf, field, childrenOf, type Syntax } from '../syntax.js';
 import { classNode, fieldNode, methodNode, syncMethodNode, typeNode } from '../declarations.js';
 
 export function lowerClass(owner: JavaClass, whole: JavaFile): Node {
@@ -66,7 +65,7 @@ function lowerFields(member: Syntax, file: JavaFile): Node[] {
     if (!value && !isProjectType(type, file) && (isStatic(member) || hidesMethod)) return [];
     const initial = value && lowerExpression(value, { ...file, locals: localsOf(value) });
     const modifiers = { static: isStatic(member), ...typed(name, type, file) };
-    return [fieldNode(each, tree.name(name, name.text), initial, tree, modifiers)];
+    return [fieldNode(each, tree.id(name), initial, tree, modifiers)];
   });
 }
 
@@ -76,7 +75,7 @@ function lowerParameters(method: Syntax, file: JavaFile): Node[] {
     const name = field(param, 'name') ?? param.descendantsOfType('identifier').at(-1);
     if (!name || param.type === 'receiver_parameter') return [];
     if (param.type === 'spread_parameter')
-      return [tree.make(param, 'RestElement', { argument: tree.name(name, name.text) })];
+      return [tree.make(param, 'RestElement', { argument: tree.id(name) })];
     const type = plainType(field(param, 'type'));
     return [tree.make(name, 'Identifier', { name: name.text, ...typed(name, type, file) })];
   });

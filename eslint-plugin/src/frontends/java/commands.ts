@@ -1,5 +1,4 @@
 /** Lowers client calls to the Redis commands that they send. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import {
   RETURNS_BOOLEAN,
@@ -26,13 +25,13 @@ import { initializerOf, isProjectMethod, plainType, declaredType, type JavaFile 
 import { isDuration, toMilliseconds, unitIn } from './durations.js';
 import { receiverOf, lowerTransaction } from './transactions.js';
 import { createTree } from '../tree.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
 
 const TTL_ARGUMENT = /^\d{2,}L?$|^[\w.]*(?:ttl|timeout|seconds|expire(?:_?time)?)$/i;
 
 /** Null if the call sends no Redis command. */
 export function lowerCommand(call: Syntax, file: JavaFile): Node | null {
-  const name = field(call, 'name')?.text ?? '';
+  const name = fieldText(call, 'name');
   const on = field(call, 'object');
   if (!on) return null;
   const args = argumentsOf(call);
@@ -113,7 +112,7 @@ function lowerNamedCommand(
 
 /** Splits a receiver such as `template.boundValueOps(key)` into the client and the bound key. */
 export function clientOf(on: Syntax): { client: Syntax; key: Syntax | null } {
-  const name = on.type === 'method_invocation' ? (field(on, 'name')?.text ?? '') : '';
+  const name = on.type === 'method_invocation' ? fieldText(on, 'name') : '';
   const inner = field(on, 'object');
   if (!inner || !(COMMAND_ACCESSORS.has(name) || BINDS_KEY.has(name))) return { client: on, key: null };
   return { client: clientOf(inner).client, key: BINDS_KEY.has(name) ? (argumentsOf(on)[0] ?? null) : null };
@@ -133,11 +132,8 @@ const hasCommands = (on: Syntax, { tree }: JavaFile): boolean =>
   on.type === 'identifier' && tree.text.includes(`${on.text}.opsForValue()`);
 
 /** `script.setScriptText(text)` */
-function lowerScriptSetter(call: Syntax, on: Syntax, [text]: readonly Syntax[], file: JavaFile): Node | null {
-  if (!text) return null;
-  const left = lowerExpression(on, file);
-  return file.tree.assign(call, left, lowerExpression(text, file));
-}
+const lowerScriptSetter = (call: Syntax, on: Syntax, [text]: Syntax[], file: JavaFile): Node | null =>
+  text ? file.tree.assign(call, lowerExpression(on, file), lowerExpression(text, file)) : null;
 
 /** `template.execute(script, keys, token)`, `jedis.eval(text, keys, args)`, `jedis.eval(text, 1, key, token)` */
 function lowerScriptCall(call: Syntax, client: Syntax, args: readonly Syntax[], file: JavaFile): Node | null {
@@ -153,8 +149,7 @@ function lowerScriptCall(call: Syntax, client: Syntax, args: readonly Syntax[], 
   const isSpring = field(call, 'name')?.text === 'execute';
   const given = isSpring ? [tree.list(call, words)] : words;
   return tree.send(call, lowerExpression(client, file), 'eval', [
-    lowerExpression(script, file),
-    lowerExpression(keys, file),
+    ...lowerAll([script, keys], file),
     ...given,
   ]);
 }
@@ -191,11 +186,9 @@ export function lowerOptions(call: Syntax, file: JavaFile): Node | null {
   const words: Node[] = [];
   let next: Syntax | null = call;
   while (next?.type === 'method_invocation') {
-    const name = field(next, 'name')?.text ?? '';
+    const name = fieldText(next, 'name');
     const [amount, unit] = argumentsOf(next);
-    const factor = /\bExpiration$/.test(field(next, 'object')?.text ?? '')
-      ? unitIn(unit?.text ?? name)
-      : null;
+    const factor = /\bExpiration$/.test(fieldText(next, 'object')) ? unitIn(unit?.text ?? name) : null;
     const word = OPTION_WORDS.get(name);
     if (amount && factor !== null)
       words.unshift(tree.literal(next, 'PX'), toMilliseconds(amount, factor, file));

@@ -1,7 +1,6 @@
 /** Models of lists, maps, atomics and `Optional`. An `Optional` is lowered to its value or null. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { argumentsOf, closest, field } from '../syntax.js';
+import { argumentsOf, closest, field, type Syntax } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import { declaredType, initializerOf, plainType, type JavaFile } from './file.js';
 

@@ -1,15 +1,14 @@
 /** Spring's declarative and programmatic database transactions. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { callInTransaction, inTransaction } from '../database.js';
-import { argumentsOf, childrenOf, field } from '../syntax.js';
+import { argumentsOf, childrenOf, field, type Syntax } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import { declaredType, type JavaFile } from './file.js';
 
 const NO_WRITING_TRANSACTION = /readOnly\s*=\s*true|\b(?:NOT_SUPPORTED|NEVER|SUPPORTS)\b/;
 
 const modifiersOf = (declaration: Syntax | undefined): Syntax[] =>
-  childrenOf(declaration ?? null).find(({ type }) => type === 'modifiers')?.children ?? [];
+  childrenOf(declaration).find(({ type }) => type === 'modifiers')?.children ?? [];
 
 const findTransactional = (declaration: Syntax | undefined): Syntax | undefined =>
   modifiersOf(declaration).find(({ text }) => /^@(?:[\w.]+\.)?Transactional\b/.test(text));

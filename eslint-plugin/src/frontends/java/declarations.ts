@@ -14,9 +14,7 @@ export function lowerJava(root: Syntax, tree: Tree, context: SourceContext): Nod
   const file = indexFile(root, tree, imports, context.isTest);
   return [
     importNode(startOf(root), { source: REDISSON, local: REDISSON }, tree),
-    ...[...imports].map(([local, { name, source }]) =>
-      importNode(startOf(root), { source, name, local }, tree),
-    ),
+    ...[...imports].map(([local, imported]) => importNode(startOf(root), { ...imported, local }, tree)),
     ...[...file.classes.values()].map((each) => exportNode(lowerClass(each, file), tree)),
   ];
 }

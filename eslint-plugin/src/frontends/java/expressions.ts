@@ -1,13 +1,12 @@
 /** Lowers Java expressions. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { asTarget } from '../tree.js';
 import { lowerCall } from './calls.js';
 import { SCRIPT_CONSTRUCTOR, OPTION_WORDS, OPTIONS } from './clients.js';
 import { isListFilledHere } from './containers.js';
-import { nameOfField, plainType, declaredType, type JavaFile } from './file.js';
+import { nameOfField, parameterNamesOf, plainType, declaredType, type JavaFile } from './file.js';
 import { lowerBlock } from './statements.js';
-import { argumentsOf, childrenOf, field, unquote } from '../syntax.js';
+import { argumentsOf, childrenOf, field, fieldText, unquote, type Syntax } from '../syntax.js';
 
 export const lowerAll = (nodes: readonly Syntax[], file: JavaFile): Node[] =>
   nodes.map((node) => lowerExpression(node, file));
@@ -52,7 +51,7 @@ export function lowerExpression(node: Syntax, file: JavaFile): Node {
     case 'ternary_expression':
       return tree.choose(node, inner('condition'), inner('consequence'), inner('alternative'));
     case 'field_access': {
-      const name = field(node, 'field')?.text ?? '';
+      const name = fieldText(node, 'field');
       const word = OPTION_WORDS.get(name);
       if (word !== undefined && /SetOption\b/.test(node.text)) return tree.literal(node, word);
       if (/\b(?:Boolean\.(?:TRUE|FALSE))$/.test(node.text)) return tree.literal(node, name === 'TRUE');
@@ -100,7 +99,7 @@ function lowerIdentifier(node: Syntax, { tree, locals, owner, classes }: JavaFil
 function lowerInstanceOf(node: Syntax, right: Node, { tree }: JavaFile): Node {
   const name = field(node, 'name');
   if (!name) return tree.binary(node, right, 'in', tree.unknown(node));
-  const given = tree.assign(node, tree.name(name, name.text), right);
+  const given = tree.assign(node, tree.id(name), right);
   return tree.compareNull(node, given, '!=');
 }
 
@@ -111,7 +110,7 @@ const stringValue = (text: string): string =>
 function lowerBinary(node: Syntax, file: JavaFile): Node {
   const { tree } = file;
   const [left, right] = [field(node, 'left'), field(node, 'right')];
-  const operator = field(node, 'operator')?.text ?? '';
+  const operator = fieldText(node, 'operator');
   if (!left || !right) return tree.name(node, 'undefined');
   // `Keys.ORDER.getPrefix() + id` is a string even if both operands are unknown.
   if (operator === '+' && /(?:key|prefix|lock)(?:\(\))?$/i.test(left.text))
@@ -129,14 +128,10 @@ const returning = (at: Syntax, argument: Node, { tree }: JavaFile): Node =>
   tree.block(at, [tree.returns(at, argument)]);
 
 function lowerLambda(node: Syntax, file: JavaFile): Node {
-  const [params, body] = [field(node, 'parameters'), field(node, 'body') ?? node];
-  const names =
-    params?.type === 'identifier' ? [params] : childrenOf(params).map((each) => field(each, 'name') ?? each);
-  return file.tree.arrow(
-    node,
-    names.map((each) => file.tree.name(each, each.text)),
-    body.type === 'block' ? lowerBlock(body, file) : returning(body, lowerExpression(body, file), file),
-  );
+  const body = field(node, 'body') ?? node;
+  const block =
+    body.type === 'block' ? lowerBlock(body, file) : returning(body, lowerExpression(body, file), file);
+  return file.tree.arrow(node, parameterNamesOf(node).map(file.tree.id), block);
 }
 
 /** `this::unlock` */
@@ -155,12 +150,13 @@ function lowerNew(node: Syntax, file: JavaFile): Node {
   const [first] = argumentsOf(node);
   const body = childrenOf(node).find((part) => part.type === 'class_body');
   // `new Runnable() { public void run() { … } }` is a function.
-  const [method] = body ? childrenOf(body).filter((member) => member.type === 'method_declaration') : [];
-  if (method) {
-    const params = childrenOf(field(method, 'parameters')).map((each) => field(each, 'name') ?? each);
-    const names = params.map((each) => tree.name(each, each.text));
-    return tree.arrow(node, names, lowerBlock(field(method, 'body') ?? method, file));
-  }
+  const method = childrenOf(body).find((member) => member.type === 'method_declaration');
+  if (method)
+    return tree.arrow(
+      node,
+      parameterNamesOf(method).map(tree.id),
+      lowerBlock(field(method, 'body') ?? method, file),
+    );
   if (first && (SCRIPT_CONSTRUCTOR.test(type) || type === 'String')) return lowerExpression(first, file);
   if (/^StringBu(?:ilder|ffer)$/.test(type) && node.parent?.type === 'variable_declarator')
     return tree.unknown(node);

@@ -1,8 +1,7 @@
 /** The symbol tables of a Java file. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { SourceContext } from '../files.js';
 import type { Tree } from '../tree.js';
-import { argumentsOf, closest, field, childrenOf } from '../syntax.js';
+import { argumentsOf, closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
 import { CLIENT, CONNECTION_CALLBACKS } from './clients.js';
 import type { Imported } from './imports.js';
 
@@ -64,7 +63,7 @@ export const hasBody = (member: Syntax): boolean =>
 export const declaratorsOf = (declaration: Syntax): Syntax[] =>
   declaration.childrenForFieldName('declarator');
 
-const nameIn = (node: Syntax): string => field(node, 'name')?.text ?? '';
+const nameIn = (node: Syntax): string => fieldText(node, 'name');
 
 export function indexFile(
   root: Syntax,
@@ -86,9 +85,8 @@ export function indexFile(
 /** `template.execute(connection -> …)` */
 function connectionIn(lambda: Syntax): string[] {
   const call = closest(lambda, ['method_invocation']);
-  if (!call || !CONNECTION_CALLBACKS.has(nameIn(call)) || !CLIENT.test(field(call, 'object')?.text ?? ''))
-    return [];
-  return /\w+(?=\)?$)/.exec(field(lambda, 'parameters')?.text ?? '') ?? [];
+  if (!call || !CONNECTION_CALLBACKS.has(nameIn(call)) || !CLIENT.test(fieldText(call, 'object'))) return [];
+  return /\w+(?=\)?$)/.exec(fieldText(lambda, 'parameters')) ?? [];
 }
 
 /** The declared type of a variable; empty if this file does not declare it. */
@@ -146,15 +144,8 @@ const typesOf = (method: Syntax): string[] =>
   childrenOf(field(method, 'parameters')).map((param) => plainType(field(param, 'type')));
 
 /** The overload with the most parameters keeps the plain name; the others get a suffix. */
-function nameAmong(
-  name: string,
-  overloads: Method['overloads'],
-  chosen: readonly string[] | undefined,
-): string {
-  const longest = overloads.reduce(
-    (best, each) => (each.length > best.length ? each : best),
-    overloads[0] ?? [],
-  );
+function nameAmong(name: string, overloads: Method['overloads'], chosen?: readonly string[]): string {
+  const [longest] = overloads.toSorted((a, b) => b.length - a.length);
   return !chosen || chosen === longest ? name : `${name}$${overloads.indexOf(chosen)}`;
 }
 
@@ -162,12 +153,8 @@ function nameAmong(
 export function nameOfMethod(method: Syntax, owner: JavaClass | null): string {
   const name = nameIn(method);
   const overloads = owner?.methods.get(name)?.overloads ?? [];
-  const types = typesOf(method).join();
-  return nameAmong(
-    name,
-    overloads,
-    overloads.find((each) => each.join() === types),
-  );
+  const own = overloads.find((each) => each.join() === typesOf(method).join());
+  return nameAmong(name, overloads, own);
 }
 
 /** Resolves an overload by argument count, then by the argument types that are evident. */
@@ -195,10 +182,15 @@ const LOCALS = [
 export const localsOf = (method: Syntax): ReadonlySet<string> =>
   new Set([
     ...method.descendantsOfType(LOCALS).map(nameIn),
-    ...method.descendantsOfType('lambda_expression').flatMap((lambda) => {
-      const params = field(lambda, 'parameters');
-      return params?.type === 'identifier'
-        ? [params.text]
-        : childrenOf(params).map((each) => nameIn(each) || each.text);
-    }),
+    ...method
+      .descendantsOfType('lambda_expression')
+      .flatMap(parameterNamesOf)
+      .map(({ text }) => text),
   ]);
+
+/** The names of the parameters of a lambda or a method. */
+export function parameterNamesOf(fn: Syntax): Syntax[] {
+  const params = field(fn, 'parameters');
+  if (params?.type === 'identifier') return [params];
+  return childrenOf(params).map((each) => field(each, 'name') ?? each);
+}

@@ -1,9 +1,8 @@
 /** Resolves the project classes that a Java file references. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import { foldersAbove, join } from '../../workspace/files.js';
 import { listNeighbours, type SourceLocation } from '../files.js';
 import { CLASSES } from './file.js';
-import { field, childrenOf } from '../syntax.js';
+import { field, childrenOf, type Syntax } from '../syntax.js';
 import { lazy } from '../../support/once.js';
 
 export interface Imported {
@@ -71,6 +70,6 @@ function sourcesOf(root: Syntax, neighbours: readonly string[]): ReadonlyMap<str
 
 /** The segments of an import or package name. */
 const pathIn = (declaration: Syntax | undefined): string[] =>
-  childrenOf(declaration ?? null)
+  childrenOf(declaration)
     .find(({ type }) => type === 'scoped_identifier' || type === 'identifier')
     ?.text.split('.') ?? [];

@@ -1,12 +1,11 @@
 /** Models of Java's standard library and of common utilities. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { isBoolean, lowerAssertedReply } from './assertions.js';
 import { lowerContainerCall } from './containers.js';
 import { lowerAll, lowerExpression } from './expressions.js';
 import { type JavaFile } from './file.js';
 import { isDuration, toMilliseconds, unitIn } from './durations.js';
-import { argumentsOf, closest, field } from '../syntax.js';
+import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.js';
 
 /** Conversions, lowered to their argument. */
 const CONVERSION =
@@ -57,7 +56,7 @@ export const PURE_CALL =
 export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
   const { tree, typeOf } = file;
   const on = field(at, 'object');
-  const name = field(at, 'name')?.text ?? '';
+  const name = fieldText(at, 'name');
   const path = on ? `${on.text}.${name}` : name;
   const args = argumentsOf(at);
   const [first, second] = args;
@@ -95,7 +94,7 @@ export function lowerKnownCall(at: Syntax, file: JavaFile): Node | null {
   if (!on) return null;
   if (first && /^equals(?:IgnoreCase)?$/.test(name)) return lowerEquality(at, on, first, file);
   if (name === 'formatted') return tree.format(at, '%', [lowerExpression(on, file), ...all()]);
-  if (typeOf.get(on.text) === 'ThreadLocal') return lowerThreadLocal(at, on, name, first, file);
+  if (typeOf.get(on.text) === 'ThreadLocal') return lowerThreadLocal(at, on, name, file);
   // A script object is lowered to its source.
   if (name === 'setResultType') return tree.literal(at, null);
   if (RECEIVER_CONVERSION.test(name)) return lowerExpression(on, file);
@@ -115,14 +114,9 @@ function isFunctional(receiver: Syntax, { typeOf }: JavaFile): boolean {
 }
 
 /** A `ThreadLocal` is modelled as a per-request variable. */
-function lowerThreadLocal(
-  at: Syntax,
-  on: Syntax,
-  method: string,
-  value: Syntax | undefined,
-  file: JavaFile,
-): Node {
+function lowerThreadLocal(at: Syntax, on: Syntax, method: string, file: JavaFile): Node {
   const { tree } = file;
+  const [value] = argumentsOf(at);
   const place = tree.name(on, `owner in ${on.text}`);
   const right = value ? lowerExpression(value, file) : tree.literal(at, null);
   return method === 'get' ? place : tree.assign(at, place, right);

@@ -1,7 +1,6 @@
 /** Maps Redisson locks to the engine's lock library table. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerCommand } from './commands.js';
 import { lowerAll, lowerExpression } from './expressions.js';
@@ -16,7 +15,7 @@ const LOCK_FACTORY = /^get(?:Fair|Fenced|Spin)?Lock$/;
 /** Lowers the creation or acquisition of a lock; null for other calls. */
 export function lowerLibraryCall(call: Syntax, file: JavaFile): Node | null {
   const { tree } = file;
-  const name = field(call, 'name')?.text ?? '';
+  const name = fieldText(call, 'name');
   const on = field(call, 'object');
   const args = argumentsOf(call);
   if (!on) return null;
@@ -44,7 +43,7 @@ function findFactory(call: Syntax, file: JavaFile): Syntax | null {
 /** True for `redisson.getLock(key)`. A project method of the same name is executed instead. */
 function isFactory(call: Syntax, names: RegExp, file: JavaFile): boolean {
   const on = field(call, 'object');
-  if (!on || !names.test(field(call, 'name')?.text ?? '') || argumentsOf(call).length !== 1) return false;
+  if (!on || !names.test(fieldText(call, 'name')) || argumentsOf(call).length !== 1) return false;
   const type = declaredType(on, file);
   return type === '' ? /redisson(?:Client)?(?:\(\))?$/i.test(on.text) : /^Redisson(?:Client)?$/.test(type);
 }

@@ -1,11 +1,10 @@
 /** Lowers Java statements. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { lowerCatchClauses } from '../catch-clauses.js';
 import { lowerAssertion } from './assertions.js';
 import { lowerAll, lowerExpression } from './expressions.js';
 import { declaratorsOf, type JavaFile } from './file.js';
-import { field, lowerJump, childrenOf } from '../syntax.js';
+import { field, fieldText, lowerJump, childrenOf, type Syntax } from '../syntax.js';
 
 export const lowerStatements = (block: Syntax, file: JavaFile): Node[] =>
   childrenOf(block).flatMap((each) => lowerStatement(each, file));
@@ -32,7 +31,7 @@ function lowerStatement(node: Syntax, file: JavaFile): Node[] {
     case 'local_variable_declaration':
       return declaratorsOf(node).map((each) => {
         const [name, init] = [field(each, 'name') ?? each, field(each, 'value')];
-        return tree.declare(each, tree.name(name, name.text), init && lowerExpression(init, file));
+        return tree.declare(each, tree.id(name), init && lowerExpression(init, file));
       });
     case 'expression_statement':
       return first ? [lowerAssertion(first, file) ?? tree.run(node, lowerExpression(first, file))] : [];
@@ -66,10 +65,8 @@ function lowerStatement(node: Syntax, file: JavaFile): Node[] {
         ]),
       ];
     }
-    case 'enhanced_for_statement': {
-      const name = field(node, 'name') ?? node;
-      return [tree.forOf(node, tree.name(name, name.text), value('value'), body())];
-    }
+    case 'enhanced_for_statement':
+      return [tree.forOf(node, tree.id(field(node, 'name') ?? node), value('value'), body())];
     case 'try_statement':
     case 'try_with_resources_statement':
       return lowerTry(node, file);
@@ -97,10 +94,7 @@ function lowerTry(node: Syntax, file: JavaFile): Node[] {
   const parts = childrenOf(node);
   const resources = childrenOf(field(node, 'resources')).filter((each) => field(each, 'name'));
   const body = field(node, 'body') ?? node;
-  const nameOf = (resource: Syntax): Node => {
-    const name = field(resource, 'name') ?? resource;
-    return tree.name(name, name.text);
-  };
+  const nameOf = (resource: Syntax): Node => tree.id(field(resource, 'name') ?? resource);
   const held = resources.reduceRight<Node>(
     (inner, resource) => {
       const value = field(resource, 'value');
@@ -128,7 +122,7 @@ function lowerTry(node: Syntax, file: JavaFile): Node[] {
       return {
         at,
         types: param.text,
-        name: field(param, 'name')?.text ?? '',
+        name: fieldText(param, 'name'),
         body: bodyOf(field(at, 'body'), at, file),
       };
     });
@@ -157,7 +151,7 @@ function lowerSwitch(node: Syntax, file: JavaFile): Node {
       .filter(({ type }) => type !== 'switch_label')
       .flatMap((each) => lowerStatement(each, file));
     // `case PAID -> …` does not fall through.
-    const end = group.type === 'switch_rule' ? [tree.make(group, 'BreakStatement', { label: null })] : [];
+    const end = group.type === 'switch_rule' ? [tree.breaks(group)] : [];
     const values = labels.flatMap((label) => {
       const given = childrenOf(label);
       return given.length > 0 ? lowerAll(given, file) : [null];

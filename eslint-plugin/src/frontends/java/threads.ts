@@ -1,7 +1,6 @@
 /** Lowers the start of a lambda, or of a project's `Thread` or `Runnable` class, to a call that is not awaited. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { argumentsOf, closest, field } from '../syntax.js';
+import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import { declaredType, initializerOf, plainType, type JavaFile } from './file.js';
 
@@ -20,7 +19,7 @@ export function lowerThreadStart(call: Syntax, file: JavaFile): Node | null {
 }
 
 function findTask(call: Syntax): Syntax | undefined {
-  const name = field(call, 'name')?.text ?? '';
+  const name = fieldText(call, 'name');
   if (EXECUTOR_METHOD.test(name)) return argumentsOf(call)[0];
   const receiver = field(call, 'object');
   if (name !== 'start' || !receiver) return undefined;
@@ -32,11 +31,11 @@ const JOINS = /\.(?:join|await\w*|shutdown|allOf|invokeAll)\(|\btry\s*\(/;
 
 /** True if the task runs on another thread, its future is dropped, and the method waits for no thread. */
 function isNeverJoined(call: Syntax): boolean {
-  const name = field(call, 'name')?.text ?? '';
+  const name = fieldText(call, 'name');
   // Templates and callbacks have an `execute` too, which runs on the caller's thread.
   const isThread =
     name === 'execute' || name === 'submit'
-      ? /executor|pool/i.test(field(call, 'object')?.text ?? '')
+      ? /executor|pool/i.test(fieldText(call, 'object'))
       : !name.startsWith('schedule');
   return (
     isThread &&

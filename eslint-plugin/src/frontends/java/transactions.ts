@@ -1,7 +1,6 @@
 /** Lowers Spring and Lettuce transactions and pipelines, in which the client itself queues commands. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { argumentsOf, closest, field } from '../syntax.js';
+import { argumentsOf, closest, field, type Syntax } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import { declaredType, initializerOf, type JavaFile } from './file.js';
 

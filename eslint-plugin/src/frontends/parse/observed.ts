@@ -12,7 +12,7 @@
  */
 import { collect, markRead, untracked, type Read } from 'lockproof-engine/reads';
 import { registerScan, scanObservers, type ScanObserver } from 'lockproof-engine/scans';
-import { ancestorsOf, boundNames, isFunction, unwrapExpression } from 'lockproof-engine/syntax';
+import { ancestorsOf, boundNames, isFunction, isOfType, unwrapExpression } from 'lockproof-engine/syntax';
 import { addTo, getOrInsert } from '../../support/groups.js';
 import { lazy } from '../../support/once.js';
 import type { Node, Program, SourceCode, Variable } from '../../support/types.js';
@@ -171,9 +171,7 @@ function listWritten(node: Node): string[] {
   const target =
     node.type === 'UpdateExpression'
       ? node.argument
-      : node.type === 'AssignmentExpression' ||
-          node.type === 'ForInStatement' ||
-          node.type === 'ForOfStatement'
+      : isOfType(node, 'AssignmentExpression', 'ForInStatement', 'ForOfStatement')
         ? node.left
         : null;
   return target ? boundNames(unwrapExpression(target)) : [];
@@ -272,10 +270,8 @@ function observeSourceCode(
   };
 }
 
-function isInBlock(node: Node): boolean {
-  for (let at: Node | undefined = node; at; at = at.parent) if (at.type === 'BlockStatement') return true;
-  return false;
-}
+const isInBlock = (node: Node): boolean =>
+  node.type === 'BlockStatement' || (!!node.parent && isInBlock(node.parent));
 
 /**
  * The text and the comments of a file, for reading `lockproof` and `eslint` comments only. An edit near one of those counts as an

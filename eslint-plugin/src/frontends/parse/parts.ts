@@ -2,7 +2,7 @@
  * Divides a script into the parts that results depend on: each outermost block, which is mostly a function's body, and the outline,
  * which is all the rest. A part is named after the declarations around it, so its name survives edits elsewhere in the file.
  */
-import { propertyName } from 'lockproof-engine/syntax';
+import { isOfType, propertyName } from 'lockproof-engine/syntax';
 import type { Node, SourceCode, TSESTree } from '../../support/types.js';
 
 export interface Parts {
@@ -50,8 +50,5 @@ const CONTAINERS: ReadonlySet<string> = new Set([
 ]);
 
 /** The declarations of a container; empty for a class, whose body has them. */
-export function membersIn(node: Node): readonly Node[] {
-  return node.type === 'Program' || node.type === 'ClassBody' || node.type === 'TSInterfaceBody'
-    ? node.body
-    : [];
-}
+export const membersIn = (node: Node): readonly Node[] =>
+  isOfType(node, 'Program', 'ClassBody', 'TSInterfaceBody') ? node.body : [];

@@ -1,11 +1,10 @@
 /** Lowers Python calls: Redis commands first, then modelled functions, then ordinary calls. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { argumentsOf, field } from '../syntax.js';
+import { argumentsOf, field, fieldText, type Syntax } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerCommand } from './commands.js';
 import { lowerExpression } from './expressions.js';
-import { calleeOf, effectiveArguments, isClient, lastName, type PythonFile } from './file.js';
+import { argumentValue, calleeOf, effectiveArguments, isClient, lastName, type PythonFile } from './file.js';
 import { lowerKnownCall, PURE_CALL } from './known-functions.js';
 import { lowerLibraryCall, toMilliseconds } from './locks.js';
 import type { Signature } from './outline.js';
@@ -21,13 +20,8 @@ export function lowerCall(node: Syntax, file: PythonFile): Node {
   if (known) return known;
   const isFactory = called.type === 'attribute' && name === '__init__';
   const passed = effectiveArguments(node).slice(isFactory && argumentsOf(node)[0]?.text === 'self' ? 1 : 0);
-  const args = (): Node[] =>
-    lowerArguments(
-      (isFactory ? outline.params.get(owner?.superclass ?? '') : findParameters(called, name, file)) ?? [],
-      passed,
-      node,
-      file,
-    );
+  const params = isFactory ? outline.params.get(owner?.superclass ?? '') : findParameters(called, name, file);
+  const args = (): Node[] => lowerArguments(params ?? [], passed, node, file);
   if (called.text === 'super')
     return owner?.superclass ? tree.make(node, 'Super') : tree.name(node, 'super class');
   // `super().__init__(key)`, `Lock.__init__(self, key)`
@@ -74,7 +68,7 @@ function lowerWithOptions(args: readonly Syntax[], at: Syntax, file: PythonFile)
   const isOption = (arg: Syntax): boolean =>
     arg.type === 'keyword_argument' && !/^(?:target|func|fn|callback)\b|=\s*lambda\b/.test(arg.text);
   const options = args.filter(isOption).map((arg) => {
-    const [name, value] = [field(arg, 'name')?.text ?? '', field(arg, 'value') ?? arg];
+    const [name, value] = [fieldText(arg, 'name'), argumentValue(arg)];
     return [name, name === 'timeout' ? toMilliseconds(value, file) : lowerExpression(value, file)] as const;
   });
   const positional = lowerArguments(
@@ -99,9 +93,9 @@ function lowerArguments(
   const placed: Node[] = [];
   for (const arg of args) {
     if (arg.type === 'dictionary_splat') continue;
-    const name = arg.type === 'keyword_argument' ? (field(arg, 'name')?.text ?? '') : '';
+    const name = arg.type === 'keyword_argument' ? fieldText(arg, 'name') : '';
     const place = params.indexOf(name);
-    const value = lowerExpression(name === '' ? arg : (field(arg, 'value') ?? arg), file);
+    const value = lowerExpression(argumentValue(arg), file);
     if (place < 0 && name !== '' && params.length > 0) continue;
     placed[place < 0 ? placed.length : place] = value;
   }

@@ -1,7 +1,6 @@
 /** Lowers Python classes. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { field, childrenOf } from '../syntax.js';
+import { field, childrenOf, fieldText, type Syntax } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerExpression } from './expressions.js';
 import { lastName, type PythonClass, type PythonFile } from './file.js';
@@ -22,9 +21,7 @@ export function lowerClass(node: Syntax, whole: PythonFile): Node {
   const members = childrenOf(field(node, 'body')).map(memberOf);
   const methods = members.filter(({ at }) => at.type === 'function_definition');
   const constants = members.filter(({ at }) => at.type === 'assignment' && field(at, 'right'));
-  const changed = new Set(
-    node.descendantsOfType('assignment').map((each) => field(each, 'left')?.text ?? ''),
-  );
+  const changed = new Set(node.descendantsOfType('assignment').map((each) => fieldText(each, 'left')));
   const isCommon = ({ name }: Member): boolean => !changed.has(`self.${name}`);
   const name = field(node, 'name') ?? node;
   const superclass = childrenOf(field(node, 'superclasses')).find(
@@ -48,7 +45,7 @@ export function lowerClass(node: Syntax, whole: PythonFile): Node {
     ...lowerRecord(node, members, file),
     ...methods.map((one) => lowerMethod(one, file)),
   ];
-  return classNode(node, tree.name(name, name.text), base, body, tree);
+  return classNode(node, tree.id(name), base, body, tree);
 }
 
 function lowerMethod(member: Member, file: PythonFile): Node {
@@ -73,7 +70,7 @@ function memberOf(node: Syntax): Member {
 
 /** The implicit constructor of a `@dataclass`. */
 function lowerRecord(node: Syntax, members: readonly Member[], { tree, outline }: PythonFile): Node[] {
-  const name = field(node, 'name')?.text ?? '';
+  const name = fieldText(node, 'name');
   const fields = members.filter((member) => outline.params.get(name)?.includes(member.name));
   if (!outline.records.has(name) || members.some((member) => member.name === '__init__')) return [];
   const kept = fields.map(({ at, name: key }) => {

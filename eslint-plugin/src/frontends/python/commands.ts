@@ -1,7 +1,6 @@
 /** Lowers client calls to the Redis commands that they send. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { closest, field, childrenOf } from '../syntax.js';
+import { closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
 import {
   AWAITED,
   CACHE_SECONDS,
@@ -34,13 +33,9 @@ export function lowerCommand(call: Syntax, file: PythonFile): Node | null {
     COMMANDS.has(name) &&
     REDIS_NAME.test(on.text) &&
     !/pipe/i.test(on.text);
-  const send = (command: string, words: readonly Node[]): Node =>
-    file.tree.send(
-      call,
-      mayBeHelper ? file.tree.name(on, 'redis client') : lowerExpression(on, file),
-      command,
-      words,
-    );
+  const { tree } = file;
+  const client = (): Node => (mayBeHelper ? tree.name(on, 'redis client') : lowerExpression(on, file));
+  const send = (command: string, words: readonly Node[]): Node => tree.send(call, client(), command, words);
   const all = (): Node[] => lowerAll(args, file);
   if (name === RAW_COMMAND) return send('call', all());
   // aioredis 1: `eval(text, keys=[key], args=[token])`
@@ -48,7 +43,7 @@ export function lowerCommand(call: Syntax, file: PythonFile): Node | null {
     return lowerScriptCall(call, args[0], args.slice(1), file);
   if (RUNS_SCRIPT.has(name)) return send(name, all());
   if (SCRIPT_CONSTRUCTOR.has(name) && args[0]) return lowerExpression(args[0], file);
-  const queued = lowerTransaction(call, on, name, args, file);
+  const queued = lowerTransaction(call, on, name, file);
   if (queued) return queued;
   const command = COMMANDS.get(name);
   if (!command || args.length === 0) return null;
@@ -57,7 +52,6 @@ export function lowerCommand(call: Syntax, file: PythonFile): Node | null {
   if (command.name === 'del' && args.every(({ type }) => !BY_NAME.test(type))) return send('del', all());
   const words = command.parts.flatMap((part) => lowerPart(part, command, args, file));
   if (command.name !== 'set') return send(command.name, words);
-  const { tree } = file;
   const isCache = name === 'add' || (on.text === 'cache' && file.fromClients.has(on.text));
   const defaultTtl = isCache && !argumentFor('ex', command.params, args) ? ['EX', CACHE_SECONDS] : [];
   const sent = send('set', [
@@ -84,9 +78,7 @@ export function argumentFor(
   args: readonly Syntax[],
 ): Syntax | null {
   const names = params.find((each) => each.split('|').includes(param))?.split('|') ?? [param];
-  const named = args.find(
-    (arg) => arg.type === 'keyword_argument' && names.includes(field(arg, 'name')?.text ?? ''),
-  );
+  const named = args.find((arg) => arg.type === 'keyword_argument' && names.includes(fieldText(arg, 'name')));
   if (named) return field(named, 'value');
   const place = params.findIndex((each) => each.split('|').includes(param));
   const arg = args[place];

@@ -1,7 +1,6 @@
 /** Lowers `with` statements. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { field, childrenOf } from '../syntax.js';
+import { field, childrenOf, type Syntax } from '../syntax.js';
 import { applyAtomic, startsTransaction } from './database.js';
 import { lowerExpression, lowerTarget } from './expressions.js';
 import { calleeOf, lastName, type PythonFile } from './file.js';
@@ -10,55 +9,52 @@ import { lowerStatements } from './statements.js';
 
 export function lowerWith(node: Syntax, file: PythonFile): Node[] {
   const body = field(node, 'body') ?? node;
-  const items = childrenOf(childrenOf(node).find(({ type }) => type === 'with_clause') ?? null).flatMap(
-    (item) => {
-      const value = field(item, 'value') ?? item;
-      return value.type === 'tuple' ? childrenOf(value) : [value];
-    },
-  );
-  const enter = ([item, ...rest]: readonly Syntax[], inside: PythonFile): Node[] =>
-    item ? lowerItem(item, inside, (within) => enter(rest, within)) : lowerStatements(body, inside);
-  return enter(items, file);
+  const items = childrenOf(childrenOf(node).find(({ type }) => type === 'with_clause')).flatMap((item) => {
+    const value = field(item, 'value') ?? item;
+    return value.type === 'tuple' ? childrenOf(value) : [value];
+  });
+  const enter = ([item, ...rest]: readonly Syntax[]): Node[] =>
+    item ? lowerItem(item, file, () => enter(rest)) : lowerStatements(body, file);
+  return enter(items);
 }
 
-type Inner = (file: PythonFile) => Node[];
+/** Lowers the further items and the block. */
+type Inner = () => Node[];
+
+/** `given as alias` */
+function partsOf(item: Syntax): [given: Syntax, alias: Syntax | undefined] {
+  if (item.type !== 'as_pattern') return [item, undefined];
+  return [childrenOf(item)[0] ?? item, childrenOf(field(item, 'alias'))[0]];
+}
 
 function lowerItem(item: Syntax, file: PythonFile, inner: Inner): Node[] {
   const { tree, outline, typeOf } = file;
-  const [given = item] = item.type === 'as_pattern' ? childrenOf(item) : [item];
-  const [alias] = childrenOf(item.type === 'as_pattern' ? field(item, 'alias') : null);
+  const [given, alias] = partsOf(item);
   const factory = given.type === 'call' ? lastName(calleeOf(given).text) : (typeOf.get(given.text) ?? '');
-  if (factory === 'suppress') return [suppressed(item, inner(file), file)];
-  if (outline.managers.has(factory)) return [lowerGeneratorManager(item, given, alias, file, inner)];
-  if (holdsLock(given, file)) return lowerManager(item, given, alias, ['acquire', 'release'], file, inner);
+  if (factory === 'suppress') return [suppressed(item, inner(), file)];
+  if (outline.managers.has(factory)) return [lowerGeneratorManager(item, file, inner)];
+  if (holdsLock(given, file)) return lowerManager(item, ['acquire', 'release'], file, inner);
   if (outline.contexts.has(factory)) {
     const isAsync = item.parent?.parent?.parent?.text.startsWith('async') ?? false;
     const names = isAsync ? ['__aenter__', '__aexit__'] : ['__enter__', '__exit__'];
-    return lowerManager(item, given, alias, names, file, inner);
+    return lowerManager(item, names, file, inner);
   }
-  const block = applyAtomic([given], inner(file), tree);
-  if (alias)
-    return [
-      tree.declare(
-        item,
-        lowerTarget(alias, file),
-        startsTransaction(given) ? tree.unknown(given) : lowerExpression(given, file),
-        'var',
-      ),
-      ...block,
-    ];
+  const block = applyAtomic([given], inner(), tree);
   // Other context managers, such as files and in-process locks, are not modelled.
-  return block;
+  if (!alias) return block;
+  const target = lowerTarget(alias, file);
+  const value = startsTransaction(given) ? tree.unknown(given) : lowerExpression(given, file);
+  return [tree.declare(item, target, value, 'var'), ...block];
 }
 
 /** A `@contextmanager` generator yields once and resumes when the block exits. */
 function lowerGeneratorManager(
   item: Syntax,
-  given: Syntax,
-  alias: Syntax | undefined,
+
   file: PythonFile,
   inner: Inner,
 ): Node {
+  const [given, alias] = partsOf(item);
   const { tree, loop } = file;
   const left = alias ? lowerTarget(alias, file) : tree.name(item, `handed@${item.startIndex}`);
   const made = lowerExpression(given, file);
@@ -66,19 +62,19 @@ function lowerGeneratorManager(
   return tree.make(item, 'ForOfStatement', {
     left: tree.declare(item, left, null, 'var'),
     right: made.type === 'AwaitExpression' ? made.argument : made,
-    body: tree.block(item, inner(file)),
+    body: tree.block(item, inner()),
     await: true,
   });
 }
 
 function lowerManager(
   item: Syntax,
-  given: Syntax,
-  alias: Syntax | undefined,
-  [enter = '', exit = '']: readonly string[],
+
+  [enter = '', exit = '']: string[],
   file: PythonFile,
   inner: Inner,
 ): Node[] {
+  const [given, alias] = partsOf(item);
   const { tree } = file;
   const manager = (): Node => tree.name(item, `manager@${item.startIndex}`);
   const entered = tree.send(given, manager(), enter, []);
@@ -87,7 +83,7 @@ function lowerManager(
     alias ? tree.declare(item, lowerTarget(alias, file), entered, 'var') : tree.run(given, entered),
     tree.tryFinally(
       item,
-      tree.block(item, inner(file)),
+      tree.block(item, inner()),
       tree.block(given, [tree.run(given, tree.send(given, manager(), exit, []))]),
     ),
   ];
@@ -144,13 +140,6 @@ export function synthesizeWithBlock(owner: Syntax, { tree }: PythonFile): Node[]
       tree.block(at, [step('exit')]),
     ),
   ]);
-  return [
-    tree.fn(
-      at,
-      'FunctionDeclaration',
-      tree.name(at, `with ${type.text}`),
-      names.filter((name) => name !== 'undefined').map(named),
-      body,
-    ),
-  ];
+  const params = names.filter((name) => name !== 'undefined').map(named);
+  return [tree.fn(at, 'FunctionDeclaration', named(`with ${type.text}`), params, body)];
 }

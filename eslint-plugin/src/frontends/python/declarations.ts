@@ -1,7 +1,6 @@
 /** Lowers the top level of a Python file. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { field, childrenOf } from '../syntax.js';
+import { field, childrenOf, type Syntax } from '../syntax.js';
 import type { SourceContext } from '../files.js';
 import { startOf, type Tree } from '../tree.js';
 import { indexFile } from './file.js';
@@ -12,7 +11,7 @@ import { exportNode, importNode } from '../declarations.js';
 
 export function lowerPython(root: Syntax, tree: Tree, context: SourceContext): Node[] {
   const imports = importsOf(root, tree, context);
-  const file = indexFile(root, tree, imports, context.isTest);
+  const file = indexFile(root, tree, imports, context);
   const start = startOf(root);
   const top = childrenOf(root);
   const plain = new Set(top.flatMap(assignedNames));

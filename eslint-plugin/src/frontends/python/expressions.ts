@@ -1,7 +1,6 @@
 /** Lowers Python expressions. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { argumentsOf, field, childrenOf } from '../syntax.js';
+import { argumentsOf, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { lowerCall } from './calls.js';
 import { lowerComprehension } from './comprehensions.js';
@@ -24,7 +23,7 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
   const inner = (name: string): Node => lower(field(node, name));
   switch (node.type) {
     case 'identifier':
-      return tree.name(node, node.text);
+      return tree.id(node);
     case 'none':
       return tree.literal(node, null);
     case 'true':
@@ -54,7 +53,7 @@ export function lowerExpression(node: Syntax, file: PythonFile): Node {
       return tree.binary(
         node,
         inner('left'),
-        field(node, 'operator')?.text === 'and' ? '&&' : '||',
+        fieldText(node, 'operator') === 'and' ? '&&' : '||',
         inner('right'),
       );
     case 'binary_operator':
@@ -122,12 +121,12 @@ function lowerYield(node: Syntax, value: Syntax | undefined, file: PythonFile): 
 /** `self.KEY` of a constant belongs to the class. */
 function lowerAttribute(node: Syntax, file: PythonFile): Node {
   const { tree, owner, outline } = file;
-  const [on, name] = [field(node, 'object'), field(node, 'attribute')?.text ?? ''];
+  const [on, name] = [field(node, 'object'), fieldText(node, 'attribute')];
   if (!on) return tree.name(node, name);
   if (owner?.staticMembers.has(name) && /^(?:self|cls)$/.test(on.text))
     return tree.member(node, tree.name(on, owner.name), name);
   // Decorators may add attributes to a function: `send_mail.delay(order)`.
-  if (on.type === 'identifier' && outline.functions.has(on.text)) return tree.name(node, node.text);
+  if (on.type === 'identifier' && outline.functions.has(on.text)) return tree.id(node);
   const key = name === 'name' && keyOfLock(on, file);
   if (key) return lowerExpression(key, file);
   // Celery gives each task a UUID.
@@ -152,13 +151,11 @@ function lowerBinary(node: Syntax, file: PythonFile): Node {
       return tree.template(node, ['', '', ''], [lowerExpression(left, file), tree.unknown(right)]);
     return tree.format(node, '%', lowerAll([left, ...values], file));
   }
-  return tree.binary(
-    node,
-    lowerExpression(left, file),
-    operator === '//' ? '/' : operator,
-    lowerExpression(right, file),
-  );
+  return lowerOperation(node, left, operator === '//' ? '/' : operator, right, file);
 }
+
+const lowerOperation = (at: Syntax, left: Syntax, operator: string, right: Syntax, file: PythonFile): Node =>
+  file.tree.binary(at, lowerExpression(left, file), operator, lowerExpression(right, file));
 
 const OPERATORS: Readonly<Record<string, string>> = {
   is: '==',
@@ -189,8 +186,8 @@ function pair(at: Syntax, left: Syntax, sign: string, right: Syntax, file: Pytho
   if (sign === 'not in') return tree.not(at, lowerMembership(at, left, right, file));
   const isSame = sign === '==' || sign === 'is';
   if (right.type === 'false' && isSetReply(left))
-    return tree.binary(at, lowerExpression(left, file), isSame ? '===' : '!==', lowerExpression(right, file));
-  const [printed] = /^(?:str|repr)$/.test(field(left, 'function')?.text ?? '') ? argumentsOf(left) : [];
+    return lowerOperation(at, left, isSame ? '===' : '!==', right, file);
+  const [printed] = /^(?:str|repr)$/.test(fieldText(left, 'function')) ? argumentsOf(left) : [];
   // The model of a SET reply does not print as Python's `True` and `None` do.
   if (printed && isSetReply(printed) && /^["'](?:True|None)["']$/.test(right.text)) {
     const value = lowerExpression(printed, file);
@@ -204,12 +201,7 @@ function pair(at: Syntax, left: Syntax, sign: string, right: Syntax, file: Pytho
   }
   const isLoose = [left, right].some(({ type }) => type === 'integer' || type === 'none');
   const operator = OPERATORS[sign] ?? sign;
-  return tree.binary(
-    at,
-    lowerExpression(left, file),
-    isLoose ? operator.slice(0, 2) : operator,
-    lowerExpression(right, file),
-  );
+  return lowerOperation(at, left, isLoose ? operator.slice(0, 2) : operator, right, file);
 }
 
 /** `owner in (token, token.encode())`, `key in cache` */

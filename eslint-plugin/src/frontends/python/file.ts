@@ -1,8 +1,7 @@
 /** The symbol tables of a Python file. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { SourceContext } from '../files.js';
 import type { Tree } from '../tree.js';
-import { argumentsOf, closest, field, childrenOf } from '../syntax.js';
+import { argumentsOf, closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
 import { CLIENT, SCRIPT_ASSIGNMENT, REDIS_ONLY_CALL } from './clients.js';
 import { findUnrelatedFunctions } from './unrelated.js';
 import type { Imports } from './imports.js';
@@ -79,7 +78,7 @@ export function calleeOf(call: Syntax): Syntax {
   const [inner] = called.type === 'call' ? childrenOf(field(called, 'arguments')) : [];
   return inner &&
     /^(?:\w+\.)*(?:sync_to_async|database_sync_to_async|async_to_sync|partial)$/.test(
-      field(called, 'function')?.text ?? '',
+      fieldText(called, 'function'),
     )
     ? inner
     : called;
@@ -90,12 +89,7 @@ const CALL_ASSIGNMENT =
   /^[ \t]*([\w.]+)(?:[ \t]*:[^=\n]+)?[ \t]*=[ \t]*(?:await[ \t]+)?([\w.]+)\((?![^\n]*\)\.)/gm;
 
 /** Uses regular expressions, because walking the syntax tree would cost more than the analysis. */
-export function indexFile(
-  root: Syntax,
-  tree: Tree,
-  imports: Imports,
-  isTest: SourceContext['isTest'],
-): PythonFile {
+export function indexFile(root: Syntax, tree: Tree, imports: Imports, { isTest }: SourceContext): PythonFile {
   const { text } = root;
   const clients = new Set([...text.matchAll(REDIS_ONLY_CALL)].map(([, on = '', other = '']) => on || other));
   const scripts = new Set([...text.matchAll(SCRIPT_ASSIGNMENT)].map(([, name = '']) => name));
@@ -148,3 +142,7 @@ export function isClient(
   if (isOwn && (method === undefined || outline.methods.has(method))) return false;
   return clients.has(text) || CLIENT.test(text);
 }
+
+/** The value of an argument, with or without a keyword. */
+export const argumentValue = (arg: Syntax): Syntax =>
+  (arg.type === 'keyword_argument' ? field(arg, 'value') : null) ?? arg;

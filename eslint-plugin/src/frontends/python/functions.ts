@@ -1,7 +1,6 @@
 /** Lowers Python functions. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { childrenOf, closest, field } from '../syntax.js';
+import { childrenOf, closest, field, type Syntax } from '../syntax.js';
 import { startOf, type Span, type Tree } from '../tree.js';
 import { applyAtomic } from './database.js';
 import { lowerExpression } from './expressions.js';
@@ -48,12 +47,11 @@ export function lowerParameters(node: Syntax, file: PythonFile, hasCapturedDefau
     if (isRest) return [tree.make(param, 'RestElement', { argument: id })];
     // A lambda has no statement before it, so its body reads the outer variable instead.
     if (node.type === 'lambda' && params.slice(index).every(capturesOuterName)) return [];
-    if (hasCapturedDefaults && capturesOuterName(param))
-      return [tree.make(param, 'AssignmentPattern', { left: id, right: capturedValueOf(param, tree) })];
     const value = field(param, 'value');
-    return [
-      value ? tree.make(param, 'AssignmentPattern', { left: id, right: lowerExpression(value, file) }) : id,
-    ];
+    if (!value) return [id];
+    const isCaptured = hasCapturedDefaults && capturesOuterName(param);
+    const right = isCaptured ? capturedValueOf(param, tree) : lowerExpression(value, file);
+    return [tree.make(param, 'AssignmentPattern', { left: id, right })];
   });
 }
 
@@ -76,7 +74,7 @@ export function lowerFunction(
     isManager: file.outline.managers.has(name?.text ?? ''),
     caught: null,
   };
-  const id = kind === 'FunctionDeclaration' && name ? tree.name(name, name.text) : null;
+  const id = kind === 'FunctionDeclaration' && name ? tree.id(name) : null;
   const params = lowerParameters(node, file, kind === 'FunctionDeclaration');
   const statements =
     file.unrelated.has(node.startIndex) || file.isTest(node)

@@ -1,12 +1,11 @@
 /** Resolves and lowers Python imports. */
 import { relative, sep } from 'node:path';
 import { memoizeByName } from 'lockproof-engine/memoize';
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { foldersAbove } from '../../workspace/files.js';
 import { MAX_CACHED_TEXTS, type SourceLocation } from '../files.js';
 import type { Tree } from '../tree.js';
-import { field } from '../syntax.js';
+import { field, type Syntax } from '../syntax.js';
 import { CLIENT_PACKAGE } from './clients.js';
 import { outlineOf, type Outline } from './outline.js';
 import { importNode } from '../declarations.js';

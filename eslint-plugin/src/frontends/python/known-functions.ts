@@ -1,10 +1,9 @@
 /** Models of Python's standard library and of common packages. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { argumentsOf, closest, field } from '../syntax.js';
+import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.js';
 import { isQuery } from './database.js';
 import { lowerAll, lowerExpression } from './expressions.js';
-import { isClient, lastValueOf, type PythonFile } from './file.js';
+import { argumentValue, isClient, lastValueOf, type PythonFile } from './file.js';
 import { holdsLock, toMilliseconds } from './locks.js';
 import { isSetReply } from './replies.js';
 
@@ -49,7 +48,7 @@ const COLLECTION = /^(?:collections\.)?(?:set|frozenset|defaultdict|OrderedDict|
 const NEVER_RETURNS = /^(?:flask\.)?abort$|^(?:sys\.)?exit$|^quit$|^self\.retry$/;
 
 export const neverReturns = (call: Syntax): boolean =>
-  call.type === 'call' && NEVER_RETURNS.test(field(call, 'function')?.text ?? '');
+  call.type === 'call' && NEVER_RETURNS.test(fieldText(call, 'function'));
 
 /** Methods with a JavaScript equivalent. */
 const METHODS: ReadonlyMap<string, string> = new Map(
@@ -109,7 +108,7 @@ export function lowerKnownCall(at: Syntax, file: PythonFile): Node | null {
   if (path === 'set' && !first && isOnlyCollected(at)) return tree.construct(at, tree.name(at, 'Set'), []);
   if (COLLECTION.test(path)) return tree.name(at, `${path}@${tree.idOf(at)}`);
   const on = field(called, 'object');
-  return on ? lowerKnownMethod(at, on, field(called, 'attribute')?.text ?? '', args, file) : null;
+  return on ? lowerKnownMethod(at, on, fieldText(called, 'attribute'), file) : null;
 }
 
 /**
@@ -135,7 +134,7 @@ function lowerDict(at: Syntax, args: readonly Syntax[], file: PythonFile): Node 
   if (args.some(({ type }) => type !== 'keyword_argument')) return null;
   return file.tree.object(
     at,
-    args.map((arg) => [field(arg, 'name')?.text ?? '', lowerExpression(field(arg, 'value') ?? arg, file)]),
+    args.map((arg) => [fieldText(arg, 'name'), lowerExpression(argumentValue(arg), file)]),
   );
 }
 
@@ -143,26 +142,16 @@ function lowerDict(at: Syntax, args: readonly Syntax[], file: PythonFile): Node 
 function isOnlyCollected({ parent }: Syntax): boolean {
   const name = parent?.type === 'assignment' ? field(parent, 'left') : null;
   const fn = name?.type === 'identifier' ? closest(name, ['function_definition']) : null;
-  return (
-    fn
-      ?.descendantsOfType('identifier')
-      .filter(({ id, text }) => text === name?.text && id !== name.id)
-      .every(
-        (use) =>
-          /^(?:for_statement|list_splat)$/.test(use.parent?.type ?? '') ||
-          use.parent?.text === `${use.text}.add`,
-      ) ?? false
-  );
+  if (!name || !fn) return false;
+  const collects = ({ parent: user }: Syntax): boolean =>
+    /^(?:for_statement|list_splat)$/.test(user?.type ?? '') || user?.text === `${name.text}.add`;
+  const uses = fn.descendantsOfType('identifier').filter(({ text }) => text === name.text);
+  return uses.every((use) => use.id === name.id || collects(use));
 }
 
-function lowerKnownMethod(
-  at: Syntax,
-  on: Syntax,
-  name: string,
-  args: readonly Syntax[],
-  file: PythonFile,
-): Node | null {
+function lowerKnownMethod(at: Syntax, on: Syntax, name: string, file: PythonFile): Node | null {
   const { tree, outline } = file;
+  const args = argumentsOf(at);
   const [first] = args;
   const value = (): Node => lowerExpression(on, file);
   if (name === 'format') {
@@ -224,15 +213,13 @@ const isThread = (value: Syntax): boolean =>
   THREAD_CLASS.test(field(lastValueOf(value) ?? value, 'function')?.text ?? '');
 
 /** A call that is not awaited. */
-function lowerCallOf(at: Syntax, target: Syntax, args: readonly Syntax[], file: PythonFile): Node {
-  const passed = args.map((arg) =>
-    lowerExpression(arg.type === 'keyword_argument' ? (field(arg, 'value') ?? arg) : arg, file),
-  );
+const lowerCallOf = (at: Syntax, target: Syntax, args: readonly Syntax[], file: PythonFile): Node => {
+  const passed = lowerAll(args.map(argumentValue), file);
   return file.tree.call(at, lowerExpression(target, file), passed);
-}
+};
 
 /** `executor.submit(task)` without a use of its future. An executor in a `with` block waits for its tasks. */
 const isSubmittedAndDropped = (call: Syntax): boolean =>
   call.parent?.type === 'expression_statement' &&
-  /(?:executor|pool)\.submit$/i.test(field(call, 'function')?.text ?? '') &&
+  /(?:executor|pool)\.submit$/i.test(fieldText(call, 'function')) &&
   !/Executor\(|\.shutdown\(/.test(closest(call, ['function_definition'])?.text ?? '');

@@ -1,7 +1,6 @@
 /** Maps redis-py's `client.lock(name, timeout=8)` to the engine's lock library table. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { argumentsOf, closest, field } from '../syntax.js';
+import { argumentsOf, closest, field, fieldText, type Syntax } from '../syntax.js';
 import { asTarget } from '../tree.js';
 import { OTHER_LOCKS, REDIS_NAME } from './clients.js';
 import { argumentFor } from './commands.js';
@@ -67,28 +66,22 @@ export function lowerLibraryCall(call: Syntax, file: PythonFile): Node | null {
       tree.object(call, ttl && ttl.text !== 'None' ? [['timeout', toMilliseconds(ttl, file)]] : []),
     ]);
   }
-  const on = field(field(call, 'function') ?? call, 'object');
-  const name = field(field(call, 'function') ?? call, 'attribute')?.text;
+  const called = field(call, 'function');
+  const [on, name] = [field(called, 'object'), fieldText(called, 'attribute')];
+  if (!on) return null;
+  const send = (method: string, args: readonly Syntax[] = []): Node =>
+    tree.send(call, asTarget(lowerExpression(on, file)), method, lowerAll(args, file));
   if (
     name === 'lock' &&
-    on &&
     isSyncRedlock(call, on) &&
     ![...file.outline.classes].some((each) => /redlock/i.test(each))
   ) {
     const params = ['resource', 'ttl'];
     const args = params.flatMap((param) => argumentFor(param, params, argumentsOf(call)) ?? []);
-    return tree.wait(
-      call,
-      tree.send(call, asTarget(lowerExpression(on, file)), 'tryRedlock', lowerAll(args, file)),
-    );
+    return tree.wait(call, send('tryRedlock', args));
   }
-  if (name !== 'acquire' || !on || (isProjectMethod(name, on, file) && !holdsLock(on, file))) return null;
-  return tree.send(
-    call,
-    asTarget(lowerExpression(on, file)),
-    blocksUntilAcquired(call, on) ? 'acquire' : 'tryAcquire',
-    [],
-  );
+  if (name !== 'acquire' || (isProjectMethod(name, on, file) && !holdsLock(on, file))) return null;
+  return send(blocksUntilAcquired(call, on) ? 'acquire' : 'tryAcquire');
 }
 
 /** The engine counts in milliseconds. The product is not folded, so that the unit check sees the seconds. */
@@ -100,19 +93,12 @@ export function toMilliseconds(seconds: Syntax, file: PythonFile): Node {
 /** True if neither the call nor the lock limits the wait, so that it returns only with the lock. */
 function blocksUntilAcquired(call: Syntax, lock: Syntax): boolean {
   // The `RedLock` class gives up after a few tries, and returns False.
-  if (
-    valuesOf(lock).some(
-      ({ text }) => /RedLock\(|\.create_lock\(/.test(text) && /\bRedLock/.test(lock.tree.rootNode.text),
-    )
-  )
-    return false;
+  const isRedLock = valuesOf(lock).some(({ text }) => /RedLock\(|\.create_lock\(/.test(text));
+  if (isRedLock && /\bRedLock/.test(lock.tree.rootNode.text)) return false;
   const made = argumentsOf(lastValueOf(lock) ?? lock).filter(({ type }) => type === 'keyword_argument');
-  const [blocks, limit] = ['blocking', 'blocking_timeout'].map(
-    (param) =>
-      (
-        argumentFor(param, ['blocking', 'blocking_timeout|timeout'], argumentsOf(call)) ??
-        argumentFor(param, [], made)
-      )?.text,
-  );
-  return (blocks ?? 'True') === 'True' && (limit ?? 'None') === 'None';
+  const params = ['blocking', 'blocking_timeout|timeout'];
+  const hasDefault = (param: string, value: string): boolean =>
+    ((argumentFor(param, params, argumentsOf(call)) ?? argumentFor(param, [], made))?.text ?? value) ===
+    value;
+  return hasDefault('blocking', 'True') && hasDefault('blocking_timeout', 'None');
 }

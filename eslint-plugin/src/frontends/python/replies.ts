@@ -1,7 +1,15 @@
 /** Reply types of redis-py, which lowering erases. They are known only if the file creates the client. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Finding } from 'lockproof-engine';
-import { argumentsOf, callAt, closest, field, contains, childrenOf } from '../syntax.js';
+import {
+  argumentsOf,
+  callAt,
+  closest,
+  field,
+  contains,
+  childrenOf,
+  fieldText,
+  type Syntax,
+} from '../syntax.js';
 import { CLIENT_CONSTRUCTOR } from './clients.js';
 
 const FUNCTION = ['function_definition'];
@@ -35,7 +43,7 @@ function isAlways(node: Syntax | null | undefined, fits: (value: Syntax) => bool
   return values.length > 0 && values.every(fits);
 }
 
-const calledIn = (call: Syntax): string => field(call, 'function')?.text ?? '';
+const calledIn = (call: Syntax): string => fieldText(call, 'function');
 const clientOf = (call: Syntax): Syntax | null => field(field(call, 'function') ?? call, 'object');
 
 function makesClient(made: Syntax): boolean {

@@ -1,10 +1,8 @@
 /** Lowers Python statements. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
 import { lowerCatchClauses, type CatchClause } from '../catch-clauses.js';
-import { argumentsOf, closest, field, childrenOf } from '../syntax.js';
+import { argumentsOf, closest, field, childrenOf, fieldText, type Syntax } from '../syntax.js';
 import { syntaxErrorAt } from '../syntax-errors.js';
-import type { Span } from '../tree.js';
 import { lowerClass } from './classes.js';
 import { synthesizeWithBlock, lowerWith } from './contexts.js';
 import { lowerExpression, lowerTarget } from './expressions.js';
@@ -177,7 +175,7 @@ function lowerLoop(node: Syntax, outside: PythonFile): Node[] {
   const [left, right, test] = [field(node, 'left'), field(node, 'right'), field(node, 'condition')];
   const made =
     left && right
-      ? (lowerRangeLoop(node, left, right, body, file) ??
+      ? (lowerRangeLoop(node, body, file) ??
         tree.forOf(node, lowerTarget(left, file), lowerExpression(right, file), body, 'var'))
       : tree.loop(node, test ? lowerExpression(test, file) : tree.literal(node, true), body);
   const named = loop.isNamed || otherwise ? tree.labelled(node, loop.name, made) : made;
@@ -187,20 +185,14 @@ function lowerLoop(node: Syntax, outside: PythonFile): Node[] {
 }
 
 /** `for attempt in range(tries)` */
-function lowerRangeLoop(
-  node: Syntax,
-  left: Syntax,
-  right: Syntax,
-  body: Node,
-  file: PythonFile,
-): Node | null {
+function lowerRangeLoop(node: Syntax, body: Node, file: PythonFile): Node | null {
   const { tree } = file;
-  if (right.type !== 'call' || field(right, 'function')?.text !== 'range' || left.type !== 'identifier')
-    return null;
+  const [left, right] = [field(node, 'left'), field(node, 'right')];
+  if (!right || fieldText(right, 'function') !== 'range' || left?.type !== 'identifier') return null;
   const [from, to] = argumentsOf(right);
   const end = to ?? from;
   if (!end) return null;
-  const counter = (): Node => tree.name(left, left.text);
+  const counter = (): Node => tree.id(left);
   return tree.make(node, 'ForStatement', {
     init: tree.declare(
       left,
@@ -240,8 +232,10 @@ function lowerTry(node: Syntax, file: PythonFile): Node {
     return tree.make(node, 'TryStatement', { block, handler: lowerCatchClauses(caught, tree), finalizer });
   // Handlers do not catch exceptions from `else`, and each handler skips it.
   const label = `try@${node.startIndex}`;
-  const leave = (at: Span): Node => tree.make(at, 'BreakStatement', { label: tree.name(at, label) });
-  const leaving = caught.map((each) => ({ ...each, body: tree.block(each.at, [each.body, leave(each.at)]) }));
+  const leaving = caught.map((each) => ({
+    ...each,
+    body: tree.block(each.at, [each.body, tree.breaks(each.at, label)]),
+  }));
   const inner = tree.block(body, [
     tree.make(body, 'TryStatement', { block, handler: lowerCatchClauses(leaving, tree), finalizer: null }),
     lowerBlock(field(otherwise, 'body'), otherwise, file),

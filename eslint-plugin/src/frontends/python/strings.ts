@@ -1,7 +1,6 @@
 /** Lowers Python strings and f-strings. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { childrenOf, field } from '../syntax.js';
+import { childrenOf, field, type Syntax } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import type { PythonFile } from './file.js';
 

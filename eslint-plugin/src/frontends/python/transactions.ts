@@ -1,22 +1,16 @@
 /** Lowers redis-py pipelines, which are transactions by default and can watch keys. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { field } from '../syntax.js';
+import { field, type Syntax } from '../syntax.js';
 import { lowerAll, lowerExpression } from './expressions.js';
-import type { PythonFile } from './file.js';
+import { effectiveArguments, type PythonFile } from './file.js';
 
 const isPlain = (arg: Syntax): boolean => /^(?:transaction\s*=\s*)?False$/.test(arg.text);
 
 /** `client.pipeline()`, `pipe.execute()`, `client.transaction(release, key)`; null for anything else. */
-export function lowerTransaction(
-  call: Syntax,
-  client: Syntax,
-  method: string,
-  args: readonly Syntax[],
-  file: PythonFile,
-): Node | null {
+export function lowerTransaction(call: Syntax, on: Syntax, method: string, file: PythonFile): Node | null {
   const { tree } = file;
-  const send = (name: string): Node => tree.send(call, lowerExpression(client, file), name, []);
+  const args = effectiveArguments(call);
+  const send = (name: string): Node => tree.send(call, lowerExpression(on, file), name, []);
   if (method === 'pipeline') return send(args.some(isPlain) ? 'pipeline' : 'multi');
   if (method === 'execute') return send('exec');
   const [run, ...keys] = args.filter((arg) => !field(arg, 'name'));

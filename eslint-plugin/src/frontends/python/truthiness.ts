@@ -1,7 +1,6 @@
 /** Python truthiness, where it differs from JavaScript's. */
-import type { Node as Syntax } from 'web-tree-sitter';
 import type { Node } from '../../support/types.js';
-import { closest, field, childrenOf } from '../syntax.js';
+import { closest, field, childrenOf, type Syntax } from '../syntax.js';
 import { lowerExpression } from './expressions.js';
 import { lastName, lastValueOf, type PythonFile } from './file.js';
 
@@ -26,5 +25,5 @@ function managerOf(name: Syntax): Syntax | undefined {
   const item = closest(name, ['with_statement'])
     ?.descendantsOfType('as_pattern')
     .find((each) => field(each, 'alias')?.text === name.text);
-  return childrenOf(item ?? null)[0];
+  return childrenOf(item)[0];
 }

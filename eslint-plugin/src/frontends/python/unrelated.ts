@@ -1,7 +1,6 @@
 /** Finds functions unrelated to locks. They make up most of a large file and are lowered as opaque work. */
 import { hasLockWord } from 'lockproof-engine/vocabulary';
-import type { Node as Syntax } from 'web-tree-sitter';
-import { field, childrenOf } from '../syntax.js';
+import { field, childrenOf, fieldText, type Syntax } from '../syntax.js';
 import { REDIS_NAME } from './clients.js';
 
 const COMMAND_CALL = /\bnx\b|setnx|\.(?:delete|expire|eval|incr|exists|acquire|release)\w*\(/;
@@ -39,11 +38,5 @@ const functionsIn = (block: Syntax): { name: string; text: string; start: number
     const node = each.type === 'decorated_definition' ? (field(each, 'definition') ?? each) : each;
     if (node.type === 'class_definition') return functionsIn(field(node, 'body') ?? node);
     if (node.type !== 'function_definition') return [];
-    return [
-      {
-        name: field(node, 'name')?.text ?? '',
-        text: field(node, 'body')?.text ?? '',
-        start: node.startIndex,
-      },
-    ];
+    return [{ name: fieldText(node, 'name'), text: fieldText(node, 'body'), start: node.startIndex }];
   });
