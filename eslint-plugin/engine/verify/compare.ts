@@ -78,7 +78,10 @@ export class PathComparison {
       if (!isSpared) return { kind: 'effects', site: findOtherEffect(was, is) };
     }
     const [first, second] = [before, after].map(runThreeRequests);
-    return first && second && countHeld(first) !== countHeld(second)
+    // The later requests may take other branches in the two programs, and so write other data.
+    const countLocks = ({ server }: Trace): number =>
+      server.keyStates.filter(({ holder, pattern }) => holder === 'A' && this.patterns.has(pattern)).length;
+    return first && second && countLocks(first) !== countLocks(second)
       ? { kind: 'lockState', site: null }
       : null;
   }
@@ -202,10 +205,13 @@ export class PathComparison {
       ),
     );
     const sections = listSections(own);
-    // Modules and getters are evaluated on first use, which a fix may move.
+    // Modules and getters are evaluated on first use, which a fix may move. That includes what a client's getter calls to connect.
     const hasRequests = own.some(({ activation }) => isInRequest(activation));
+    const senders = new Set(own.flatMap(callStack));
     const isInitialisation = (activation: Activation): boolean =>
-      (hasRequests && !isInRequest(activation)) || isGetter(activation);
+      (hasRequests && !isInRequest(activation)) ||
+      isGetter(activation) ||
+      callStack({ activation }).some((call) => isGetter(call) && !senders.has(call));
     return events.flatMap(({ kind, id, site, scope }, index): Step[] => {
       // New code may log a failure, but must stay silent while all goes well and while the lock is merely busy.
       const isPartOfFix =
