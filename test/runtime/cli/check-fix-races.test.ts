@@ -52,6 +52,13 @@ const PROGRAMS = {
   'a token in a map, with GET and DEL': inMap(BY_GET),
   'a token in a field': service('#token;', 'this.#token = token', 'this.#token', BY_SCRIPT),
   'a token in a variable of the module': `let held;${service('', 'held = token', 'held', BY_GET)}`,
+  'a token in a map of records': service(
+    '#held = new Map();',
+    'this.#held.set(key, { token, since: Date.now() })',
+    'this.#held.get(key)?.token',
+    BY_SCRIPT,
+  ),
+  'a token in a plain object': `const state = {};${service('', 'state.token = token', 'state.token', BY_GET)}`,
   'a DEL of two keys': request(`redis.${SET}`, "redis.del(key, 'job:cache')"),
   'a wrapper with an optional client': `
 const findClient = () => (process.env.NO_CACHE ? null : redis);

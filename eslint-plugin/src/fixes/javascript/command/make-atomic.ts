@@ -4,7 +4,7 @@ import { textOf } from '../../../semantic/sources.js';
 import type { Node, Span } from '../../../support/types.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';
 import { publishStage } from '../../plan/stages.js';
-import { lines, prepend } from '../text/edits.js';
+import { editRange, lines, prepend, replace } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import { matchCommand } from './match/command.js';
 import type { OtherKeys } from './match/other-keys.js';
@@ -44,7 +44,8 @@ export function makeAtomic(
  *     await redis.del(lock, cache);        await redis.del(cache);
  *                                          await releaseLease(redis, lock, token);
  */
-function deleteOtherKeys({ statement, keys, isArray }: OtherKeys, { call }: JavaScriptUse): DraftEdit {
+function deleteOtherKeys({ statement, sent, keys, isArray }: OtherKeys, { call }: JavaScriptUse): DraftEdit {
   const list = keys.map(textOf).join(', ');
-  return prepend(statement, lines(`await ${textOf(call.callee)}(${isArray ? `[${list}]` : list});`, ''));
+  const deletion = replace(call, `${textOf(call.callee)}(${isArray ? `[${list}]` : list})`);
+  return prepend(statement, lines(`await ${editRange(sent, sent.range, [deletion])};`, ''));
 }

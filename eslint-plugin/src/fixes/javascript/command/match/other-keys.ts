@@ -5,15 +5,20 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.j
 import { isPure } from '../../../../semantic/effects/purity.js';
 import { replyNode } from '../../../../semantic/redis/commands.js';
 import { evaluateString, identityOf, keyPatternOf } from '../../../../semantic/strings/evaluate.js';
-import { isCallback, isOptionalChain } from '../../../../semantic/syntax/ast.js';
+import { functionOf, isCallback, isOptionalChain } from '../../../../semantic/syntax/ast.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
 import { findCallback } from '../channel.js';
+import { withEmptyFallback } from '../../../../semantic/flow/reply-uses.js';
+import { findAwaitingStatement, isResultUnread } from './reply.js';
+import { isErrorHandled } from '../../../../semantic/syntax/functions.js';
 
 /** The keys that get a DEL of their own, above this statement. */
 export interface OtherKeys {
   readonly statement: Node;
+  /** The DEL, with a `.catch(() => {})` that follows it. */
+  readonly sent: Node;
   readonly keys: readonly Node[];
   readonly isArray: boolean;
 }
@@ -27,7 +32,8 @@ export function matchOtherKeys(
   read: CallExpression | undefined,
 ): OtherKeys {
   if (findCallback(call) || command.keys.some(isCallback)) decline('answersCallback', call);
-  const statement = replyNode(call).parent;
+  const sent = withEmptyFallback(call);
+  const statement = findAwaitingStatement(sent) ?? findUnreadReturn(call);
   const [first, second] = call.arguments;
   const list = first?.type === 'ArrayExpression' && !second ? first.elements : call.arguments;
   const keys = command.keys.filter((one) => one !== key);
@@ -39,11 +45,17 @@ export function matchOtherKeys(
   const isOnlyLock = isHeldKey && keys.every((one) => patternOf(one) !== patternOf(key));
   const maySplit =
     isPure(call.callee) && !isOptionalChain(call) && list.every((one) => one && mayReorder(one));
-  const standsAlone =
-    replyNode(call) !== call && statement?.type === 'ExpressionStatement' && !!statementsIn(statement.parent);
+  const standsAlone = !!statement && !!statementsIn(statement.parent);
   return isOnlyLock && maySplit && standsAlone && !guard && wrappers.length === 0
-    ? { statement, keys, isArray: list !== call.arguments }
+    ? { statement, sent, keys, isArray: list !== call.arguments }
     : decline('severalKeys', call);
+}
+
+/** The `return` of a helper whose callers ignore the count, and in which an `await` leads to no other handler. */
+function findUnreadReturn(call: CallExpression): Node | null {
+  const { parent } = replyNode(call);
+  const mayAwait = functionOf(call)?.async && !isErrorHandled(call);
+  return parent?.type === 'ReturnStatement' && mayAwait && isResultUnread(call) ? parent : null;
 }
 
 /** Each key is still evaluated once, so a function of the project may build it with calls that are unknown, such as a hash. */

@@ -11,7 +11,7 @@ import {
   unwrap,
   wrapped,
 } from '../../../../semantic/syntax/ast.js';
-import { activationOf, chainedCall } from '../../../../semantic/syntax/functions.js';
+import { activationOf, chainedCall, isInvocation } from '../../../../semantic/syntax/functions.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { Node } from '../../../../support/types.js';
@@ -21,6 +21,8 @@ import {
   usesOfMember,
   withBareConstructor,
 } from '../../clean-up/private-members.js';
+import { nodesOfType, sourceOf } from '../../../../semantic/sources.js';
+import { isEmptyValue } from '../../../../semantic/resolution/definitions.js';
 
 export interface Slot {
   /** Empty for a field that only assignments make; null if other files may use the slot. */
@@ -28,9 +30,11 @@ export interface Slot {
   readonly accesses: readonly Node[];
 }
 
-/** The `slot` of `slot = value`, `slot[key] = value` and `slot.set(key, value)`. */
+/** The `slot` of `slot = value`, `slot[key] = value` and `slot.set(key, value)`. A condition or a record may stand around the value. */
 export function findStore(value: Node): Node | null {
   const { parent } = value;
+  if (parent?.type === 'ConditionalExpression') return findStore(parent);
+  if (parent?.type === 'Property') return findStore(parent.parent);
   if (parent?.type === 'AssignmentExpression')
     return parent.left.type === 'MemberExpression' && parent.left.computed ? parent.left.object : parent.left;
   const isEntry =
@@ -55,9 +59,21 @@ function describeVariable(name: Node): Slot | null {
 }
 
 function describeField(target: Node): Slot | null {
-  const owner =
-    target.type === 'MemberExpression' && target.object.type === 'ThisExpression' ? classOf(target) : null;
-  if (!owner) return null;
+  if (target.type !== 'MemberExpression') return null;
+  const [owner, holder] = [classOf(target), bindingOf(target.object)?.identifiers[0]];
+  const isOfThis = target.object.type === 'ThisExpression';
+  if (!isOfThis && (!holder || contains(activationOf(target), holder))) return null;
+  // Any code that gets a plain object may read its properties, so they stay.
+  if (!owner || (!isOfThis && holder !== owner.id))
+    return {
+      declarations: null,
+      accesses: nodesOfType(sourceOf(target).ast, 'MemberExpression').filter(
+        (node) =>
+          propertyName(node) === propertyName(target) &&
+          node.object.type === target.object.type &&
+          bindingOf(node.object) === bindingOf(target.object),
+      ),
+    };
   const name = propertyName(target);
   const field = owner.body.body.find((member) => propertyName(member) === name);
   const isPlain = !field || (field.type === 'PropertyDefinition' && (!field.value || isInert(field.value)));
@@ -132,7 +148,11 @@ export function mayBeSharedTable({ declarations, accesses }: Slot): boolean {
 
 const isInert = (value: Node): boolean => isPure(value) || isEmptyTable(unwrap(value));
 
-const isEmptyTable = (node: Node): boolean =>
-  node.type === 'ObjectExpression'
-    ? node.properties.length === 0
-    : node.type === 'NewExpression' && qualifiedNameOf(node.callee) === 'Map' && node.arguments.length === 0;
+function isEmptyTable(node: Node): boolean {
+  if (node.type === 'ObjectExpression') return node.properties.length === 0;
+  return (
+    isInvocation(node) &&
+    ['Map', 'Object.create'].includes(qualifiedNameOf(node.callee) ?? '') &&
+    node.arguments.every(isEmptyValue)
+  );
+}

@@ -43,8 +43,8 @@ import { asRead, asWrite, describeSlot, findStore, mayBeSharedTable, type Slot }
 interface OldToken {
   readonly use: JavaScriptUse;
   readonly reads: readonly Node[];
-  /** The constant that holds it, and the declaration of that. */
-  readonly constant?: { readonly name: string; readonly declaration: Node };
+  /** The declaration of the constant that holds it. The name is missing if that holds a record around the token. */
+  readonly constant?: { readonly name?: string; readonly declaration: Node };
 }
 
 export interface SlotChange {
@@ -58,27 +58,41 @@ export function matchSlot(uses: readonly JavaScriptUse[]): SlotChange | null {
   const [acquire, another] = uses.filter(({ role }) => role === 'acquire');
   const found = acquire?.value && !another ? findSlot(acquire.call, unwrap(acquire.value)) : null;
   if (!acquire || !found || mayPassWithoutLock(acquire)) return null;
-  const { slot, made } = found;
+  const { slot, made, field } = found;
   if (!makesRandomId(made) && (!isPure(made) || !hasType(made, 'string') || isRecord(made))) return null;
   const remaining = new Set(slot.accesses.filter((access) => !contains(acquire.call, access)));
   const later = uses
     .filter((use) => use !== acquire)
     .flatMap((use) => {
       const region = findRegion(use, uses);
-      const own = [...remaining].filter((access) => contains(region, access) && asRead(access));
-      for (const access of own) remaining.delete(access);
-      return own.map((access) => describeOldToken(use, asRead(access) ?? access));
+      return [...remaining].flatMap((access) => {
+        const lookup = asRead(access);
+        const token = lookup && describeLookup(use, lookup, field);
+        // A helper may wait for its client between the lookup and the command.
+        const isCompared =
+          functionOf(access) !== functionOf(acquire.call) &&
+          token?.reads.some((read) => isOperand(read, [use]));
+        if (!token || !(contains(region, access) || isCompared)) return [];
+        remaining.delete(access);
+        return token;
+      });
     });
   const first = describeOldToken(acquire, made);
   const isTokenUse = (read: Node): boolean =>
     isOperand(read, uses) || testsPresence(read) || isEquality(read.parent) || !!logCallAround(read);
   const isKept = (read: Node): boolean => slot.accesses.some((access) => access === findStore(read));
-  if (later.length === 0 || !later.every(({ reads }) => reads.every(isTokenUse))) return null;
+  const readsOnlyToken = ({ reads, constant }: OldToken): boolean =>
+    reads.every((read) =>
+      field === null || constant?.name || propertyName(unwrap(read)) === field
+        ? isTokenUse(read)
+        : testsPresence(read),
+    );
+  if (later.length === 0 || !later.every(readsOnlyToken)) return null;
   // Code that gets the value in any other way may rely on its form, which only a bare id does not have.
   const isHandedOn =
     !first.reads.every((read) => isTokenUse(read) || isKept(read)) ||
     [...remaining].some((access) => !asWrite(access) && !asksForPresence(access));
-  if (isHandedOn && !makesRandomId(made)) return null;
+  if (isHandedOn && (field !== null || !makesRandomId(made))) return null;
   const writes = [...remaining].flatMap((access) => asWrite(access) ?? []);
   const leavesEmptyBlock = (write: Node): boolean =>
     write.parent?.type === 'BlockStatement' &&
@@ -106,19 +120,29 @@ const asksForPresence = (access: Node): boolean =>
   testsPresence(asRead(access) ?? access) ||
   ['has', 'keys', 'size'].includes(propertyName(access.parent ?? access) ?? '');
 
-/** The slot that gets an acquire's value or is that value, and the expression that makes the value in the acquire's function. */
-function findSlot(acquire: Node, value: Node): { slot: Slot; made: Node } | null {
+interface KeptValue {
+  readonly slot: Slot;
+  /** The expression that makes the value in the acquire's function. */
+  readonly made: Node;
+  /** The property for the value, if the slot keeps a record. */
+  readonly field: string | null;
+}
+
+/** The slot that gets an acquire's value, or is that value. */
+function findSlot(acquire: Node, value: Node): KeptValue | null {
   const isBeside = (node: Node): boolean => functionOf(node) === functionOf(acquire);
   const isInSlot = isSharedState(value);
-  const [store, other] = isInSlot
-    ? [value]
-    : readsOfName(value).flatMap((read) => (read.parent === acquire ? [] : (findStore(read) ?? [])));
+  const [kept, other] = isInSlot
+    ? []
+    : readsOfName(value).filter((read) => read.parent !== acquire && findStore(read));
+  const store = isInSlot ? value : kept && findStore(kept);
+  const field = kept?.parent?.type === 'Property' ? propertyName(kept.parent) : null;
   const slot = store && !other ? describeSlot(store) : null;
   const assigned = (slot?.accesses ?? []).flatMap(({ parent }) =>
     parent?.type === 'AssignmentExpression' && !isEmptyValue(parent.right) ? parent.right : [],
   );
   const [made, again] = isInSlot ? assigned : [soleValueOf(value)];
-  return slot && made && !again && isBeside(made) ? { slot, made } : null;
+  return slot && made && !again && isBeside(made) ? { slot, made, field } : null;
 }
 
 /**
@@ -146,6 +170,19 @@ function describeOldToken(use: JavaScriptUse, expression: Node): OldToken {
   return variable && isAlone && !isReassigned(variable)
     ? { use, reads: readsOf(variable), constant: { name: variable.name, declaration } }
     : { use, reads: [whole] };
+}
+
+/** The token of a record is read as `slot.get(key).token`, or from a constant that holds the record. */
+function describeLookup(use: JavaScriptUse, lookup: Node, field: string | null): OldToken {
+  const withField = (record: Node): Node => {
+    const { parent } = wrapped(record);
+    return field !== null && parent?.type === 'MemberExpression' && propertyName(parent) === field
+      ? wrapped(parent)
+      : record;
+  };
+  const token = describeOldToken(use, withField(lookup));
+  if (field === null || withField(lookup) !== lookup || !token.constant) return token;
+  return { use, reads: token.reads.map(withField), constant: { declaration: token.constant.declaration } };
 }
 
 /** The rewrite of the lock's commands replaces these. */
