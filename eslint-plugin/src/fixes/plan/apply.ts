@@ -17,6 +17,8 @@ export function normalizeEdits(edits: readonly Edit[]): Edit[] | null {
   return joined;
 }
 
+export const isWithin = (inner: Range, outer: Range): boolean => outer[0] <= inner[0] && inner[1] <= outer[1];
+
 /** @param edits sorted and disjoint */
 export function applyEdits(text: string, edits: readonly Edit[]): string {
   let [result, offset] = ['', 0];

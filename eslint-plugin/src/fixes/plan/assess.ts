@@ -194,7 +194,7 @@ function compareBehaviour(file: OpenFile, draft: Draft, verifiers: Verifiers): C
   if (!difference || changesState) return [];
   const at = spanBeforeFix(difference.site);
   if (difference.kind === 'lockState') throw new Obstacle('lockState', at);
-  return [{ change: 'behaviour', ...(at && { at }) }];
+  return [{ change: 'behaviour', at }];
 }
 
 const CHANGES_LOCK_STATE = new Set<Caveat['change']>([

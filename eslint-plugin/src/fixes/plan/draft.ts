@@ -20,12 +20,15 @@ export interface DraftEdit extends Edit {
 
 export interface Caveat {
   readonly change: Change;
-  readonly at?: Span;
+  readonly at?: Span | null;
   /** The edits that update the test which the caveat is about, and what is then left to review. */
   readonly testUpdate?: { readonly change: Change; readonly edits: readonly DraftEdit[] };
 }
 
 export const caveatAt = (change: Change, node: Node): Caveat => ({ change, at: spanOf(node) });
+
+export const doubtsAt = (change: Change, nodes: readonly Node[]): Caveat[] =>
+  nodes.map((node) => caveatAt(change, node));
 
 export function caveatAtStub(change: Change, stub: Node, edits: readonly DraftEdit[] | null): Caveat {
   return { ...caveatAt(change, stub), ...(edits && { testUpdate: { change: 'stubUpdated', edits } }) };
@@ -126,6 +129,12 @@ export function catchObstacle<Result>(write: () => Result): Result | Obstacle {
     if (error instanceof HeapError) return new Obstacle('noMemory');
     throw error;
   }
+}
+
+/** For a step whose obstacle is not worth reporting. */
+export function unlessDeclined<Result>(write: () => Result): Result | null {
+  const result = catchObstacle(write);
+  return result instanceof Obstacle ? null : result;
 }
 
 /** True if a test or an unresolved call may still use a signature that the draft changes. */

@@ -2,7 +2,7 @@
 import type { FixRequest } from '../request.js';
 import type { Rewrite } from '../result.js';
 import { assessDraft, type Assessment } from './assess.js';
-import { Obstacle, type Draft } from './draft.js';
+import { isDraft, type Draft } from './draft.js';
 import { createVerifiers } from './verify.js';
 
 const MAX_COMPARED_CALLERS = 2;
@@ -18,8 +18,8 @@ export function assessFirstStep(
   path: string,
   verify: boolean,
 ): Assessment | null {
-  const step = whole.firstStep?.(path);
-  if (!step || step instanceof Obstacle) return null;
+  const step = whole.firstStep?.(path) ?? null;
+  if (!isDraft(step)) return null;
   const end = assessDraft(request, whole, verify, false);
   const own = assessDraft({ ...request, finding: undefined }, step, verify, false);
   if (verify && changesCallers(request, whole, own.fix)) return null;

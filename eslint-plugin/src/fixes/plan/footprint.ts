@@ -5,7 +5,7 @@ import { nodesIn } from '../../semantic/sources.js';
 import { bindingOf } from '../../semantic/syntax/variables.js';
 import type { Node, SourceCode } from '../../support/types.js';
 import type { Edit, FileChange, Footprint, Rewrite } from '../result.js';
-import { applyEdits, WORD } from './apply.js';
+import { applyEdits, isWithin, WORD } from './apply.js';
 
 export function footprintOf(source: SourceCode, { edits }: FileChange): Footprint {
   const functionAt = ({ range }: Edit): Node | undefined => {
@@ -17,7 +17,7 @@ export function footprintOf(source: SourceCode, { edits }: FileChange): Footprin
   // A declaration goes with its last reader, which neither of two fixes would know to be.
   const dropped = functions
     .flatMap(nodesIn)
-    .filter((node) => edits.some(({ range }) => range[0] <= node.range[0] && node.range[1] <= range[1]))
+    .filter((node) => edits.some(({ range }) => isWithin(node.range, range)))
     .flatMap((node) => (isSharedName(node) ? (propertyName(node) ?? []) : []))
     .filter((name) => !added.has(name));
   return {

@@ -2,11 +2,11 @@
 import type { FixVerifier } from 'lockproof-engine';
 import { lifetimeOf } from '../../project/helpers/token-callers.js';
 import { isReplyTested } from '../../semantic/flow/replies.js';
-import { fileOf, spanOf } from '../../semantic/sources.js';
+import { fileOf } from '../../semantic/sources.js';
 import type { Node } from '../../support/types.js';
 import { warnWhenLost } from '../javascript/local/lease-loss.js';
 import type { FixRequest } from '../request.js';
-import { catchObstacle, decline, Obstacle, type Caveat, type Draft } from './draft.js';
+import { caveatAt, decline, unlessDeclined, type Caveat, type Draft } from './draft.js';
 import { spanBeforeFix, type Verifiers } from './verify.js';
 
 /**
@@ -28,7 +28,7 @@ export const verifyArrivals = (
     const isDoubtful = arrival === 'notFollowed' || arrival === 'uncalled';
     if (arrival === 'stranded' || (isDoubtful && lock && lifetimeOf(file, lock) === 'hold'))
       decline('noRequest', route.call);
-    return arrival === 'notFollowed' ? [{ change: 'tokenNotFollowed', at: spanOf(route.call) }] : [];
+    return arrival === 'notFollowed' ? [caveatAt('tokenNotFollowed', route.call)] : [];
   });
 
 /** The owner of a hold or a leadership may acquire again while it has the key. */
@@ -51,9 +51,7 @@ export function findAddedFinding(
     const release = script
       ? { call: script.call, command: script, keyNode: null }
       : lock?.releases.findLast(({ call }) => call.range[0] <= offset);
-    return (
-      !!release && !(catchObstacle(() => warnWhenLost(release, lock?.acquire ?? null)) instanceof Obstacle)
-    );
+    return !!release && !!unlessDeclined(() => warnWhenLost(release, lock?.acquire ?? null));
   };
   // The rule does not report a reply that is tested.
   const isSettled = (site: Node): boolean =>
@@ -61,6 +59,5 @@ export function findAddedFinding(
   const added = verifiers
     .flatMap((verifier) => verifier.listAddedFindings())
     .find(({ defect, site }) => defect !== 'uncheckedRelease' || !isSettled(site));
-  const at = added && spanBeforeFix(added.site);
-  return added ? [{ change: 'addsFinding', ...(at && { at }) }] : [];
+  return added ? [{ change: 'addsFinding', at: spanBeforeFix(added.site) }] : [];
 }

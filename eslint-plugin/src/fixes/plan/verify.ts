@@ -8,7 +8,7 @@ import { findFile, nodesIn } from '../../semantic/sources.js';
 import { functionOf } from '../../semantic/syntax/ast.js';
 import type { Node, Program, Range, SourceCode, Span } from '../../support/types.js';
 import type { FileChange } from '../result.js';
-import { mapOffsetsBack } from './apply.js';
+import { isWithin, mapOffsetsBack } from './apply.js';
 import { chargePlan } from './budget.js';
 import { Obstacle, type MovedRequest } from './draft.js';
 import { withoutOtherLocks } from './other-locks.js';
@@ -44,13 +44,11 @@ export function createVerifiers(
   }));
   const editsAt = (node: Node): FileChange['edits'] =>
     changeOf(findFile(node)?.path ?? origin.path)?.edits ?? [];
+  const startsIn = ({ range: [at] }: Node, [start, end]: Range): boolean => start <= at && at < end;
   const isChanged = (node: Node): boolean =>
     !Number.isInteger(node.range[0]) ||
-    !!moved?.branches.some(
-      ({ path, range }) =>
-        range[0] <= node.range[0] && node.range[0] < range[1] && path === findFile(node)?.path,
-    ) ||
-    editsAt(node).some(({ range }) => range[0] <= node.range[0] && node.range[0] < range[1]);
+    !!moved?.branches.some(({ path, range }) => startsIn(node, range) && path === findFile(node)?.path) ||
+    editsAt(node).some(({ range }) => startsIn(node, range));
   const isInEditedFunction = once((node: Node): boolean => {
     const fn = functionOf(node);
     if (fn) return editsAt(node).some(({ range }) => fn.range[0] <= range[1] && range[0] <= fn.range[1]);
@@ -119,7 +117,7 @@ function withOriginals(host: ReceiverHost, files: readonly OpenFile[]): Receiver
       yield* host.candidatesOf(receiver, method);
       const ast = files.find(({ path }) => path === findFile(receiver)?.path)?.facts().sourceCode.ast;
       const original = (ast?.body ?? [])
-        .filter(({ range }) => range[0] <= receiver.range[0] && receiver.range[1] <= range[1])
+        .filter(({ range }) => isWithin(receiver.range, range))
         .flatMap(nodesIn)
         .find(({ type, range }) => type === receiver.type && range.join() === receiver.range.join());
       if (original && original !== receiver) yield* host.candidatesOf(original, method);

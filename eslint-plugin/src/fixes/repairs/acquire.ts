@@ -16,9 +16,10 @@ import { listValueUses } from './replies.js';
 import { findChannel, type Site } from './sites.js';
 import { giveUp, type Change } from './step.js';
 import { lacksNx } from './summary.js';
-import { awaitingStatement, copyOf, HOLE, isInScopeAt, replace, rewrite } from './syntax.js';
+import { copyOf, HOLE, isInScopeAt, replace, rewrite } from './syntax.js';
 import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
+import { findAwaitingStatement } from '../javascript/command/match/reply.js';
 
 /** The statements by which the user's own check leaves when it finds the key, if they can be written again at the acquire. */
 function quoteRefusal(checks: readonly Read[], acquire: Node): string[] | null {
@@ -67,7 +68,7 @@ export function rewriteAcquire(
   const send = set(token ?? copyOf(value ?? giveUp('no value')));
   // Other code decides what follows an acquire that has NX already.
   if (lacksNx(writer.subject)) {
-    const statement = awaitingStatement(call) ?? giveUp('a reply that is used');
+    const statement = findAwaitingStatement(call) ?? giveUp('a reply that is used');
     const refusal = quoteRefusal(checks, call) ?? giveUp('no branch for a busy lock');
     writer.write(testAwaited(statement, send, refusal), STEPS.replaceAcquire);
   } else if (record.name === 'setnx') replaceSetnx(writer, call, keepCallback(call, send));

@@ -15,9 +15,10 @@ import { listReads } from './readers.js';
 import { checkReply, findCallback, testAwaited } from './replace-command.js';
 import { findChannel, findSite, inMilliseconds } from './sites.js';
 import { giveUp, sentences, writeDisableComment, type Change } from './step.js';
-import { awaitingStatement, block, copyOf, HOLE, homeOf, insert, isInScopeAt } from './syntax.js';
+import { block, copyOf, HOLE, homeOf, insert, isInScopeAt } from './syntax.js';
 import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
+import { findAwaitingStatement } from '../javascript/command/match/reply.js';
 
 const THROW_BUSY = "throw new Error('The lock is busy');";
 const WORK = `// ${HOLE}`;
@@ -32,7 +33,7 @@ export function stopWhenRefused(writer: StepWriter): void {
   const [finding] = writer.subject.findings;
   const { path, counterpart, origin } = finding;
   const call = isScript(path) && isCommand(finding) ? writer.callAt(finding) : null;
-  const statement = call && awaitingStatement(call);
+  const statement = call && findAwaitingStatement(call);
   const test = statement && testAwaited(statement, copyOf(call), [THROW_BUSY]);
   if (origin) writer.say(STEPS.rethrow, [origin]);
   else if (test) writer.write(test, sentences(STEPS.testReply, STEPS.waitAndRead));

@@ -19,9 +19,10 @@ import type { Owner } from './owner.js';
 import { checkReply, findCallback, keepCallback, writeIf, type Check } from './replace-command.js';
 import { asWord, findChannel, inMilliseconds, unitOf, type Channel, type Site } from './sites.js';
 import { giveUp, sentences, type Change, type Subject } from './step.js';
-import { awaitingStatement, copyOf, HOLE, indent, quoteAt, replace, replaceStatement } from './syntax.js';
+import { copyOf, HOLE, indent, quoteAt, replace, replaceStatement } from './syntax.js';
 import { STEPS } from './texts.js';
 import type { StepWriter } from './writer.js';
+import { findAwaitingStatement } from '../javascript/command/match/reply.js';
 
 /** A release or a renewal, with what its new code depends on. */
 interface Guard extends Site, Check {
@@ -104,7 +105,7 @@ function writeLeaseCall(guard: Guard, owner: string): string | null {
   const file = fileOf(call);
   const hasRuntime = hasScripts && hasPromises && isRuntimeInProduction(file.path) && supportsRuntime(file);
   // `renewLease` can reject, so it replaces only a renewal that is awaited.
-  const fits = isRelease ? isDropped(call) : !!awaitingStatement(call);
+  const fits = isRelease ? isDropped(call) : !!findAwaitingStatement(call);
   if (!hasRuntime || !fits || !client || field || findCallback(call)) return null;
   const callee = writer.import(call, isRelease ? 'releaseLease' : 'renewLease', RUNTIME);
   return writeCall(callee, [client, key, owner, ...(isRelease ? [] : [inMilliseconds(ttl)])]);
@@ -144,7 +145,7 @@ function replaceCommand(guard: Guard, owner: string): Change {
 function replaceByTransaction(guard: Guard, owner: string): Change {
   const { writer, call, isRelease, field } = guard;
   const { client, key, ttl } = guard.channel;
-  const statement = awaitingStatement(call);
+  const statement = findAwaitingStatement(call);
   if (!statement?.parent || !client || isWrite(guard)) giveUp('no transaction');
   const transaction = writer.names.declare(statement.parent, 'transaction');
   const result = writer.names.declare(statement.parent, guard.name);

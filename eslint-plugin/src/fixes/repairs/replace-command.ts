@@ -5,17 +5,9 @@ import { isTypeScript, textOf } from '../../semantic/sources.js';
 import { isCallback } from '../../semantic/syntax/ast.js';
 import type { CallExpression, Node } from '../../support/types.js';
 import { giveUp, type Change } from './step.js';
-import {
-  awaitingStatement,
-  block,
-  changeRange,
-  copyOf,
-  indent,
-  replace,
-  replaceStatement,
-  rewriteRange,
-} from './syntax.js';
+import { block, changeRange, copyOf, indent, replace, replaceStatement, rewriteRange } from './syntax.js';
 import type { StepWriter } from './writer.js';
+import { findAwaitingStatement } from '../javascript/command/match/reply.js';
 
 export function findCallback({ arguments: args }: CallExpression): Node | null {
   const last = args.at(-1);
@@ -78,7 +70,7 @@ function checkInCallback(writer: StepWriter, call: CallExpression, send: string,
 /** The new command with a test of its reply. Code that uses the reply still gets it. */
 export function checkReply(writer: StepWriter, call: CallExpression, send: string, check: Check): Change {
   if (findCallback(call) ?? check.needsCallback) return checkInCallback(writer, call, send, check);
-  const statement = awaitingStatement(call);
+  const statement = findAwaitingStatement(call);
   if (statement) return testAwaited(statement, send, check.onFailure);
   const name = writer.names.declare(call, check.name);
   const result = isDropped(call) ? [] : [`return ${isTypeScript(call) ? `Number(${name})` : name};`];

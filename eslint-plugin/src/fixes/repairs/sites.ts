@@ -5,14 +5,14 @@ import { findWord } from '../../project/records/written.js';
 import {
   calleeName,
   isOptionalChain,
-  objectProperty,
+  propertyValue,
   stringValue,
   unwrap,
 } from '../../semantic/syntax/ast.js';
 import { argumentOfJson } from '../../semantic/effects/built-ins.js';
 import { batchOf, takenMethod } from '../../semantic/redis/commands.js';
 import { valuesOf } from '../../semantic/resolution/definitions.js';
-import { fileOf, nodesIn, sourceOf } from '../../semantic/sources.js';
+import { commandAt, nodesOfType, sourceOf } from '../../semantic/sources.js';
 import { resolve } from '../../semantic/resolution/values.js';
 import { bindingOf, variableNamesIn, writesOf } from '../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../support/types.js';
@@ -47,8 +47,7 @@ export function findStoredOwner({ record, passed }: Site): Node | null {
   const { isRecord, ownerField } = record.stored ?? {};
   if (!isRecord || !passed) return passed;
   const object = resolve(argumentOfJson(resolve(passed), 'stringify') ?? passed);
-  const field = object.type === 'ObjectExpression' && ownerField ? objectProperty(object, ownerField) : null;
-  return field?.value ?? null;
+  return ownerField ? (propertyValue(object, ownerField) ?? null) : null;
 }
 
 export interface Ttl {
@@ -63,15 +62,14 @@ function quoteTtl(writer: StepWriter, { record, call }: Site): Ttl {
   const ttl = record.operands.ttl && writer.nodeAt(record.operands.ttl);
   const options = resolve(call.arguments[2] ?? call);
   // On a platform without scripts, SET takes the date at which its key expires.
-  const date = !hasScripts && options.type === 'ObjectExpression' && objectProperty(options, 'expiration');
-  if (date) return { text: quoteAt(date.value, call) ?? giveUp('no date'), unit: 'date' };
+  const date = !hasScripts && propertyValue(options, 'expiration');
+  if (date) return { text: quoteAt(date, call) ?? giveUp('no date'), unit: 'date' };
   const variables = record.expiry && ttl ? variableNamesIn(ttl).flatMap((name) => bindingOf(name) ?? []) : [];
   const isSetLater = variables
     .flatMap(writesOf)
     .some(({ identifier }) => homeOf(identifier) === homeOf(call) && identifier.range[0] > call.range[0]);
   // A run takes any option named like a TTL for seconds. Only the reader of SET's options knows which are.
-  const isDuration =
-    ttl?.parent?.type !== 'Property' || !!fileOf(call).facts().commandOf.get(call)?.options.ttl;
+  const isDuration = ttl?.parent?.type !== 'Property' || !!commandAt(call)?.options.ttl;
   const text = isSetLater || !isDuration ? null : quoteAt(ttl, call);
   const unit = record.operands.ttl?.unit;
   return text && unit ? { text, unit } : { text: HOLE, unit: 'ms' };
@@ -128,7 +126,7 @@ function findTakenCallee({ call }: Site): Callee | null {
   if (!made || !taken?.receiver) return null;
   if (!isInScopeAt(made, call)) giveUp('the client of a bound method');
   const client = isBoundToPromiseClient(call, taken.receiver) ? copyOf(taken.receiver) : null;
-  const names = nodesIn(made).filter((node) => node.type === 'Identifier');
+  const names = nodesOfType(made, 'Identifier');
   const rename = (method: string): Change[] =>
     names.flatMap((node) => (node.name === taken.method ? replace(node, method) : []));
   return {

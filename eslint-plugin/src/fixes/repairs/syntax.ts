@@ -1,8 +1,8 @@
 /** Quotes the user's code for a step, and changes parts of it. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { classOf, functionOf, functionsAround, wrapped } from '../../semantic/syntax/ast.js';
+import { classOf, functionOf, functionsAround } from '../../semantic/syntax/ast.js';
 import { isInvocation } from '../../semantic/syntax/functions.js';
-import { fileOf, nodesIn, sourceOf, spanOf, textOf } from '../../semantic/sources.js';
+import { fileOf, hasNodeOfType, nodesIn, sourceOf, spanOf, textOf } from '../../semantic/sources.js';
 import { statementsIn } from '../../semantic/syntax/statements.js';
 import { bindingOf, variableNamed, variableNamesIn } from '../../semantic/syntax/variables.js';
 import type { FunctionNode, Node, Range } from '../../support/types.js';
@@ -31,14 +31,6 @@ export const indent = (code: string): string => code.replaceAll(/^(?=.)/gm, '  '
 
 export const block = (head: string, lines: readonly string[]): string =>
   [`${head} {`, ...lines.map(indent), '}'].join('\n');
-
-/** The statement that only awaits the call. */
-export function awaitingStatement(call: Node): Node | null {
-  const { parent } = wrapped(call);
-  return parent?.type === 'AwaitExpression' && parent.parent.type === 'ExpressionStatement'
-    ? parent.parent
-    : null;
-}
 
 /** A part of a file with some changes, without the indentation of its first line. */
 export const rewriteRange = (at: Node, range: Range, changes: readonly Change[]): Change =>
@@ -90,7 +82,7 @@ export function isInScopeAt(expression: Node, place: Node, offset = place.range[
       functionOf(definition.node) === functionOf(place);
     return !isLater && variableNamed(place, variable?.name ?? textOf(name)) === variable;
   };
-  const usesThis = nodesIn(expression).some(({ type }) => type === 'ThisExpression');
+  const usesThis = hasNodeOfType(expression, 'ThisExpression');
   return (
     fileOf(expression).path === fileOf(place).path &&
     variableNamesIn(expression).every(isSameThere) &&

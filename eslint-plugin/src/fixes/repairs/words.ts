@@ -2,7 +2,7 @@
 import type { Location } from '../../project/records/index.js';
 import { idOfLocation } from '../../project/verdict/fragments.js';
 import { findOptionalToken } from '../../semantic/redis/optional-token.js';
-import { fileOf } from '../../semantic/sources.js';
+import { commandAt } from '../../semantic/sources.js';
 import { inputOf } from '../../semantic/syntax/inputs.js';
 import type { Node } from '../../support/types.js';
 import { listCallers, listCallsOmitting, listCallsWithoutToken, listHeartbeats } from './callers.js';
@@ -19,7 +19,7 @@ const IN_SLOT = new Set(['lostRelease', 'sharedSlot']);
 const callsOf = (sites: readonly Site[]): Node[] => sites.map(({ own }) => own);
 const isRenewal = ({ record }: Site): boolean => record.role === 'renew';
 const deletesSeveralKeys = ({ call, record }: Site): boolean =>
-  !record.isScript && (fileOf(call).facts().commandOf.get(call)?.keys.length ?? 0) > 1;
+  !record.isScript && (commandAt(call)?.keys.length ?? 0) > 1;
 
 /** The EXPIREs that one SET makes needless. One that also renews the lock stays. */
 export const listExpiries = ({ acquires, blind }: RepairedLock): Location[] =>

@@ -3,7 +3,7 @@ import type { Defect } from 'lockproof-engine';
 import type { Node as Syntax } from 'web-tree-sitter';
 import { callAt } from '../../frontends/syntax.js';
 import { weighUses } from '../plan/concerns.js';
-import { catchObstacle, Obstacle, type Candidate, type Caveat, type Draft } from '../plan/draft.js';
+import { catchObstacle, isDraft, Obstacle, type Candidate, type Caveat, type Draft } from '../plan/draft.js';
 import type { Edit } from '../result.js';
 import type { Title } from '../titles.js';
 import { carryExisting, carryInVariable, type CarrierStrategy } from './carriers.js';
@@ -43,7 +43,7 @@ export function listCandidates(dialect: Dialect): Candidate[] {
   const convert = (edit: Edit): Edit => ({ ...edit, text: edit.text.replace(/\r?\n/g, newline) });
   return [rewrites, call && catchObstacle(() => dialect.fixCall(call, dialect))]
     .flat()
-    .map((each) => (!each || each instanceof Obstacle ? each : { ...each, edits: each.edits.map(convert) }));
+    .map((each) => (isDraft(each) ? { ...each, edits: each.edits.map(convert) } : each));
 }
 
 /** One candidate for each carrier that applies. @throws {Obstacle} if none does */

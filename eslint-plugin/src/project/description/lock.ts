@@ -26,8 +26,6 @@ export interface LockDescription {
     readonly isUnique: boolean;
     /** True if no checker objects to it. That is enough for a leader, whose id may come from outside. */
     readonly isAccepted: boolean;
-    /** True if it belongs to an object or closure that is not shown to serve one request. */
-    readonly isShared: boolean;
     /** True if each acquire has its own, but keeps it where the next one overwrites it. */
     readonly isMisplaced: boolean;
     /** The acquire, if the traces show that it has no NX. */
@@ -83,7 +81,6 @@ function describeValue(file: OpenFile, lock: FileLock, sites: readonly Site[]): 
   const isUnproven = restsOn('callerToken') && !(isCompared && isTokenJudgedAtCallers(file, lock));
   return {
     isAccepted,
-    isShared,
     isUnique: isAccepted && (!acquire || token.isOwn) && !restsOn('singleHolder') && !isShared && !isUnproven,
     isMisplaced: defects.includes('sharedSlot') && defects.every((defect) => SLOT_DEFECTS.has(defect)),
     plainSet: acquire && defectsAmong('checkThenSet', 'setWithoutNx').length > 0 ? acquire.call : null,

@@ -7,7 +7,7 @@ import { listValueReads } from '../../semantic/redis/optional-token.js';
 import { PROJECT } from '../../semantic/reach.js';
 import { callersOf } from '../../semantic/resolution/references.js';
 import { outcomeAt } from '../../semantic/flow/reply-uses.js';
-import { fileOf, spanOf } from '../../semantic/sources.js';
+import { commandAt, fileOf, spanOf } from '../../semantic/sources.js';
 import { evaluateString, identityOf, keyPatternOf } from '../../semantic/strings/evaluate.js';
 import type { Flow } from '../../semantic/flow/trace.js';
 import { matchesGlob } from '../../support/regexp.js';
@@ -105,7 +105,7 @@ function listKeysAt({ node, stack, source }: Flow, own: readonly string[]): read
 
 /** True for a SET with which the acquire's own function writes the very same value again, as to a second server. */
 function copiesValue({ node: { parent }, stack }: Flow, { call, value }: JavaScriptUse): boolean {
-  const written = parent && parent !== call && fileOf(parent).facts().commandOf.get(parent)?.value;
+  const written = parent && parent !== call && commandAt(parent)?.value;
   const depth = stack.findIndex((outer) => functionOf(outer) === functionOf(call));
   return (
     !!written &&
@@ -118,7 +118,7 @@ function copiesValue({ node: { parent }, stack }: Flow, { call, value }: JavaScr
 
 /** True if the request may also take the lock by a call that does not get the token. Its release would then miss. */
 function isUnmovedAcquire({ node: { parent }, stack }: Flow, sites: readonly Site[], acquire: Site): boolean {
-  if (!isInvocation(parent) || !fileOf(parent).facts().commandOf.get(parent)?.options.nx) return false;
+  if (!isInvocation(parent) || !commandAt(parent)?.options.nx) return false;
   const call = [parent, ...stack].find((one) => contains(activationOf(acquire.call), one));
   if (!call || sites.some((site) => site.call === call)) return false;
   // An earlier section of the function has ended, and a later one starts after the releases.

@@ -2,7 +2,15 @@
 import { dialectOf } from 'lockproof-engine/clients';
 import { ancestorsOf, contains, isFunction, isLoop } from 'lockproof-engine/syntax';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { calledOn, calleeName, functionOf, rootOf, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
+import {
+  calledOn,
+  calleeName,
+  functionOf,
+  isCallOf,
+  rootOf,
+  unwrap,
+  wrapped,
+} from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { execOf, replyNode } from '../../../semantic/redis/commands.js';
 import { isEmptyValue } from '../../../semantic/resolution/definitions.js';
@@ -24,8 +32,8 @@ import { statementOf } from '../../../semantic/syntax/statements.js';
 import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
 import { resolve, soleValueOf } from '../../../semantic/resolution/values.js';
 import {
+  asConstant,
   bindingOf,
-  isReassigned,
   readsOf,
   variableNamed,
   writesOf,
@@ -99,9 +107,8 @@ export const listEqualOwners = (
     const test = reply.parent;
     if (!isEquality(test)) return [];
     const direct = widenTest(test, test.operator.startsWith('='));
-    const flag = holderOf(direct.node);
-    const tests =
-      flag && !isReassigned(flag) ? readsOf(flag).map((one) => widenTest(one, direct.isPositive)) : [direct];
+    const flag = asConstant(holderOf(direct.node));
+    const tests = flag ? readsOf(flag).map((one) => widenTest(one, direct.isPositive)) : [direct];
     return outcomeAt(place, read.call, tests) === true ? otherOperand(test, reply) : [];
   });
 
@@ -117,17 +124,20 @@ function isNarrowedByChain(place: Node, get: CallExpression): boolean {
     );
 }
 
+/** A node and those of its ancestors that lie below `root`. */
+export const listPathIn = (root: Node, node: Node): Node[] =>
+  [node, ...ancestorsOf(node)].filter((one) => one !== root && contains(root, one));
+
 /** True if the statement always evaluates the expression, once, and has no effect before that. */
 export const mayMoveAhead = (expression: Node, statement: Node): boolean =>
-  [expression, ...ancestorsOf(expression)]
-    .filter((node) => node !== statement && contains(statement, node))
-    .every((node) => conditionsOf(node).length === 0 && !(node.parent && isLoop(node.parent))) &&
-  nodesIn(statement).every((node) => node.range[1] > expression.range[0] || isPure(node));
+  listPathIn(statement, expression).every(
+    (node) => conditionsOf(node).length === 0 && !(node.parent && isLoop(node.parent)),
+  ) && nodesIn(statement).every((node) => node.range[1] > expression.range[0] || isPure(node));
 
 /** True if the expression starts with a constant that has the same name at this place. */
 export function isSameAt(place: Node, expression: Node): boolean {
-  const variable = bindingOf(rootOf(expression));
-  return !!variable && !isReassigned(variable) && variableNamed(place, variable.name) === variable;
+  const variable = asConstant(bindingOf(rootOf(expression)));
+  return !!variable && variableNamed(place, variable.name) === variable;
 }
 
 /** A call that replies with the GET's reply among others. */
@@ -147,10 +157,7 @@ export function findReplyList({ call, command, wrappers }: JavaScriptUse): Reply
     return exec && batchItem ? { call: exec, path: batchItem === 'pair' ? [null, '1'] : [null] } : null;
   }
   const { parent } = replyNode(call);
-  const isMapped =
-    parent?.type === 'ArrowFunctionExpression' &&
-    parent.parent.type === 'CallExpression' &&
-    calleeName(parent.parent) === 'map';
+  const isMapped = parent?.type === 'ArrowFunctionExpression' && isCallOf(parent.parent, ['map']);
   const items = isMapped ? parent.parent : parent?.type === 'ArrayExpression' ? parent : null;
   const all = items?.parent;
   if (all?.type !== 'CallExpression' || qualifiedNameOf(all.callee) !== 'Promise.all') return null;
@@ -185,8 +192,8 @@ function findPath(expression: Node, list: CallExpression): string[] | null {
   if (node.type === 'LogicalExpression' && textOf(node.right) === '[]') return findPath(node.left, list);
   if (node.type === 'MemberExpression')
     return node.computed ? within(node.object, textOf(node.property)) : null;
-  const variable = bindingOf(node);
-  if (!variable || isReassigned(variable)) return null;
+  const variable = asConstant(bindingOf(node));
+  if (!variable) return null;
   const parameter = asParameter(node);
   const loop = parameter?.index === 0 ? parameter.fn.parent : null;
   if (loop?.type === 'CallExpression' && /^(?:forEach|map)$/.test(calleeName(loop) ?? ''))

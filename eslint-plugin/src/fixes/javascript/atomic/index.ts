@@ -30,6 +30,7 @@ import {
   catchObstacle,
   decline,
   Obstacle,
+  unlessDeclined,
   type Candidate,
   type Draft,
   type DraftEdit,
@@ -51,13 +52,10 @@ export function findCheck(
   get: CallExpression,
   finding: Finding,
 ): Check | null {
-  const found = catchObstacle(() => findUses(file, lock));
+  const found = unlessDeclined(() => findUses(file, lock));
   // Other uses matter only in that an acquire may store bytes, which JSON is not.
-  const searched = !(found instanceof Obstacle)
-    ? found.uses
-    : lock.acquire || readsOfReply(get).some(isParsedAsJson)
-      ? findOwnUses(lock)
-      : [];
+  const searched =
+    found?.uses ?? (lock.acquire || readsOfReply(get).some(isParsedAsJson) ? findOwnUses(lock) : []);
   const [toRead, toCommand] = [finding.related?.callStack ?? [], listCallsToCommand(finding, reported)];
   // If another file spells the key and sends all commands, only the run leads to them.
   const isSearched = searched.some(({ call }) => call === reported || toCommand.includes(call));
@@ -170,12 +168,10 @@ function writeCheckFix(
     needsScript: source === 'parsedReply',
     read: helperCall ?? read.call,
   });
-  const { edits: imports, importsRuntime } = plan.names.finish();
   return {
     title: use.role === 'release' ? 'releaseByToken' : 'renewByToken',
-    edits: [...imports, ...plan.edits, ...edits],
+    ...plan.finish(edits),
     caveats: listCaveats(plan, [], [changed]),
-    importsRuntime,
     onlyNarrows: true,
   };
 }

@@ -13,10 +13,10 @@ import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
 import { isErrorHandled } from '../../../semantic/syntax/functions.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { isPresenceAt } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn, textOf } from '../../../semantic/sources.js';
+import { textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/syntax/statements.js';
 import { soleValueOf } from '../../../semantic/resolution/values.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
+import { isReassigned, variableNamed, variablesIn } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { channelOfClient } from '../command/channel.js';
 import { findClientBehind } from '../command/client.js';
@@ -69,7 +69,7 @@ export function readFirst(
 
 /** An expression that has the same value above an earlier statement. A constant that is declared later gives way to its value. */
 function findAbove(expression: Node, statement: Node): Node | null {
-  const variables = nodesIn(expression).flatMap((name) => bindingOf(name) ?? []);
+  const variables = variablesIn(expression);
   if (!isPure(expression) || variables.some(isReassigned)) return null;
   const isDeclared = variables.every(
     (variable) =>

@@ -1,11 +1,11 @@
 /** Finds the declarations that can go once nothing reads a name. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
-import { calleeName, classOf, isClass, unwrap } from '../../../semantic/syntax/ast.js';
+import { calleeName, classOf, isCallOf, isClass, unwrap } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { takenMethod } from '../../../semantic/redis/commands.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { scriptOf } from '../../../semantic/redis/scripts.js';
-import { nodesIn, nodesOfType } from '../../../semantic/sources.js';
+import { hasNodeOfType, nodesOfType } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/syntax/statements.js';
 import { bindingOf, readsOf, writesOf } from '../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
@@ -80,8 +80,7 @@ function findOwnPart(name: Node, isDead: (node: Node) => boolean): Node | null {
   if (!init || isFunction(init) || isPure(init) || onlyPrepares(init))
     return isLastOf(declaration.declarations, declarator, isDead) ? declaration : declarator;
   if (declaration.declarations.length > 1) return null;
-  const value = unwrap(init);
-  if (value.type === 'CallExpression' && calleeName(value) === 'require') return declaration;
+  if (isCallOf(unwrap(init), ['require'])) return declaration;
   return init.type === 'AwaitExpression' ? pattern : null;
 }
 
@@ -131,4 +130,4 @@ const holdsFunction = (member: Node): boolean =>
 const isRemovableMember = (member: Node): boolean =>
   (holdsFunction(member) ||
     (member.type === 'PropertyDefinition' && (!member.value || isPure(member.value)))) &&
-  !nodesIn(member).some(({ type }) => type === 'Decorator');
+  !hasNodeOfType(member, 'Decorator');

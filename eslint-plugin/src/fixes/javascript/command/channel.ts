@@ -22,16 +22,15 @@ import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { invocationOf } from '../../../semantic/syntax/functions.js';
 import { DECLARED, DISPATCH, PROJECT } from '../../../semantic/reach.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesOfType, searchPrograms, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesOfType, searchPrograms, sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/syntax/statements.js';
-import { bindingOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
+import { asConstant, bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { dependsOn } from '../../../workspace/packages.js';
-import { decline, type Caveat } from '../../plan/draft.js';
+import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.js';
 import { stringLiteral } from '../text/edits.js';
 import {
   assertSentAlone,
-  doubtsAt,
   findSpelledLibrary,
   hasPromises,
   isBoundToPromiseClient,
@@ -40,11 +39,10 @@ import {
   withSettings,
 } from './client.js';
 import { repliesNumbersAsText } from './custom-client.js';
+import { membersOf, type Shape } from '../signature/shapes.js';
 
 /** `words` is `send('EVAL', S, '1', key)`. The two other raw forms have the list of their namesakes. */
 export type ArgumentForm = ScriptForm | 'words';
-
-export type Shape = TSESTree.TSInterfaceBody | TSESTree.TSTypeLiteral;
 
 type Callee =
   /** `lacking` is the project's own type of the client, if that has yet to declare the method. */
@@ -134,7 +132,7 @@ function describeRaw(call: CallExpression): Channel {
         : { kind: 'function', text: textFrom(callee) },
     reply: findCallback(call) ? 'callback' : 'promise',
     suitsRuntime: false,
-    doubts: [{ change: 'unknownClient', at: spanOf(call) }],
+    doubts: [caveatAt('unknownClient', call)],
   };
 }
 
@@ -151,9 +149,8 @@ function describeShape(shape: Shape, receiver: Node, call: CallExpression): Chan
     values.flatMap((one) => (one.kind === 'package' ? clientsOf(one, PROJECT) : [])),
   );
   const stubs = values.flatMap(({ kind, node }) => (kind !== 'package' && node ? node : []));
-  const members = shape.type === 'TSTypeLiteral' ? shape.members : shape.body;
   const declared = (name: string): Node | undefined =>
-    members.find((one) => 'key' in one && propertyName(one.key) === name);
+    membersOf(shape).find((one) => 'key' in one && propertyName(one.key) === name);
   if (another || traced === 'adapter' || traced === 'lookAlike') decline('otherClient', call);
   if (!traced && stubs.length > 0) decline('otherClient', call);
   const library = traced ?? findSpelledLibrary(receiver) ?? decline('narrowClientType', call);
@@ -162,7 +159,7 @@ function describeShape(shape: Shape, receiver: Node, call: CallExpression): Chan
   if (own.settings[0]) decline('customClient', own.settings[0]);
   if (findCallback(call) || !hasPromises(call, library)) decline('answersCallback', call);
   const doubts = [...own.doubts, ...doubtsAt('stubClient', stubs)];
-  if (!traced) doubts.push({ change: 'unknownClient', at: spanOf(call) });
+  if (!traced) doubts.push(caveatAt('unknownClient', call));
   const channel = { library, form, reply: 'promise', suitsRuntime: false, doubts } as const;
   const script = declared('eval');
   if (script && formOfSignature(script) === form) return { ...channel, callee: methodFor(form) };
@@ -174,7 +171,7 @@ function describeShape(shape: Shape, receiver: Node, call: CallExpression): Chan
   return {
     ...channel,
     callee: { kind: 'method', name: 'eval', lacking: shape },
-    doubts: [...doubts, { change: 'widerInterface', at: spanOf(shape) }],
+    doubts: [...doubts, caveatAt('widerInterface', shape)],
   };
 }
 
@@ -221,14 +218,12 @@ function findPromisified(call: CallExpression, receiver: Node): Callee | null {
     return isGenerated ? { kind: 'method', name: 'evalAsync' } : decline('takenMethod', call);
   }
   if (isBoundToPromiseClient(call, receiver)) return null;
-  const variable = bindingOf(call.callee);
-  const declarator: Node | undefined = variable?.defs[0]?.node;
-  if (!variable || declarator?.type !== 'VariableDeclarator') decline('takenMethod', call);
+  const declarator = declaratorOf(asConstant(bindingOf(call.callee))) ?? decline('takenMethod', call);
   const bindsClient = (one: CallExpression): boolean =>
     calleeName(one) === 'bind' && one.arguments.map(textOf).join() === textOf(receiver);
   const others = nodesOfType(declarator, 'CallExpression').filter((one) => !bindsClient(one));
   const onlyPromisifies = others.length > 0 && others.every((one) => calleeName(one) === 'promisify');
-  const isPlain = onlyPromisifies && !!statementsIn(declarator.parent.parent) && !isReassigned(variable);
+  const isPlain = onlyPromisifies && !!statementsIn(declarator.parent.parent);
   const taken = receiver.parent;
   return isPlain && taken?.type === 'MemberExpression' && !taken.computed
     ? { kind: 'promisified', declarator, method: taken.property }

@@ -35,15 +35,15 @@ import { isLogCall } from '../../../semantic/effects/logging.js';
 import { DISPATCH, PROJECT } from '../../../semantic/reach.js';
 import { referencesTo } from '../../../semantic/resolution/references.js';
 import { holderOf, isDropped } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, isTypeScript, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { onlyStatementOf } from '../../../semantic/syntax/statements.js';
 import { targetsOf } from '../../../semantic/resolution/targets.js';
 import { annotationOf, hasOwnShape } from '../../../semantic/types/type-annotations.js';
 import { importOf, resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
+import { asConstant, bindingOf, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { dependsOn, installedMajor } from '../../../workspace/packages.js';
-import { decline, type Caveat } from '../../plan/draft.js';
+import { caveatAt, decline, doubtsAt, type Caveat } from '../../plan/draft.js';
 import { operandText } from '../text/edits.js';
 import { namesSameAt } from '../text/names.js';
 import { isOfOtherClient, listCustomSettings } from './custom-client.js';
@@ -108,9 +108,6 @@ export function withSettings(
   return { ...client, certainty: doubts.length > 0 ? 'guessed' : client.certainty, doubts, settings };
 }
 
-export const doubtsAt = (change: Caveat['change'], nodes: readonly Node[]): Caveat[] =>
-  nodes.map((node) => ({ change, at: spanOf(node) }));
-
 /** On such a platform, any client that is not traced to a library is taken for the platform's own, however it is wrapped or typed. */
 function isOnPlatformWithoutScripts(client: Node): boolean {
   const packages = valuesOf(client).flatMap((one) => (one.kind === 'package' ? one.name : []));
@@ -174,7 +171,7 @@ export function traceClient(receiver: Node, call: CallExpression, isNodeStyle = 
   if (!library && storesObjects(receiver)) decline('otherClient', call);
   return isKnown && !valuesOf(receiver).some(isProxy)
     ? { library, certainty: traced ? 'traced' : 'inferred', doubts: [] }
-    : { library, certainty: 'guessed', doubts: [{ change: 'unknownClient', at: spanOf(call) }] };
+    : { library, certainty: 'guessed', doubts: [caveatAt('unknownClient', call)] };
 }
 
 /** For a choice such as `isOffline ? new Stub() : new Redis()`. Null in TypeScript if `eval` would not compile on that union. */
@@ -211,12 +208,11 @@ const losesItsType = (stub: Node): boolean =>
  * a callback and with a promise.
  */
 export function isBoundToPromiseClient(call: CallExpression, receiver: Node): boolean {
-  const client = bindingOf(receiver);
+  const client = asConstant(bindingOf(receiver));
   const calls = nodesOfType(resolve(call.callee), 'CallExpression');
   const [bind, another] = calls.filter((one) => calleeName(one) === 'bind');
   const [self, preset] = bind?.arguments ?? [];
-  const method = bindingOf(call.callee);
-  if (!client || !method || [client, method].some(isReassigned)) return false;
+  if (!client || !asConstant(bindingOf(call.callee))) return false;
   const isBound = !!self && !another && !preset && bindingOf(self) === client;
   return isBound && namesSameAt(receiver, call) && !!dialectOf(libraryOf(receiver, PROJECT)).takesCallbacks;
 }

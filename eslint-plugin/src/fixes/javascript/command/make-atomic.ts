@@ -1,26 +1,20 @@
 /** Makes one release or renewal atomic: matches its form, then writes it. */
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { textOf } from '../../../semantic/sources.js';
-import type { Node, Span } from '../../../support/types.js';
-import type { Caveat, DraftEdit } from '../../plan/draft.js';
+import type { DraftEdit } from '../../plan/draft.js';
 import { publishStage } from '../../plan/stages.js';
 import { editRange, lines, prepend, replace } from '../text/edits.js';
-import { Names } from '../text/names.js';
 import { matchCommand } from './match/command.js';
 import type { OtherKeys } from './match/other-keys.js';
 import type { LockContext } from './match/plain.js';
 import type { TokenRef } from './token-ref.js';
 import { writeInPlace } from './write/in-place.js';
 import { writePlainCommand, writeTokenAsValue } from './write/plain.js';
+import { TokenPlan } from '../token/plan.js';
 
 /** Adds the form's doubts to the plan. @throws {Obstacle} if the command has no form */
 export function makeAtomic(
-  {
-    names,
-    caveats,
-    signatures,
-    removed,
-  }: { names: Names; removed: readonly Node[]; caveats: Caveat[]; signatures: readonly Span[] },
+  { names, caveats, signatures, removed }: TokenPlan,
   use: JavaScriptUse,
   token: TokenRef,
   context: LockContext,

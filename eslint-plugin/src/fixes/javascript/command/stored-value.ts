@@ -20,7 +20,7 @@ import { isEquality } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript } from '../../../semantic/sources.js';
 import { acceptsString, hasType, includesString, mayHaveType } from '../../../semantic/types/infer.js';
 import { resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf } from '../../../semantic/syntax/variables.js';
+import { bindingOf, declaratorOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 import { decline } from '../../plan/draft.js';
 import { existingRef, stringRef, type TokenRef } from './token-ref.js';
@@ -100,8 +100,8 @@ export function assertTakesToken(use: JavaScriptUse): void {
     if (type && !includesString(type)) decline('valueType', type);
   }
   // A new token would lack the brand of `'locked' as LockToken`.
-  const declarator: Node | undefined = use.value ? bindingOf(use.value)?.defs[0]?.node : undefined;
-  const made = declarator?.type === 'VariableDeclarator' ? declarator.init : use.value;
+  const declarator = use.value && declaratorOf(bindingOf(use.value));
+  const made = declarator ? declarator.init : use.value;
   const cast = made?.type === 'TSAsExpression' ? made.typeAnnotation : null;
   if (cast?.type === 'TSTypeReference' && propertyName(cast.typeName) !== 'const' && !includesString(cast))
     decline('valueType', cast);

@@ -3,7 +3,7 @@ import { functionsAround } from '../../../semantic/syntax/ast.js';
 import { isPresenceAt } from '../../../semantic/flow/reply-uses.js';
 import { textOf } from '../../../semantic/sources.js';
 import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
-import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
+import { asConstant, bindingOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
 
 export interface TokenRef {
@@ -34,8 +34,7 @@ export function existingRef(
   text = node.type === 'Identifier' ? node.name : textOf(node),
 ): TokenRef {
   // A check outside a function holds inside it only for a constant, and never in a hoisted declaration.
-  const variable = bindingOf(node);
-  const isConstant = !!variable && !isReassigned(variable);
+  const isConstant = !!asConstant(bindingOf(node));
   const boundary = functionsAround(at).find(({ type }) => !isConstant || type === 'FunctionDeclaration');
   return {
     text,

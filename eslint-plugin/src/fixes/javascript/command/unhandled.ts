@@ -7,7 +7,7 @@ import {
   propertyName,
   rejectionHandlerOf,
 } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { calleeName, functionOf, isCallOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js';
 import {
   activationOf,
@@ -17,7 +17,7 @@ import {
   patternOf,
 } from '../../../semantic/syntax/functions.js';
 import { callersOf, isForeignCall } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesIn } from '../../../semantic/sources.js';
+import { fileOf, hasNodeOfType } from '../../../semantic/sources.js';
 import { readsOfName } from '../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import { installedMajor } from '../../../workspace/packages.js';
@@ -48,7 +48,7 @@ export function* followRejection(call: Node, seen = new Set<object>()): Generato
   }
   const handler = rejectionHandlerOf(next);
   if (handler) yield { kind: 'handler', node: handler };
-  if (!handler || rethrows(handler)) yield* followRejection(next, seen);
+  if (!handler || hasNodeOfType(handler, 'ThrowStatement')) yield* followRejection(next, seen);
 }
 
 /** @param seen the functions whose callers need not be followed */
@@ -56,10 +56,10 @@ export function* followThrow(place: Node, seen = new Set<object>()): Generator<E
   const fn = functionOf(place);
   if (!fn) return;
   for (const node of ancestorsOf(place).filter((one) => contains(fn, one))) {
-    if (node.type === 'CallExpression' && calleeName(node) === 'allSettled') return;
+    if (isCallOf(node, ['allSettled'])) return;
     if (node.type !== 'TryStatement' || !node.handler || !contains(node.block, place)) continue;
     yield { kind: 'handler', node: node.handler };
-    if (!rethrows(node.handler)) return;
+    if (!hasNodeOfType(node.handler, 'ThrowStatement')) return;
   }
   if (seen.has(fn)) return;
   seen.add(fn);
@@ -134,8 +134,6 @@ function handlesRejection(call: Node | null | undefined): boolean {
   return values.length > 0 && values.every((one) => one.kind === 'package' && handles(one.name));
 }
 
-const rethrows = (handler: Node): boolean => nodesIn(handler).some(({ type }) => type === 'ThrowStatement');
-
 /** True if nothing awaits or returns the promise. A `try` around it does not see its rejection. */
 export function isFloating(promise: Node): boolean {
   const parent = parentOf(wrapped(promise));
@@ -144,11 +142,7 @@ export function isFloating(promise: Node): boolean {
     case 'UnaryExpression':
       return true;
     case 'ArrayExpression':
-      return (
-        parent.parent.type === 'CallExpression' &&
-        calleeName(parent.parent) === 'all' &&
-        isFloating(parent.parent)
-      );
+      return isCallOf(parent.parent, ['all']) && isFloating(parent.parent);
     case 'AssignmentExpression':
     case 'ConditionalExpression':
     case 'LogicalExpression':

@@ -8,7 +8,7 @@ import { chainedCall } from '../../../semantic/syntax/functions.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { widenTest } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, textOf } from '../../../semantic/sources.js';
-import { bindingOf, isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
+import { asConstant, bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import type { Draft } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
@@ -96,8 +96,8 @@ function findFirstReply(target: Node, path: readonly number[]): FirstReply | nul
       ? findFirstReply(element, rest)
       : null;
   }
-  const variable = target.type === 'Identifier' ? bindingOf(target) : null;
-  if (!variable || isReassigned(variable)) return null;
+  const variable = asConstant(bindingOf(target));
+  if (!variable) return null;
   const reads = readsOf(variable).map((read) => followIndexes(read, path));
   if (reads.length === 0 || !reads.every((read) => read !== null)) return null;
   return { name: path.length === 0 ? variable.name : null, reads };

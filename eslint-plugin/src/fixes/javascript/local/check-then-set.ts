@@ -6,7 +6,7 @@
  */
 import { alwaysExits, contains } from 'lockproof-engine/syntax';
 import type { LockCall } from '../../../locks/calls.js';
-import { isLogStatement } from '../../../project/description/uses/check-branches.js';
+import { declaresOne, isLogStatement } from '../../../project/description/uses/check-branches.js';
 import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
 import { replyNode, type RedisCommand } from '../../../semantic/redis/commands.js';
 import { targetOf } from '../../../semantic/resolution/definitions.js';
@@ -20,14 +20,14 @@ import {
   widenTest,
   type Test,
 } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesIn, nodesOfType, spanOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
+import { commandAt, nodesIn, nodesOfType, textOf } from '../../../semantic/sources.js';
+import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../support/types.js';
-import type { Draft, DraftEdit } from '../../plan/draft.js';
+import { caveatAt, type Draft, type DraftEdit } from '../../plan/draft.js';
 import { hasSpread, identifyClient } from '../command/client.js';
 import { findAwaitingStatement } from '../command/match/reply.js';
 import { mayBeList } from '../command/operands.js';
-import { referencesTo } from '../ordering/work.js';
+import { namesDeclaredBy } from '../ordering/work.js';
 import { lines, operandText, prepend, removeStatement, replace, writeCall } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import { mayThrowAt, readsSharedState } from './early-reads.js';
@@ -76,8 +76,8 @@ export function mergeCheckIntoSet(
   return {
     title: 'addNx',
     caveats: [
-      ...(differs ? [{ change: 'behaviour', at: spanOf(call) } as const] : []),
-      ...(acquire.isGuessed ? [{ change: 'unknownSpelling', at: spanOf(call) } as const] : []),
+      ...(differs ? [caveatAt('behaviour', call)] : []),
+      ...(acquire.isGuessed ? [caveatAt('unknownSpelling', call)] : []),
     ],
     edits: [
       ...names.finish().edits,
@@ -135,18 +135,13 @@ function matchCheck(call: CallExpression): Check | null {
   const [test, first] = [widenTest(read), statementStartingWith(replyNode(call))];
   const branch = test.node.parent;
   if (!first || branch?.type !== 'IfStatement') return null;
-  const siblings = statementsIn(first.parent) ?? [];
-  const isAdjacent =
-    first === branch ||
-    (first.type === 'VariableDeclaration' &&
-      first.declarations.length === 1 &&
-      siblings[siblings.indexOf(first) + 1] === branch);
+  const isAdjacent = first === branch || (declaresOne(first) && nextStatement(first) === branch);
   return isAdjacent ? { first, branch, test } : null;
 }
 
 /** True for an EXISTS of one key, and for a GET whose reply is only tested. */
 function asksForKey(call: CallExpression): boolean {
-  const { op, keys = [] } = fileOf(call).facts().commandOf.get(call) ?? {};
+  const { op, keys = [] } = commandAt(call) ?? {};
   const isOneKey = keys.length === 1 && !hasSpread(call) && !keys.some(mayBeList);
   return isOneKey && (op === 'exists' || (op === 'get' && readsOfReply(call).every(testsPresence)));
 }
@@ -176,4 +171,4 @@ function listStatementsBetween({ branch, test }: Check, end: Node): Node[] | nul
 }
 
 const isReadBy = (users: readonly Node[], declaration: Node): boolean =>
-  referencesTo([declaration]).some((read) => users.some((user) => contains(user, read)));
+  namesDeclaredBy([declaration]).some((read) => users.some((user) => contains(user, read)));

@@ -24,14 +24,15 @@ import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.j
 import { mayHaveType } from '../../../semantic/types/infer.js';
 import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
-import { decline, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
-import { doubtsAt, identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
+import { decline, doubtsAt, type Caveat, type Draft, type DraftEdit } from '../../plan/draft.js';
+import { identifyClient, onlyForwards, repliesWithBooleans } from '../command/client.js';
 import { unitOfExpire } from '../command/operands.js';
 import { listTriesAround } from '../command/unhandled.js';
 import { dropComments, removeWithNote } from '../text/comments.js';
 import {
   operandText,
   prepend,
+  removeAfter,
   removeStatement,
   replace,
   replaceOperand,
@@ -100,11 +101,10 @@ function removeExpire(statement: Node, acquire: Node): DraftEdit {
   const branch = siblings?.length === 1 ? statement.parent : statement;
   const owner = branch?.parent;
   if (owner?.type === 'TryStatement' && owner.finalizer === branch && owner.handler)
-    return replaceRange(owner, [owner.handler.range[1], owner.range[1]], '');
+    return removeAfter(owner.handler);
   if (owner?.type === 'TryStatement' && owner.block === branch)
     return owner.finalizer ? decline('expiryApart', owner) : removeExpire(owner, acquire);
-  if (owner?.type === 'IfStatement' && owner.alternate === branch)
-    return replaceRange(owner, [owner.consequent.range[1], owner.range[1]], '');
+  if (owner?.type === 'IfStatement' && owner.alternate === branch) return removeAfter(owner.consequent);
   const isWhole = owner?.type === 'IfStatement' && !owner.alternate && !contains(owner, acquire);
   const removed = isWhole && statementsIn(owner.parent) ? owner : statement;
   if (!statementsIn(removed.parent)) decline('expiryApart', statement);

@@ -8,7 +8,7 @@ import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js'
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { callersOf } from '../../../semantic/resolution/references.js';
 import { isDropped, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { hasNodeOfType, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import type { CallExpression } from '../../../support/types.js';
 import { decline, Obstacle, type Draft, type DraftEdit } from '../../plan/draft.js';
@@ -165,9 +165,7 @@ export function checkLeaseInLoop(call: CallExpression, library: string | null): 
   const work = call.arguments.at(-1);
   if (!work || !isFunction(work)) return null;
   const [parameter] = work.params;
-  const loop = nodesIn(work).find(
-    (node) => isLoop(node) && nodesIn(node).some(({ type }) => type === 'AwaitExpression'),
-  );
+  const loop = nodesIn(work).find((node) => isLoop(node) && hasNodeOfType(node, 'AwaitExpression'));
   const body =
     loop && nodesIn(loop).findLast((node) => node.parent === loop && node.type.endsWith('Statement'));
   if (!body || functionOf(body) !== work || (parameter && parameter.type !== 'Identifier')) return null;

@@ -40,11 +40,9 @@ export function hashLoggedToken(token: Node): Draft | null {
   if (token.type !== 'Identifier' && token.type !== 'MemberExpression') return null;
   const names = new Names();
   const edit = replace(token, `${names.import(token, 'hashToken', `${RUNTIME}/events`)}(${textOf(token)})`);
-  const { edits, importsRuntime } = names.finish();
   return {
     title: 'hashToken',
-    edits: [...edits, edit],
-    importsRuntime,
+    ...names.finish([edit]),
     isCorrection: true,
     caveats: mayImportRuntime(fileOf(token)) ? [] : [{ change: 'addsDependency' }],
   };

@@ -10,7 +10,7 @@ import type { RedisCommand } from '../../../semantic/redis/commands.js';
 import { listMethods, ownerOf } from '../../../semantic/types/contracts.js';
 import { targetOf } from '../../../semantic/resolution/definitions.js';
 import { asParameter } from '../../../semantic/syntax/functions.js';
-import { fileOf, nodesOfType, textOf } from '../../../semantic/sources.js';
+import { commandAt, nodesOfType, textOf } from '../../../semantic/sources.js';
 import { targetsOf } from '../../../semantic/resolution/targets.js';
 import { hasType } from '../../../semantic/types/infer.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
@@ -58,7 +58,7 @@ function listSent(fn: FunctionNode, wrappers: readonly CallExpression[] = []): S
   return nodesOfType(fn.body, 'CallExpression').flatMap((call) => {
     const target = wrappers.length < MAX_WRAPPERS && targetOf(call.callee);
     if (target) return listSent(target, [call, ...wrappers]);
-    const command = fileOf(call).facts().commandOf.get(call);
+    const command = commandAt(call);
     return command ? { command, wrappers } : [];
   });
 }

@@ -34,7 +34,7 @@ import {
   insertBefore,
   lines,
   prepend,
-  replaceRange,
+  removeAfter,
 } from '../text/edits.js';
 import { Names } from '../text/names.js';
 import {
@@ -42,8 +42,8 @@ import {
   endOfRelease,
   findStartOfWork,
   listCallsTo,
+  namesDeclaredBy,
   mayKeepForLaterRequest,
-  referencesTo,
 } from './work.js';
 
 const partsOf = (release: Node): Node[] => [...new Set([release, endOfRelease(release)])];
@@ -117,10 +117,10 @@ function findWork(acquire: CallExpression, release: Node, releases: readonly Nod
   const tail = rest.slice(end + partsOf(closing).length);
   const work = rest.slice(0, rest.length - tail.length);
   const isUsedOutside = (statements: readonly Node[]): boolean =>
-    referencesTo(statements).some((name) => !statements.some((one) => contains(one, name)));
+    namesDeclaredBy(statements).some((name) => !statements.some((one) => contains(one, name)));
   // The code after the release moves into the `try` if it reads the work's variables.
   const wrapped = isUsedOutside(work) ? [...work, ...tail] : work;
-  const isDeclaredInside = referencesTo(wrapped.filter((one) => one !== release)).some((name) =>
+  const isDeclaredInside = namesDeclaredBy(wrapped.filter((one) => one !== release)).some((name) =>
     partsOf(release).some((part) => contains(part, name)),
   );
   if (isUsedOutside(wrapped) || isDeclaredInside) return [];
@@ -173,6 +173,6 @@ function removeRelease(release: Node): DraftEdit | DraftEdit[] | null {
     return partsOf(release).map((part) => removeWithNote(part, NAMES_RELEASE) ?? removeWithComments(part));
   const region = parent?.parent;
   return region?.type === 'TryStatement' && region.finalizer === parent && region.handler
-    ? replaceRange(region, [region.handler.range[1], region.range[1]], '')
+    ? removeAfter(region.handler)
     : null;
 }

@@ -1,11 +1,11 @@
 /** Swaps a release with the commit that directly follows it, or a transaction with the lock call that is its whole body. */
 import { contains } from 'lockproof-engine/syntax';
 import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
-import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
+import { nextStatement, statementOf } from '../../../semantic/syntax/statements.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
-import { referencesTo } from './work.js';
+import { namesDeclaredBy } from './work.js';
 
 export function releaseAfterCommit({ node, finding }: FixRequest): Draft | null {
   const commit = finding?.details?.counterpart;
@@ -23,12 +23,7 @@ function swap(at: Node, first: Range, second: Range): DraftEdit[] {
 
 function swapStatements(release: Node, commit: Node): DraftEdit[] | null {
   const [first, second] = [statementOf(release), statementOf(commit)];
-  const body = statementsIn(first?.parent);
-  if (
-    first?.type !== 'ExpressionStatement' ||
-    second?.type !== 'ExpressionStatement' ||
-    body?.[body.indexOf(first) + 1] !== second
-  )
+  if (first?.type !== 'ExpressionStatement' || second?.type !== first.type || nextStatement(first) !== second)
     return null;
   // A `withLock` call contains the work too.
   return callbackOf(release) ? null : swap(first, first.range, second.range);
@@ -43,7 +38,7 @@ function swapCalls(transaction: Node, lock: Node): DraftEdit[] | null {
   const [outer, inner] = [callbackOf(transaction), callbackOf(lock)];
   if (!outer || !inner || onlyCallOf(outer.body) !== lock || inner.params.length > 0) return null;
   const head = (call: Node, callback: Node): Range => [call.range[0], callback.range[0]];
-  const needsTransaction = referencesTo([outer]).some((handle) => !contains(inner.body, handle));
+  const needsTransaction = namesDeclaredBy([outer]).some((handle) => !contains(inner.body, handle));
   const waitsInHead = nodesOfType(transaction, 'AwaitExpression').some(
     (wait) => wait.range[0] < outer.range[0] || (contains(lock, wait) && wait.range[0] < inner.range[0]),
   );

@@ -1,8 +1,8 @@
 /** Wraps the work between an acquire and its release in `try`, and the release in `finally`. */
-import { contains, isJump } from 'lockproof-engine/syntax';
+import { contains, isFinallyBlock, isJump } from 'lockproof-engine/syntax';
 import { isLogStatement } from '../../../project/description/uses/check-branches.js';
 import { isPure } from '../../../semantic/effects/purity.js';
-import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
@@ -14,9 +14,9 @@ import {
   endOfRelease,
   findStartOfWork,
   listCallsTo,
+  namesDeclaredBy,
   mayKeepForLaterRequest,
   onlyReleases,
-  referencesTo,
 } from './work.js';
 
 export function releaseInFinally(request: FixRequest): Draft | null {
@@ -26,8 +26,7 @@ export function releaseInFinally(request: FixRequest): Draft | null {
   const release = request.finding?.details?.release;
   const block = release && statementOf(release)?.parent;
   // A `finally` shows that the lock is meant to be released after an error.
-  const isInFinally = block?.parent?.type === 'TryStatement' && block.parent.finalizer === block;
-  if (release && isInFinally && onlyReleases(release)) return { ...draft, isCorrection: true };
+  if (block && isFinallyBlock(block) && onlyReleases(release)) return { ...draft, isCorrection: true };
   return { ...draft, caveats: [{ change: 'releasesOnError' }] };
 }
 
@@ -49,7 +48,7 @@ function wrapOnlyRelease({ file, finding, lock }: FixRequest): DraftEdit[] | nul
   const [last, closing] = [body.at(-1), endOfRelease(release)];
   // `return result` after the release moves into the block that declares `result`.
   const moved = last && body.at(-2) === closing && isBareReturn(last) ? last : null;
-  const escaping = referencesTo(work).filter(
+  const escaping = namesDeclaredBy(work).filter(
     ({ range }) => range[0] >= release.range[0] || range[0] < first.range[0],
   );
   if (escaping.some((name) => !moved || !contains(moved, name))) return null;
@@ -90,9 +89,11 @@ function moveIntoTry(
     return null;
   const declared = block.body.flatMap((node) => source.getDeclaredVariables(node)).map(({ name }) => name);
   const isShadowed = work
-    .flatMap(nodesIn)
-    .some((one) => one.type === 'Identifier' && declared.includes(one.name));
-  const escapes = referencesTo(work).some(({ range: [at] }) => at < first.range[0] || at >= block.range[1]);
+    .flatMap((one) => nodesOfType(one, 'Identifier'))
+    .some(({ name }) => declared.includes(name));
+  const escapes = namesDeclaredBy(work).some(
+    ({ range: [at] }) => at < first.range[0] || at >= block.range[1],
+  );
   if (isShadowed || escapes) return null;
   return [
     prepend(first, lines('try {', '\t')),

@@ -13,10 +13,10 @@ import { PROJECT } from '../../../semantic/reach.js';
 import { nodesIn, nodesOfType, sourceOf } from '../../../semantic/sources.js';
 import { statementOf, statementsAfter } from '../../../semantic/syntax/statements.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { catchObstacle, Obstacle } from '../../plan/draft.js';
+import { unlessDeclined } from '../../plan/draft.js';
 
 /** The names that refer to the variables which these statements declare. */
-export const referencesTo = (statements: readonly Node[]): Node[] =>
+export const namesDeclaredBy = (statements: readonly Node[]): Node[] =>
   statements
     .flatMap((node) => sourceOf(node).getDeclaredVariables(node))
     .flatMap(({ references }) => references.map(({ identifier }) => identifier));
@@ -24,7 +24,7 @@ export const referencesTo = (statements: readonly Node[]): Node[] =>
 /** The last statement of a release: the one that sends it, or an `if` below that which alone reads its reply. */
 export function endOfRelease(statement: Node): Node {
   const [next] = statementsAfter(statement);
-  const reads = referencesTo([statement]).filter((name) => !contains(statement, name));
+  const reads = namesDeclaredBy([statement]).filter((name) => !contains(statement, name));
   const isTested =
     next?.type === 'IfStatement' && reads.length > 0 && reads.every((name) => contains(next, name));
   return isTested ? next : statement;
@@ -59,7 +59,7 @@ export function findStartOfWork(body: readonly Node[], acquires: readonly Node[]
     (one) => one.type === 'CallExpression' && functionOf(one) === functionOf(acquire),
   );
   if (isLoop(acquire) && call?.type === 'CallExpression') return findEndOfRetries(body, start, call);
-  const results = referencesTo([acquire]);
+  const results = namesDeclaredBy([acquire]);
   const isTest = (node: Node): boolean =>
     node.type === 'IfStatement' &&
     [...acquires, ...results].some((part) => contains(node.test, part)) &&
@@ -96,11 +96,8 @@ export function mayKeepForLaterRequest(work: readonly Node[], file: OpenFile, lo
   const returns = (statement: Node): boolean =>
     nodesOfType(statement, 'ReturnStatement').some((exit) => functionOf(exit) === functionOf(statement));
   if (!work.some(returns)) return false;
-  const sites = catchObstacle(() => descriptionOf(file, lock, PROJECT).all);
-  return (
-    !(sites instanceof Obstacle) &&
-    sites.some((site) => site.use.role === 'release' && !withCallers(site).every(isPaired))
-  );
+  const sites = unlessDeclined(() => descriptionOf(file, lock, PROJECT).all) ?? [];
+  return sites.some((site) => site.use.role === 'release' && !withCallers(site).every(isPaired));
 }
 
 /** The commands with this effect on the lock, and the calls that have led to them. */

@@ -35,7 +35,7 @@ import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
 import { bindingOf, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import { weighUses } from '../../plan/concerns.js';
-import { catchObstacle, caveatAt, Obstacle, type Candidate, type Draft } from '../../plan/draft.js';
+import { catchObstacle, caveatAt, unlessDeclined, type Candidate, type Draft } from '../../plan/draft.js';
 import { makeAtomic } from '../command/make-atomic.js';
 import { existingRef, stringRef } from '../command/token-ref.js';
 import { checkSignatures } from '../signature/change.js';
@@ -71,8 +71,8 @@ export function* listOwnerComparisons(
   reported: Node,
   { isChecked }: { isChecked: boolean },
 ): Generator<Candidate> {
-  const route = catchObstacle(() => matchRoute(file, lock, reported, isChecked));
-  if (!route || route instanceof Obstacle) return;
+  const route = unlessDeclined(() => matchRoute(file, lock, reported, isChecked));
+  if (!route) return;
   // The verifier may see code that depends on the command's error, although no handler is in sight.
   for (const keepsRedisErrors of [false, true])
     yield catchObstacle(() => writeRoute(route, keepsRedisErrors));

@@ -13,6 +13,7 @@ import {
   evaluateAt,
   holdsOnEveryPath,
   isAcquire,
+  listAcquiring,
   withCallers,
   type Site,
 } from '../../../project/description/sites/index.js';
@@ -57,10 +58,9 @@ export function isGivenAsOwner(command: Site, value: Node, { all, search }: Lock
   // A run shows what the parameter is for. A handle that has the key then has its token too.
   const takesToken = withCallers(command).some((site) => search.record.bringsToken(site, input));
   const isHandle = input.option !== null && inputOf(command.use.key)?.index === input.index;
-  const isHandedOut = all
-    .filter(isAcquire)
-    .flatMap(withCallers)
-    .every((site) => !!site.helper?.callers.length || search.record.handsOutToken(site));
+  const isHandedOut = listAcquiring(all).every(
+    (site) => !!site.helper?.callers.length || search.record.handsOutToken(site),
+  );
   const bringsOwner = (site: Site): boolean =>
     known.includes(originAt(site, value) ?? '') ||
     (takesToken && (isHandle || (isHandedOut && isSentBack(site, value))));

@@ -6,6 +6,7 @@ import {
   isAcquire,
   isPaired,
   pairedSitesOf,
+  storesValue,
   withCallers,
   type Site,
 } from '../../../project/description/sites/index.js';
@@ -19,7 +20,6 @@ import { argumentFor, inputOf } from '../../../semantic/syntax/inputs.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { callersOf } from '../../../semantic/resolution/references.js';
 import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
-import { identityOf } from '../../../semantic/strings/evaluate.js';
 import { mayHaveType } from '../../../semantic/types/infer.js';
 import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
@@ -135,11 +135,7 @@ export function findNamesake(site: Site, lock: LockDescription): Owner | null {
   const input = inputOf(value);
   const isStored = (request: Site): boolean =>
     (!!input && lock.search.record.bringsToken(request, input)) ||
-    request.partners.every(
-      (acquire) =>
-        !!acquire.use.value &&
-        identityOf(evaluateAt(acquire, acquire.use.value)) === identityOf(evaluateAt(request, value)),
-    );
+    request.partners.every((acquire) => storesValue(acquire, evaluateAt(request, value)));
   if (!pairedSitesOf(site).every(isStored)) return null;
   return { value, isShown: isAlwaysPaired(site) || (!site.inner && isGivenAsOwner(site, value, lock)) };
 }

@@ -25,6 +25,7 @@ import {
   withParentheses,
 } from '../text/edits.js';
 import type { Names } from '../text/names.js';
+import { listPathIn } from '../atomic/checked-reply.js';
 
 export interface CheckSite {
   /** A statement, or the body of an arrow function. */
@@ -48,10 +49,6 @@ export const findInsertionPlace = (node: Node): Node =>
 /** True if a node runs only under a condition that lies within `root`. */
 export const isConditionalIn = (root: Node, node: Node): boolean =>
   listPathIn(root, node).some((one) => conditionsOf(one).length > 0);
-
-/** A node and those of its ancestors that lie below `root`. */
-const listPathIn = (root: Node, node: Node): Node[] =>
-  [node, ...ancestorsOf(node)].filter((one) => one !== root && contains(root, one));
 
 /** True if the lease may be lost between a check in front of a statement and a write within it: in a loop, or at an earlier wait. */
 export const waitsBetween = (place: Node, site: Node, waits: Iterable<Node>): boolean =>

@@ -4,7 +4,7 @@ import { findConsumer, listFunctions } from '../../../locks/work/calls.js';
 import { listOutlines, type WorkSection } from '../../../locks/work/index.js';
 import { calleeName, functionOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { nodesIn } from '../../../semantic/sources.js';
+import { nodesIn, nodesOfType } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 
@@ -27,9 +27,7 @@ export function findNestedWait({ key, work }: WorkSection): Node | undefined {
 }
 
 const listAwaitedCalls = once((fn: FunctionNode): CallExpression[] =>
-  nodesIn(fn)
-    .filter((node) => node.type === 'CallExpression')
-    .filter((call) => findConsumer(call)),
+  nodesOfType(fn, 'CallExpression').filter((call) => findConsumer(call)),
 );
 
 /** The jumps that may end a loop. */

@@ -5,7 +5,7 @@
  */
 import { propertyName } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
-import { calledOn, objectProperty, unwrap } from '../../../semantic/syntax/ast.js';
+import { calledOn, propertyValue, unwrap } from '../../../semantic/syntax/ast.js';
 import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
 import { findFile, isTypeScript, nodesIn, textOf } from '../../../semantic/sources.js';
 import { hasType } from '../../../semantic/types/infer.js';
@@ -50,9 +50,8 @@ function findTtl(site: CallExpression): Ttl | null {
     const { ttl } = command.options;
     return ttl && { node: ttl.node, msPerUnit: ttl.unit === 's' ? 1000 : 1, isOptional: false };
   }
-  const options = resolve(site.arguments.at(-1) ?? site);
-  const option = options.type === 'ObjectExpression' ? objectProperty(options, 'ttlMs') : null;
-  return option && { node: option.value, msPerUnit: 1, isOptional: !!calledOn(site) };
+  const node = propertyValue(resolve(site.arguments.at(-1) ?? site), 'ttlMs');
+  return node ? { node, msPerUnit: 1, isOptional: !!calledOn(site) } : null;
 }
 
 /** Null if the TTL is neither a constant nor readable at the place. */

@@ -7,6 +7,7 @@ import {
   catchObstacle,
   decline,
   Obstacle,
+  unlessDeclined,
   type Candidate,
   type Caveat,
   type Draft,
@@ -78,8 +79,8 @@ function assertRenewable(section: WorkSection): void {
 }
 
 function startRenewal(file: OpenFile, section: WorkSection, checks: Checks): Draft {
-  const own = catchObstacle(() => renewInPlace(file, section, checks));
-  return own && !(own instanceof Obstacle) ? own : writeDraft((names) => keepLease(section, checks, names));
+  const own = unlessDeclined(() => renewInPlace(file, section, checks));
+  return own ?? writeDraft((names) => keepLease(section, checks, names));
 }
 
 /** The shorter fix, for a function that acquires and releases by itself. */
@@ -102,12 +103,10 @@ function addChecks({ renewal, key, acquire }: WorkSection, checks: Checks): Draf
 
 function writeDraft(write: (names: Names) => Pick<Draft, 'caveats' | 'edits'>): Draft {
   const names = new Names();
-  const { edits: code, caveats = [] } = write(names);
-  const { edits, importsRuntime } = names.finish();
+  const { edits, caveats = [] } = write(names);
   return {
     title: 'renewLease',
-    edits: [...edits, ...code],
+    ...names.finish(edits),
     caveats: names.mayImport() ? caveats : [...caveats, { change: 'addsDependency' }],
-    importsRuntime,
   };
 }

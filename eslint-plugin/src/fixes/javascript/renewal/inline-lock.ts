@@ -9,7 +9,7 @@
 import { contains } from 'lockproof-engine/syntax';
 import type { WorkSection } from '../../../locks/work/index.js';
 import type { OpenFile } from '../../../project/interfaces.js';
-import type { Draft } from '../../plan/draft.js';
+import { addCaveats, type Draft } from '../../plan/draft.js';
 import { mayThrowUnhandled } from '../command/unhandled.js';
 import { mayReplaceClient } from '../tests/index.js';
 import { removeNotesOfSet } from '../text/comments.js';
@@ -46,5 +46,5 @@ export function swapInWithLock(file: OpenFile, workSection: WorkSection, checks:
       writeChecks(checks, { name, isPresentAt }, names),
     ),
   );
-  return draft && { ...draft, caveats: [...(draft.caveats ?? []), { change: 'limitsHold' }] };
+  return draft && addCaveats(draft, [{ change: 'limitsHold' }]);
 }

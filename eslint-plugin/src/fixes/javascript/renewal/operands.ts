@@ -4,8 +4,7 @@ import type { WorkSection } from '../../../locks/work/index.js';
 import { liftOperand } from '../../../project/description/uses/generic-wrappers.js';
 import { isInvocation } from '../../../semantic/syntax/functions.js';
 import { isPure } from '../../../semantic/effects/purity.js';
-import { nodesIn } from '../../../semantic/sources.js';
-import { bindingOf, variableNamed } from '../../../semantic/syntax/variables.js';
+import { variableNamed, variablesIn } from '../../../semantic/syntax/variables.js';
 import type { Node, Variable } from '../../../support/types.js';
 
 /** An operand of the acquiring command, as the work's function writes it. Null unless each helper passes it on unchanged. */
@@ -20,6 +19,5 @@ export function isReadableAt(node: Node, place: Node): boolean {
   const isDeclared = (variable: Variable): boolean =>
     variableNamed(place, variable.name) === variable &&
     !variable.identifiers.some((id) => contains(place, id));
-  const variables = nodesIn(node).flatMap((one) => bindingOf(one) ?? []);
-  return isPlain && variables.every(isDeclared);
+  return isPlain && variablesIn(node).every(isDeclared);
 }

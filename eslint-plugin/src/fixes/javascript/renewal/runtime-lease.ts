@@ -11,7 +11,7 @@ import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { holderOf, outcomeAt, splitCondition, testsOf } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesIn } from '../../../semantic/sources.js';
+import { commandAt, fileOf, hasNodeOfType } from '../../../semantic/sources.js';
 import { firstCommonStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import { isReassigned } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -40,7 +40,7 @@ export function matchLeaseVariable(call: CallExpression): LeaseName | null {
 
 export function turnOnRenewal(section: WorkSection, checks: Checks, names: Names): DraftEdit[] {
   const { acquire } = section;
-  const command = fileOf(acquire).facts().commandOf.get(acquire);
+  const command = commandAt(acquire);
   const lease = matchLeaseVariable(acquire);
   if (command?.op !== 'acquireLease' || !lease) decline('outOfScope', acquire);
   // The last argument holds the options of the acquire or, if it has none, its key.
@@ -84,7 +84,7 @@ function matchEnd({ acquire, work }: WorkSection): Wrap | null {
 
 const startsWith = (statement: Node, call: Node): boolean =>
   (statement.type === 'ExpressionStatement' || statement.type === 'VariableDeclaration') &&
-  !nodesIn(statement).some(({ type }) => type === 'LogicalExpression' || type === 'ConditionalExpression') &&
+  !hasNodeOfType(statement, 'LogicalExpression', 'ConditionalExpression') &&
   contains(statement, call);
 
 /** The first statement that a holder runs and that may throw or leave. Tests of the lease are followed into their branch. */
@@ -109,7 +109,7 @@ function isHarmless(statement: Node): boolean {
     return statement.declarations.every(({ init }) => !init || init.type === 'Literal');
   const call = statement.type === 'ExpressionStatement' ? statement.expression : null;
   const isLog = call?.type === 'CallExpression' && isLogCall(call);
-  return isLog && !nodesIn(call).some(({ type }) => type === 'AwaitExpression');
+  return isLog && !hasNodeOfType(call, 'AwaitExpression');
 }
 
 /** False for a loop that may acquire again, and so drop a lease that goes on renewing. */

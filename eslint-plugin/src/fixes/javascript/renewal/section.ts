@@ -5,7 +5,7 @@ import { statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { startWithComments } from '../import/header.js';
-import { referencesTo } from '../ordering/work.js';
+import { namesDeclaredBy } from '../ordering/work.js';
 import { append, block, insertAfter, insertAt, lines } from '../text/edits.js';
 import { indentWithEdits } from '../text/indent.js';
 
@@ -24,9 +24,9 @@ export function matchWrap(first: Node, nodes: readonly Node[]): Wrap {
   const lastIndex = rest.findLastIndex((statement) => nodes.some((node) => contains(statement, node)));
   const wrapped = rest.slice(0, lastIndex + 1);
   for (const next of rest.slice(wrapped.length))
-    if (referencesTo(wrapped).some(({ range }) => range[0] >= next.range[0])) wrapped.push(next);
+    if (namesDeclaredBy(wrapped).some(({ range }) => range[0] >= next.range[0])) wrapped.push(next);
   const last = wrapped.at(-1) ?? first;
-  const stranded = referencesTo(wrapped).find(
+  const stranded = namesDeclaredBy(wrapped).find(
     ({ range }) => range[0] < first.range[0] || range[1] > last.range[1],
   );
   if (stranded) decline('workNotInTry', stranded);

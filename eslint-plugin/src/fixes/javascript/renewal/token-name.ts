@@ -17,7 +17,7 @@ import { resultsOf } from '../../../semantic/syntax/functions.js';
 import { holderOf, outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { isTypeScript, nodesIn } from '../../../semantic/sources.js';
 import { resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf, writesOf } from '../../../semantic/syntax/variables.js';
+import { bindingOf, variablesIn, writesOf } from '../../../semantic/syntax/variables.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import { decline, type DraftEdit } from '../../plan/draft.js';
 import { findOwnShape, type Shape } from '../signature/shapes.js';
@@ -105,7 +105,7 @@ function isRepeatedForOtherKeys({ call, generatedAt }: TokenStep): boolean {
   if (!repeater || call.type !== 'CallExpression') return false;
   return call.arguments
     .filter((argument) => !isFunction(argument))
-    .flatMap((argument) => nodesIn(argument).flatMap((node) => bindingOf(node) ?? []))
+    .flatMap((argument) => variablesIn(argument))
     .flatMap((variable) => [
       ...variable.identifiers,
       ...writesOf(variable).map(({ identifier }) => identifier),

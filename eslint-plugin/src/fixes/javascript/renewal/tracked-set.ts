@@ -11,7 +11,7 @@ import type { WorkSection } from '../../../locks/work/index.js';
 import { functionOf, isOptionalChain } from '../../../semantic/syntax/ast.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { isTrackLeaseCall } from '../../../semantic/redis/runtime-calls.js';
-import { findFile, nodesIn, textOf } from '../../../semantic/sources.js';
+import { findFile, hasNodeOfType, nodesIn, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/syntax/statements.js';
 import type { Node } from '../../../support/types.js';
 import { decline, type Caveat, type DraftEdit } from '../../plan/draft.js';
@@ -76,7 +76,7 @@ export function trackSet({ key: { keyState }, lock, acquire }: WorkSection, name
 function findEndOfAttempt(site: Node, place: Node): Node | undefined {
   const loop = ancestorsOf(site).find((node) => isLoop(node) && contains(place, node));
   const last = loop?.type === 'WhileStatement' ? (statementsIn(loop.body) ?? [loop.body]).at(-1) : undefined;
-  const missesRetry = loop && (!last || nodesIn(loop).some(({ type }) => type === 'ContinueStatement'));
+  const missesRetry = loop && (!last || hasNodeOfType(loop, 'ContinueStatement'));
   // A condition may be what shows that the client exists.
   const isGuarded = isConditionalIn(place, site);
   const waitsFirst = nodesIn(place).some(

@@ -8,7 +8,7 @@ import {
   rivalsOf,
   type Search,
 } from '../../../project/description/sites/callers.js';
-import { calleeName, classOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { calleeName, classOf, isCallOf, parentOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { listInterfaces, ownerOf } from '../../../semantic/types/contracts.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { invocationOf, parametersOf } from '../../../semantic/syntax/functions.js';
@@ -22,16 +22,15 @@ import {
   openProgram,
   projectOf,
   searchPrograms,
-  spanOf,
   textOf,
 } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/syntax/statements.js';
 import { listMixedOverrides } from '../../../semantic/resolution/targets.js';
-import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
+import { readsOfName } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { isPublished } from '../../../workspace/manifests.js';
 import { weighReason } from '../../plan/concerns.js';
-import { catchObstacle, decline, Obstacle, type Caveat } from '../../plan/draft.js';
+import { caveatAt, decline, Obstacle, unlessDeclined, type Caveat } from '../../plan/draft.js';
 import { findSignatureUse } from '../tests/assertions.js';
 import { findComputedCall, findOtherDeclaration, readsArguments, takesAnyCount } from './dependents.js';
 import { matching } from '../../../workspace/text-facts.js';
@@ -45,8 +44,7 @@ export const checkSignatures = (changes: readonly SignatureChange[], search: Sea
 
 /** True if no unknown caller, other implementation or test depends on the positions from `index` on. */
 export function mayShiftParameters(change: SignatureChange, search: Search): boolean {
-  const doubts = catchObstacle(() => checkSignatures([change], search));
-  return !(doubts instanceof Obstacle) && doubts.length === 0;
+  return unlessDeclined(() => checkSignatures([change], search))?.length === 0;
 }
 
 function checkSignature(change: SignatureChange, all: readonly SignatureChange[], search: Search): Caveat[] {
@@ -73,9 +71,9 @@ function checkSignature(change: SignatureChange, all: readonly SignatureChange[]
     rivalsOf(fn, calls).find((other) => !toleratesChange(other, change, all));
   if (rival) decline('otherImplementation', rival);
   const unseen = findUnseenCaller(fn, { calls, isExported });
-  if (unseen) doubts.push({ change: 'newSignature', at: spanOf(unseen) });
+  if (unseen) doubts.push(caveatAt('newSignature', unseen));
   const test = isExported && findDependentTest(change, search.reach.tests);
-  if (test) doubts.push({ change: 'testsSignature', at: spanOf(test) });
+  if (test) doubts.push(caveatAt('testsSignature', test));
   return doubts;
 }
 
@@ -151,7 +149,6 @@ function findDependentTest(change: SignatureChange, changesCalls: boolean): Node
 
 /** Matchers of Jest, Vitest and Sinon that compare a mock's arguments. */
 const COMPARES_ARGUMENTS = /^(?:to\w*Called\w*With\w*|(?:always)?[cC]alled\w*With\w*)$/;
-const STUBS = /^(?:spyOn|stub|method|replace)$/;
 
 /** True for `expect(unlock).toHaveBeenCalledWith(key)`. */
 function assertsOnSignature(node: Node): boolean {
@@ -164,8 +161,7 @@ function assertsOnSignature(node: Node): boolean {
 
 function isStandIn(node: Node): boolean {
   const { parent } = node;
-  if (node.type === 'Literal')
-    return parent?.type === 'CallExpression' && STUBS.test(calleeName(parent) ?? '');
+  if (node.type === 'Literal') return isCallOf(parent, ['spyOn', 'stub', 'method', 'replace']);
   return node.type !== 'Identifier' && parent?.type !== 'ObjectPattern';
 }
 
@@ -206,16 +202,13 @@ function listNamespaces(fn: FunctionNode): Node[] {
     .flatMap(nodesIn)
     .flatMap((node) => {
       if (node.type === 'ImportNamespaceSpecifier') return node.local;
-      return node.type === 'VariableDeclarator' && node.init && isRequire(node.init) ? node.id : [];
+      return node.type === 'VariableDeclarator' && isCallOf(node.init, ['require']) ? node.id : [];
     })
     .filter((name) =>
       valuesOf(name).some(({ kind, node }) => kind === 'module' && fileOf(node).path === home),
     )
-    .flatMap((name) => bindingOf(name) ?? [])
-    .flatMap(readsOf);
+    .flatMap(readsOfName);
 }
-
-const isRequire = (node: Node): boolean => node.type === 'CallExpression' && calleeName(node) === 'require';
 
 const BINDS_MODULE = matching(/\* as \w|\w\s*=\s*require\(/);
 

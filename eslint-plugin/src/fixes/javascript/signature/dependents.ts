@@ -4,7 +4,7 @@ import { familyOf } from '../../../project/description/sites/callers.js';
 import { ownerOf } from '../../../semantic/types/contracts.js';
 import { invocationOf } from '../../../semantic/syntax/functions.js';
 import { referencesTo } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesIn, projectOf, sourceOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, nodesOfType, projectOf, sourceOf } from '../../../semantic/sources.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 
 export const readsArguments = (fn: FunctionNode): boolean =>
@@ -60,7 +60,7 @@ export function findComputedCall(fn: FunctionNode): Node | undefined {
   const owner = ownerOf(fn);
   if (!owner) return undefined;
   const objects = [
-    ...nodesIn(owner).filter(({ type }) => type === 'ThisExpression'),
+    ...nodesOfType(owner, 'ThisExpression'),
     ...(owner.type === 'ObjectExpression' ? referencesTo(owner) : []),
   ];
   return objects.find(

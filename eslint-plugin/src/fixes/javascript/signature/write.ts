@@ -99,7 +99,7 @@ export const allowRequiredAt = (fn: Declaration, position: number): DraftEdit[] 
         : [...edits, append(type, ' | undefined')];
     });
 
-const annotatedTypeOf = (declared: Node): Node | undefined =>
+export const annotatedTypeOf = (declared: Node): Node | undefined =>
   'typeAnnotation' in declared && declared.typeAnnotation?.type === 'TSTypeAnnotation'
     ? declared.typeAnnotation.typeAnnotation
     : undefined;

@@ -5,14 +5,14 @@
  *     + answerLockScripts(redis);
  */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, wrapped } from '../../../semantic/syntax/ast.js';
+import { calledOn, calleeName, isCallOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { resultsOf } from '../../../semantic/syntax/functions.js';
 import { FILE } from '../../../semantic/reach.js';
 import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/syntax/statements.js';
 import { resolve } from '../../../semantic/resolution/values.js';
-import { bindingOf, readsOf, variableNamed } from '../../../semantic/syntax/variables.js';
+import { readsOfName, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../support/types.js';
 import { manifestsAbove } from '../../../workspace/manifests.js';
 import { mayImportRuntime, RUNTIME } from '../../manifest.js';
@@ -29,7 +29,7 @@ import {
 } from '../text/edits.js';
 import { Names, type Declaration } from '../text/names.js';
 import type { ChangedUse } from './change.js';
-import { callsIn, isCallOf } from './frameworks.js';
+import { callsIn } from './frameworks.js';
 import type { GeneratedVariable } from './generated-variable.js';
 import { listStubUses, siblingOf, type Member } from './stubs.js';
 import { isEntry, isUsedByApplication, listSetups } from './test-files.js';
@@ -142,11 +142,10 @@ export function hasStore(member: Member): boolean {
     return isMock && isUnobserved(member, name) ? value.arguments[0] : value;
   });
   if (!get || !set || !isFunction(get) || !isFunction(set)) return false;
-  const value = set.params[1] && bindingOf(set.params[1]);
   const objectsIn = (fn: FunctionNode): string[] =>
     nodesIn(fn).flatMap((node) => (node.type === 'MemberExpression' ? textOf(node.object) : []));
   return (
-    !!value && readsOf(value).length > 0 && objectsIn(get).some((object) => objectsIn(set).includes(object))
+    readsOfName(set.params[1]).length > 0 && objectsIn(get).some((object) => objectsIn(set).includes(object))
   );
 }
 

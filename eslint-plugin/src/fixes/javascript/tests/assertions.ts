@@ -6,7 +6,7 @@
  *     expect(gate.unlock).not.toHaveBeenCalledWith(key)       →  that assertion, and one with the token
  */
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
-import { rootOf, wrapped } from '../../../semantic/syntax/ast.js';
+import { isCallOf, rootOf, wrapped } from '../../../semantic/syntax/ast.js';
 import { invocationOf } from '../../../semantic/syntax/functions.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/syntax/statements.js';
@@ -17,7 +17,7 @@ import type { CallExpression, Node } from '../../../support/types.js';
 import type { Caveat, DraftEdit } from '../../plan/draft.js';
 import { editRange, insertAfter, insertArgument, replace } from '../text/edits.js';
 import type { ChangedUse, MovedCall } from './change.js';
-import { callsIn, isCallOf } from './frameworks.js';
+import { callsIn } from './frameworks.js';
 import { mayRun } from './runs.js';
 import { expectedArguments, listStubUses, mayReadArgument, stubNamesOf, type StubUse } from './stubs.js';
 import type { Suite } from './suite.js';

@@ -2,18 +2,18 @@
 import { isClientPackage, libraryOfPackage } from 'lockproof-engine/clients';
 import { commandSpec } from 'lockproof-engine/commands';
 import { ancestorsOf, contains, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, rootOf, stringValue } from '../../../semantic/syntax/ast.js';
+import { calledOn, isCallOf, rootOf, stringValue } from '../../../semantic/syntax/ast.js';
 import { commandName } from '../../../semantic/redis/commands.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { FILE, IMPORTS } from '../../../semantic/reach.js';
 import { moduleNameOf } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesIn, projectOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, hasNodeOfType, nodesIn, projectOf, textOf } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/syntax/statements.js';
 import { readsOfName } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { foldersAbove } from '../../../workspace/files.js';
-import { AUTOMOCKS, callsIn, CLIENT_WORD, isCallOf, moduleNamedBy, type ModuleMock } from './frameworks.js';
+import { AUTOMOCKS, callsIn, CLIENT_WORD, moduleNamedBy, type ModuleMock } from './frameworks.js';
 import { isUse, sharedFactoryOf } from './shared-factories.js';
 import { membersNamed, nodesNamed, siblingOf, siblingsOf, type Member } from './stubs.js';
 import type { Suite } from './suite.js';
@@ -129,5 +129,4 @@ export const listManualMocksOf = (call: CallExpression): string[] =>
 
 /** True for a mock of `crypto` that does not keep the module's other functions. */
 export const mocksCrypto = ({ module, call }: ModuleMock): boolean =>
-  (module === 'crypto' || module === 'node:crypto') &&
-  !nodesIn(call).some(({ type }) => type === 'SpreadElement');
+  (module === 'crypto' || module === 'node:crypto') && !hasNodeOfType(call, 'SpreadElement');

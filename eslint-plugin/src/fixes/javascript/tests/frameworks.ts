@@ -1,8 +1,8 @@
 /** How Jest, Vitest, Sinon and the runners of Node.js and Bun spell tests, mocks and assertions. */
 import { ancestorsOf, isFunction, propertyName } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { calledOn, functionsAround, isCallOf, rootOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { memoize } from '../../../semantic/memoize.js';
-import { fileOf, nodesIn, projectOf } from '../../../semantic/sources.js';
+import { fileOf, nodesOfType, projectOf } from '../../../semantic/sources.js';
 import { constantTextOf } from '../../../semantic/strings/evaluate.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
@@ -11,12 +11,8 @@ import type { CallExpression, Node } from '../../../support/types.js';
 export const CLIENT_WORD = /redis|valkey|upstash|\bkv\b/i;
 
 export const callsIn: (root: Node) => readonly CallExpression[] = once((root: Node) =>
-  nodesIn(root).filter((node) => node.type === 'CallExpression'),
+  nodesOfType(root, 'CallExpression'),
 );
-
-/** True for a call of a function or method with one of the names. */
-export const isCallOf = (node: Node | undefined, names: readonly string[]): boolean =>
-  node?.type === 'CallExpression' && names.includes(calleeName(node) ?? '');
 
 const isBlockOf = (node: Node, names: readonly string[]): boolean =>
   node.type === 'CallExpression' &&
@@ -32,13 +28,11 @@ export const isTestCase = (node: Node): boolean =>
 /** True if a node runs before every test case of its file. */
 export function precedesAllCases(node: Node): boolean {
   const cases = callsIn(fileOf(node).sourceCode.ast).filter(isTestCase);
-  return ancestorsOf(node)
-    .filter(isFunction)
-    .every(
-      (fn) =>
-        isCallOf(fn.parent, HOOKS) ||
-        (cases.length > 0 && cases.every((each) => ancestorsOf(each).includes(fn))),
-    );
+  return functionsAround(node).every(
+    (fn) =>
+      isCallOf(fn.parent, HOOKS) ||
+      (cases.length > 0 && cases.every((each) => ancestorsOf(each).includes(fn))),
+  );
 }
 
 /** Calls that take an object and the name of the method to observe or replace. */

@@ -7,7 +7,7 @@
  */
 import { isClientPackage } from 'lockproof-engine/clients';
 import { propertyName } from 'lockproof-engine/syntax';
-import { unwrap } from '../../../semantic/syntax/ast.js';
+import { isCallOf, unwrap } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { FILE, IMPORTS } from '../../../semantic/reach.js';
@@ -16,7 +16,7 @@ import { statementOf, statementsIn } from '../../../semantic/syntax/statements.j
 import { bindingOf, writesOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { HELPER } from './answering.js';
-import { AUTOMOCKS, isCallOf } from './frameworks.js';
+import { AUTOMOCKS } from './frameworks.js';
 import { callsOwnMethod, isMember, listStubUses } from './stubs.js';
 import type { Suite } from './suite.js';
 

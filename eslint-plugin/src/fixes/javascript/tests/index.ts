@@ -4,13 +4,13 @@
  */
 import { calleeName } from '../../../semantic/syntax/ast.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { openProgram, projectOf, spanOf, textOf, type SourceFile } from '../../../semantic/sources.js';
+import { openProgram, projectOf, textOf, type SourceFile } from '../../../semantic/sources.js';
 import { statementOf } from '../../../semantic/syntax/statements.js';
 import { constantTextOf } from '../../../semantic/strings/evaluate.js';
 import { once } from '../../../support/once.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { defineFact } from '../../../workspace/text-facts.js';
-import { Obstacle, type Candidate, type Caveat } from '../../plan/draft.js';
+import { addCaveats, caveatAt, isDraft, type Candidate, type Caveat } from '../../plan/draft.js';
 import { importsRandomToken } from '../text/names.js';
 import { passesForClient } from './answering.js';
 import { listArgumentDoubts, listValueDoubts } from './assertions.js';
@@ -59,14 +59,14 @@ export function findTestDoubts(change: LockChange): Caveat[] {
           (mock) =>
             mocksCrypto(mock) && tokenMakers.some((node) => importsRandomToken(node) && mayRun(suite, node)),
         )
-        .map(({ call }): Caveat => ({ change: 'testMocksCrypto', at: spanOf(call) })),
+        .map(({ call }): Caveat => caveatAt('testMocksCrypto', call)),
     ];
   });
 }
 
 /** For a fix that passes no token: adds a caveat for each test that depends on a command which it replaces or respells. */
 export function noteBrokenTests(file: SourceFile, candidate: Candidate): Candidate {
-  if (!candidate || candidate instanceof Obstacle) return candidate;
+  if (!isDraft(candidate)) return candidate;
   const edits = candidate.edits.filter(({ path = file.path }) => path === file.path);
   // Code that only moves, or is only indented, sends what it sent before.
   const squeeze = (code: string): string => code.replace(/\s+/g, '');
@@ -87,7 +87,7 @@ export function noteBrokenTests(file: SourceFile, candidate: Candidate): Candida
           : uses.find((use) => mayReadArgument(use, null))?.node;
         return found ?? [];
       });
-      return node && mayRun(suite, call) ? { change: 'testExpectsCall', at: spanOf(node) } : [];
+      return node && mayRun(suite, call) ? caveatAt('testExpectsCall', node) : [];
     }),
   );
   const isEdited = ({ range: [start, end] }: Node): boolean =>
@@ -95,7 +95,7 @@ export function noteBrokenTests(file: SourceFile, candidate: Candidate): Candida
   if (candidate.title === 'warnWhenLost')
     for (const call of file.facts().calls)
       if (isDropped(call) && isEdited(statementOf(call) ?? call)) doubts.push(...findWarningDoubts(call));
-  return doubts.length > 0 ? { ...candidate, caveats: [...(candidate.caveats ?? []), ...doubts] } : candidate;
+  return doubts.length > 0 ? addCaveats(candidate, doubts) : candidate;
 }
 
 /** For a fix that hands the client of a SET to the runtime: names the doubles that the runtime would refuse. */
@@ -103,7 +103,7 @@ export const findClientDoubts = (set: CallExpression, caller: CallExpression): C
   examineSuites({ stubbed: [set], asserted: [], targets: [caller] }, (suite) =>
     listStandIns(suite, set, calleeName(set) ?? '')
       .filter((member) => !passesForClient(member) && mayRun(suite, caller) && mayRun(suite, set))
-      .map(({ parent }) => ({ change: 'doubleLacksScripts', at: spanOf(parent) })),
+      .map(({ parent }) => caveatAt('doubleLacksScripts', parent)),
   );
 
 /** True if any test code may replace the client of these commands, or one of their methods. */

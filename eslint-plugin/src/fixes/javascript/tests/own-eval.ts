@@ -9,7 +9,7 @@
 import { propertyName } from 'lockproof-engine/syntax';
 import { fileOf } from '../../../semantic/sources.js';
 import { mayImportRuntime } from '../../manifest.js';
-import { catchObstacle, Obstacle, type DraftEdit } from '../../plan/draft.js';
+import { unlessDeclined, type DraftEdit } from '../../plan/draft.js';
 import { channelOf, type ArgumentForm } from '../command/channel.js';
 import { block } from '../text/edits.js';
 import { hasStore, isOwnerCheckReplayable } from './answering.js';
@@ -42,8 +42,8 @@ const SIGNATURES: Partial<Record<ArgumentForm, Signature>> = {
 /** Null unless the fix itself sends the script, through the client's `eval`. */
 function signatureOf({ command }: ChangedUse): Signature | null {
   if (mayImportRuntime(fileOf(command.call))) return null;
-  const channel = catchObstacle(() => channelOf(command, true));
-  const form = channel instanceof Obstacle || !channel.suitsRuntime ? null : channel.form;
+  const channel = unlessDeclined(() => channelOf(command, true));
+  const form = channel?.suitsRuntime ? channel.form : null;
   return (form && SIGNATURES[form]) ?? null;
 }
 

@@ -5,6 +5,7 @@ import {
   classOf,
   functionOf,
   functionsAround,
+  isCallOf,
   isWriteTarget,
   parentOf,
   stringValue,
@@ -14,9 +15,16 @@ import { select, valuesOf } from '../../../semantic/resolution/definitions.js';
 import { chainedCall, invocationOf } from '../../../semantic/syntax/functions.js';
 import { IMPORTS, WITH_TESTS } from '../../../semantic/reach.js';
 import { callersOf, referencesTo } from '../../../semantic/resolution/references.js';
-import { fileOf, nodesIn, projectOf, SearchTooLarge, sourceOf } from '../../../semantic/sources.js';
+import {
+  fileOf,
+  hasNodeOfType,
+  nodesIn,
+  projectOf,
+  SearchTooLarge,
+  sourceOf,
+} from '../../../semantic/sources.js';
 import type { CallExpression, ClassNode, FunctionNode, Node } from '../../../support/types.js';
-import { callsIn, isCallOf, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.js';
+import { callsIn, isTestCase, precedesAllCases, SETS_REPLY } from './frameworks.js';
 import { listSpies, membersNamed, nodesNamed } from './stubs.js';
 import type { Suite } from './suite.js';
 import { listLoadedByCall } from './test-files.js';
@@ -68,7 +76,7 @@ export function mayRun(suite: Suite, target: Node, beside?: Node): boolean {
 /** True for the function in `expect(ship).toBeDefined()` and `typeof ship`. */
 const isOnlyInspected = ({ parent }: Node): boolean =>
   parent?.type === 'UnaryExpression' ||
-  (!!parent && isCallOf(parent, ['expect']) && isCallOf(chainedCall(parent) ?? undefined, ['toBeDefined']));
+  (!!parent && isCallOf(parent, ['expect']) && isCallOf(chainedCall(parent), ['toBeDefined']));
 
 /** True in the handler of `app.post('/orders', …)`, if the suite spells out the path of each request, and never that one. */
 function isBehindOtherRoute(suite: Suite, node: Node): boolean {
@@ -140,7 +148,7 @@ const STARTS_APPLICATION = [
 /** A base class calls the methods that a class overrides, and a started application those that it finds by itself. */
 function mayBeCalledByFramework(suite: Suite, fn: FunctionNode, hasCallers: boolean): boolean {
   if (!hasCallers && classOf(fn)?.superClass) return true;
-  const isDecorated = !!classOf(fn) && nodesIn(fn.parent).some(({ type }) => type === 'Decorator');
+  const isDecorated = !!classOf(fn) && hasNodeOfType(fn.parent, 'Decorator');
   return (
     (isDecorated || !hasCallers) &&
     STARTS_APPLICATION.some((name) =>
@@ -188,7 +196,7 @@ function isSpyOn(spy: Node, fn: FunctionNode): boolean {
 
 /** A bare `spyOn` still calls the method. */
 const replacesMethod = (spy: Node): boolean =>
-  isWriteTarget(spy) || isCallOf(spy, ['stub']) || isCallOf(chainedCall(spy) ?? undefined, SETS_REPLY);
+  isWriteTarget(spy) || isCallOf(spy, ['stub']) || isCallOf(chainedCall(spy), SETS_REPLY);
 
 /** False if the suite, and the code that it loads, use a class only as a type or as the token of a provider. */
 function mayInstantiate(suite: Suite, owner: ClassNode): boolean {

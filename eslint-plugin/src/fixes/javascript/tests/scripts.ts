@@ -4,7 +4,7 @@ import { moduleNameOf } from '../../../semantic/resolution/references.js';
 import { openProgram, projectOf, spanOf } from '../../../semantic/sources.js';
 import type { Node } from '../../../support/types.js';
 import { defineFact } from '../../../workspace/text-facts.js';
-import type { Caveat, DraftEdit } from '../../plan/draft.js';
+import { caveatAt, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import {
   isAnswering,
   isAssignedAnswering,
@@ -54,7 +54,7 @@ const listExpectedErrors = (suite: Suite, use: ChangedUse): Caveat[] =>
   listStubUses(suite, methodOf(use))
     .filter(({ members }) => members.some((member) => member.startsWith('mockRejected')))
     .filter(({ node }) => nodesNamed(suite, 'rejects').some((each) => functionOf(each) === functionOf(node)))
-    .map(({ node }) => ({ change: 'testExpectsError', at: spanOf(node) }));
+    .map(({ node }) => caveatAt('testExpectsError', node));
 
 const answers = (member: Member, use: ChangedUse): boolean =>
   !isBesidePipeline(member, use) && (isAnswering(member, use) || hasOwnEval(member, use));
@@ -70,7 +70,7 @@ function describeDouble(double: Node, use: ChangedUse, edits: readonly DraftEdit
 }
 
 function describeStandIn(member: Member, use: ChangedUse, scripts: readonly ChangedUse[]): Caveat {
-  if (isBesidePipeline(member, use)) return { change: 'testExpectsCall', at: spanOf(member.parent) };
+  if (isBesidePipeline(member, use)) return caveatAt('testExpectsCall', member.parent);
   const caveat = describeDouble(member.parent, use, writeAnswering(member, use));
   // Where the helper cannot be imported, a double gets an `eval` of its own instead.
   const edits = caveat.change === 'doubleLacksEval' && writeOwnEval(member, use, scripts);
@@ -107,7 +107,7 @@ function findOtherDouble(suite: Suite, use: ChangedUse): Caveat | undefined {
       (node) => node.type === 'Literal' && node.parent.type === 'ArrayExpression',
     ),
   ]);
-  return spy && { change: 'testExpectsCall', at: spanOf(spy) };
+  return spy && caveatAt('testExpectsCall', spy);
 }
 
 /** True if a double keeps no state, its `eval` always succeeds, and no test looks at either command. */

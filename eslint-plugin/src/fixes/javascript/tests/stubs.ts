@@ -3,6 +3,7 @@ import { childrenOf, functionName, isFunction, propertyName } from 'lockproof-en
 import {
   calledOn,
   calleeName,
+  isCallOf,
   isWriteTarget,
   parentOf,
   rootOf,
@@ -17,15 +18,7 @@ import { fileOf, nodesByName } from '../../../semantic/sources.js';
 import { resolve, soleValueOf } from '../../../semantic/resolution/values.js';
 import { bindingOf, readsOfName } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
-import {
-  ARGUMENT_MATCHERS,
-  callsIn,
-  isCallOf,
-  isStubMember,
-  readsArguments,
-  SETS_REPLY,
-  SPIES,
-} from './frameworks.js';
+import { ARGUMENT_MATCHERS, callsIn, isStubMember, readsArguments, SETS_REPLY, SPIES } from './frameworks.js';
 import type { Suite } from './suite.js';
 import { isImportedByTests, listTestImporters } from './test-files.js';
 

@@ -1,8 +1,8 @@
 /** A stub that returns nothing looks like a failed release, so a new warning runs in its test, where the logger may be a double too. */
 import { isNamedAsLog } from '../../../semantic/effects/logging.js';
-import { fileOf, spanOf } from '../../../semantic/sources.js';
+import { fileOf } from '../../../semantic/sources.js';
 import type { CallExpression } from '../../../support/types.js';
-import type { Caveat } from '../../plan/draft.js';
+import { caveatAt, type Caveat } from '../../plan/draft.js';
 import { examineSuites } from './candidates.js';
 import { mayRun } from './runs.js';
 import { constantReplyOf, listSpies, listStubUses, membersNamed, siblingOf, stubNamesOf } from './stubs.js';
@@ -24,7 +24,7 @@ export function findWarningDoubts(release: CallExpression): Caveat[] {
     const node = [...(hasLogger && incomplete ? [incomplete] : []), ...counts.map((use) => use.node)].find(
       (each) => mayFail(suite, release) && mayRun(suite, release, each),
     );
-    return node ? [{ change: 'testSeesWarning', at: spanOf(node) }] : [];
+    return node ? [caveatAt('testSeesWarning', node)] : [];
   });
 }
 

@@ -7,9 +7,9 @@ import { OWNER_SUFFIX } from 'lockproof-engine/vocabulary';
 import { calledOn, calleeName, classOf } from '../../../semantic/syntax/ast.js';
 import { nameOfType } from '../../../semantic/types/contracts.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, projectOf, sourceOf, spanOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, projectOf, sourceOf, textOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { caveatAtStub, type Caveat, type DraftEdit } from '../../plan/draft.js';
+import { caveatAt, caveatAtStub, type Caveat, type DraftEdit } from '../../plan/draft.js';
 import { findClientText } from '../command/client.js';
 import { matchOwnRelease } from '../command/match/own-release.js';
 import { listDeclaredTypes } from '../command/match/wrapper-family.js';
@@ -43,7 +43,7 @@ export function listWrapperDoubts(
   const replacement = findReplacement(use);
   const members = runs(command.call) ? declared : selectStubs(mentions.filter(isMember), use);
   const stubs: Node[] = members.length > 0 ? members : spies;
-  if (replacement === null || stubs.length === 0) return [{ change: 'testExpectsCall', at: spanOf(first) }];
+  if (replacement === null || stubs.length === 0) return [caveatAt('testExpectsCall', first)];
   return stubs.flatMap((stub): Caveat | [] => {
     const edits = isMember(stub) ? extendStub(stub, replacement, use) : null;
     if (edits?.length === 0) return [];

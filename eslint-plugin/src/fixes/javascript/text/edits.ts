@@ -1,6 +1,6 @@
 /** Edits in the style of their file. Generated code has a tab per level and semicolons, which `render` converts. */
 import { parentOf } from '../../../semantic/syntax/ast.js';
-import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
 import { statementsIn } from '../../../semantic/syntax/statements.js';
 import type { CallExpression, Node, Range, TSESTree } from '../../../support/types.js';
 import { applyEdits, normalizeEdits } from '../../plan/apply.js';
@@ -194,6 +194,10 @@ export function replaceStatement(statement: Node, code: string): DraftEdit {
 /** Removes a statement with its line, and a blank line that would be left over. */
 export const removeStatement = (statement: Node): DraftEdit => removeLines(statement, statement.range[0]);
 
+/** Removes the `finally` behind a `catch`, or the `else` behind the first branch. */
+export const removeAfter = ({ parent, range }: TSESTree.CatchClause | TSESTree.Statement): DraftEdit =>
+  replaceRange(parent, [range[1], parent.range[1]], '');
+
 /** Removes the lines of a statement, from and to offsets that may be in its comments. */
 export function removeLines(statement: Node, from: number, to = ownRange(statement)[1]): DraftEdit {
   const { text } = sourceOf(statement);
@@ -211,7 +215,7 @@ export function removeLines(statement: Node, from: number, to = ownRange(stateme
 
 /** The offsets of the lines that start within a range, except those inside template literals. */
 function listLineStarts(container: Node, [start, end]: Range): number[] {
-  const templates = nodesIn(container).filter(({ type }) => type === 'TemplateElement');
+  const templates = nodesOfType(container, 'TemplateElement');
   const text = sourceOf(container).text.slice(start, end);
   return [...text.matchAll(/\n(?=[ \t]*\S)/g)]
     .map(({ index }) => start + index + 1)

@@ -5,18 +5,13 @@ import type { DraftEdit } from '../../plan/draft.js';
 import { newlineOf } from '../import/text.js';
 import { indentRange } from './edits.js';
 import { layoutOf } from './layout.js';
+import { isWithin } from '../../plan/apply.js';
 
 /** Returns the edits, with one more level for the old and the new lines that start within a range. */
-export function indentWithEdits(
-  container: Node,
-  [start, end]: Range,
-  edits: readonly DraftEdit[],
-): DraftEdit[] {
-  const inner = edits.filter(
-    ({ path, range }) => path === fileOf(container).path && start <= range[0] && range[1] <= end,
-  );
-  const margins = indentRange(container, [start, end]).filter(({ range: [at] }) =>
-    inner.every(({ range }) => at <= range[0] || at > range[1]),
+export function indentWithEdits(container: Node, range: Range, edits: readonly DraftEdit[]): DraftEdit[] {
+  const inner = edits.filter((edit) => edit.path === fileOf(container).path && isWithin(edit.range, range));
+  const margins = indentRange(container, range).filter(({ range: [at] }) =>
+    inner.every(({ range: [start, end] }) => at <= start || at > end),
   );
   const newline = newlineOf(sourceOf(container));
   const indent = (edit: DraftEdit): DraftEdit => ({

@@ -7,6 +7,7 @@ import {
   functionOf,
   functionsAround,
   isClass,
+  isOfThis,
   rootOf,
 } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
@@ -15,7 +16,15 @@ import { targetOf, valuesOf } from '../../../semantic/resolution/definitions.js'
 import { isLogCall } from '../../../semantic/effects/logging.js';
 import { storedIn } from '../../../semantic/resolution/members.js';
 import { conditionsOf, testsPresence } from '../../../semantic/flow/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import {
+  fileOf,
+  hasNodeOfType,
+  isTypeScript,
+  nodesIn,
+  nodesOfType,
+  sourceOf,
+  textOf,
+} from '../../../semantic/sources.js';
 import { mayHaveType } from '../../../semantic/types/infer.js';
 import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
 import { groupBy } from '../../../support/groups.js';
@@ -95,7 +104,7 @@ function listInheritedLogCalls(at: Node): CallExpression[] {
   return (owner?.superClass ? supertypesOf(owner).filter(isClass) : []).flatMap((base) =>
     listLogCalls(sourceOf(base).ast).filter((call) => {
       const logger = calledOn(call);
-      if (logger?.type !== 'MemberExpression' || logger.object.type !== 'ThisExpression') return false;
+      if (!logger || !isOfThis(logger)) return false;
       return classOf(call) === base && isInMethod(call) && !membersNamed(logger).some(isPrivate);
     }),
   );
@@ -110,7 +119,7 @@ function findLogFunction(at: Node): string | null {
 }
 
 const listLogFunctionCalls = once((program: Node) => {
-  const calls = nodesIn(program).filter((node) => node.type === 'CallExpression');
+  const calls = nodesOfType(program, 'CallExpression');
   return [/^(?:logWarn(?:ing)?|warn)$/, /^logError$/].flatMap((name) =>
     calls.filter(({ callee }) => callee.type === 'Identifier' && name.test(callee.name)),
   );
@@ -136,7 +145,7 @@ function findUnusedLogger(at: Node): string | null {
 }
 
 const listLogCalls = once((program: Node) => {
-  const calls = nodesIn(program).filter((node) => node.type === 'CallExpression');
+  const calls = nodesOfType(program, 'CallExpression');
   return LEVELS.flatMap((level) => calls.filter((call) => calleeName(call) === level && isLogger(call)));
 });
 
@@ -176,7 +185,7 @@ function showsPresence(call: CallExpression, at: Node): boolean {
   const dependsOnReply = (node: Node): boolean =>
     node.type === 'AwaitExpression' ||
     !!bindingOf(node)?.references.some(
-      ({ writeExpr }) => writeExpr && nodesIn(writeExpr).some(({ type }) => type === 'AwaitExpression'),
+      ({ writeExpr }) => writeExpr && hasNodeOfType(writeExpr, 'AwaitExpression'),
     );
   return (
     valuesOf(call.callee).every(({ kind }) => kind === 'package') ||
@@ -202,8 +211,7 @@ function isInScope(logger: Node | null, at: Node): boolean {
 /** False for a logger or client that the file tests for, or sets only later or on some paths. */
 export const isAlwaysSet: (logger: Node) => boolean = once((logger: Node) => {
   const variable = bindingOf(logger);
-  const owner =
-    logger.type === 'MemberExpression' && logger.object.type === 'ThisExpression' ? classOf(logger) : null;
+  const owner = isOfThis(logger) ? classOf(logger) : null;
   const writes = owner ? storedIn(owner, propertyName(logger) ?? '') : [];
   const isInitialised = (value: Node): boolean => {
     const fn = functionOf(value);

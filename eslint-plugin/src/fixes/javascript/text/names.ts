@@ -4,7 +4,7 @@ import { isInInstanceMethod } from '../../../project/description/sites/own-objec
 import { classOf } from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf } from '../../../semantic/effects/built-ins.js';
 import { listScriptConstants, shapeOfScript } from '../../../semantic/redis/script-constants.js';
-import { fileOf, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { fileOf, nodesIn, nodesOfType, sourceOf, textOf } from '../../../semantic/sources.js';
 import { declaratorsOf } from '../../../semantic/syntax/statements.js';
 import { constantTextOf } from '../../../semantic/strings/evaluate.js';
 import { bindingOf, readsOf, variableNamed, variableNamesIn } from '../../../semantic/syntax/variables.js';
@@ -16,6 +16,7 @@ import { ensureImport, nameAt, type ImportedNames } from '../import/index.js';
 import { specifierOf } from '../import/syntax.js';
 import { insertBefore, lines, stringLiteral } from './edits.js';
 import { prefersGlobalCrypto } from './global-crypto.js';
+import { getOrInsert } from '../../../support/groups.js';
 
 const UUID_FUNCTIONS = [
   ['node:crypto', 'randomUUID'],
@@ -70,8 +71,7 @@ export class Names {
 
   import(at: Node, name: string, source = RUNTIME): string {
     const id = `${source} ${fileOf(at).path}`;
-    const request = this.imports.get(id) ?? { at: [at], source, names: new Set() };
-    this.imports.set(id, request);
+    const request = getOrInsert(this.imports, id, (): Import => ({ at: [at], source, names: new Set() }));
     request.at.push(at);
     request.names.add(name);
     return resolveImport(request)?.local[name] ?? name;
@@ -99,14 +99,7 @@ export class Names {
     const [read] = variable?.identifiers.some(isUsable) ? readsOf(variable) : [];
     if (read && shapeOfScript(constantTextOf(read)) === shape) return wanted;
     const known = listScriptConstants(fileOf(at)).find((one) => one.shape === shape && isUsable(one.id));
-    return known?.name ?? this.constant(at, wanted, `${lines('`', ...script)}\``);
-  }
-
-  /** A module constant, declared once per file. */
-  constant(at: Node, wanted: string, value: string, comment?: string): string {
-    return this.define(at, wanted, (name) =>
-      lines(...(comment ? [`// ${comment}`] : []), `const ${name} = ${value};`),
-    );
+    return known?.name ?? this.define(at, wanted, (name) => `const ${name} = ${lines('`', ...script)}\`;`);
   }
 
   /** A declaration of the module, written once per file. */
@@ -125,8 +118,8 @@ export class Names {
     );
   }
 
-  /** The imports and constants, and the files that import the runtime. */
-  finish(): { edits: DraftEdit[]; importsRuntime: string[] } {
+  /** The imports and constants in front of a draft's other edits, and the files that import the runtime. */
+  finish(edits: readonly DraftEdit[] = []): { edits: DraftEdit[]; importsRuntime: string[] } {
     const imports = [...this.imports.values()].sort(
       (a, b) => Number(a.source === RUNTIME) - Number(b.source === RUNTIME),
     );
@@ -146,7 +139,7 @@ export class Names {
         ? { ...edit, text: edit.text.replace(/(\r?\n)$/, '$1$1') }
         : edit;
     return {
-      edits: [...importEdits.map(separate), ...constants],
+      edits: [...importEdits.map(separate), ...constants, ...edits],
       importsRuntime: imports.filter(({ source }) => source.startsWith(RUNTIME)).map(pathOf),
     };
   }
@@ -159,11 +152,8 @@ function qualifiesCrypto(at: Node): boolean {
 }
 
 const callsRandomUuid = once((program: Node) =>
-  nodesIn(program).some(
-    (node) =>
-      node.type === 'MemberExpression' &&
-      propertyName(node) === 'randomUUID' &&
-      propertyName(node.object) === 'crypto',
+  nodesOfType(program, 'MemberExpression').some(
+    (node) => propertyName(node) === 'randomUUID' && propertyName(node.object) === 'crypto',
   ),
 );
 

@@ -7,7 +7,7 @@
  *                                            }
  */
 import { contains } from 'lockproof-engine/syntax';
-import { nodesIn, sourceOf } from '../../../semantic/sources.js';
+import { nodesOfType, sourceOf } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import type { Node, Range, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
@@ -36,9 +36,7 @@ export function spreadBlocks(program: Node, edits: readonly DraftEdit[]): DraftE
 }
 
 const listOneLineBlocks = once((program: Node) =>
-  nodesIn(program)
-    .filter((node) => node.type === 'BlockStatement')
-    .filter(({ loc }) => loc.start.line === loc.end.line),
+  nodesOfType(program, 'BlockStatement').filter(({ loc }) => loc.start.line === loc.end.line),
 );
 
 const isInside = ([start, end]: Range, { range }: Node): boolean => range[0] < start && end < range[1];

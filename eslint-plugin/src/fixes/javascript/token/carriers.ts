@@ -3,14 +3,13 @@ import { hasPairedCaller, isAcquire, isPaired } from '../../../project/descripti
 import { isValueOfInstance } from '../../../project/description/sites/instance.js';
 import { perAcquisitionClass } from '../../../project/description/sites/own-object.js';
 import { mayBeShutdownHook } from '../../../project/description/sites/shutdown.js';
-import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import { listsKeys } from '../../../project/key-search/mentions.js';
 import { isErrorHandled } from '../../../semantic/syntax/functions.js';
 import { findOptionalToken, findTokenBranch } from '../../../semantic/redis/optional-token.js';
 import { fileOf, spanOf } from '../../../semantic/sources.js';
 import { overlaps } from '../../../support/spans.js';
 import { mayImportRuntime } from '../../manifest.js';
-import { catchObstacle, decline, Obstacle } from '../../plan/draft.js';
+import { decline, unlessDeclined } from '../../plan/draft.js';
 import { identifyClient } from '../command/client.js';
 import { isRecord } from '../command/stored-value.js';
 import { mayRejectUnhandled } from '../command/unhandled.js';
@@ -98,7 +97,7 @@ function tryLease({ sites, all, reported }: SelectedLock): TokenPlan | null {
   if (
     !section ||
     section.release.isAtomic ||
-    !isTraced(section.acquire) ||
+    unlessDeclined(() => identifyClient(section.acquire.command))?.certainty !== 'traced' ||
     isErrorHandled(section.acquire.call) ||
     mayReplaceClient([section.acquire.call, section.release.call]) ||
     all.some((site) => !isPaired(site) && mayBeShutdownHook(site)) ||
@@ -108,11 +107,5 @@ function tryLease({ sites, all, reported }: SelectedLock): TokenPlan | null {
   // The runtime's acquire rejects when Redis stalls, where the SET would have waited.
   if (mayRejectUnhandled(section.acquire.call)) return null;
   // A lease changes the acquire's result, which a plain token leaves as it is.
-  const plan = followsFromKey(section.acquire) ? catchObstacle(() => carryInLease(section)) : null;
-  return plan instanceof Obstacle ? null : plan;
-}
-
-function isTraced({ command }: JavaScriptUse): boolean {
-  const client = catchObstacle(() => identifyClient(command));
-  return !(client instanceof Obstacle) && client.certainty === 'traced';
+  return followsFromKey(section.acquire) ? unlessDeclined(() => carryInLease(section)) : null;
 }

@@ -4,11 +4,10 @@ import { needsToken, pairedSitesOf, type Site } from '../../../project/descripti
 import { keyAt } from '../../../project/description/sites/same-key.js';
 import { isKeptPerProcess } from '../../../project/description/sites/shared-state.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { constantValueOf } from '../../../project/description/uses/value-readers.js';
 import { findTestsOfValue } from '../../../project/key-search/value-tests.js';
-import { fileOf, projectOf, spanOf, textOf } from '../../../semantic/sources.js';
-import { keyPatternOf } from '../../../semantic/strings/evaluate.js';
-import { decline, type Caveat } from '../../plan/draft.js';
+import { fileOf, projectOf, textOf } from '../../../semantic/sources.js';
+import { constantTextOf, keyPatternOf } from '../../../semantic/strings/evaluate.js';
+import { caveatAt, decline, type Caveat } from '../../plan/draft.js';
 import type { LockChange } from '../tests/change.js';
 import { findTestDoubts } from '../tests/index.js';
 import type { TokenPlan } from './plan.js';
@@ -50,7 +49,7 @@ const isBlindRelease = ({ role, guard, isAtomic }: JavaScriptUse): boolean =>
 const listBypasses = (release: Site): Caveat[] =>
   pairedSitesOf(release)
     .flatMap((site) => findBypass(site) ?? [])
-    .map((condition) => ({ change: 'bypassKeepsLock', at: spanOf(condition) }));
+    .map((condition) => caveatAt('bypassKeepsLock', condition));
 
 /** Without NX, requests overwrite each other's tokens, so a token alone would leave the lock broken. */
 const overwritesHolder = ({ role, command: { op, options } }: JavaScriptUse): boolean =>
@@ -58,7 +57,7 @@ const overwritesHolder = ({ role, command: { op, options } }: JavaScriptUse): bo
 
 function listTestsOfValue(site: Site): Caveat[] {
   const { role, call, value } = site.use;
-  const text = role === 'acquire' && value && constantValueOf(value);
+  const text = role === 'acquire' && value && constantTextOf(value);
   const tests = text ? findTestsOfValue(fileOf(call), keyPatternOf(keyAt(site)), text) : [];
   return tests.map((at) => ({ change: 'testExpectsValue', at }));
 }

@@ -1,5 +1,5 @@
 /** Declares the token ahead of a request's sites, unless the acquire already stores a unique local constant. */
-import { ancestorsOf, contains, isFunction } from 'lockproof-engine/syntax';
+import { contains, isFunction } from 'lockproof-engine/syntax';
 import { isAcquire, type Site } from '../../../project/description/sites/index.js';
 import { helperAround } from '../../../project/description/sites/requests.js';
 import { isSharedByIterations, isSharedState } from '../../../project/description/sites/shared-state.js';
@@ -11,7 +11,7 @@ import { conditionsOf } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import { firstCommonStatement } from '../../../semantic/syntax/statements.js';
 import { implementationsOf } from '../../../semantic/resolution/targets.js';
-import { bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
+import { asConstant, bindingOf, isReassigned, variableNamed } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { decline, Obstacle } from '../../plan/draft.js';
 import { existingRef } from '../command/token-ref.js';
@@ -19,6 +19,7 @@ import { declareBefore } from '../text/edits.js';
 import { findOperand } from './move/inputs.js';
 import type { Needs } from './move/starts.js';
 import { isRandomId, makesRandomId, writeToken, type TokenPlan } from './plan.js';
+import { listPathIn } from '../atomic/checked-reply.js';
 
 export const TOKEN_NAMES: [string, string] = ['token', 'lockToken'];
 
@@ -130,9 +131,7 @@ function mayMoveBefore(value: Node, statement: Node): boolean {
   const nodes = nodesIn(value);
   if (nodes.some((node) => contains(statement, bindingOf(node)?.identifiers[0] ?? activationOf(node))))
     return false;
-  const between = [value, ...ancestorsOf(value)].filter(
-    (node) => node !== statement && contains(statement, node),
-  );
+  const between = listPathIn(statement, value);
   const isEvaluatedFirst =
     between.length > 0 &&
     between.every(
@@ -148,10 +147,9 @@ function mayMoveBefore(value: Node, statement: Node): boolean {
 }
 
 function isLocalConstant(value: Node, places: readonly Node[]): boolean {
-  const variable = bindingOf(value);
+  const variable = asConstant(bindingOf(value));
   return (
     !!variable &&
-    !isReassigned(variable) &&
     variable.scope.variableScope.block === activationOf(value) &&
     places.every(
       (place) =>

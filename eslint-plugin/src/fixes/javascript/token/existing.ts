@@ -4,13 +4,20 @@ import { words } from 'lockproof-engine/vocabulary';
 import { isAcquire, isPaired, type Site } from '../../../project/description/sites/index.js';
 import { isSharedState, sharesValue } from '../../../project/description/sites/shared-state.js';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
-import { classOf, functionOf, functionsAround, parentOf, unwrap } from '../../../semantic/syntax/ast.js';
+import {
+  classOf,
+  functionOf,
+  functionsAround,
+  isOfThis,
+  parentOf,
+  unwrap,
+} from '../../../semantic/syntax/ast.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { activationOf, asParameter, invocationOf } from '../../../semantic/syntax/functions.js';
 import { storedIn } from '../../../semantic/resolution/members.js';
 import { callersOf } from '../../../semantic/resolution/references.js';
 import { testsPresence } from '../../../semantic/flow/reply-uses.js';
-import { isTypeScript, nodesIn, sourceOf, spanOf } from '../../../semantic/sources.js';
+import { isTypeScript, nodesIn, sourceOf } from '../../../semantic/sources.js';
 import { logCallAround, traceValue, type Flow } from '../../../semantic/flow/trace.js';
 import { acceptsString, hasType, mayHaveType } from '../../../semantic/types/infer.js';
 import { soleValueOf } from '../../../semantic/resolution/values.js';
@@ -21,6 +28,7 @@ import { replace } from '../text/edits.js';
 import { isNeverEmpty, joinToken, TokenPlan, writeToken } from './plan.js';
 import type { SelectedLock } from './selection.js';
 import { findSeparator } from './split-readers.js';
+import { caveatAt } from '../../plan/draft.js';
 
 /**
  * @param owner the class, function or module whose instance serves one holder
@@ -74,7 +82,6 @@ function findTokenInScope(
   owner: Node | null,
 ): TokenRef | null {
   const { call } = site;
-  const source = sourceOf(call);
   const own = stored && bindingOf(unwrap(stored));
   if (
     own &&
@@ -87,13 +94,13 @@ function findTokenInScope(
   const holdsToken = (node: Node): boolean =>
     valuesOf(node).length > 0 && valuesOf(node).every((one) => one.node && made.has(one.node));
   const parameters = functionsAround(call)
-    .flatMap((fn) => source.getDeclaredVariables(fn))
+    .flatMap((fn) => sourceOf(call).getDeclaredVariables(fn))
     .filter((variable) => variableNamed(call, variable.name) === variable);
   for (const name of parameters.flatMap(({ identifiers }) => identifiers)) {
     if (holdsToken(name)) return existingRef(name, call);
     // No run connects a later request with the acquire, so only a review can show that a namesake gets the stored value.
     if (name.name === own?.name && asParameter(name) && !isPaired(site)) {
-      plan.caveats.push({ change: 'ownerAssumed', at: spanOf(name) });
+      plan.caveats.push(caveatAt('ownerAssumed', name));
       return existingRef(name, call);
     }
     const [handle, another] = valuesOf(name);
@@ -108,12 +115,7 @@ function findTokenInScope(
   const field =
     home &&
     nodesIn(home).find(
-      (node) =>
-        node.type === 'MemberExpression' &&
-        node.object.type === 'ThisExpression' &&
-        !invocationOf(node) &&
-        (owner ?? !isSharedState(node)) &&
-        holdsToken(node),
+      (node) => isOfThis(node) && !invocationOf(node) && (owner ?? !isSharedState(node)) && holdsToken(node),
     );
   // A release that clears the field first has nothing left to compare.
   const isCleared =
@@ -173,14 +175,8 @@ function isInspected({ node, path }: Flow): boolean {
   return path.length === 0 && (isRead || parent?.type === 'UnaryExpression' || testsEmptiness(node));
 }
 
-function testsEmptiness(node: Node): boolean {
-  const parent = parentOf(node);
-  return (
-    testsPresence(node) ||
-    (parent?.type === 'UnaryExpression' && parent.operator === '!') ||
-    (parent?.type === 'LogicalExpression' && parent.left === node)
-  );
-}
+const testsEmptiness = (node: Node): boolean =>
+  testsPresence(node) || (node.parent?.type === 'LogicalExpression' && node.parent.left === node);
 
 const isParameterProperty = ({ parent }: Node): boolean =>
   parent?.type === 'AssignmentPattern' ? isParameterProperty(parent) : parent?.type === 'TSParameterProperty';

@@ -3,7 +3,7 @@ import { propertyName } from 'lockproof-engine/syntax';
 import { isAcquire, withCallers, type Site } from '../../../project/description/sites/index.js';
 import { findDeclarationPlace, isValueOfInstance } from '../../../project/description/sites/instance.js';
 import { isInInstanceMethod } from '../../../project/description/sites/own-object.js';
-import { classOf, isClass } from '../../../semantic/syntax/ast.js';
+import { classOf, isClass, isOfThis } from '../../../semantic/syntax/ast.js';
 import { subtypesOf, supertypesOf } from '../../../semantic/types/contracts.js';
 import { storedIn } from '../../../semantic/resolution/members.js';
 import { isPure } from '../../../semantic/effects/purity.js';
@@ -86,7 +86,7 @@ function findConstant({ names }: TokenPlan, owner: Node, wanted: Names): Slot | 
 }
 
 function isInitialisedBefore(node: Node, place: Node): boolean {
-  if (node.type === 'MemberExpression' && node.object.type === 'ThisExpression') {
+  if (isOfThis(node)) {
     const [stored, another] = storedIn(classOf(node) ?? node, propertyName(node) ?? '');
     return stored?.parent?.type === 'PropertyDefinition' && !another;
   }

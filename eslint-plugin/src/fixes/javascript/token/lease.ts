@@ -8,9 +8,9 @@ import { replyNode } from '../../../semantic/redis/commands.js';
 import { isPure } from '../../../semantic/effects/purity.js';
 import { isDropped, outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
 import { sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
+import { nextStatement, statementsIn, statementStartingWith } from '../../../semantic/syntax/statements.js';
 import { evaluateString, keyPatternOf } from '../../../semantic/strings/evaluate.js';
-import { bindingOf, readsOf } from '../../../semantic/syntax/variables.js';
+import { bindingOf, declaratorOf, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../support/types.js';
 import type { DraftEdit } from '../../plan/draft.js';
 import { clientText } from '../command/client.js';
@@ -55,10 +55,9 @@ export function matchInlineLock(sites: readonly Site[]): Section | null {
   if (!isDirect || clientText(acquire) !== clientText(release)) return null;
   const reply = replyNode(call);
   const statement = reply.type === 'AwaitExpression' ? statementStartingWith(reply) : null;
-  const siblings = statementsIn(statement?.parent) ?? [];
   const test =
     statement?.type === 'VariableDeclaration' && statement.kind === 'const'
-      ? siblings[siblings.indexOf(statement) + 1]
+      ? nextStatement(statement)
       : statement;
   if (
     !statement ||
@@ -67,7 +66,7 @@ export function matchInlineLock(sites: readonly Site[]): Section | null {
     testsOf(call).length > 2
   )
     return null;
-  const work = [siblings[siblings.indexOf(test) + 1], statementsIn(test.consequent)?.[0]].find(
+  const work = [nextStatement(test), statementsIn(test.consequent)?.[0]].find(
     (node) => node && contains(node, release.call),
   );
   if (
@@ -93,10 +92,7 @@ function isPlainAcquire({ command: { options }, call, key, value }: JavaScriptUs
 /** True if the old value has no reader but the two commands, so that the lease's own token can take its place. */
 export function isValuePrivate({ acquire, release }: Section): boolean {
   const variable = acquire.value && bindingOf(acquire.value);
-  const isLocal =
-    variable &&
-    variable.scope.variableScope.block.type !== 'Program' &&
-    variable.defs[0]?.node.type === 'VariableDeclarator';
+  const isLocal = variable && variable.scope.variableScope.block.type !== 'Program' && declaratorOf(variable);
   return (
     !isLocal ||
     readsOf(variable).every((read) =>

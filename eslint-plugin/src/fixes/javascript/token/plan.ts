@@ -3,12 +3,19 @@ import { ID_FUNCTIONS } from 'lockproof-engine/generators';
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import type { JavaScriptUse } from '../../../project/description/uses/index.js';
 import type { LockUse } from '../../../project/records/index.js';
-import { calledOn, calleeName, functionOf, objectProperty, unwrap } from '../../../semantic/syntax/ast.js';
+import {
+  calledOn,
+  calleeName,
+  functionOf,
+  isCallOf,
+  objectProperty,
+  unwrap,
+} from '../../../semantic/syntax/ast.js';
 import { qualifiedNameOf, resultOfBuiltIn } from '../../../semantic/effects/built-ins.js';
 import { valuesOf } from '../../../semantic/resolution/definitions.js';
 import { resultsOf } from '../../../semantic/syntax/functions.js';
 import { isPure } from '../../../semantic/effects/purity.js';
-import { nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
+import { hasNodeOfType, nodesIn, sourceOf, textOf } from '../../../semantic/sources.js';
 import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
 import { isConcatenation } from '../../../semantic/flow/trace.js';
 import { hasType, mayHaveType } from '../../../semantic/types/infer.js';
@@ -44,8 +51,7 @@ export class TokenPlan {
 
   /** Joins the imports, the plan's own edits and those of the commands. */
   finish(commands: readonly DraftEdit[]): Omit<Draft, 'title'> {
-    const { edits: imports, importsRuntime } = this.names.finish();
-    return { edits: [...imports, ...this.edits, ...commands], importsRuntime, signatures: this.signatures };
+    return { ...this.names.finish([...this.edits, ...commands]), signatures: this.signatures };
   }
 }
 
@@ -99,7 +105,7 @@ function isExtensible(name: Node): boolean {
   const isLater = (read: Node): boolean =>
     read.range[0] > name.range[0] &&
     variable?.scope.variableScope.block === functionOf(read) &&
-    !(read.parent?.type === 'CallExpression' && calleeName(read.parent) === 'stringify');
+    !isCallOf(read.parent, ['stringify']);
   return (
     !!variable &&
     readsOf(variable).every((read) => read === name || isLater(read)) &&
@@ -175,14 +181,13 @@ export function isReturned(value: Node): boolean {
 
 /** True for a text with a fixed part, and for a value that is made from the clock or by chance on every path. */
 export function isNeverEmpty(value: Node): boolean {
-  const nodes = nodesIn(value);
   const node = unwrap(value);
   if (node.type === 'Literal') return !!node.value;
   if (isConcatenation(node) && evaluateString(value).some((part) => 'text' in part && part.text !== ''))
     return true;
   return (
-    nodes.some(readsClockOrChance) &&
-    nodes.every(({ type }) => !/^(?:Conditional|Logical)Expression$/.test(type))
+    nodesIn(value).some(readsClockOrChance) &&
+    !hasNodeOfType(value, 'ConditionalExpression', 'LogicalExpression')
   );
 }
 

@@ -20,7 +20,7 @@ import { isPure } from '../../../semantic/effects/purity.js';
 import { referencesTo } from '../../../semantic/resolution/references.js';
 import { isDropped } from '../../../semantic/flow/reply-uses.js';
 import { fileOf, sourceOf, textOf } from '../../../semantic/sources.js';
-import { statementsIn } from '../../../semantic/syntax/statements.js';
+import { nextStatement, statementsIn } from '../../../semantic/syntax/statements.js';
 import { distinct, groupBy } from '../../../support/groups.js';
 import type { FunctionNode, Node } from '../../../support/types.js';
 import type { Draft, DraftEdit } from '../../plan/draft.js';
@@ -117,8 +117,7 @@ function matchEarlyRelease(site: Site): Repetition | null {
 /** True if nothing runs between an early release and the one in `finally`. */
 function isNeedless(repetition: Repetition): boolean {
   if (repetition.kind !== 'early') return false;
-  const siblings = statementsIn(repetition.node.parent) ?? [];
-  const next = siblings[siblings.indexOf(repetition.node) + 1];
+  const next = nextStatement(repetition.node);
   const region = ancestorsOf(repetition.node).find((node) => node.type === 'TryStatement');
   return (
     next?.type === 'ReturnStatement' &&

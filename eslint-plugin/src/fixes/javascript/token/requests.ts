@@ -25,6 +25,7 @@ import type { Node, Span } from '../../../support/types.js';
 import { catchObstacle, Obstacle, type MovedRequest } from '../../plan/draft.js';
 import type { FixRequest } from '../../request.js';
 import type { SelectedLock } from './selection.js';
+import { getOrInsert } from '../../../support/groups.js';
 
 /** A request with the run that shows its race, and that verifies its fix. */
 export interface SelectedRequest extends RacingRun {
@@ -43,8 +44,7 @@ export function* selectEachRequest(reported: FixRequest): Generator<SelectedLock
     if (caller && !makesCall(run, caller)) continue;
     if ([...listed.values()].some((earlier) => repeatsRequest(run, earlier))) continue;
     const known = selectionsOf(file.project.generation());
-    const select = known.get(run.sighting) ?? lazy(() => selectRequest(run));
-    known.set(run.sighting, select);
+    const select = getOrInsert(known, run.sighting, () => lazy(() => selectRequest(run)));
     const lock = catchObstacle(select);
     if (lock instanceof Obstacle) yield lock;
     else if (lock?.request?.sites.some(({ inner }) => inner) && !listed.has(lock.reported)) {

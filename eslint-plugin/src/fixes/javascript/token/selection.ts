@@ -1,5 +1,4 @@
 /** Selects the commands that have to change together with a reported one, and says what the others mean for that change. */
-import { ancestorsOf } from 'lockproof-engine/syntax';
 import { isForcedName } from 'lockproof-engine/vocabulary';
 import type { LockDescription } from '../../../project/description/lock.js';
 import {
@@ -8,6 +7,7 @@ import {
   holdsOnEveryPath,
   isAcquire,
   isPaired,
+  listAcquiring,
   needsToken,
   pairedSitesOf,
   withCallers,
@@ -29,7 +29,7 @@ import { functionOf } from '../../../semantic/syntax/ast.js';
 import { targetOf } from '../../../semantic/resolution/definitions.js';
 import { activationOf, asParameter } from '../../../semantic/syntax/functions.js';
 import { placeOf } from '../../../semantic/syntax/place.js';
-import { conditionsOf, outcomeAt } from '../../../semantic/flow/reply-uses.js';
+import { conditionsAround, outcomeAt } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { lazy } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
@@ -91,11 +91,9 @@ const isForced = ({ call }: Site): boolean => placeOf(call).names.some(isForcedN
 /** True for a blind release that clears the way for an acquire, whatever the process has recorded. It is meant for another holder's key. */
 export function takesOver(site: Site, all: readonly Site[]): boolean {
   if (site.use.role !== 'release' || site.use.value) return false;
-  const acquires = all.filter(isAcquire).flatMap(withCallers);
+  const acquires = listAcquiring(all);
   const readsState = ({ call }: Site): boolean =>
-    [call, ...ancestorsOf(call)]
-      .flatMap(conditionsOf)
-      .some(([condition]) => nodesIn(condition).some(isSharedState));
+    conditionsAround(call).some(([condition]) => nodesIn(condition).some(isSharedState));
   return withCallers(site).some(
     (release) =>
       !isPaired(release) &&

@@ -8,11 +8,10 @@ import { spanOf } from '../../../semantic/sources.js';
 import { once } from '../../../support/once.js';
 import { overlaps } from '../../../support/spans.js';
 import type { Node } from '../../../support/types.js';
-import { addCaveats, catchObstacle, caveatAt, Obstacle, type Draft } from '../../plan/draft.js';
+import { addCaveats, caveatAt, unlessDeclined, type Draft } from '../../plan/draft.js';
 
 export function noteUncheckedChanges(file: OpenFile, lock: FileLock, draft: Draft): Draft {
-  const found = catchObstacle(() => findUses(file, lock));
-  const use = (found instanceof Obstacle ? [] : found.uses).find(
+  const use = unlessDeclined(() => findUses(file, lock))?.uses.find(
     (one) =>
       (one.role === 'release' || one.role === 'renew') &&
       !one.isAtomic &&

@@ -50,7 +50,7 @@ function writeUse(
   // The file of a lone release may not look like a lock, so no finding there would add the check later.
   const isApart =
     use.role === 'release' && sites.every((site) => !isAcquire(site) || site.use.path !== use.path);
-  return [...writeTokenAsValue(use, token), ...(isApart ? checkScriptReply(plan, use, token) : [])];
+  return [...writeTokenAsValue(use, token), ...(isApart ? checkScriptReply(plan.names, use, token) : [])];
 }
 
 /** True for a command that only needs the token in the place of its value. */

@@ -5,7 +5,7 @@ import { replyNode } from '../../../semantic/redis/commands.js';
 import { isEmptyValue } from '../../../semantic/resolution/definitions.js';
 import { IMPORTS } from '../../../semantic/reach.js';
 import { callersOf } from '../../../semantic/resolution/references.js';
-import { bindingOf, isReassigned, writesOf } from '../../../semantic/syntax/variables.js';
+import { asConstant, bindingOf, writesOf } from '../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../support/types.js';
 import { resultsOf } from '../../../semantic/syntax/functions.js';
 import {
@@ -88,9 +88,9 @@ const isFlaggedIn = (branch: Node, { call }: Site): boolean =>
 function requiresConjunction(acquire: CallExpression, release: Site): boolean {
   const { node, isPositive } = widenTest(replyNode(acquire));
   const { parent } = node;
-  const variable =
-    isPositive && parent?.type === 'LogicalExpression' && parent.operator === '&&' ? holderOf(parent) : null;
-  return !!variable && !isReassigned(variable) && listTermsAt(release).includes(`true ${variable.name}`);
+  if (!isPositive || parent?.type !== 'LogicalExpression' || parent.operator !== '&&') return false;
+  const variable = asConstant(holderOf(parent));
+  return !!variable && listTermsAt(release).includes(`true ${variable.name}`);
 }
 
 /** As in a helper that has `if (force) return true` before its SET, or after a refusal. */

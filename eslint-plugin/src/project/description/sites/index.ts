@@ -2,7 +2,7 @@
 import type { TokenRoute } from 'lockproof-engine';
 import type { CallExpression, FunctionNode, Node, Span } from '../../../support/types.js';
 import { asParameter } from '../../../semantic/syntax/functions.js';
-import { evaluateString, type CallStack, type Part } from '../../../semantic/strings/evaluate.js';
+import { evaluateString, identityOf, type CallStack, type Part } from '../../../semantic/strings/evaluate.js';
 import type { JavaScriptUse } from '../uses/index.js';
 
 /** A use, or a call that leads to it. */
@@ -62,6 +62,9 @@ export function connect(starts: readonly Site[], neighboursOf: (site: Site) => r
 /** The site and every site that it is reached from. */
 export const withCallers = (site: Site): Site[] => connect([site], ({ helper }) => helper?.callers ?? []);
 
+/** The acquires among these sites, and every site that they are reached from. */
+export const listAcquiring = (sites: readonly Site[]): Site[] => sites.filter(isAcquire).flatMap(withCallers);
+
 /**
  * True if each call path that leads to a site passes a test. A path that ends without an answer fails.
  * @param decide returns null to leave the answer to the callers of the function around a site
@@ -74,6 +77,10 @@ export function holdsOnEveryPath(site: Site, decide: (site: Site) => boolean | n
 /** An operand of the use, as this site's arguments make it. */
 export const evaluateAt = (site: Site, operand: Node, wrappers: CallStack = []): Part[] =>
   evaluateThrough(operand, chainOf(site).slice(0, -1).reverse(), wrappers);
+
+/** True if an acquire, as its site calls it, stores this string. */
+export const storesValue = (acquire: Site, parts: readonly Part[]): boolean =>
+  !!acquire.use.value && identityOf(evaluateAt(acquire, acquire.use.value)) === identityOf(parts);
 
 /** `evaluateString` binds the parameters of a call's only target. The sites also know which override or implementation it runs. */
 function evaluateThrough(expression: Node, callers: readonly Site[], wrappers: CallStack = []): Part[] {

@@ -1,10 +1,10 @@
 /** Finds the state in which a process records that it holds a lock, and the code that runs only while it does. */
 import { targetOf } from '../../../semantic/resolution/definitions.js';
-import { calleeName, functionOf } from '../../../semantic/syntax/ast.js';
+import { functionOf, isCallOf } from '../../../semantic/syntax/ast.js';
 import { isPresenceAt, outcomeAt, testsOf } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn, textOf } from '../../../semantic/sources.js';
 import type { CallExpression, Node } from '../../../support/types.js';
-import { holdsOnEveryPath, isAcquire, withCallers, type Site } from './index.js';
+import { holdsOnEveryPath, listAcquiring, type Site } from './index.js';
 import { isSharedState } from './shared-state.js';
 
 /** The `leading` of `leading = true` or `leading = false`, if that is a field or an outer variable. */
@@ -30,16 +30,11 @@ export function listFlagsSetBy(acquire: CallExpression): Node[] {
 }
 
 export const listLeaderFlags = (all: readonly Site[]): Node[] =>
-  all
-    .filter(isAcquire)
-    .flatMap(withCallers)
-    .flatMap(({ call }) => listFlagsSetBy(call));
+  listAcquiring(all).flatMap(({ call }) => listFlagsSetBy(call));
 
 /** True if every way to a command tests this flag. */
 export const isUnderFlag = (site: Site, flag: Node): boolean =>
   holdsOnEveryPath(site, ({ call }) => isPresenceAt(call, textOf(flag), true) || null);
-
-const CLEARS_TIMER: ReadonlySet<string | null> = new Set(['clearInterval', 'clearTimeout']);
 
 /**
  * True for a command that a candidate sends for its own process, unlike a script that evicts the leader: a renewal, or a release on whose
@@ -49,7 +44,7 @@ export function servesOwnTerm(site: Site): boolean {
   const actsOnProcess = (node: Node): boolean =>
     node.type === 'AssignmentExpression'
       ? isSharedState(node.left)
-      : node.type === 'CallExpression' && CLEARS_TIMER.has(calleeName(node));
+      : isCallOf(node, ['clearInterval', 'clearTimeout']);
   const stops = ({ call }: Site): true | null =>
     nodesIn(functionOf(call) ?? call).some(actsOnProcess) || null;
   return !!site.use.isOfLeader && (site.use.role === 'renew' || holdsOnEveryPath(site, stops));

@@ -2,7 +2,7 @@
 import { calledOn, classOf, functionsAround, unwrap } from '../../../semantic/syntax/ast.js';
 import { targetOf } from '../../../semantic/resolution/definitions.js';
 import { activationOf, resultsOf } from '../../../semantic/syntax/functions.js';
-import { bindingOf, isReassigned } from '../../../semantic/syntax/variables.js';
+import { asConstant, bindingOf, declaratorOf } from '../../../semantic/syntax/variables.js';
 import type { ClassNode, Node } from '../../../support/types.js';
 import { hasPairedCaller, isAcquire, isPaired, type Site } from './index.js';
 import { isSharedByIterations } from './shared-state.js';
@@ -36,10 +36,8 @@ function isFreshObject(expression: Node, use: Node, depth = 0): boolean {
   if (depth > 3) return false;
   const factory = node.type === 'CallExpression' ? targetOf(node.callee) : null;
   if (factory) return resultsOf(factory).every((result) => isFreshObject(result, result, depth + 1));
-  const variable = bindingOf(node);
-  const declarator: Node | undefined = variable?.defs[0]?.node;
-  if (!variable || isReassigned(variable) || declarator?.type !== 'VariableDeclarator' || !declarator.init)
-    return false;
+  const declarator = declaratorOf(asConstant(bindingOf(node)));
+  if (!declarator?.init) return false;
   return activationOf(declarator) === activationOf(use) && isFreshObject(declarator.init, use, depth + 1);
 }
 

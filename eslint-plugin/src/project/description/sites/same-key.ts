@@ -12,7 +12,7 @@ import { bindingOf } from '../../../semantic/syntax/variables.js';
 import { once } from '../../../support/once.js';
 import type { Node } from '../../../support/types.js';
 import { wholeKeyOf } from '../uses/generic-wrappers.js';
-import { chainOf, evaluateAt, type Site } from './index.js';
+import { chainOf, evaluateAt, storesValue, type Site } from './index.js';
 
 export const keyAt = once((site: Site): Part[] => evaluateAt(site, ...wholeKeyOf(site.use)));
 const identify = (node: Node): string => identityOf(evaluateString(node));
@@ -107,7 +107,7 @@ export function expectsStoredValue(site: Site, acquire: Site): boolean {
   if (parameter && parameter.index >= site.call.arguments.length) return true;
   if (usesFallback(site) && usesFallback(acquire))
     return textOf(fallbackOf(expected)) === textOf(fallbackOf(stored));
-  if (identityOf(evaluateAt(site, expected)) === identityOf(evaluateAt(acquire, stored))) return true;
+  if (storesValue(acquire, evaluateAt(site, expected))) return true;
   const spell = (value: Node): string =>
     valuesOf(value)
       .map(({ node }) => node && textOf(node))

@@ -7,13 +7,19 @@ import {
   isPromiseMethod,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { calledOn, calleeName, classOf, functionOf, unwrap } from '../../../semantic/syntax/ast.js';
+import { calledOn, calleeName, classOf, functionOf, isOfThis, unwrap } from '../../../semantic/syntax/ast.js';
 import { activationOf, asParameter } from '../../../semantic/syntax/functions.js';
 import { storedIn } from '../../../semantic/resolution/members.js';
-import { evaluateString, identityOf } from '../../../semantic/strings/evaluate.js';
-import { bindingOf, isReassigned, writesOf } from '../../../semantic/syntax/variables.js';
+import { evaluateString } from '../../../semantic/strings/evaluate.js';
+import {
+  asConstant,
+  bindingOf,
+  declaratorOf,
+  isReassigned,
+  writesOf,
+} from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
-import { evaluateAt, isAcquire, pairedSitesOf, type Site } from './index.js';
+import { isAcquire, pairedSitesOf, storesValue, type Site } from './index.js';
 
 /** True for a field or outer variable that each acquire overwrites: a late request would find its successor's token there. */
 export function isSharedState(expression: Node): boolean {
@@ -26,8 +32,7 @@ export function isSharedState(expression: Node): boolean {
       writesOf(variable).some(({ identifier }) => activationOf(identifier) !== block)
     );
   }
-  const owner =
-    node.type === 'MemberExpression' && node.object.type === 'ThisExpression' ? classOf(node) : null;
+  const owner = isOfThis(node) ? classOf(node) : null;
   return (
     !!owner &&
     storedIn(owner, propertyName(node) ?? '').some(
@@ -46,18 +51,13 @@ export function isKeptPerProcess(token: Node, key: Node): boolean {
       : node.type === 'MemberExpression' && node.computed && node.object;
   if (!table) return false;
   const declared = bindingOf(table)?.identifiers[0];
-  return declared
-    ? !contains(activationOf(node), declared)
-    : table.type === 'MemberExpression' && table.object.type === 'ThisExpression';
+  return declared ? !contains(activationOf(node), declared) : isOfThis(table);
 }
 
 function followConstants(expression: Node): Node {
   const node = unwrap(expression);
-  const variable = bindingOf(node);
-  const declarator: Node | undefined =
-    variable && !isReassigned(variable) ? variable.defs[0]?.node : undefined;
-  const init =
-    declarator?.type === 'VariableDeclarator' && declarator.id.type === 'Identifier' && declarator.init;
+  const declarator = declaratorOf(asConstant(bindingOf(node)));
+  const init = declarator?.id.type === 'Identifier' && declarator.init;
   return init && init.range[1] <= node.range[0] ? followConstants(init) : node;
 }
 
@@ -83,9 +83,10 @@ export function isSharedByIterations(expression: Node, site: Site): boolean {
 /** True if overlapping requests may share the value that an acquire stores, or that its callers pass to it. */
 export const sharesValue = (site: Site): boolean =>
   pairedSitesOf(site).some((paired) =>
-    (paired.inner ? paired.call.arguments.filter((one) => isStored(one, paired)) : [paired.use.value]).some(
-      (value) => value && isSharedByIterations(value, paired),
-    ),
+    (paired.inner
+      ? paired.call.arguments.filter((one) => storesValue(paired, evaluateString(one)))
+      : [paired.use.value]
+    ).some((value) => value && isSharedByIterations(value, paired)),
   );
 
 /** True if an acquire stores a field, or a variable of a function around its request. */
@@ -96,9 +97,6 @@ export function outlivesRequest(site: Site): boolean {
   const home = bindingOf(value)?.scope.variableScope.block;
   return !!home && pairedSitesOf(site).some(({ call }) => ancestorsOf(activationOf(call)).includes(home));
 }
-
-const isStored = (argument: Node, site: Site): boolean =>
-  !!site.use.value && identityOf(evaluateString(argument)) === identityOf(evaluateAt(site, site.use.value));
 
 function mayOverlap(region: Node, release: Node): boolean {
   if (isLoop(region)) return functionOf(release) !== functionOf(region);

@@ -5,8 +5,8 @@ import { isLogCall, isNamedAsLog } from '../../../semantic/effects/logging.js';
 import { holderOf } from '../../../semantic/flow/reply-uses.js';
 import { nodesIn } from '../../../semantic/sources.js';
 import { onlyStatementOf, statementsIn } from '../../../semantic/syntax/statements.js';
-import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
-import type { Node } from '../../../support/types.js';
+import { asConstant, readsOf } from '../../../semantic/syntax/variables.js';
+import type { Node, TSESTree } from '../../../support/types.js';
 
 /** The statements of a check that does nothing but send the command. */
 export function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node] | null {
@@ -20,13 +20,10 @@ export function findPlainCheck(branch: Node, reply: Node): [Node] | [Node, Node]
   return only && only === findNeedlessReturn(branch, statement) ? [branch, statement] : null;
 }
 
-/**
- * The `return;` that ends a failed check, if it skips only the command.
- * @param check the branch, or the statement around it, that the command follows
- */
-export function findNeedlessReturn(branch: Node, command: Node, check: Node = branch): Node | null {
+/** The `return;` that ends a failed check, if it skips only the command. */
+export function findNeedlessReturn(branch: Node, command: Node): Node | null {
   const body = statementsIn(functionOf(branch)?.body);
-  if (branch.type !== 'IfStatement' || branch.alternate || body?.at(-1) !== command || body.at(-2) !== check)
+  if (branch.type !== 'IfStatement' || branch.alternate || body?.at(-1) !== command || body.at(-2) !== branch)
     return null;
   const exit = statementsIn(branch.consequent)?.at(-1) ?? branch.consequent;
   return exit.type === 'ReturnStatement' && !exit.argument ? exit : null;
@@ -44,18 +41,15 @@ export function handlesLoss(branch: Node, isPositive: boolean): boolean {
     .some((node) => isLog(node) || node.type === 'ThrowStatement' || node.type === 'AssignmentExpression');
 }
 
+export const declaresOne = (node: Node | undefined): node is TSESTree.VariableDeclaration =>
+  node?.type === 'VariableDeclaration' && node.declarations.length === 1;
+
 /** The one read of the constant that holds a reply. */
 export function onlyReadOf(reply: Node): Node | null {
-  const variable = holderOf(reply);
+  const variable = asConstant(holderOf(reply));
   const declaration = reply.parent?.parent;
   const [read, another] =
-    variable &&
-    !isReassigned(variable) &&
-    declaration?.type === 'VariableDeclaration' &&
-    declaration.declarations.length === 1 &&
-    declaration.kind !== 'var'
-      ? readsOf(variable)
-      : [];
+    variable && declaresOne(declaration) && declaration.kind !== 'var' ? readsOf(variable) : [];
   return read && !another ? read : null;
 }
 

@@ -14,12 +14,12 @@ import {
   withEmptyFallback,
   type Test,
 } from '../../../semantic/flow/reply-uses.js';
-import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
+import { asConstant, readsOf } from '../../../semantic/syntax/variables.js';
 import { contains } from 'lockproof-engine/syntax';
 import { statementStartingWith, statementsIn } from '../../../semantic/syntax/statements.js';
 import type { JavaScriptUse } from './index.js';
 import { isPure } from '../../../semantic/effects/purity.js';
-import { findPlainCheck } from './check-branches.js';
+import { declaresOne, findPlainCheck } from './check-branches.js';
 
 export interface Guard {
   readonly read: JavaScriptUse;
@@ -75,7 +75,7 @@ export function findComparison(read: JavaScriptUse): Comparison | null {
 export function findGuard(
   read: JavaScriptUse,
   command: CallExpression,
-  expectsMismatch = false,
+  expectsMismatch: boolean,
 ): Guard | null {
   if (functionOf(read.call) !== functionOf(command) || read.range[0] > command.range[0]) return null;
   const comparison = findComparison(read);
@@ -114,8 +114,8 @@ function absorbPresence(test: Test, reads: readonly Node[], isRequired = true): 
 }
 
 function throughVariable(test: Test): Test {
-  const variable = holderOf(test.node);
-  const [read, another] = variable && !isReassigned(variable) ? readsOf(variable) : [];
+  const variable = asConstant(holderOf(test.node));
+  const [read, another] = variable ? readsOf(variable) : [];
   return read && !another ? widenTest(read, test.isPositive) : test;
 }
 
@@ -134,10 +134,8 @@ export function standDirectlyBefore(declarations: readonly Node[], branch: Node)
   const end = statement ? siblings.indexOf(statement) : -1;
   const start = declarations[0] ? siblings.indexOf(declarations[0]) : end;
   return (
-    declarations.every(
-      (node) =>
-        siblings.includes(node) && node.type === 'VariableDeclaration' && node.declarations.length === 1,
-    ) && siblings.slice(start, end).every((one) => declarations.includes(one) || isInert(one))
+    declarations.every((node) => siblings.includes(node) && declaresOne(node)) &&
+    siblings.slice(start, end).every((one) => declarations.includes(one) || isInert(one))
   );
 }
 

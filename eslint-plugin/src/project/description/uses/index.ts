@@ -32,6 +32,7 @@ import { refineRole } from './roles.js';
 import { readSink, type Unexplained } from './sinks.js';
 import { attachTokenChecks, type TokenCheck } from './token-check.js';
 import { findValueReaders, READS_STORE } from './value-readers.js';
+import { getOrInsert } from '../../../support/groups.js';
 
 export interface JavaScriptUse extends LockUse {
   /** The call to rewrite: the command itself, or the call of a generic wrapper such as `cache.del(key)`. */
@@ -63,11 +64,9 @@ export interface KeyUses {
 
 export function findUses(file: OpenFile, lock: FileLock): KeyUses {
   const record = recordOf(file, lock);
-  const found =
-    described.get(record) ??
-    describeFlow({ ...lock, lifetime: lifetimeOf(file, lock) }, record.flow(), record.uses);
-  described.set(record, found);
-  return found;
+  return getOrInsert(described, record, () =>
+    describeFlow({ ...lock, lifetime: lifetimeOf(file, lock) }, record.flow(), record.uses),
+  );
 }
 
 const described = new WeakMap<LockRecord, KeyUses>();

@@ -4,7 +4,7 @@ import { asParameter } from '../../../semantic/syntax/functions.js';
 import { widenTest } from '../../../semantic/flow/reply-uses.js';
 import { isReassigned, readsOf } from '../../../semantic/syntax/variables.js';
 import type { Node } from '../../../support/types.js';
-import { statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
+import { nextStatement, statementOf, statementsIn } from '../../../semantic/syntax/statements.js';
 import { findComparison, standDirectlyBefore } from './guard.js';
 import type { JavaScriptUse } from './index.js';
 
@@ -44,7 +44,5 @@ function findOptionalToken(read: JavaScriptUse, { call }: JavaScriptUse): Node |
   const testsToken = readsOf(parameter.variable)
     .map((one) => widenTest(one))
     .some(({ node, isPositive }) => node === tokenTest && isPositive);
-  const siblings = statementsIn(outer.parent) ?? [];
-  const deletion = siblings[siblings.indexOf(outer) + 1];
-  return testsToken && deletion === statementOf(call) ? owner : null;
+  return testsToken && nextStatement(outer) === statementOf(call) ? owner : null;
 }

@@ -15,7 +15,7 @@ import { evaluateString, keyPatternOf, type CallStack } from '../../../semantic/
 import { mayHaveType } from '../../../semantic/types/infer.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import { traceValue, type Flow } from '../../../semantic/flow/trace.js';
-import { commandsIn, fileOf, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
+import { commandAt, commandsIn, fileOf, nodesIn, spanOf, textOf } from '../../../semantic/sources.js';
 import {
   findVaryingArgument,
   isBranchForLists,
@@ -86,7 +86,7 @@ export function readSink(
   )
     return null;
   if (LISTS_KEYS.test(calleeName(sender) ?? '')) return describeListing(sender, stack);
-  const command = fileOf(sender).facts().commandOf.get(sender);
+  const command = commandAt(sender);
   // A SET may get its words from a list that is built above it.
   const words = command?.op === 'set' ? resolve(node.type === 'SpreadElement' ? node.argument : node) : node;
   const listed = command?.keys.filter((one) => contains(node, one) || contains(words, one)) ?? [];
@@ -164,7 +164,7 @@ function describeListing(listing: CallExpression, stack: CallStack): Unexplained
 function ignoresValue({ node: { parent } }: Flow): boolean {
   const call = parent?.type === 'MemberExpression' ? invocationOf(parent) : parent;
   if (call?.type !== 'CallExpression') return false;
-  const op = fileOf(call).facts().commandOf.get(call)?.op;
+  const op = commandAt(call)?.op;
   return op === 'del' || op === 'exists' || op === 'expire' || leavesKeyAlone(call);
 }
 

@@ -9,18 +9,12 @@ import { calleeName, unwrap, wrapped } from '../../../semantic/syntax/ast.js';
 import { resolve } from '../../../semantic/resolution/values.js';
 import type { CallExpression, Node } from '../../../support/types.js';
 import { isEquality, otherOperand } from '../../../semantic/flow/reply-uses.js';
-import { evaluateString, identityOf, type CallStack } from '../../../semantic/strings/evaluate.js';
+import { constantTextOf, evaluateString, type CallStack } from '../../../semantic/strings/evaluate.js';
 import { traceValue } from '../../../semantic/flow/trace.js';
-import { fileOf, nodesIn, searchPrograms } from '../../../semantic/sources.js';
+import { commandAt, fileOf, nodesOfType, searchPrograms } from '../../../semantic/sources.js';
 import { replyNode } from '../../../semantic/redis/commands.js';
 import { listPatterns } from '../../key-search/spellings.js';
 import { defineFacts } from '../../../workspace/text-facts.js';
-
-/** The text that an acquire stores; null unless it is a constant. */
-export function constantValueOf(value: Node): string | null {
-  const parts = evaluateString(value);
-  return parts.every((part) => 'text' in part) ? identityOf(parts) : null;
-}
 
 interface ValueReader {
   readonly call: CallExpression;
@@ -30,7 +24,7 @@ interface ValueReader {
 
 /** The calls whose reply is compared with the constant `value`, and that may read `key`. */
 export function findValueReaders(key: Node, stack: CallStack, value: Node): ValueReader[] {
-  const text = constantValueOf(value);
+  const text = constantTextOf(value);
   if (!text || !/\w/.test(text)) return [];
   const constants = [...evaluateString(value).map(({ node }) => node), ...findComparedLiterals(value, text)];
   const reads = traceValue(constants, () => false).flatMap(({ node }) => findComparedRead(node) ?? []);
@@ -67,9 +61,7 @@ const literalsIn = defineScan('literals', (program: Node) => {
   const { commandOf } = fileOf(program).facts();
   const isSent = ({ parent }: Node): boolean => parent?.type === 'CallExpression' && commandOf.has(parent);
   return groupBy(
-    nodesIn(program)
-      .filter((node) => node.type === 'Literal')
-      .filter((node) => !isSent(node)),
+    nodesOfType(program, 'Literal').filter((node) => !isSent(node)),
     ({ value }) => value,
   );
 });
@@ -86,7 +78,6 @@ function findComparedRead(constant: Node): CallExpression | null {
   const call = operand && unwrap(resolve(operand));
   if (!call || call.type !== 'CallExpression') return null;
   const isAwaited = replyNode(call) !== wrapped(call);
-  const isRead =
-    fileOf(call).facts().commandOf.get(call)?.op === 'get' || READS_STORE.test(calleeName(call) ?? '');
+  const isRead = commandAt(call)?.op === 'get' || READS_STORE.test(calleeName(call) ?? '');
   return isAwaited && isRead ? call : null;
 }

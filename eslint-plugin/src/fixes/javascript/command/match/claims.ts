@@ -2,10 +2,16 @@
 import { contains, propertyName } from 'lockproof-engine/syntax';
 import { isLogStatement } from '../../../../project/description/uses/check-branches.js';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
-import { functionOf, rootOf, stringValue, unwrap } from '../../../../semantic/syntax/ast.js';
+import {
+  functionOf,
+  propertyValuesOf,
+  rootOf,
+  stringValue,
+  unwrap,
+} from '../../../../semantic/syntax/ast.js';
 import { isInCleanup } from '../../../../semantic/syntax/functions.js';
 import { holderOf } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesIn } from '../../../../semantic/sources.js';
+import { fileOf, hasNodeOfType, nodesIn } from '../../../../semantic/sources.js';
 import { statementsAfter, upToExit } from '../../../../semantic/syntax/statements.js';
 import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
@@ -82,10 +88,7 @@ const announcesSuccess = (log: Node): boolean =>
 
 /** `true` itself, or the one `true` of an object such as `{ success: true, key }`. */
 function findSuccess(result: Node): Node | null {
-  const values =
-    result.type === 'ObjectExpression'
-      ? result.properties.map((one) => (one.type === 'Property' ? one.value : one))
-      : [result];
+  const values = result.type === 'ObjectExpression' ? propertyValuesOf(result) : [result];
   const [only = null, another] = values.filter((one) => one.type === 'Literal' && one.value === true);
   return another ? null : only;
 }
@@ -93,5 +96,5 @@ function findSuccess(result: Node): Node | null {
 /** A declared type may tie `true` to other fields, as a discriminated union does. */
 const mayBeFalse = ({ returnType }: FunctionNode, result: Node): boolean =>
   !returnType ||
-  (nodesIn(returnType).every(({ type }) => type !== 'TSLiteralType') &&
-    (result.type === 'Literal' || nodesIn(returnType).some(({ type }) => type === 'TSBooleanKeyword')));
+  (!hasNodeOfType(returnType, 'TSLiteralType') &&
+    (result.type === 'Literal' || hasNodeOfType(returnType, 'TSBooleanKeyword')));

@@ -17,11 +17,11 @@ import { resultsOf } from '../../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../../semantic/effects/logging.js';
 import { isPure } from '../../../../semantic/effects/purity.js';
 import { PROJECT } from '../../../../semantic/reach.js';
-import { commandsIn, fileOf, nodesOfType, spanOf, textOf } from '../../../../semantic/sources.js';
+import { commandsIn, fileOf, nodesOfType, textOf } from '../../../../semantic/sources.js';
 import { argumentOfSerialiser } from '../../../../semantic/flow/string-argument.js';
 import { targetsOf } from '../../../../semantic/resolution/targets.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 
 export type Implementation = { readonly fn: FunctionNode } & (
   | { readonly kind: 'sends'; readonly command: RedisCommand }
@@ -137,7 +137,7 @@ export function checkImplementations(use: JavaScriptUse, site: Site | undefined)
   const [gap] = [use, ...reads, ...acquires]
     .flatMap(listFollowed)
     .flatMap(({ call }) => targetsOf(call).gap ?? []);
-  return gap ? [{ change: 'unknownWrapper', at: spanOf(gap) }] : [];
+  return gap ? [caveatAt('unknownWrapper', gap)] : [];
 }
 
 function storesUnchanged(implementation: Implementation, { command }: JavaScriptUse): boolean {

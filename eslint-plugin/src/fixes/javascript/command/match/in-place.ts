@@ -6,7 +6,7 @@ import { execOf, type RedisCommand } from '../../../../semantic/redis/commands.j
 import { isDropped } from '../../../../semantic/flow/reply-uses.js';
 import { isTypeScript } from '../../../../semantic/sources.js';
 import type { Node } from '../../../../support/types.js';
-import { catchObstacle, Obstacle, type Caveat } from '../../../plan/draft.js';
+import { unlessDeclined, type Caveat } from '../../../plan/draft.js';
 import { channelOf, channelOfClient, findCallback } from '../channel.js';
 import { hasSpread, repliesWithBooleans } from '../client.js';
 import { mayBeList, ttlOf } from '../operands.js';
@@ -48,8 +48,7 @@ export function matchQueued(use: JavaScriptUse, token: TokenRef, keepsCheck: boo
 /** True for a command with a callback, and for any of a client that returns no promises. */
 export function answersCallback({ call, command, wrappers }: JavaScriptUse): boolean {
   if (wrappers.length > 0 || command.queued) return false;
-  const channel = !findCallback(call) && catchObstacle(() => channelOf(command));
-  return !channel || (!(channel instanceof Obstacle) && channel.reply === 'callback');
+  return !!findCallback(call) || unlessDeclined(() => channelOf(command))?.reply === 'callback';
 }
 
 /** In TypeScript, the callback of `eval` gets an unknown reply, so one that takes the reply of a command would not compile. */

@@ -13,7 +13,7 @@ import {
   statementsIn,
   upToExit,
 } from '../../../../semantic/syntax/statements.js';
-import { bindingOf, writesOf } from '../../../../semantic/syntax/variables.js';
+import { bindingOf, variablesIn, writesOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, Node, TSESTree } from '../../../../support/types.js';
 
 /** The `return` or `throw` of that path, which is repeated behind the command. */
@@ -72,7 +72,7 @@ const hasEffect = (statement: Node): boolean =>
 function dependsOn(code: Node, read: Node): boolean {
   const sources = new Set([code]);
   for (const source of sources)
-    for (const variable of nodesIn(source).flatMap((node) => bindingOf(node) ?? []))
+    for (const variable of variablesIn(source))
       for (const { writeExpr } of writesOf(variable))
         if (writeExpr && contains(functionOf(read) ?? sourceOf(read).ast, writeExpr)) sources.add(writeExpr);
   return [...sources].some((source) => contains(source, read));

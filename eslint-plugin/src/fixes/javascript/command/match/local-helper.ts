@@ -9,7 +9,14 @@ import { ownerOf } from '../../../../semantic/types/contracts.js';
 import { asParameter, resultsOf } from '../../../../semantic/syntax/functions.js';
 import { callersOf } from '../../../../semantic/resolution/references.js';
 import { isDropped } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, isTypeScript, nodesIn, sourceOf, textOf } from '../../../../semantic/sources.js';
+import {
+  fileOf,
+  hasNodeOfType,
+  isTypeScript,
+  nodesIn,
+  sourceOf,
+  textOf,
+} from '../../../../semantic/sources.js';
 import { evaluateString, keyPatternOf } from '../../../../semantic/strings/evaluate.js';
 import { hasType } from '../../../../semantic/types/infer.js';
 import { resolve } from '../../../../semantic/resolution/values.js';
@@ -45,11 +52,11 @@ export function matchLocalHelper(
     : [`delete${OWNER_SUFFIX}`, isPlainRelease];
   const { callee, reply } = script.channel;
   if (callee.kind !== 'method' || callee.lacking || reply !== 'promise') return null;
-  if (!client || !isPlain(use) || nodesIn(client).some(({ type }) => type === 'Super')) return null;
+  if (!client || !isPlain(use) || hasNodeOfType(client, 'Super')) return null;
   const takesClient = isLocal(client);
   if (isTypeScript(call) && (takesClient || !hasType(key, 'string') || !isAlwaysSet(unwrap(client))))
     return null;
-  const host = findHost(call, !takesClient && nodesIn(client).some(({ type }) => type === 'ThisExpression'));
+  const host = findHost(call, !takesClient && hasNodeOfType(client, 'ThisExpression'));
   if (!host) return null;
   const exists = listCompareAndDeletes(command, takesClient).some(
     ({ fn, script: sent }) =>

@@ -5,8 +5,8 @@ import { calleeName, functionOf } from '../../../../semantic/syntax/ast.js';
 import { listEffects } from '../../../../semantic/effects/index.js';
 import { listChain } from '../../../../semantic/syntax/functions.js';
 import { findTokenBranch } from '../../../../semantic/redis/optional-token.js';
-import { nodesIn, textOf } from '../../../../semantic/sources.js';
-import { bindingOf } from '../../../../semantic/syntax/variables.js';
+import { textOf } from '../../../../semantic/sources.js';
+import { declaratorOf, variablesIn } from '../../../../semantic/syntax/variables.js';
 import type { Node } from '../../../../support/types.js';
 import { listTriesAround } from '../unhandled.js';
 
@@ -51,7 +51,5 @@ const buildsKey = (effect: Node, site: Site): boolean =>
 /** An expression, and the declarations of the variables in it. */
 const withDeclarations = (expression: Node): Node[] => [
   expression,
-  ...nodesIn(expression)
-    .flatMap((name): Node | Node[] => bindingOf(name)?.defs[0]?.node ?? [])
-    .filter(({ type }) => type === 'VariableDeclarator'),
+  ...variablesIn(expression).flatMap((variable) => declaratorOf(variable) ?? []),
 ];

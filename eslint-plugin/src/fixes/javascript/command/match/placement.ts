@@ -5,8 +5,7 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.j
 import { replyNode } from '../../../../semantic/redis/commands.js';
 import { isDropped } from '../../../../semantic/flow/reply-uses.js';
 import type { CallExpression } from '../../../../support/types.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
-import { doubtsAt } from '../client.js';
+import { decline, doubtsAt, type Caveat } from '../../../plan/draft.js';
 import { matchMergedCheck, type MergedCheck } from './check.js';
 import { matchClaims, type Claims, type Denial } from './claims.js';
 import { matchKeptCheck, type JoinedCheck, type Refusal } from './kept-check.js';

@@ -11,7 +11,7 @@ import { isLogCall } from '../../../../semantic/effects/logging.js';
 import { isDropped } from '../../../../semantic/flow/reply-uses.js';
 import { nodesIn, spanOf, textOf } from '../../../../semantic/sources.js';
 import type { CallExpression, Node, Span } from '../../../../support/types.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { stringLiteral } from '../../text/edits.js';
 import { channelOf } from '../channel.js';
 import { findClientText, repliesWithBooleans } from '../client.js';
@@ -194,5 +194,5 @@ function findScriptFallback(call: Node, all: readonly Site[]): Caveat[] {
   if (region?.type !== 'TryStatement') return [];
   const sent = nodesIn(region.block).filter((node) => isInvocation(node) && !isLogCall(node));
   const isScript = (node: Node): boolean => all.some(({ use }) => use.isAtomic && contains(use.call, node));
-  return sent.length > 0 && sent.every(isScript) ? [{ change: 'behaviour', at: spanOf(call) }] : [];
+  return sent.length > 0 && sent.every(isScript) ? [caveatAt('behaviour', call)] : [];
 }

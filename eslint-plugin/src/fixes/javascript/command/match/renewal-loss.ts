@@ -11,7 +11,7 @@ import {
 import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { callersOf } from '../../../../semantic/resolution/references.js';
 import { isDropped, widenTest } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesIn } from '../../../../semantic/sources.js';
+import { fileOf, hasNodeOfType, nodesOfType } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
@@ -70,7 +70,7 @@ function precedesWork(renewal: CallExpression): boolean {
   const next =
     block?.type === 'BlockStatement' ? block.body.find(({ range }) => range[0] > renewal.range[0]) : null;
   const hasMoreWork = next
-    ? !alwaysExits(next) || nodesIn(next).some(({ type }) => type === 'AwaitExpression')
+    ? !alwaysExits(next) || hasNodeOfType(next, 'AwaitExpression')
     : ancestorsOf(renewal).some(isLoop);
   return hasMoreWork && reply.type === 'AwaitExpression';
 }
@@ -78,7 +78,7 @@ function precedesWork(renewal: CallExpression): boolean {
 /** True if the function ends by awaiting or returning the reply, perhaps under its owner check, and has no other way out. */
 function isLastAction(reply: Node, fn: FunctionNode, check: Node | undefined): boolean {
   const last = statementsIn(fn.body)?.at(-1);
-  const exits = nodesIn(fn.body).filter(({ type }) => type === 'ReturnStatement');
+  const exits = nodesOfType(fn.body, 'ReturnStatement');
   if (resultsOf(fn).includes(reply))
     return fn.body === reply || (reply.parent === last && exits.length === 1);
   return reply.type === 'AwaitExpression' && (check ?? reply.parent) === last && exits.length === 0;

@@ -7,18 +7,18 @@ import {
   calleeName,
   functionOf,
   functionsAround,
+  isCallOf,
   parentOf,
 } from '../../../../semantic/syntax/ast.js';
 import { asParameter, invocationOf, isInCleanup } from '../../../../semantic/syntax/functions.js';
 import { referencesTo } from '../../../../semantic/resolution/references.js';
 import { conditionsAround } from '../../../../semantic/flow/reply-uses.js';
-import { spanOf } from '../../../../semantic/sources.js';
 import { statementOf } from '../../../../semantic/syntax/statements.js';
 import { constantTextOf } from '../../../../semantic/strings/evaluate.js';
 import { resolve } from '../../../../semantic/resolution/values.js';
 import { bindingOf } from '../../../../semantic/syntax/variables.js';
 import type { Node } from '../../../../support/types.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { testsFlagSetAfter } from './held.js';
 
 /** @throws {Obstacle} if every successful request would log a lost lease */
@@ -26,7 +26,7 @@ export function findRepeatedRelease(site: Site): Caveat[] {
   const listener = pairedSitesOf(site).find(repeatsCallback);
   if (listener) decline('releasedAgainAtEnd', listener.call);
   const repeated = pairedSitesOf(site).find(isReleasedAgain);
-  return repeated ? [{ change: 'releasesTwice', at: spanOf(repeated.call) }] : [];
+  return repeated ? [caveatAt('releasesTwice', repeated.call)] : [];
 }
 
 const listReleasesOf = (site: Site): Site[] =>
@@ -75,9 +75,7 @@ function isHandedToWork(release: Node): boolean {
     parent?.type === 'CallExpression' && !!asParameter(parent.callee);
   const runsAtEnd = (sender: Node): boolean =>
     (!!invocationOf(sender) && isInCleanup(sender)) ||
-    [sender, ...functionsAround(sender)].some(
-      ({ parent }) => parent?.type === 'CallExpression' && calleeName(parent) === 'finally',
-    );
+    [sender, ...functionsAround(sender)].some(({ parent }) => isCallOf(parent, ['finally']));
   return senders.some(isPassedToParameter) && senders.some(runsAtEnd);
 }
 

@@ -7,7 +7,7 @@ import {
   isLoop,
   propertyName,
 } from 'lockproof-engine/syntax';
-import { calleeName, functionOf, functionsAround } from '../../../../semantic/syntax/ast.js';
+import { functionOf, functionsAround, isCallOf } from '../../../../semantic/syntax/ast.js';
 import { isInCleanup, resultsOf } from '../../../../semantic/syntax/functions.js';
 import { isLogCall } from '../../../../semantic/effects/logging.js';
 import { isTypeScript, nodesIn, nodesOfType, sourceOf, textOf } from '../../../../semantic/sources.js';
@@ -84,13 +84,10 @@ const logsAndRethrows = ({ body: { body }, param }: TSESTree.CatchClause): boole
       : one.type === 'ExpressionStatement' && isLogCall(one.expression),
   );
 
-const isTimer = (node: Node): boolean =>
-  node.type === 'CallExpression' && /^set(?:Interval|Timeout)$/.test(calleeName(node) ?? '');
-
 /** True if a timer runs the node, directly or by the name of a function around it. */
 export function isOnTimer(node: Node): boolean {
   const names = functionsAround(node).map(functionName);
-  const timers = nodesIn(sourceOf(node).ast).filter(isTimer);
+  const timers = nodesIn(sourceOf(node).ast).filter((one) => isCallOf(one, ['setInterval', 'setTimeout']));
   return timers
     .flatMap(nodesIn)
     .some((one) => one === node || (one.type === 'Identifier' && names.includes(one.name)));

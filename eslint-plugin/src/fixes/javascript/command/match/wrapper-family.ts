@@ -27,13 +27,12 @@ import {
   openProgram,
   projectOf,
   searchPrograms,
-  spanOf,
 } from '../../../../semantic/sources.js';
 import { targetsOf } from '../../../../semantic/resolution/targets.js';
 import { hasType } from '../../../../semantic/types/infer.js';
 import type { CallExpression, FunctionNode, Node } from '../../../../support/types.js';
 import { isPublished } from '../../../../workspace/manifests.js';
-import { caveatAtStub, decline, type Caveat } from '../../../plan/draft.js';
+import { caveatAt, caveatAtStub, decline, type Caveat } from '../../../plan/draft.js';
 import { forwardToMember } from '../../tests/new-members.js';
 import { isMember } from '../../tests/stubs.js';
 import { matchImplementation, type Implementation } from './implementations.js';
@@ -190,20 +189,23 @@ function listImplementers(type: Node, signature: Signature, name: string | null)
   );
 }
 
+function listTestsNaming(type: Node): string[] {
+  const [project, name] = [projectOf(type), nameOfType(type)];
+  return (name ? project.filesContaining(name) : []).filter((path) => project.isTest(path));
+}
+
 /** An implementation that the fix leaves alone no longer compiles: a test's double, or one in a user of the package. */
 function findOutsideImplementer(type: Node): Caveat[] {
-  if (isPublished(fileOf(type).path)) return [{ change: 'widerInterface', at: spanOf(type) }];
-  const [project, name] = [projectOf(type), nameOfType(type)];
-  const path = (name ? project.filesContaining(name) : []).find((one) => project.isTest(one));
+  if (isPublished(fileOf(type).path)) return [caveatAt('widerInterface', type)];
+  const [path] = listTestsNaming(type);
   return path ? [{ change: 'widerInterface', at: { path, range: [0, 0] } }] : [];
 }
 
 /** A test's class that implements the type needs the new method in order to compile, even if its test never reaches the lock. */
 function listTestImplementers(type: Node, call: CallExpression): Caveat[] {
-  const [project, typeName, name] = [projectOf(type), nameOfType(type), calleeName(call) ?? ''];
+  const name = calleeName(call) ?? '';
   const copy = name + OWNER_SUFFIX;
-  return (typeName ? project.filesContaining(typeName) : [])
-    .filter((path) => project.isTest(path))
+  return listTestsNaming(type)
     .flatMap((path) => openProgram(type, path) ?? [])
     .flatMap(nodesIn)
     .filter(isClass)

@@ -7,8 +7,8 @@ import type { JavaScriptUse } from '../../../../project/description/uses/index.j
 import { isOptionalChain } from '../../../../semantic/syntax/ast.js';
 import { replyNode, type RedisCommand } from '../../../../semantic/redis/commands.js';
 import type { Signature } from '../../../../semantic/types/contracts.js';
-import { isErrorHandled, resultsOf } from '../../../../semantic/syntax/functions.js';
-import { commandsIn, isTypeScript, nodesIn, nodesOfType, spanOf } from '../../../../semantic/sources.js';
+import { hasSpreadArgument, isErrorHandled, resultsOf } from '../../../../semantic/syntax/functions.js';
+import { commandsIn, isTypeScript, nodesIn, nodesOfType } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import {
   branchOf,
@@ -20,7 +20,7 @@ import { logCallAround } from '../../../../semantic/flow/trace.js';
 import { hasType, mayHaveType } from '../../../../semantic/types/infer.js';
 import { isReassigned, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, FunctionNode, Node, TSESTree } from '../../../../support/types.js';
-import { decline, type Caveat } from '../../../plan/draft.js';
+import { caveatAt, decline, type Caveat } from '../../../plan/draft.js';
 import { mayBeList, suitsRuntime } from '../operands.js';
 import { findAwaitingStatement } from './reply.js';
 import { findWrapperDeclaration, type WrapperDeclaration } from './wrapper-declaration.js';
@@ -56,7 +56,7 @@ export function matchWrapperCopy(use: JavaScriptUse, site: Site | undefined): Wr
   const inner = { ...use, call: command.call, key, wrappers: [], guard: null };
   // A second store, such as an in-memory fallback, goes on deleting unconditionally.
   const fallback = nodesOfType(fn, 'MemberExpression').find((node) => propertyName(node) === 'delete');
-  const doubts: Caveat[] = fallback ? [{ change: 'uncheckedChange', at: spanOf(fallback) }] : [];
+  const doubts: Caveat[] = fallback ? [caveatAt('uncheckedChange', fallback)] : [];
   return { fn, declaration, doubts, inner, oneKey };
 }
 
@@ -80,7 +80,7 @@ export function takesToken(fn: FunctionNode | Signature, call: CallExpression): 
   return (
     (last?.type === 'RestElement' || (last?.type === 'Identifier' && !last.optional)) &&
     call.arguments.length === fn.params.length &&
-    call.arguments.every(({ type }) => type !== 'SpreadElement') &&
+    !hasSpreadArgument(call) &&
     !nodesIn(fn).some((node) => node.type === 'Identifier' && node.name === 'arguments')
   );
 }

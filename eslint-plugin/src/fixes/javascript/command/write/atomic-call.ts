@@ -20,9 +20,10 @@ import {
   writeCall,
 } from '../../text/edits.js';
 import type { Declaration, Names } from '../../text/names.js';
-import { EVAL_SIGNATURES, listEvalArguments, type ArgumentForm, type Shape } from '../channel.js';
+import { EVAL_SIGNATURES, listEvalArguments, type ArgumentForm } from '../channel.js';
 import type { DirectSender, Script } from '../match/sender.js';
 import type { TokenRef } from '../token-ref.js';
+import { membersOf, type Shape } from '../../signature/shapes.js';
 
 /** The command to rewrite, and how generated code names its operands there. */
 export interface Target {
@@ -103,7 +104,7 @@ function declareCallee(
 
 function declareEval(shape: Shape, form: ArgumentForm): DraftEdit[] {
   const signature = `eval(script: string, ${EVAL_SIGNATURES[form] ?? ''}): Promise<unknown>`;
-  return (shape.type === 'TSTypeLiteral' ? shape.members : shape.body)
+  return membersOf(shape)
     .slice(-1)
     .map((last) =>
       last.loc.end.line === shape.loc.end.line

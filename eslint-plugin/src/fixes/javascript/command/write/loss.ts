@@ -26,7 +26,6 @@ import { mayLackPromise } from '../channel.js';
 import { findAwaitingStatement } from '../match/reply.js';
 import type { WorkEnd, WorkFailure } from '../match/work-failure.js';
 import { unquotedTextOf, type TokenRef } from '../token-ref.js';
-import type { Target } from './atomic-call.js';
 
 type UseRole = JavaScriptUse['role'];
 
@@ -118,7 +117,7 @@ function insertAtEnd({ position, statement }: WorkEnd, names: Names, code: strin
 
 /** Records a lost lease after the user's own release script, if its reply is dropped. */
 export function checkScriptReply(
-  { names }: Pick<Target, 'names'>,
+  names: Names,
   { call, command, key }: JavaScriptUse,
   token: TokenRef,
 ): DraftEdit[] {

@@ -5,7 +5,7 @@ import {
   hasPairedCaller,
   isAcquire,
   isPaired,
-  withCallers,
+  listAcquiring,
   type Site,
 } from '../../../../project/description/sites/index.js';
 import { isRecursive, leadsBack } from '../../../../project/description/sites/requests.js';
@@ -35,7 +35,7 @@ function isRequestHandler(site: Site, roots: readonly Site[]): boolean {
     keyAt(one).flatMap(({ node }) =>
       node.type === 'MemberExpression' && asParameter(rootOf(node)) ? textOf(node) : [],
     );
-  const ofAcquires = roots.filter(isAcquire).flatMap(withCallers).flatMap(listFields);
+  const ofAcquires = listAcquiring(roots).flatMap(listFields);
   return (
     !isAcquire(site) &&
     site.helper?.callers.length === 0 &&
@@ -87,7 +87,7 @@ function listMovingCallers({ sites: roots, search }: SelectedLock, site: Site): 
   if (isAcquire(site) && !isPaired(site) && !leadsBack(site) && activationOf(site.call) !== fn)
     decline('noRequest', site.call);
   // The callers of a function that acquires the lock itself have no token to pass.
-  const acquires = roots.filter(isAcquire).flatMap(withCallers);
+  const acquires = listAcquiring(roots);
   if (!isAcquire(site) && !isPaired(site) && acquires.some(({ call }) => activationOf(call) === fn))
     decline('takenUnknown', site.call);
   if (!findTokenInput(site)) {

@@ -12,11 +12,10 @@ import {
 } from '../../../../project/description/sites/index.js';
 import { inputOf } from '../../../../semantic/syntax/inputs.js';
 import { outcomeAt } from '../../../../semantic/flow/reply-uses.js';
-import { spanOf } from '../../../../semantic/sources.js';
 import { acceptsNull, mayHaveType } from '../../../../semantic/types/infer.js';
 import { distinct } from '../../../../support/groups.js';
 import type { Node } from '../../../../support/types.js';
-import { catchObstacle, decline, Obstacle, type Caveat } from '../../../plan/draft.js';
+import { catchObstacle, caveatAt, decline, Obstacle, type Caveat } from '../../../plan/draft.js';
 import { hasTextValue } from '../../command/stored-value.js';
 import { checkSignatures } from '../../signature/change.js';
 import { isRandomId, isReturned } from '../plan.js';
@@ -125,7 +124,7 @@ const listReturnedValues = ({ steps }: Move): Caveat[] =>
   steps
     .filter(replacesOwnValue)
     .flatMap(({ site: { use } }) =>
-      use.value && isReturned(use.value) ? { change: 'returnsOldValue', at: spanOf(use.value) } : [],
+      use.value && isReturned(use.value) ? caveatAt('returnsOldValue', use.value) : [],
     );
 
 /** True where a new parameter takes the place of the value that a helper has stored so far. */

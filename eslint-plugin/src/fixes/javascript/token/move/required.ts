@@ -1,7 +1,7 @@
 /** Finds the input in which a helper can require its token, when all its callers move at once. */
 import { contains, isFunction } from 'lockproof-engine/syntax';
 import { familyOf } from '../../../../project/description/sites/callers.js';
-import { evaluateAt, isAcquire, isPaired, type Site } from '../../../../project/description/sites/index.js';
+import { isAcquire, isPaired, storesValue, type Site } from '../../../../project/description/sites/index.js';
 import { leadsBack } from '../../../../project/description/sites/requests.js';
 import { unwrap } from '../../../../semantic/syntax/ast.js';
 import {
@@ -17,8 +17,8 @@ import { WITH_TESTS } from '../../../../semantic/reach.js';
 import { callersOf } from '../../../../semantic/resolution/references.js';
 import { testsPresence } from '../../../../semantic/flow/reply-uses.js';
 import { fileOf, isTypeScript, textOf } from '../../../../semantic/sources.js';
-import { evaluateString, identityOf } from '../../../../semantic/strings/evaluate.js';
-import { bindingOf, isReassigned, readsOf, variableNamed } from '../../../../semantic/syntax/variables.js';
+import { evaluateString } from '../../../../semantic/strings/evaluate.js';
+import { asConstant, bindingOf, readsOf, variableNamed } from '../../../../semantic/syntax/variables.js';
 import { once } from '../../../../support/once.js';
 import type { FunctionNode, Node } from '../../../../support/types.js';
 import { decline } from '../../../plan/draft.js';
@@ -103,11 +103,10 @@ export function findGivenInput(site: Site, starts: ReadonlyMap<Site, TokenSource
   const ignoresOwner = (parameter: Node, index: number): boolean =>
     isIgnored(parameter, fn) && callers.every((caller) => passesStoredValue(caller, index));
   const index = parametersOf(fn).findIndex((parameter, position) => {
-    const variable = parameter.type === 'Identifier' ? bindingOf(parameter) : null;
+    const variable = asConstant(bindingOf(parameter));
     const others = callers.filter((caller) => !passesToken(caller, position));
     return (
       !!variable &&
-      !isReassigned(variable) &&
       variableNamed(call, variable.name) === variable &&
       (others.length < callers.length
         ? others.every((other) => other.call.arguments.length === position && isIgnored(parameter, fn))
@@ -122,12 +121,8 @@ export function findGivenInput(site: Site, starts: ReadonlyMap<Site, TokenSource
 /** True if a request passes the release what its acquire has stored so far. The token takes the place of both. */
 function passesStoredValue({ call, partners }: Site, index: number): boolean {
   const argument = call.arguments[index];
-  const isStored = (acquire: Site): boolean =>
-    !!argument &&
-    !!acquire.use.value &&
-    isPure(argument) &&
-    identityOf(evaluateString(argument)) === identityOf(evaluateAt(acquire, acquire.use.value));
-  return partners.length > 0 && partners.every(isStored);
+  if (!argument || partners.length === 0 || !isPure(argument)) return false;
+  return partners.every((acquire) => storesValue(acquire, evaluateString(argument)));
 }
 
 /** The variable that holds a token already, if that is surely a string at this call. */

@@ -15,7 +15,7 @@ import { activationOf } from '../../../../semantic/syntax/functions.js';
 import { inputOf } from '../../../../semantic/syntax/inputs.js';
 import { fallbackOf, findPreferredRead, findTokenBranch } from '../../../../semantic/redis/optional-token.js';
 import { isEquality, otherOperand } from '../../../../semantic/flow/reply-uses.js';
-import { fileOf, nodesIn, spanOf } from '../../../../semantic/sources.js';
+import { fileOf, nodesIn } from '../../../../semantic/sources.js';
 import { statementOf } from '../../../../semantic/syntax/statements.js';
 import { keyPatternOf } from '../../../../semantic/strings/evaluate.js';
 import { logCallAround } from '../../../../semantic/flow/trace.js';
@@ -66,7 +66,7 @@ export function checkSingleMove(
       ...listReleaseDoubts(request, inputAt),
       ...listUnsureKeys(request),
       ...move.widenings.flatMap(({ doubts = [] }) => doubts),
-      ...(dropsData ? [{ change: 'newValue' as const, at: spanOf(acquire.call) }] : []),
+      ...(dropsData ? [caveatAt('newValue', acquire.call)] : []),
     ],
   };
 }

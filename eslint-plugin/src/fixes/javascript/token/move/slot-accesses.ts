@@ -7,13 +7,14 @@ import {
   calledOn,
   calleeName,
   classOf,
+  isOfThis,
   isWriteTarget,
   unwrap,
   wrapped,
 } from '../../../../semantic/syntax/ast.js';
 import { activationOf, chainedCall, isInvocation } from '../../../../semantic/syntax/functions.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
-import { bindingOf } from '../../../../semantic/syntax/variables.js';
+import { bindingOf, declaratorOf } from '../../../../semantic/syntax/variables.js';
 import type { Node } from '../../../../support/types.js';
 import {
   isKeptToClass,
@@ -47,9 +48,8 @@ export const describeSlot = (access: Node): Slot | null =>
 
 function describeVariable(name: Node): Slot | null {
   const variable = bindingOf(name);
-  const declarator: Node | undefined = variable?.defs[0]?.node;
-  if (!variable || declarator?.type !== 'VariableDeclarator' || contains(activationOf(name), declarator))
-    return null;
+  const declarator = declaratorOf(variable);
+  if (!variable || !declarator || contains(activationOf(name), declarator)) return null;
   const { id, init, parent } = declarator;
   const isAlone = id.type === 'Identifier' && parent.declarations.length === 1 && (!init || isInert(init));
   return {
@@ -61,10 +61,9 @@ function describeVariable(name: Node): Slot | null {
 function describeField(target: Node): Slot | null {
   if (target.type !== 'MemberExpression') return null;
   const [owner, holder] = [classOf(target), bindingOf(target.object)?.identifiers[0]];
-  const isOfThis = target.object.type === 'ThisExpression';
-  if (!isOfThis && (!holder || contains(activationOf(target), holder))) return null;
+  if (!isOfThis(target) && (!holder || contains(activationOf(target), holder))) return null;
   // Any code that gets a plain object may read its properties, so they stay.
-  if (!owner || (!isOfThis && holder !== owner.id))
+  if (!owner || (!isOfThis(target) && holder !== owner.id))
     return {
       declarations: null,
       accesses: nodesOfType(sourceOf(target).ast, 'MemberExpression').filter(

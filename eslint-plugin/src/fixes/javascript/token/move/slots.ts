@@ -22,8 +22,8 @@ import { functionOf, unwrap, wrapped } from '../../../../semantic/syntax/ast.js'
 import { resultsOf } from '../../../../semantic/syntax/functions.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import {
+  asConstant,
   bindingOf,
-  isReassigned,
   readsOf,
   readsOfName,
   variableNamesIn,
@@ -33,11 +33,13 @@ import type { Node } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
 import { isRecord } from '../../command/stored-value.js';
 import { removeWithComments } from '../../text/comments.js';
-import { replace, replaceRange } from '../../text/edits.js';
+import { removeAfter, replace } from '../../text/edits.js';
 import { replaceByPart } from '../tighten/write.js';
 import { makesRandomId, type TokenPlan } from '../plan.js';
 import type { Step } from './match.js';
 import { asRead, asWrite, describeSlot, findStore, mayBeSharedTable, type Slot } from './slot-accesses.js';
+import { declaresOne } from '../../../../project/description/uses/check-branches.js';
+import { overlaps } from '../../../../support/spans.js';
 
 /** The old token in the function of one command. The new token takes its place. */
 interface OldToken {
@@ -162,12 +164,8 @@ function findRegion({ call }: JavaScriptUse, uses: readonly JavaScriptUse[]): No
 
 function describeOldToken(use: JavaScriptUse, expression: Node): OldToken {
   const whole = wrapped(expression);
-  const [variable, declaration] = [holderOf(whole), whole.parent?.parent];
-  const isAlone =
-    declaration?.type === 'VariableDeclaration' &&
-    declaration.declarations.length === 1 &&
-    !!statementsIn(declaration.parent);
-  return variable && isAlone && !isReassigned(variable)
+  const [variable, declaration] = [asConstant(holderOf(whole)), whole.parent?.parent];
+  return variable && declaresOne(declaration) && statementsIn(declaration.parent)
     ? { use, reads: readsOf(variable), constant: { name: variable.name, declaration } }
     : { use, reads: [whole] };
 }
@@ -224,10 +222,8 @@ export function writeSlotChange(
 
 /** @param commands the edits of the lock's commands, which may replace some of the removed code themselves */
 export function removeSlot(removed: readonly Node[], commands: readonly DraftEdit[]): DraftEdit[] {
-  const isFree = (edit: DraftEdit): boolean =>
-    !commands.some(
-      ({ path, range }) => path === edit.path && range[0] < edit.range[1] && edit.range[0] < range[1],
-    );
+  const isFree = ({ path = '', range }: DraftEdit): boolean =>
+    !commands.some((edit) => overlaps({ path: '', ...edit }, { path, range }));
   return removed.flatMap((node) => removeWithFinally(node) ?? removeWithComments(node)).filter(isFree);
 }
 
@@ -236,7 +232,5 @@ function removeWithFinally({ parent: block }: Node): DraftEdit[] | null {
   const region = block?.parent;
   if (region?.type !== 'TryStatement' || region.finalizer !== block || statementsIn(block)?.length !== 1)
     return null;
-  return region.handler
-    ? [replaceRange(region, [region.handler.range[1], region.range[1]], '')]
-    : replaceByPart(region, region.block);
+  return region.handler ? [removeAfter(region.handler)] : replaceByPart(region, region.block);
 }

@@ -10,7 +10,6 @@
 import { ancestorsOf } from 'lockproof-engine/syntax';
 import type { JavaScriptUse } from '../../../../project/description/uses/index.js';
 import { functionOf } from '../../../../semantic/syntax/ast.js';
-import { sourceOf } from '../../../../semantic/sources.js';
 import { statementsIn } from '../../../../semantic/syntax/statements.js';
 import type { Node, Range, TSESTree } from '../../../../support/types.js';
 import type { DraftEdit } from '../../../plan/draft.js';
@@ -25,14 +24,15 @@ import {
   replaceRange,
   replaceStatement,
 } from '../../text/edits.js';
+import { isWithin } from '../../../plan/apply.js';
+import { namesDeclaredBy } from '../../ordering/work.js';
 
 /** @param edits those that would rewrite the command for every caller */
 export function branchOnToken(use: JavaScriptUse, edits: readonly DraftEdit[], token: string): DraftEdit[] {
-  const [start, end] = (functionOf(use.call) ?? use.call).range;
-  const isInside = ({ path, range }: DraftEdit): boolean =>
-    path === use.path && start <= range[0] && range[1] <= end;
+  const fn = functionOf(use.call) ?? use.call;
+  const isInside = ({ path, range }: DraftEdit): boolean => path === use.path && isWithin(range, fn.range);
   const removesRead = ({ range }: DraftEdit): boolean =>
-    !!use.guard?.removable?.some((read) => range[0] <= read.range[0] && read.range[1] <= range[1]);
+    !!use.guard?.removable?.some((read) => isWithin(read.range, range));
   // The old code stays, so its comments stay true.
   const kept = edits.filter((edit) => edit.text !== '' || !dropsStaleComment(edit) || removesRead(edit));
   return [
@@ -46,10 +46,8 @@ function writeBranches(call: Node, edits: readonly DraftEdit[], token: string): 
   const [first = call] = region;
   const last = region.at(-1) ?? first;
   const range: Range = [first.range[0], Math.max(last.range[1], ...edits.map((edit) => edit.range[1]))];
-  const [old, after] = [
-    asCode(editRange(call, range, []), first),
-    asCode(editRange(call, range, edits), first),
-  ];
+  const old = asCode(editRange(call, range, []), first);
+  const after = asCode(editRange(call, range, edits), first);
   if (first.parent?.type === 'ArrowFunctionExpression' && first.parent.expression)
     return [replace(first, lines(`${token} === undefined`, indent(`? ${old}`), indent(`: ${after}`)))];
   if (first.type === 'BlockStatement')
@@ -85,10 +83,7 @@ function findRegion(call: Node, edits: readonly DraftEdit[]): readonly Node[] {
   return (statementsIn(first.parent) ?? [first]).filter((statement) => {
     if (statement !== first && (statement.range[0] < first.range[0] || end <= statement.range[0]))
       return false;
-    const reads = sourceOf(call)
-      .getDeclaredVariables(statement)
-      .flatMap(({ references }) => references);
-    end = Math.max(end, ...reads.map(({ identifier }) => identifier.range[1]));
+    end = Math.max(end, ...namesDeclaredBy([statement]).map(({ range }) => range[1]));
     return true;
   });
 }

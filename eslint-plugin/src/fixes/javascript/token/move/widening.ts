@@ -3,7 +3,7 @@ import { propertyName } from 'lockproof-engine/syntax';
 import { familyOf, rivalsOf, type Search } from '../../../../project/description/sites/callers.js';
 import { withCallers, type Site } from '../../../../project/description/sites/index.js';
 import { helperAround, isRecursive } from '../../../../project/description/sites/requests.js';
-import { calledOn, calleeName, unwrap } from '../../../../semantic/syntax/ast.js';
+import { calledOn, calleeName, isCallOf, unwrap } from '../../../../semantic/syntax/ast.js';
 import { listSignatures, ownerOf, type Signature } from '../../../../semantic/types/contracts.js';
 import { valuesOf } from '../../../../semantic/resolution/definitions.js';
 import {
@@ -49,8 +49,8 @@ export interface Widening extends Input {
 
 export const OPTION = 'token';
 
-const PASSES_INDEX = /^(?:every|filter|find|flatMap|forEach|map|some)$/;
-const PASSES_ONE_VALUE = /^(?:catch|finally|then)$/;
+const PASSES_INDEX = ['every', 'filter', 'find', 'flatMap', 'forEach', 'map', 'some'];
+const PASSES_ONE_VALUE = ['catch', 'finally', 'then'];
 
 /** @param route the functions that get the token. A base method among them has a widening of its own. */
 export function matchWidening(
@@ -79,15 +79,11 @@ export function matchWidening(
     !options &&
     calls.find((call) => argumentFor({ index: parameters.length, option: null }, call) !== 'omitted');
   if (long && !hasSpreadArgument(long)) decline('extraArgument', long);
-  const isGivenTo = (node: Node, methods: RegExp): boolean =>
-    node.parent?.type === 'CallExpression' &&
-    methods.test(calleeName(node.parent) ?? '') &&
-    parameters.length > 0;
-  const callbacks = values.filter((node) => isGivenTo(node, PASSES_INDEX) && parameters.length === 1);
+  const callbacks = values.filter((node) => isCallOf(node.parent, PASSES_INDEX) && parameters.length === 1);
   const unseen = values.filter(
     (node) =>
       !callbacks.includes(node) &&
-      !isGivenTo(node, PASSES_ONE_VALUE) &&
+      !(isCallOf(node.parent, PASSES_ONE_VALUE) && parameters.length > 0) &&
       !testsPresence(node) &&
       node.parent?.type !== 'TSTypeQuery',
   );

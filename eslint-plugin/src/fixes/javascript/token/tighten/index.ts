@@ -12,7 +12,7 @@ import { isTypeScript, sourceOf, spanOf } from '../../../../semantic/sources.js'
 import { resolve } from '../../../../semantic/resolution/values.js';
 import { bindingOf, isReassigned } from '../../../../semantic/syntax/variables.js';
 import type { CallExpression, Node } from '../../../../support/types.js';
-import type { Draft } from '../../../plan/draft.js';
+import { caveatAt, type Draft } from '../../../plan/draft.js';
 import type { FixRequest } from '../../../request.js';
 import { findUnseenCaller } from '../../signature/change.js';
 import { findOtherDeclaration } from '../../signature/dependents.js';
@@ -41,9 +41,7 @@ export function tightenPublished({ file, node }: FixRequest): Draft | null {
     (input) => matchUnusedFallback(input, { ...searchFrom(file), ignoresUnseen: true }) ?? [],
   );
   const own = tightenings.find(({ checks }) => isInFallback(node, checks));
-  return own
-    ? { ...draftTightenings(tightenings), caveats: [{ change: 'newSignature', at: spanOf(own.fn) }] }
-    : null;
+  return own ? { ...draftTightenings(tightenings), caveats: [caveatAt('newSignature', own.fn)] } : null;
 }
 
 const draftTightenings = (tightenings: readonly Tightening[]): Draft => ({

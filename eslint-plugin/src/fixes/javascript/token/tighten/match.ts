@@ -10,6 +10,7 @@ import { fileOf, isTypeScript, nodesIn, projectOf, sourceOf, textOf } from '../.
 import { bindingOf, readsOf } from '../../../../semantic/syntax/variables.js';
 import type { Node, TSESTree } from '../../../../support/types.js';
 import { findOwnShape, membersOf } from '../../signature/shapes.js';
+import { annotatedTypeOf } from '../../signature/write.js';
 
 export interface Tightening extends Input {
   /** The name of the parameter or option. */
@@ -77,9 +78,7 @@ function hidesOuterName({ kept }: TokenCheck): boolean {
 
 /** The option's member in the parameter's type. Undefined if other code may have that type too, and would lack the member. */
 function findOwnMember({ fn, index, option }: Input): Node | undefined {
-  const pattern = patternOf(parametersOf(fn)[index] ?? fn);
-  const type = 'typeAnnotation' in pattern ? pattern.typeAnnotation : undefined;
-  const declared = type?.type === 'TSTypeAnnotation' ? type.typeAnnotation : undefined;
+  const declared = annotatedTypeOf(patternOf(parametersOf(fn)[index] ?? fn));
   const name = declared?.type === 'TSTypeReference' ? textOf(declared.typeName) : null;
   const isShared =
     name !== null &&
