@@ -22,6 +22,7 @@ import {
   functionOf,
   functionsAround,
   isCallback,
+  isClass,
   propertyValuesOf,
   unwrap,
 } from '../../semantic/syntax/ast.js';
@@ -45,6 +46,9 @@ import type { Model } from '../interfaces.js';
 import type { Finding, HelperReference } from '../records/index.js';
 import { askExporters, helpersReceivedBy } from './providers.js';
 import { findNode, findRun, listNamed, nodesOf, usesOf } from './uses.js';
+import { targetOf } from '../../semantic/resolution/definitions.js';
+import { IMPORTS } from '../../semantic/reach.js';
+import { listSignatures, subtypesOf } from '../../semantic/types/contracts.js';
 
 /**
  * The references whose locks may get two holders through a finding.
@@ -103,9 +107,13 @@ function followOutwards(model: Model, sites: readonly Node[], token: Input | nul
         isWrapper ? contains(result, site) : wrapsMiddleware(result, site),
       );
       const makesWrapper = isReturned || handsOutFunction(fn) || isNestHook(fn);
-      if (helpers.has(fn) || !(makesWrapper || runsGivenWork(fn) || roleOf(model, fn))) continue;
-      helpers.add(fn);
-      for (const use of listUses(model, fn).flatMap((each) => [each, ...listUsesOfProduct(fn, each)])) {
+      if (helpers.has(fn)) continue;
+      const isHelper = makesWrapper || runsGivenWork(fn) || !!roleOf(model, fn);
+      const uses = isHelper
+        ? listUses(model, fn).flatMap((each) => [each, ...listUsesOfProduct(fn, each)])
+        : listSuppliers(model, fn, site);
+      if (isHelper || uses.length > 0) helpers.add(fn);
+      for (const use of uses) {
         const takesToken = input?.fn === fn && isInvocation(use);
         const forwarded = takesToken ? findForwardedInput(input, use) : null;
         const lacksToken = !takesToken || argumentFor(input, use) === 'omitted';
@@ -134,16 +142,43 @@ function listUses(model: Model, helper: FunctionNode): Node[] {
   );
 }
 
-/** After `const locked = createWrapper(options)`, each use of `locked` takes a lock. */
-function listUsesOfProduct(factory: FunctionNode, call: Node): Node[] {
-  const isHelper = (made: Node): boolean =>
+/** After `const locked = createWrapper(options)`, `traced(withLock)` or `withLock.bind(locks)`, each use of `locked` takes a lock. */
+function listUsesOfProduct(helper: FunctionNode, use: Node): Node[] {
+  const call = isInvocation(use) ? use : use.parent;
+  if (call?.type !== 'CallExpression' || call.parent.type !== 'VariableDeclarator') return [];
+  const takesWork = (made: Node): boolean =>
     isFunction(made) && (handsOutFunction(made) || runsGivenWork(made));
-  if (
-    call.parent?.type !== 'VariableDeclarator' ||
-    !resultsOf(factory).some((result) => isHelper(resolve(result)))
-  )
-    return [];
+  const lacksArguments =
+    calleeName(call) === 'bind' ? call.arguments.length <= helper.params.length : call !== use;
+  if (!lacksArguments && !resultsOf(helper).some((result) => takesWork(resolve(result)))) return [];
   return (trySearch(() => referencesTo(call)) ?? []).map((node) => invocationOf(node) ?? node);
+}
+
+/**
+ * The places that give a function the work which it does within a site, as a method: a subclass for an abstract `this.run()`, and
+ * a call with `{ run() { … } }` for `job.run()`.
+ */
+function listSuppliers(model: Model, fn: FunctionNode, site: Node): Node[] {
+  const owner = classOf(fn);
+  return nodesIn(site).flatMap((call): Node[] => {
+    if (call.type !== 'CallExpression' || call === site) return [];
+    if (
+      owner &&
+      calledOn(call)?.type === 'ThisExpression' &&
+      listSignatures(owner, calleeName(call)).length > 0
+    )
+      return (trySearch(() => subtypesOf(owner)) ?? [])
+        .filter(isClass)
+        .flatMap(({ superClass }) => superClass ?? []);
+    const input = inputOf(call.callee);
+    if (input?.fn !== fn) return [];
+    return listUses(model, fn)
+      .filter(isInvocation)
+      .filter((use) => {
+        const given = argumentFor(input, use);
+        return typeof given !== 'string' && isFunction(resolve(given));
+      });
+  });
 }
 
 /** NestJS calls these methods itself, for each handler that names their class in a decorator. */
@@ -208,16 +243,25 @@ const handsOutFunction = (fn: FunctionNode): boolean =>
     (node) => replacesMethod(node) && functionOf(node) === fn && isFunction(resolve(node)),
   );
 
-/** True if a function calls one of its inputs. A handler's `next(error)` and a callback's `done(null, result)` only end its own work. */
-const runsGivenWork = (fn: FunctionNode): boolean =>
-  nodesIn(fn.body).some((call) => {
-    if (call.type !== 'CallExpression') return false;
-    const isIndirect = ['apply', 'call'].includes(calleeName(call) ?? '');
-    const work = isIndirect ? calledOn(call) : call.callee;
-    return (
-      work?.type === 'Identifier' &&
-      inputOf(work)?.fn === fn &&
-      (!isCallback(work) || call.arguments.length === 0)
+const runsGivenWork = (fn: FunctionNode): boolean => listWorkInputs(fn).length > 0;
+
+/**
+ * The inputs that a function calls, or hands to one that does. A handler's `next(error)` and a callback's `done(null, result)` only end
+ * its own work.
+ */
+const listWorkInputs = (fn: FunctionNode, { followsCalls = true } = {}): Input[] =>
+  nodesIn(fn.body).flatMap((call) => {
+    if (call.type !== 'CallExpression') return [];
+    const findOwn = (node: Node | null | undefined): Input | null => {
+      const input = node?.type === 'Identifier' ? inputOf(node) : null;
+      return input?.fn === fn ? input : null;
+    };
+    const work = ['apply', 'call'].includes(calleeName(call) ?? '') ? calledOn(call) : call.callee;
+    const called = work && (!isCallback(work) || call.arguments.length === 0) && findOwn(work);
+    if (called) return called;
+    const target = followsCalls && call.arguments.some(findOwn) && targetOf(call.callee, IMPORTS);
+    return (target ? listWorkInputs(target, { followsCalls: false }) : []).flatMap(
+      ({ index, option }) => (option === null ? findOwn(call.arguments[index]) : null) ?? [],
     );
   });
 
