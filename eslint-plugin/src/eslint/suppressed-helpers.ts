@@ -20,12 +20,12 @@ import { findingsIn, type EnabledRules, type ExaminedFinding } from './dependent
 /** Every rule has these messages under ESLint. */
 export const SUPPRESSED_HELPER: Texts<'callsSuppressedHelper' | 'hasSuppressedCallers'> = {
   callsSuppressedHelper: {
-    en: 'This lock has the defect of its helper in {{place}}, which is suppressed only for the calls that `eslint --suppress-all` has recorded.',
-    zh: '这把锁带有 {{place}} 处辅助函数的缺陷，而该问题只对 `eslint --suppress-all` 已记录的调用豁免。',
+    en: 'This lock shares the finding of its helper in {{place}}, which is suppressed only for the calls that `eslint --suppress-all` has recorded.',
+    zh: '这把锁带有 {{place}} 处辅助函数的问题，而该问题只对 `eslint --suppress-all` 已记录的调用豁免。',
   },
   hasSuppressedCallers: {
-    en: 'Other locks have this defect too. `eslint --suppress-all` records their calls one by one.',
-    zh: '其他锁也带有这个缺陷。`eslint --suppress-all` 会逐一记录它们的调用。',
+    en: 'Other locks share this finding. `eslint --suppress-all` records their calls one by one.',
+    zh: '其他锁也带有这个问题。`eslint --suppress-all` 会逐一记录它们的调用。',
   },
 };
 

@@ -47,7 +47,7 @@ describe('a recorded helper', () => {
       for (const { message } of findings) expect(message).toMatch(/its use at bill\.ts:\d+\.$/);
     }
     const message = expect.stringMatching(
-      /gate\.ts:9`, which has a defect: .*delete.*lockproof check/i,
+      /gate\.ts:9`, which has a finding: .*delete.*lockproof check/i,
     ) as string;
     expect(await lint()).toMatchObject([{ file: 'bill.ts', messageId: 'callsRecordedHelper', message }]);
   });
@@ -70,6 +70,21 @@ describe('a recorded helper', () => {
       'an interceptor',
       "export class it { intercept(context, next) { return withGate('api', () => next.handle()); } }",
       '@UseInterceptors(it)\nexport class Bills {}',
+    ],
+    [1, 'middleware in a constant', "export const it = oneByOne('api');", "router.post('/', it, save);"],
+    [1, 'a bound wrapper', 'export const it = gated.bind(null);', "export const POST = it('bill', save);"],
+    [1, 'a traced wrapper', 'export const it = traced(gated);', "export const POST = it('bill', save);"],
+    [
+      1,
+      'a runner of jobs',
+      'export const it = (job) => new Worker(() => withGate(job.name, () => job.run()));',
+      "it({ name: 'bill', run: () => db.save() });",
+    ],
+    [
+      1,
+      'an abstract job',
+      'export abstract class it { abstract run(): unknown; start() { return withGate(this.name, () => this.run()); } }',
+      'export class Bill extends it { run() { return db.save(); } }',
     ],
     [
       0,
@@ -107,6 +122,68 @@ describe('a recorded helper', () => {
     });
     write(FILE, read(FILE).replaceAll(/"references": \[[^\]]*\],/g, ''));
     expect([(await checkJson(cwd)).findings, await lint()]).toEqual([[], []]);
+  });
+});
+
+describe('a baseline without references', () => {
+  const rewrite = (text: string, change: (entry: { callers: { file: string }[] }) => object): string => {
+    const { findings } = JSON.parse(text) as { findings: Parameters<typeof change>[0][] };
+    return JSON.stringify({
+      version: 2,
+      findings: findings.map((entry) => ({ ...entry, ...change(entry), references: undefined })),
+    });
+  };
+
+  test.each([
+    ['a promise in its helper', 'wait(key)'],
+    ['a wrapper', 'Promise.resolve(lock(key))'],
+  ])('accepts a lock that goes through %s, unless it has recorded one', async (_, acquire) => {
+    const use = (name: string): string =>
+      IMPORT.replace('{', '{ wait,') + section(name).replace('lock(key)', acquire);
+    const { cwd, read, write, lint } = await record({
+      'locks.js': `${PLAIN}export const wait = (key) => new Promise(async (done) => done(await lock(key)));`,
+      'bill.ts': use('bill'),
+      'ship.ts': use('ship'),
+    });
+    const forget = (name: string): void => {
+      write(
+        FILE,
+        rewrite(read(FILE), ({ callers }) => ({ callers: callers.filter(({ file }) => file !== name) })),
+      );
+    };
+    forget('bill.ts');
+    expect(await check(cwd)).toMatchObject({ code: 1 });
+    forget('ship.ts');
+    expect([(await checkJson(cwd)).findings, await lint()]).toEqual([[], []]);
+  });
+
+  test.each([
+    ['lock:*', 0],
+    ['lock:bill:*', 1],
+  ])('with the key %s makes check exit with %i', async (key, code) => {
+    const { cwd, read, write } = await record({ 'a.js': CLIENT + inline('ship') });
+    write(
+      FILE,
+      rewrite(read(FILE), () => ({ key })),
+    );
+    expect(await check(cwd)).toMatchObject({ code });
+  });
+
+  test("covers a helper's findings by the entries at its caller, in a run over any files", async () => {
+    const { cwd, read, write, lint } = await record({ 'locks.js': PLAIN, 'ship.js': CALLERS['ship.js'] });
+    write(
+      FILE,
+      rewrite(read(FILE), ({ callers }) => ({ ...callers[0], callers: [] })),
+    );
+    for (const path of ['ship.js', 'locks.js', '.'])
+      expect(await check(cwd, '--prune-baseline', path)).toMatchObject({ code: 0 });
+    expect(await lint()).toEqual([]);
+    write('locks.js', PLAIN + inline('pack'));
+    expect(await check(cwd)).toMatchObject({ code: 1 });
+    write('locks.js', PLAIN);
+    write('bill.js', IMPORT + section('bill'));
+    expect(await check(cwd, 'bill.js')).toMatchObject({ code: 1 });
+    expect(await lint('bill.js')).toMatchObject([{ messageId: 'callsRecordedHelper' }]);
   });
 });
 

@@ -10,6 +10,7 @@ import type {
 import { groupBy } from '../../support/groups.js';
 import { overlaps } from '../../support/spans.js';
 import type { Caller } from './callers.js';
+import type { Span } from '../../support/types.js';
 
 interface Quote {
   /** The finding's first line, trimmed. */
@@ -50,6 +51,8 @@ export interface Findings<Item = QuotedFinding> {
   readonly fragments: readonly Pick<LockFragment, 'helperCalls' | 'key' | 'keyPattern' | 'uses'>[];
   /** The references in those files to the helper that has a finding. Without it, only the calls that runs have followed count. */
   readonly referencesTo?: (finding: BareFinding) => readonly HelperReference[];
+  /** True if the release that recorded some callers may have missed the calls of a lock. */
+  readonly mayHaveBeenUnseen?: (lock: readonly HelperCall[], recorded: readonly Caller[]) => boolean;
 }
 
 /** Leaves out the references that a run has followed without coming to the finding. */
@@ -65,7 +68,7 @@ export function listReferences(
   );
 }
 
-export const isSamePlace = (a: Location, b: Location): boolean =>
+export const isSamePlace = (a: Span, b: Span): boolean =>
   a.path === b.path && a.range[0] === b.range[0] && a.range[1] === b.range[1];
 
 /** True if a named function acquires a key, rightly or not. */

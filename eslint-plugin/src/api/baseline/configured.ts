@@ -10,7 +10,9 @@ import { ConfigError } from '../../workspace/errors.js';
 import { containsWords } from '../../workspace/words.js';
 import { quoteCode, type BareFinding, type Findings } from './candidates.js';
 import { BaselineConflict, readBaseline, type Entry } from './format.js';
-import { mayStandForHelper, subtractBaseline } from './subtract.js';
+import { subtractBaseline } from './subtract.js';
+import { mayStandFor } from './moved.js';
+import { mayHaveBeenUnseen } from './unseen-calls.js';
 
 /**
  * Empty if the configuration names no baseline.
@@ -58,6 +60,28 @@ export const listUsedHelpers = (
     files.some((user) => users.has(user)) ? file : [],
   );
 
+const isAtPlaceOf = ({ file, messageId, within }: Entry, finding: BareFinding): boolean =>
+  file === finding.path && messageId === finding.messageId && within === finding.within;
+
+/** The files in which an earlier release may have recorded one of these findings of helpers. */
+export const listFormerPlaces = (
+  model: Model,
+  entries: readonly Entry[],
+  findings: readonly BareFinding[],
+): string[] =>
+  findings
+    .filter((finding) => !entries.some((entry) => isAtPlaceOf(entry, finding)))
+    .flatMap((finding) =>
+      entries
+        .filter((entry) => mayStandFor(entry, finding))
+        .map(({ file }) => file)
+        .filter(
+          (file) =>
+            mayUse(model, file, finding.path) ||
+            findReach(model, finding.path, finding.within ?? '').files.includes(file),
+        ),
+    );
+
 /** True if a file may use a recorded helper, although it shows no lock. @param text need not be saved */
 export function mayUseRecordedHelper(model: Model, path: string, text: string): boolean {
   const config = model.workspace.configOf(path);
@@ -90,10 +114,10 @@ function findAccepted(model: Model, path: string, results: FileResults): Accepta
   const referencesTo = (finding: BareFinding): HelperReference[] => listLockReferences(model, finding, users);
   const configured = readConfiguredBaseline(workspace.configOf(path));
   const helpers = [...results.helpers, ...listUsedHelpers(model, configured, users), path];
-  const formerPlaces = configured
-    .filter(mayStandForHelper)
-    .map(({ file }) => file)
-    .filter((file) => helpers.some((helper) => mayUse(model, file, helper)));
+  const mayHaveMoved = configured.some(({ references }) => !references)
+    ? [...new Set(helpers)].flatMap((file) => results.resultOf(file).findings)
+    : [];
+  const formerPlaces = listFormerPlaces(model, configured, mayHaveMoved);
   const near = [...new Set([...formerPlaces, ...helpers])];
   const recorded = near.filter((file) => entriesOf(file).length > 0);
   if (recorded.length === 0) return { accepted: [], newCalls: [] };
@@ -105,7 +129,13 @@ function findAccepted(model: Model, path: string, results: FileResults): Accepta
       .map((each) => ({ ...each, ...quoteCode(each, workspace.store.readText(each.path) ?? '') }));
     const fragments = all.flatMap((each) => each.fragments);
     const { fresh, repaired } = subtractBaseline(
-      { findings, fragments, referencesTo, analysed: recorded },
+      {
+        findings,
+        fragments,
+        referencesTo,
+        mayHaveBeenUnseen: (lock, callers) => mayHaveBeenUnseen(model, lock, callers),
+        analysed: recorded,
+      },
       entries,
     );
     const accepted = findings.filter((finding) => fresh.get(finding)?.length !== 0);

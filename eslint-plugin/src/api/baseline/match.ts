@@ -10,11 +10,15 @@ import {
   type QuotedFinding,
 } from './candidates.js';
 import type { Entry, LockName } from './format.js';
+import { mayBeSameKey } from './callers.js';
 
-/** The key survives renamed functions, so the function counts only where a key is unknown, or is that of one of a helper's callers. */
+/** The key survives renamed functions, so the function counts only where a key is partly unknown, or is that of one of a helper's callers. */
 function isSameLock({ key, within }: LockName, { finding, calls }: Candidate): boolean {
   if (key && finding.keyPattern)
-    return key === finding.keyPattern || (calls.length > 0 && within === finding.within);
+    return (
+      key === finding.keyPattern ||
+      (within === finding.within && (calls.length > 0 || mayBeSameKey(key, finding.keyPattern)))
+    );
   return within === undefined || within === finding.within;
 }
 

@@ -1,13 +1,15 @@
 /** What `check` asks of a project to apply, record and prune a baseline. */
 import { listLockReferences } from '../../project/helpers/lock-references.js';
-import type { HelperReference } from '../../project/records/index.js';
+import type { HelperCall, HelperReference } from '../../project/records/index.js';
 import { RULE_PREFIX } from '../../rules/prefix.js';
 import { RULE_DEFINITIONS } from '../../rules/index.js';
 import { resolveRule } from '../../rules/presets.js';
 import type { Session } from '../session.js';
 import type { BareFinding } from './candidates.js';
-import { listUsedHelpers } from './configured.js';
+import { listFormerPlaces, listUsedHelpers } from './configured.js';
 import type { Entry } from './format.js';
+import { mayHaveBeenUnseen } from './unseen-calls.js';
+import type { Caller } from './callers.js';
 
 export class BaselineQueries {
   private readonly session: Session;
@@ -27,6 +29,16 @@ export class BaselineQueries {
 
   listUsedHelpers(entries: readonly Entry[], users: ReadonlySet<string>): string[] {
     return this.session.runNow(undefined, {}, () => listUsedHelpers(this.session.model, entries, users));
+  }
+
+  listFormerPlaces(entries: readonly Entry[], findings: readonly BareFinding[]): Promise<string[]> {
+    return this.session.runBeside(() => listFormerPlaces(this.session.model, entries, findings));
+  }
+
+  mayHaveBeenUnseen(lock: readonly HelperCall[], recorded: readonly Caller[]): boolean {
+    return this.session.runNow(lock[0]?.path, {}, () =>
+      mayHaveBeenUnseen(this.session.model, lock, recorded),
+    );
   }
 
   /** False if the entry's rule is off, so that a run without its finding shows no repair. */

@@ -15,6 +15,7 @@ import {
 } from './candidates.js';
 import type { Entry, Unused } from './format.js';
 import { matchEntries } from './match.js';
+import { claimAtCallers } from './moved.js';
 
 /** The findings that the baseline lacks, each with no call, and a helper's recorded ones with the calls that it lacks. */
 type Fresh = ReadonlyMap<QuotedFinding, readonly HelperReference[]>;
@@ -48,9 +49,10 @@ export function subtractBaseline(
     if (result.isChecked?.(entry) === false) continue;
     const own = claims.get(entry) ?? [];
     const callers = [...(entry.callers ?? []), ...(entry.references ?? [])];
-    repaired += entry.count - own.length;
+    const left = Math.max(0, entry.count - own.length);
+    repaired += left;
     // The entry of a helper may stand for findings at callers that this run has not seen.
-    if (callers.every(({ file }) => analysed.has(file))) unused.set(entry, entry.count - own.length);
+    if (callers.every(({ file }) => analysed.has(file))) unused.set(entry, left);
     for (const caller of callers)
       if (analysed.has(caller.file) && !own.some(({ claimed }) => claimed.includes(caller)))
         unused.set(caller, 1);
@@ -58,37 +60,20 @@ export function subtractBaseline(
   return { fresh: findFresh(result.findings, accepted, entries), repaired, unused };
 }
 
-/** Up to 0.6.0, a helper that returns without its lock was reported at each of its callers. */
-export const mayStandForHelper = ({ messageId = 'uncheckedAcquire', rule, references }: Entry): boolean =>
-  !references && rule === `${RULE_PREFIX}no-unchecked-acquire` && messageId === 'uncheckedAcquire';
-
-/** Lets the finding of such a helper claim the entries of its callers. Its other calls are new. */
+/** Two faults of a helper may have shown as one at a caller, so both may claim its entry. */
 function acceptByCallers(
   result: Findings,
   entries: readonly Entry[],
   accepted: readonly Accepted[],
 ): Accepted[] {
+  const claimed = groupBy(accepted, ({ entry }) => entry);
   const free = entries
-    .filter(mayStandForHelper)
-    .flatMap((entry) =>
-      Array.from(
-        { length: entry.count - accepted.filter((each) => each.entry === entry).length },
-        () => entry,
-      ),
-    );
-  const findings = result.findings.filter(
-    (finding) =>
-      finding.messageId === 'uncheckedAcquire' && !accepted.some((each) => each.finding === finding),
-  );
+    .filter(({ references }) => !references)
+    .flatMap((entry) => Array.from({ length: entry.count - (claimed.get(entry)?.length ?? 0) }, () => entry));
+  const findings = result.findings.filter((finding) => !accepted.some((each) => each.finding === finding));
   return listCandidates({ ...result, findings }).flatMap((candidate) => {
-    const claims = candidate.calls.map((call) => {
-      const index = free.findIndex(
-        ({ file, within = call.within }) => file === call.path && within === call.within,
-      );
-      return index < 0 ? [] : free.splice(index, 1);
-    });
-    const newCalls = candidate.calls.filter((_, index) => claims[index]?.length === 0);
-    return claims.flat().map((entry) => ({ ...candidate, entry, claimed: entry.callers ?? [], newCalls }));
+    const { claims, newCalls } = claimAtCallers(result, candidate, free);
+    return claims.map((entry) => ({ ...candidate, entry, claimed: entry.callers ?? [], newCalls }));
   });
 }
 
@@ -106,12 +91,16 @@ function compareCallers(
   const written = claimCallers(present, references ?? [], stillAcquires);
   const wasUnfollowed = (call: HelperReference): boolean => {
     if (callers.some((caller) => isInSameFunction(caller, call))) return false;
-    // An entry without references knows such a lock only by its call of another helper of the file.
-    return references
-      ? present.some((each) => isSamePlace(each, call) && !written.newCalls.includes(each))
-      : entries.some(
-          (other) => other.file === file && other.callers?.some((caller) => isRecordOf(caller, call)),
-        );
+    if (references)
+      return present.some((each) => isSamePlace(each, call) && !written.newCalls.includes(each));
+    // An entry without references may know the lock by its call of another helper of the file.
+    const beside = entries.flatMap((other) => (other.file === file ? (other.callers ?? []) : []));
+    if (beside.some((caller) => isRecordOf(caller, call))) return true;
+    const lock = result.fragments
+      .flatMap(({ helperCalls }) => helperCalls)
+      .filter(({ anchor }) => isSamePlace(anchor, call.anchor));
+    const outside = beside.filter((caller) => caller.file !== file);
+    return !!result.mayHaveBeenUnseen?.(lock, outside);
   };
   return {
     claimed: [...followed.claimed, ...written.claimed],

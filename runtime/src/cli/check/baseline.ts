@@ -65,9 +65,12 @@ export async function applyBaseline(
   const baseline = findBaseline([...checked, ...result.findings.map(({ path }) => path)], context);
   if (!baseline) return null;
   const { files, entries } = baseline;
-  // A run over some files also needs the recorded helpers that these use, and the files that its fixes have changed.
+  // A run over some files also needs the callers that have its helpers' entries, the recorded helpers that it uses, and the files
+  // that its fixes have changed.
   const outside = entries.filter(({ file }) => !checked.has(file) && !selection.isLeftOut(file));
+  const formerPlaces = outside.length > 0 ? await baselines.listFormerPlaces(entries, result.findings) : [];
   const further = new Set([
+    ...formerPlaces.filter((path) => outside.some(({ file }) => file === path)),
     ...baselines.listUsedHelpers(outside, checked),
     ...(result.plan?.sources ?? []).map(({ path }) => path),
   ]);
@@ -91,6 +94,7 @@ export async function applyBaseline(
       findings: [...result.findings, ...others],
       fragments: [...result.fragments, ...reports.flatMap(({ locks }) => locks)],
       referencesTo: (finding) => baselines.listReferences(finding, seen),
+      mayHaveBeenUnseen: (lock, recorded) => baselines.mayHaveBeenUnseen(lock, recorded),
       analysed: [...seen, ...deleted],
       isChecked: (entry) => baselines.isChecked(entry),
     },
