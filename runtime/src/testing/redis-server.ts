@@ -80,7 +80,7 @@ async function start(program: string, args: readonly string[], attempt = 1): Pro
     await exited;
     await rm(folder, { recursive: true, force: true });
   };
-  const ended = await Promise.race([exited, waitUntilReady(port, child)]);
+  const ended = await Promise.race([exited, waitUntilReady(port, child, output)]);
   if (ended === 'ready')
     return { url: `redis://${HOST}:${String(port)}`, host: HOST, port, pid: child.pid ?? -1, stop };
   await stop();
@@ -106,20 +106,29 @@ export async function freePort(): Promise<number> {
   return port > MAX_PORT ? freePort() : port;
 }
 
-/** Resolves when the server answers PING. */
-async function waitUntilReady(port: number, child: ChildProcess): Promise<'ready'> {
+/** Resolves when the server answers PING. Another one that has taken the free port first answers too, and is told by its process id. */
+async function waitUntilReady(
+  port: number,
+  child: ChildProcess,
+  output: readonly string[],
+): Promise<'ready'> {
+  const isOwn = async (): Promise<boolean> => {
+    const [, pid] = /^process_id:(\d+)/m.exec(await ask(port, 'INFO server')) ?? [];
+    // A server with a password hides its id, and one that a script has started logs it.
+    return !pid || Number(pid) === child.pid || output.join('').includes(`${pid}:`);
+  };
   const end = monotonicMs() + READY_MS;
   while (monotonicMs() < end && child.exitCode === null) {
-    if (await ping(port)) return 'ready';
+    if (/^(?:\+PONG|-NOAUTH)/.test(await ask(port, 'PING')) && (await isOwn())) return 'ready';
     await sleep(20);
   }
   throw new Error(`the server did not answer on port ${String(port)} within ${String(READY_MS)} ms`);
 }
 
-async function ping(port: number): Promise<boolean> {
+async function ask(port: number, command: string): Promise<string> {
   const socket = connect(port, HOST);
-  socket.write('PING\r\n');
+  socket.write(`${command}\r\n`);
   const reply = await once(socket, 'data').then(String, () => '');
   socket.destroy();
-  return /^(?:\+PONG|-NOAUTH)/.test(reply);
+  return reply;
 }
