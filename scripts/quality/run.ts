@@ -1,7 +1,7 @@
 /**
  * Runs Lockproof on whole checkouts of public repositories, and prints the figures of docs/quality.md.
  *
- *   --measure NAME       accuracy (the default), fixes, mutants or differential
+ *   --measure NAME       accuracy (the default), well-kept, fixes, mutants or differential
  *   --sets NAME,NAME     use these JS/TS sets of sample.ts instead of each language's sample
  *   --languages go,java  measure only the samples of these languages
  *   --only TEXT          measure only the repositories with this text in their names
@@ -10,7 +10,7 @@
  *   --list               also print each error of the score, each fix's diff, or each surviving mutant.
  *                        Without it, nothing of a repository is shown, so a blind set stays blind
  *
- * For accuracy:
+ * For accuracy and well-kept:
  *
  *   --results DIR        keep each repository's JSON output here, and reuse what is there
  *   --checks             instead, count the reports of each check, with `strict` on the wider set
@@ -39,6 +39,7 @@ import {
   type Repository,
 } from './sample.js';
 import { score, type CheckOutput, type Score } from './score.js';
+import { countByWorth, rateFindings, type RatedFinding } from './worth.js';
 
 /** Repositories whose figures are printed together. */
 interface Group {
@@ -69,6 +70,15 @@ function choose<Table extends object>(what: string, name: string, table: Table):
 }
 
 function selectGroups(): Group[] {
+  const isSelected = ({ name }: Repository): boolean => name.includes(options.only);
+  if (options.measure === 'well-kept')
+    return [
+      {
+        title: 'well-kept',
+        language: 'javascript',
+        repositories: readLabels('well-kept').filter(isSelected),
+      },
+    ];
   const sizes = options.checks ? WIDER_SET_SIZES : SAMPLE_SIZES;
   const groups: Group[] = options.sets
     ? options.sets.split(',').map((title) => ({
@@ -82,12 +92,15 @@ function selectGroups(): Group[] {
       });
   return groups.map((group) => ({
     ...group,
-    repositories: group.repositories.filter(({ name }) => name.includes(options.only)),
+    repositories: group.repositories.filter(isSelected),
   }));
 }
 
+/** A well-kept project may also be in a language's sample, at another commit. */
+const folderOf = (language: Language): string => (options.measure === 'well-kept' ? 'well-kept' : language);
+
 const checkoutOf = (repository: Repository, language: Language): string =>
-  checkOut(repository, join(options.checkouts, language));
+  checkOut(repository, join(options.checkouts, folderOf(language)));
 
 /** Prints the figures of each group. If the groups are sets, it also prints those of all of them together. */
 async function printFigures<Result>(
@@ -110,7 +123,8 @@ async function printFigures<Result>(
 }
 
 function readOutput(repository: Repository, language: Language): string {
-  const saved = options.results && join(options.results, language, `${folderName(repository.name)}.json`);
+  const saved =
+    options.results && join(options.results, folderOf(language), `${folderName(repository.name)}.json`);
   if (saved && existsSync(saved)) return readFileSync(saved, 'utf8');
   const output = runCheck(
     checkoutOf(repository, language),
@@ -134,6 +148,16 @@ function scoreRepository(repository: Repository, language: Language): Score {
   return result;
 }
 
+function rateRepository(repository: Repository, language: Language): RatedFinding[] {
+  const findings = rateFindings(
+    JSON.parse(readOutput(repository, language)) as CheckOutput,
+    repository.labels,
+  );
+  if (options.list)
+    for (const { worth, place } of findings) console.log(`${worth}: ${repository.name} ${place}`);
+  return findings;
+}
+
 async function fixRepository(repository: Repository, language: Language): Promise<FixResult | null> {
   const result = await measureFixes(checkoutOf(repository, language));
   if (result && options.list) {
@@ -154,6 +178,7 @@ async function mutateRepository(repository: Repository, language: Language): Pro
 
 const MEASURES = {
   accuracy: (groups) => printFigures(groups, scoreRepository, options.checks ? countByCheck : computeFigures),
+  'well-kept': (groups) => printFigures(groups, rateRepository, countByWorth),
   fixes: (groups) => printFigures(groups, fixRepository, computeFixRate),
   mutants: (groups) => printFigures(groups, mutateRepository, countMutants),
   differential: () => measureDifferences(options),

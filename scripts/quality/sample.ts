@@ -37,7 +37,7 @@ export function parseLabels(text: string): Repository[] {
   return repositories;
 }
 
-export const readLabels = (list: Language | 'reports'): Repository[] =>
+export const readLabels = (list: Language | 'reports' | 'well-kept'): Repository[] =>
   parseLabels(readFileSync(join(import.meta.dirname, `places/${list}.txt`), 'utf8'));
 
 /** The repositories whose names have the lowest SHA-256, each at its first listed commit. */
