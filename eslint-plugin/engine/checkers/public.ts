@@ -26,3 +26,4 @@ export {
   type TokenStep,
 } from './spares-successor/token-holders.js';
 export { needsRenewalToWrite } from './protection/unrenewed-lease.js';
+export { listUnmatchedReleases } from './result/homes.js';

@@ -69,6 +69,8 @@ export interface Report {
   readonly part?: Node | null;
   /** Where a shared token is made or kept, in any file. */
   readonly origin?: Node | undefined;
+  /** The place in a helper that has to change, if the caller at `site` adds nothing to the fault. */
+  readonly home?: Node | undefined;
   readonly range?: Effect['range'];
   /** True if the run shows that the script's comparison does not protect the command at `range`. */
   readonly passesGuard?: boolean;

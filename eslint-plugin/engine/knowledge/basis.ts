@@ -365,7 +365,7 @@ export const BASES = {
   }),
   ...bearingOn([], {
     accepted: assumption(
-      'the defect here is accepted, because its rule is turned off or disabled by a comment',
+      'the finding here is accepted, because its rule is turned off or disabled by a comment',
       '这里的问题已被接受，因为对应的规则已关闭或被注释禁用',
     ),
     annotated: assumption(

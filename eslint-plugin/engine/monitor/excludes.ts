@@ -9,6 +9,7 @@ import {
   type Refusal,
 } from '../checkers/excludes/refusal.js';
 import { listWaysToWork } from '../checkers/excludes/refused-paths.js';
+import { findHomeOfDroppedWork, findHomeOfInversion } from '../checkers/result/homes.js';
 import { promiseUseOf } from '../checkers/section/promise-use.js';
 import { replayHolder } from '../checkers/section/replays.js';
 import {
@@ -23,6 +24,7 @@ import {
   isGivenCallback,
   isInHelper,
   listWork,
+  mayChangeData,
   selectChanges,
   type Work,
 } from '../checkers/section/work.js';
@@ -115,10 +117,12 @@ function findWorkOutside(path: Section): Violation | null {
   const isSectionEmpty = !all.some(isUnderLock) && !hasStatementUnderLock(path);
   const isCertain =
     isUnderLock(late) ||
-    (isOfOwner && (isGivenCallback(late, owner) || (isSectionEmpty && late.start > end)));
+    (isOfOwner &&
+      (isGivenCallback(late, owner) || (isSectionEmpty && (late.start > end || mayChangeData(late)))));
   // The file of a `withLock` sees by itself that it calls its callback too late.
   const site = isOfOwner && !isUnderLock(late) ? siteWithin(owner, late) : localSite(late);
-  const report = isCertain ? describeOrder(path, { defect: 'workOutsideLock', site }) : undefined;
+  const home = isUnderLock(late) ? findHomeOfDroppedWork(late, path) : undefined;
+  const report = isCertain ? describeOrder(path, { defect: 'workOutsideLock', site, home }) : undefined;
   return { gap: 'workOutsideLock', path, site: localSite(late), report };
 }
 
@@ -285,7 +289,8 @@ function judgeWithoutWork({ attempt, instead }: Refusal, lock: LockContext, path
   const work = release ? undefined : signalsSuccess ? instead.find(releasesAfter) : (certain ?? instead[0]);
   if (work) {
     const site = blameSite(keyState.acquire, keyState.key);
-    const report = certain && { defect: 'invertedCheck' as const, site, faultTrace: trace };
+    const home = findHomeOfInversion(keyState, attempt);
+    const report = certain && { defect: 'invertedCheck' as const, site, home, faultTrace: trace };
     return [
       {
         ...describeRefusedWork(work, path, lock),
@@ -294,6 +299,8 @@ function judgeWithoutWork({ attempt, instead }: Refusal, lock: LockContext, path
       },
     ];
   }
+  // A helper that gives its token to the refused request tells its caller the opposite.
+  if (findHomeOfInversion(keyState, attempt)) return [];
   const isTold = release ? contended.changesBehaviour : !refused || rejectsCompetitor(contended);
   return isTold ? [{ basis: 'callerStops', path }] : [];
 }

@@ -8,7 +8,7 @@ type Life = Pick<FileLock, 'isKept' | 'lifetime' | 'ttl'>;
 
 /** @param reports the reported ranges of the file */
 export function groupCommands(
-  { locks, unpaired, analysis }: Locks,
+  { locks, undecided, unpaired, analysis }: Locks,
   reports: readonly Range[] = [],
 ): CommandGroup[] {
   const describe = (role: GroupedCommand['role'], lockCall: LockCall): GroupedCommand => {
@@ -31,7 +31,9 @@ export function groupCommands(
     ({ keyState, baselineTrace, isKept }) =>
       !baselineTrace.context.hasThreads && (isHold(keyState) || (isKept && tokenOf(keyState).isUnique)),
   );
-  return [
+  // This file has seen both halves of an idempotency key, so the names in another file cannot make that a lock.
+const claims = undecided.flatMap(({ evidence: [reason], acquire }) => (reason?.name === 'replacedByResult' ? [acquire?.pattern] : []));
+return [
     ...locks.map(({ acquire, releases, renewals, ...life }) => ({
       isLock: true,
       pattern: (acquire ?? releases[0] ?? renewals[0])?.pattern ?? null,
@@ -45,7 +47,7 @@ export function groupCommands(
       const isOfHold = holds.some(({ keyState }) => keyState.acquire.callStack.includes(lockCall.call));
       return unpairedGroup(lockCall, describeAcquire(lockCall, life, isOfHold));
     }),
-    ...unpaired.deletes
+    ...unpaired.deletes.filter(({ lockCall }) => !claims.includes(lockCall.pattern))
       .filter(({ command, trace }) => !isDeliberateRelease(command, trace, analysis.traces))
       .map(({ lockCall, command, effect, trace }) => {
         const isOfHold =

@@ -1,4 +1,5 @@
 import { defineRule, strictCheck } from './define-rule.js';
+import { listAdoptedProblems } from './problems.js';
 import { lineOf } from './messages.js';
 import { isDeliberateForCallers } from '../project/verdict/one-cause.js';
 import { workLeftBehind } from '../semantic/effects/unawaited.js';
@@ -71,6 +72,7 @@ export default defineRule({
     ignored.forEach(report);
     problemsOf('endlessRenewal', 'retakenKey').forEach(report);
     problemsOf('lostHoldWorks').forEach(report);
+    listAdoptedProblems(file, 'retakenKey', 'workOutsideLock').forEach(report);
     for (const { finding, ...problem } of problemsOf('releasedOnTimeout')) {
       const isDeliberate =
         finding.confidence === 'confirmed' && isDeliberateForCallers(file, problem.lock, finding);

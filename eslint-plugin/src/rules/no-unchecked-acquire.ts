@@ -1,6 +1,6 @@
 import type { Finding, ReplyComparison, Trace } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
-import { listHiddenRefusals } from '../project/verdict/one-cause.js';
+import { listAdoptedProblems } from './problems.js';
 import { findFile } from '../semantic/sources.js';
 import type { Node } from '../support/types.js';
 import { defineRule, strictCheck } from './define-rule.js';
@@ -65,8 +65,8 @@ export default defineRule({
   check({ file, language, options, problemsOf, report }) {
     if (options.checkRedisError) problemsOf('errorCountsAsAcquired').forEach(report);
     problemsOf('followerWorks').forEach(report);
-    for (const hidden of listHiddenRefusals(file))
-      report({ ...hidden, messageId: 'uncheckedAcquire', data: { harm: '' } });
+    for (const problem of listAdoptedProblems(file, 'uncheckedAcquire', 'invertedCheck'))
+      report({ ...problem, data: { harm: '' } });
     for (const problem of problemsOf(...DEFECTS)) {
       const { node, lock, finding } = problem;
       const isUnchecked = finding.defect === 'uncheckedAcquire';

@@ -3,8 +3,8 @@ import { workLeftBehind } from '../semantic/effects/unawaited.js';
 import { defineRule, strictCheck } from './define-rule.js';
 import type { Text } from '../support/text.js';
 import { textOf } from '../semantic/sources.js';
-import { listIdleScripts } from '../project/verdict/one-cause.js';
-import { lineOf, quote } from './messages.js';
+import { listAdoptedProblems } from './problems.js';
+import { quote } from './messages.js';
 
 export default defineRule({
   name: 'require-release',
@@ -78,7 +78,7 @@ export default defineRule({
       zh: '如果第 {{counterpart}} 行抛出异常，第 {{line}} 行对 {{key}} 的释放就不会执行：{{consequence}}。请在出错时也释放锁。',
     },
   },
-  check({ file, language, locks, options, problemsOf, report }) {
+  check({ file, language, options, problemsOf, report }) {
     const leaks = problemsOf(
       'abandonedWait',
       'cancellableRelease',
@@ -100,14 +100,22 @@ export default defineRule({
           finding,
           data: { ...data, fault: describeFault(finding.details?.fault), consequence: describeLeak(finding) },
         });
-    for (const { node, fault, expires } of listIdleScripts(file)) {
-      const data = {
-        counterpart: lineOf(node),
-        fault: describeFault(fault),
-        consequence: describeWait(expires),
-      };
-      report({ node, messageId: 'failedRelease', lock: locks.at(node) ?? undefined, data });
-    }
+    for (const { data, fault, expires, ...problem } of listAdoptedProblems(
+      file,
+      'failedRelease',
+      'neverReleased',
+      'otherKeyReleased',
+      'otherValueCompared',
+    ))
+      report({
+        ...problem,
+        data: {
+          ...data,
+          ...describeValues({}),
+          fault: describeFault(fault),
+          consequence: describeWait(expires),
+        },
+      });
     for (const { finding, ...problem } of problemsOf('otherValueCompared'))
       report({
         ...problem,
@@ -142,7 +150,7 @@ function describeFault(fault: NonNullable<Finding['details']>['fault']): Text {
 }
 
 /** Names the two values as the code spells them. */
-function describeValues({ values }: Finding): Record<'compared' | 'stored', Text> {
+function describeValues({ values }: Pick<Finding, 'values'>): Record<'compared' | 'stored', Text> {
   const [stored, compared] = [values?.stored, values?.compared].map((node) => node && quote(textOf(node)));
   const named = (code: string): Text => ({ en: code, zh: ` ${code}` });
   return {

@@ -16,7 +16,8 @@ const withScript = (text: string, replacement: string) => project(WORK, HELPERS.
 
 describe('a release that cannot succeed', () => {
   test.each([
-    ['the token in place of the key', project(WORK.replace('key, token', 'token, key'))],
+    ['can never succeed', project('try { await save(id); } catch (error) { await free(key); throw error; } await free(key, token);')],
+['the token in place of the key', project(WORK.replace('key, token', 'token, key'))],
     ["`redis.call('del', ARGV[1])` names another key", withScript("'del', KEYS[1]", "'del', ARGV[1]")],
     ["`redis.call('get', ARGV[1])` names another key", withScript("'get', KEYS[1]", "'get', ARGV[1]")],
     ['its script deletes nothing', withScript("redis.call('del', KEYS[1])", '1')],

@@ -62,7 +62,7 @@ function describeUncheckedAcquire({ keyState: { acquire, key }, contended: { tra
   // A helper may return the refusal to a caller that ignores it.
   const calls = refused ? replySites(acquire, refused).slice(1) : [];
   const site = calls.findLast(({ type }) => type === 'CallExpression') ?? blameSite(acquire, key);
-  return { defect: 'uncheckedAcquire', site, faultTrace: trace };
+  return { defect: 'uncheckedAcquire', site, home: site, faultTrace: trace };
 }
 
 function checkRefusedRequest(lock: LockContext): void {

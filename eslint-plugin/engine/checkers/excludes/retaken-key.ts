@@ -31,7 +31,14 @@ export function checkRetakenKey(lock: KeyContext): void {
       value.id === initialValue(keyState).id,
   );
   if (isRetaken && eventIds(faultTrace.events).join() === eventIds(baselineTrace.events).join())
-    report(describeOrder(openSection(lock), { defect: 'retakenKey', site: renewal.site, faultTrace }));
+    report(
+      describeOrder(openSection(lock), {
+        defect: 'retakenKey',
+        site: renewal.site,
+        home: renewal.site,
+        faultTrace,
+      }),
+    );
 }
 
 /** Spares the replay for a script that names no command which creates a key. */

@@ -8,7 +8,6 @@
  * A cool-down does not keep the value, and a marker that is undone after a failure uses it in its `catch`.
  */
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
-import { isHeartbeat } from '../../classify/behaviour.js';
 import { commandsOn, type KeyOnPath } from '../../classify/key-on-path.js';
 import { isSameKey } from '../../classify/later-requests.js';
 import { collectNames } from '../../classify/names.js';
@@ -17,6 +16,7 @@ import { isSettled } from '../../classify/trace-queries.js';
 import {
   callStack,
   comparesToken,
+  hasEffect,
   isPartOfAcquire,
   stepIndexOf,
   type Report,
@@ -58,7 +58,7 @@ export function findUnusedToken(path: KeyOnPath): Report | null {
   if (stopped || stepResults.some(({ threw }) => threw) || run.activeIntervals.size > 0) return null;
   if (
     !(containsFreshRandom(held.value) || returnsRelease(path)) ||
-    uses.some((use) => !isPartOfAcquire(use, held) && !isHeartbeat(use))
+    uses.some((use) => !isPartOfAcquire(use, held) && !hasEffect(use, 'extend', 'read'))
   )
     return null;
   if (collectNames(path, []).marker || hasFresh(held.key) || isHandedOn(path)) return null;
@@ -66,7 +66,12 @@ export function findUnusedToken(path: KeyOnPath): Report | null {
   const keeper = work && findKeeper(work, path);
   if (!keeper || mayReleaseOnOtherPath(keeper, path) || !hasRelease(keeper, path)) return null;
   const site = siteWithin(keeper.call, acquire);
-  return { defect: 'neverReleased', site, details: { acquire: siteIn(keeper.call, acquire), release: null } };
+  return {
+    defect: 'neverReleased',
+    site,
+    home: site,
+    details: { acquire: siteIn(keeper.call, acquire), release: null },
+  };
 }
 
 /** A helper that returns its release function hands out a handle, however weak its token is. */

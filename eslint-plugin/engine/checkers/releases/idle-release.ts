@@ -103,5 +103,5 @@ export function describeIdleRelease(release: Command, held: KeyState): Report {
     release: siteIn(owner, release),
     fault: explainFailure(release, held),
   };
-  return { defect: 'failedRelease', site, details };
+  return { defect: 'failedRelease', site, details, ...(site === release.site && { home: site }) };
 }

@@ -99,15 +99,21 @@ function judgeCheck(check: OwnerCheck, release: Command, trace: Trace): boolean 
   const isUnrelated = (made: Value, other: Value): boolean =>
     listCertainlyRandom(made).some((part) => !derivesFrom(other, part) && !isHandedOut(part, trace));
   if (isUnrelated(offered, stored)) return false;
-  return isOneRequest && isMadeOfInputs(offered) && isUnrelated(stored, offered) ? false : null;
+  const isForeign = isMadeOfInputs(offered) || offered.id === check.keyState.acquire.reply?.id;
+  return isOneRequest && isForeign && isUnrelated(stored, offered) ? false : null;
 }
 
 /** A release that runs as an entry gets the defaults of its parameters, and misses what a real caller would have stored. */
 function mayComeFromCaller(offered: Value, release: Command): boolean {
   const entry = entryCallOf(release)?.fn;
   const hasDefault = !!entry?.params.some(({ type }) => type !== 'Identifier');
+  // A literal in the command itself is neither.
+  if (offered.kind === 'constant' && isLiteralValue(argumentNode(release, offered))) return false;
   return offered.kind !== 'template' && (hasDefault || (offered.kind === 'constant' && !offered.value));
 }
+
+const isLiteralValue = (node: Node | null | undefined): boolean =>
+  node?.type === 'Literal' || (node?.type === 'Identifier' && node.name === 'undefined');
 
 /** A release inside the acquiring function may run as an entry of its own. The run then generates the captured token a second time. */
 function isCapturedAnew({ stored, offered, keyState }: OwnerCheck, release: Command): boolean {

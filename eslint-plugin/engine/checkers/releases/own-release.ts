@@ -1,6 +1,6 @@
 /** Reports a lock that its own request cannot free: the release names another key, compares another value, deletes nothing or is never sent. */
 import { isAcquiredElsewhere } from '../../classify/acquired-elsewhere.js';
-import { isOfHolder } from '../../classify/behaviour.js';
+import { isOfHolder, isOfRefusedCall } from '../../classify/behaviour.js';
 import { isDeclaredNoLock, isLock, type ClassifiedKey } from '../../classify/index.js';
 import { keyOnPath, type KeyOnPath } from '../../classify/key-on-path.js';
 import { containsFreshRandom } from '../../classify/stored-value.js';
@@ -24,6 +24,7 @@ import { patternOf } from '../../models/redis/keys.js';
 import type { Command, KeyState } from '../../models/redis/server.js';
 import { findUnusedToken } from '../exits/unused-token.js';
 import { idOfCaller } from '../lifetime/index.js';
+import { findHomeOfRelease } from '../result/homes.js';
 import { describeIdleRelease, findIdleRelease } from './idle-release.js';
 import { describeOtherKey, findMisdirectedRelease } from './other-key.js';
 import {
@@ -88,7 +89,11 @@ export function checkOwnReleases(
     const lock = known ?? confirm(hold);
     if (!known) added.set(id, lock);
     const failing = release ? [{ command: release, checks: [] }] : listFailingReleases(hold);
-    contextFor(lock).report(report, { operands: failing.flatMap((each) => pairOperands(each, held)) });
+    const home = failing[0] && findHomeOfRelease(failing[0].command, hold);
+    contextFor(lock).report(
+      { home, ...report },
+      { operands: failing.flatMap((each) => pairOperands(each, held)) },
+    );
   }
   return [...keys.filter((key) => !isNamedByMistake(key, misdirected)), ...added.values()];
 }
@@ -97,7 +102,7 @@ export function checkOwnReleases(
 const isSetIfFree = (held: KeyState): boolean =>
   creationKind(held) === 'acquire' || (readsKey(held.acquire, held) && containsFreshRandom(held.value));
 
-const pairOperands = ({ command, checks }: GuardedRelease, held: KeyState): [Value, Value][] => [
+export const pairOperands = ({ command, checks }: GuardedRelease, held: KeyState): [Value, Value][] => [
   ...command.effects.map(({ key }): [Value, Value] => [held.key, key]),
   ...checks.map(({ stored, offered }): [Value, Value] => [stored, offered]),
 ];
@@ -129,8 +134,12 @@ const idOfRelease = (hold: KeyOnPath, release: Command): string =>
     : idOfAcquire(hold);
 
 /** The releases and owner checks that compare a value which can never match. */
-const listFailingReleases = (hold: KeyOnPath): GuardedRelease[] =>
-  listGuardedReleases(hold).filter((release) => offersStoredValue(release, hold.baselineTrace) === false);
+export const listFailingReleases = (hold: KeyOnPath): GuardedRelease[] =>
+  listGuardedReleases(hold).filter(
+    (release) =>
+      offersStoredValue(release, hold.baselineTrace) === false &&
+      !isOfRefusedCall(release.command, hold.keyState, hold.baselineTrace),
+  );
 
 /** The commands on the key, if the path has removed it without a comparison that can never match. */
 function listSuccessfulCommands(hold: KeyOnPath): Command[] {

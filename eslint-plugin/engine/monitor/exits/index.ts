@@ -3,6 +3,8 @@ import { isOwnershipPassedOn } from '../../checkers/exits/handover.js';
 import { describeEarlyExit, describeFailure, findOtherExit } from '../../checkers/exits/lock-leak.js';
 import { deletesRelayedKey, describeCourse } from '../../checkers/lifetime/course.js';
 import { isAcquiredInside } from '../../checkers/protection/nested-acquire.js';
+import { describeOtherValue } from '../../checkers/releases/other-value.js';
+import { listFailingReleases, pairOperands } from '../../checkers/releases/own-release.js';
 import { isInCleanUp, listFallibleCalls, replayWithFailure } from '../../checkers/section/failing-work.js';
 import { locateEvent, siteIn, type Section } from '../../checkers/section/section.js';
 import { fileWithPattern } from '../../classify/acquired-elsewhere.js';
@@ -125,6 +127,11 @@ function judgeFailure(call: TraceEvent, path: Section, isOfOtherFile: boolean): 
   if (!trace.run.exit && !commandsWith(uses, 'delete').every(runsAtExit)) return [];
   const basis = trace.run.exit ? null : explainKeptKeyAfterFailure(failed, path);
   if (basis) return [{ basis, path }];
+  const mismatch = listFailingReleases(failed).at(-1);
+  if (mismatch && !isOfOtherFile) {
+    const witness = { faulted: trace, operands: pairOperands(mismatch, failed.keyState) };
+    return [{ gap: 'releaseFailed', path, report: describeOtherValue(mismatch, failed.keyState), witness }];
+  }
   const release = findFailedRelease(failed);
   const report = isOfOtherFile ? undefined : describeFailure(call, failed, path);
   const site = localSite(locateEvent(call));

@@ -1,7 +1,7 @@
 /**
  * A defect inside another file's helper is normally reported by that file's own analysis. But that analysis lacks the caller: it
  * does not see the work that a hidden refusal lets through, and it may take `deleteIfOwner` for a deliberate delete. What only the
- * caller's run shows is reported at the caller, unless `one-cause.ts` reports it in the helper.
+ * caller's run shows is reported at the caller, unless `adopted.ts` reports it in the helper.
  */
 import { localSite, obligationRefutedBy, type Command, type Sighting } from 'lockproof-engine';
 import { contains } from 'lockproof-engine/syntax';
@@ -14,7 +14,7 @@ import { lazy } from '../../support/once.js';
 import type { Node } from '../../support/types.js';
 import { attempt } from '../../workspace/errors.js';
 import type { OpenFile } from '../interfaces.js';
-import { idOfNode } from './one-cause.js';
+import { findCommand, idOfNode } from './caller-runs.js';
 
 /** The other defects are placed in the caller's file from the start. */
 const INSIDE_HELPERS: ReadonlySet<Sighting['defect']> = new Set([
@@ -26,6 +26,7 @@ const INSIDE_HELPERS: ReadonlySet<Sighting['defect']> = new Set([
   'invertedCheck',
   'invertedReply',
   'missingExpiry',
+  'neverReleased',
   'otherValueCompared',
   'retakenKey',
   'setWithoutNx',
@@ -79,16 +80,6 @@ export function withHelperDefects(file: OpenFile, locks: Locks): Locks {
   };
   withoutAdded.set(whole, locks);
   return whole;
-}
-
-/** The caller may use the same helper for other keys, so a command on the lock's key is preferred. */
-function findCommand({ site, keyState, baselineTrace, faultTrace }: Sighting): Command | undefined {
-  const sent = [...baselineTrace.commands, ...(faultTrace?.commands ?? [])].filter(({ callStack }) =>
-    callStack.includes(site),
-  );
-  const isOnLock = ({ effects }: Command): boolean =>
-    effects.some((effect) => effect.keyState?.symbolicKey === keyState.symbolicKey);
-  return sent.find(isOnLock) ?? sent[0];
 }
 
 /** True if the helper's file reports the fault, or a file between the two sights it and so reports it at its own call. */

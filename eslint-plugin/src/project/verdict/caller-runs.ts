@@ -1,0 +1,86 @@
+/** What the runs of a helper's callers have shown, as plain records that outlive the callers' syntax trees. */
+import { localSite, type Command, type Finding, type Sighting } from 'lockproof-engine';
+import { contains } from 'lockproof-engine/syntax';
+import type { FileLock } from '../../locks/index.js';
+import { findFile, spanOf } from '../../semantic/sources.js';
+import { placeOf } from '../../semantic/syntax/place.js';
+import type { Node, Span } from '../../support/types.js';
+import { attempt } from '../../workspace/errors.js';
+import { defineQuery } from '../cache/queries.js';
+import { modelOf } from '../cache/source-file.js';
+import { listUserFiles } from '../helpers/user-files.js';
+import type { OpenFile } from '../interfaces.js';
+
+export interface Sighted extends Pick<Finding, 'confidence' | 'defect'> {
+  /** Where the caller's own file would report it. */
+  readonly site: Span;
+  /** The id of the place in a helper that has to change. */
+  readonly home: string | undefined;
+  readonly fault: NonNullable<Finding['details']>['fault'] | undefined;
+  /** True if the key has a TTL. */
+  readonly expires: boolean;
+}
+
+export interface CallerRun {
+  /** The ids of the calls that lead to the commands of the caller's lock, in all files. */
+  readonly through: readonly string[];
+  readonly sightings: readonly Sighted[];
+}
+
+/** The same for the nodes of two parses of a file. */
+export const idOfNode = (node: Node): string => `${findFile(node)?.path ?? ''} ${node.range.join()}`;
+
+export function describeRun({ commands, sightings }: FileLock): CallerRun {
+  return {
+    through: [...new Set(commands.flatMap(({ command }) => command.callStack))].map(idOfNode),
+    sightings: sightings.map((sighting) => {
+      const { defect, confidence, site, home, details, keyState, baselineTrace } = sighting;
+      const command = !contains(baselineTrace.context.program, site) && findCommand(sighting);
+      return {
+        defect,
+        confidence,
+        site: spanOf(command ? localSite(command) : site),
+        home: home && idOfNode(home),
+        fault: details?.fault,
+        expires: !!keyState.expiry,
+      };
+    }),
+  };
+}
+
+/** The caller may use the same helper for other keys, so a command on the lock's key is preferred. */
+export function findCommand({ site, keyState, baselineTrace, faultTrace }: Sighting): Command | undefined {
+  const sent = [...baselineTrace.commands, ...(faultTrace?.commands ?? [])].filter(({ callStack }) =>
+    callStack.includes(site),
+  );
+  const isOnLock = ({ effects }: Command): boolean =>
+    effects.some((effect) => effect.keyState?.symbolicKey === keyState.symbolicKey);
+  return sent.find(isOnLock) ?? sent[0];
+}
+
+const listRuns = defineQuery('runs of callers', (model, path: string): CallerRun[] => {
+  const locks = attempt(
+    () => (model.files.mayContainLock(path) ? model.open(path) : null)?.locks().locks ?? [],
+  );
+  return (locks instanceof Error ? [] : locks).filter(({ acquire }) => acquire).map(describeRun);
+});
+
+/** The locks of the other files that name a function around one of the calls. */
+export function listRunsOfUsers(file: OpenFile, calls: readonly Node[]): CallerRun[] {
+  const users = [...new Set(file.settings.imports ? calls : [])]
+    .filter((call) => findFile(call)?.path === file.path)
+    .flatMap((call) => placeOf(call).names.flatMap((name) => listUserFiles(call, name)));
+  return [...new Set(users)].filter(file.project.isChecked).flatMap((path) => listRuns(modelOf(file), path));
+}
+
+/** The calls that lead to a lock's acquire. */
+export const listAcquireCalls = ({ acquire, commands }: FileLock): Node[] =>
+  commands.flatMap(({ command: { callStack } }) =>
+    acquire && callStack.includes(acquire.call) ? callStack : [],
+  );
+
+/** The locks of other files that go through the acquire of this one. */
+export const listCallers = (file: OpenFile, lock: FileLock): CallerRun[] =>
+  listRunsOfUsers(file, listAcquireCalls(lock)).filter(
+    ({ through }) => lock.acquire && through.includes(idOfNode(lock.acquire.call)),
+  );
